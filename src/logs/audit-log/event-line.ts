@@ -3,18 +3,18 @@ import { LEVELS } from '../../policy/types.ts';
 import { findObjectEnd, toGoJson } from './json-text.ts';
 import { exceedsDepth, MAX_BODY_DEPTH, MAX_FIELD_DEPTH } from './nesting.ts';
 
-/** An audit event, as it stands on one line of kube-apiserver's log. */
+/** An audit event, as kube-apiserver writes it on one log line. */
 export interface EventLine {
-  /** The fields of the event, without the two bodies. */
+  /** The event's fields, excluding the request and response bodies. */
   event: JsonObject;
-  /** The JSON that it was read from, if that is the event alone. */
+  /** The original JSON. Set only if that JSON contains nothing but the event. */
   text?: string;
-  /** Size in bytes, with the line feed. */
+  /** Size in bytes, including the newline. */
   bytes: number;
-  /** The bodies as JSON, if the event has them. */
+  /** The request and response bodies as raw JSON. */
   requestObject?: string;
   responseObject?: string;
-  /** A log collector left out a body, so its size is unknown. */
+  /** True if a log collector dropped a body, in which case the body's size is unknown. */
   isBodySkipped: boolean;
 }
 
@@ -24,7 +24,7 @@ export type FieldType = 'text' | 'time' | 'object' | 'list' | 'body';
 export const FIELDS: ReadonlyMap<string, FieldType> = new Map([
   ['kind', 'text'],
   ['apiVersion', 'text'],
-  // Until audit.k8s.io/v1beta1.
+  // `metadata` and `timestamp` exist only in audit.k8s.io/v1beta1 and earlier.
   ['metadata', 'object'],
   ['level', 'text'],
   ['timestamp', 'time'],
@@ -49,18 +49,14 @@ export const FIELDS: ReadonlyMap<string, FieldType> = new Map([
 const REQUEST = ',"requestObject":';
 const RESPONSE = ',"responseObject":';
 
-/**
- * Reads a line of kube-apiserver. Bodies are measured, not parsed.
- * @returns undefined for other JSON, and for an event that is rewritten or nested too deeply: see `restoredEvent`
- * @throws SyntaxError
- */
+/** Parses a native log line without parsing its bodies. Returns undefined if the line needs `restoreEvent`. Throws on invalid JSON. */
 export function readEventLine(text: string): EventLine | undefined {
   if (isReformatted(text)) return undefined;
-  // One search for a rare letter is faster than two for common ones.
+  // One search that starts with a rare letter is faster than two searches that start with a common character.
   if (!text.includes('Object":')) return parseEventLine(text, text);
   const request = text.indexOf(REQUEST);
   const response = text.indexOf(RESPONSE);
-  // Only the first is certainly a field of the event. The other can be inside its value.
+  // Only the first match is certain to be a top-level field. The second match may be nested inside the first body.
   const first = request < 0 || (response >= 0 && response < request) ? response : request;
   if (first < 0) return parseEventLine(text, text);
   const isRequest = first === request;
@@ -80,7 +76,6 @@ export function readEventLine(text: string): EventLine | undefined {
   return line;
 }
 
-/** Returns undefined also for a text that is no JSON. */
 export function tryReadEventLine(text: string): EventLine | undefined {
   try {
     return text.startsWith('{"') ? readEventLine(text) : undefined;
@@ -89,23 +84,23 @@ export function tryReadEventLine(text: string): EventLine | undefined {
   }
 }
 
-/** A JSON patch is a list. kube-apiserver writes no other values. */
+/** kube-apiserver only writes bodies that are objects or, for a JSON patch, arrays. */
 function findBodyEnd(text: string, start: number): number {
   return text[start] === '{' || text[start] === '[' ? findObjectEnd(text, start, MAX_BODY_DEPTH) : -1;
 }
 
 function parseEventLine(text: string, withoutBodies: string): EventLine | undefined {
-  // Tables have a column for each field of any event, and write null if an event lacks it.
+  // Table exports have a column for every field and write null for missing ones, so null means that the line is not native.
   if (withoutBodies.includes(':null')) return undefined;
   const event: unknown = JSON.parse(withoutBodies);
   if (!isObject(event) || !hasNativeShape(event)) return undefined;
-  // Each level takes two brackets, so most events are too short to need the check.
+  // Each nesting level needs two brackets, so most events are too short to exceed the limit.
   if (withoutBodies.length > 2 * MAX_FIELD_DEPTH && exceedsDepth(event, MAX_FIELD_DEPTH + 1))
     return undefined;
   return { event, text, bytes: Buffer.byteLength(text) + 1, isBodySkipped: false };
 }
 
-/** Whether a parsed value is an event of kube-apiserver and nothing else. Only its spelling can be another. */
+/** Whether a parsed value is a kube-apiserver event with no extra fields. Its formatting may still differ from the original. */
 export function isBareEvent(value: unknown): value is JsonObject {
   if (!isObject(value)) return false;
   const event = { ...value };
@@ -114,7 +109,7 @@ export function isBareEvent(value: unknown): value is JsonObject {
   return hasNativeShape(event);
 }
 
-/** Returns an event as kube-apiserver writes it, with the JSON of its bodies. */
+/** Serializes an event exactly as kube-apiserver would, inserting the given bodies as raw JSON. */
 export function serializeEvent(
   event: JsonObject,
   { requestObject, responseObject }: Partial<Record<'requestObject' | 'responseObject', string | undefined>>,
@@ -127,7 +122,6 @@ export function serializeEvent(
   return `{${fields.join(',')}}`;
 }
 
-/** Whether kube-apiserver can have written this. */
 function hasNativeShape(event: JsonObject): boolean {
   for (const field in event) if (!matchesType(event[field], FIELDS.get(field))) return false;
   const { verb, stage, level, user } = event;
@@ -135,7 +129,7 @@ function hasNativeShape(event: JsonObject): boolean {
   if (event.requestURI === undefined && event.objectRef === undefined) return false;
   if (!isObject(user)) return true;
   const { username, groups = [] } = user;
-  // Only the user of a failed login is empty.
+  // The user is empty only when authentication failed.
   return Array.isArray(groups) && (typeof username === 'string' || Object.keys(user).length === 0);
 }
 
@@ -145,7 +139,7 @@ export function matchesType(value: unknown, kind: FieldType | undefined): boolea
   return kind === 'list' ? Array.isArray(value) : kind === 'object' && isObject(value);
 }
 
-/** kube-apiserver writes no spaces between fields, and escapes `<`, `>` and `&`. Other programs, such as jq, do not. */
+/** kube-apiserver writes no spaces between fields and escapes `<`, `>` and `&`. Tools such as jq format events differently. */
 function isReformatted(text: string): boolean {
   // Three searches are much faster than a regular expression.
   return !/^\{"kind":"\w+","/.test(text) || text.includes('&') || text.includes('<') || text.includes('>');

@@ -1,20 +1,20 @@
 import type { EventLine } from './event-line.ts';
 import { EventFinder, type EventSink } from './find-events.ts';
-import { decodeText } from './json-text.ts';
+import { decodeBytes } from './json-text.ts';
 import type { LineSink } from './line-framer.ts';
 
 const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 
-/** Takes lines of kube-apiserver before they are parsed. A line is the bytes of `block` from `start` to `end`. */
+/** Handles native log lines without parsing them. Each line is passed as the bytes of `block` from `start` to `end`. */
 export interface FastPath {
-  /** Returns whether it has dealt with the line. The sink then does not get its event. */
+  /** Returns true if the fast path handled the line, in which case the sink is not called. */
   take(block: Buffer, start: number, end: number, line: number): boolean;
-  /** Receives a line that it did not take, after the sink has got its event. */
+  /** Called for each line that `take` declined, after the sink has received the line's event. */
   learn(block: Buffer, start: number, end: number, event: EventLine): void;
 }
 
-/** Reads the audit events of one file. Places are line numbers, from 1. */
+/** Reads the audit events in one file and reports their positions as 1-based line numbers. */
 export class FileReader implements LineSink {
   #linesRead = 0;
   readonly #sink: EventSink<number>;
@@ -40,7 +40,7 @@ export class FileReader implements LineSink {
     this.#sink.damaged(++this.#linesRead, message, ['', 'utf8']);
   }
 
-  /** Call it after the last line. */
+  /** Must be called after the last line. */
   end(): void {
     this.#finder.end();
   }
@@ -48,7 +48,7 @@ export class FileReader implements LineSink {
   #read(block: Buffer, start: number, end: number): void {
     const line = ++this.#linesRead;
     if (this.#finder.isIdle && this.#fastPath?.take(block, start, end, line) === true) return;
-    const event = this.#finder.read(decodeText(block, start, end), line);
+    const event = this.#finder.read(decodeBytes(block, start, end), line);
     if (event !== undefined) this.#fastPath?.learn(block, start, end, event);
   }
 }

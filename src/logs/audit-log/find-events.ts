@@ -4,53 +4,54 @@ import { type Decoded, tryParse } from './json-text.ts';
 import { MAX_VALUE_BYTES } from './line-framer.ts';
 import { identifyOtherFile, type Hint } from './other-files.ts';
 import { FragmentBuffer, type Source } from './source.ts';
-import { readLeftover, unwrapItems, unwrapJson, unwrapText } from './unwrappers.ts';
+import { readLeftover, unwrapItems, unwrapJson, unwrapString } from './unwrappers.ts';
 
-/** Receives what a log holds. A place is what `EventFinder.read` was given. */
+/** Receives the contents of a log. `place` is the position that the caller passed to `EventFinder.read`. */
 export interface EventSink<Place> {
-  /** @param wrapper the field or line that the event was taken out of; undefined for a line of kube-apiserver */
+  /** @param wrapper the field that the event was unwrapped from, or undefined for a native kube-apiserver line */
   event(event: EventLine, place: Place, wrapper: string | undefined): void;
-  /**
-   * An audit event that cannot be read. The message does not quote the log.
-   * @param text the event, perhaps with the rest of its line; empty if the log lacks it
-   */
+  /** Reports an unreadable event. `message` never quotes the log. `text` is the raw event, or empty if it is unavailable. */
   damaged(place: Place, message: string, text: Decoded): void;
-  /** A line without an audit event. The hint says what it has instead. */
+  /** Reports a line that contains no audit event. The hint describes what the line contains instead. */
   other(hint: Hint | undefined): void;
 }
 
 const TOO_LARGE = `the JSON value is larger than ${MAX_VALUE_BYTES / 1024 / 1024} MiB; write one event a line, as jq -c does`;
-/** A file that is no audit log shows it sooner, and each hint costs some searches. */
+/** Computing a hint takes several regex searches, and the first 1,000 lines are enough to identify a file. */
 const MAX_HINTS = 1000;
-/** The stream of `Pieces` for JSON over many lines. */
+/** The `FragmentBuffer` stream that collects multi-line JSON. */
 const MULTILINE_JSON = 'JSON';
-/** `{`, `[` or `[{`, with any indentation. */
+/** Matches a line that contains only `{`, `[` or `[{`, with any indentation. */
 const OPENING_LINE = /^\s*(?:\[\s*)?[[{]\s*$/;
 
-/** Finds the audit events in the lines of a file. It joins JSON over many lines, and leaves the rest to the unwrappers. */
+/**
+ * Finds the audit events in the lines of a file.
+ *
+ * The finder is in one of three states. When idle, it reads each line on its own and passes non-native lines to the unwrappers. A lone
+ * opening bracket starts multi-line JSON, which is collected until the indentation returns to its first level. An event that starts but
+ * does not end on a line is treated as hard-wrapped, and lines are appended until its brackets balance. If the joined text is not an event,
+ * the lines are read again one by one.
+ */
 export class EventFinder<Place> {
   readonly #sink: EventSink<Place>;
   readonly #file = { fragments: new FragmentBuffer(), isTable: false };
   #wrapped: HardWrappedEvent<Place> | undefined;
   #hints = 0;
-  /** The indentation of the first line of the JSON that is being collected. */
+  /** The indentation of the first line of the current multi-line JSON value. */
   #indent = '';
-  /** The previous line, unless it belongs to such JSON. */
+  /** The most recent line that was not part of multi-line JSON. */
   #previous = '';
 
   constructor(sink: EventSink<Place>) {
     this.#sink = sink;
   }
 
-  /** Whether the next line stands alone, and does not continue an earlier one. */
+  /** Whether the finder is between values, so that the next line cannot continue an earlier line. */
   get isIdle(): boolean {
     return this.#wrapped === undefined && !this.#file.fragments.has(MULTILINE_JSON);
   }
 
-  /**
-   * Reads a line, as `decodeText` returns it.
-   * @returns its event if it is a line of kube-apiserver; the sink gets every event
-   */
+  /** Reads one line and sends its events to the sink. Also returns the event if the line is a native kube-apiserver line. */
   read(line: Decoded, place: Place): EventLine | undefined {
     const [text, encoding] = line;
     if (this.#wrapped?.canAppend(text) === false) this.#abandonJoin(this.#wrapped);
@@ -58,7 +59,7 @@ export class EventFinder<Place> {
     else if (!this.#collectMultiline(text, place)) {
       const event = tryReadEventLine(text);
       if (event !== undefined) this.#sink.event(event, place, undefined);
-      else if (/\w/.test(text) && !unwrapText(text, this.#createSource(place, encoding))) {
+      else if (/\w/.test(text) && !unwrapString(text, this.#createSource(place, encoding))) {
         if (HardWrappedEvent.startsEvent(text)) this.#join(new HardWrappedEvent(place), line, place);
         else this.#readSingleLine(line, place);
       }
@@ -67,7 +68,7 @@ export class EventFinder<Place> {
     return undefined;
   }
 
-  /** Call it after the last line. */
+  /** Must be called after the last line. */
   end(): void {
     if (this.#wrapped !== undefined) this.#abandonJoin(this.#wrapped);
     this.#file.fragments.flushAll();
@@ -85,38 +86,38 @@ export class EventFinder<Place> {
     };
   }
 
-  /** Adds a line to a broken event, and reads the event after its last one. */
+  /** Appends a line to a hard-wrapped event, and reads the event once it is complete. */
   #join(wrapped: HardWrappedEvent<Place>, line: Decoded, place: Place): void {
     this.#wrapped = wrapped;
     const ended = wrapped.add(line, place);
     if (ended === undefined) return;
     const { whole, rest } = ended;
-    // An event within one line is no broken one: a client can send it as its name.
+    // An event that fits on one line was not wrapped, and may be forged: a client can send an event as its user agent.
     const isJoined = wrapped.lines.length > 1 && tryParse(whole) !== undefined;
     if (isJoined && unwrapJson(whole, this.#createSource(wrapped.place))) {
       this.#wrapped = undefined;
-      // Perhaps a prompt.
+      // The rest of the line may be a shell prompt followed by another event.
       if (rest !== '') this.read([rest, line[1]], place);
     } else this.#abandonJoin(wrapped);
   }
 
-  /** Reads each line of a broken event by itself. */
+  /** Stops reassembling the event and reads the buffered lines one by one. */
   #abandonJoin({ lines: [first, ...others] }: HardWrappedEvent<Place>): void {
     this.#wrapped = undefined;
     if (first !== undefined) this.#readSingleLine(first.line, first.place);
     for (const { line, place } of others) this.read(line, place);
   }
 
-  /** Reads a line that no unwrapper could open. It can be a row of a list. */
+  /** Reads a line that no unwrapper recognized. The line may still be an item of a JSON array. */
   #readSingleLine(line: Decoded, place: Place): void {
     const source = this.#createSource(place);
     if (!/^\s*\[|[,\]]\s*$/.test(line[0]) || !unwrapItems(line[0], source)) readLeftover(line, source);
   }
 
   /**
-   * Collects JSON that is laid out over many lines, as `jq` and `aws` print it. It begins with a bracket alone on its
-   * line, and ends at the next line that is not indented further.
-   * @returns whether the line belongs to such JSON
+   * Collects pretty-printed JSON, as produced by `jq` and `aws`. A value starts with a bracket on a line of its own and ends at the next
+   * line that is not indented further.
+   * @returns whether the line is part of such a value
    */
   #collectMultiline(text: string, place: Place): boolean {
     const { fragments } = this.#file;
@@ -140,13 +141,13 @@ export class EventFinder<Place> {
     return true;
   }
 
-  /** Returns whether the line opens JSON over many lines, and remembers its indentation. */
+  /** Returns whether the line starts multi-line JSON and, if so, records the line's indentation. */
   #startMultiline(text: string): boolean {
     const previous = this.#previous;
     this.#previous = text;
     if (!OPENING_LINE.test(text)) return false;
     const indent = text.slice(0, text.search(/\S/));
-    // If the file begins within an event, an indented bracket can open a list item in a body, which a client has chosen.
+    // If the file starts in the middle of an event, an indented bracket may open an array item inside a client-controlled body.
     if (indent !== '' && /[[,]\s*$/.test(previous)) return false;
     this.#indent = indent;
     this.#previous = '';

@@ -1,9 +1,9 @@
 import type { Decoded } from './json-text.ts';
 
-/** Longer events are not pasted, and their lines stay in memory. */
+/** Limits the lines held in memory. Events that users paste from a terminal are shorter than this. */
 const MAX_LENGTH = 1024 * 1024;
 
-/** An event, perhaps behind a prompt. A name of a client in a message of kube-apiserver stands behind quotation marks. */
+/** Matches an optional prompt before an event. It excludes quotes, which precede client-supplied names in kube-apiserver's logs. */
 const START = /^[^"{]{0,200}(?=\{"kind": ?"Event")/;
 
 interface Line<Place> {
@@ -11,12 +11,11 @@ interface Line<Place> {
   place: Place;
 }
 
-/** An event that a terminal has broken into lines, at its width. Looks at each character once, whatever follows. */
+/** Reassembles an event that a terminal hard-wrapped at its width. Each character is scanned only once. */
 export class HardWrappedEvent<Place> {
-  /** The place of its first line. */
   readonly place: Place;
   readonly lines: Line<Place>[] = [];
-  /** The text before the event. In a quotation, it stands before each line. */
+  /** The text before the event. In quoted text, every line repeats this prefix. */
   #prefix = '';
   #text = '';
   #depth = 0;
@@ -27,15 +26,11 @@ export class HardWrappedEvent<Place> {
     this.place = place;
   }
 
-  /** Whether an event begins in the line. */
   static startsEvent(text: string): boolean {
     return START.test(text);
   }
 
-  /**
-   * Adds a line.
-   * @returns the whole text and what follows it in the line; undefined if more lines are needed
-   */
+  /** Appends a line. Returns the complete event and the rest of the line, or undefined if more lines are needed. */
   add(line: Decoded, place: Place): { whole: string; rest: string } | undefined {
     if (this.lines.length === 0) this.#prefix = START.exec(line[0])?.[0] ?? '';
     const text = line[0].startsWith(this.#prefix) ? line[0].slice(this.#prefix.length) : line[0];
@@ -45,7 +40,6 @@ export class HardWrappedEvent<Place> {
     return end === undefined ? undefined : { whole: this.#text, rest: text.slice(end) };
   }
 
-  /** Whether the line can be a part of the event. */
   canAppend(text: string): boolean {
     return this.#text.length + text.length <= MAX_LENGTH && !HardWrappedEvent.startsEvent(text);
   }

@@ -1,11 +1,7 @@
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 
-/**
- * Returns the position after the closing quotation mark of a JSON string.
- * @param start position of the opening quotation mark
- * @returns -1 if the string does not end
- */
+/** Returns the index just past the JSON string whose opening quote is at `start`, or -1 if the string is unterminated. */
 export function findStringEnd(text: string, start: number): number {
   for (let end = text.indexOf('"', start + 1); end >= 0; end = text.indexOf('"', end + 1)) {
     let backslashes = 0;
@@ -15,11 +11,7 @@ export function findStringEnd(text: string, start: number): number {
   return -1;
 }
 
-/**
- * Returns the position after the closing bracket of a JSON object or list. Looks at brackets and strings only.
- * @param start position of the opening bracket
- * @returns -1 if the object does not end, or has more than `maxDepth` levels
- */
+/** Returns the index just past the object or array at `start`, or -1 if it is unterminated or nested deeper than `maxDepth`. */
 export function findObjectEnd(text: string, start: number, maxDepth = text.length): number {
   let depth = 0;
   for (let at = start; at < text.length; at++) {
@@ -42,7 +34,7 @@ export function toGoJson(value: unknown): string {
   );
 }
 
-/** Returns undefined for values that a client has nested too deeply for JavaScript. */
+/** Like `toGoJson`, but returns undefined if the value is nested too deeply for `JSON.stringify`. */
 export function tryToGoJson(value: unknown): string | undefined {
   try {
     return toGoJson(value);
@@ -51,11 +43,11 @@ export function tryToGoJson(value: unknown): string | undefined {
   }
 }
 
-/** Decodes a string that Go quoted by `%q`, without its quotation marks. Returns a damaged one as it is. */
+/** Decodes the contents of a string that was quoted with Go's `%q`. Returns malformed input unchanged. */
 export function unquoteGo(quoted: string): string {
   const text = tryParse(`"${quoted}"`);
   if (typeof text === 'string') return text;
-  // Go also writes `\a`, `\v`, `\U0001f600`, and bytes that are not UTF-8 alone as `\xc3`.
+  // Unlike JSON, Go also emits `\a`, `\v`, `\U0001f600` and, for invalid UTF-8 bytes, escapes such as `\xc3`.
   const json = quoted.replace(
     /\\(?:((?:x[0-9a-f]{2}(?:\\(?=x))?)+)|U(000[0-9a-f]{5}|0010[0-9a-f]{4})|(.))/gs,
     (whole, bytes: string | undefined, point: string | undefined, single: string) => {
@@ -68,7 +60,6 @@ export function unquoteGo(quoted: string): string {
   return (tryParse(`"${json}"`) as string | undefined) ?? quoted;
 }
 
-/** Returns undefined for a text that is no JSON. */
 export function tryParse(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
@@ -81,10 +72,7 @@ function escapeJson(text: string): string {
   return JSON.stringify(text).slice(1, -1);
 }
 
-/**
- * Decodes a field of CSV, in which quotation marks are doubled.
- * @param start a position in the field
- */
+/** Decodes a quoted CSV field from `start`, an index inside the field, to its closing quote. */
 export function decodeCsvField(text: string, start: number): string {
   return text.slice(start, findCsvFieldEnd(text, start)).replaceAll('""', '"');
 }
@@ -95,7 +83,6 @@ function findCsvFieldEnd(text: string, start: number): number {
   return end < 0 ? text.length : end;
 }
 
-/** Decodes all fields of a row of CSV. */
 export function splitCsvRow(row: string, separator: string): string[] {
   const cells: string[] = [];
   for (let start = 0; start <= row.length;) {
@@ -108,11 +95,11 @@ export function splitCsvRow(row: string, separator: string): string[] {
   return cells;
 }
 
-/** A text, and how it becomes bytes again. */
+/** Decoded text, together with the encoding that converts it back to the original bytes. */
 export type Decoded = [text: string, encoding: 'utf8' | 'latin1'];
 
-/** Decodes UTF-8. Bytes that are none, because a program has cut a line within a character, are decoded as Latin-1. */
-export function decodeText(bytes: Buffer, start = 0, end = bytes.length): Decoded {
+/** Decodes UTF-8. Falls back to Latin-1 for invalid input, which occurs when a program splits a line mid-character. */
+export function decodeBytes(bytes: Buffer, start = 0, end = bytes.length): Decoded {
   const text = bytes.toString('utf8', start, end);
   const isUtf8 = !text.includes('\ufffd') || Buffer.from(text).equals(bytes.subarray(start, end));
   return isUtf8 ? [text, 'utf8'] : [bytes.toString('latin1', start, end), 'latin1'];

@@ -1,27 +1,26 @@
 import { serializeEvent, type EventLine } from './event-line.ts';
 import { toGoJson } from './json-text.ts';
 
-/** A line that repeats a known one, and the fields in which it differs. */
-export interface LineMatch<Meaning> {
-  payload: Meaning;
+/** The payload of a matching known line, plus the fields that differ in the new line. */
+export interface LineMatch<Payload> {
+  payload: Payload;
   auditID: string;
   requestReceivedTimestamp: string;
   stageTimestamp: string;
 }
 
-interface KnownLine<Meaning> {
+interface KnownLine<Payload> {
   bytes: DataView;
-  /** For each byte: 0 if a repetition must have the same, or the class of bytes that it can have instead. */
+  /** For each byte, the class of bytes that a matching line may have at that position, or 0 if the byte must be identical. */
   mask: Uint8Array;
-  /** Positions of the audit ID, and of the first of the two times. */
-  idAt: number;
-  timesAt: number;
-  payload: Meaning;
+  idOffset: number;
+  timesOffset: number;
+  payload: Payload;
 }
 
 const DIGIT = 1;
 const HEX = 2;
-/** The classes of each byte. */
+/** Maps each byte value to a bit mask of its classes. */
 const BYTE_CLASSES = Uint8Array.from({ length: 256 }, (_, byte) => {
   const char = String.fromCharCode(byte);
   return (/\d/.test(char) ? DIGIT : 0) | (/[\da-f]/.test(char) ? HEX : 0);
@@ -38,9 +37,9 @@ const PARAMETERS = /(?:\?|\\u0026)(?:resourceVersion|timeout|timeoutSeconds)=([\
 const VERSIONS = /"resourceVersion":"(\d+)"/dg;
 const UIDS = /"uid":"([\da-f-]{36})"/dg;
 
-/** The audit ID has ended here, whatever the level. */
+/** An offset that is past the audit ID at every audit level. */
 const AFTER_ID = 121;
-/** So many bytes after the URI hold the verb and the name of the user. */
+/** The verb and the username fall within this many bytes after the URI. */
 const USER_BYTES = 96;
 const MIN_LINE_BYTES = 300;
 const MAX_LINE_BYTES = 256 * 1024;
@@ -49,29 +48,29 @@ const MAX_LINES_PER_HASH = 16;
 const SLOTS = 1 << 16;
 
 /**
- * Recognises lines of kube-apiserver that differ from an earlier line only in IDs, times and versions, and in digits of
- * bodies. Most lines do, and need not be parsed. All other bytes are compared, so a client cannot pass off one request
- * as another, and every part of the event has the same size.
+ * Recognizes native log lines that differ from an earlier line only in IDs, timestamps, resource versions and digits in bodies. Most lines
+ * qualify and can skip parsing. All other bytes must be identical, so a client cannot pass off one request as another, and every part of
+ * the event has the same size.
  */
-export class KnownLines<Meaning> {
-  readonly #byHash = new Map<number, KnownLine<Meaning>[]>();
+export class KnownLines<Payload> {
+  readonly #byHash = new Map<number, KnownLine<Payload>[]>();
   #cachedBytes = 0;
-  /** By slot: the hash of the last unknown line, and how often it came. */
+  /** For each slot, the hash of the last unrecognized line and the number of times it has been seen. */
   readonly #missedHashes = new Int32Array(SLOTS);
   readonly #misses = new Int32Array(SLOTS);
   #block: Buffer | undefined;
   #view: DataView = new DataView(new ArrayBuffer(0));
 
-  find(block: Buffer, start: number, end: number): LineMatch<Meaning> | undefined {
+  find(block: Buffer, start: number, end: number): LineMatch<Payload> | undefined {
     if (this.#byHash.size === 0 || !hasUsualLength(end - start)) return undefined;
     const view = this.#getView(block);
     for (const known of this.#byHash.get(hashLine(view, start, end)) ?? []) {
       if (known.mask.length !== end - start || !matchesKnownLine(known, view, start)) continue;
-      const [idAt, timesAt] = [start + known.idAt, start + known.timesAt];
-      const times = block.toString('latin1', timesAt, timesAt + TIMES_LENGTH);
+      const [idOffset, timesOffset] = [start + known.idOffset, start + known.timesOffset];
+      const times = block.toString('latin1', timesOffset, timesOffset + TIMES_LENGTH);
       return {
         payload: known.payload,
-        auditID: block.toString('latin1', idAt, idAt + ID_LENGTH),
+        auditID: block.toString('latin1', idOffset, idOffset + ID_LENGTH),
         requestReceivedTimestamp: times.slice(0, TIME_LENGTH),
         stageTimestamp: times.slice(-TIME_LENGTH),
       };
@@ -79,12 +78,12 @@ export class KnownLines<Meaning> {
     return undefined;
   }
 
-  /** Offers a line that `find` did not know, and that `readEventLine` has read. */
-  learn(block: Buffer, start: number, end: number, event: EventLine, payload: Meaning): void {
+  /** Considers caching a line that `find` did not recognize and that `readEventLine` has since parsed. */
+  learn(block: Buffer, start: number, end: number, event: EventLine, payload: Payload): void {
     if (!hasUsualLength(end - start)) return;
     const hash = hashLine(this.#getView(block), start, end);
     if (!this.#isWorthLearning(hash)) return;
-    const layout = computeLayout(block.toString('latin1', start, end), event);
+    const layout = getLayout(block.toString('latin1', start, end), event);
     if (layout === undefined) return;
     if (this.#cachedBytes > MAX_CACHE_BYTES) {
       this.#byHash.clear();
@@ -97,7 +96,7 @@ export class KnownLines<Meaning> {
     this.#byHash.set(hash, [{ ...layout, bytes, payload }, ...others]);
   }
 
-  /** Learning costs more than parsing, and some lines never repeat. So only the 4th, 8th, 16th, … miss is learnt. */
+  /** Caching a line costs more than parsing it, and some lines never repeat, so cache only on the 4th, 8th, 16th, … miss. */
   #isWorthLearning(hash: number): boolean {
     const slot = hash & (SLOTS - 1);
     const misses = this.#missedHashes[slot] === hash ? (this.#misses[slot] ?? 0) + 1 : 1;
@@ -117,12 +116,12 @@ function hasUsualLength(bytes: number): boolean {
   return bytes >= MIN_LINE_BYTES && bytes <= MAX_LINE_BYTES;
 }
 
-/** Hashes length, path, verb and user, which a repetition has in common with its line. It only finds candidates. */
+/** Hashes a line's length, path, verb and user, which all matching lines share. The hash is used only to find candidates. */
 function hashLine(view: DataView, start: number, end: number): number {
   const last = Math.min(end, start + 1000) - USER_BYTES;
   let hash = end - start;
   let at = start + AFTER_ID;
-  // Up to the query, or to the `v` of `,"verb"`.
+  // Hash up to the query string, or up to the quote that precedes `,"verb"`.
   for (; at < last; at++) {
     const byte = view.getUint8(at);
     if (byte === 0x3f || (byte === 0x22 && view.getInt32(at) === 0x222c2276)) break;
@@ -131,14 +130,14 @@ function hashLine(view: DataView, start: number, end: number): number {
   while (at < last && view.getUint8(at) !== 0x22) at++;
   for (const stop = at + USER_BYTES; at < stop; at += 4)
     hash = Math.imul(hash ^ view.getInt32(at, true), 0x5bd1e995) ^ (hash >>> 15);
-  // A map finds small integers fastest.
+  // Map lookups are fastest with small integer keys.
   return hash >> 2;
 }
 
 function matchesKnownLine({ bytes, mask }: KnownLine<unknown>, view: DataView, start: number): boolean {
   const { length } = mask;
   for (let at = 0; at < length;) {
-    // Compares eight bytes at once. Only 0 and -0 are equal with other bytes, and JSON has no zero byte.
+    // Compare eight bytes at a time. Only 0 and -0 compare equal with different bytes, and JSON contains no zero bytes.
     while (at + 8 <= length && bytes.getFloat64(at, true) === view.getFloat64(start + at, true)) at += 8;
     for (const stop = Math.min(length, at + 8); at < stop; at++) {
       const byte = view.getUint8(start + at);
@@ -148,15 +147,8 @@ function matchesKnownLine({ bytes, mask }: KnownLine<unknown>, view: DataView, s
   return true;
 }
 
-/**
- * Finds the bytes that can differ. Returns undefined unless the line is exactly as kube-apiserver writes its event: only
- * then are the positions of its fields certain.
- * @param text one character for each byte
- */
-function computeLayout(
-  text: string,
-  line: EventLine,
-): Omit<KnownLine<never>, 'bytes' | 'payload'> | undefined {
+/** Computes which bytes of a Latin-1 line may vary. Returns undefined for a non-native line, whose field offsets are unreliable. */
+function getLayout(text: string, line: EventLine): Omit<KnownLine<never>, 'bytes' | 'payload'> | undefined {
   const { event, requestObject, responseObject } = line;
   const [, id, query] = HEAD.exec(text)?.indices ?? [];
   if (id === undefined || query === undefined || !isCanonical(line, text.length)) return undefined;
@@ -185,7 +177,7 @@ function computeLayout(
   allowMatches(DIGIT, VERSIONS, query[1], bodiesEnd - bodies);
   allowClass(DIGIT, bodiesEnd - bodies, timesEnd);
   allowMatches(HEX, UIDS, query[1], bodiesEnd);
-  return { mask, idAt: id[0], timesAt: bodiesEnd + BEFORE_TIMES };
+  return { mask, idOffset: id[0], timesOffset: bodiesEnd + BEFORE_TIMES };
 }
 
 function isCanonical(line: EventLine, bytes: number): boolean {

@@ -1,20 +1,17 @@
-/** No API server writes longer events: etcd accepts objects of 1.5 MiB, and a list has a few thousand of them at most. */
+/** Real events are smaller than this: etcd limits objects to 1.5 MiB, and a list holds a few thousand objects at most. */
 export const MAX_VALUE_BYTES = 128 * 1024 * 1024;
 
 const NEWLINE = 0x0a;
 
-/** Receives the lines of a file. */
 export interface LineSink {
-  /** A block of complete lines. */
   lines(block: Buffer): void;
-  /** A line is longer than the limit. */
   skippedLine(message: string): void;
 }
 
-/** Splits a stream into blocks of complete lines. It copies only a line that spans chunks. */
+/** Splits a stream into blocks of complete lines. Only lines that span chunks are copied. */
 export class LineFramer {
   readonly #sink: LineSink;
-  /** The beginning of the present line; empty if it is too long. */
+  /** The buffered start of the current line, or empty if the line is too long. */
   #parts: Buffer[] = [];
   #size = 0;
 
@@ -23,7 +20,7 @@ export class LineFramer {
   }
 
   push(chunk: Buffer): void {
-    // In a piece of this size, only the first line can exceed the limit, together with its earlier bytes.
+    // With pieces of this size, only the first line can exceed the limit, because it may continue buffered bytes.
     for (let from = 0; from < chunk.length; from += MAX_VALUE_BYTES) {
       const piece = chunk.subarray(from, from + MAX_VALUE_BYTES);
       const [second, rest] = [piece.indexOf(NEWLINE) + 1, piece.lastIndexOf(NEWLINE) + 1];
@@ -36,7 +33,7 @@ export class LineFramer {
     }
   }
 
-  /** Ends the present line. The last one of a file may have no line feed. */
+  /** Flushes the current line, because the last line of a file may have no trailing newline. */
   end(): void {
     const [line, size] = [Buffer.concat(this.#parts), this.#size];
     this.#parts = [];

@@ -2,7 +2,7 @@ const UTF_16 = new Map([
   ['fffe', 'utf-16le'],
   ['feff', 'utf-16be'],
 ]);
-/** Formats that are named and not read: first bytes, their position, and the command that unpacks them. */
+/** Archive formats that are detected but not supported, with the command that unpacks each one. */
 const ARCHIVES: readonly (readonly [magic: string, at: number, name: string, command: string])[] = [
   ['PK\x03\x04', 0, 'a zip archive', 'unzip -p'],
   ['\xfd7zXZ', 0, 'compressed by xz', 'xz -dc'],
@@ -12,17 +12,17 @@ const ARCHIVES: readonly (readonly [magic: string, at: number, name: string, com
   ['ustar', 257, 'a tar archive', 'tar -xOf'],
 ];
 
-/** An archive. The message ends with the command that unpacks it. */
+/** Thrown when a log is in an unsupported archive format. The message ends with a command that unpacks the archive. */
 export class UnsupportedArchive extends Error {
   override readonly name = 'PackedLog';
 }
 
-/** Turns the chunks of one file into UTF-8 without a byte order mark. The first bytes tell the format. */
+/** Converts the chunks of one file to UTF-8 without a byte order mark. The encoding is detected from the first bytes. */
 export class LogDecoder {
   #decoder: InstanceType<typeof TextDecoder> | undefined;
   #isFirst = true;
 
-  /** @throws PackedLog */
+  /** @throws UnsupportedArchive */
   decode(chunk: Buffer): Buffer {
     const isFirst = this.#isFirst;
     this.#isFirst = false;
@@ -33,7 +33,7 @@ export class LogDecoder {
       if (archive !== undefined)
         throw new UnsupportedArchive(`${archive[2]}. Unpack it first, for example by: ${archive[3]} FILE`);
       const encoding = UTF_16.get(chunk.toString('hex', 0, 2));
-      // Windows PowerShell writes UTF-16 if the output of a command goes to a file.
+      // Windows PowerShell writes UTF-16 when a command's output is redirected to a file.
       if (encoding !== undefined) this.#decoder = new TextDecoder(encoding);
     }
     const text =

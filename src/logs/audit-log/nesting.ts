@@ -1,12 +1,12 @@
-/** The fields of an event have a few levels. JSON.stringify overflows the stack at some thousands. */
+/** Real event fields are only a few levels deep. JSON.stringify overflows the stack at a few thousand levels. */
 export const MAX_FIELD_DEPTH = 1000;
 /**
- * A client chooses its bodies, and could hide a request behind a lower limit. This is the limit of kube-apiserver's own
- * decoder: `maxNestingDepth` in https://go.dev/src/encoding/json/scanner.go.
+ * Clients control their request bodies, so a lower limit would let them hide a request. This value matches kube-apiserver's own decoder:
+ * see `maxNestingDepth` in https://go.dev/src/encoding/json/scanner.go.
  */
 export const MAX_BODY_DEPTH = 10_000;
 
-/** Whether a parsed value has more than `maxDepth` levels of objects and lists. Does not recurse. */
+/** Whether a parsed value is nested more than `maxDepth` levels deep. The check is iterative, so it cannot overflow the stack. */
 export function exceedsDepth(value: unknown, maxDepth: number): boolean {
   let level = typeof value === 'object' && value !== null ? [value] : [];
   for (let depth = 0; depth < maxDepth && level.length > 0; depth++) {

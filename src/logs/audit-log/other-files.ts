@@ -1,17 +1,17 @@
 const AUDIT_LOG = 'kube-apiserver writes its audit log to the file that --audit-log-path names.';
 
-/** A header with a column for each field of an event. */
+/** Matches the header of a table that has one column per event field. */
 export const TABLE_HEADER = /(?:^|[,;|│\t]) *"?\w*audit_?id"? *(?:[,;|│\t]|$)/i;
 
-/** Describes a text without audit events. */
+/** Describes input that contains no audit events. */
 export interface Hint {
-  /** Sentences that say what it is, and what to do on the command line. */
+  /** Explains what the input is and what a command-line user should do. */
   answer: string;
-  /** Set where a caller without a command line needs other advice. */
+  /** Set when callers without a command line need to give different advice. */
   code?: 'policy';
 }
 
-/** By a word that only they have, files that people take for an audit log, and what to do. */
+/** Files that users mistake for audit logs. Each entry has a pattern unique to that kind of file, and advice for the user. */
 const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string, code?: Hint['code']])[] = [
   [
     /\bprotoPayload\b/,
@@ -32,7 +32,7 @@ const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string, code?: H
     /\beventSource\W{1,6}\w[\w.]*\.amazonaws\.com\b/,
     'These are events of AWS CloudTrail, which has requests to AWS, not to Kubernetes. Take the audit log of EKS from CloudWatch Logs.',
   ],
-  // An event can be about a policy.
+  // Check for Kubernetes Events before policies, because an Event can refer to a policy.
   [
     /\b(?:involvedObject|regarding)\W{1,3}(?:\s|$|\{|\w)|\bLAST SEEN\b|\s(?:Normal|Warning) +\w+ +[\w.]+\/\w/,
     `These are the events of kubectl get events, which tell what happened to objects, not who asked for it. ${AUDIT_LOG}`,
@@ -52,10 +52,9 @@ const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string, code?: H
   ],
 ];
 
-/** The words stand near the beginning, and a line can have 128 MiB. */
+/** Only the start of a line is searched, because the patterns appear early and a line can be up to 128 MiB long. */
 const MAX_LENGTH = 10_000;
 
-/** Returns undefined if the text is of no known kind. */
 export function identifyOtherFile(text: string): Hint | undefined {
   const head = text.slice(0, MAX_LENGTH);
   const [, answer, code] = OTHER_FILES.find(([pattern]) => pattern.test(head)) ?? [];

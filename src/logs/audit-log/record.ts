@@ -3,30 +3,26 @@ import { type EventLine, FIELDS, matchesType, type FieldType } from './event-lin
 import { toGoJson, tryToGoJson, tryParse } from './json-text.ts';
 import { exceedsDepth, MAX_BODY_DEPTH, MAX_FIELD_DEPTH } from './nesting.ts';
 
-/** The value is an audit event, but has a field that cannot be right. The message does not quote the log. */
+/** Thrown when an audit event has an invalid field. The message never quotes the log. */
 export class UnreadableEvent extends Error {
   override readonly name = 'UnreadableEvent';
 }
 
-/** A field of an audit event exceeds a limit of `nesting.ts`. */
 export class EventTooDeep extends Error {
   override readonly name = 'EventTooDeep';
 }
 
-/** By name in lower case, because tables of Azure begin their columns with capitals. */
+/** Field names keyed by their lowercase form, because Azure tables capitalize column names. */
 const FIELD_NAMES: ReadonlyMap<string, string> = new Map([
   ...[...FIELDS.keys()].map((field) => [field.toLowerCase(), field] as const),
   ['requestreceivedtime', 'requestReceivedTimestamp'],
   ['stagereceivedtime', 'stageTimestamp'],
 ]);
 
-/** Stands for a user whose fields have names like `user_username`. Such copies lose lists, so the groups are unknown. */
+/** Marks a user that was flattened into fields such as `user_username`. Flattening drops lists, so the groups are unknown. */
 const FLATTENED = Symbol('flattened');
 
-/**
- * Returns the fields of an event among those of a log collector; undefined if the record is no event. Some collectors
- * make one field of each value: `user.username`.
- */
+/** Extracts the event fields from a collector's record, including flattened ones such as `user.username`, if it is an event. */
 export function extractEvent(record: JsonObject): JsonObject | undefined {
   const event: Record<string, unknown> = {};
   const nested: Record<string, Record<string, unknown>> = {};
@@ -39,7 +35,7 @@ export function extractEvent(record: JsonObject): JsonObject | undefined {
   }
   // OpenShift's ClusterLogForwarder overwrites the level.
   if (typeof record.k8s_audit_level === 'string') event.level = record.k8s_audit_level;
-  // Loki's `| json` and Graylog join names by underscores. `restoredEvent` refuses such a copy.
+  // Loki's `| json` and Graylog flatten field names with underscores. `restoreEvent` rejects these copies.
   if ('user_username' in record) event.user ??= FLATTENED;
   const all = { ...nested, ...event };
   const isAuditEvent = 'stage' in all || all.kind === 'Event';
@@ -47,8 +43,8 @@ export function extractEvent(record: JsonObject): JsonObject | undefined {
 }
 
 /**
- * Restores an event that a log collector has written anew: with other spaces, with objects as strings, or with lists as
- * objects. The result is what kube-apiserver wrote.
+ * Reconstructs the event that kube-apiserver wrote from a copy that a log collector reserialized. Collectors change whitespace, encode
+ * objects as strings and encode arrays as objects.
  * @throws UnreadableEvent or EventTooDeep
  */
 export function restoreEvent(found: JsonObject): EventLine {
@@ -63,10 +59,10 @@ export function restoreEvent(found: JsonObject): EventLine {
     const value = decodeField(found[field], field, kind);
     // `az monitor log-analytics query` prints null as "None".
     const isEmpty = value === 'none' || ((value === '' || value === 'None') && kind !== 'text');
-    // Without a user, the event would be a failed login.
+    // Never skip an empty user, because an event without a user looks like an authentication failure.
     if (value === undefined || value === null || (isEmpty && field !== 'user')) continue;
     if (kind === 'body') {
-      // A JSON patch is a list.
+      // Accept arrays as well as objects, because a JSON patch is an array.
       const body = typeof value === 'object' ? tryToGoJson(value) : undefined;
       if (body === undefined) isBodySkipped = true;
       else bodies[field] = body;
@@ -78,10 +74,10 @@ export function restoreEvent(found: JsonObject): EventLine {
   if (event.verb === undefined) throw new UnreadableEvent('it has no verb');
   if (!event.requestURI && !event.objectRef) throw new UnreadableEvent('it has no requestURI');
   if (isObject(event.user)) event.user = restoreUser(event.user);
-  // Without a user, the event would count as a failed login.
+  // An event without a user would be miscounted as an authentication failure.
   else if (isObject(event.responseStatus) && Number(event.responseStatus.code ?? 401) !== 401)
     throw new UnreadableEvent('it has no user');
-  // k0rdent's exporter also takes names apart at their dots.
+  // Match only the end of `audit.k8s.io/truncated`, because k0rdent's exporter splits annotation keys at dots.
   if (toGoJson(event.annotations ?? {}).includes('io/truncated"')) isBodySkipped = true;
   const sizes = Object.entries(bodies).map(([field, body]) => Buffer.byteLength(`,"${field}":${body}`));
   const bytes = sizes.reduce((sum, size) => sum + size, Buffer.byteLength(toGoJson(event)) + 1);
@@ -94,10 +90,6 @@ function decodeField(value: unknown, field: string, kind: FieldType): unknown {
   return withoutNulls(checkDepth(parseIfJson(value), field), field);
 }
 
-/**
- * Returns the value.
- * @throws EventTooDeep
- */
 function checkDepth(value: unknown, field: string, maxDepth = MAX_FIELD_DEPTH): unknown {
   if (!exceedsDepth(value, maxDepth)) return value;
   throw new EventTooDeep(`its ${field} is nested too deeply (more than ${maxDepth} levels)`);
@@ -106,59 +98,56 @@ function checkDepth(value: unknown, field: string, maxDepth = MAX_FIELD_DEPTH): 
 /** kube-apiserver writes these objects even if they are empty. */
 const ALWAYS_PRESENT = ['user', 'metadata'];
 
-/** Returns undefined for null, and for an object in which nothing else is. */
+/** Removes nulls recursively. Returns undefined for null and for an object that contains only nulls. */
 function withoutNulls(value: unknown, field = ''): unknown {
-  if (Array.isArray(value)) return value.map((one) => withoutNulls(one));
+  if (Array.isArray(value)) return value.map((item) => withoutNulls(item));
   if (!isObject(value)) return value ?? undefined;
-  const all = Object.entries(value).map(([name, one]) => [name, withoutNulls(one, name)] as const);
-  const some = all.filter(([, one]) => one !== undefined);
-  const isOmitted = some.length === 0 && all.length > 0 && !ALWAYS_PRESENT.includes(field);
-  return isOmitted ? undefined : Object.fromEntries(some);
+  const all = Object.entries(value).map(([name, child]) => [name, withoutNulls(child, name)] as const);
+  const present = all.filter(([, child]) => child !== undefined);
+  const isOmitted = present.length === 0 && all.length > 0 && !ALWAYS_PRESENT.includes(field);
+  return isOmitted ? undefined : Object.fromEntries(present);
 }
 
-/** Databases write a time without its zone, which is UTC, and without zeros at its end. */
+/** Databases export UTC timestamps without a time zone and without trailing zeros. */
 function restoreTime(text: string): string {
   const [, date, time, fraction = ''] =
     /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d+))?(?:Z| UTC|\+00(?::?00)?)?$/.exec(text) ?? [];
   if (date !== undefined) return `${date}T${time}.${fraction.padEnd(6, '0')}Z`;
-  // JavaScript reads `11/24/2026, 9:00:00 AM` as a time of this machine.
+  // Append "UTC", because JavaScript parses `11/24/2026, 9:00:00 AM` as local time.
   const ms = /(?:[A-Z]{3}|Z|[+-]\d\d(?::?\d\d)?)$/.test(text) ? NaN : Date.parse(`${text} UTC`);
   return Number.isNaN(ms) ? text : new Date(ms).toISOString().replace('Z', '000Z');
 }
 
 function restoreUser(user: JsonObject): JsonObject {
   const { username, groups } = user;
-  // Only the user of a failed login is empty.
+  // The user is empty only when authentication failed.
   if (typeof username !== 'string' && Object.keys(user).length > 0)
     throw new UnreadableEvent('its user has no username');
   return groups === undefined ? user : { ...user, groups: toList(checkDepth(parseIfJson(groups), 'user')) };
 }
 
-/** Some log stores know strings only, and keep other values as JSON in them. */
+/** Some log stores support only strings, and store other values as JSON-encoded strings. */
 function parseIfJson(value: unknown): unknown {
   const json = typeof value === 'string' ? tryParse(value) : undefined;
   return json === undefined ? value : json;
 }
 
-/** k0rdent's exporter makes an object with the keys 0, 1, … of a list. */
+/** k0rdent's exporter converts an array to an object with the keys 0, 1, and so on. */
 function toList(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : isObject(value) ? Object.values(value) : [value];
 }
 
-/**
- * Reads the `fields` of a hit that Kibana shows under Inspect, Response: `"kubernetes.audit.verb": ["get"]`.
- * @returns the fields without the prefix of the event, and without the lists; undefined for other records
- */
+/** Converts a hit's `fields` from Kibana's Inspect view, such as `"kubernetes.audit.verb": ["get"]`, to plain event fields. */
 export function fromKibana(record: JsonObject): JsonObject | undefined {
   const names = Object.keys(record);
   if (!names.every((name) => Array.isArray(record[name]))) return undefined;
-  // A longer name is that of a field in a body.
+  // Use the shortest match, because longer names belong to fields inside a body.
   const [uri] = names.filter((name) => /(?:^|\.)requestURI$/.test(name)).sort((a, b) => a.length - b.length);
   const prefix = uri?.slice(0, -'requestURI'.length);
   if (prefix === undefined) return undefined;
   return Object.fromEntries(
     names
-      // Elasticsearch indexes a text twice. Outside the prefix, `user.name` is a field of the collector.
+      // Elasticsearch indexes each string twice. Fields outside the prefix, such as `user.name`, belong to the collector.
       .filter((name) => !/\.(?:keyword|text)$/.test(name) && (name.startsWith(prefix) || name === 'message'))
       .map((name) => {
         const values = getList(record, name);
@@ -167,9 +156,9 @@ export function fromKibana(record: JsonObject): JsonObject | undefined {
   );
 }
 
-/** Reads the keys and values of OpenTelemetry; returns other values as they are. */
+/** Converts OpenTelemetry's typed values to plain JSON. Returns other values unchanged. */
 export function fromOpenTelemetry(value: unknown, depth = 0): unknown {
-  // Deeper levels stay as they are, so the recursion cannot overflow the stack.
+  // Leave deeper levels unconverted so that the recursion cannot overflow the stack.
   if (!isObject(value) || depth > MAX_FIELD_DEPTH + 1) return value;
   const [type = '', ...others] = Object.keys(value);
   if (others.length > 0 || !/^(?:string|int|bool|double|array|kvlist)Value$/.test(type)) return value;

@@ -1,27 +1,27 @@
 import type { EventLine } from './event-line.ts';
-import { type Decoded, decodeText } from './json-text.ts';
+import { type Decoded, decodeBytes } from './json-text.ts';
 import { MAX_VALUE_BYTES } from './line-framer.ts';
 
-/** Where a text or a value stands. Each unwrapper hands it on to what it has taken out. */
+/** Tracks where a piece of content came from. Each unwrapper passes the source on with the content that it extracts. */
 export interface Source {
-  /** The methods of `EventSink`, for the line in which the content begins. */
+  /** The `EventSink` methods, bound to the line on which the content starts. */
   event: (event: EventLine, wrapper: string | undefined) => void;
   damaged: (message: string, text: Decoded) => void;
   other: (text: string) => void;
-  /** The state that all lines of the file share. */
+  /** State that is shared by all lines of the file. */
   file: { fragments: FragmentBuffer; isTable: boolean; lineColumn?: { index: number; separator: string } };
-  /** Tells apart the lines of several programs in one file. */
+  /** Distinguishes the lines of different programs that write to the same file. */
   stream: string;
   depth: number;
-  /** The field that holds the content, if any. */
+  /** The name of the field that contains the content, if any. */
   wrapper?: string;
   encoding: Decoded[1];
 }
 
-/** Receives a joined text. If it is too large, its end is missing. */
+/** Receives the joined text, which is truncated if `isTooLarge` is set. */
 type OnJoined = (whole: Decoded, isTooLarge: boolean) => void;
 
-/** Joins texts that stand in several lines, one text for each stream. */
+/** Reassembles text that is split across several lines, with one buffer per stream. */
 export class FragmentBuffer {
   readonly #streams = new Map<string, { fragments: Decoded[]; size: number; read: OnJoined }>();
 
@@ -29,7 +29,7 @@ export class FragmentBuffer {
     return this.#streams.has(stream);
   }
 
-  /** @param read counts only for the first piece of a text */
+  /** @param read ignored unless this is the stream's first fragment */
   add(stream: string, fragment: Decoded, read: OnJoined): void {
     const text = this.#streams.get(stream) ?? { fragments: [], size: 0, read };
     this.#streams.set(stream, text);
@@ -37,22 +37,21 @@ export class FragmentBuffer {
     if (text.size <= MAX_VALUE_BYTES) text.fragments.push(fragment);
   }
 
-  /** Ends the text of a stream, if it has one. */
   flush(stream: string): void {
     const text = this.#streams.get(stream);
     this.#streams.delete(stream);
     text?.read(joinFragments(text.fragments), text.size > MAX_VALUE_BYTES);
   }
 
-  /** Ends all texts. A joined text can be a piece of another, which the loop then visits, too. */
+  /** Flushes all streams. If the joined text is itself a fragment of another stream, the loop flushes that stream too. */
   flushAll(): void {
     for (const stream of this.#streams.keys()) this.flush(stream);
   }
 }
 
-/** Only their bytes restore a character that is split between two pieces. */
+/** Joins raw bytes when necessary, because a multi-byte character may be split across two fragments. */
 function joinFragments(fragments: readonly Decoded[]): Decoded {
   if (fragments.every(([, encoding]) => encoding === 'utf8'))
     return [fragments.map(([text]) => text).join(''), 'utf8'];
-  return decodeText(Buffer.concat(fragments.map((fragment) => Buffer.from(...fragment))));
+  return decodeBytes(Buffer.concat(fragments.map((fragment) => Buffer.from(...fragment))));
 }

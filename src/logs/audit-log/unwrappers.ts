@@ -4,7 +4,7 @@ import {
   splitCsvRow,
   decodeCsvField,
   type Decoded,
-  decodeText,
+  decodeBytes,
   findObjectEnd,
   findStringEnd,
   tryToGoJson,
@@ -23,8 +23,8 @@ import {
 import type { Source } from './source.ts';
 
 /**
- * Takes off one wrapping, and hands the inside to `unwrapText` or `unwrapValue`, so wrappings nest in any order.
- * @returns whether it has found an event or a piece of a line; undefined to let the next unwrapper try
+ * Removes one layer of wrapping and passes the content to `unwrapString` or `unwrapValue`, so layers can nest in any order.
+ * @returns whether an event or a line fragment was found, or undefined to let the next unwrapper try
  */
 type Unwrapper<Content> = (content: Content, source: Source) => boolean | undefined;
 
@@ -36,7 +36,7 @@ const TEXT_UNWRAPPERS: readonly Unwrapper<string>[] = [
   unwrapJsonString,
   unwrapEmbeddedJson,
 ];
-/** The line as it was written comes before copies of its fields, which lose types and lists. */
+/** Unwrappers that find the original line come first, because copies of its fields lose types and arrays. */
 const RECORD_UNWRAPPERS: readonly Unwrapper<JsonObject>[] = [
   unwrapLineField,
   unwrapLokiStream,
@@ -47,19 +47,18 @@ const RECORD_UNWRAPPERS: readonly Unwrapper<JsonObject>[] = [
   unwrapAnyField,
 ];
 
-/** Collectors put records into records, but not endlessly. */
 const MAX_DEPTH = 12;
-/** Fields in which collectors keep a line as it was written. */
+/** Fields in which log collectors store the original line. */
 const LINE_FIELDS = ['_msg', 'message', 'log', 'msg', '_raw', 'line', '@message', 'MESSAGE', 'original'];
-/** Clients can write events into these fields. */
+/** Clients control these fields, so an event found inside one of them may be forged. */
 const CLIENT_CONTROLLED = /(?:request|response)object|user.?agent|ur[il]$/i;
-/** `auditID` as a field of JSON, which can stand in a string or in a table. */
+/** Matches `auditID` as a JSON key, including when it is escaped inside a string or a CSV cell. */
 const AUDIT_ID = /auditID[\\"]+ ?:/i;
 const DAMAGED = 'the audit event is damaged or cut off';
 const OMITTED_BY_JOURNALCTL = 'journalctl left out a long message, perhaps an event; add --all';
 
-/** Returns whether the text holds an event, or a piece of a line. */
-export function unwrapText(text: string, source: Source): boolean {
+/** Returns whether the text contains an event or a line fragment. */
+export function unwrapString(text: string, source: Source): boolean {
   return unwrap(TEXT_UNWRAPPERS, text, source);
 }
 
@@ -77,7 +76,7 @@ function unwrap<Content>(
   return false;
 }
 
-/** Reads an event, a record, or several of them with nothing in between. */
+/** Reads an event, a collector record, or several concatenated JSON objects. */
 export function unwrapJson(untrimmed: string, source: Source): boolean {
   const text = untrimmed.trimEnd();
   const event = tryReadEventLine(text);
@@ -91,28 +90,28 @@ export function unwrapJson(untrimmed: string, source: Source): boolean {
   const parts = text.split(/(?<=\})\s*(?=\{\s*"[\w@])/);
   if (parts.length === 1) return false;
   for (const [index, part] of parts.entries())
-    // If the beginning of the line is missing, an event in the first part can be one of a body.
+    // If the start of the line is missing, an event in the first part may come from inside a body.
     if (index === 0 && tryParse(part) === undefined) source.damaged(DAMAGED, [part, source.encoding]);
     else if (!unwrapJson(part, source)) readLeftover([part, source.encoding], source);
   return true;
 }
 
-/** Reads a part of a list: whole objects, with nothing but commas and square brackets around them. */
+/** Reads part of a JSON array: complete objects surrounded only by commas and square brackets. */
 export function unwrapItems(text: string, source: Source): boolean {
   const [start, end] = [text.indexOf('{'), text.lastIndexOf('}') + 1];
   if (start < 0 || /[^\s,[\]]/.test(text.slice(0, start) + text.slice(end))) return false;
   const items = text.slice(start, end);
-  // A single event keeps its bytes.
+  // Do not wrap a single event in an array, so that its original bytes are preserved.
   return unwrapJson(findObjectEnd(items, 0) === items.length ? items : `[${items}]`, source);
 }
 
 function unwrapValue(value: unknown, source: Source): boolean {
-  if (typeof value === 'string') return AUDIT_ID.test(value) && unwrapText(value.trim(), source);
+  if (typeof value === 'string') return AUDIT_ID.test(value) && unwrapString(value.trim(), source);
   if (Array.isArray(value)) return unwrap([unwrapList], value, source);
   return isObject(value) && unwrap(RECORD_UNWRAPPERS, value, source);
 }
 
-/** Reads a row of a CSV file from Grafana by its column of lines. After `| json`, other columns have copies of their fields. */
+/** Reads the log line column of a Grafana CSV export. After `| json`, the other columns contain only copies of its fields. */
 function unwrapGrafanaRow(text: string, source: Source): boolean | undefined {
   const { file, depth } = source;
   if (depth > 1) return undefined;
@@ -124,24 +123,22 @@ function unwrapGrafanaRow(text: string, source: Source): boolean | undefined {
       file.lineColumn = { index, separator };
   }
   const line = file.lineColumn && splitCsvRow(text, file.lineColumn.separator)[file.lineColumn.index];
-  return (line !== undefined && unwrapText(line.trim(), source)) || undefined;
+  return (line !== undefined && unwrapString(line.trim(), source)) || undefined;
 }
 
 function isLineColumn(name: string | undefined): boolean {
   return name === 'Line' || name === 'body';
 }
 
-/** Reads a line of containerd or CRI-O: time, stream, and P for a piece or F for the end of a line. */
+/** Reads a containerd or CRI-O log line: a timestamp, a stream name, and a P (partial) or F (full) tag. */
 function unwrapCriLine(text: string, source: Source): boolean | undefined {
   const [head, stream, tag] = /^\d{4}-\d\d-\d\dT\S+ (stdout|stderr) ([PF])(?::\S*)? /.exec(text) ?? [];
   if (head === undefined) return undefined;
-  return joinFragment(text.slice(head.length), tag === 'F', {
-    ...source,
-    stream: `${source.stream} ${stream}`,
-  });
+  const inner = { ...source, stream: `${source.stream} ${stream}` };
+  return joinFragment(text.slice(head.length), tag === 'F', inner);
 }
 
-/** Reads a line of k0s, which quotes what its components print. Long lines are split, and numbered by `chunk`. */
+/** Reads a k0s log line. k0s quotes the output of its components and splits long lines into numbered chunks. */
 function unwrapK0sLine(text: string, source: Source): boolean | undefined {
   const level = text.search(/ level=\w+ msg="/);
   if (level < 0) return undefined;
@@ -150,20 +147,20 @@ function unwrapK0sLine(text: string, source: Source): boolean | undefined {
   if (end < 0) return false;
   const [message, fields] = [text.slice(start + 1, end - 1), text.slice(end).trimEnd()];
   const [chunk = '', number = '1'] = / chunk=(\d+)/.exec(fields) ?? [];
-  // The pieces of a line can have different times.
+  // Leave timestamps out of the stream key, because they can differ between the chunks of one line.
   const head = text.slice(0, start).split(' ');
   const words = [...head.filter((word) => !/\d:\d\d/.test(word)), fields.replace(chunk, '')];
   const inner = { ...source, stream: [source.stream, ...words].join(' '), wrapper: 'msg' };
-  // Nothing marks the last piece, so the next line ends it.
+  // k0s does not mark the last chunk, so the start of the next line flushes the previous line.
   if (number === '1') source.file.fragments.flush(inner.stream);
-  if (chunk === '') return unwrapText(unquoteGo(message), inner);
+  if (chunk === '') return unwrapString(unquoteGo(message), inner);
   source.file.fragments.add(inner.stream, [message, source.encoding], ([whole, encoding]) =>
     readJoined([unquoteGo(whole), encoding], inner),
   );
   return true;
 }
 
-/** Reads a line of Fluent Bit's output `file`: `tag: [time, {…}]`. */
+/** Reads a line from Fluent Bit's `file` output plugin, which has the format `tag: [time, {…}]`. */
 function unwrapFluentBitLine(text: string, source: Source): boolean | undefined {
   const record = /^[^\s"{]+: \[[\d.]+, (\{.*)\]\s*$/s.exec(text)?.[1];
   return record === undefined ? undefined : unwrapJson(record, source);
@@ -174,7 +171,7 @@ function unwrapJsonString(text: string, source: Source): boolean | undefined {
   return value === undefined ? undefined : unwrapValue(value, source);
 }
 
-/** Reads JSON behind any prefix, or in a cell of a CSV file. */
+/** Reads JSON that follows an arbitrary prefix or is embedded in a CSV cell. */
 function unwrapEmbeddedJson(text: string, source: Source): boolean {
   const start = text.search(/[[{]\s*["{[]/);
   if (start < 0) {
@@ -182,11 +179,11 @@ function unwrapEmbeddedJson(text: string, source: Source): boolean {
     return false;
   }
   if (!text.startsWith('{""', start)) return unwrapJson(text.slice(start), source);
-  // In a table with a column for each field, a cell with JSON can be the name of a client.
-  return !source.file.isTable && unwrapText(decodeCsvField(text, start), source);
+  // In a table with one column per field, a cell that contains JSON may be a forged user agent.
+  return !source.file.isTable && unwrapString(decodeCsvField(text, start), source);
 }
 
-/** Reads a record that has a line, or a piece of one, in a known field. */
+/** Reads a record that stores a log line, or a fragment of a line, in a well-known field. */
 function unwrapLineField(record: JsonObject, source: Source): true | undefined {
   if (record.MESSAGE === null) {
     source.damaged(OMITTED_BY_JOURNALCTL, ['', 'utf8']);
@@ -197,34 +194,34 @@ function unwrapLineField(record: JsonObject, source: Source): true | undefined {
     const [text, encoding] = decodeLineField(record[wrapper]) ?? [];
     if (text === undefined || encoding === undefined) continue;
     const inner = { ...source, stream, wrapper, encoding };
-    // Docker ends only the last piece with a line feed, but collectors also remove it from whole lines.
+    // Docker ends only the last fragment with a newline, but collectors also strip the newline from complete lines.
     const isOpen = wrapper === 'log' && record.logtag !== 'F' && !text.endsWith('\n');
     const mayBeDocker = isOpen && 'stream' in record;
-    // CRI's tag as a field, and journald's.
+    // CRI marks a partial line with `logtag`, and journald marks it with `_LINE_BREAK`.
     const isMarked = record.logtag === 'P' || record._LINE_BREAK === 'line-max';
     const isSplit = isMarked || (mayBeDocker && hasDockerSize(text));
     if (isSplit || source.file.fragments.has(stream))
       return joinFragment(text, !isSplit && !isOpen, inner) || undefined;
-    if (unwrapText(text, inner) || (mayBeDocker && AUDIT_ID.test(text) && joinFragment(text, false, inner)))
+    if (unwrapString(text, inner) || (mayBeDocker && AUDIT_ID.test(text) && joinFragment(text, false, inner)))
       return true;
   }
   return undefined;
 }
 
-/** Docker splits after 16 KiB, and writes U+FFFD for each of up to three bytes of a split character. */
+/** Docker splits lines at 16 KiB and replaces each of up to three bytes of a split character with U+FFFD. */
 function hasDockerSize(text: string): boolean {
   const excess = Buffer.byteLength(text) - 16 * 1024;
   return excess >= 0 && excess <= 6;
 }
 
-/** Reads the lines of a stream in an answer of Loki. After `| json`, its labels are copies of their fields. */
+/** Reads the lines of a stream in a Loki query response. After `| json`, the labels contain only copies of the fields. */
 function unwrapLokiStream(record: JsonObject, source: Source): true | undefined {
   if (!isObject(record.stream)) return undefined;
   const lines = getList(record, 'values').map((entry): unknown => (Array.isArray(entry) ? entry[1] : entry));
   return unwrapValue(lines, { ...source, wrapper: 'values' }) || undefined;
 }
 
-/** Reads the column of lines in a data frame of Grafana. The column of labels has copies of their fields. */
+/** Reads the log line column of a Grafana data frame. The labels column contains only copies of the fields. */
 function unwrapGrafanaFrame(record: JsonObject, source: Source): true | undefined {
   const fields = getList(record.schema ?? record, 'fields');
   const index = fields.findIndex((field) => isLineColumn(getString(field, 'name')));
@@ -232,7 +229,7 @@ function unwrapGrafanaFrame(record: JsonObject, source: Source): true | undefine
   return unwrapValue(lines, { ...source, wrapper: 'values' }) || undefined;
 }
 
-/** Reads a hit of Elasticsearch by its document, because `fields` beside it can have only some copies. */
+/** Reads the `_source` document of an Elasticsearch hit, because the hit's `fields` may be incomplete. */
 function unwrapElasticHit(record: JsonObject, source: Source): true | undefined {
   return (
     (isObject(record._source) && unwrapValue(record._source, { ...source, wrapper: '_source' })) || undefined
@@ -249,13 +246,13 @@ function unwrapEventFields(record: JsonObject, source: Source): true | undefined
   return event && emitRestored(event, source);
 }
 
-/** Reads the first field with events, and later ones of the same shape, such as the results of other queries. Others hold copies. */
+/** Reads the first field that contains events, and later fields of the same shape (other query results). The rest are copies. */
 function unwrapAnyField(record: JsonObject, source: Source): boolean {
   const getShape = (value: unknown) =>
     isObject(value) ? Object.keys(value).sort().join() : Array.isArray(value);
   let found: ReturnType<typeof getShape> | undefined;
   for (const [field, value] of Object.entries(record)) {
-    // OpenTelemetry keeps the name of a field in `key`.
+    // OpenTelemetry stores a field's name in `key` and its content in `value`.
     if (CLIENT_CONTROLLED.test(field === 'value' ? (getString(record, 'key') ?? '') : field)) continue;
     if (found === false || (found !== undefined && getShape(value) !== found)) continue;
     if (unwrapValue(fromOpenTelemetry(value), field === 'items' ? source : { ...source, wrapper: field }))
@@ -269,18 +266,18 @@ function unwrapList(values: readonly unknown[], source: Source): boolean {
   if (missed.length === values.length) return false;
   for (const line of missed)
     if (typeof line === 'string' && AUDIT_ID.test(line)) source.damaged(DAMAGED, [line, 'utf8']);
-  // Only the names of the fields tell whether it is a damaged event. The values can be those of a client.
+  // Use only the field names to detect a damaged event, because a client may control the values.
   for (const record of missed.filter(isObject))
     readLeftover([`${Object.keys(record).join('":')}":`, 'utf8'], source, serializeRecord(record));
   return true;
 }
 
-/** Adds a piece to the line of its stream, and reads the line after its last piece. */
+/** Appends a fragment to its stream's buffer, and reads the line once the last fragment arrives. */
 function joinFragment(text: string, isLast: boolean, source: Source): boolean {
   const { fragments: pieces } = source.file;
-  // The end of the previous event is lost.
+  // A new event starts here, so any buffered event was truncated.
   if (text.startsWith('{"kind":"Event"')) pieces.flush(source.stream);
-  if (isLast && !pieces.has(source.stream)) return unwrapText(text.trim(), source);
+  if (isLast && !pieces.has(source.stream)) return unwrapString(text.trim(), source);
   pieces.add(source.stream, [text, source.encoding], (whole) => readJoined(whole, source));
   if (isLast) pieces.flush(source.stream);
   return true;
@@ -288,10 +285,10 @@ function joinFragment(text: string, isLast: boolean, source: Source): boolean {
 
 function readJoined([untrimmed, encoding]: Decoded, source: Source): void {
   const text = untrimmed.trim();
-  if (!unwrapText(text, { ...source, encoding })) readLeftover([text, encoding], source);
+  if (!unwrapString(text, { ...source, encoding })) readLeftover([text, encoding], source);
 }
 
-/** @param text the event alone */
+/** @param text the original JSON, if it contains only the event */
 function emitRestored(event: JsonObject, source: Source, text?: string): true {
   try {
     source.event({ ...restoreEvent(event), ...(text?.includes('\n') === false && { text }) }, source.wrapper);
@@ -306,19 +303,20 @@ function emitRestored(event: JsonObject, source: Source, text?: string): true {
   return true;
 }
 
-/** The last field of most events, in the middle of a line: the beginning of the event can be cut off. */
+/** Matches the last field of most events. Used to detect an event whose beginning was cut off. */
 const EVENT_TAIL = /stageTimestamp[\\"]+ ?:[\\" ]+[\w:.-]+[\\"]+(?:\}|, ?[\\"])/;
 const EVENT_START = /\{"kind":"Event","apiVersion":"audit\.k8s\.io\//g;
-/** Brackets around an item of a list. More of them would be those of a body. */
+/** Matches the few brackets that surround an array item. More brackets suggest that the event is inside a body. */
 const BEFORE_ITEM = /^(?:\{"kind":"EventList"[^[]{0,200})?[\s,[]{0,4}$/;
 const AFTER_ITEM = /^[\s,"}\]]{0,4}$/;
-/** A body can have thousands of unfinished events, and each costs a search to the end of the line. */
+/** A body can contain thousands of unterminated events, and each one costs a scan to the end of the line. */
 const MAX_DAMAGED = 3;
 
 /**
- * Reads a text that no unwrapper could open, and reports it as damaged or as another program's. Whole events in it count
- * if they are items of a list, or lines that two programs wrote at once. Other events can be in a body or a client's name.
- * @param shown the text to report, if it is another
+ * Handles text that no unwrapper recognized, and reports it as a damaged event or as another program's output. A complete event in the text
+ * is accepted only if it is an array item or comes from two interleaved writes. Any other event may have been forged in a body or a user
+ * agent.
+ * @param shown the text to report instead of `line`
  */
 export function readLeftover(line: Decoded, source: Source, shown = line): void {
   const [text, encoding] = line;
@@ -344,9 +342,9 @@ function serializeRecord(record: JsonObject): Decoded {
   return [tryToGoJson(record) ?? '', 'utf8'];
 }
 
-/** journalctl prints a text as its bytes if a character in it cannot be printed. */
+/** journalctl prints a field as an array of bytes if the field contains an unprintable character. */
 function decodeLineField(value: unknown): Decoded | undefined {
   if (typeof value === 'string') return [value, 'utf8'];
   const isBytes = Array.isArray(value) && value.every((byte) => typeof byte === 'number');
-  return isBytes ? decodeText(Buffer.from(value)) : undefined;
+  return isBytes ? decodeBytes(Buffer.from(value)) : undefined;
 }

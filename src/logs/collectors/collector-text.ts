@@ -6,9 +6,11 @@ import { renderVectorProgram } from './vector.ts';
 export const COLLECTORS = ['otel', 'vector', 'fluent-bit'] as const;
 export type Collector = (typeof COLLECTORS)[number];
 
-/** Returns the configuration that applies `policy` in a log collector. */
 export function renderCollectorConfig(policy: AuditPolicy, collector: Collector): string {
-  return { otel: renderOtelProcessors, vector: renderVectorProgram, 'fluent-bit': renderFluentBitScript }[
-    collector
-  ](policy);
+  const render = {
+    otel: renderOtelProcessors,
+    vector: renderVectorProgram,
+    'fluent-bit': renderFluentBitScript,
+  };
+  return render[collector](policy);
 }

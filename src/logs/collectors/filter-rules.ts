@@ -1,12 +1,12 @@
 import { listDecisions, trimWildcards, type Decision } from '../../policy/evaluate.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from '../../policy/types.ts';
 
-/** A field of an event, or of its `user` or `objectRef`. `target` is a resource such as `pods` or `pods/exec`. */
+/** A field of an event or of the event's `user` or `objectRef`. `target` is the resource with its subresource: `pods/exec`. */
 type Field =
   | ('verb' | 'username' | 'groups' | 'path')
   | ('apiGroup' | 'namespace' | 'resource' | 'subresource' | 'target' | 'name');
 
-/** Compares a field with a text. Only requests for resources have a field `resource`. */
+/** Compares a field with a string. The `resource` field exists only for resource requests. */
 export interface Comparison {
   relation: 'is' | 'includes' | 'startsWith' | 'exists' | 'isMissing';
   field: Field;
@@ -19,19 +19,19 @@ interface AnyCondition {
 
 export type Condition = Comparison | AnyCondition | { all: readonly Condition[] };
 
-/** The first test whose conditions all hold decides about an event. Without one, the event is dropped. */
+/** The first rule whose conditions all match decides an event. If no rule matches, the event is dropped. */
 export interface FilterRule {
   conditions: readonly Condition[];
   decision: Decision;
 }
 
-/** Converts a policy into tests that decide like `compilePolicy`. */
+/** Converts a policy to filter rules that make the same decisions as `compilePolicy`. */
 export function toFilterRules(policy: AuditPolicy): FilterRule[] {
   const { byRule } = listDecisions(policy);
   return byRule.map((decision, i) => ({ decision, conditions: buildConditions(policy.rules?.[i] ?? {}) }));
 }
 
-/** Whether a body loses its managed fields. */
+/** Whether any rule records bodies without their managed fields. */
 export function omitsManagedFields(rules: readonly FilterRule[]): boolean {
   return rules.some(({ decision }) => decision.omitManagedFields && decision.level.startsWith('Request'));
 }
@@ -59,7 +59,7 @@ function buildConditions({
   return [compare('isMissing', 'resource'), ...conditions, { any }];
 }
 
-/** An entry without conditions fits every resource. */
+/** An empty list of conditions matches every resource. */
 function buildResourceConditions({ group = '', resources = [], resourceNames }: GroupResources): Condition[] {
   const groupConditions = group === '*' ? [] : [compare('is', 'apiGroup', group)];
   if (resources.length === 0) return groupConditions;

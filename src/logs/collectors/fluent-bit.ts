@@ -16,7 +16,7 @@ const LUA: Language = {
   quote,
 };
 
-/** Writes other bytes than plain ASCII as numbers. Fluent Bit replaces `${NAME}` in a script that stands in its configuration. */
+/** Escapes non-ASCII and special bytes, including `$`, because Fluent Bit expands `${NAME}` in inline scripts. */
 function quote(text: string): string {
   const characters = [...Buffer.from(text)].map((byte) => {
     const character = String.fromCharCode(byte);
@@ -120,7 +120,7 @@ function audit_policy(tag, timestamp, record)
   return changed and 2 or 0, timestamp, record
 end`;
 
-/** Returns a script for the filter `lua`. */
+/** Renders a script for Fluent Bit's `lua` filter. */
 export function renderFluentBitScript(policy: AuditPolicy): string {
   return `${HEADER}
 
@@ -138,7 +138,7 @@ ${APPLY}
 }
 
 function renderRule({ conditions, decision: { level, omitStages, omitManagedFields } }: FilterRule): string {
-  const matches = conditions.map((one) => renderCondition(one, LUA)).join(' and ') || 'true';
+  const matches = conditions.map((term) => renderCondition(term, LUA)).join(' and ') || 'true';
   const stages = omitStages.map((stage) => `[${quote(stage)}] = true`).join(', ');
   return `  { level = ${quote(level)}, omitStages = {${stages}}, omitManagedFields = ${omitManagedFields},
     matches = function(request) return ${matches} end },

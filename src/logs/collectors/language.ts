@@ -1,22 +1,21 @@
 import type { Comparison, Condition, FilterRule } from './filter-rules.ts';
 
-/** The words of a collector's language. */
 export interface Language {
-  /** Joins conditions to one that can stand beside `or`. */
+  /** Combines conditions into a conjunction that is safe to use as an operand of `or`. */
   and: (conditions: readonly string[]) => string;
   or: string;
   compare: Readonly<Record<Comparison['relation'], (field: string, text: string) => string>>;
   quote: (text: string) => string;
 }
 
-/** Writes what a test decides. Both languages have the objects of JSON. */
+/** Renders a rule's decision as JSON, which is a valid object literal in both OTTL and VRL. */
 export function renderDecision({ decision: { level, omitStages, omitManagedFields } }: FilterRule): string {
   return JSON.stringify({ level, omitStages, omitManagedFields });
 }
 
 export function renderCondition(condition: Condition, language: Language): string {
   const renderAll = (conditions: readonly Condition[]) =>
-    conditions.map((one) => renderCondition(one, language));
+    conditions.map((term) => renderCondition(term, language));
   if ('all' in condition) return language.and(renderAll(condition.all));
   if ('any' in condition) {
     const any = renderAll(condition.any).join(` ${language.or} `);
@@ -25,7 +24,7 @@ export function renderCondition(condition: Condition, language: Language): strin
   return language.compare[condition.relation](condition.field, language.quote(condition.text));
 }
 
-/** Quotes a text. Characters that nobody sees, or that YAML forbids, are escaped. */
+/** Quotes a string, escaping invisible characters and characters that YAML does not allow. */
 export function quoteWith(escape: (hexadecimal: string) => string, special: RegExp, text: string): string {
   const escaped = text
     .toWellFormed()

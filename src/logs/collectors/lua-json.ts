@@ -1,7 +1,4 @@
-/**
- * Reads and writes JSON in Lua, since Fluent Bit has no library for it. `encode` copies every value that has not changed, so the
- * order of fields and large numbers stay.
- */
+/** Fluent Bit ships no JSON library. `encode` copies unchanged values verbatim, which preserves field order and large numbers. */
 export const LUA_JSON = String.raw`local ESCAPES = { b = "\b", f = "\f", n = "\n", r = "\r", t = "\t" }
 
 local function utf8_of(code)

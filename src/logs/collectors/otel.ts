@@ -12,12 +12,12 @@ const OTTL: Language = {
     exists: (field) => `log.cache["${field}"] != nil`,
     isMissing: (field) => `log.cache["${field}"] == nil`,
   },
-  // The collector replaces ${NAME} in its configuration, and $$ by $.
+  // The collector expands ${NAME} in its configuration, so a literal $ must be written as $$.
   quote: (text) =>
     quoteWith((code) => String.raw`\U${code.padStart(8, '0')}`, /["\\]/g, text).replaceAll('$', '$$$$'),
 };
 
-/** The functions fail for a missing field, and a statement whose condition fails is skipped. */
+/** OTTL functions fail on a missing field, and the collector skips a statement whose condition fails. */
 const PARSE_EVENT = `
 set(log.body, String(log.body)) where IsMap(log.body)
 set(log.cache, {"apiGroup": "", "namespace": "", "subresource": "", "name": "", "groups": [], "omitStages": []})
@@ -42,13 +42,13 @@ delete_key(log.cache["event"], "requestObject") where log.cache["cut"] == true a
 delete_matching_keys(log.cache["event"]["annotations"], "^patch[.]webhook[.]admission[.]k8s[.]io/") where log.cache["cut"] == true and log.cache["level"] == "Metadata" and log.cache["event"]["annotations"] != nil
 delete_key(log.cache["event"], "annotations") where log.cache["cut"] == true and log.cache["event"]["annotations"] != nil and Len(log.cache["event"]["annotations"]) == 0`;
 
-/** A `json_parser` in the receiver has copied the fields into attributes. */
+/** Also updates the attributes, because a `json_parser` in the receiver may have copied the event's fields there. */
 const WRITE_EVENT = `
 set(log.body, String(log.cache["event"])) where log.cache["cut"] == true
 delete_matching_keys(log.attributes, "^(requestObject|responseObject|annotations)$") where log.cache["cut"] == true and log.attributes["auditID"] != nil
 merge_maps(log.attributes, log.cache["event"], "upsert") where log.cache["cut"] == true and log.attributes["auditID"] != nil`;
 
-/** A patch is recorded as it was sent. */
+/** The request body of a patch keeps its managed fields, because kube-apiserver records patches verbatim. */
 const OMIT_MANAGED_FIELDS = [
   ['log.cache["event"]["responseObject"]["metadata"]', ''],
   ['log.cache["event"]["requestObject"]["metadata"]', ' and log.cache["verb"] != "patch"'],
@@ -57,23 +57,17 @@ const OMIT_MANAGED_FIELDS = [
   return `\nset(log.cache["cut"], true) ${when}\ndelete_key(${metadata}, "managedFields") ${when}`;
 });
 
-/** Returns processors in a configuration file that the collector can read beside its own. */
+/** Renders the processors as a configuration file that the collector can load alongside its main configuration. */
 export function renderOtelProcessors(policy: AuditPolicy): string {
   const rules = toFilterRules(policy);
-  const stripsManagedFields = omitsManagedFields(rules);
-  const statements = [
-    PARSE_EVENT,
-    ...rules.map(renderStatement),
-    APPLY_DECISION,
-    ...(stripsManagedFields ? OMIT_MANAGED_FIELDS : []),
-    WRITE_EVENT,
-  ];
+  const cleanup = omitsManagedFields(rules) ? OMIT_MANAGED_FIELDS : [];
+  const statements = [PARSE_EVENT, ...rules.map(renderStatement), APPLY_DECISION, ...cleanup, WRITE_EVENT];
   return `# An audit policy as processors for the OpenTelemetry Collector 0.146 or later: otelcol-k8s or otelcol-contrib.
 # Parse events after the filter: a copy that is made before it can keep what the filter removes.
 # The body of a record must be one event. A parsed one becomes text again. Other records pass unchanged.
 # An event that is shortened gets sorted fields, and its numbers above 2^53 are rounded.
 # From version 0.167 on, ParseJSON(log.body, parse_ints=true) keeps them.
-${stripsManagedFields ? '# omitManagedFields cannot be expressed for lists: their items keep managed fields.\n' : ''}\
+${cleanup.length > 0 ? '# omitManagedFields cannot be expressed for lists: their items keep managed fields.\n' : ''}\
 processors:
   transform/audit-policy:
     error_mode: ignore
@@ -90,9 +84,7 @@ processors:
 }
 
 function renderStatement(rule: FilterRule): string {
-  const when = [
-    'log.cache["level"] == nil',
-    ...rule.conditions.map((one) => renderCondition(one, OTTL)),
-  ].join(' and ');
+  const terms = rule.conditions.map((term) => renderCondition(term, OTTL));
+  const when = ['log.cache["level"] == nil', ...terms].join(' and ');
   return `\nmerge_maps(log.cache, ${renderDecision(rule)}, "upsert") where ${when}`;
 }

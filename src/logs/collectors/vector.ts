@@ -16,7 +16,7 @@ const VRL: Language = {
   quote: (text) => quoteWith((code) => `\\u{${code}}`, /["\\{}]/g, text),
 };
 
-/** Single objects, lists, and tables. A patch is recorded as it was sent. */
+/** Handles single objects, lists and tables. Patches are skipped, because kube-apiserver records them verbatim. */
 const OMIT_MANAGED_FIELDS = `
   if decision.omitManagedFields {
     if request.verb != "patch" { del(event.requestObject.metadata.managedFields) }
@@ -35,7 +35,7 @@ const OMIT_MANAGED_FIELDS = `
     }
   }`;
 
-/** Returns a program for the transform `remap`. */
+/** Renders a program for Vector's `remap` transform. */
 export function renderVectorProgram(policy: AuditPolicy): string {
   const rules = toFilterRules(policy);
   return `# An audit policy as a program for Vector's transform "remap".
@@ -78,10 +78,9 @@ ${rules.map(renderStatement).join('')}\
 `;
 }
 
-/** A chain of `else if` would take Vector seconds to compile for 100 rules. */
+/** Uses separate `if` statements, because Vector takes seconds to compile an `else if` chain of 100 rules. */
 function renderStatement(rule: FilterRule): string {
-  const when = ['decision.level == null', ...rule.conditions.map((one) => renderCondition(one, VRL))].join(
-    ' && ',
-  );
+  const terms = rule.conditions.map((term) => renderCondition(term, VRL));
+  const when = ['decision.level == null', ...terms].join(' && ');
   return `  if ${when} { decision = ${renderDecision(rule)} }\n`;
 }

@@ -7,7 +7,7 @@ import { clip, MAX_POLICIES, renderOmitted, renderName, type ReportEntry } from 
 const MAX_RESOURCES = 30;
 const MAX_VERBS = 12;
 
-/** Shows verbs and resources as a grid for each policy, with the same colours. */
+/** Renders a grid of verbs and resources for each policy. All grids share one colour scale. */
 export function renderHeatMaps(entries: readonly ReportEntry[]): Html {
   const shown = entries.slice(0, MAX_POLICIES);
   const max = Math.max(0, ...shown.flatMap(({ result }) => result.cells.map(({ written }) => written.bytes)));
@@ -58,7 +58,7 @@ function renderCell({ seen, written }: HeatCell, max: number): Html {
   </td>`;
 }
 
-/** Returns 1 to 5, where each step means ten times the bytes, or 0 if nothing is written. */
+/** Returns a level from 1 to 5 on a base-10 logarithmic scale, or 0 if nothing is written. */
 export function computeHeatLevel(bytes: number, max: number): number {
   if (!(bytes > 0) || !(max > 0)) return 0;
   return Math.min(5, Math.max(1, 5 - Math.floor(Math.log10(max / bytes))));
@@ -66,11 +66,11 @@ export function computeHeatLevel(bytes: number, max: number): number {
 
 type HeatCell = Pick<Cell, 'seen' | 'written'>;
 
-/** The cells as a table, the largest resources and verbs first. */
+/** Cells arranged as a table, with resources and verbs sorted by size in descending order. */
 interface HeatMap {
   verbs: readonly string[];
   rows: readonly { resource: string; cells: readonly HeatCell[] }[];
-  /** The rest, which does not fit: events of the log, and written bytes. */
+  /** The recorded events and written bytes of the cells that do not fit in the table. */
   left: Volume;
 }
 
@@ -79,8 +79,8 @@ export function buildHeatMap(cells: readonly Cell[]): HeatMap {
   const rows = rankByBytes(cells, ({ resource }) => resource)
     .slice(0, MAX_RESOURCES)
     .map((resource) => {
-      const own = cells.filter((cell) => cell.resource === resource);
-      return { resource, cells: verbs.map((verb) => sumCells(own.filter((cell) => cell.verb === verb))) };
+      const row = cells.filter((cell) => cell.resource === resource);
+      return { resource, cells: verbs.map((verb) => sumCells(row.filter((cell) => cell.verb === verb))) };
     });
   const [all, shown] = [sumCells(cells), sumCells(rows.flatMap((row) => row.cells))];
   return {
@@ -98,6 +98,6 @@ function sumCells(cells: readonly HeatCell[]): HeatCell {
 }
 
 function rankByBytes(cells: readonly Cell[], getName: (cell: Cell) => string): string[] {
-  const weights = [...Map.groupBy(cells, getName)].map(([name, own]) => ({ name, ...sumCells(own) }));
+  const weights = [...Map.groupBy(cells, getName)].map(([name, group]) => ({ name, ...sumCells(group) }));
   return weights.sort((a, b) => b.written.bytes - a.written.bytes || b.seen - a.seen).map(({ name }) => name);
 }

@@ -1,6 +1,6 @@
 import { printableLine } from '../../text/escape.ts';
 
-/** Text that is already HTML. Only `html` and `lines` create it, so external text is always escaped. */
+/** Text that is already HTML. Only `html` and `escapeLines` create it, so external text is always escaped. */
 export class Html {
   readonly #text: string;
 
@@ -13,20 +13,16 @@ export class Html {
   }
 }
 
-/** Values in a template. `undefined` and `false` print nothing. */
+/** A value that can be interpolated into a template. `undefined` and `false` render as nothing. */
 export type Value = Html | string | number | undefined | false | readonly Value[];
 
-/**
- * Builds HTML: `` html`<td title="${name}">${name}</td>` ``. Escapes values for text and for attributes in double
- * quotes, and makes invisible and bidirectional control characters visible.
- */
+/** A template tag that escapes values for text and double-quoted attributes, and makes invisible control characters visible. */
 export function html(parts: TemplateStringsArray, ...values: readonly Value[]): Html {
-  // The indentation of the source would be a third of the page. No element of a template preserves spaces.
+  // Strip indentation, which would make up a third of the page. No template contains whitespace-sensitive elements.
   const texts = parts.map((part) => part.replace(/\n\s+/g, '\n'));
   return new Html(texts.reduce((text, part, index) => `${text}${escapeValue(values[index - 1])}${part}`));
 }
 
-/** Escapes several lines and keeps the line breaks. */
 export function escapeLines(texts: readonly string[]): Html {
   return new Html(texts.map(escapeValue).join('\n'));
 }

@@ -6,14 +6,12 @@ import { clip, renderOmitted } from './parts.ts';
 
 const MAX_FILES = 20;
 
-/** Returns the size and the time of the log in one line. */
 export function summarizeLogSize({ recorded, fromMs, toMs }: LogSummary): string {
   const size = `${formatCount(recorded.events, 'event')}, ${formatBytes(recorded.bytes)}`;
   if (fromMs === undefined || toMs === undefined) return `${size}, without timestamps`;
   return `${size} in ${formatDuration(toMs - fromMs)}, from ${formatTime(fromMs)} to ${formatTime(toMs)}`;
 }
 
-/** Describes the files, and what could not be read. */
 export function renderLogDetails({ log, policies }: Simulation, hasOptions: boolean): Html {
   const { files, problems } = log;
   const notes = [

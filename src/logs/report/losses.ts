@@ -36,7 +36,7 @@ export function renderLosses(entries: readonly ReportEntry[], comparisons: reado
 function renderComparison(entries: readonly ReportEntry[], comparison: Comparison): Html {
   const { detections, changes: lost } = selectLosses(comparison);
   const weakened = detections.filter(isWeakened);
-  const others = detections.filter((one) => !isWeakened(one)).map(({ name }) => clip(name));
+  const others = detections.filter((change) => !isWeakened(change)).map(({ name }) => clip(name));
   const isGain = ({ kind }: Change): boolean => kind === 'more-body' || kind === 'gained';
   const gained = comparison.changes.filter(isGain);
   const routine = comparison.changes.filter((change) => !isGain(change) && !lost.includes(change));
@@ -52,15 +52,14 @@ function isWeakened({ requestsBefore, requestsAfter }: DetectionChange): boolean
   return requestsAfter < requestsBefore;
 }
 
-/** Says in one sentence what an investigation would miss. */
 export function describeLoss(entries: readonly ReportEntry[], comparison: Comparison): string {
   const before = entries[comparison.from]?.result;
-  // The log itself has no rules that count requests.
+  // Check the second entry, because the first may be the log itself, which has no rules and therefore no request counts.
   const after = entries[comparison.to]?.result;
   if (after && !hasCompletedRequests(after))
     return 'The log does not say how requests ended, so it cannot show what is lost.';
   const { detections, changes: lost } = selectLosses(comparison);
-  // A request that is missing in the log cannot be counted as lost.
+  // Requests that are missing from the log cannot be counted as lost, so the count may be a lower bound.
   const precision = choosePrecision(before !== undefined && writesMissingRequests(before), false);
   const missed =
     lost.length === 0 ? 'nothing that is in this log' : `${precision}${formatRequestCount(lost)}`;

@@ -3,7 +3,7 @@ import { html } from './html.ts';
 import { renderHtmlTable } from './parts.ts';
 import { type ReportInfo, renderDocument } from './report.ts';
 
-/** The texts of `status --minimum`. */
+/** The formatted output of `status --minimum`. */
 export interface MinimumTable {
   headline: string;
   requirements: readonly {
@@ -13,15 +13,12 @@ export interface MinimumTable {
     reason: string;
     findings: string[];
   }[];
-  /** Clusters without a policy or a log, those whose policy is not known, and those that will get another one. */
+  /** Notes on clusters that have no policy or no log, whose policy is unknown, or whose policy is about to change. */
   notes: readonly string[];
   clusters: readonly { name: string; policy: string; since: string; note: string }[];
 }
 
-/**
- * Renders the table as a page for an auditor. No list is cut, because the page is evidence.
- * @param subject names the minimum and the management cluster
- */
+/** Renders the table as an HTML page for an auditor. Lists are never truncated, because the page serves as audit evidence. */
 export function renderMinimum(content: MinimumTable, subject: string, about: ReportInfo): string {
   const requirements = renderHtmlTable('Requirements', content.requirements, [
     {

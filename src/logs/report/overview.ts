@@ -12,21 +12,18 @@ import { html, type Html } from './html.ts';
 import { describeLoss } from './losses.ts';
 import { renderOmitted, renderHtmlTable, type ReportEntry } from './parts.ts';
 
-/**
- * Answers the main question first: what is saved or, without a comparison, what is written. The sentence also says what is
- * unknown about the answer.
- */
+/** Renders the headline: the saving if there is a comparison, or else the log volume. Any caveats are part of the sentence. */
 export function renderHeadline(
   entries: readonly ReportEntry[],
   comparisons: readonly Comparison[],
-  isLogBaseline: boolean,
+  isAgainstLog: boolean,
 ): Html {
   const writesNothing = ({ to }: Comparison): boolean => !entries[to] || totalBytes(entries[to].result) === 0;
-  // A saving that is certain comes before a larger one that may be none, and a policy that writes nothing is no saving.
+  // Prefer a certain saving to a larger but uncertain one. A policy that writes nothing is ranked last.
   const [best] = comparisons.toSorted(
     (a, b) => Number(writesNothing(a)) - Number(writesNothing(b)) || b.saving.lowBytes - a.saving.lowBytes,
   );
-  if (best !== undefined) return renderSavingHeadline(best, entries, isLogBaseline);
+  if (best !== undefined) return renderSaving(best, entries, isAgainstLog);
   const last = entries.at(-1);
   const amount = html`<strong>${last && formatVolume(last.result)}</strong>`;
   return entries.length > 1
@@ -37,20 +34,16 @@ export function renderHeadline(
     : html`<h1>The log ${last?.result.perDay ? 'grows by' : 'has'} ${amount}</h1>`;
 }
 
-function renderSavingHeadline(
-  best: Comparison,
-  entries: readonly ReportEntry[],
-  isLogBaseline: boolean,
-): Html {
+function renderSaving(best: Comparison, entries: readonly ReportEntry[], isAgainstLog: boolean): Html {
   const [results, names] = [entries.map(({ result }) => result), entries.map(({ name }) => name)];
   const [from, to] = [results[best.from], results[best.to]];
   const { before, amount, after } =
-    isLogBaseline && to
+    isAgainstLog && to
       ? describeLogSaving(best, to, names[best.to] ?? '')
       : describeSaving(best, results, names);
   const cost = formatCostSaving(
     best.saving,
-    isLogBaseline ? best.saving.costPerDay : (from?.costPerDay ?? NaN) - (to?.costPerDay ?? NaN),
+    isAgainstLog ? best.saving.costPerDay : (from?.costPerDay ?? NaN) - (to?.costPerDay ?? NaN),
   );
   return html`<h1>${before}<strong>${amount}</strong>${after}</h1>
     ${cost !== undefined && !isInconclusive(best.saving) && html`<p class="lead">${cost}</p>`}
@@ -59,7 +52,6 @@ function renderSavingHeadline(
 
 const MAX_BARS = 60;
 
-/** Draws a bar for each policy. */
 export function renderBars(entries: readonly ReportEntry[]): Html {
   const shown = entries.slice(0, MAX_BARS);
   const results = shown.map(({ result }) => result);
@@ -97,23 +89,21 @@ export function renderBars(entries: readonly ReportEntry[]): Html {
     </ul>`;
 }
 
-/** Explains a colour. */
 export function renderLegendKey(kind: string, text: string): Html {
   return html`<li>
     <svg class="key" aria-hidden="true"><rect class="${kind}" width="100%" height="100%" /></svg> ${text}
   </li>`;
 }
 
-/** By the day if the log has timestamps, otherwise for the whole log. */
+/** Formats the daily volume, or the total volume if the log has no timestamps. */
 function formatVolume(result: PolicyResult): string {
   const amount = `${getPolicyPrecision(result)}${formatBytes(result.perDay?.bytes ?? totalBytes(result))}`;
   return result.perDay === undefined ? amount : `${amount} per day`;
 }
 
-/** The width of an open end, in percent. */
 const OPEN_END_PERCENT = 6;
 
-/** Draws the counted part, the estimated part, and an open end if the log lacks something. */
+/** Draws the measured part, the estimated part and, if the figure is a lower bound, an open end. */
 export function renderBar(
   result: Pick<PolicyResult, 'written' | 'estimated'>,
   max: number,

@@ -4,7 +4,7 @@ import { printableLine } from '../../text/escape.ts';
 import { formatCount } from '../../text/format.ts';
 import { html, type Html, type Value } from './html.ts';
 
-/** Policies with a chart and details. The others have a bar. */
+/** The number of policies that get charts and details. The remaining policies get only a bar. */
 export const MAX_POLICIES = 6;
 
 /** A policy, or the log as it was recorded. */
@@ -13,7 +13,7 @@ export interface ReportEntry {
   result: PolicyResult;
 }
 
-/** Returns the policies. A single policy is shown beside the log, because one bar alone says nothing. */
+/** Lists the entries to report on. A single policy is shown next to the log, so that there is a baseline to compare with. */
 export function listReportEntries({ log, policies }: Simulation): ReportEntry[] {
   const names = listPolicyNames(policies);
   const entries = policies.map((result, index) => ({ name: names[index] ?? '', result }));
@@ -22,7 +22,7 @@ export function listReportEntries({ log, policies }: Simulation): ReportEntry[] 
     : [{ name: 'the log as recorded', result: toPolicyResult(log) }, ...entries];
 }
 
-/** Describes the log as the result of a policy that writes all of it. */
+/** Represents the log as the result of a policy that writes every recorded event. */
 function toPolicyResult(log: LogSummary): PolicyResult {
   const levels = { None: 0, Metadata: 0, Request: 0, RequestResponse: 0 };
   return {
@@ -33,21 +33,15 @@ function toPolicyResult(log: LogSummary): PolicyResult {
     unknownBodies: 0,
     usualBodies: 0,
     rules: [],
-    cells: log.activities.map(({ seen, ...singular }) => ({
-      ...singular,
-      seen: seen.events,
-      written: seen,
-      levels,
-    })),
+    cells: log.activities.map(({ seen, ...rest }) => ({ ...rest, seen: seen.events, written: seen, levels })),
   };
 }
 
-/** Returns short names of the policies. */
 export function listPolicyNames(policies: readonly PolicyResult[]): string[] {
   return shortenTitles(policies.map(({ title }) => title)).map((name) => clip(name, 60));
 }
 
-/** Shortens a name to one line of visible characters. */
+/** Truncates a name to a single line of printable characters. */
 export function clip(text: string, max = 100): string {
   if (text === '') return '(empty)';
   const line = printableLine(text.slice(0, max + 1));
@@ -55,22 +49,20 @@ export function clip(text: string, max = 100): string {
   return line.length <= max ? line : `${line.slice(0, max - 1).replace(/[\ud800-\udbff]$/, '')}…`;
 }
 
-/** Shorter names fit on a line of a phone. */
+/** Names shorter than this fit on one line on a phone. */
 const MIN_BREAKABLE_LENGTH = 30;
 
-/** Shortens a name like `clip`. A long one breaks after punctuation, so that no line ends inside a word. */
+/** Truncates a name like `clip`, and lets long names wrap after punctuation rather than in the middle of a word. */
 export function renderName(text: string, max?: number): Value {
   const name = clip(text, max);
   if (name.length < MIN_BREAKABLE_LENGTH) return name;
   return name.split(/(?<=[.:/@=])(?=\w)/).map((part, at) => (at === 0 ? part : html`<wbr />${part}`));
 }
 
-/** Returns `and 12 more rules`, so that a cut list is not taken for the whole. */
+/** Renders a note such as `and 12 more rules`, so that readers do not mistake a truncated list for a complete one. */
 export function renderOmitted(omitted: number, singular: string, plural?: string): Html | false {
-  return (
-    omitted > 0 &&
-    html`<p class="note">and ${formatCount(omitted, singular, plural).replace(' ', ' more ')}</p>`
-  );
+  if (omitted <= 0) return false;
+  return html`<p class="note">and ${formatCount(omitted, singular, plural).replace(' ', ' more ')}</p>`;
 }
 
 export interface Column<T> {
@@ -79,7 +71,7 @@ export interface Column<T> {
   isNumber?: boolean;
 }
 
-/** Builds a table. The first column names the row. On a phone, each cell shows the title of its column. */
+/** Renders a table whose first column is the row header. On a phone, each cell also shows its column title. */
 export function renderHtmlTable<T>(
   caption: string,
   rows: readonly T[],

@@ -2,10 +2,7 @@ import type { Answer } from '../../analysis/lint/questions.ts';
 import { describeRequest } from '../../analysis/request-space/describe.ts';
 import { html, type Html, type Value } from './html.ts';
 
-/**
- * Says whether a policy tells who read a secret, opened a shell and changed permissions, each with the rule that decides.
- * @param renderRule returns the name of a rule, or a link to it
- */
+/** Renders whether a policy records secret reads, shell sessions and permission changes, with the deciding rule for each. */
 export function renderQuestions(
   answers: readonly Answer[],
   renderRule: (rule: number) => Value,
@@ -13,7 +10,7 @@ export function renderQuestions(
 ): Html {
   return html`<p>${subject} tells</p>
     <ul class="questions">
-      ${answers.map((one) => html`<li>${one.question}: <b>${one.answer}</b>${renderReason(one, renderRule)}</li>`)}
+      ${answers.map((item) => html`<li>${item.question}: <b>${item.answer}</b>${renderReason(item, renderRule)}</li>`)}
     </ul>`;
 }
 

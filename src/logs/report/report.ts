@@ -18,57 +18,46 @@ import { renderTimelines } from './timeline.ts';
 export type { PolicyText };
 
 export interface ReportInfo {
-  /** Name and version: `audit-policy-operator 0.1.0`. */
+  /** The program's name and version, such as `audit-policy-operator 0.1.0`. */
   program: string;
-  /** Creation time in milliseconds since 1970. */
   atMs: number;
 }
 
 /**
- * Renders a simulation as a self-contained HTML file without scripts. The same input gives the same bytes.
+ * Renders a simulation as a self-contained HTML file without scripts. The output is deterministic.
  *
- * Names from the log cannot become markup: `html` escapes them, and the Content-Security-Policy allows nothing but
- * the known style.
- * @param texts one for each policy of the simulation, in the same order
- * @throws RangeError if their number differs
+ * Names from the log cannot inject markup: `html` escapes them, and the Content-Security-Policy allows only the built-in stylesheet.
+ * @param texts the source of each simulated policy, in the same order
+ * @throws RangeError if there is not exactly one text per policy
  */
-export function renderReport(
-  simulation: Simulation,
-  texts: readonly PolicyText[],
-  about: ReportInfo,
-): string {
+export function renderReport(simulation: Simulation, texts: readonly PolicyText[], info: ReportInfo): string {
   const { header, sections } = renderReportParts(simulation, texts);
   const { answers, ruleLines = [] } = texts.at(-1) ?? {};
-  const questions =
-    answers &&
-    renderQuestions(
-      answers,
-      (rule) => formatRule(rule, ruleLines[rule]),
-      listPolicyNames(simulation.policies).at(-1),
-    );
+  const subject = listPolicyNames(simulation.policies).at(-1);
+  const questions = answers && renderQuestions(answers, (rule) => formatRule(rule, ruleLines[rule]), subject);
   const body = html`<header>${questions}${header}</header>
     <main>${sections}</main>
     <footer class="note">
-      Made ${formatTime(about.atMs)} by ${about.program}. It has names from the log: treat it like the log.
+      Made ${formatTime(info.atMs)} by ${info.program}. It has names from the log: treat it like the log.
     </footer>`;
   return renderDocument('Audit policy simulation', body);
 }
 
 interface ReportOptions {
-  /** Whether notes may name the options of `simulate`. Default: true. */
+  /** Whether notes may mention the command-line options of `simulate`. Defaults to true. */
   hasOptions?: boolean;
-  /** Stands in place of the headline. */
+  /** Replaces the default headline. */
   lead?: Html | undefined;
 }
 
-/** Returns the content of the report, for a page that has its own frame. */
+/** Renders the report's header and sections for embedding in another page. */
 export function renderReportParts(
   simulation: Simulation,
   texts: readonly PolicyText[],
   { hasOptions = true, lead }: ReportOptions = {},
 ): { header: Html; sections: Html } {
   const { log, policies, logComparison } = simulation;
-  // A single policy is the second writer, after the log.
+  // With a single policy, entry 0 is the log and entry 1 is the policy.
   const comparisons = logComparison ? [{ ...logComparison, from: 0, to: 1 }] : simulation.comparisons;
   if (texts.length !== policies.length)
     throw new RangeError(`${policies.length} policies were simulated, but there are ${texts.length} texts`);
@@ -82,7 +71,7 @@ export function renderReportParts(
     ['log', 'The log', renderLogDetails(simulation, hasOptions)],
   ];
   const shown = sections.filter((section) => section !== false);
-  const hasDailyFigures = [log.keep, log.costPerDay, log.retentionDays].some((one) => one !== undefined);
+  const hasDailyFigures = (log.keep ?? log.costPerDay ?? log.retentionDays) !== undefined;
   const header = html`<p class="note">Audit log: ${summarizeLogSize(log)}</p>
     ${lead ?? renderHeadline(entries, comparisons, logComparison !== undefined)}
     ${listDailyCaveats(log, hasOptions).map((text) => html`<p class="note">${text}</p>`)}
@@ -102,7 +91,7 @@ export function renderReportParts(
   return { header, sections: html`${overview} ${others}` };
 }
 
-/** Puts a body into a file that has the style, and allows nothing else. */
+/** Wraps a body in an HTML document whose Content-Security-Policy allows only the built-in stylesheet. */
 export function renderDocument(title: string, body: Html): string {
   const hash = createHash('sha256').update(STYLE).digest('base64');
   const policy = `default-src 'none'; style-src 'sha256-${hash}'; base-uri 'none'; form-action 'none'`;

@@ -8,7 +8,7 @@ import { formatBytes, formatCount, formatNumber, formatShare } from '../../text/
 import { html, type Html, type Value } from './html.ts';
 import { clip, MAX_POLICIES, renderOmitted, listPolicyNames, renderName, renderHtmlTable } from './parts.ts';
 
-/** People come first. */
+/** The key order is the display order, with human users first. */
 export const REQUESTER_TITLES: Readonly<Record<Requester, string>> = {
   person: 'People',
   unauthenticated: 'Not authenticated',
@@ -17,31 +17,31 @@ export const REQUESTER_TITLES: Readonly<Record<Requester, string>> = {
   'control-plane': 'Control plane',
 };
 
-/** An account with this share is listed even if each of its activities is too small for the list. */
+/** An account with at least this share of the log is listed even if each of its activities is too small to be listed. */
 const MIN_LISTED_SHARE = 0.01;
 
 /**
- * Lists who did what, the largest accounts first. Every name is outside of `details`, because not every browser searches in closed ones: a name
- * that the search does not find looks like an alibi.
+ * Lists who did what, largest accounts first. Account names stay visible when `details` elements are closed, because some browsers do not
+ * search closed elements, and a reader could wrongly conclude that an account did nothing.
  */
 export function renderRequesters({ log, policies }: Simulation): Html {
   const { activities, otherActivities: rest } = limitActivities(log.activities);
   const listed = new Set(activities);
-  // The sums of an account include the activities that the list has no room for.
+  // An account's totals include the activities that were left out of the list.
   const groups = Map.groupBy(log.activities, ({ requester }) => requester);
   const named = activities.filter(({ who }) => who !== OTHER);
   const missing = log.recorded.events - sumVolumes(named.map(({ seen }) => seen)).events;
   const describeOmission = createOmissionLookup(policies);
   return html`${Object.entries(REQUESTER_TITLES).map(([requester, title]) => {
     const accounts = [...Map.groupBy(groups.get(requester as Requester) ?? [], formatActor).values()]
-      .map((all) => ({ ...toActivityGroup(all), rows: all.filter((one) => listed.has(one)) }))
+      .map((all) => ({ ...toActivityGroup(all), rows: all.filter((activity) => listed.has(activity)) }))
       .filter(({ rows, seen }) => rows.length > 0 || seen.bytes >= log.recorded.bytes * MIN_LISTED_SHARE)
       .sort((a, b) => b.seen.bytes - a.seen.bytes);
     const isOpen = requester === 'person';
     return (
       accounts.length > 0 &&
       html`<h3>${title}</h3>
-        ${accounts.map((one) => renderAccount(one, log.recorded, isOpen, describeOmission))}`
+        ${accounts.map((account) => renderAccount(account, log.recorded, isOpen, describeOmission))}`
     );
   })}
   ${rest && html`<p class="note">and ${formatCount(rest.rows, 'more row')}, ${formatCount(rest.seen.events, 'event')}</p>`}
@@ -81,7 +81,7 @@ function renderAccount(
 
 function renderPreview(activities: readonly Activity[]): Value {
   return [
-    activities.slice(0, 3).map((one, at) => [at > 0 && ', ', renderRequest(one)]),
+    activities.slice(0, 3).map((activity, at) => [at > 0 && ', ', renderRequest(activity)]),
     activities.length > 3 && `, and ${activities.length - 3} more`,
   ];
 }
@@ -91,13 +91,16 @@ function renderRequest(activity: Activity): Value {
   return [clip(activity.verb, 24), ' ', renderName(activity.resource), failures && renderName(failures, 200)];
 }
 
-/** Returns a function that names the policies that write nothing of an activity. */
+/** Returns a function that lists the policies that record none of an activity's events. */
 function createOmissionLookup(policies: readonly PolicyResult[]): (activity: Activity) => string {
-  const toKey = (one: Activity): string => JSON.stringify([formatActor(one), one.verb, one.resource]);
+  const toKey = (activity: Activity): string =>
+    JSON.stringify([formatActor(activity), activity.verb, activity.resource]);
   const names = listPolicyNames(policies);
   const written = policies
     .slice(0, MAX_POLICIES)
-    .map(({ activities }) => new Map(activities.map((one) => [toKey(one), one.written.events])));
+    .map(
+      ({ activities }) => new Map(activities.map((activity) => [toKey(activity), activity.written.events])),
+    );
   return (activity) => {
     const omitting = names.filter((_, index) => written[index]?.get(toKey(activity)) === 0);
     return omitting.length > 0 ? `not recorded by ${omitting.join(', ')}` : '';

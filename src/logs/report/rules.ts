@@ -12,28 +12,25 @@ import { renderBar } from './overview.ts';
 import { clip, MAX_POLICIES, renderOmitted, listPolicyNames, renderName } from './parts.ts';
 import { extractRuleSources } from './rule-source.ts';
 
-/** A policy after reading and linting. */
 export interface PolicyText {
-  /** The content of the policy file. */
   text: string;
-  /** The line of each rule, from 1; undefined if unknown. */
+  /** The 1-based line number of each rule, or undefined if unknown. */
   ruleLines: readonly (number | undefined)[];
   findings: readonly Finding[];
-  /** Ids of lint rules that reached the work limit. */
+  /** IDs of the lint rules that reached the work limit. */
   undecided?: readonly string[];
-  /** Number of findings that comments suppress. */
+  /** The number of findings that are suppressed by comments. */
   ignored?: number;
-  /** The report opens with those of the last policy. */
+  /** Answers to the standard investigation questions. The report opens with the answers for the last policy. */
   answers?: readonly Answer[] | undefined;
 }
 
 const MAX_RULES = 100;
 const MAX_FINDINGS = 100;
-/** The section on the log says once how to name that policy. */
+/** Does not mention `--recorded-with`, because the report's log section already does. */
 const LOWER_BOUNDS =
   'The log is missing the requests that its own policy omitted, so the figures are lower bounds.';
 
-/** Lists the rules of each policy with their source and the findings of lint. */
 export function renderRules(
   policies: readonly PolicyResult[],
   texts: readonly PolicyText[],
@@ -49,7 +46,7 @@ export function renderRules(
   ${renderOmitted(policies.length - shown.length, 'policy', 'policies')}`;
 }
 
-/** Keeps the order of the policy. If it is long, only the largest rules are shown. */
+/** Renders the rules in policy order. For a long policy, only the largest rules are shown. */
 function renderRuleList(policy: PolicyResult | undefined, about: PolicyText, names: ActivityLabels): Html {
   const { rules: all = [], activities = [] } = policy ?? {};
   const mostly = describeRules(names, activities);

@@ -1,6 +1,6 @@
 const css = String.raw;
 
-/** Text keeps a contrast of 4.5 in both modes; a test computes it. Machines are blue and grey, people are orange. */
+/** Text has a contrast ratio of at least 4.5 in both colour schemes (a test checks this). Machines are blue or grey, humans orange. */
 export const STYLE = css`
   :root {
     color-scheme: light dark;

@@ -9,7 +9,7 @@ import { REQUESTER_TITLES } from './requesters.ts';
 
 const ORDER = Object.keys(REQUESTER_TITLES) as readonly Requester[];
 
-/** Draws the output over time, stacked by requester, with the largest activities. All policies use the same scale. */
+/** Charts each policy's output over time, stacked by requester, and lists its largest activities. All charts share one scale. */
 export function renderTimelines(entries: readonly ReportEntry[], names: ActivityLabels): Html {
   const max = Math.max(0, ...entries.flatMap(({ result }) => result.timeline.bytes));
   return html`${max === 0 && html`<p class="note">The events have no timestamps, so the page cannot show a day.</p>`}
@@ -60,16 +60,16 @@ function renderChart({ name, result }: ReportEntry, max: number): Html {
     </p>
     <ul class="legend">
       ${ORDER.map((requester) => {
-        const own = sum(byRequester[requester]);
+        const total = sum(byRequester[requester]);
         return (
-          own > 0 &&
-          renderLegendKey(requester, `${REQUESTER_TITLES[requester]} ${formatShare(own, sum(bytes))}`)
+          total > 0 &&
+          renderLegendKey(requester, `${REQUESTER_TITLES[requester]} ${formatShare(total, sum(bytes))}`)
         );
       })}
     </ul>`;
 }
 
-/** Draws each requester as one path, on top of the ones before. */
+/** Draws one SVG path per requester, stacked on top of the previous paths. */
 export function renderLayers({ bytes, byRequester }: Timeline, max: number): Html[] {
   const stacked = bytes.map(() => 0);
   return ORDER.map((requester) => {

@@ -3,7 +3,7 @@ import { REQUEST, REQUEST_RESPONSE } from '../model/outcome.ts';
 import type { Sums } from '../model/recorded-event.ts';
 import type { Row } from '../model/row.ts';
 
-/** Sizes of bodies of one kind of request. They are the basis for estimating bodies that were not recorded. */
+/** Statistics on the body sizes of one kind of request, used to estimate bodies that were not recorded. */
 export interface Moments {
   count: number;
   sum: number;
@@ -13,14 +13,13 @@ export interface Moments {
 interface BodySample {
   request: Moments;
   response: Moments;
-  /** The same bodies without managed fields. */
   requestWithoutManagedFields: Moments;
   responseWithoutManagedFields: Moments;
 }
 
 export type Samples = Map<string, BodySample>;
 
-/** A cluster has a few hundred kinds of requests. */
+/** A typical cluster has only a few hundred kinds of requests. */
 const MAX_KINDS = 5000;
 
 export function createMoments(): Moments {
@@ -33,7 +32,7 @@ export function addMoment(moments: Moments, value: number): void {
   moments.sumOfSquares += value * value;
 }
 
-/** @returns undefined if there are too many kinds */
+/** Returns the sample for a kind, creating it if necessary. Returns undefined if there are already too many kinds. */
 export function ensureSample(samples: Samples, kind: string): BodySample | undefined {
   let sample = samples.get(kind);
   if (sample === undefined && samples.size < MAX_KINDS) {
@@ -48,7 +47,6 @@ export function ensureSample(samples: Samples, kind: string): BodySample | undef
   return sample;
 }
 
-/** Adds the bodies of one event of a row. */
 export function addBodies(samples: Samples, { kind, isEnd, level, isTruncated }: Row, sizes: Sums): void {
   const sample = isEnd && level >= REQUEST && !isTruncated ? ensureSample(samples, kind) : undefined;
   if (sample === undefined) return;
@@ -63,13 +61,7 @@ export function mergeSamples(into: Samples, from: Samples): void {
   for (const [kind, sample] of from) {
     const known = ensureSample(into, kind);
     if (known === undefined) continue;
-    for (const part of [
-      'request',
-      'response',
-      'requestWithoutManagedFields',
-      'responseWithoutManagedFields',
-    ] as const)
-      mergeMoments(known[part], sample[part]);
+    for (const part of Object.keys(sample) as (keyof BodySample)[]) mergeMoments(known[part], sample[part]);
   }
 }
 
@@ -79,36 +71,34 @@ function mergeMoments(into: Moments, from: Moments): void {
   into.sumOfSquares += from.sumOfSquares;
 }
 
-/** @returns undefined if there is no sample */
 export function computeMean({ count, sum }: Moments): number | undefined {
   return count === 0 ? undefined : sum / count;
 }
 
-/** The estimated sum of many values, and its variance. */
 interface Projection {
   sum: number;
   variance: number;
 }
 
-/** Fewer samples do not show how much the sizes vary. */
+/** With fewer samples than this, the variance cannot be estimated reliably. */
 const MIN_SAMPLES = 5;
 
-/** @returns undefined if there are too few samples */
+/** Estimates the total size of `missing` bodies. Returns undefined if there are too few samples. */
 export function projectSum({ count, sum, sumOfSquares }: Moments, missing: number): Projection | undefined {
   if (count < MIN_SAMPLES) return undefined;
   const mean = sum / count;
   const variance = Math.max(0, (sumOfSquares - count * mean * mean) / (count - 1));
-  // The variance of the values plus that of their mean, widened because few samples give a poor variance.
+  // Add the variance of the values to the variance of their mean, then widen the result to allow for a small sample.
   const uncertainty = missing * variance + (missing * missing * variance) / count;
   return { sum: missing * mean, variance: uncertainty * computeVarianceFactor(count) };
 }
 
-/** Approximates the square of Student's t at 95 %, relative to many samples: 2.0 for five samples, 1.3 for ten. */
+/** Approximates the squared ratio of Student's t to the normal quantile at 95%: 2.0 for five samples, 1.3 for ten. */
 function computeVarianceFactor(count: number): number {
   return (1 + 1.68 / (count - 1)) ** 2;
 }
 
-/** Returns half the width of the 95 % interval of a sum with many parts. */
+/** Returns the half-width of the 95% confidence interval for a sum of many values. */
 export function computeMargin(variance: number): number {
   return 1.96 * Math.sqrt(variance);
 }

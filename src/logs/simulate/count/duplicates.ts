@@ -1,24 +1,17 @@
 import type { Identity } from '../model/recorded-event.ts';
 
-/** Number of slots in a generation. At half of them it is full, and the older generation is cleared. */
+/** The number of slots per generation. When half of them are in use, the older generation is discarded. */
 const SLOTS = 1 << 22;
 
 /** Smaller logs use a Map, because allocating a HashTable triggers a full garbage collection. */
 const MAX_MAP_SIZE = 4096;
 
-/**
- * Remembers the last 2 to 4 million events, so that duplicates are not counted. Duplicates occur because rotated log
- * files overlap, and because a webhook batch can be sent twice.
- */
+/** Remembers the last 2 to 4 million events to detect duplicates, which come from overlapping files and resent webhook batches. */
 export class SeenEvents {
   readonly #map = new Map<string, [Identity, source: number]>();
   #table: HashTable | undefined;
 
-  /**
-   * Adds an event.
-   * @param source a number below 256 that says where it is from
-   * @returns the source that had it first; undefined if it is no duplicate
-   */
+  /** Records an event under a `source` ID below 256. For a duplicate, returns the ID of the source that contained it first. */
   add({ high, low }: Identity, source = 0): number | undefined {
     if (this.#table !== undefined) return this.#table.add(high, low, source);
     const key = `${high}/${low}`;
@@ -34,7 +27,7 @@ export class SeenEvents {
   }
 }
 
-/** Takes 40 MiB. It stores 54-bit hashes: among 10 million events, one run in several hundred mistakes one event for another. */
+/** Stores 54-bit hashes in 40 MiB. With 10 million events, about one run in several hundred has a hash collision. */
 class HashTable {
   #younger = createGeneration();
   #older = createGeneration();
@@ -57,7 +50,7 @@ function createGeneration(): { tags: Int32Array; sources: Uint8Array } {
   return { tags: new Int32Array(SLOTS), sources: new Uint8Array(SLOTS) };
 }
 
-/** Returns the slot that has the tag, or else the free one where it belongs. */
+/** Returns the slot that holds the tag, or the free slot where the tag should be inserted. */
 function findSlot(table: Int32Array, hash: number, tag: number): number {
   let slot = hash & (SLOTS - 1);
   while (table[slot] !== 0 && table[slot] !== tag) slot = (slot + 1) & (SLOTS - 1);

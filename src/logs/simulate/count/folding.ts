@@ -7,10 +7,10 @@ import { STAGES, type AuditPolicy, type PolicyRule } from '../../../policy/types
 import { NODE_PREFIX, OTHER } from '../model/actors.ts';
 import { BUILT_IN_CONTROLLERS } from '../model/controllers.ts';
 import type { RowKey } from '../model/row.ts';
-import { clip, mapRequest, MAX_ATTRIBUTE_LENGTH } from '../model/strings.ts';
+import { clip, mapRequest, MAX_VALUE_LENGTH } from '../model/strings.ts';
 
 /**
- * The names that a full table can give up.
+ * The categories of names that a full table can fold, that is, replace with a placeholder.
  * - `objects`: names of objects, namespaces and nodes
  * - `accounts`: users and groups
  * - `kinds`: verbs, resources and URLs
@@ -33,23 +33,16 @@ function listReferencedNames(rules: readonly PolicyRule[]): Record<Fold, string[
       ...all('nonResourceURLs'),
       ...entries.flatMap(({ group = '', resources = [] }) => [
         group,
-        ...resources.flatMap((one) => one.split('/')),
+        ...resources.flatMap((name) => name.split('/')),
       ]),
     ],
   };
 }
 
-/** Returns rules with the names that every result depends on: those of evidence, and of Falco's detections. */
+/** Returns rules that reference the names needed to classify security-relevant requests and to evaluate Falco detections. */
 function listBuiltInRules(): PolicyRule[] {
-  const {
-    dropHealthChecks: health,
-    dropInternalTraffic: internalTraffic,
-    recordCredentials: credentials,
-    recordRemoteAccess: remoteAccess,
-    recordRbacChanges: permissionChanges,
-    recordApiExtensions: extensions,
-  } = parts;
-  const presets = [health(), credentials(), remoteAccess(), permissionChanges(), extensions()];
+  const { recordCredentials, recordRemoteAccess, recordRbacChanges, recordApiExtensions } = parts;
+  const sensitive = [recordCredentials(), recordRemoteAccess(), recordRbacChanges(), recordApiExtensions()];
   const detections = FALCO_DETECTIONS.flatMap(({ requests }) => requests).map((filter) => {
     const { resource, subresource, group } = findResource(filter.resource ?? '');
     const listNames = (field: 'users' | 'namespaces' | 'names'): string[] => [
@@ -66,16 +59,16 @@ function listBuiltInRules(): PolicyRule[] {
   });
   const verbs = [...READS, 'create', 'update', 'patch', 'delete', 'deletecollection'];
   return [
-    ...[...presets, ...internalTraffic()].map(({ rule }) => rule),
+    ...[parts.dropHealthChecks(), ...sensitive, ...parts.dropInternalTraffic()].map(({ rule }) => rule),
     ...detections,
     { level: '', verbs, users: [...BUILT_IN_CONTROLLERS], resources: [{ resources: ['pods/eviction'] }] },
   ];
 }
 
-/** Replaces the names in a key by `OTHER`, except those that rules ask for. These rules then decide as before. */
+/** Replaces the names in a row key with `OTHER` unless a rule references them, so that those rules' decisions do not change. */
 export class Folding {
   readonly #referenced: Record<Fold, ReadonlySet<string>>;
-  /** The prefixes of URLs, the longest first. */
+  /** The URL prefixes that rules reference, longest first. */
   readonly #prefixes: readonly string[];
 
   constructor(policies: readonly AuditPolicy[]) {
@@ -89,12 +82,11 @@ export class Folding {
       .sort((a, b) => b.length - a.length);
   }
 
-  /** Whether a policy decides about keys with these folds as it does about the events. */
+  /** Whether a policy makes the same decisions for the folded keys as for the original events. */
   preserves({ rules = [] }: AuditPolicy, folds: ReadonlySet<Fold>): boolean {
     return (Object.entries(listReferencedNames(rules)) as [Fold, string[]][]).every(([fold, names]) =>
       names.every(
-        (name) =>
-          this.#referenced[fold].has(name) || (!folds.has(fold) && name.length < MAX_ATTRIBUTE_LENGTH),
+        (name) => this.#referenced[fold].has(name) || (!folds.has(fold) && name.length < MAX_VALUE_LENGTH),
       ),
     );
   }
@@ -110,7 +102,6 @@ export class Folding {
     return { ...key, request };
   }
 
-  /** @param preserved users that keep their names */
   foldAccounts(key: RowKey, preserved: ReadonlySet<string | null>): RowKey {
     const { user, groups } = key.request;
     const isNode = user?.startsWith(NODE_PREFIX) === true;
@@ -138,11 +129,11 @@ export class Folding {
     return { ...key, request, stage, status: key.status >= 100 && key.status < 600 ? key.status | 0 : 0 };
   }
 
-  /** Cuts very long names, which would fill the memory. */
+  /** Truncates very long names to bound memory use. */
   clipNames(key: RowKey): RowKey {
     const isReferenced = (text: string): boolean =>
       Object.values(this.#referenced).some((names) => names.has(text));
-    const cut = (text: string): string => (isReferenced(text) ? text : clip(text, MAX_ATTRIBUTE_LENGTH));
+    const cut = (text: string): string => (isReferenced(text) ? text : clip(text, MAX_VALUE_LENGTH));
     const { request, stage, impersonatedUser, person } = key;
     return {
       ...key,
@@ -153,10 +144,7 @@ export class Folding {
     };
   }
 
-  /**
-   * An empty name stays, because it stands for the cluster scope or a collection.
-   * @param prefix stays if the name has it, because rules or detections ask for it
-   */
+  /** Preserves an empty name, which denotes cluster scope or a collection, and `prefix`, which rules or detections match on. */
   #foldName(fold: Fold, name: string, prefix = ''): string {
     if (name === '' || this.#referenced[fold].has(name)) return name;
     return name.startsWith(prefix) ? prefix + OTHER : OTHER;

@@ -1,15 +1,14 @@
-/** One API server writes its events out of order by milliseconds, and a webhook by the 30 seconds of a batch. */
+/** Events from a single API server can be out of order by milliseconds, or by up to 30 seconds with webhook batching. */
 const MIN_JUMP_MS = 60_000;
-/** Fewer events say nothing about a server. */
+/** A run with fewer events is too short to identify an API server. */
 const MIN_RUN_EVENTS = 10;
-/** A file with more runs is an export that is not sorted by time. */
+/** A file with more runs than this is an export that is not sorted by time. */
 const MAX_RUNS = 100;
-/** An overlap must be so many times as long as the pauses of both runs. Otherwise one run only fills a pause of the other. */
+/** An overlap must be this many times the longest pause in either run. Otherwise, one run may just fill a pause in the other. */
 const MIN_OVERLAP_PAUSES = 3;
 
-/** Consecutive events between which time does not jump back. */
+/** A sequence of consecutive events whose timestamps do not jump backwards. */
 interface Run {
-  /** The line of the first event. */
   line: number;
   events: number;
   fromMs: number;
@@ -19,8 +18,8 @@ interface Run {
 }
 
 /**
- * Detects a file that has the logs of several API servers, one after the other. A jump back in time is not enough: a batch
- * can arrive late, and rotated files can be joined in any order. Two runs must also cover the same time.
+ * Detects a file that concatenates the logs of several API servers. A backward jump in time is not enough, because a batch can arrive late
+ * and rotated files can be concatenated in any order. Two runs must also overlap in time.
  */
 export class JoinedLogs {
   readonly #runs: Run[] = [];
@@ -42,7 +41,7 @@ export class JoinedLogs {
     run.lastMs = timeMs;
   }
 
-  /** Returns the line at which the log of a second API server begins; undefined if there is no sign of one. */
+  /** Returns the line at which a second API server's log starts, or undefined if the file appears to come from one server. */
   findSecondLog(): number | undefined {
     if (this.#runs.length > MAX_RUNS) return undefined;
     const runs = this.#runs.filter(({ events }) => events >= MIN_RUN_EVENTS);
@@ -55,7 +54,7 @@ function areConcurrent(a: Run, b: Run): boolean {
   return (
     overlapMs >= MIN_JUMP_MS &&
     overlapMs >= MIN_OVERLAP_PAUSES * Math.max(a.longestPauseMs, b.longestPauseMs) &&
-    // A clock that is set back repeats only a small part of the time.
+    // A clock that was set back repeats only a small part of the time range.
     overlapMs * 2 >= Math.min(a.toMs - a.fromMs, b.toMs - b.fromMs)
   );
 }

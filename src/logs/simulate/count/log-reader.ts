@@ -9,20 +9,19 @@ import { addBodies, type Samples } from './body-samples.ts';
 import { SeenEvents } from './duplicates.ts';
 import { JoinedLogs } from './joined-logs.ts';
 import { formatLogProblem, type OtherLines } from '../evaluate/log-notes.ts';
-import { computeEventIdentity, toRecordedEvent } from './read-event.ts';
+import { identifyEvent, toRecordedEvent } from './read-event.ts';
 import type { Identity } from '../model/recorded-event.ts';
 import { type TableEntry, toTableEntry, RequestTable } from './request-table.ts';
 import type { LogProblem } from '../model/result.ts';
 import { type SourceFile, toLogSource } from './servers.ts';
 
-/** Everything that is known of a log after one reading. `resultOf` answers for any policy from it. */
+/** Everything collected in one pass over a log. `computeSimulation` can evaluate any policy against it. */
 export interface RecordedLog {
   table: RequestTable;
   files: RecordedFile[];
-  /** Size of all files, decompressed. */
+  /** The total size of all files after decompression. */
   bytes: number;
   samples: Samples;
-  /** As in `LogSummary`. */
   duplicates: number;
   ambiguous: number;
   wrappers: Map<string, number>;
@@ -31,9 +30,9 @@ export interface RecordedLog {
 
 export interface RecordedFile extends SourceFile {
   name: string;
-  /** Whether the file has an audit event, even a damaged one. */
+  /** Whether the file contains at least one audit event, even a damaged one. */
   hasEvent: boolean;
-  /** The number of lines without an audit event, and what they are, if that is known. */
+  /** The number of lines that contain no audit event. `hint` describes these lines if they were recognized. */
   foreign: number;
   hint: Hint | undefined;
   joinedLogs: JoinedLogs;
@@ -41,17 +40,16 @@ export interface RecordedFile extends SourceFile {
 
 const MAX_PROBLEMS = 20;
 const MAX_WRAPPERS = 20;
-/** Each source has rows of its own. */
+/** Sources are limited because each source adds its own rows to the table. */
 const MAX_SOURCES = 32;
 
-/** Reads the files of a log, one after the other, into a table of requests. */
 export class LogReader {
   readonly log: RecordedLog;
   readonly #seen = new SeenEvents();
   readonly #sources: string[] = [];
   readonly #known = new KnownLines<TableEntry>();
 
-  /** @param policies the table will be exact for these, however large the log; see `RequestTable.knows` */
+  /** @param policies the table stays exact for these policies regardless of the log's size; see `RequestTable.isExact` */
   constructor(policies: readonly AuditPolicy[], maxRows?: number) {
     this.log = {
       table: new RequestTable(policies, maxRows),
@@ -65,7 +63,7 @@ export class LogReader {
     };
   }
 
-  /** Begins a file. Pass its lines to the result, and end it. */
+  /** Starts a new file. Pass the file's lines to the returned reader, then call its `end` method. */
   open(name: string): FileReader {
     const source = toLogSource(name);
     if (!this.#sources.includes(source) && this.#sources.length < MAX_SOURCES) this.#sources.push(source);
@@ -97,7 +95,7 @@ export class LogReader {
           const found = this.#known.find(block, start, end);
           if (found === undefined) return false;
           const { payload: entry, auditID, requestReceivedTimestamp, stageTimestamp } = found;
-          const identity = computeEventIdentity(entry.event.requestHash, auditID, requestReceivedTimestamp);
+          const identity = identifyEvent(entry.event.requestHash, auditID, requestReceivedTimestamp);
           this.#count(entry, identity, Date.parse(stageTimestamp), file, line);
           return true;
         },
@@ -130,7 +128,7 @@ export class LogReader {
     return entry;
   }
 
-  /** Duplicates must go here: a sum cannot be undone. */
+  /** Duplicates must be dropped here, because an event cannot be removed from the sums later. */
   #count(
     entry: TableEntry,
     identity: Identity | undefined,
@@ -153,7 +151,7 @@ export class LogReader {
     if (writtenMs > file.toMs) file.toMs = writtenMs;
     const row = log.table.add(entry, file.source, writtenMs, { file: file.name, line });
     addBodies(log.samples, row, entry.sums);
-    // Without a stageTimestamp, a watch or an exec has the time of its start, which can be hours ago.
+    // Skip watches and execs: without a stageTimestamp they carry their start time, which can be hours earlier.
     if (!row.isLongRunning) file.joinedLogs.add(writtenMs, line);
   }
 
@@ -161,13 +159,13 @@ export class LogReader {
     const { problems } = this.log;
     file.hasEvent = true;
     if (problems.count++ >= MAX_PROBLEMS) return;
-    // An event over several lines is reported after the lines that follow its first one.
-    const at = problems.first.findLastIndex((one) => one.file !== file.name || one.line <= line);
+    // Insert in line order, because a multi-line event is reported only after later lines have been read.
+    const at = problems.first.findLastIndex((problem) => problem.file !== file.name || problem.line <= line);
     problems.first.splice(at + 1, 0, { file: file.name, line, message });
   }
 }
 
-/** Returns what a log has instead of audit events; undefined if it has some. */
+/** Summarizes the contents of a log that has no audit events. Returns undefined if the log has any events. */
 export function summarizeNonEvents({ table, files, problems }: RecordedLog): OtherLines | undefined {
   if (table.rows.length > 0) return undefined;
   return {

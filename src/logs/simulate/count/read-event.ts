@@ -8,7 +8,7 @@ import { classifyUser } from '../model/actors.ts';
 import { measureManagedFields } from '../model/managed-fields.ts';
 import type { Identity, RecordedEvent } from '../model/recorded-event.ts';
 
-/** Measures the parts of an event. Returns undefined if it lacks its level or stage. */
+/** Measures the parts of an event. Returns undefined if the event has no valid level or no stage. */
 export function toRecordedEvent(line: EventLine): RecordedEvent | undefined {
   const { event, bytes, isBodySkipped, requestObject, responseObject } = line;
   const level = (LEVELS as readonly unknown[]).indexOf(event.level);
@@ -45,23 +45,19 @@ export function toRecordedEvent(line: EventLine): RecordedEvent | undefined {
     identity:
       event.auditID === undefined
         ? undefined
-        : computeEventIdentity(
-            requestHash,
-            asString(event.auditID),
-            asString(event.requestReceivedTimestamp),
-          ),
+        : identifyEvent(requestHash, asString(event.auditID), asString(event.requestReceivedTimestamp)),
     requestHash,
   };
 }
 
-/** Avoids generic helpers: this runs for every line of a log. */
+/** Avoids the generic JSON helpers, because this function runs for every log line. */
 function asString(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }
 
 const MAX_ADDRESSES = 4;
 
-/** Only the last address is the peer of the connection. The others come from headers, which a client can forge. */
+/** Only the last address is the actual peer. The other addresses come from headers, which a client can forge. */
 export function readAddresses(event: JsonObject): string[] {
   return getList(event, 'sourceIPs')
     .filter((address) => typeof address === 'string')
@@ -74,8 +70,8 @@ function readImpersonatedUser(user: unknown): string | undefined {
 }
 
 /**
- * Returns the person behind an account. OpenShift's login server names the user who tries to log in. On EKS, everybody who
- * takes an IAM role is the same user, and `extra` has the name of the session. Nodes have sessions too, but are no people.
+ * Returns the human user behind a shared account. OpenShift's login server annotates events with the user who is logging in. On EKS,
+ * everyone who assumes an IAM role has the same username, and `extra` holds the session name. Nodes also have sessions, but are ignored.
  */
 function findPerson(user: unknown, account: string | null, annotations: JsonObject): string | undefined {
   const login = asString(annotations['authentication.openshift.io/username']);
@@ -83,14 +79,14 @@ function findPerson(user: unknown, account: string | null, annotations: JsonObje
   if (account === null || classifyUser(account).requester !== 'person') return undefined;
   const readExtra = (name: string): string => asString(getList(user, 'extra', name)[0]);
   const name = readExtra('sessionName') || (/^arn:.*\/([^/]+)$/.exec(readExtra('arn'))?.[1] ?? '');
-  // A mapping can put the session into the name of the user, with `-` for `@`.
-  const isInAccount = [name, name.replaceAll('@', '-')].some((one) => account.split(/[:/]/).includes(one));
+  // An identity mapping can embed the session name in the username, with `@` replaced by `-`.
+  const isInAccount = [name, name.replaceAll('@', '-')].some((form) => account.split(/[:/]/).includes(form));
   return name === '' || isInAccount ? undefined : name;
 }
 
 /**
- * A client chooses its URI, so the parameter counts only where kube-apiserver obeys it. It ignores the query of a deletion
- * that has a body, and below level Request the log does not show whether there is one.
+ * Clients control the URI, so the `dryRun` parameter counts only where kube-apiserver honours it. kube-apiserver ignores the query of a
+ * delete request that has a body, and below level Request the log does not show whether there was a body.
  */
 function isDryRun(uri: string, verb: string, body: string | undefined): boolean {
   if (verb === 'create' || verb === 'update' || verb === 'patch')
@@ -104,11 +100,11 @@ function isDryRun(uri: string, verb: string, body: string | undefined): boolean 
 }
 
 function readStatusCode(status: unknown): number {
-  // Some log stores make a text of it.
+  // Some log stores convert the status code to a string.
   return isObject(status) ? Number(status.code) || 0 : 0;
 }
 
-/** Returns the bytes that disappear from the line with a field. */
+/** Returns the number of bytes by which a line shrinks when the field is removed. */
 function measureField(field: string, value: unknown): number {
   return value === undefined ? 0 : Buffer.byteLength(toGoJson(value)) + field.length + '"":,'.length;
 }
@@ -117,7 +113,7 @@ function measureBody(field: string, body: string | undefined): number {
   return body === undefined ? 0 : Buffer.byteLength(body) + field.length + '"":,'.length;
 }
 
-/** Prefers the time of the stage. An exec or a watch can start hours before. */
+/** Prefers the stage timestamp, because an exec or a watch may have started hours earlier. */
 function readStageTime(event: JsonObject): number {
   const time =
     event.stageTimestamp ??
@@ -136,14 +132,14 @@ function measurePatchAnnotations(annotations: JsonObject): number {
   for (const field in annotations)
     if (field.startsWith(PATCH_ANNOTATION)) size += measureField(field, annotations[field]);
     else hasOthers = true;
-  // Without other annotations, the whole field disappears.
+  // If no other annotations remain, the whole `annotations` field is removed.
   return size > 0 && !hasOthers ? measureField('annotations', annotations) : size;
 }
 
-/** Returns the bytes that the event of the same request at stage RequestReceived does not have. */
+/** Returns the number of bytes that this event has in addition to the same request's RequestReceived event. */
 function measureLaterFields(event: JsonObject, { name, namespace }: RequestAttributes): number {
   const { responseStatus, annotations, impersonatedUser, authenticationMetadata, objectRef } = event;
-  // kube-apiserver adds these from the body.
+  // kube-apiserver fills in some `objectRef` fields only after it has read the body.
   const reference = isObject(objectRef) ? objectRef : {};
   const later = toGoJson({
     responseStatus,
@@ -155,32 +151,23 @@ function measureLaterFields(event: JsonObject, { name, namespace }: RequestAttri
     name: name === '' ? reference.name : undefined,
     namespace: namespace === '' ? reference.namespace : undefined,
   });
-  // Each field takes a comma, and one of the two braces stands for that of the last.
+  // Every field needs a comma, so count one of the two braces as the last field's comma.
   const laterBytes = later === '{}' ? 0 : Buffer.byteLength(later) - 1;
   return laterBytes + asString(event.stage).length - 'RequestReceived'.length;
 }
 
 const SEED: Identity = { high: 0x811c9dc5, low: 0x9e3779b1 };
 
-/** Hashes stage, verb and path. The query is left out, because known lines differ in it. */
+/** Hashes the stage, verb and path. The query is excluded, because it can differ between lines that `KnownLines` matches. */
 function hashRequest({ stage, timestamp, verb, requestURI, objectRef }: JsonObject): Identity {
   const target = typeof requestURI === 'string' ? requestURI : toGoJson(objectRef ?? {});
   const query = target.indexOf('?');
-  const texts = [
-    asString(stage),
-    asString(timestamp),
-    asString(verb),
-    query < 0 ? target : target.slice(0, query),
-  ];
-  return texts.reduce(updateHash, SEED);
+  const path = query < 0 ? target : target.slice(0, query);
+  return [asString(stage), asString(timestamp), asString(verb), path].reduce(updateHash, SEED);
 }
 
 /** The audit ID alone is not enough: a client can send the same `Audit-ID` with many requests. */
-export function computeEventIdentity(
-  requestHash: Identity,
-  auditID: string,
-  receivedTimestamp: string,
-): Identity {
+export function identifyEvent(requestHash: Identity, auditID: string, receivedTimestamp: string): Identity {
   const { high, low } = updateHash(updateHash(requestHash, auditID), receivedTimestamp);
   return { high: high ^ (high >>> 15), low };
 }

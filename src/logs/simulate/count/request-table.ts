@@ -5,35 +5,27 @@ import { type Fold, Folding } from './folding.ts';
 import { measureEvent } from '../model/outcome.ts';
 import type { RecordedEvent, Sums } from '../model/recorded-event.ts';
 import type { Place } from '../model/result.ts';
-import {
-  addSums,
-  createRow,
-  createSums,
-  serializeRowKey,
-  type Row,
-  type RowKey,
-  castVote,
-} from '../model/row.ts';
+import { addSums, createRow, createSums, encodeKey, type Row, type RowKey, castVote } from '../model/row.ts';
 import { MANY_ACTIVITIES } from '../evaluate/spread.ts';
-import { clip, copyRequest, mapRequest, MAX_ATTRIBUTE_LENGTH } from '../model/strings.ts';
+import { clip, copyRequest, mapRequest, MAX_VALUE_LENGTH } from '../model/strings.ts';
 import { choosePeriodMs } from '../model/time-series.ts';
 
 /** A row takes about 2 kB, and a period 100 bytes. */
 const MAX_ROWS = 20_000;
 const MAX_PERIODS = 1_000_000;
 
-/** An account with this share of the bytes keeps its name in a full table. */
+/** An account with at least this share of the bytes keeps its name when the table is full. */
 const MIN_LARGE_ACCOUNT_SHARE = 0.01;
 
-/** An event with everything that any policy can ask about it. A line that repeats adds the same entry again. */
+/** An event with all the data needed to evaluate any policy. Repeated lines reuse the same entry. */
 export interface TableEntry {
   event: RecordedEvent;
   sums: Sums;
   receivedBytes: number;
-  /** `namespace/name`; empty for a collection. */
+  /** The object as `namespace/name`, or an empty string for a collection. */
   object: string;
   user: string;
-  /** The row that it was last added to, and the number of compactions before that. */
+  /** Caches the row that this entry was last added to. The cache is valid only until the next compaction. */
   row: Row | undefined;
   compactions: number;
 }
@@ -52,12 +44,9 @@ export function toTableEntry(event: RecordedEvent): TableEntry {
   };
 }
 
-/**
- * The requests of a log, with rows of their own for each API server. A full table folds names, so that its size does not
- * depend on the size of the cluster. All sums stay exact.
- */
+/** Aggregates a log's requests per API server. A full table folds names to bound its size, but all totals remain exact. */
 export class RequestTable {
-  /** The width of the periods of all rows. They start at multiples of it since 1970. */
+  /** The width of every row's time periods. Periods are aligned to the Unix epoch. */
   periodMs = choosePeriodMs(0, 0);
   #rows = new Map<string, Row>();
   #maxRows: number;
@@ -68,18 +57,18 @@ export class RequestTable {
   #fromMs = Infinity;
   #toMs = -Infinity;
 
-  /** @param policies the names in their rules are never folded */
+  /** @param policies names that these policies reference are never folded */
   constructor(policies: readonly AuditPolicy[], maxRows = MAX_ROWS) {
     this.#folding = new Folding(policies);
     this.#maxRows = maxRows;
   }
 
-  /** In the order of their first events. */
+  /** Returns the rows in order of their first event. */
   get rows(): Row[] {
     return [...this.#rows.values()];
   }
 
-  /** Whether the table is exact for a policy. If not, a rule has a name that was folded: read the log again. */
+  /** Whether the table gives exact results for a policy. If not, a rule references a folded name, and the log must be reread. */
   isExact(policy: AuditPolicy): boolean {
     return this.#folding.preserves(policy, this.#folds);
   }
@@ -106,11 +95,11 @@ export class RequestTable {
     if (this.#rows.size >= this.#maxRows) this.#compact();
     let key: RowKey = { ...event, source, requester: classifyRequester(event) };
     if (this.#folds.has('objects')) key = this.#folding.foldObjects(key);
-    let text = serializeRowKey(key);
-    if (text.length > MAX_ATTRIBUTE_LENGTH) text = serializeRowKey((key = this.#folding.clipNames(key)));
+    let text = encodeKey(key);
+    if (text.length > MAX_VALUE_LENGTH) text = encodeKey((key = this.#folding.clipNames(key)));
     let row = this.#rows.get(text);
     if (row === undefined) {
-      // Parts of a text would keep the whole line in memory.
+      // Copy the strings, because a substring would keep the whole line in memory.
       const [stage, request] = [copyString(key.stage), mapRequest(key.request, copyString)];
       const impersonatedUser = key.impersonatedUser && copyString(clip(key.impersonatedUser));
       const person = key.person && copyString(key.person);
@@ -125,7 +114,7 @@ export class RequestTable {
     return row;
   }
 
-  /** Makes room for new rows. It gives up the names that say least first, and the names of people late. */
+  /** Frees space for new rows by folding the least informative names first. Human users are folded late. */
   #compact(): void {
     const folding = this.#folding;
     const targetRows = this.#maxRows * 0.75;
@@ -147,14 +136,14 @@ export class RequestTable {
       if (this.#rows.size <= targetRows) break;
       const chosen = this.#selectRowsToFold(fold, this.#rows.size - targetRows);
       if (chosen.size === 0) continue;
-      for (const one of folds) this.#folds.add(one);
+      for (const category of folds) this.#folds.add(category);
       this.#rekey((row) => (chosen.has(row) ? fold(row) : row));
     }
-    // The policies themselves can have more names than the table has rows.
+    // Grow the limit if necessary, because the policies alone can reference more names than the table has rows.
     this.#maxRows = Math.max(this.#maxRows, Math.ceil(this.#rows.size / 0.75));
   }
 
-  /** Returns the users with many rows and a large share of the bytes. Each of their rows can be small. */
+  /** Returns the users that have many rows and a large share of the bytes, even if each individual row is small. */
   #findLargeAccounts(): Set<string | null> {
     const measure = (rows: readonly Row[]): number => rows.reduce((sum, { sums }) => sum + sums.bytes, 0);
     const minBytes = measure(this.rows) * MIN_LARGE_ACCOUNT_SHARE;
@@ -165,12 +154,12 @@ export class RequestTable {
   }
 
   /**
-   * Chooses rows to fold, until `excess` rows would go. The largest rows keep their names. So do rare requests, such as a
-   * single deletion, because rows with many like them go first.
+   * Selects enough rows that folding them frees `excess` rows. The largest rows keep their names. Rare requests, such as a single deletion,
+   * also keep their names, because the largest groups of similar rows are folded first.
    */
   #selectRowsToFold(fold: (row: Row) => RowKey, excess: number): Set<Row> {
     const small = this.rows.sort((a, b) => b.sums.bytes - a.sums.bytes).slice(this.#maxRows / 4);
-    const groups = [...Map.groupBy(small, (row) => serializeRowKey(fold(row))).values()];
+    const groups = [...Map.groupBy(small, (row) => encodeKey(fold(row))).values()];
     const chosen = new Set<Row>();
     let left = excess;
     for (const group of groups.sort((a, b) => b.length - a.length)) {
@@ -181,14 +170,14 @@ export class RequestTable {
     return chosen;
   }
 
-  /** Gives rows new keys, and adds up those that then have the same. */
+  /** Recomputes each row's key and merges rows whose new keys are equal. */
   #rekey(getKey: (row: Row) => RowKey): void {
     const old = this.#rows;
     this.#rows = new Map();
     this.#periods = 0;
-    for (const [oldText, from] of old) {
+    for (const [oldKey, from] of old) {
       const key = getKey(from);
-      const text = key === from ? oldText : serializeRowKey(key);
+      const text = key === from ? oldKey : encodeKey(key);
       const into = this.#rows.get(text) ?? createRow(key, from.example, from.place);
       this.#rows.set(text, into);
       addSums(into.sums, from.sums);
@@ -201,7 +190,7 @@ export class RequestTable {
 
   #addPeriod({ periods }: Row, timeMs: number, sums: Sums): void {
     const startMs = Math.floor(timeMs / this.periodMs) * this.periodMs;
-    // Nearly always, an event belongs to the last period.
+    // Search backwards, because an event almost always belongs to the last period.
     let at = periods.length - 1;
     while (at >= 0 && (periods[at]?.startMs ?? 0) > startMs) at--;
     let period = at < 0 ? undefined : periods[at];
@@ -213,7 +202,7 @@ export class RequestTable {
     addSums(period, sums);
   }
 
-  /** Widens the periods if the log has become too long for them, or if there are too many. */
+  /** Widens the periods if the log's time range has outgrown them or if there are too many periods in total. */
   #fitPeriods(timeMs: number): void {
     this.#fromMs = Math.min(this.#fromMs, timeMs);
     this.#toMs = Math.max(this.#toMs, timeMs);

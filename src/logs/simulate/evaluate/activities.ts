@@ -10,48 +10,48 @@ import { type EvaluatedRow, sumRecorded, sumVolumes, sumWritten } from '../model
 import type { Activity, Cell, Count, Share, Volume } from '../model/result.ts';
 import type { Row } from '../model/row.ts';
 import type { Servers } from '../count/servers.ts';
-import { compareCodeUnits } from '../model/strings.ts';
+import { compareStrings } from '../model/strings.ts';
 
-/** A row of the log itself, or one under a policy. */
 type ActivityRow = Pick<EvaluatedRow, 'row'> | EvaluatedRow;
 
-const isEvaluated = (some: readonly ActivityRow[]): some is EvaluatedRow[] =>
-  some.every((one) => 'decision' in one);
-const sumOutput = (some: readonly ActivityRow[]): Volume =>
-  isEvaluated(some) ? sumWritten(some) : sumRecorded(some);
+const isEvaluated = (rows: readonly ActivityRow[]): rows is EvaluatedRow[] =>
+  rows.every((row) => 'decision' in row);
+const sumOutput = (rows: readonly ActivityRow[]): Volume =>
+  isEvaluated(rows) ? sumWritten(rows) : sumRecorded(rows);
 
-/** Returns who does what, by what is written of it. The list is complete. */
+/** Groups rows into activities, sorted by written bytes in descending order. The list is not truncated. */
 export function listActivities(all: readonly ActivityRow[], servers: Servers): Activity[] {
   const toKey = ({ row }: ActivityRow): string =>
     JSON.stringify([row.who, row.impersonatedUser, row.person, row.requester, row.verb, row.resource]);
-  const toSortKey = (one: Activity): string => `${formatActor(one)} ${one.verb} ${one.resource}`;
+  const toSortKey = (activity: Activity): string =>
+    `${formatActor(activity)} ${activity.verb} ${activity.resource}`;
   return [...Map.groupBy(all, toKey).values()]
-    .flatMap((some) => (some[0] ? [buildActivity(some[0].row, some, servers)] : []))
+    .flatMap((rows) => (rows[0] ? [buildActivity(rows[0].row, rows, servers)] : []))
     .sort(
       (a, b) =>
         b.written.bytes - a.written.bytes ||
         b.seen.bytes - a.seen.bytes ||
-        compareCodeUnits(toSortKey(a), toSortKey(b)),
+        compareStrings(toSortKey(a), toSortKey(b)),
     );
 }
 
-function buildActivity(first: Row, some: readonly ActivityRow[], servers: Servers): Activity {
+function buildActivity(first: Row, rows: readonly ActivityRow[], servers: Servers): Activity {
   const { who, impersonatedUser, person, requester, verb, resource } = first;
-  const seen = sumRecorded(some);
+  const seen = sumRecorded(rows);
   const countEvents = (predicate: (row: Row) => boolean): number =>
-    sumRecorded(some.filter(({ row }) => predicate(row))).events;
+    sumRecorded(rows.filter(({ row }) => predicate(row))).events;
   const dryRuns = countEvents(({ isDryRun }) => isDryRun);
   const topObject = findMajority(
-    some.map(({ row }) => row.topObject),
+    rows.map(({ row }) => row.topObject),
     seen.events,
   );
   const topNode =
     requester === 'node' &&
     findMajority(
-      some.map(({ row }) => row.topUser),
+      rows.map(({ row }) => row.topUser),
       seen.events,
     );
-  const daily = some.map((one) => scaleVolume(sumOutput([one]), servers.perDay(one.row.source)));
+  const daily = rows.map((item) => scaleVolume(sumOutput([item]), servers.perDay(item.row.source)));
   return {
     who,
     ...(impersonatedUser !== undefined && { impersonatedUser }),
@@ -61,13 +61,13 @@ function buildActivity(first: Row, some: readonly ActivityRow[], servers: Server
     resource,
     seen,
     evidence: countEvents((row) => row.isEnd && isSuspicious(row)),
-    written: sumOutput(some),
-    rules: isEvaluated(some) ? countByRule(some) : [],
+    written: sumOutput(rows),
+    rules: isEvaluated(rows) ? countByRule(rows) : [],
     ...(servers.toMs > servers.fromMs && { perDay: sumVolumes(daily) }),
     ...(dryRuns > 0 && { dryRuns }),
     ...(topObject && { topObject }),
     ...(topNode && { topNode }),
-    ...sumResponses(some.map(({ row }) => readResponses(row))),
+    ...sumResponses(rows.map(({ row }) => readResponses(row))),
   };
 }
 
@@ -75,38 +75,34 @@ export function scaleVolume({ events, bytes }: Volume, factor: number): Volume {
   return { events: events * factor, bytes: bytes * factor };
 }
 
-/** Fewer events are no loop. */
+/** With fewer events than this, a majority does not indicate a hot loop. */
 const MIN_MAJORITY_EVENTS = 20;
 
-/** Returns the name that has more than half of all events, if there is one. */
+/** Returns the name that accounts for more than half of all events, if there is one. */
 export function findMajority(parts: readonly Share[], all: number): Share | undefined {
   if (all < MIN_MAJORITY_EVENTS) return undefined;
   return [...Map.groupBy(parts, ({ name }) => name)]
-    .map(([name, some]) => ({ name, events: some.reduce((sum, { events }) => sum + events, 0) }))
+    .map(([name, shares]) => ({ name, events: shares.reduce((sum, { events }) => sum + events, 0) }))
     .find(({ name, events }) => name !== '' && events * 2 > all);
 }
 
-function countByRule(some: readonly EvaluatedRow[]): Activity['rules'] {
-  return [...Map.groupBy(some, ({ decision }) => decision.rule)]
+function countByRule(rows: readonly EvaluatedRow[]): Activity['rules'] {
+  return [...Map.groupBy(rows, ({ decision }) => decision.rule)]
     .sort(([a], [b]) => a - b)
-    .map(([rule, own]) => ({ rule, events: sumRecorded(own).events }));
+    .map(([rule, group]) => ({ rule, events: sumRecorded(group).events }));
 }
 
-/** Returns `jane get pods`, with the name that audit rules see. */
-export function formatActivityKey({
-  who,
-  verb,
-  resource,
-}: Pick<Activity, 'who' | 'verb' | 'resource'>): string {
+/** Formats an activity as `jane get pods`, using the username that audit rules match against. */
+export function toActivityKey({ who, verb, resource }: Pick<Activity, 'who' | 'verb' | 'resource'>): string {
   return `${who} ${verb} ${resource}`;
 }
 
-/** Nodes count as one. */
+/** A placeholder username that represents all nodes. */
 export const ANY_NODE = 'system:node:any';
 
 type ActivityKey = Pick<Activity, 'who' | 'requester' | 'verb' | 'resource'>;
 
-/** Returns a request like those of an activity, whose namespaces and names are not counted. */
+/** Builds a representative request for an activity. Namespace and name are empty, because activities do not track them. */
 export function toSampleRequest({ who, requester, verb, resource: text }: ActivityKey): RequestAttributes {
   const isResourceRequest = !text.startsWith('/');
   const { resource, subresource, group } = findResource(isResourceRequest ? text : '');
@@ -128,41 +124,41 @@ export function toSampleRequest({ who, requester, verb, resource: text }: Activi
 
 const MAX_TOP = 10;
 
-/** Returns the names with the largest volume in a rule: what it writes, or what it drops if its level is None. */
+/** Returns a rule's top names by written volume, or by dropped volume if the rule's level is None. */
 export function listTopNames(
   evaluated: readonly EvaluatedRow[],
   level: Level,
-  formatActivityKey: (row: Row) => string,
+  getName: (row: Row) => string,
 ): Count[] {
-  return [...Map.groupBy(evaluated, ({ row }) => formatActivityKey(row))]
-    .map(([name, some]) => ({ name, ...(level === 'None' ? sumRecorded(some) : sumWritten(some)) }))
+  return [...Map.groupBy(evaluated, ({ row }) => getName(row))]
+    .map(([name, rows]) => ({ name, ...(level === 'None' ? sumRecorded(rows) : sumWritten(rows)) }))
     .filter(({ events }) => events > 0)
-    .sort((a, b) => b.bytes - a.bytes || b.events - a.events || compareCodeUnits(a.name, b.name))
+    .sort((a, b) => b.bytes - a.bytes || b.events - a.events || compareStrings(a.name, b.name))
     .slice(0, MAX_TOP);
 }
 
-/** Sums up by verb and resource, for the heat map. The list is complete. */
+/** Aggregates rows by verb and resource for the heat map. The list is not truncated. */
 export function buildCells(evaluated: readonly EvaluatedRow[]): Cell[] {
   return [...Map.groupBy(evaluated, ({ row }) => row.kind).values()]
-    .flatMap((some) => (some[0] ? [buildCell(some[0].row, some)] : []))
+    .flatMap((rows) => (rows[0] ? [buildCell(rows[0].row, rows)] : []))
     .sort(
       (a, b) =>
         b.written.bytes - a.written.bytes ||
         b.seen - a.seen ||
-        compareCodeUnits(a.resource, b.resource) ||
-        compareCodeUnits(a.verb, b.verb),
+        compareStrings(a.resource, b.resource) ||
+        compareStrings(a.verb, b.verb),
     );
 }
 
-function buildCell({ verb, resource }: Row, some: readonly EvaluatedRow[]): Cell {
+function buildCell({ verb, resource }: Row, rows: readonly EvaluatedRow[]): Cell {
   const levels = Object.fromEntries(LEVELS.map((level) => [level, 0])) as Record<Level, number>;
-  for (const { row, outcome } of some) levels[outcome?.level ?? 'None'] += row.sums.events;
+  for (const { row, outcome } of rows) levels[outcome?.level ?? 'None'] += row.sums.events;
   return {
     verb,
     resource,
-    seen: sumRecorded(some).events,
-    written: sumWritten(some),
+    seen: sumRecorded(rows).events,
+    written: sumWritten(rows),
     levels,
-    rules: countByRule(some),
+    rules: countByRule(rows),
   };
 }

@@ -17,18 +17,14 @@ import { isFailure } from '../model/failures.ts';
 import { differInBodies, type EvaluatedRow, type Outcome, sumRecorded } from '../model/outcome.ts';
 import type { Change, Comparison, DetectionChange } from '../model/result.ts';
 import type { Row } from '../model/row.ts';
-import { compareCodeUnits } from '../model/strings.ts';
+import { compareStrings } from '../model/strings.ts';
 
-/** A policy, and what it does with each row of the log. */
 export interface EvaluatedPolicy {
   policy: AuditPolicy;
   evaluated: readonly EvaluatedRow[];
 }
 
-/**
- * Counts the requests of which the second policy records more or less than the first. The last event of a request decides, which is
- * an earlier one if the log does not have its end.
- */
+/** Counts the requests that two policies record differently, judging each request by its last event in the log. */
 function listChanges(first: readonly EvaluatedRow[], second: readonly EvaluatedRow[]): Change[] {
   const changes = new Map<string, Change>();
   const unfinished = countUnfinished(first.map(({ row }) => row));
@@ -37,7 +33,7 @@ function listChanges(first: readonly EvaluatedRow[], second: readonly EvaluatedR
     const requests = row.isEnd ? row.sums.events : (unfinished.get(row) ?? 0);
     if (after === undefined || requests === 0) continue;
     const kind = classifyChange(row, before.outcome, after.outcome);
-    // A short request or a watch gets its last event soon, but a shell can stay open for days.
+    // A short request or a watch will soon produce its final event, but a shell can stay open for days.
     const isLost =
       after.decision.level === 'None' || (row.stage === 'ResponseStarted' && row.verb !== 'watch');
     if (kind === undefined || (!row.isEnd && (kind !== 'lost' || !isLost))) continue;
@@ -45,7 +41,7 @@ function listChanges(first: readonly EvaluatedRow[], second: readonly EvaluatedR
     const isRoutine = !isRelevantChange(kind, row);
     const failureCode = isFailure(row.status) ? row.status : undefined;
     const marks = [isRoutine, isSuspicious(row), row.isDryRun, failureCode].join();
-    // After an incident, the first question is who deleted it.
+    // Keep deletions separate per actor, because the first question after an incident is who deleted the object.
     const actor = isDeletion(row.request) ? formatActor(row) : '';
     const key = [kind, requester, before.decision.rule, after.decision.rule, marks, row.kind, actor].join(
       ' ',
@@ -68,7 +64,7 @@ function listChanges(first: readonly EvaluatedRow[], second: readonly EvaluatedR
   return [...changes.values()];
 }
 
-/** Returns for rows of earlier stages how many of their requests have no later event in the log. */
+/** For each row of an early stage, counts the requests that have no later event in the log. */
 function countUnfinished(rows: readonly Row[]): Map<Row, number> {
   const unfinished = new Map<Row, number>();
   const toKey = ({ request: { user, namespace, name }, kind }: Row) =>
@@ -77,7 +73,7 @@ function countUnfinished(rows: readonly Row[]): Map<Row, number> {
     let known = similar.reduce((sum, { isEnd, sums }) => sum + (isEnd ? sums.events : 0), 0);
     for (const stage of ['ResponseStarted', 'RequestReceived']) {
       let events = 0;
-      for (const row of similar.filter((one) => !one.isEnd && one.stage === stage)) {
+      for (const row of similar.filter((row) => !row.isEnd && row.stage === stage)) {
         events += row.sums.events;
         unfinished.set(row, Math.max(0, events - known));
         known = Math.max(known, events);
@@ -111,7 +107,7 @@ function isRelevantChange(kind: Change['kind'], row: Row): boolean {
     : hasRelevantBody(example, requester, isDryRun);
 }
 
-/** Lower ranks come first: losses before gains, then what people did, then what machines deleted or started, and harmless reads last. */
+/** Lower ranks come first: losses before gains, then human actions, then deletions and workloads by machines, and reads last. */
 function rankChange({ kind, requester, isRoutine, example }: Change): number {
   const isPerson = requester === 'person';
   const interest = [
@@ -126,18 +122,15 @@ function rankChange({ kind, requester, isRoutine, example }: Change): number {
   return (isRoutine ? 100 : 0) + ORDER.indexOf(kind) * 10 + interest;
 }
 
-/**
- * Compares changes of one rank. The most frequent ones come first, but the rarest among deletions by machines: controllers
- * delete pods all day.
- */
+/** Puts frequent changes first, except that machine deletions are ordered rarest first, because controllers delete pods constantly. */
 function byFrequency(a: Change, b: Change): number {
   const isRareFirst = a.requester !== 'person' && isDeletion(a.example);
   return isRareFirst ? a.requests - b.requests : b.requests - a.requests;
 }
 
 /**
- * Sorts the changes: first what an investigation would miss.
- * @param isCollector both policies filter the log, which does not show what its own policy records on another day
+ * Compares two policies. The changes that an investigation would miss come first.
+ * @param isCollector both policies only filter the log, so only losses that occur in this log are reported
  */
 export function comparePolicyOutput(
   before: EvaluatedPolicy,
@@ -149,14 +142,14 @@ export function comparePolicyOutput(
     (a, b) =>
       rankChange(a) - rankChange(b) ||
       byFrequency(a, b) ||
-      compareCodeUnits(a.resource, b.resource) ||
-      compareCodeUnits(a.verb, b.verb) ||
-      compareCodeUnits(a.requester, b.requester) ||
+      compareStrings(a.resource, b.resource) ||
+      compareStrings(a.verb, b.verb) ||
+      compareStrings(a.requester, b.requester) ||
       a.before.rule - b.before.rule ||
       a.after.rule - b.after.rule,
   );
   const countRequests = (kind: Change['kind']): number =>
-    changes.reduce((sum, one) => sum + (one.kind === kind ? one.requests : 0), 0);
+    changes.reduce((sum, change) => sum + (change.kind === kind ? change.requests : 0), 0);
   return {
     from: 0,
     to,
@@ -165,24 +158,21 @@ export function comparePolicyOutput(
     lessBody: countRequests('less-body'),
     moreBody: countRequests('more-body'),
     changes,
-    detections: listDetectionChanges(before, after, isCollector),
+    detections: diffDetections(before, after, isCollector),
   };
 }
 
-/**
- * Returns detections that see other requests than before. The number of affected requests in the log shows how much
- * it matters.
- */
-function listDetectionChanges(
+/** Returns the detections whose coverage changes, each with the number of affected requests in the log. */
+function diffDetections(
   before: EvaluatedPolicy,
   after: EvaluatedPolicy,
   isCollector: boolean,
 ): DetectionChange[] {
   // Falco ships some rules disabled.
   const detections = FALCO_DETECTIONS.filter(
-    (one) =>
-      one.isDisabled !== true &&
-      (!isCollector || countVisibleRequests(one, after) < countVisibleRequests(one, before)),
+    (detection) =>
+      detection.isDisabled !== true &&
+      (!isCollector || countVisible(detection, after) < countVisible(detection, before)),
   );
   return compareDetections(before.policy, after.policy, detections).flatMap((change) => {
     if (change.lost === undefined && change.gained === undefined) return [];
@@ -194,15 +184,15 @@ function listDetectionChanges(
         after: change.after,
         ...(change.lost === 'undecided' ? { isUndecided: true } : {}),
         ...(witness && { witness: describeRequest(witness.request) }),
-        requestsBefore: countVisibleRequests(change.detection, before),
-        requestsAfter: countVisibleRequests(change.detection, after),
+        requestsBefore: countVisible(change.detection, before),
+        requestsAfter: countVisible(change.detection, after),
       },
     ];
   });
 }
 
-/** Counts the requests of the log that a detection looks at, and of which a policy records enough. */
-function countVisibleRequests(detection: Detection, { policy, evaluated }: EvaluatedPolicy): number {
+/** Counts the logged requests that a detection matches and that the policy records in enough detail. */
+function countVisible(detection: Detection, { policy, evaluated }: EvaluatedPolicy): number {
   const [matches, covers] = [compileDetection(detection), compileCoverageCheck(policy, detection)];
   const seen = evaluated.filter(
     ({ row: { isEnd, request, status }, decision }) =>
@@ -210,7 +200,7 @@ function countVisibleRequests(detection: Detection, { policy, evaluated }: Evalu
       matches(request) &&
       detection.firesOn?.(status) !== false &&
       covers(decision.rule, request.user === null) &&
-      // A collector can lower the level of a rule.
+      // In a collector, the effective level can be lower than the rule's level.
       LEVELS.indexOf(decision.level as Level) >= LEVELS.indexOf(detection.level),
   );
   return sumRecorded(seen).events;

@@ -39,36 +39,33 @@ import type { Period } from '../model/row.ts';
 import { type Servers, identifyServers } from '../count/servers.ts';
 import { buildSeries, type TimeAxis, buildTimeAxis } from '../model/time-series.ts';
 
-/** A question about a log. */
 export interface ResultContext extends DailyOptions {
   policies: readonly AuditPolicy[];
-  /** One for each policy. */
   titles: readonly string[];
-  /** The line of each rule in each policy, if known. */
+  /** The line number of each rule in each policy, if known. */
   ruleLines: readonly (readonly (number | undefined)[])[];
   /** The policy that recorded the log, if known. */
   recordedWith?: AuditPolicy;
   recordedWithTitle?: string;
-  /** The policies filter the log, as in a log collector. They add no level and no stage that it lacks. */
+  /** True if the policies filter the log as a collector does, so they cannot raise a level or add a stage. */
   isCollector?: boolean;
-  /** Logs that only showed how large bodies are. */
+  /** Names of logs that were used only to sample body sizes. */
   bodiesFrom?: readonly string[];
-  /** Number of API servers that wrote the log. Default: as the files tell. */
+  /** The number of API servers that wrote the log. By default, it is inferred from the files. */
   servers?: number | undefined;
 }
 
-/** The values that the results of all policies share. */
-interface SharedInputs {
+interface Inputs {
   log: RecordedLog;
   context: ResultContext;
   servers: Servers;
   axis: TimeAxis;
   isOmitted: StageCheck;
-  /** The recording policy is known, and no event contradicts it. */
+  /** True if the recording policy is known and no event contradicts it. */
   isRecorderKnown: boolean;
 }
 
-/** Computes what policies would write of a log. It does not change the log, so it can be asked again. */
+/** Computes what each policy would write for a log. The log is not modified, so it can be reused for other policies. */
 export function computeSimulation(log: RecordedLog, context: ResultContext): Simulation {
   const { rows, periodMs } = log.table;
   const recorder = context.recordedWith && compilePolicy(context.recordedWith);
@@ -78,10 +75,10 @@ export function computeSimulation(log: RecordedLog, context: ResultContext): Sim
   const axis = buildTimeAxis(servers.fromMs, servers.toMs, periodMs, ruleCount);
   const isRecorderKnown = recorder !== undefined && mismatched.length === 0;
   const isOmitted: StageCheck = context.isCollector ? () => false : detectOmittedStages(rows, recorder);
-  const shared = { log, context, servers, axis, isOmitted, isRecorderKnown };
+  const inputs = { log, context, servers, axis, isOmitted, isRecorderKnown };
   const sides = context.policies.map((policy, index) => {
     const side = { policy, evaluated: evaluateRows(rows, policy, context.isCollector) };
-    return { ...side, result: computePolicyResult(side, index, shared) };
+    return { ...side, result: evaluatePolicy(side, index, inputs) };
   });
   const [first, ...others] = sides;
   const { recordedWithTitle: title, bodiesFrom = [] } = context;
@@ -100,18 +97,18 @@ export function computeSimulation(log: RecordedLog, context: ResultContext): Sim
         ? []
         : others.map((other, index) => ({
             ...comparePolicyOutput(first, other, index + 1, context.isCollector),
-            saving: computeSaving(first, other, shared),
+            saving: computeSaving(first, other, inputs),
           })),
   };
 }
 
-type SimulatedPolicy = EvaluatedPolicy & { result: PolicyResult };
+type Simulated = EvaluatedPolicy & { result: PolicyResult };
 
-/** Whatever the log lacks and both policies write does not change the difference. */
+/** Output that is missing from the log does not affect the saving if both policies write it. */
 function computeSaving(
-  first: SimulatedPolicy,
-  second: SimulatedPolicy,
-  { log, context, isRecorderKnown }: SharedInputs,
+  first: Simulated,
+  second: Simulated,
+  { log, context, isRecorderKnown }: Inputs,
 ): Saving {
   const [from, to] = [first.result, second.result];
   const before = estimateBodies(first.evaluated, log.samples, second.evaluated);
@@ -134,30 +131,26 @@ function computeSaving(
   };
 }
 
-function computePolicyResult(
-  { policy, evaluated }: EvaluatedPolicy,
-  index: number,
-  shared: SharedInputs,
-): PolicyResult {
-  const { context, servers, axis } = shared;
+function evaluatePolicy({ policy, evaluated }: EvaluatedPolicy, index: number, inputs: Inputs): PolicyResult {
+  const { context, servers, axis } = inputs;
   const recordingPolicy = new RecordingPolicy(policy, context.recordedWith);
   const byRule = Map.groupBy(evaluated, ({ decision }) => decision.rule);
   const rules = [...(policy.rules ?? []).keys(), -1].map((rule) => {
     const level = (policy.rules?.[rule]?.level ?? 'None') as Level;
     const line = context.ruleLines[index]?.[rule];
     const head = { rule, level, ...(line !== undefined && { line }) };
-    return computeRuleResult(head, byRule.get(rule) ?? [], recordingPolicy, shared);
+    return evaluateRule(head, byRule.get(rule) ?? [], recordingPolicy, inputs);
   });
   const activities = listActivities(evaluated, servers);
   const findApplied = (dead: readonly number[]): readonly number[] => {
     if (context.recordedWith) return recordingPolicy.findUnrecorded(dead);
-    return matchesRecording(policy, shared.log) ? dead : [];
+    return matchesRecording(policy, inputs.log) ? dead : [];
   };
   return {
     title: context.titles[index] ?? '',
     written: sumWritten(evaluated),
     estimated: sumEstimates(rules.map((rule) => rule.estimated)),
-    ...computeDailyOutput(evaluated, (some) => sumWithEstimates(some, shared), servers, context),
+    ...computeDailyOutput(evaluated, (rows) => sumTotal(rows, inputs), servers, context),
     unknownBodies: rules.reduce((sum, { unknownBodies }) => sum + unknownBodies, 0),
     usualBodies: rules.reduce((sum, { usualBodies }) => sum + usualBodies, 0),
     rules: explainDeadRules(markAppliedRules(rules, findApplied), policy, activities),
@@ -168,8 +161,8 @@ function computePolicyResult(
 }
 
 /**
- * Whether a policy would have written every event as the log has it. That says little about a policy with one level and one
- * None rule, which is more likely a first attempt to drop something.
+ * Whether a policy would have written every event exactly as recorded. A match is ignored for a policy with one level and one None rule,
+ * because such a policy is more likely a first attempt at dropping events.
  */
 function matchesRecording(policy: AuditPolicy, { table: { rows } }: RecordedLog): boolean {
   const isDistinctive =
@@ -178,12 +171,11 @@ function matchesRecording(policy: AuditPolicy, { table: { rows } }: RecordedLog)
   return isDistinctive && findMismatchedRows(rows, compilePolicy(policy)).length === 0;
 }
 
-/** Returns what a policy writes of rows, with estimates. */
-function sumWithEstimates(evaluated: readonly EvaluatedRow[], { log, isOmitted }: SharedInputs): Volume {
+function sumTotal(evaluated: readonly EvaluatedRow[], { log, isOmitted }: Inputs): Volume {
   const byRule = [...Map.groupBy(evaluated, ({ decision }) => decision.rule).values()];
   return sumVolumes([
     sumWritten(evaluated),
-    ...byRule.map((some) => estimateRule(some, log.samples, isOmitted).estimate),
+    ...byRule.map((rows) => estimateRule(rows, log.samples, isOmitted).estimate),
   ]);
 }
 
@@ -191,19 +183,14 @@ function measureWritten(period: Period, { row, decision, outcome }: EvaluatedRow
   return outcome ? computeSizes(period, row.level, outcome.depth, decision.omitManagedFields).bytes : 0;
 }
 
-function computeRuleResult(
+function evaluateRule(
   head: Pick<RuleResult, 'rule' | 'level' | 'line'>,
   evaluated: readonly EvaluatedRow[],
   recordingPolicy: RecordingPolicy,
-  shared: SharedInputs,
+  inputs: Inputs,
 ): RuleResult {
-  const { estimate, usual, cut, ...kinds } = estimateRule(evaluated, shared.log.samples, shared.isOmitted);
-  const { perDay } = computeDailyOutput(
-    evaluated,
-    (some) => sumWithEstimates(some, shared),
-    shared.servers,
-    {},
-  );
+  const { estimate, usual, cut, ...kinds } = estimateRule(evaluated, inputs.log.samples, inputs.isOmitted);
+  const { perDay } = computeDailyOutput(evaluated, (part) => sumTotal(part, inputs), inputs.servers, {});
   const isDead = evaluated.length === 0;
   return {
     ...head,
@@ -217,15 +204,15 @@ function computeRuleResult(
     isDead,
     unknownBodies: cut,
     usualBodies: usual,
-    unknown: listUnknowns({ ...head, isDead }, recordingPolicy, shared, kinds),
-    series: buildSeries(evaluated, shared.axis, measureWritten),
+    unknown: listUnknowns({ ...head, isDead }, recordingPolicy, inputs, kinds),
+    series: buildSeries(evaluated, inputs.axis, measureWritten),
   };
 }
 
 function listUnknowns(
   { rule, isDead }: Pick<RuleResult, 'rule' | 'isDead'>,
   recordingPolicy: RecordingPolicy,
-  { isRecorderKnown }: SharedInputs,
+  { isRecorderKnown }: Inputs,
   { usualKinds, cutKinds }: Pick<RuleEstimate, 'usualKinds' | 'cutKinds'>,
 ): Unknown[] {
   const unreachable = isDead ? recordingPolicy.explainUnreachable(rule) : undefined;

@@ -3,7 +3,7 @@ import { formatResource } from '../../../analysis/request-space/describe.ts';
 import { compileRule, type RequestAttributes } from '../../../policy/evaluate.ts';
 import type { AuditPolicy, PolicyRule } from '../../../policy/types.ts';
 import { formatList, formatRule } from '../../../text/format.ts';
-import { ANY_NODE, formatActivityKey, toSampleRequest } from './activities.ts';
+import { ANY_NODE, toActivityKey, toSampleRequest } from './activities.ts';
 import { OTHER } from '../model/actors.ts';
 import type { Activity, RuleResult } from '../model/result.ts';
 
@@ -12,11 +12,11 @@ const isNode = (user: string): boolean => user.startsWith('system:node:');
 interface LoggedActivity {
   what: string;
   request: RequestAttributes;
-  /** The first rule that takes a part of it. */
+  /** The index of the first rule that matches any of the activity's requests. */
   firstRule: number;
 }
 
-/** The work grows with the number of rules. */
+/** Limits the work for policies with many rules. */
 const MAX_EXPLAINED = 50;
 const MAX_NAMES = 3;
 
@@ -24,38 +24,34 @@ function isUnexplained({ isDead, isAlreadyApplied, unknown }: RuleResult): boole
   return isDead && !isAlreadyApplied && !unknown.some(({ reason }) => reason === 'unreachable');
 }
 
-/**
- * Marks the None rules that have no events because they work: a log cannot have what its own policy dropped.
- * @param findApplied returns those of the given rules that were in effect when the log was recorded
- */
+/** Marks the None rules that have no events because, according to `findApplied`, they were in effect when the log was recorded. */
 export function markAppliedRules(
   rules: readonly RuleResult[],
   findApplied: (dead: readonly number[]) => readonly number[],
 ): RuleResult[] {
-  const dead = rules.filter((one) => one.rule >= 0 && one.level === 'None' && isUnexplained(one));
+  const dead = rules.filter((result) => result.rule >= 0 && result.level === 'None' && isUnexplained(result));
   const applied = new Set(dead.length === 0 ? [] : findApplied(dead.map(({ rule }) => rule)));
-  return rules.map((one) => (applied.has(one.rule) ? { ...one, isAlreadyApplied: true } : one));
+  return rules.map((result) => (applied.has(result.rule) ? { ...result, isAlreadyApplied: true } : result));
 }
 
 function isRecorderUnknown({ unknown }: Pick<RuleResult, 'unknown'>): boolean {
   return unknown.some(({ reason }) => reason === 'recorder');
 }
 
-/** Explains `isAlreadyApplied`. */
 export function describeApplied(rule: RuleResult): string {
   return isRecorderUnknown(rule)
     ? 'probably already applied. The log looks as if it was recorded without these requests.'
     : 'already applied. The recording policy drops these requests, so the log cannot have them.';
 }
 
-/** Returns a sentence to append to `whyDead` if the rule may have no events because it works; otherwise an empty text. */
+/** Returns a caveat to append to `whyDead` if the rule may already have been in effect, or an empty string otherwise. */
 export function describeCaveat(rule: Pick<RuleResult, 'level' | 'unknown'>): string {
   return rule.level === 'None' && isRecorderUnknown(rule)
     ? ' That is expected if the log was recorded with this rule.'
     : '';
 }
 
-/** Adds to rules without events the condition that no event meets. */
+/** Sets `whyDead` on each rule without events to the condition that no event satisfies. */
 export function explainDeadRules(
   rules: readonly RuleResult[],
   policy: AuditPolicy,
@@ -63,13 +59,13 @@ export function explainDeadRules(
 ): RuleResult[] {
   const dead = rules.filter(isUnexplained).slice(0, MAX_EXPLAINED);
   const entries = dead.length === 0 ? [] : [...activities];
-  // A merged name can be one that a rule asks for.
+  // Give no explanation if names were folded, because a rule may reference one of the folded names.
   if (entries.length === 0 || entries.some(({ who, resource }) => who === OTHER || resource.includes(OTHER)))
     return [...rules];
   const logged = entries
     .sort((a, b) => b.seen.bytes - a.seen.bytes)
     .map((entry) => ({
-      what: formatActivityKey(entry),
+      what: toActivityKey(entry),
       request: toSampleRequest(entry),
       firstRule: Math.min(...entry.rules.map(({ rule }) => rule).filter((rule) => rule >= 0)),
     }));
@@ -81,7 +77,7 @@ export function explainDeadRules(
   });
 }
 
-/** Adds one condition after the other, until no event is left. */
+/** Applies the rule's conditions one at a time until no events remain. */
 function explainDeadRule(rule: PolicyRule, index: number, logged: readonly LoggedActivity[]): string {
   let remaining = logged;
   let text = 'no event';
@@ -94,7 +90,7 @@ function explainDeadRule(rule: PolicyRule, index: number, logged: readonly Logge
   }
   const places = [
     ...(rule.namespaces ?? []),
-    ...(rule.resources ?? []).flatMap((one) => one.resourceNames ?? []),
+    ...(rule.resources ?? []).flatMap((entry) => entry.resourceNames ?? []),
   ];
   const shadowed = remaining.find(({ firstRule }) => firstRule < index);
   if (shadowed !== undefined)
@@ -108,7 +104,7 @@ interface RuleCondition {
   matches: (request: RequestAttributes) => boolean;
 }
 
-/** Leaves out what activities do not tell: namespaces, names, and the groups of people. */
+/** Omits conditions that activities cannot answer: namespaces, object names and the groups of human users. */
 function listConditions({ users = [], userGroups = [], verbs = [], ...rule }: PolicyRule): RuleCondition[] {
   const { resources = [], nonResourceURLs = [] } = rule;
   const kinds = resources.map(({ group = '', resources: names = [] }) => ({ group, resources: names }));
@@ -131,10 +127,7 @@ function listConditions({ users = [], userGroups = [], verbs = [], ...rule }: Po
   ];
   return conditions
     .filter(({ names }) => names.length > 0)
-    .map(({ names, words, matches }) => ({
-      words: `${words} ${formatShortList(names)}`,
-      matches,
-    }));
+    .map(({ names, words, matches }) => ({ words: `${words} ${formatShortList(names)}`, matches }));
 }
 
 function formatShortList(names: readonly string[]): string {

@@ -3,35 +3,34 @@ import { LEVELS } from '../../../policy/types.ts';
 import { type EvaluatedRow, sumVolumes } from '../model/outcome.ts';
 import type { Estimate, Volume } from '../model/result.ts';
 import { computeMargin, computeMean, projectSum, type Moments, type Samples } from '../count/body-samples.ts';
-import { compareCodeUnits } from '../model/strings.ts';
+import { compareStrings } from '../model/strings.ts';
 import type { Row } from '../model/row.ts';
 import { getTypicalSize } from './usual-sizes.ts';
 
-/** The estimated size of bodies. */
 interface BodiesEstimate {
   bytes: number;
-  /** The part of `bytes` for which there are too few samples. */
+  /** The part of `bytes` that is based on typical sizes, because there are too few samples. */
   usualBytes: number;
-  /** Variance of the other part. */
+  /** The variance of the part that is based on samples. */
   variance: number;
-  /** The number of bodies in `usualBytes`. */
+  /** The number of bodies counted in `usualBytes`. */
   usual: number;
-  /** The number of bodies that were cut out of the log. They are not counted. */
+  /** The number of bodies that were truncated from the log. They are not included in `bytes`. */
   cut: number;
-  /** Kinds of requests with such bodies, such as `create pods`. The most frequent come first. */
+  /** The kinds of requests behind `usual` and `cut`, such as `create pods`, most frequent first. */
   usualKinds: readonly string[];
   cutKinds: readonly string[];
 }
 
-/** The estimated additions of a rule, and the bodies whose size the log does not tell. */
+/** The estimated extra output of a rule, and the bodies whose size cannot be derived from the log. */
 export interface RuleEstimate extends Pick<BodiesEstimate, 'usual' | 'cut' | 'usualKinds' | 'cutKinds'> {
   estimate: Estimate;
 }
 
-/** Returns whether the log lacks the event of a request at an earlier stage. */
+/** Returns whether the log omits the given early stage for a row's requests. */
 export type StageCheck = (row: Row, stage: 'RequestReceived' | 'ResponseStarted') => boolean;
 
-/** Without the recording policy, only a stage missing from the log completely counts as omitted. */
+/** If the recording policy is unknown, a stage is considered omitted only if it appears nowhere in the log. */
 export function detectOmittedStages(rows: readonly Row[], recorder: Evaluator | undefined): StageCheck {
   if (recorder !== undefined) return ({ request }, stage) => recorder(request).omitStages.includes(stage);
   const isMissing = {
@@ -41,12 +40,12 @@ export function detectOmittedStages(rows: readonly Row[], recorder: Evaluator | 
   return (_, stage) => isMissing[stage];
 }
 
-/** Returns the earlier events of requests that a policy writes and the log lacks. The final events tell their size. */
-function estimateEarlierEvents(
+/** Estimates the early-stage events that a policy would write but the log omits. Sizes are derived from the final events. */
+function estimateStages(
   { row, decision: { level, omitStages } }: EvaluatedRow,
   isOmitted: StageCheck,
 ): Volume[] {
-  // A failed login has no other event.
+  // A request that fails authentication has no earlier events.
   if (!row.isEnd || level === 'None' || row.stage === 'ResponseStarted') return [];
   const { events, bytes, requestBody, responseBody } = row.sums;
   const levelNameBytes = events * (level.length - (LEVELS[row.level] ?? '').length);
@@ -54,22 +53,21 @@ function estimateEarlierEvents(
   const hasStart = row.isLongRunning && row.stage === 'ResponseComplete' && isNeeded(row, 'ResponseStarted');
   return [
     ...(isNeeded(row, 'RequestReceived') ? [{ events, bytes: row.receivedBytes + levelNameBytes }] : []),
-    // The name of that stage is one letter shorter.
+    // "ResponseStarted" is one character shorter than "ResponseComplete".
     ...(hasStart ? [{ events, bytes: bytes - requestBody - responseBody + levelNameBytes - events }] : []),
   ];
 }
 
-/** The bodies of one kind of request that a policy writes and the log lacks. */
+/** Counts the bodies of one kind of request that a policy would write but that are missing from the log. */
 interface MissingBodies {
   requests: number;
   responses: number;
-  /** Bodies that were cut out because of their size. Those that are left do not tell how large they are. */
+  /** Bodies that were truncated for being too large. Their size cannot be estimated from the remaining, smaller bodies. */
   cut: number;
-  /** The policy omits managed fields. */
   withoutManagedFields: boolean;
 }
 
-/** @param others the same rows under another policy: the bodies that it lacks as well are not counted */
+/** @param others the same rows under another policy; bodies that are missing for both policies are not counted */
 function countMissingBodies(
   evaluated: readonly EvaluatedRow[],
   others: readonly EvaluatedRow[],
@@ -94,13 +92,13 @@ function countMissingBodies(
   return bodies;
 }
 
-/** Estimates what a rule writes of its rows besides the part that the log has. */
+/** Estimates the output that a rule would write in addition to what the log contains. */
 export function estimateRule(
   evaluated: readonly EvaluatedRow[],
   samples: Samples,
   isOmitted: StageCheck,
 ): RuleEstimate {
-  const stages = sumVolumes(evaluated.flatMap((one) => estimateEarlierEvents(one, isOmitted)));
+  const stages = sumVolumes(evaluated.flatMap((row) => estimateStages(row, isOmitted)));
   const { bytes: bodies, usualBytes, variance, ...unknown } = estimateBodies(evaluated, samples);
   const bytes = stages.bytes + bodies;
   const half = computeMargin(variance);
@@ -115,7 +113,6 @@ export function estimateRule(
   };
 }
 
-/** @param others see `missingBodies` */
 export function estimateBodies(
   evaluated: readonly EvaluatedRow[],
   samples: Samples,
@@ -126,12 +123,9 @@ export function estimateBodies(
   for (const [kind, missing] of sortByFrequency(countMissingBodies(evaluated, others))) {
     const sample = samples.get(kind);
     const usualSize = getTypicalSize(kind);
-    const requestSample = missing.withoutManagedFields
-      ? sample?.requestWithoutManagedFields
-      : sample?.request;
-    const responseSample = missing.withoutManagedFields
-      ? sample?.responseWithoutManagedFields
-      : sample?.response;
+    const [requestSample, responseSample] = missing.withoutManagedFields
+      ? [sample?.requestWithoutManagedFields, sample?.responseWithoutManagedFields]
+      : [sample?.request, sample?.response];
     const parts = [
       projectBodies(requestSample, missing.requests, usualSize.request),
       projectBodies(responseSample, missing.responses, usualSize.response),
@@ -153,11 +147,11 @@ export function estimateBodies(
 function sortByFrequency(bodies: ReadonlyMap<string, MissingBodies>): [string, MissingBodies][] {
   const missing = ({ requests, responses, cut }: MissingBodies): number => requests + responses + cut;
   return [...bodies].sort(
-    ([kindA, a], [kindB, b]) => missing(b) - missing(a) || compareCodeUnits(kindA, kindB),
+    ([kindA, a], [kindB, b]) => missing(b) - missing(a) || compareStrings(kindA, kindB),
   );
 }
 
-/** Few samples do not show how much the sizes vary, but still say more than the usual size. */
+/** With too few samples for a variance, their mean is still a better estimate than the typical size. */
 function projectBodies(sample: Moments | undefined, missing: number, usualSize: number) {
   if (missing === 0) return { sum: 0, variance: 0, usual: 0 };
   const projection = sample && projectSum(sample, missing);
@@ -165,7 +159,7 @@ function projectBodies(sample: Moments | undefined, missing: number, usualSize: 
   return { sum: missing * ((sample && computeMean(sample)) ?? usualSize), variance: 0, usual: missing };
 }
 
-/** Adds up estimates. The intervals add up too: all rules use the same samples, so their errors do not cancel out. */
+/** Adds up estimates and their intervals. All rules use the same samples, so their errors do not cancel out. */
 export function sumEstimates(estimates: readonly Estimate[]): Estimate {
   const sum = { events: 0, bytes: 0, lowBytes: 0, highBytes: 0 };
   for (const { events, bytes, lowBytes, highBytes } of estimates) {

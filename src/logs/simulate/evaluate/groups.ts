@@ -5,7 +5,7 @@ import { formatFailures, listFailureCodes, type Responses } from '../model/failu
 import { sumVolumes } from '../model/outcome.ts';
 import type { Activity, Volume } from '../model/result.ts';
 
-/** Machines that do the same. Each person and the nodes have groups of their own, and so has a machine that makes most of it. */
+/** The same activity by several machines. Each human user, the nodes, and a machine that dominates get separate groups. */
 export interface ActivityGroup {
   activities: readonly Activity[];
   seen: Volume;
@@ -20,63 +20,64 @@ export function toActivityGroup(activities: readonly Activity[]): ActivityGroup 
   };
 }
 
-/** More sessions of one account that do the same get one row. */
+/** If an account has more sessions than this with the same activity, the sessions are merged into one row. */
 const MAX_SESSIONS = 10;
 
-/** Returns the activities whose sessions are no people: a pipeline opens a new one for each run. */
-export function findAutomatedSessions<One extends NamedActivity>(activities: readonly One[]): Set<One> {
+/** Returns the activities whose sessions appear to be automated, such as a pipeline that opens a new session for each run. */
+export function findBotSessions<T extends NamedActivity>(activities: readonly T[]): Set<T> {
   const similar = Map.groupBy(activities, ({ who, verb, resource }) => JSON.stringify([who, verb, resource]));
-  const countSessions = (some: readonly One[]) => new Set(some.flatMap(({ person }) => person ?? [])).size;
-  return new Set([...similar.values()].filter((some) => countSessions(some) > MAX_SESSIONS).flat());
+  const countSessions = (group: readonly T[]) => new Set(group.flatMap(({ person }) => person ?? [])).size;
+  return new Set([...similar.values()].filter((group) => countSessions(group) > MAX_SESSIONS).flat());
 }
 
-/** Returns the largest groups first. */
+/** Groups similar activities, largest group first. */
 export function groupActivities(activities: readonly Activity[]): ActivityGroup[] {
-  const automated = findAutomatedSessions(activities);
-  const similar = Map.groupBy(activities, (one) => {
-    const { requester, verb, resource, rules } = one;
-    const actor = automated.has(one)
-      ? one.who
-      : (requester === 'person' || requester === 'node') && formatActor(one);
-    return JSON.stringify([actor, verb, resource, rules.map(({ rule }) => rule), listFailureCodes(one)[0]]);
+  const automated = findBotSessions(activities);
+  const similar = Map.groupBy(activities, (activity) => {
+    const { requester, verb, resource, rules } = activity;
+    const actor = automated.has(activity)
+      ? activity.who
+      : (requester === 'person' || requester === 'node') && formatActor(activity);
+    return JSON.stringify([
+      actor,
+      verb,
+      resource,
+      rules.map(({ rule }) => rule),
+      listFailureCodes(activity)[0],
+    ]);
   });
   return [...similar.values()]
-    .flatMap((some) => {
-      const all = toActivityGroup(some);
-      const [first, others] = [toActivityGroup(some.slice(0, 1)), some.slice(1)];
+    .flatMap((group) => {
+      const all = toActivityGroup(group);
+      const [first, others] = [toActivityGroup(group.slice(0, 1)), group.slice(1)];
       const isDominant = others.length > 0 && first.seen.bytes * 2 > all.seen.bytes;
       return isDominant ? [first, toActivityGroup(others)] : [all];
     })
     .sort((a, b) => b.written.bytes - a.written.bytes || b.seen.bytes - a.seen.bytes);
 }
 
-/** Returns the rules that decide about a group. */
 export function listDecidingRules(activities: readonly Activity[]): number[] {
   return [...new Set(activities.flatMap(({ rules }) => rules.map(({ rule }) => rule)))].sort((a, b) => a - b);
 }
 
 type NamedActivity = Pick<Activity, 'who' | 'impersonatedUser' | 'person' | 'verb' | 'resource'> & Responses;
 
-/** Names a part of activities. */
 export interface ActivityLabels {
-  /** `ci:deployer and 2 more` */
+  /** Example: `ci:deployer and 2 more`. */
   who: (activities: readonly NamedActivity[]) => string;
-  /** `get deployments` */
+  /** Example: `get deployments`. */
   what: (activities: readonly NamedActivity[]) => string;
-  /** `get and list 150 kinds` */
+  /** Example: `get and list 150 kinds`. */
   kinds: (activities: readonly NamedActivity[]) => string;
 }
 
-/** More resources, and more verbs on them, are counted instead of listed. */
+/** Beyond these limits, resources and verbs are shown as a count instead of a list. */
 const MAX_LISTED_KINDS = 10;
 const MAX_LISTED_VERBS = 3;
 
-/** Shortens names if they then still mean only one user or resource of the log. */
-export function createActivityLabels({
-  activities,
-}: {
-  activities: readonly NamedActivity[];
-}): ActivityLabels {
+/** Creates label functions that shorten user and resource names wherever the short form is unambiguous in this log. */
+export function createActivityLabels(log: { activities: readonly NamedActivity[] }): ActivityLabels {
+  const { activities } = log;
   const user = createShortener(
     activities.flatMap(({ who, impersonatedUser = who }) => [who, impersonatedUser]),
     (name) => name.replace(/^system:serviceaccount:/, ''),
@@ -91,42 +92,42 @@ export function createActivityLabels({
       person,
       ...(impersonatedUser !== undefined && { impersonatedUser: user(impersonatedUser) }),
     });
-  const describe = (some: readonly NamedActivity[], maxListed: number): string => {
-    const verbs = [...new Set(some.map(({ verb }) => verb))];
-    const kinds = [...new Set(some.map(({ resource }) => kind(resource)))];
+  const describe = (group: readonly NamedActivity[], maxListed: number): string => {
+    const verbs = [...new Set(group.map(({ verb }) => verb))];
+    const kinds = [...new Set(group.map(({ resource }) => kind(resource)))];
     if (kinds.length <= maxListed) return `${formatList(verbs)} ${formatList(kinds)}`;
     const atLeast = kinds.some((name) => name.includes(OTHER)) ? 'at least ' : '';
     const actions = verbs.length > MAX_LISTED_VERBS ? `${verbs.length} verbs on` : formatList(verbs.sort());
     return `${actions} ${atLeast}${formatNumber(kinds.length)} kinds`;
   };
   return {
-    who: (some) => {
-      const actors = new Set(some.map(actor));
-      // A full table has folded an unknown number of accounts into this one.
+    who: (group) => {
+      const actors = new Set(group.map(actor));
+      // `OTHER` represents an unknown number of folded accounts, so the count is a lower bound.
       const atLeast = actors.size > 1 && actors.delete(OTHER) ? 'at least ' : '';
       const [first = ''] = actors;
       const others = actors.size - (atLeast ? 0 : 1);
       return others <= 0 ? first : `${first} and ${atLeast}${formatNumber(others)} more`;
     },
-    what: (some) => describe(some, MAX_LISTED_KINDS) + formatFailures(some),
-    kinds: (some) => describe(some, 1) + formatFailures(some),
+    what: (group) => describe(group, MAX_LISTED_KINDS) + formatFailures(group),
+    kinds: (group) => describe(group, 1) + formatFailures(group),
   };
 }
 
-/** Returns `ci:deployer and 2 more get deployments`; an empty text for nothing. */
+/** Returns a label such as `ci:deployer and 2 more get deployments`, or an empty string if there are no activities. */
 export function describeActivities({ who, what }: ActivityLabels, activities: readonly Activity[]): string {
   return activities.length === 0 ? '' : `${who(activities)} ${what(activities)}`;
 }
 
-/** Returns `, mostly gitops/checkout` if one object or node has most events of a group, and names dry runs. Can be empty. */
+/** Returns a suffix such as `, mostly gitops/checkout` if one object, one node or dry runs account for most of a group. */
 export function describeMajority({ activities, seen }: ActivityGroup): string {
   const findTop = (part: 'topObject' | 'topNode') =>
     findMajority(
-      activities.flatMap((one) => one[part] ?? []),
+      activities.flatMap((activity) => activity[part] ?? []),
       seen.events,
     );
   const [object, node] = [findTop('topObject'), findTop('topNode')];
-  const dryRuns = activities.reduce((sum, one) => sum + (one.dryRuns ?? 0), 0);
+  const dryRuns = activities.reduce((sum, activity) => sum + (activity.dryRuns ?? 0), 0);
   return [
     object && `, mostly ${object.name}`,
     node && `, mostly by ${node.name}`,
@@ -134,10 +135,9 @@ export function describeMajority({ activities, seen }: ActivityGroup): string {
   ].join('');
 }
 
-function createShortener(
-  names: readonly string[],
-  shorten: (name: string) => string,
-): (name: string) => string {
+type Shorten = (name: string) => string;
+
+function createShortener(names: readonly string[], shorten: Shorten): Shorten {
   const meanings = Map.groupBy(new Set(names), shorten);
   return (name) => (meanings.get(shorten(name))?.length === 1 ? shorten(name) : name);
 }

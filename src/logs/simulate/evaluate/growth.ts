@@ -1,33 +1,30 @@
 import { formatActor } from '../model/actors.ts';
 import { listFailureCodes, type Responses, sumResponses } from '../model/failures.ts';
-import { findAutomatedSessions } from './groups.ts';
+import { findBotSessions } from './groups.ts';
 import { sumVolumes } from '../model/outcome.ts';
 import type { Activity, LogSummary, Volume } from '../model/result.ts';
-import { compareCodeUnits } from '../model/strings.ts';
+import { compareStrings } from '../model/strings.ts';
 
-type NamedActivity = Pick<
-  Activity,
-  'who' | 'impersonatedUser' | 'person' | 'requester' | 'verb' | 'resource'
->;
+type Key = Pick<Activity, 'who' | 'impersonatedUser' | 'person' | 'requester' | 'verb' | 'resource'>;
 
-/** The events and bytes of a day, in the other log and in this one. */
+/** Daily events and bytes in the baseline log (`before`) and in the current log (`after`). */
 export interface Rates {
   before: Volume;
   after: Volume;
 }
 
-/** Accounts that do the same. `who` is the one that has changed most. Responses are those of the last log with the activity. */
-export interface GrowthRow extends NamedActivity, Rates, Responses {
+/** Accounts with the same activity. `who` is the account that changed most. Responses come from the latest log with the activity. */
+export interface GrowthRow extends Key, Rates, Responses {
   accounts: number;
 }
 
-/** Compares a log with one of another time. Logs differ in length, so all volumes are those of a day. */
+/** Compares two logs from different periods. All volumes are per day, because the logs can differ in length. */
 export interface Growth extends Rates {
-  /** The other log. */
+  /** The baseline log. */
   since: Pick<LogSummary, 'files' | 'fromMs' | 'toMs' | 'covered' | 'joinedFiles'>;
-  /** The largest changes come first, up or down. Their number is limited. */
+  /** The largest increases and decreases, up to `MAX_ROWS`. */
   rows: readonly GrowthRow[];
-  /** The sum of the rows beyond that limit. */
+  /** The total of the rows that exceed the limit. */
   rest: Rates & { rows: number };
 }
 
@@ -51,14 +48,14 @@ export function computeGrowth(before: LogSummary, after: LogSummary): Growth {
   };
 }
 
-/** Returns the changes of all activities, grouped by accounts that do the same. The largest changes come first. */
+/** Returns the change in every activity, with accounts grouped by activity. The largest changes come first. */
 export function groupChanges(before: LogSummary, after: LogSummary): GrowthRow[][] {
-  const similar = Map.groupBy(listAccountChanges(before, after), (one) =>
+  const similar = Map.groupBy(listAccountChanges(before, after), (row) =>
     JSON.stringify([
-      one.requester === 'person' && formatActor(one),
-      one.verb,
-      one.resource,
-      listFailureCodes(one)[0],
+      row.requester === 'person' && formatActor(row),
+      row.verb,
+      row.resource,
+      listFailureCodes(row)[0],
     ]),
   );
   return [...similar.values()]
@@ -74,10 +71,9 @@ function sumGroup(group: readonly GrowthRow[]): GrowthRow[] {
     : [];
 }
 
-/** Returns a row for each activity of either log. */
 function listAccountChanges(before: LogSummary, after: LogSummary): GrowthRow[] {
   const rows = new Map<string, GrowthRow>();
-  const automated = findAutomatedSessions([...before.activities, ...after.activities]);
+  const automated = findBotSessions([...before.activities, ...after.activities]);
   for (const [side, { activities }] of [['before', before] as const, ['after', after] as const])
     for (const activity of activities) {
       const { who, impersonatedUser, requester, verb, resource, perDay = ZERO_VOLUME } = activity;
@@ -103,15 +99,15 @@ function listAccountChanges(before: LogSummary, after: LogSummary): GrowthRow[] 
   return [...rows.values()];
 }
 
-/** An account that makes most of the change of a group gets a group of its own. */
+/** Moves an account into a separate group if it is responsible for most of the group's change. */
 function splitOffLargest(accounts: readonly GrowthRow[]): GrowthRow[][] {
   const sorted = accounts.toSorted(byChange);
-  const [largest = 0, ...others] = sorted.map((one) => Math.abs(computeByteChange(one)));
-  const isDominant = largest > others.reduce((sum, one) => sum + one, 0);
+  const [largest = 0, ...others] = sorted.map((account) => Math.abs(computeByteChange(account)));
+  const isDominant = largest > others.reduce((sum, change) => sum + change, 0);
   return isDominant ? [sorted.slice(0, 1), sorted.slice(1)] : [sorted];
 }
 
-/** Returns the bytes a day that were added; negative if there are fewer. */
+/** Returns the increase in bytes per day, which is negative for a decrease. */
 export function computeByteChange({ before, after }: Rates): number {
   return after.bytes - before.bytes;
 }
@@ -126,6 +122,6 @@ export function sumRates(rates: readonly Rates[]): Rates {
 function byChange(a: GrowthRow, b: GrowthRow): number {
   return (
     Math.abs(computeByteChange(b)) - Math.abs(computeByteChange(a)) ||
-    compareCodeUnits(formatActor(a), formatActor(b))
+    compareStrings(formatActor(a), formatActor(b))
   );
 }

@@ -1,3 +1,4 @@
+import { toActivityGroup } from './groups.ts';
 import { toSampleRequest } from './activities.ts';
 import { isDeletion, isSecurityRelevant, isRead } from '../model/security-relevant.ts';
 import { sumVolumes } from '../model/outcome.ts';
@@ -7,10 +8,10 @@ const MAX_ACTIVITIES = 500;
 const MAX_CELLS = 400;
 const MAX_CHANGES = 200;
 
-/** The rank of machines that read or write what no investigation asks for. */
+/** The rank of machine writes that are not security-relevant. Only harmless reads rank after it. */
 export const ROUTINE_RANK = 4;
 
-/** Returns how much an investigation asks for an activity. Lower ranks come first, and harmless reads last. */
+/** Ranks an activity by its relevance to an investigation. Lower ranks are more relevant, and harmless reads rank last. */
 export function rankActivity(activity: Activity): number {
   const { requester, evidence, dryRuns, seen } = activity;
   const isRelevant = isSecurityRelevant(toSampleRequest(activity), requester);
@@ -25,26 +26,25 @@ export function rankActivity(activity: Activity): number {
   ].indexOf(true);
 }
 
-/** Sorts by rank. Within a rank, the kind of request that is rarest in the list comes first. */
+/** Sorts activities by rank and, within a rank, puts the rarest kind of request first. */
 export function sortByRelevance(activities: readonly Activity[]): Activity[] {
   const kinds = Map.groupBy(activities, ({ verb, resource }) => `${verb} ${resource}`);
   return [...kinds.values()]
-    .flatMap((some) => {
-      const { events } = sumVolumes(some.map(({ seen }) => seen));
-      return some.map((activity) => ({ activity, rank: rankActivity(activity), events }));
+    .flatMap((group) => {
+      const { events } = sumVolumes(group.map(({ seen }) => seen));
+      return group.map((activity) => ({ activity, rank: rankActivity(activity), events }));
     })
     .sort((a, b) => a.rank - b.rank || a.events - b.events)
     .map(({ activity }) => activity);
 }
 
-/** The sum of the entries that a list leaves out. */
 interface Remainder {
   rows: number;
   seen: Volume;
   written: Volume;
 }
 
-/** Cuts a list, which has the largest first. Half of the room is for these, and half for what an investigation asks for. */
+/** Truncates a list that is sorted by size. Half of the limit goes to the largest entries, and half to the most relevant. */
 export function limitActivities(all: readonly Activity[]): {
   activities: Activity[];
   otherActivities?: Remainder;
@@ -52,18 +52,15 @@ export function limitActivities(all: readonly Activity[]): {
   if (all.length <= MAX_ACTIVITIES) return { activities: [...all] };
   const half = MAX_ACTIVITIES / 2;
   const listed = new Set([...all.slice(0, half), ...sortByRelevance(all.slice(half)).slice(0, half)]);
-  const rest = all.filter((one) => !listed.has(one));
-  const [seen, written] = [
-    sumVolumes(rest.map((one) => one.seen)),
-    sumVolumes(rest.map((one) => one.written)),
-  ];
+  const rest = all.filter((activity) => !listed.has(activity));
+  const { seen, written } = toActivityGroup(rest);
   return {
-    activities: all.filter((one) => listed.has(one)),
+    activities: all.filter((activity) => listed.has(activity)),
     otherActivities: { rows: rest.length, seen, written },
   };
 }
 
-/** Cuts the lists of a result for `--output json`. `otherActivities`, `otherCells` and `otherChanges` sum up the rest. */
+/** Truncates a result's lists for `--output json`. `otherActivities`, `otherCells` and `otherChanges` total the rest. */
 export function limitSimulation(simulation: Simulation): Simulation {
   const { log, policies, comparisons, logComparison } = simulation;
   return {
@@ -85,7 +82,7 @@ export function limitSimulation(simulation: Simulation): Simulation {
   };
 }
 
-function limitChanges<One extends { changes: readonly { requests: number }[] }>(comparison: One): One {
+function limitChanges<T extends { changes: readonly { requests: number }[] }>(comparison: T): T {
   const rest = comparison.changes.slice(MAX_CHANGES);
   const otherChanges = { rows: rest.length, requests: rest.reduce((sum, { requests }) => sum + requests, 0) };
   return {

@@ -13,10 +13,7 @@ import { spansOverlap } from '../count/servers.ts';
 
 const DAY_MS = 86_400_000;
 
-/**
- * Returns the reasons why daily figures can be wrong.
- * @param hasOptions whether the reader can use the options of `simulate`; a user of the web page cannot
- */
+/** Returns the reasons why daily figures may be inaccurate. `hasOptions` is false for the web page, which has no CLI options. */
 export function listDailyCaveats(
   log: Pick<
     LogSummary,
@@ -28,7 +25,7 @@ export function listDailyCaveats(
   const isStaggered =
     log.isMeasuredApart === true && spans.some((a) => spans.some((b) => !spansOverlap(a, b)));
   const spanMs = toMs - fromMs;
-  const lengthsMs = spans.map((one) => one.toMs - one.fromMs);
+  const lengthsMs = spans.map((span) => span.toMs - span.fromMs);
   const [shortestMs, longestMs] = [Math.min(...lengthsMs), Math.max(...lengthsMs)];
   return [
     spanMs === 0 && 'All events have the same time, so there are no daily figures.',
@@ -54,7 +51,7 @@ function describeGap({ after, before, fromMs, toMs }: Gap): string {
   return `${after} ends ${formatDuration(toMs - fromMs)} before ${before} begins`;
 }
 
-/** Returns what was left out of a log, converted or assumed. */
+/** Returns notes on what was skipped, converted or assumed while reading a log. */
 export function listLogNotes(log: LogSummary, hasOptions = true): string[] {
   const { duplicates, foreign, otherFiles, wrappers, ambiguous, truncated, apiServers, bodiesFrom } = log;
   const fields = Object.keys(wrappers).map((field) => `"${field}"`);
@@ -67,7 +64,7 @@ export function listLogNotes(log: LogSummary, hasOptions = true): string[] {
   return [
     fields.length > 0 && `Events were taken out of ${formatList(fields)}.`,
     ...otherFiles.map(
-      (one) => `${formatList(one.files)}: no audit event found. ${formatHint(one, hasOptions)}`,
+      (other) => `${formatList(other.files)}: no audit event found. ${formatHint(other, hasOptions)}`,
     ),
     skipped > 0 && `${formatCount(skipped, 'line')} of other programs skipped.`,
     ...counts.map(([events, text]) => events > 0 && `${formatCount(events, 'event')} ${text}.`),
@@ -86,20 +83,18 @@ export function describeRecordingPolicy({ recordedWith, recorded }: LogSummary, 
   return `Not recorded with ${title}, which would write ${formatCount(disagreeing, 'event')} of ${formatNumber(recorded.events)} otherwise${where}. All figures are lower bounds.`;
 }
 
-/** Returns an unreadable part of a log with its place. */
 export function formatLogProblem({ file, line, message }: LogProblem): string {
   return `${file}:${line}: ${message}`;
 }
 
-/** The lines of a log without audit events. */
 export interface OtherLines {
-  /** The first damaged event, with its place. */
+  /** The position and message of the first damaged event. */
   damaged: string | undefined;
   others: number;
   hint: Hint | undefined;
 }
 
-/** Says why a log has no audit event, and what to do. The text continues another sentence, and can be empty. */
+/** Explains why a log has no audit events and what to do. The result is appended to another sentence and may be empty. */
 export function explainMissingEvents({ damaged, others, hint }: OtherLines, hasOptions = true): string {
   const found = others > 0 ? `It has ${formatCount(others, 'line')} of other programs.` : undefined;
   return [damaged && `${damaged}.`, hint ? formatHint(hint, hasOptions) : found]

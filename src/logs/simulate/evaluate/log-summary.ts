@@ -16,7 +16,7 @@ import {
 import { planLogRotation, computeRetention, type LogLimits } from './retention.ts';
 import type { Period, Row } from '../model/row.ts';
 import type { Servers } from '../count/servers.ts';
-import { compareCodeUnits } from '../model/strings.ts';
+import { compareStrings } from '../model/strings.ts';
 import { buildSeries, type TimeAxis } from '../model/time-series.ts';
 
 interface Item {
@@ -24,9 +24,7 @@ interface Item {
 }
 
 export interface DailyOptions {
-  /** Limits of the log files of one API server. */
   limits?: LogLimits;
-  /** The number of days to keep the log. */
   keepDays?: number | undefined;
   pricePerGb?: number | undefined;
 }
@@ -34,7 +32,6 @@ export interface DailyOptions {
 /** Kubernetes has four stages, but a log can contain anything. */
 const MAX_STAGES = 20;
 
-/** Describes the log itself, whatever the policies. */
 export function summarizeLog(
   log: RecordedLog,
   servers: Servers,
@@ -44,7 +41,7 @@ export function summarizeLog(
   const all = log.table.rows.map((row) => ({ row }));
   const { fromMs, toMs, spans } = servers;
   const countEventsBy = <Key>(getKey: (row: Row) => Key): (readonly [Key, number])[] =>
-    [...Map.groupBy(all, ({ row }) => getKey(row))].map(([key, some]) => [key, sumRecorded(some).events]);
+    [...Map.groupBy(all, ({ row }) => getKey(row))].map(([key, rows]) => [key, sumRecorded(rows).events]);
   const stages = countEventsBy(({ stage }) => stage).slice(0, MAX_STAGES);
   const levels = countEventsBy(({ level }) => level).sort(([a], [b]) => a - b);
   const gaps = findFileGaps(log.files);
@@ -65,7 +62,7 @@ export function summarizeLog(
     covered: computeCoverage(all, servers, axis),
     ...(gaps.length > 0 && { gaps }),
     ...(joinedFiles.length > 0 && { joinedFiles }),
-    stages: Object.fromEntries(stages.sort(([a], [b]) => compareCodeUnits(a, b))),
+    stages: Object.fromEntries(stages.sort(([a], [b]) => compareStrings(a, b))),
     levels: Object.fromEntries(levels.map(([level, events]) => [LEVELS[level] ?? '', events])),
     ambiguous: log.ambiguous,
     truncated: sumRecorded(all.filter(({ row }) => row.isTruncated)).events,
@@ -84,13 +81,12 @@ function countForeignLines(files: readonly RecordedFile[]): number {
 
 function listOtherFiles(files: readonly RecordedFile[]): OtherFiles[] {
   const others = files.filter(({ hasEvent }) => !hasEvent);
-  return [...Map.groupBy(others, ({ hint }) => hint?.answer).values()].flatMap((some) => {
-    const hint = some[0]?.hint;
-    return hint ? [{ files: some.map(({ name }) => name), lines: countForeignLines(some), ...hint }] : [];
+  return [...Map.groupBy(others, ({ hint }) => hint?.answer).values()].flatMap((group) => {
+    const hint = group[0]?.hint;
+    return hint ? [{ files: group.map(({ name }) => name), lines: countForeignLines(group), ...hint }] : [];
   });
 }
 
-/** Returns the rows that the recording policy would have written differently. */
 export function findMismatchedRows(rows: readonly Row[], recorder: Evaluator): Item[] {
   return rows.flatMap((row) => {
     const { level, omitStages } = recorder(row.request);
@@ -98,21 +94,21 @@ export function findMismatchedRows(rows: readonly Row[], recorder: Evaluator): I
   });
 }
 
-/** Splits rows into the parts that are measured over their own time. */
-function splitByServer<One extends Item>(
-  items: readonly One[],
+/** Splits rows into groups that are each measured over their own time span. */
+function splitByServer<T extends Item>(
+  items: readonly T[],
   servers: Servers,
-): { some: One[]; perDay: number }[] {
+): { group: T[]; perDay: number }[] {
   const parts = Map.groupBy(items, ({ row }) => servers.findServer(row.source)).values();
-  return [...parts].map((some) => ({ some, perDay: servers.perDay(some[0]?.row.source ?? '') }));
+  return [...parts].map((group) => ({ group, perDay: servers.perDay(group[0]?.row.source ?? '') }));
 }
 
-/** Returns the share of the time that is no gap. The gaps of a server count as much as it writes. */
+/** Returns the fraction of the time range that has no gaps. Each server's gaps are weighted by the volume that it writes. */
 function computeCoverage(all: readonly Item[], servers: Servers, axis: TimeAxis): number {
-  const parts = splitByServer(all, servers).map(({ some, perDay }) => {
-    const series = buildSeries(some, axis, ({ events }) => events);
-    const own = series.slice(series.findIndex(Boolean), series.findLastIndex(Boolean) + 1);
-    return { share: computeCoveredShare(own), weight: sumRecorded(some).bytes * (perDay || 1) };
+  const parts = splitByServer(all, servers).map(({ group, perDay }) => {
+    const series = buildSeries(group, axis, ({ events }) => events);
+    const trimmed = series.slice(series.findIndex(Boolean), series.findLastIndex(Boolean) + 1);
+    return { share: computeCoveredShare(trimmed), weight: sumRecorded(group).bytes * (perDay || 1) };
   });
   const timed = parts.filter(({ share }) => share > 0);
   if (timed.length < 2) return timed[0]?.share ?? 0;
@@ -120,15 +116,15 @@ function computeCoverage(all: readonly Item[], servers: Servers, axis: TimeAxis)
   return timed.reduce((sum, { weight }) => sum + weight, 0) / withoutGaps;
 }
 
-/** Adds up the rates of the API servers. Log files must be large enough for the busiest one. */
-export function computeDailyOutput<One extends Item>(
-  items: readonly One[],
-  measure: (some: readonly One[]) => Volume,
+/** Sums the daily rates of all API servers. Retention is computed for the busiest server. */
+export function computeDailyOutput<T extends Item>(
+  items: readonly T[],
+  measure: (group: readonly T[]) => Volume,
   servers: Servers,
   { limits = {}, keepDays, pricePerGb }: DailyOptions,
 ): DailyOutput {
   if (!(servers.toMs > servers.fromMs)) return {};
-  const rates = splitByServer(items, servers).map(({ some, perDay }) => scaleVolume(measure(some), perDay));
+  const rates = splitByServer(items, servers).map(({ group, perDay }) => scaleVolume(measure(group), perDay));
   const perDay = sumVolumes(rates);
   const busiest = servers.isMeasuredApart
     ? Math.max(0, ...rates.map(({ bytes }) => bytes))
@@ -141,18 +137,20 @@ export function computeDailyOutput<One extends Item>(
   };
 }
 
-export function buildTimeline<One extends Item>(
-  items: readonly One[],
+export function buildTimeline<T extends Item>(
+  items: readonly T[],
   axis: TimeAxis,
-  getBytes: (period: Period, item: One) => number,
+  getBytes: (period: Period, item: T) => number,
 ): Timeline {
   const groups = Map.groupBy(items, ({ row }) => row.requester);
-  const series = REQUESTERS.map((one) => [one, buildSeries(groups.get(one) ?? [], axis, getBytes)] as const);
+  const series = REQUESTERS.map(
+    (type) => [type, buildSeries(groups.get(type) ?? [], axis, getBytes)] as const,
+  );
   return {
     startMs: axis.startMs,
     bucketMs: axis.bucketMs,
     bytes: Array.from({ length: axis.buckets }, (_, at) =>
-      series.reduce((sum, [, own]) => sum + (own[at] ?? 0), 0),
+      series.reduce((sum, [, values]) => sum + (values[at] ?? 0), 0),
     ),
     byRequester: Object.fromEntries(series) as Record<(typeof REQUESTERS)[number], number[]>,
   };

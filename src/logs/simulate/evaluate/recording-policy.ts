@@ -6,17 +6,13 @@ import { LEVELS, type AuditPolicy, type Level } from '../../../policy/types.ts';
 import { formatList, formatRule } from '../../../text/format.ts';
 import type { Unknown } from '../model/result.ts';
 
-/**
- * Finds the events that a rule would write, but that the recording policy omitted. It needs one example request for
- * each difference.
- */
+/** Finds the events that a rule would write but the recording policy omitted, with one example request per difference. */
 export class RecordingPolicy {
   readonly #policy: AuditPolicy;
   readonly #space: RequestSpace;
   readonly #recordedWith: AuditPolicy | undefined;
   readonly #byRule = new Map<number, Unknown[]>();
 
-  /** @param recordedWith undefined if unknown */
   constructor(policy: AuditPolicy, recordedWith: AuditPolicy | undefined) {
     this.#policy = policy;
     this.#recordedWith = recordedWith;
@@ -24,15 +20,14 @@ export class RecordingPolicy {
     if (recordedWith !== undefined) this.#compareWith(recordedWith);
   }
 
-  /** Returns the reasons why the numbers of a rule may be incomplete. */
   listUnknowns(rule: number): readonly Unknown[] {
     return this.#byRule.get(rule) ?? [];
   }
 
-  /** Returns those of the rules whose requests the recording policy drops completely. */
+  /** Returns the subset of `rules` whose requests the recording policy drops entirely. */
   findUnrecorded(rules: readonly number[]): number[] {
     if (this.#recordedWith === undefined || rules.length === 0) return [];
-    const [candidates, getRecorded] = [new Set(rules), createDecisionLookup(this.#recordedWith)];
+    const [candidates, getRecorded] = [new Set(rules), indexDecisions(this.#recordedWith)];
     const { found, undecided } = new PolicyPair(this.#policy, this.#recordedWith).overlaps({
       isRelevant: (a, b) => candidates.has(a) && getRecorded(b).level !== 'None',
     });
@@ -40,22 +35,19 @@ export class RecordingPolicy {
     return rules.filter((rule) => !recorded.has(rule));
   }
 
-  /** Explains a rule without events; undefined if requests can reach it. */
+  /** Explains why no request can reach a rule. Returns undefined if the rule is reachable. */
   explainUnreachable(rule: number): Unknown | undefined {
     if (rule < 0) return undefined;
     const reach = this.#space.reach(rule);
     if (reach.state === 'empty')
       return { reason: 'unreachable', message: 'No request matches this rule, whatever stands before it.' };
     if (reach.state !== 'unreachable') return undefined;
-    const earlier = formatList(reach.coveredBy.map((one) => formatRule(one)));
+    const earlier = formatList(reach.coveredBy.map((index) => formatRule(index)));
     return { reason: 'unreachable', message: `No request reaches this rule, because of ${earlier}.` };
   }
 
   #compareWith(recordedWith: AuditPolicy): void {
-    const [getDecision, getRecorded] = [
-      createDecisionLookup(this.#policy),
-      createDecisionLookup(recordedWith),
-    ];
+    const [getDecision, getRecorded] = [indexDecisions(this.#policy), indexDecisions(recordedWith)];
     const { found, undecided } = new PolicyPair(this.#policy, recordedWith).overlaps({
       isRelevant: (a, b) => listUnrecordedParts(getDecision(a), getRecorded(b)).length > 0,
     });
@@ -81,18 +73,22 @@ export class RecordingPolicy {
   }
 }
 
-/** Returns the decision of each rule, -1 for no rule. */
-function createDecisionLookup(policy: AuditPolicy): (rule: number) => Decision {
+/** Returns a function that maps a rule index to its decision. The index -1 means that no rule matches. */
+function indexDecisions(policy: AuditPolicy): (rule: number) => Decision {
   const { byRule, noMatch } = listDecisions(policy);
   return (rule) => byRule[rule] ?? noMatch;
 }
 
-/** Checks whether two policies treat everything alike that the recording policy left out. */
-export function agreeOnUnrecorded(one: AuditPolicy, other: AuditPolicy, recordedWith: AuditPolicy): boolean {
+/** Whether two policies make the same decisions for everything that the recording policy omitted. */
+export function agreeOnUnrecorded(
+  policy: AuditPolicy,
+  other: AuditPolicy,
+  recordedWith: AuditPolicy,
+): boolean {
   const { rules = [] } = recordedWith;
-  const [getFirst, getSecond] = [createDecisionLookup(one), createDecisionLookup(other)];
-  const getRecorded = createDecisionLookup(recordedWith);
-  const pair = new PolicyPair(one, other);
+  const [getFirst, getSecond] = [indexDecisions(policy), indexDecisions(other)];
+  const getRecorded = indexDecisions(recordedWith);
+  const pair = new PolicyPair(policy, other);
   const toKey = (decision: Decision): string =>
     decision.level === 'None'
       ? ''
@@ -105,12 +101,12 @@ export function agreeOnUnrecorded(one: AuditPolicy, other: AuditPolicy, recorded
   });
 }
 
-/** Only bodies have managed fields. */
+/** `omitManagedFields` has an effect only at levels that record bodies. */
 function omitsManagedFields({ level, omitManagedFields }: Decision): boolean {
   return omitManagedFields && level.startsWith('Request');
 }
 
-/** Returns the parts of a request that only `wanted` records. */
+/** Returns the parts of a request that `desired` records but `recorded` does not. */
 function listUnrecordedParts(desired: Decision, recorded: Decision): [Unknown['reason'], string][] {
   const depth = LEVELS.indexOf(desired.level as Level);
   const recordedDepth = LEVELS.indexOf(recorded.level as Level);
@@ -136,7 +132,7 @@ export const UNKNOWN_RECORDING_POLICY: Unknown = {
     'The policy that recorded the log is not known (--recorded-with). The log is missing what that policy omitted, so the figures are lower bounds.',
 };
 
-/** @param isCounted whether usual sizes stand for them */
+/** @param isCounted whether the bodies are counted at typical sizes */
 export function describeUnknownBodies(kinds: readonly string[], isCounted: boolean): Unknown {
   const named = kinds.slice(0, 3).join(', ') + (kinds.length > 3 ? ` and ${kinds.length - 3} more` : '');
   return {

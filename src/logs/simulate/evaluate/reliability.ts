@@ -1,45 +1,41 @@
 import type { Change, Comparison, PolicyResult, RuleResult } from '../model/result.ts';
 
-/** The sign before an estimate or a lower bound, in the terminal and in the HTML report. */
+/** The prefix that marks a figure as an estimate or a lower bound, in the terminal and in the HTML report. */
 export type Precision = '' | '≈ ' | '≥ ';
 
-/** The reasons that make a number a lower bound. `unreachable` does not, and `stages` and `bodies` are estimated. */
+/** Excludes `stages` and `bodies`, which are estimated, and `unreachable`, which does not affect the figures. */
 const LOWER_BOUND_REASONS: ReadonlySet<string> = new Set(['unrecorded', 'managed-fields', 'recorder']);
 
-/** The log may lack requests that the rule matches. */
 function hasMissingRequests({ unknown }: RuleResult): boolean {
   return unknown.some(({ reason }) => reason === 'unrecorded' || reason === 'recorder');
 }
 
-/** The policy would write requests missing from the log. */
 export function writesMissingRequests({ rules }: PolicyResult): boolean {
   return rules.some((rule) => rule.level !== 'None' && hasMissingRequests(rule));
 }
 
-/** Without completed requests, policies cannot be compared. */
+/** Policies can be compared only if the log contains completed requests. */
 export function hasCompletedRequests({ rules }: PolicyResult): boolean {
   return rules.some(({ requests }) => requests > 0);
 }
 
-/** Returns what an investigation would miss, and the detections that can see less. */
-export function selectLosses({
-  changes,
-  detections,
-}: Comparison): Pick<Comparison, 'changes' | 'detections'> {
+/** Returns the changes that an investigation would miss and the detections that may lose coverage. */
+export function selectLosses(comparison: Comparison): Pick<Comparison, 'changes' | 'detections'> {
+  const { changes, detections } = comparison;
   return {
     changes: changes.filter(({ kind, isRoutine }) => !isRoutine && (kind === 'lost' || kind === 'less-body')),
     detections: detections.filter(({ witness, isUndecided }) => witness !== undefined || isUndecided),
   };
 }
 
-/** Whether a side of a change is the log itself. A policy records nothing without a rule. */
+/** Whether one side of a change is the log itself. This is unambiguous, because a policy records nothing unless a rule matches. */
 export function isAsRecorded({ rule, level }: Change['before']): boolean {
   return rule < 0 && level !== 'None';
 }
 
-/** A rule with level None writes nothing, so its number is always exact. */
+/** A rule with level None writes nothing, so its figure is always exact. */
 export function isLowerBound({ level, unknown, unknownBodies, usualBodies }: RuleResult): boolean {
-  // Bodies of usual size can be smaller than estimated.
+  // A figure that relies on typical body sizes is not a lower bound, because the real bodies may be smaller.
   if (level === 'None' || usualBodies > 0) return false;
   return unknownBodies > 0 || unknown.some(({ reason }) => LOWER_BOUND_REASONS.has(reason));
 }
@@ -48,7 +44,7 @@ export function isPolicyLowerBound({ rules, usualBodies }: PolicyResult): boolea
   return usualBodies === 0 && rules.some(isLowerBound);
 }
 
-/** Includes estimates. */
+/** Returns the written bytes, including estimates. */
 export function totalBytes({ written, estimated }: Pick<RuleResult, 'written' | 'estimated'>): number {
   return written.bytes + estimated.bytes;
 }
@@ -62,42 +58,35 @@ export function choosePrecision(isMinimum: boolean, isEstimated: boolean): Preci
   return isEstimated ? '≈ ' : '';
 }
 
-/** For the bytes that a rule writes. */
 export function getRulePrecision(rule: RuleResult): Precision {
   return choosePrecision(isLowerBound(rule), rule.estimated.bytes > 0 || rule.estimated.events > 0);
 }
 
-/** For the number of events that a rule writes. Missing bodies do not change it. */
+/** Returns the precision of the number of events that a rule writes, which missing bodies do not affect. */
 export function getEventsPrecision(rule: RuleResult): Precision {
   return choosePrecision(rule.level !== 'None' && hasMissingRequests(rule), rule.estimated.events > 0);
 }
 
-/** For the bytes that a policy writes. */
 export function getPolicyPrecision(policy: PolicyResult): Precision {
-  return choosePrecision(
-    isPolicyLowerBound(policy),
-    policy.estimated.bytes > 0 || policy.estimated.events > 0,
-  );
+  const { bytes, events } = policy.estimated;
+  return choosePrecision(isPolicyLowerBound(policy), bytes > 0 || events > 0);
 }
 
-/** A burst of events says little about the usual rate. */
+/** Caps the events per bucket when computing the typical rate, so that bursts do not inflate it. */
 const MAX_BURST = 10;
-/** A silence is a gap if at least so many events were due in it. */
+/** A quiet period counts as a gap if at least this many events were expected during it. */
 const MIN_EXPECTED_EVENTS = 12;
 
-/**
- * Returns the share of the time that is no gap.
- * @param events number in each part of the time; the first and the last part have some
- */
+/** Returns the fraction of the time range without gaps, given event counts per bucket from the first event to the last. */
 export function computeCoveredShare(events: readonly number[]): number {
-  const rate = events.reduce((sum, one) => sum + Math.min(one, MAX_BURST), 0) / events.length;
-  const hasMany = events.reduce((sum, one) => sum + one, 0) >= MIN_EXPECTED_EVENTS;
+  const rate = events.reduce((sum, count) => sum + Math.min(count, MAX_BURST), 0) / events.length;
+  const hasMany = events.reduce((sum, count) => sum + count, 0) >= MIN_EXPECTED_EVENTS;
   let [silence, gaps] = [0, 0];
-  for (const one of events) {
-    // A single event of a wrong clock stretches the log by years.
+  for (const count of events) {
+    // A single event with a wrong timestamp can stretch the log by years.
     const isDominant = hasMany && silence * 2 > events.length;
-    if (one > 0 && (isDominant || silence * rate >= MIN_EXPECTED_EVENTS)) gaps += silence;
-    silence = one > 0 ? 0 : silence + 1;
+    if (count > 0 && (isDominant || silence * rate >= MIN_EXPECTED_EVENTS)) gaps += silence;
+    silence = count > 0 ? 0 : silence + 1;
   }
   return events.length === 0 ? 0 : 1 - gaps / events.length;
 }

@@ -1,19 +1,19 @@
 import type { RotationSettings, PolicyResult } from '../model/result.ts';
 
-/** kube-apiserver's `--audit-log-maxsize` counts 1024 × 1024 bytes (lumberjack, which rotates the log). */
+/** `--audit-log-maxsize` is in units of 1024 × 1024 bytes, as defined by lumberjack, which rotates kube-apiserver's log. */
 const MEGABYTE = 1024 * 1024;
 
-/** Limits of the log files that one kube-apiserver keeps. */
+/** The log rotation limits of one kube-apiserver. */
 export interface LogLimits {
-  /** Megabytes of a file (`--audit-log-maxsize`). */
+  /** The maximum size of a file in megabytes (`--audit-log-maxsize`). */
   maxSize?: number;
-  /** Number of older files (`--audit-log-maxbackup`). */
+  /** The number of rotated files to retain (`--audit-log-maxbackup`). */
   maxBackup?: number;
-  /** Days after which a rotated file is deleted (`--audit-log-maxage`). */
+  /** The number of days after which a rotated file is deleted (`--audit-log-maxage`). */
   maxAge?: number;
 }
 
-/** Returns how long the log files reach back if an API server writes so much a day. */
+/** Returns how many days of history the log files hold if an API server writes `bytesPerDay`. */
 export function computeRetention(
   bytesPerDay: number,
   { maxSize, maxBackup, maxAge = Infinity }: LogLimits,
@@ -27,13 +27,10 @@ export function computeRetention(
   return { retentionDays, retentionLimit: bySize < maxAge ? 'size' : 'age' };
 }
 
-/** Busy days write more than the average one. */
+/** Leaves room for days that are busier than average. */
 const HEADROOM = 1.5;
 
-/**
- * Returns the flags that keep the log of so many days. The current file does not count, since it may be empty.
- * @param maxSize default: 100, or more if there were more than 50 files
- */
+/** Returns rotation flags that retain `days` days of logs, not counting the current file, which may be empty. */
 export function planLogRotation(days: number, bytesPerDay: number, maxSize?: number): RotationSettings {
   const megabytes = (days * bytesPerDay * HEADROOM) / MEGABYTE;
   const size = maxSize ?? 100 * Math.max(1, Math.ceil(megabytes / 50 / 100));

@@ -3,24 +3,24 @@ import { formatCodes } from '../model/failures.ts';
 import { isPolicyLowerBound, choosePrecision, totalBytes } from './reliability.ts';
 import type { Change, Comparison, PolicyResult, Saving } from '../model/result.ts';
 
-/** A sentence, for the terminal and the HTML report. `amount` is its most important part. */
-export interface SavingSentence {
+/** A sentence for the terminal and the HTML report, split so that `amount` can be emphasized. */
+export interface Sentence {
   before: string;
   amount: string;
   after: string;
 }
 
 /**
- * Returns how much more or less a policy writes, and what is not known about it. A policy `saves` only if it adds no
- * body of unknown size, and no request that the recording policy left out. It writes `less` or `more` only if that holds
- * with estimated bodies of half and twice the size.
- * @param names one for each policy
+ * Describes how much more or less a policy writes, with any caveats. The word `saves` is used only if the policy adds no bodies of unknown
+ * size and no requests that the recording policy omitted. `less` and `more` are used only if they still hold when the estimated bodies are
+ * half or twice as large.
+ * @param names one name per policy
  */
 export function describeSaving(
   { saving, from, to }: Comparison,
   policies: readonly PolicyResult[],
   names: readonly string[],
-): SavingSentence {
+): Sentence {
   const { bytes, lowBytes, highBytes, share, perDayBytes, isEstimated, isComplete } = saving;
   const { usualBodies, unknownBodies } = saving;
   const [name, other] = [names[to] ?? '', names[from] ?? ''];
@@ -28,7 +28,7 @@ export function describeSaving(
   const addsRequests = !isComplete && isKnownToAddRequests(policies[to]);
   const caveat = addsRequests ? ', without requests missing from the log' : ', as far as this log shows';
   const missing = isComplete ? '' : caveat;
-  // "Saves 100 %" would praise a policy that switches auditing off.
+  // Avoid "saves 100 %", which would make a policy that disables auditing look good.
   if (policies[to] !== undefined && totalBytes(policies[to]) === 0)
     return { before: `${name} writes `, amount: 'nothing', after: missing };
   const limits = `${describeBodyCaveats(0, cut)}${missing}`;
@@ -59,10 +59,7 @@ export function describeSaving(
 
 const DAYS_PER_MONTH = 30;
 
-/**
- * Returns `Saves about 14.50 a month at 0.50 per GB`; undefined without a price or a difference.
- * @param costPerDay the saved cost; negative for an increase
- */
+/** Formats a daily saving (negative for an increase) as `Saves about 14.50 a month at 0.50 per GB`, if a price is known. */
 export function formatCostSaving({ perDayBytes = 0 }: Saving, costPerDay = NaN): string | undefined {
   const pricePerGb = Math.abs(costPerDay / (perDayBytes / 1e9));
   if (!Number.isFinite(pricePerGb) || pricePerGb === 0) return undefined;
@@ -71,7 +68,6 @@ export function formatCostSaving({ perDayBytes = 0 }: Saving, costPerDay = NaN):
   return `${costPerDay > 0 ? `Saves about ${amount}` : `Costs about ${amount} more`} a month at ${price} per GB`;
 }
 
-/** Whether a policy records requests that the recording policy left out. */
 function isKnownToAddRequests(policy: PolicyResult | undefined): boolean {
   return (
     policy?.rules.some(
@@ -80,34 +76,26 @@ function isKnownToAddRequests(policy: PolicyResult | undefined): boolean {
   );
 }
 
-/** Whether estimated bodies decide if a policy writes more or less. */
+/** Whether the policy could write either more or less, depending on the real size of the estimated bodies. */
 export function isInconclusive({ lowBytes, highBytes }: Saving): boolean {
   return lowBytes < 0 && highBytes > 0;
 }
 
-/**
- * Returns what a figure assumes, to be added to its sentence.
- * @param usual bodies that count with usual sizes
- * @param cut bodies that do not count
- */
+/** Returns a clause noting that `usual` bodies are counted at typical sizes and that `cut` truncated bodies are not counted. */
 export function describeBodyCaveats(usual: number, cut: number): string {
   const assumed = `, if ${count(usual, 'body', 'bodies')} of unknown size ${usual === 1 ? 'is' : 'are'} as large as usual`;
   return `${usual > 0 ? assumed : ''}${cut > 0 ? `, without ${count(cut, 'body', 'bodies')} missing from the log` : ''}`;
 }
 
 /**
- * Returns what a policy saves of the log as it is. That is exact for a log collector. An API server can also write what the
- * log lacks, and then the sentence says so.
+ * Describes how much of the recorded log a policy would save. The figure is exact for a log collector. If an API server would also write
+ * output that is missing from the log, the sentence mentions that output.
  */
-export function describeLogSaving(
-  { saving }: Comparison,
-  policy: PolicyResult,
-  name: string,
-): SavingSentence {
+export function describeLogSaving({ saving }: Comparison, policy: PolicyResult, name: string): Sentence {
   const { bytes, perDayBytes, share } = saving;
   const added = describeAddedOutput(policy);
   const limit = added === undefined ? '' : ` in a collector; an API server would also write ${added}`;
-  // "Saves 100 %" would praise a policy that switches auditing off.
+  // Avoid "saves 100 %", which would make a policy that disables auditing look good.
   if (policy.written.events === 0)
     return { before: `${name} keeps `, amount: 'nothing', after: ` of this log${limit}` };
   if (bytes <= 0) return { before: `${name} saves `, amount: 'nothing', after: ` of this log${limit}` };
@@ -118,7 +106,7 @@ export function describeLogSaving(
   };
 }
 
-/** Describes the output of a policy that is not in the log; undefined if none is known. */
+/** Describes the output that a policy would write but that is missing from the log. Returns undefined if none is known. */
 function describeAddedOutput(policy: PolicyResult): string | undefined {
   const { estimated, perDay, unknownBodies } = policy;
   const share = estimated.bytes / totalBytes(policy);

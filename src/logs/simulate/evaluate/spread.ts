@@ -5,32 +5,32 @@ import {
   toActivityGroup,
   groupActivities,
   type ActivityLabels,
-  findAutomatedSessions,
+  findBotSessions,
 } from './groups.ts';
 import type { Activity, Volume } from '../model/result.ts';
 
-/** The activity of an account: one verb on one resource. */
+/** One account's use of one verb on one resource. */
 type Item = Pick<Activity, 'who' | 'impersonatedUser' | 'person' | 'requester' | 'verb' | 'resource'>;
 
-/** An account with fewer activities has large rows if it matters. */
+/** Accounts with fewer activities are not merged: if such an account is significant, its rows are large anyway. */
 export const MIN_SPREAD_ACTIVITIES = 5;
-/** With so many activities, no single row gives an idea of the account. */
+/** With this many activities, no single row is representative of the account. */
 export const MANY_ACTIVITIES = 20;
-/** An activity keeps its own row if that row has this share of the account's volume. */
+/** An activity keeps its own row if that row has at least this share of the account's volume. */
 const MIN_OWN_ROW_SHARE = 0.1;
 
-export interface TopRow<One> {
-  items: readonly One[];
-  /** Set if the row merges the small activities of one account: all activities of that account. */
-  account?: readonly One[];
+export interface TopRow<T> {
+  items: readonly T[];
+  /** All of the account's activities. Set only if the row merges the small activities of one account. */
+  account?: readonly T[];
 }
 
 /** Groups activities by account. Each person behind a shared account counts separately. */
-function groupByAccount<One extends Item>(items: readonly One[]): One[][] {
-  const automated = findAutomatedSessions(items);
+function groupByAccount<T extends Item>(items: readonly T[]): T[][] {
+  const automated = findBotSessions(items);
   const named = items.filter(({ who }) => who !== OTHER);
-  const accounts = Map.groupBy(named, (one) =>
-    one.requester === 'person' && !automated.has(one) ? formatActor(one) : one.who,
+  const accounts = Map.groupBy(named, (item) =>
+    item.requester === 'person' && !automated.has(item) ? formatActor(item) : item.who,
   );
   return [...accounts.values()];
 }
@@ -40,26 +40,26 @@ function countActivities(items: readonly Item[]): number {
 }
 
 /**
- * Selects the largest rows of a table. If the limit would hide much of an account, the small activities of that account are
- * merged into one row, which competes with the account's whole size. Each item is in exactly one row of the result.
- * @param rows the largest first
+ * Selects the largest rows of a table. If the limit would hide much of an account, that account's small activities are merged into one row,
+ * which is ranked by the account's total size. Each item appears in exactly one row of the result.
+ * @param rows sorted by size in descending order
  */
-export function selectTopRows<One extends Item>(
-  rows: readonly (readonly One[])[],
+export function selectTopRows<T extends Item>(
+  rows: readonly (readonly T[])[],
   top: number,
-  measure: (items: readonly One[]) => number,
-): { shown: TopRow<One>[]; hidden: (readonly One[])[] } {
+  measure: (items: readonly T[]) => number,
+): { shown: TopRow<T>[]; hidden: (readonly T[])[] } {
   const largest = rows.slice(0, top).map((items) => ({ items, size: measure(items) }));
-  const rowSizes = new Map(largest.flatMap(({ items, size }) => items.map((one) => [one, size] as const)));
+  const rowSizes = new Map(largest.flatMap(({ items, size }) => items.map((item) => [item, size] as const)));
   const smallest = largest.at(-1)?.size ?? 0;
   const merged = groupByAccount(rows.flat()).flatMap((account) => {
     const size = measure(account);
-    const beyond = account.filter((one) => !rowSizes.has(one));
+    const beyond = account.filter((item) => !rowSizes.has(item));
     const isSpread =
       countActivities(beyond) >= MANY_ACTIVITIES ||
       (countActivities(account) >= MIN_SPREAD_ACTIVITIES && measure(beyond) > smallest);
     if (!isSpread || size <= smallest) return [];
-    const items = account.filter((one) => (rowSizes.get(one) ?? 0) < size * MIN_OWN_ROW_SHARE);
+    const items = account.filter((item) => (rowSizes.get(item) ?? 0) < size * MIN_OWN_ROW_SHARE);
     return [{ items, account, size }];
   });
   const plain = removeItems(rows, merged).map((items) => ({ items, size: measure(items) }));
@@ -70,44 +70,40 @@ export function selectTopRows<One extends Item>(
   return { shown, hidden: removeItems(rows, shown) };
 }
 
-function removeItems<One>(rows: readonly (readonly One[])[], taken: readonly TopRow<One>[]): One[][] {
+function removeItems<T>(rows: readonly (readonly T[])[], taken: readonly TopRow<T>[]): T[][] {
   const removed = new Set(taken.flatMap(({ items }) => items));
-  return rows.map((items) => items.filter((one) => !removed.has(one))).filter(({ length }) => length > 0);
+  return rows.map((items) => items.filter((item) => !removed.has(item))).filter(({ length }) => length > 0);
 }
 
-/** Selects the rows that a policy writes most of. */
 export function selectTopActivities(activities: readonly Activity[], top: number) {
   const groups = groupActivities(activities).filter(({ written }) => written.events > 0);
   const rows = groups.map((group) => group.activities);
-  return selectTopRows(rows, top, (some) => toActivityGroup(some).written.bytes);
+  return selectTopRows(rows, top, (items) => toActivityGroup(items).written.bytes);
 }
 
-/** Returns `gitops:syncer list 150 kinds` for a merged row, and `ci:deployer get deployments` for any other. */
+/** Returns a label such as `gitops:syncer list 150 kinds` for a merged row, or `ci:deployer get deployments` otherwise. */
 export function describeRow(names: ActivityLabels, { items, account }: TopRow<Activity>): string {
   return account ? `${names.who(items)} ${names.kinds(items)}` : describeActivities(names, items);
 }
 
-/** Returns ` (75 % in total)` if a row has only a part of its account; otherwise an empty text. */
+/** Returns a suffix such as ` (75 % in total)` if a row covers only part of its account, or an empty string otherwise. */
 export function describeTotal({ items, account = items }: TopRow<Activity>, whole: Volume): string {
   if (account.length === items.length) return '';
   return ` (${formatShare(toActivityGroup(account).written.bytes, whole.bytes)} in total)`;
 }
 
-/**
- * Like `describeTotal`, for a part of the activities of one account that has many.
- * @param all the activities that a policy writes, and their sum
- */
+/** Like `describeTotal`, but for some of the activities of one account that has many. `all` is the policy's whole output. */
 export function describeAccountTotal(
   items: readonly Activity[],
   all: { activities: readonly Activity[]; written: Volume },
 ): string {
   const [name, ...others] = new Set(items.map(formatActor));
-  const account = all.activities.filter((one) => one.written.events > 0 && formatActor(one) === name);
+  const account = all.activities.filter((item) => item.written.events > 0 && formatActor(item) === name);
   const isSpread = items.length >= MIN_SPREAD_ACTIVITIES || account.length >= MANY_ACTIVITIES;
   return others.length === 0 && isSpread ? describeTotal({ items, account }, all.written) : '';
 }
 
-/** Returns a function that names what a rule mostly takes; an empty text for a rule without events. */
+/** Returns a function that describes the main activity that a rule matches, or an empty string if the rule has no events. */
 export function describeRules(
   names: ActivityLabels,
   activities: readonly Activity[],
@@ -121,7 +117,7 @@ export function describeRules(
   return (rule) => {
     const groups = (byRule.get(rule) ?? []).map(({ group }) => group);
     const part = groups.some(({ written }) => written.bytes > 0) ? 'written' : 'seen';
-    const measure = (some: readonly Activity[]): number => toActivityGroup(some)[part].bytes;
+    const measure = (items: readonly Activity[]): number => toActivityGroup(items)[part].bytes;
     const rows = groups.map((group) => group.activities);
     const [first = []] = rows;
     const [row] = selectTopRows(rows, 1, measure).shown;

@@ -1,9 +1,9 @@
-/** Bytes of the object in a request that creates it, and of the object as kube-apiserver returns it. */
+/** An object's size in bytes, as sent in a create request and as returned by kube-apiserver. */
 type Size = readonly [created: number, stored: number];
 
 /**
- * Usual sizes of bodies, for logs that have none. `bench/simulate/sizes/measure.ts` creates usual objects on a real
- * kube-apiserver, records them with `examples/recording/bodies.yaml`, and prints this table.
+ * Typical body sizes, used when a log contains no bodies. `bench/simulate/sizes/measure.ts` generates this table by creating typical
+ * objects on a real kube-apiserver and recording them with `examples/recording/bodies.yaml`.
  */
 const SIZES = new Map<string, Size>([
   ['customresourcedefinitions.apiextensions.k8s.io', [39590, 47930]],
@@ -47,11 +47,11 @@ const SIZES = new Map<string, Size>([
   ['pods/eviction', [110, 360]],
 ]);
 
-/** The mean of the table without CRDs, for all other resources. */
+/** The fallback for all other resources: the mean of the table above, excluding CRDs. */
 const AVERAGE: Size = [1400, 2900];
-/** Lists vary most. A namespace of a usual cluster has about so many objects of a kind. */
+/** The assumed number of objects in a list, based on a typical namespace. Real lists vary widely. */
 const LIST_OBJECTS = 20;
-/** An answer without an object, such as a refusal. */
+/** The size of a Status response, such as the response to a rejected request. */
 const STATUS_BYTES = 250;
 
 /** @param kind verb and resource, such as `patch deployments.apps/status` */

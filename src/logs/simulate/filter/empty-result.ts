@@ -22,7 +22,7 @@ export class EmptyResult {
 
   add(event: LoggedRequest): void {
     this.#events++;
-    // Comparisons skip an unknown time, which is NaN.
+    // An unknown time is NaN, so both comparisons ignore it.
     if (event.receivedMs < this.#firstMs) this.#firstMs = event.receivedMs;
     if (event.receivedMs > this.#lastMs) this.#lastMs = event.receivedMs;
     this.#unmatched = this.#unmatched.filter(({ matches }) => !matches(event));

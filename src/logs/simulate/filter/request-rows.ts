@@ -6,7 +6,7 @@ import { formatTime } from '../../../text/format.ts';
 import { formatActor } from '../model/actors.ts';
 import { SeenEvents } from '../count/duplicates.ts';
 import { isEviction } from '../model/security-relevant.ts';
-import { computeEventIdentity, readAddresses } from '../count/read-event.ts';
+import { identifyEvent, readAddresses } from '../count/read-event.ts';
 import type { Identity } from '../model/recorded-event.ts';
 import type { LoggedRequest } from './selectors.ts';
 
@@ -41,7 +41,7 @@ export class RequestRows {
       this.#release(this.#pending.keys().next().value ?? key);
   }
 
-  /** Releases the rows of requests whose response is not in the log. */
+  /** Releases the pending rows of requests that have no response in the log. */
   end(): void {
     for (const key of this.#pending.keys()) this.#release(key);
   }
@@ -63,7 +63,7 @@ function identifyRequest(fields: JsonObject, { request }: LoggedRequest): Identi
   const auditID = getString(fields, 'auditID');
   if (auditID === undefined) return undefined;
   const text = JSON.stringify([auditID, request.user, request.verb, request.path]);
-  return computeEventIdentity({ high: 1, low: 1 }, text, getString(fields, 'requestReceivedTimestamp') ?? '');
+  return identifyEvent({ high: 1, low: 1 }, text, getString(fields, 'requestReceivedTimestamp') ?? '');
 }
 
 function formatRow(fields: JsonObject, event: LoggedRequest): string[] {
@@ -86,11 +86,9 @@ function formatRow(fields: JsonObject, event: LoggedRequest): string[] {
 function formatObject({ request, name }: LoggedRequest): string {
   const { apiGroup, resource, subresource, namespace } = request;
   if (!request.isResourceRequest) return request.path;
-  const type = joinResource({
-    resource: apiGroup === '' ? resource : `${resource}.${apiGroup}`,
-    subresource,
-  });
-  // The API server reports a Namespace as its own namespace.
+  const qualified = apiGroup === '' ? resource : `${resource}.${apiGroup}`;
+  const type = joinResource({ resource: qualified, subresource });
+  // kube-apiserver reports a Namespace object as being in its own namespace.
   if (namespace === '' || type.startsWith('namespaces/') || type === 'namespaces')
     return `${type} ${name}`.trimEnd();
   return name === '' ? `${type} in ${namespace}` : `${type} ${namespace}/${name}`;

@@ -8,25 +8,25 @@ import { isDeletion, isEviction } from '../model/security-relevant.ts';
 import { isFailure } from '../model/failures.ts';
 import type { RecordedEvent } from '../model/recorded-event.ts';
 
-/** The selectors of `filter`, named after its flags. An event must match every selector, and one value of each list. */
+/** The selectors of `filter`, named after its flags. An event must match every selector, and any one value of a list. */
 export interface Selectors {
   user?: string[];
   verb?: string[];
   resource?: string[];
   namespace?: string[];
   name?: string[];
-  /** Milliseconds since 1970. Both ends are included. */
+  /** The inclusive time range, in Unix milliseconds. */
   since?: number;
   until?: number;
   people?: boolean;
   failed?: boolean;
 }
 
-/** An event with the fields that an investigation needs and audit rules cannot see. */
+/** An event plus the fields that an investigation needs but audit rules cannot match on. */
 export interface LoggedRequest extends RecordedEvent {
   /** The arrival time, which all stages of a request share. NaN if unknown. */
   receivedMs: number;
-  /** The name of the object. A create has the name only in `objectRef`. */
+  /** The object's name. For a create request, the name appears only in `objectRef`. */
   name: string;
 }
 
@@ -41,11 +41,11 @@ export function readRequest(fields: JsonObject, event: RecordedEvent): LoggedReq
   };
 }
 
-/** Compiles selectors into a predicate. Users, verbs, resources, namespaces and names are matched as audit rules. */
+/** Compiles selectors into a predicate. Users, verbs, resources, namespaces and names match as they do in audit rules. */
 export function compileSelectors(selectors: Selectors): (event: LoggedRequest) => boolean {
   const { user = [], verb = [], resource, namespace = [], name, since, until, people, failed } = selectors;
   const level = 'Metadata';
-  // A comma separates users, but can also be part of a name from LDAP.
+  // A comma separates users, but can also be part of an LDAP name, so try both interpretations.
   const users = user.flatMap((text) => [text, ...text.split(',').map((part) => part.trim())]);
   const matchesUser = compileRule({ level, users });
   const matchesAction = compileRule({
@@ -60,7 +60,7 @@ export function compileSelectors(selectors: Selectors): (event: LoggedRequest) =
   });
   return (event) => {
     const { request, receivedMs } = event;
-    // The log does not name the objects of a deletecollection, so any object of the resource can be among them.
+    // The log does not list the objects that a deletecollection removes, so it may include any object of that resource.
     const mayIncludeName = request.verb === 'deletecollection' && resource !== undefined;
     return (
       (since === undefined || receivedMs >= since) &&
@@ -69,14 +69,14 @@ export function compileSelectors(selectors: Selectors): (event: LoggedRequest) =
       (people !== true || classifyRequester(event) === 'person') &&
       listActions(request).some(matchesAction) &&
       (mayIncludeName || matchesName({ ...request, name: event.name })) &&
-      [request.user, event.impersonatedUser, event.person].some((one) =>
-        matchesUser({ ...request, user: one ?? null }),
+      [request.user, event.impersonatedUser, event.person].some((user) =>
+        matchesUser({ ...request, user: user ?? null }),
       )
     );
   };
 }
 
-/** Returns the request, and for any kind of deletion also the `delete` that it amounts to. */
+/** Returns the request and, for a deletecollection or an eviction, also the equivalent `delete` request. */
 function listActions(request: RequestAttributes): RequestAttributes[] {
   if (!isDeletion(request)) return [request];
   const deletion = { ...request, verb: 'delete' };
@@ -87,10 +87,10 @@ function listActions(request: RequestAttributes): RequestAttributes[] {
 function resolveResource(text: string): GroupResources {
   const word = inferSubresource(text) ?? text.toLowerCase();
   const { resource, subresource, group, isKnown } = findResource(word);
-  // Without discovery, a custom resource can be written in the plural or as its kind.
+  // Without discovery data, accept both the plural name and the kind of a custom resource.
   const names = isKnown || resource === '*' ? [resource] : [resource, resolveKind('', resource).resource];
   return {
     group: word.includes('.') ? group.replace(/^v\d+(?:(?:alpha|beta)\d+)?\./, '') : '*',
-    resources: names.map((one) => (subresource === '' ? one : `${one}/${subresource}`)),
+    resources: names.map((name) => (subresource === '' ? name : `${name}/${subresource}`)),
   };
 }

@@ -7,10 +7,7 @@ import { METADATA, REQUEST, REQUEST_RESPONSE } from '../model/outcome.ts';
 import { PATCH_ANNOTATION } from '../count/read-event.ts';
 import type { RecordedEvent } from '../model/recorded-event.ts';
 
-/**
- * Returns the line that a policy would have written instead of a recorded one; undefined if it writes none. The level is
- * never higher than the recorded one, because the bodies for it are missing.
- */
+/** Returns the line that a policy would have written, if any. The level is never raised, because the bodies would be missing. */
 export function applyDecisionToLine(
   line: EventLine,
   { level, stage, request }: RecordedEvent,
@@ -20,7 +17,7 @@ export function applyDecisionToLine(
   if (depth < METADATA || decision.omitStages.includes(stage)) return undefined;
   const strip = decision.omitManagedFields ? withoutManagedFields : (body: string) => body;
   const { requestObject: sent, responseObject: received } = line;
-  // A patch is recorded as it was sent.
+  // kube-apiserver records a patch verbatim, including its managed fields.
   const requestObject = depth < REQUEST ? undefined : request.verb === 'patch' ? sent : sent && strip(sent);
   const responseObject = depth < REQUEST_RESPONSE ? undefined : received && strip(received);
   if (depth === level && requestObject === sent && responseObject === received) return formatEventLine(line);
@@ -28,7 +25,7 @@ export function applyDecisionToLine(
   return serializeEvent({ ...event, level: LEVELS[depth] }, { requestObject, responseObject });
 }
 
-/** Returns a recorded event on one line, with its own bytes if the log has it alone. */
+/** Formats an event as a single line, preserving the original bytes if the event was not wrapped. */
 export function formatEventLine(line: EventLine): string {
   return line.text ?? serializeEvent(line.event, line);
 }

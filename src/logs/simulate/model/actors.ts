@@ -4,36 +4,35 @@ import type { EventKind } from './recorded-event.ts';
 import type { Requester } from './result.ts';
 import { clip } from './strings.ts';
 
-/** Replaces names if there are too many. */
+/** The placeholder that replaces folded names. */
 export const OTHER = '(other)';
 export const NODE_PREFIX = 'system:node:';
 
-/** The account that sends a request, and the people around it. See `Activity`. */
+/** The account that sent a request, and the users on whose behalf it acted. See `Activity`. */
 export interface Actor {
   who: string;
   impersonatedUser: string | undefined;
   person: string | undefined;
 }
 
-/** Returns who sends a request. Nodes do the same everywhere, so they count as one. */
+/** Returns a user's display name and requester type. All nodes behave alike, so they are reported as one account. */
 export function classifyUser(user: string | null): { who: string; requester: Requester } {
   if (user === null) return { who: NO_USER_LABEL, requester: 'unauthenticated' };
   if (user === ANONYMOUS) return { who: user, requester: 'unauthenticated' };
   if (user.startsWith(NODE_PREFIX)) return { who: 'system:nodes', requester: 'node' };
   if (user.startsWith('system:serviceaccount:')) return { who: user, requester: 'workload' };
-  // Administrators use system:admin in k3s and OpenShift. EKS and AKS have own accounts for their control planes.
+  // In k3s and OpenShift, system:admin is a human administrator. EKS and AKS have their own control-plane accounts.
   return /^(?:system:(?!admin$)|eks:|aksService$)/.test(user)
     ? { who: user, requester: 'control-plane' }
     : { who: user, requester: 'person' };
 }
 
-/** Returns the kind of the sender. A request for a person counts as one by a person. */
+/** Returns the requester type of an event. A request made on behalf of a human user is attributed to that user. */
 export function classifyRequester({ request, impersonatedUser, person }: EventKind): Requester {
   const isForPerson = impersonatedUser !== undefined && classifyUser(impersonatedUser).requester === 'person';
   return isForPerson || person !== undefined ? 'person' : classifyUser(request.user).requester;
 }
 
-/** Returns the names of an event as they are shown. */
 export function toActor({ request: { user }, impersonatedUser, person }: EventKind): Actor {
   return {
     who: user === `system:${OTHER}` ? OTHER : classifyUser(user && clip(user)).who,

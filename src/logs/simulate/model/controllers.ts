@@ -1,6 +1,6 @@
 /**
- * The ServiceAccounts of kube-controller-manager, as of Kubernetes 1.36 (`bootstrappolicy/controller_policy.go`). They are
- * listed because add-ons in kube-system have such names, too.
+ * The ServiceAccounts of kube-controller-manager as of Kubernetes 1.36 (`bootstrappolicy/controller_policy.go`). An explicit list is needed
+ * because add-ons in kube-system use similar names.
  */
 const CONTROLLERS = `
   attachdetach-controller certificate-controller clusterrole-aggregation-controller cronjob-controller

@@ -2,7 +2,6 @@ import { NO_USER_LABEL } from '../../../analysis/request-space/describe.ts';
 import type { Activity, Share } from './result.ts';
 import type { Row } from './row.ts';
 
-/** How the requests of an activity ended. */
 export type Responses = Pick<Activity, 'responseCodes' | 'topSource'>;
 
 const MAX_CODES = 3;
@@ -15,7 +14,7 @@ export function isDenial(code: number): boolean {
   return code === 401 || code === 403;
 }
 
-/** Returns the responses of a row. The stage RequestReceived has no response. */
+/** Events at the RequestReceived stage have no response, so their rows have no response codes. */
 export function readResponses({ status, sums, who, topUser }: Row): Responses {
   return {
     ...(status !== 0 && { responseCodes: { [status]: sums.events } }),
@@ -30,14 +29,14 @@ export function sumResponses(parts: readonly Responses[]): Responses {
   return { ...(codes.length > 0 && { responseCodes }), ...(topSource && { topSource }) };
 }
 
-/** Returns the codes of the failures, the most frequent first. Returns none unless most requests failed. */
+/** Returns the failure codes, most frequent first. Returns an empty list unless most requests failed. */
 export function listFailureCodes(responses: Responses): number[] {
   const all = listCodes(responses);
   const failures = sumShares(all.filter(({ name }) => isFailure(Number(name))));
   return countEvents(failures) * 2 > countEvents(all) ? failures.map(({ name }) => Number(name)) : [];
 }
 
-/** Returns ` (denied: 401, from 10.0.3.17)` or ` (mostly failed: 404)`. The text is empty unless most requests failed. */
+/** Returns a suffix such as ` (denied: 401, from 10.0.3.17)` or ` (mostly failed: 404)` if most requests failed. */
 export function formatFailures(parts: readonly Responses[]): string {
   const responses = sumResponses(parts);
   const codes = listFailureCodes(responses);
@@ -63,10 +62,9 @@ function listCodes({ responseCodes = {} }: Responses): Share[] {
   return Object.entries(responseCodes).map(([name, events]) => ({ name, events }));
 }
 
-/** Adds up the shares of each name. The largest comes first. */
 function sumShares(shares: readonly Share[]): Share[] {
   return [...Map.groupBy(shares, ({ name }) => name)]
-    .map(([name, some]) => ({ name, events: countEvents(some) }))
+    .map(([name, group]) => ({ name, events: countEvents(group) }))
     .sort((a, b) => b.events - a.events);
 }
 

@@ -1,23 +1,22 @@
-/** The time of a file, from its first to its last event. */
 interface TimedFile {
   name: string;
   fromMs: number;
   toMs: number;
 }
 
-/** A time between two files for which there is no file. */
+/** A period between two files that no file covers. */
 export interface Gap {
-  /** The file that ends before the gap, and the one that begins after it. */
+  /** The gap starts after the file named `after` and ends before the file named `before`. */
   after: string;
   before: string;
   fromMs: number;
   toMs: number;
 }
 
-/** Files of a few events are shorter than any pause. */
+/** Shorter gaps are ignored, because a file with only a few events can be shorter than an ordinary pause. */
 const MIN_GAP_MS = 10 * 60_000;
 
-/** Returns the gaps that are longer than the files on both sides. Files that overlap count as one. */
+/** Returns the gaps that are longer than the files on both sides. Overlapping files are treated as one file. */
 export function findFileGaps(files: readonly TimedFile[]): Gap[] {
   const runs: { first: TimedFile; last: TimedFile }[] = [];
   const timed = files.filter(({ fromMs, toMs }) => toMs >= fromMs);

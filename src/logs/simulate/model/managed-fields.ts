@@ -1,21 +1,20 @@
 import { findObjectEnd, findStringEnd } from '../../audit-log/json-text.ts';
 
-/** Returns the bytes that `omitManagedFields` removes from a body. */
 export function measureManagedFields(body = ''): number {
   const bare = withoutManagedFields(body);
   return bare.length === body.length ? 0 : Buffer.byteLength(body) - Buffer.byteLength(bare);
 }
 
-/** Keys and lists around managed fields: those of the object, of list items, and of objects in the rows of a Table. */
-const METADATA_PATH = /^(?:"items"\[|"rows"\["object")?"metadata"$/;
+/** Matches the paths from which managed fields are removed: the metadata of the object, of list items and of Table rows. */
+const PARENT_PATH = /^(?:"items"\[|"rows"\["object")?"metadata"$/;
 
 /**
- * Removes what `omitManagedFields` removes from a body. Follows `copyWithoutManagedFields` in k8s.io/apiserver,
- * pkg/audit/request.go, but works on the text, so that all else keeps its bytes. Returns a damaged body as it is.
+ * Applies `omitManagedFields` to a body, like `copyWithoutManagedFields` in k8s.io/apiserver (pkg/audit/request.go). Operates on the text
+ * so that all other bytes are preserved. Returns a malformed body unchanged.
  */
 export function withoutManagedFields(body: string): string {
   if (!body.includes('"managedFields":[')) return body;
-  /** For each open object its present key, and for each list its bracket. */
+  /** A stack with the current key of each open object and the bracket of each open array. */
   const path: string[] = [];
   let [stripped, done] = ['', 0];
   for (let at = 0; at < body.length; at++) {
@@ -31,7 +30,7 @@ export function withoutManagedFields(body: string): string {
       if (
         key === '"managedFields"' &&
         body[end + 1] === '[' &&
-        METADATA_PATH.test(path.slice(0, -1).join(''))
+        PARENT_PATH.test(path.slice(0, -1).join(''))
       ) {
         end = findObjectEnd(body, end + 1);
         if (end < 0) return body;

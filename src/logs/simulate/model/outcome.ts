@@ -8,29 +8,28 @@ export const METADATA = LEVELS.indexOf('Metadata');
 export const REQUEST = LEVELS.indexOf('Request');
 export const REQUEST_RESPONSE = LEVELS.indexOf('RequestResponse');
 
-/** The event that a policy would write. For a row, the sizes are those of all its events. */
+/** The event that a policy would write. For a row, the sizes are totals over all of the row's events. */
 export interface Outcome {
   level: Level;
-  /** Index in LEVELS. */
+  /** The index of `level` in LEVELS. */
   depth: number;
-  /** Size of the line, without bodies that the log does not have. */
+  /** The size of the line, excluding bodies that are missing from the log. */
   bytes: number;
-  /** The part of `bytes` that bodies take. */
+  /** The parts of `bytes` that are taken up by the bodies. */
   requestBody: number;
   responseBody: number;
-  /** The policy records this body, but the log lacks it: it was recorded at a lower level, or the body was cut out. */
+  /** True if the policy records the body but the log does not contain it, because of a lower level or truncation. */
   missingRequestBody: boolean;
   missingResponseBody: boolean;
 }
 
-/** A row of the log, and what a policy does with it. */
 export interface EvaluatedRow {
   row: Row;
   decision: Decision;
   outcome: Outcome | undefined;
 }
 
-/** @param isCollector the policy filters the log, so it cannot raise the level of an event */
+/** @param isCollector the policy only filters the log, so it cannot raise an event's level */
 export function evaluateRows(rows: readonly Row[], policy: AuditPolicy, isCollector = false): EvaluatedRow[] {
   const decide = compilePolicy(policy);
   return rows.map((row) => {
@@ -41,15 +40,13 @@ export function evaluateRows(rows: readonly Row[], policy: AuditPolicy, isCollec
   });
 }
 
-/** Adds up the events of rows as the log has them. */
-export function sumRecorded(some: readonly { row: Row }[]): Volume {
-  return sumVolumes(some.map(({ row }) => row.sums));
+export function sumRecorded(rows: readonly { row: Row }[]): Volume {
+  return sumVolumes(rows.map(({ row }) => row.sums));
 }
 
-/** Adds up what a policy writes of rows. */
-export function sumWritten(some: readonly EvaluatedRow[]): Volume {
+export function sumWritten(rows: readonly EvaluatedRow[]): Volume {
   return sumVolumes(
-    some.flatMap(({ row, outcome }) => (outcome ? [{ events: row.sums.events, bytes: outcome.bytes }] : [])),
+    rows.flatMap(({ row, outcome }) => (outcome ? [{ events: row.sums.events, bytes: outcome.bytes }] : [])),
   );
 }
 
@@ -62,30 +59,23 @@ export function sumVolumes(volumes: readonly Volume[]): Volume {
   return sum;
 }
 
-/**
- * Returns the event that a decision writes; undefined if it writes none. The size is exact if the level is not higher
- * than the recorded one. At a higher level, bodies can be missing.
- */
+/** Returns the event that a decision would write, if any. The size is exact unless the level is higher than the recorded level. */
 export function computeOutcome(event: RecordedEvent | Row, decision: Decision): Outcome | undefined {
   const depth = LEVELS.indexOf(decision.level as Level);
   if (depth < METADATA || decision.omitStages.includes(event.stage)) return undefined;
   const isMissing = (needed: number, hasBody: boolean): boolean =>
     depth >= needed && (event.level < needed || (event.isTruncated && !hasBody));
+  const sums = 'sums' in event ? event.sums : measureEvent(event);
   return {
     level: LEVELS[depth] ?? 'Metadata',
     depth,
-    ...computeSizes(
-      'sums' in event ? event.sums : measureEvent(event),
-      event.level,
-      depth,
-      decision.omitManagedFields,
-    ),
+    ...computeSizes(sums, event.level, depth, decision.omitManagedFields),
     missingRequestBody: isMissing(REQUEST, event.hasRequestBody) && mayHaveRequestBody(event),
     missingResponseBody: isMissing(REQUEST_RESPONSE, event.hasResponseBody) && mayHaveResponseBody(event),
   };
 }
 
-/** Returns the sizes of events at another level. Both levels are indices in LEVELS. */
+/** Converts event sizes from the `recorded` level to the level `depth`. Both levels are indices in LEVELS. */
 export function computeSizes(
   sums: Sums,
   recorded: number,
@@ -102,7 +92,6 @@ export function computeSizes(
   return { bytes: rest + requestBody + responseBody + levelNameBytes, requestBody, responseBody };
 }
 
-/** Returns whether an event has more bodies at one of two levels than at the other. */
 export function differInBodies(event: EventKind, a: Outcome, b: Outcome): boolean {
   const low = Math.min(a.depth, b.depth);
   const high = Math.max(a.depth, b.depth);
@@ -112,7 +101,7 @@ export function differInBodies(event: EventKind, a: Outcome, b: Outcome): boolea
   );
 }
 
-/** Measures one event. A patch keeps its managed fields, because it is recorded as sent. */
+/** Measures one event. A patch keeps its managed fields, because kube-apiserver records patches verbatim. */
 export function measureEvent(event: RecordedEvent): Sums {
   const { bytes, requestBody, responseBody, patchAnnotations, request } = event;
   const managed = event.managedFields();
@@ -129,10 +118,10 @@ export function measureEvent(event: RecordedEvent): Sums {
 
 const WITH_REQUEST_BODY: readonly string[] = ['create', 'update', 'patch', 'delete', 'deletecollection'];
 const WITH_RESPONSE_BODY: readonly string[] = ['get', 'list', ...WITH_REQUEST_BODY];
-/** These connections transfer no objects. */
+/** These subresources stream data instead of transferring API objects. */
 const STREAMS: readonly string[] = ['exec', 'attach', 'portforward', 'proxy', 'log'];
 
-/** Bodies are recorded after the response, and only for resource requests. */
+/** kube-apiserver records bodies only for resource requests, and never at the RequestReceived stage. */
 function mayHaveRequestBody({ request, stage }: EventKind): boolean {
   return (
     stage !== 'RequestReceived' &&
@@ -142,10 +131,10 @@ function mayHaveRequestBody({ request, stage }: EventKind): boolean {
   );
 }
 
-/** For these HTTP status codes, the answer is an object even for a URL. */
+/** With these status codes, the response is an API object even for a non-resource URL. */
 const REJECTION_CODES: readonly number[] = [401, 403, 405];
 
-/** An error response has a body, even for a streaming request. It is recorded when the stream would have started. */
+/** An error response has a body even for a streaming request. The body is recorded when the stream would have started. */
 function mayHaveResponseBody({ request, stage, status }: EventKind): boolean {
   if (stage === 'RequestReceived' || stage === 'Panic') return false;
   if (!request.isResourceRequest) return REJECTION_CODES.includes(status);

@@ -1,60 +1,56 @@
 import type { RequestAttributes } from '../../../policy/evaluate.ts';
 
-/** The fields of an audit event that decide how it is recorded and shown. */
+/** The fields of an audit event that determine how the event is recorded and displayed. */
 export interface EventKind {
-  /** Index in LEVELS. */
+  /** The index of the recorded level in LEVELS. */
   level: number;
   stage: string;
   request: RequestAttributes;
-  /** HTTP status code of the response; 0 if unknown. */
+  /** The HTTP status code of the response, or 0 if unknown. */
   status: number;
-  /** The user that the request was sent for; undefined if the account acted for itself. */
   impersonatedUser: string | undefined;
-  /** The person behind a shared account, if the event names one. */
+  /** The human user behind a shared account, if the event identifies one. */
   person: string | undefined;
-  /** The request only asked what would happen (`dryRun=All`). */
   isDryRun: boolean;
-  /** The API server (`--audit-log-truncate-enabled`) or a log collector removed large bodies. */
+  /** True if the API server (`--audit-log-truncate-enabled`) or a log collector removed large bodies. */
   isTruncated: boolean;
   hasRequestBody: boolean;
   hasResponseBody: boolean;
 }
 
-/** An audit event in a log, with the size of each part in bytes. Sizes include the line feed. */
+/** A recorded audit event with the size of each part in bytes. Sizes include the newline. */
 export interface RecordedEvent extends EventKind {
-  /** The user, or the source address of a failed login. */
+  /** The username, or the source address if authentication failed. */
   sender: string;
-  /**
-   * Time of the stage in milliseconds since 1970; NaN if unknown. For old events, the time when the request arrived.
-   */
+  /** The stage timestamp in Unix milliseconds, or NaN if unknown. Older events fall back to the request's arrival time. */
   writtenMs: number;
-  /** Size of the whole event on a line of its own. */
+  /** The size of the whole event as a single line. */
   bytes: number;
-  /** Sizes of the fields `requestObject` and `responseObject`; 0 if missing. */
+  /** The sizes of the `requestObject` and `responseObject` fields, or 0 if a field is missing. */
   requestBody: number;
   responseBody: number;
-  /** Returns the part of the bodies that managed fields take. Calculated on demand. */
+  /** Computes the size of the managed fields in each body. */
   managedFields(): ManagedFields;
-  /** Size of annotations with webhook patches. kube-apiserver writes them only at level Request and above. */
+  /** The size of the webhook patch annotations, which kube-apiserver writes only at level Request and above. */
   patchAnnotations: number;
-  /** Returns the size of the same request's event at stage RequestReceived. Calculated on demand. */
+  /** Computes the size of the same request's RequestReceived event. */
   receivedBytes(): number;
-  /** `objectRef` and URI name different objects. */
+  /** True if `objectRef` and the URI refer to different objects. */
   isAmbiguous: boolean;
-  /** Identifies duplicates; undefined if the event has no audit ID. */
+  /** A hash for detecting duplicates, or undefined if the event has no audit ID. */
   identity: Identity | undefined;
-  /** The part of the identity that does not depend on audit ID and time. */
+  /** The part of the identity that does not depend on the audit ID or the timestamp. */
   requestHash: Identity;
 }
 
-/** The sizes of one or more events, added up. They tell what any rule writes. See `RecordedEvent`. */
+/** The summed sizes of one or more events, from which the output of any rule can be computed. See `RecordedEvent`. */
 export interface Sums {
   events: number;
   bytes: number;
   requestBody: number;
   responseBody: number;
   patchAnnotations: number;
-  /** The bytes that `omitManagedFields` removes. */
+  /** The number of bytes that `omitManagedFields` removes from each body. */
   managedInRequest: number;
   managedInResponse: number;
 }

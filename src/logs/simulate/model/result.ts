@@ -4,23 +4,23 @@ import type { RequestAttributes } from '../../../policy/evaluate.ts';
 import type { Gap } from './gaps.ts';
 
 /**
- * The output of one or more policies for a recorded log. Plain data; `--output json` is the same, except that rules
- * count from 1, and that long lists are cut (see `limits.ts`).
+ * The output of one or more policies for a recorded log. `--output json` prints this structure, except that rules are numbered from 1 and
+ * long lists are truncated (see `limits.ts`), so the property names are part of the public interface.
  *
- * Names of users, resources and paths come from clients. Bodies of requests and responses are never included. Sizes
- * are those of a log file: one event per line as JSON, with the line feed.
+ * User, resource and path names come from clients. Request and response bodies are never included. Sizes assume a log file with one JSON
+ * event per line, including the newline.
  */
 export interface Simulation {
   log: LogSummary;
-  /** In the order of the command line. */
+  /** The policies in command-line order. */
   policies: readonly PolicyResult[];
-  /** Each policy except the first, compared with the first. */
+  /** Compares each of the other policies with the first policy. */
   comparisons: readonly Comparison[];
-  /** A single policy, compared with the log as it is. `from` is -1, and so is the rule of each `before`. */
+  /** Compares a single policy with the log as recorded. `from` and every `before.rule` are -1. */
   logComparison?: Comparison;
 }
 
-/** Below this value of `covered`, the log is reported as incomplete. */
+/** A log whose `covered` value is below this threshold is reported as incomplete. */
 export const MIN_COVERED_SHARE = 0.9;
 
 export interface Volume {
@@ -28,76 +28,70 @@ export interface Volume {
   bytes: number;
 }
 
-/** Files that are no audit logs. */
 export interface OtherFiles extends Hint {
   files: readonly string[];
-  /** Their part of `foreign`. */
+  /** The number of lines that these files contribute to `foreign`. */
   lines: number;
 }
 
-/** The content of the log, and how reliable it is. */
+/** Describes the contents of a log and how reliable its figures are. */
 export interface LogSummary extends DailyOutput {
-  /** As the user named them. */
+  /** The file names as the user specified them. */
   files: readonly string[];
-  /** Size of all files, decompressed. */
+  /** The total size of all files after decompression. */
   bytes: number;
-  /** Audit events without duplicates. */
+  /** The volume of audit events, excluding duplicates. */
   recorded: Volume;
-  /** Skipped events that occurred before. */
+  /** The number of duplicate events that were skipped. */
   duplicates: number;
-  /** Lines and JSON values that are not audit events. */
+  /** The number of lines and JSON values that are not audit events. */
   foreign: number;
-  /** Files without an audit event, by what they are. */
+  /** Files that contain no audit events, grouped by file type. */
   otherFiles: readonly OtherFiles[];
-  /** Events by the field that they were taken out of, such as `_msg`. */
+  /** Event counts keyed by the field that the events were unwrapped from, such as `_msg`. */
   wrappers: Readonly<Record<string, number>>;
-  /** Unreadable parts: their number, and the first ones. */
+  /** The number of unreadable parts of the log, with details of the first few. */
   problems: { count: number; first: readonly LogProblem[] };
-  /** Time of the first and the last event in milliseconds since 1970; missing if no event has a timestamp. */
+  /** The times of the first and last events in Unix milliseconds. Omitted if no event has a timestamp. */
   fromMs?: number;
   toMs?: number;
   /**
-   * The share of that time without gaps, 0 to 1. A gap is a silence that is unlikely at the log's own rate. Far below
-   * 1, daily numbers are too low.
+   * The fraction of the time range that has no gaps, from 0 to 1. A gap is a quiet period that is improbable at the log's own event rate.
+   * If this value is far below 1, daily figures are too low.
    */
   covered: number;
-  /** Gaps between files that are longer than these files. Missing if there are none. */
+  /** Gaps that are longer than the files on both sides. Omitted if there are none. */
   gaps?: readonly Gap[];
-  /** Files that seem to join the logs of several API servers, and where the second log begins. Missing if there are none. */
+  /** Files that appear to concatenate the logs of several API servers, with the line where the second log starts, if any. */
   joinedFiles?: readonly Place[];
-  /** Number of events by stage, and by recorded level. */
+  /** Event counts by stage and by recorded level. */
   stages: Readonly<Record<string, number>>;
   levels: Readonly<Record<string, number>>;
-  /** Events whose `objectRef` contradicts the URI. The URI is used. */
+  /** The number of events whose `objectRef` contradicts the URI. The URI takes precedence. */
   ambiguous: number;
-  /** Events that the API server truncated, or whose bodies a collector skipped. */
+  /** The number of events that the API server truncated or whose bodies a collector dropped. */
   truncated: number;
-  /** Logs that only showed how large bodies are (`--bodies`). */
+  /** Names of logs that were used only to sample body sizes (`--bodies`). */
   bodiesFrom: readonly string[];
-  /** The number of API servers that wrote the log. */
   apiServers: number;
-  /** The time of each, if the files tell several apart. */
+  /** The time span of each API server, if the files identify more than one. */
   serverSpans?: readonly ServerSpan[];
-  /** Set if the rate of each API server comes from its own span, and not from that of the whole log. */
+  /** Set if each API server's rate is computed over its own time span rather than over the span of the whole log. */
   isMeasuredApart?: true;
-  /** The largest come first. */
+  /** Sorted by size in descending order. */
   activities: readonly Activity[];
-  /** Recorded bytes over time. */
   timeline: Timeline;
-  /** The policy that recorded the log, if the user named it. */
+  /** The policy that recorded the log, if the user specified it. */
   recordedWith?: {
     title: string;
-    /**
-     * Events that this policy would have written differently, so another policy recorded them. `example` is the first
-     * one.
-     */
+    /** The number of events that this policy would have written differently. `example` is the position of the first one. */
     disagreeing: number;
     example?: Place;
   };
 }
 
 export interface ServerSpan {
-  /** The name of its first file, without date and ending. */
+  /** The name of the server's first file, without its date and extension. */
   name: string;
   fromMs: number;
   toMs: number;
@@ -105,127 +99,117 @@ export interface ServerSpan {
 
 export interface Place {
   file: string;
-  /** From 1. */
+  /** The 1-based line number. */
   line: number;
 }
 
-/**
- * The kind of account that sends a request: a `person`, a `workload` (a ServiceAccount), a `node`, a component of the
- * `control-plane`, or nobody who is known (`unauthenticated`).
- */
+/** The type of account that sent a request. `person` is a human user, and `workload` is a ServiceAccount. */
 export type Requester = (typeof REQUESTERS)[number];
 export const REQUESTERS = ['person', 'workload', 'node', 'control-plane', 'unauthenticated'] as const;
 
-/** Everything that one requester did with one verb on one resource. */
+/** All requests by one requester with one verb on one resource. */
 export interface Activity {
-  /**
-   * Name of the user, as audit rules see it; `system:nodes` for all nodes together, `(other)` for many small ones.
-   */
+  /** The username that audit rules match against. All nodes are merged into `system:nodes`, and folded accounts into `(other)`. */
   who: string;
-  /** The user that `who` acts for. A proxy logs in as one account, and acts for people. */
+  /** The user that `who` impersonates, for example when a proxy authenticates as one account and acts for many users. */
   impersonatedUser?: string;
-  /** The person behind a shared account: the session of an IAM role on EKS, or who logs in to OpenShift. */
+  /** The human user behind a shared account: the IAM role session on EKS, or the user who logs in to OpenShift. */
   person?: string;
-  /** The kind of the account, or `person` if it acts for one. */
+  /** The type of the account, or `person` if the account acts on behalf of a human user. */
   requester: Requester;
   verb: string;
-  /** As in `Cell`. */
   resource: string;
   /** Recorded events, with their recorded size. */
   seen: Volume;
-  /** The part that the policy writes. For the log itself, all of it. */
+  /** The volume that the policy writes. For the log itself, this equals `seen`. */
   written: Volume;
-  /**
-   * Number of requests that an investigation may need, whatever their kind: refused ones (401, 403), and those for
-   * another user.
-   */
+  /** The number of requests that are security-relevant regardless of verb and resource: denied (401, 403) or impersonated. */
   evidence: number;
-  /** Recorded events by deciding rule. Empty for the log itself. */
+  /** Recorded event counts by deciding rule. Empty for the log itself. */
   rules: readonly { rule: number; events: number }[];
-  /** `written` at the rate of each API server, without estimates. */
+  /** `written` extrapolated to one day at each API server's own rate, excluding estimates. */
   perDay?: Volume;
-  /** Recorded events of requests that changed nothing (`dryRun=All`); missing if there are none. */
+  /** The number of recorded events from dry runs (`dryRun=All`). Omitted if there are none. */
   dryRuns?: number;
-  /** The object (`namespace/name`) and the node that have more than half of the recorded events, if there are 20. */
+  /** The object (`namespace/name`) and the node that account for more than half of the events. Requires at least 20 events. */
   topObject?: Share;
   topNode?: Share;
-  /** Recorded events by the HTTP status code of their response; missing if no event has a response. */
+  /** Recorded event counts by HTTP status code. Omitted if no event has a response. */
   responseCodes?: Readonly<Record<string, number>>;
-  /** For failed logins, the source address that has more than half of the events, or else one of the addresses. */
+  /** For authentication failures, the source address with more than half of the events, or else any one of the addresses. */
   topSource?: Share;
 }
 
 export interface Share {
   name: string;
-  /** In a large cluster, a lower bound. */
+  /** The count is a lower bound in large clusters. */
   events: number;
 }
 
-/** An unreadable part of a log. The message does not quote it. */
+/** An unreadable part of a log. The message never quotes the log. */
 export interface LogProblem extends Place {
   message: string;
 }
 
-/** A day at the rate of the log. Everything is missing if the log has no timestamps. */
+/** Figures extrapolated to one day. All fields are omitted if the log has no timestamps. */
 export interface DailyOutput {
-  /** With estimates. */
+  /** The daily volume, including estimates. */
   perDay?: Volume;
-  /** How long the log files of the busiest API server reach back, if their limits are given. */
+  /** How many days of history the busiest API server's log files hold, if rotation limits were given. */
   retentionDays?: number;
-  /** The limit that removes the oldest file first. */
+  /** The rotation limit that is reached first. */
   retentionLimit?: 'size' | 'age';
-  /** The flags that keep the log for the wanted number of days. */
+  /** The rotation flags needed to retain the log for the desired number of days. */
   keep?: RotationSettings;
-  /** Price of a day's output, if the price of 1 GB is given. */
+  /** The cost of one day's output, if a price per GB was given. */
   costPerDay?: number;
 }
 
-/** The result of one policy for the whole log. */
 export interface PolicyResult extends DailyOutput {
   title: string;
-  /** The exact part and the estimated part of the output. */
+  /** The output is split into an exactly measured part (`written`) and an estimated part. */
   written: Volume;
   estimated: Estimate;
-  /** Bodies that the policy writes, but that were cut out of the log. They are not counted. */
+  /** The number of bodies that the policy writes but that were truncated from the log. Their size is not counted. */
   unknownBodies: number;
-  /** Bodies that the policy writes, but of which the log has too few. Usual sizes stand for them in `estimated`. */
+  /** The number of bodies that `estimated` counts at typical sizes, because the log has too few samples. */
   usualBodies: number;
-  /** In the order of the policy. The last entry, with `rule` -1, is for requests that match no rule. */
+  /** Results in policy order. The last entry, whose `rule` is -1, covers requests that match no rule. */
   rules: readonly RuleResult[];
-  /** By verb and resource, the most bytes first. */
+  /** Totals by verb and resource, largest first. */
   cells: readonly Cell[];
-  /** The largest come first. */
+  /** Sorted by size in descending order. */
   activities: readonly Activity[];
   /** Output over time. All series of a simulation have the same buckets. */
   timeline: Timeline;
 }
 
-/** Flags of kube-apiserver that keep the log of so many days, and the disk space that the busiest API server needs for it. */
+/** kube-apiserver flags that retain the log for `days` days, and the disk space that the busiest API server then needs. */
 export interface RotationSettings {
   days: number;
-  /** `--audit-log-maxsize`, in megabytes. */
+  /** The value for `--audit-log-maxsize`, in megabytes. */
   maxSize: number;
-  /** `--audit-log-maxbackup` */
+  /** The value for `--audit-log-maxbackup`. */
   maxBackup: number;
-  /** `--audit-log-maxage` */
+  /** The value for `--audit-log-maxage`. */
   maxAge: number;
   diskBytes: number;
 }
 
 /** Output missing from the log, estimated from similar events in the log. */
 export interface Estimate extends Volume {
-  /** The 95 % interval of the bytes. Bodies of usual size count from nothing to twice. */
+  /** The 95% confidence interval of `bytes`. Bodies counted at typical sizes range from zero to twice that size. */
   lowBytes: number;
   highBytes: number;
 }
 
 export interface RuleResult {
-  /** Index of the rule; -1 if no rule matches. */
+  /** The rule's index, or -1 for requests that match no rule. */
   rule: number;
   level: Level;
-  /** Its line in the file, if known. */
+  /** The rule's line number in the policy file, if known. */
   line?: number;
-  /** Requests that the rule decides and whose last event is in the log. */
+  /** The number of requests that the rule decides and whose final event is in the log. */
   requests: number;
   /** Recorded events that the rule decides, with their recorded size. */
   seen: Volume;
@@ -233,18 +217,16 @@ export interface RuleResult {
   written: Volume;
   estimated: Estimate;
   perDay?: Volume;
-  /** Written events per second. */
   perSecond?: number;
-  /** At most ten each, sorted by written bytes. For a rule with level None, by recorded bytes. */
+  /** The top ten users and resources by written bytes, or by recorded bytes if the rule's level is None. */
   topUsers: readonly Count[];
   topResources: readonly Count[];
-  /** The log has no event for this rule. */
+  /** True if no event in the log reaches this rule. */
   isDead: boolean;
-  /** For such a rule, the condition that no event meets. Not set if no request can reach the rule. */
+  /** For a rule without events, the condition that no event satisfies. Omitted if the rule is unreachable. */
   whyDead?: string;
-  /** Replaces `whyDead` for a None rule: the log was recorded without its requests, or seems so if the recorder is unknown. */
+  /** Set instead of `whyDead` for a None rule whose requests the recording policy dropped, or appears to have dropped. */
   isAlreadyApplied?: true;
-  /** As in `PolicyResult`. */
   unknownBodies: number;
   usualBodies: number;
   /** Reasons why the numbers may be incomplete. */
@@ -258,80 +240,78 @@ export interface Count extends Volume {
 }
 
 /**
- * The reason why a number is incomplete.
- * - `unrecorded`: the recording policy omits some requests of this rule, so the numbers are lower bounds.
- * - `stages`: it omits stages that this rule writes. They are estimated.
- * - `bodies`: it omits bodies that this rule writes, and the log has too few similar ones. Usual sizes stand for them.
- * - `managed-fields`: it omits managed fields that this rule writes.
- * - `recorder`: the recording policy is unknown (`--recorded-with`), so any of these may apply.
+ * A reason why a figure is incomplete.
+ * - `unrecorded`: the recording policy omits some of this rule's requests, so the figures are lower bounds.
+ * - `stages`: the recording policy omits stages that this rule writes, so those stages are estimated.
+ * - `bodies`: the recording policy omits bodies that this rule writes, and there are too few samples, so typical sizes are used.
+ * - `managed-fields`: the recording policy omits managed fields that this rule writes.
+ * - `recorder`: the recording policy is unknown (`--recorded-with`), so any of the above may apply.
  * - `unreachable`: no request can reach this rule.
  */
 export interface Unknown {
   reason: 'unrecorded' | 'stages' | 'bodies' | 'managed-fields' | 'recorder' | 'unreachable';
-  /** In full sentences. */
+  /** An explanation in complete sentences. */
   message: string;
 }
 
-/** A cell of the heat map. */
 export interface Cell {
   verb: string;
-  /** `pods/exec` or `deployments.apps`; for a URL its first segment, such as `/healthz`. */
+  /** A resource such as `pods/exec` or `deployments.apps`, or the first segment of a URL, such as `/healthz`. */
   resource: string;
-  /** Number of recorded events. */
+  /** The number of recorded events. */
   seen: number;
   written: Volume;
-  /** Number of events by level in this policy. `None` includes events at omitted stages. */
+  /** Event counts by the level that this policy assigns. `None` includes events at omitted stages. */
   levels: Readonly<Record<Level, number>>;
-  /** Number of events by deciding rule. */
+  /** Event counts by deciding rule. */
   rules: readonly { rule: number; events: number }[];
 }
 
 export interface Timeline {
-  /** Start of the first bucket in milliseconds since 1970. */
+  /** The start of the first bucket in Unix milliseconds. */
   startMs: number;
   bucketMs: number;
-  /** Bytes in each bucket, in all and by requester. */
+  /** The bytes in each bucket, in total and by requester. */
   bytes: readonly number[];
   byRequester: Readonly<Record<Requester, readonly number[]>>;
 }
 
-/** Compares two policies by the requests in the log. */
+/** Compares how two policies treat the requests in the log. */
 export interface Comparison {
-  /** Indices in `policies`. */
+  /** Indices into `Simulation.policies`. */
   from: number;
   to: number;
-  /** Requests that only `from` writes, and those that only `to` writes. */
+  /** `lost` counts requests that only `from` writes, and `gained` counts requests that only `to` writes. */
   lost: number;
   gained: number;
-  /** Requests that both write, but `to` with fewer or more bodies. */
+  /** The number of requests that both policies write, but for which `to` writes fewer or more bodies. */
   lessBody: number;
   moreBody: number;
   saving: Saving;
-  /** Losses to an investigation come first. */
+  /** Security-relevant losses come first. */
   changes: readonly Change[];
-  /** Falco detections that see other requests than before. */
+  /** Falco detections whose coverage differs between the two policies. */
   detections: readonly DetectionChange[];
 }
 
-/** The difference in output. It can be exact although both totals are lower bounds. */
+/** The difference in output between two policies. It can be exact even if both totals are lower bounds. */
 export interface Saving {
-  /** Bytes that `to` writes less than `from`; negative if it writes more. */
+  /** How many fewer bytes `to` writes than `from`. Negative if `to` writes more. */
   bytes: number;
-  /** The share of what `from` writes, 0 to 1; negative if `to` writes more. */
+  /** The saving as a fraction of the output of `from`. Negative if `to` writes more. */
   share: number;
   perDayBytes?: number;
-  /** The price of `perDayBytes`. Only in `logComparison`, if the price of 1 GB is given. */
+  /** The cost of `perDayBytes`. Set only in `logComparison`, and only if a price per GB was given. */
   costPerDay?: number;
-  /** The range of `bytes`: estimated bodies can be half or twice as large. */
+  /** The range of `bytes`, assuming that estimated bodies can be half or twice as large. */
   lowBytes: number;
   highBytes: number;
-  /** False if the log lacks something that only one of the two writes. */
+  /** False if output that only one of the two policies writes is missing from the log. */
   isExact: boolean;
-  /** A part of it is estimated. */
   isEstimated: boolean;
-  /** False if the log may lack requests that only one of the two writes. */
+  /** False if requests that only one of the two policies writes may be missing from the log. */
   isComplete: boolean;
-  /** As in `PolicyResult`, but only bodies that the other policy does not write. */
+  /** Like the counts in `PolicyResult`, but limited to bodies that the other policy does not write. */
   unknownBodies: { from: number; to: number };
   usualBodies: { from: number; to: number };
 }
@@ -339,31 +319,30 @@ export interface Saving {
 export interface Change {
   kind: 'lost' | 'less-body' | 'more-body' | 'gained';
   requester: Requester;
-  /** An investigation would not miss it: machines do this all day, or the log should not have it. */
+  /** True if the change is not security-relevant: it affects routine machine traffic or data that should not be logged. */
   isRoutine: boolean;
-  /** These requests had `?dryRun`, so they changed nothing. */
+  /** Set if these requests were dry runs and therefore changed nothing. */
   isDryRun?: true;
-  /** These requests were denied or failed, with this HTTP status code. */
+  /** The HTTP status code, if these requests were denied or failed. */
   failureCode?: number;
   verb: string;
   resource: string;
   requests: number;
   before: { rule: number; level: Level };
   after: { rule: number; level: Level };
-  /** The first such request in the log, with the people as in `Activity`. Very long parts are cut. */
+  /** The first matching request in the log. `impersonatedUser` and `person` are as in `Activity`. Long values are truncated. */
   example: RequestAttributes & { impersonatedUser?: string; person?: string };
 }
 
 export interface DetectionChange {
-  /** Falco's name of the rule. */
   name: string;
   before: 'sees' | 'partly' | 'blind' | 'undecided';
   after: 'sees' | 'partly' | 'blind' | 'undecided';
-  /** The search for a lost request reached its work limit. */
+  /** True if the search for a lost request reached its work limit. */
   isUndecided?: boolean;
   /** Describes a request that the detection no longer sees. */
   witness?: string;
-  /** Number of requests in the log that the detection sees, before and after. */
+  /** The number of logged requests that the detection sees under each policy. */
   requestsBefore: number;
   requestsAfter: number;
 }

@@ -6,32 +6,32 @@ import type { EventKind, Sums } from './recorded-event.ts';
 import type { Change, Place, Requester } from './result.ts';
 import { clip } from './strings.ts';
 
-/** The fields that all events of a row have in common. Folding replaces names in them by `OTHER`. */
+/** The fields that all events in a row share. Folding replaces some of the names with `OTHER`. */
 export interface RowKey extends EventKind {
-  /** Tells the API servers apart, see `sourceOf`. */
+  /** Distinguishes API servers. See `toLogSource`. */
   source: string;
   requester: Requester;
 }
 
-/** Events that every policy treats alike, and their sums. */
+/** A group of events that every policy treats identically, with their summed sizes. */
 export interface Row extends RowKey, Actor {
-  /** Verb and resource as people read them: `pods/exec`, or for a URL its first segment. Long names are cut. */
+  /** The verb and resource for display, such as `pods/exec` or a URL's first segment. Long names are truncated. */
   verb: string;
   resource: string;
-  /** Verb and resource. Bodies of the same kind have similar sizes. */
+  /** The verb and resource as one key. Bodies of the same kind have similar sizes. */
   kind: string;
-  /** The events report how their requests ended. Each request has exactly one such event. */
+  /** True if the row holds final events. Each request has exactly one final event. */
   isEnd: boolean;
   isLongRunning: boolean;
   sums: Sums;
-  /** The size of the same requests at stage RequestReceived. */
+  /** The total size of the same requests' RequestReceived events. */
   receivedBytes: number;
-  /** The sums of each part of the time that has events. */
+  /** The sums for each time period that has events. */
   periods: Period[];
-  /** The first event: its request, never folded, and its place. */
+  /** The unfolded request of the row's first event, and that event's position. */
   example: Change['example'];
   place: Place;
-  /** The object and the user with most events, even after their names are folded. An address stands for a missing user. */
+  /** The most frequent object and user, tracked even after folding. The source address is used if there is no user. */
   topObject: Majority;
   topUser: Majority;
 }
@@ -40,10 +40,10 @@ export interface Period extends Sums {
   startMs: number;
 }
 
-/** Finds the name that most events have, without remembering the others (the majority vote of Boyer and Moore). */
+/** State of a Boyer-Moore majority vote, which finds the majority name without storing the other names. */
 export interface Majority {
   name: string;
-  /** At least so many events have this name. */
+  /** A lower bound on the number of events with this name. */
   events: number;
   lead: number;
 }
@@ -60,7 +60,7 @@ export function castVote(majority: Majority, name: string, events = 1, lead = ev
   }
 }
 
-/** Totals and periods have the same fields, which keeps `addSums` fast. */
+/** Totals and periods share one object shape, which keeps `addSums` fast. */
 export function createSums(startMs = NaN): Period {
   return {
     startMs,
@@ -84,7 +84,6 @@ export function addSums(into: Sums, from: Sums): void {
   into.managedInResponse += from.managedInResponse;
 }
 
-/** Returns a row without events. */
 export function createRow(key: RowKey, example: Row['example'], place: Place): Row {
   const { request, stage } = key;
   const { who, impersonatedUser, person } = toActor(key);
@@ -122,7 +121,7 @@ export function createRow(key: RowKey, example: Row['example'], place: Place): R
   };
 }
 
-/** Returns `pods/exec` or `deployments.apps/scale`; for a URL its first segment, such as `/healthz`. */
+/** Returns a resource such as `pods/exec` or `deployments.apps/scale`, or the first segment of a URL, such as `/healthz`. */
 export function formatRowResource(request: RequestAttributes): string {
   if (request.isResourceRequest) return formatResource(request);
   const { path } = request;
@@ -130,8 +129,8 @@ export function formatRowResource(request: RequestAttributes): string {
   return after < 0 ? path : path.slice(0, after);
 }
 
-/** Returns a text that is equal for equal keys. Rules see neither the version nor the path of a resource. */
-export function serializeRowKey(key: RowKey): string {
+/** Omits the API version and path of resource requests, because audit rules cannot match on them. */
+export function encodeKey(key: RowKey): string {
   const { user, groups, verb, namespace, apiGroup, resource, subresource, name, path } = key.request;
   return JSON.stringify([
     [key.source, key.level, key.stage, key.status, key.requester, key.impersonatedUser, key.person],

@@ -1,14 +1,5 @@
 import { READS } from '../../../policy/kubernetes-api.ts';
-import {
-  recordCredentials,
-  recordApiExtensions,
-  dropHealthChecks,
-  dropInternalTraffic,
-  recordRbacChanges,
-  recordRemoteAccess,
-  recordSecretAccess,
-  recordWorkloads,
-} from '../../../analysis/presets/parts.ts';
+import * as parts from '../../../analysis/presets/parts.ts';
 import { ANONYMOUS } from '../../../analysis/request-space/accounts.ts';
 import { formatResource } from '../../../analysis/request-space/describe.ts';
 import { compileRule, type RequestAttributes } from '../../../policy/evaluate.ts';
@@ -27,15 +18,22 @@ function matchesAny(matchers: readonly Matcher[], request: RequestAttributes): b
   return matchers.some((matches) => matches(request));
 }
 
-/** Dropped by the presets, too. */
-const KNOWN_NOISE = [dropHealthChecks(), ...dropInternalTraffic()].map(({ rule }) => compileRule(rule));
-/** An investigation asks for everything that is done with these, reads included. */
-const SENSITIVE = [recordCredentials(), recordRemoteAccess(), recordRbacChanges(), recordApiExtensions()]
+/** Traffic that the presets also drop. */
+const KNOWN_NOISE = [parts.dropHealthChecks(), ...parts.dropInternalTraffic()].map(({ rule }) =>
+  compileRule(rule),
+);
+/** Every request for these resources is security-relevant, including reads. */
+const SENSITIVE = [
+  parts.recordCredentials(),
+  parts.recordRemoteAccess(),
+  parts.recordRbacChanges(),
+  parts.recordApiExtensions(),
+]
   .map(({ rule: { resources = [] } }) => resources)
-  // The status of a service can redirect its traffic.
+  // Changing a Service's status can redirect its traffic.
   .concat([[{ resources: ['pods/log', 'nodes/log', 'services/status'] }]])
   .map((resources) => compileMatcher(resources));
-/** Custom resources that hold or fetch credentials. */
+/** Matches the names of custom resources that hold or fetch credentials. */
 const SENSITIVE_NAME = /secret|token|credential|password|vault/i;
 
 const EVENTS: GroupResources[] = [
@@ -44,17 +42,19 @@ const EVENTS: GroupResources[] = [
 ];
 const LEASES: GroupResources[] = [{ group: 'coordination.k8s.io', resources: ['leases'] }];
 const [targetsEvents, targetsLeases] = [compileMatcher(EVENTS), compileMatcher(LEASES)];
-/** Writes that every operator repeats all day. */
+/** Writes that every operator performs constantly. */
 const REPEATED_WRITES = [
   compileMatcher([...EVENTS, ...LEASES], ['create', 'update', 'patch']),
   compileMatcher([{ group: '*', resources: ['*/status'] }], ['update', 'patch']),
 ];
-/** Questions about permissions. Their verb is `create`, but nothing is stored. */
+/** Access reviews use the verb `create`, but do not store anything. */
 const isReview = compileMatcher([{ group: 'authorization.k8s.io' }]);
-const targetsCredentials = compileRule(recordSecretAccess().rule);
-const PERMISSION_CHANGES = [recordRbacChanges(), recordApiExtensions()].map(({ rule }) => compileRule(rule));
-const changesWorkload = compileRule(recordWorkloads().rule);
-/** No controller of Kubernetes creates these, so one that does is stolen. */
+const targetsCredentials = compileRule(parts.recordSecretAccess().rule);
+const PERMISSION_CHANGES = [parts.recordRbacChanges(), parts.recordApiExtensions()].map(({ rule }) =>
+  compileRule(rule),
+);
+const changesWorkload = compileRule(parts.recordWorkloads().rule);
+/** No built-in controller creates these resources, so a controller account that does so has been compromised. */
 const createsOwner = compileMatcher(
   [
     { group: 'apps', resources: ['daemonsets', 'deployments', 'statefulsets'] },
@@ -63,12 +63,12 @@ const createsOwner = compileMatcher(
   ['create'],
 );
 
-/** Whether a request is about secrets, tokens, permissions, the API itself, or access to containers. */
+/** Whether a request involves secrets, tokens, permissions, API extensions or access to containers. */
 export function isSensitive(request: RequestAttributes): boolean {
   return matchesAny(SENSITIVE, request) || SENSITIVE_NAME.test(formatResource(request));
 }
 
-/** Whether a request deletes objects. A drain deletes pods by evictions. */
+/** Whether a request deletes objects. Evictions count, because a drain uses them to delete pods. */
 export function isDeletion(request: RequestAttributes): boolean {
   return request.verb === 'delete' || request.verb === 'deletecollection' || isEviction(request);
 }
@@ -81,21 +81,21 @@ export function isNewWorkload(request: RequestAttributes): boolean {
   return request.verb === 'create' && changesWorkload(request);
 }
 
-/** Whether an investigation asks for an event, whatever was requested: it was refused, sent for somebody else, or a login. */
+/** Whether an event is security-relevant regardless of its verb and resource: it was denied, impersonated, or a login. */
 export function isSuspicious({ status, impersonatedUser, person, request }: EventKind): boolean {
   const isLogin = person !== undefined && request.user === ANONYMOUS;
   return isDenial(status) || impersonatedUser !== undefined || isLogin;
 }
 
 /**
- * The value of a request to an investigation.
- * - `evidence`: a policy that drops it has a loss.
- * - `noise`: machines repeat it all day, and `--suggest` offers a rule against it.
- * - `routine`: neither. To drop it is no loss, but too risky to suggest.
+ * How useful a request is to an investigation.
+ * - `evidence`: the request is security-relevant, so dropping it is reported as a loss.
+ * - `noise`: machines repeat the request constantly, and `--suggest` offers a rule that drops it.
+ * - `routine`: dropping the request is not reported as a loss, but is too risky to suggest.
  */
 export type Significance = 'evidence' | 'routine' | 'noise';
 
-/** Classifies a kind of request. See `isSuspicious` for single events. */
+/** Classifies a kind of request. See `isSuspicious` for individual events. */
 export function classifyRequest(
   request: RequestAttributes,
   requester: Requester,
@@ -118,19 +118,19 @@ export function isSecurityRelevant(
   return classifyRequest(request, requester, isDryRun) === 'evidence';
 }
 
-/** Whether an investigation asks for the bodies of a request, too. A log should hold no credentials. */
+/** Whether a request's bodies are also security-relevant. Bodies that contain credentials are not, as they should not be logged. */
 export function hasRelevantBody(request: RequestAttributes, requester: Requester, isDryRun = false): boolean {
   if (isDryRun || !request.isResourceRequest || targetsCredentials(request)) return false;
   if (requester === 'person' || matchesAny(PERMISSION_CHANGES, request)) return true;
-  // Only the body has the image and the privileges of a workload.
+  // Only the body shows a workload's image and privileges.
   return changesWorkload(request) && !isDeletion(request) && !isBuiltInComponent(request, requester);
 }
 
 function isRelevantChange(request: RequestAttributes, requester: Requester): boolean {
   if (targetsLeases(request)) return false;
-  // Events expire automatically. Only the deletion of a namespace removes them earlier, or somebody who covers tracks.
+  // Events expire automatically. They are deleted early only with their namespace, or by an attacker covering their tracks.
   if (isDeletion(request) && !targetsEvents(request)) return true;
-  // The controllers of Kubernetes carry out what another request has asked for.
+  // Built-in controllers only carry out changes that an earlier request asked for.
   return !isBuiltInComponent(request, requester);
 }
 
@@ -140,7 +140,7 @@ function isBuiltInComponent(request: RequestAttributes, requester: Requester): b
   return requester === 'control-plane' || BUILT_IN_CONTROLLERS.includes(user);
 }
 
-/** `/logs` serves the files in /var/log of the API server's node, and `/debug/flags` changes its settings. */
+/** `/logs` serves files from /var/log on the API server's node, and `/debug/flags` changes the API server's settings. */
 function reachesHost({ verb, path }: RequestAttributes): boolean {
   return /^\/logs(?:\/|$)/.test(path) || (verb !== 'get' && /^\/debug(?:\/|$)/.test(path));
 }
@@ -149,12 +149,11 @@ function isScrape({ verb, path }: RequestAttributes, requester: Requester): bool
   return verb === 'get' && path === '/metrics' && requester !== 'unauthenticated';
 }
 
-/** Whether a request changes objects, unless it is a dry run. */
+/** Whether a request modifies objects, assuming that it is not a dry run. */
 export function isChange(request: RequestAttributes): boolean {
   return request.isResourceRequest && !isRead(request) && !isReview(request);
 }
 
-/** Whether a request can change nothing. */
 export function isRead({ verb }: Pick<RequestAttributes, 'verb'>): boolean {
   return READS.includes(verb);
 }

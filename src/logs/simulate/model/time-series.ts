@@ -4,43 +4,31 @@ const SECOND = 1000;
 const MINUTE = 60 * SECOND;
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
-/** Familiar bucket widths in milliseconds. Each is a multiple of the one before. */
+/** Bucket widths in milliseconds. Each width is a multiple of the previous one. */
 const WIDTHS = [
-  SECOND,
-  5 * SECOND,
-  10 * SECOND,
-  30 * SECOND,
-  MINUTE,
-  5 * MINUTE,
-  10 * MINUTE,
-  30 * MINUTE,
-  HOUR,
-  6 * HOUR,
-  DAY,
-  7 * DAY,
-  28 * DAY,
-  364 * DAY,
-  3640 * DAY,
-  36400 * DAY,
-] as const;
+  ...[1, 5, 10, 30].map((seconds) => seconds * SECOND),
+  ...[1, 5, 10, 30].map((minutes) => minutes * MINUTE),
+  ...[1, 6].map((hours) => hours * HOUR),
+  ...[1, 7, 28, 364, 3640, 36400].map((days) => days * DAY),
+];
 
 const MAX_PERIODS = 240;
 
-/** Returns the narrowest width with which a time has at most 240 periods. They start at multiples of it since 1970. */
+/** Returns the smallest width that divides the time range into at most 240 periods, aligned to the Unix epoch. */
 export function choosePeriodMs(fromMs: number, toMs: number, minMs = 0): number {
   const fits = (width: number): boolean =>
     Math.floor(toMs / width) - Math.floor(fromMs / width) < MAX_PERIODS;
   return WIDTHS.find((width) => width >= minMs && fits(width)) ?? Math.max(...WIDTHS);
 }
 
-/** The common buckets of all series of a result. */
+/** The buckets that all time series of a result share. */
 export interface TimeAxis {
   startMs: number;
   bucketMs: number;
   buckets: number;
 }
 
-/** A result has a series for each rule, so they have fewer buckets if there are thousands of rules. */
+/** Uses fewer buckets when there are thousands of rules, because a result contains one series per rule. */
 export function buildTimeAxis(fromMs: number, toMs: number, periodMs: number, rules: number): TimeAxis {
   if (!(toMs >= fromMs)) return { startMs: 0, bucketMs: periodMs, buckets: 0 };
   const maxBuckets = Math.max(24, 100_000 / rules);
@@ -49,7 +37,7 @@ export function buildTimeAxis(fromMs: number, toMs: number, periodMs: number, ru
   return { startMs, bucketMs, buckets: Math.floor((toMs - startMs) / bucketMs) + 1 };
 }
 
-/** Adds up a value of the periods of rows, by bucket. */
+/** Sums a value over the rows' periods, giving one total per bucket. */
 export function buildSeries<Item extends { row: Row }>(
   items: readonly Item[],
   { startMs, bucketMs, buckets }: TimeAxis,

@@ -13,18 +13,18 @@ import {
   withSuggestions,
 } from './suggestions.ts';
 
-/** Computes the result of other policies for a log that has been read. */
+/** Simulates policies against a log that has already been read. */
 export type Simulate = (plan: { policies: readonly AuditPolicy[]; isCollector?: boolean }) => Simulation;
 
 export function createSimulator(log: RecordedLog, context: Partial<ResultContext> = {}): Simulate {
   return (plan) => computeSimulation(log, { ...context, titles: [], ruleLines: [], ...plan });
 }
 
-/** In a collector, this policy passes each event on as it is. */
+/** In a collector, this policy passes every event through unchanged. */
 const RECORD_ALL: AuditPolicy = { rules: [{ level: 'RequestResponse' }] };
 const RECORD_ALL_ONCE: AuditPolicy = { ...RECORD_ALL, omitStages: ['RequestReceived'] };
 
-/** Compares a policy with the log as it is. The log is all that a collector gets, so the saving is exact. */
+/** Compares a policy with the log as recorded. The saving is exact, because a collector receives nothing but the log. */
 export function compareWithLog(simulate: Simulate, policy: AuditPolicy): Comparison {
   const { policies, comparisons } = simulate({ policies: [RECORD_ALL, policy], isCollector: true });
   const [[before, after], [comparison]] = [policies, comparisons];
@@ -45,21 +45,18 @@ export function compareWithLog(simulate: Simulate, policy: AuditPolicy): Compari
   };
 }
 
-/** A policy that records every request without bodies, except the noise of a log. */
+/** A policy that drops the noise found in a log and records every other request without bodies. */
 export interface NoisePolicy {
   policy: AuditPolicy;
-  /** The rules against noise, which come before the last rule. `saved` is the part of the log that each drops. */
+  /** The rules that drop noise, which precede the catch-all rule. `saved` is the volume that each rule drops. */
   rules: readonly VerifiedSuggestion[];
-  /** The part of the log that is left after each step. Each step includes the ones before it. */
+  /** The volume that remains after each step. The steps are cumulative. */
   left: Record<'atFirst' | 'withRules' | 'withOneEvent' | 'withoutBodies', PolicyResult>;
-  /** Requests that stay and lose their bodies. Losses to an investigation come first. */
+  /** Requests that are still recorded but lose their bodies. Security-relevant losses come first. */
   bodies: readonly Change[];
 }
 
-/**
- * Returns a policy against the noise of a log whose own policy is unknown. All figures are parts of this log.
- * @param version for lint: a rule that adds an error or a warning is left out
- */
+/** Suggests a policy that drops the noise in a log whose recording policy is unknown. All figures refer to this log. */
 export function suggestNoisePolicy(simulate: Simulate, version?: KubernetesVersion): NoisePolicy {
   const simulateCollector = (policy: AuditPolicy): PolicyResult => {
     const [result] = simulate({ policies: [policy], isCollector: true }).policies;

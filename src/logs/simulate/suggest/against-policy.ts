@@ -5,12 +5,7 @@ import type { PolicyResult } from '../model/result.ts';
 import { formatPolicySaving } from './suggestion-text.ts';
 import { suggestRules, buildTrialPolicy, verifySuggestions, withoutReceived } from './suggestions.ts';
 
-/**
- * Returns the changes that make a policy write less, for `--suggest` and the page. `once` records each request once, if
- * that saves something. The rules against noise come after that, so that no saving counts twice.
- * @param written the result of the given policy
- * @param version for lint: a rule that adds an error or a warning is left out
- */
+/** Suggests omitting RequestReceived (`once`) and then rules that drop noise, in that order so that no saving is counted twice. */
 export function suggestPolicyChanges(
   given: AuditPolicy,
   written: PolicyResult,

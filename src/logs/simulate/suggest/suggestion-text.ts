@@ -5,16 +5,15 @@ import type { PolicyResult, RuleResult } from '../model/result.ts';
 import { formatChangedRequest } from '../evaluate/saving-text.ts';
 import type { Suggestion } from './suggestions.ts';
 
-/** The risk of every suggestion. */
 export const SUGGESTION_RISK = 'These rules also drop denied requests, and requests from a stolen account.';
 
-/** Returns the risk that a suggestion has in this log; an empty text if there is none. */
+/** Returns a warning if a suggestion would drop denied requests from this log, or an empty string otherwise. */
 export function describeDroppedDenials({ activities }: Suggestion): string {
   const denied = activities.reduce((sum, { evidence }) => sum + evidence, 0);
   return denied === 0 ? '' : ` It also drops ${count(denied, 'denied request')} of this log.`;
 }
 
-/** `1.05 GB per day, 76 %`, of what the policy writes without the rules. */
+/** Formats the rules' savings as `1.05 GB per day, 76 %`, relative to the policy's output without these rules. */
 export function formatRuleSavings(rules: readonly RuleResult[], whole: PolicyResult): string {
   const sum = (part: (rule: RuleResult) => number) => rules.reduce((all, rule) => all + part(rule), 0);
   const mark = choosePrecision(false, sum(({ estimated }) => estimated.bytes) > 0);
@@ -26,13 +25,10 @@ export function formatRuleSavings(rules: readonly RuleResult[], whole: PolicyRes
   return mark + saving;
 }
 
-/** Smaller savings are not worth a line. */
+/** Savings below this share are not reported. */
 const MIN_SHARE = 0.01;
 
-/**
- * Returns what a policy saves against another one; undefined if it is next to nothing.
- * @param whole the bytes that the saving is a share of
- */
+/** Formats the saving of one policy over another, as a share of `whole` bytes. Returns undefined if the saving is negligible. */
 export function formatPolicySaving(
   before: PolicyResult,
   after: PolicyResult,
@@ -45,7 +41,7 @@ export function formatPolicySaving(
 
 const MAX_BODIES = 10;
 
-/** Says what a policy against noise drops besides that noise: second events, and which bodies. Returns lines. */
+/** Returns lines that describe what a suggested policy drops besides noise: RequestReceived events and bodies. */
 export function describeOtherSavings({ left, bodies }: NoisePolicy): string[] {
   const whole = totalBytes(left.atFirst);
   const once = formatPolicySaving(left.withRules, left.withOneEvent, whole);
@@ -53,14 +49,16 @@ export function describeOtherSavings({ left, bodies }: NoisePolicy): string[] {
     once === undefined ? [] : [`It records each request once, not also when it arrives: saves ${once}.`];
   if (bodies.length === 0) return lines;
   const saved = formatPolicySaving(left.withOneEvent, left.withoutBodies, whole) ?? 'less than 1 %';
-  const kinds = [...Map.groupBy(bodies, (one) => `${formatChangedRequest(one)} ${one.isRoutine}`).values()];
-  const named = kinds.slice(0, MAX_BODIES).map((some) => {
+  const kinds = [
+    ...Map.groupBy(bodies, (change) => `${formatChangedRequest(change)} ${change.isRoutine}`).values(),
+  ];
+  const named = kinds.slice(0, MAX_BODIES).map((changes) => {
     const requests = count(
-      some.reduce((sum, one) => sum + one.requests, 0),
+      changes.reduce((sum, change) => sum + change.requests, 0),
       'request',
     );
-    const loss = some[0]?.isRoutine === false ? ': an investigation would miss them' : '';
-    return `  ${some[0] ? formatChangedRequest(some[0]) : ''}, ${requests}${loss}`;
+    const loss = changes[0]?.isRoutine === false ? ': an investigation would miss them' : '';
+    return `  ${changes[0] ? formatChangedRequest(changes[0]) : ''}, ${requests}${loss}`;
   });
   return [
     ...lines,
@@ -70,7 +68,7 @@ export function describeOtherSavings({ left, bodies }: NoisePolicy): string[] {
   ];
 }
 
-/** `1.05 GB per day, 76 %`; without timestamps `20 MB of this log, 76 %`. */
+/** Returns text such as `1.05 GB per day, 76 %`, or `20 MB of this log, 76 %` if the log has no timestamps. */
 function formatAmount(bytes: number, perDay: number, whole: number): string {
   const volume = perDay > 0 ? `${formatBytes(perDay)} per day` : `${formatBytes(bytes)} of this log`;
   return `${volume}, ${formatShare(bytes, whole)}`;

@@ -7,22 +7,22 @@ import { listDecisions } from '../../../policy/evaluate.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import type { AuditPolicy, PolicyRule } from '../../../policy/types.ts';
 import { count, formatNumber } from '../../../text/format.ts';
-import { formatActivityKey, toSampleRequest } from '../evaluate/activities.ts';
+import { toActivityKey, toSampleRequest } from '../evaluate/activities.ts';
 import { OTHER } from '../model/actors.ts';
 import { isChange, isSensitive, classifyRequest } from '../model/security-relevant.ts';
 import { toActivityGroup } from '../evaluate/groups.ts';
 import type { Activity, PolicyResult, RuleResult } from '../model/result.ts';
 import { MANY_ACTIVITIES, MIN_SPREAD_ACTIVITIES, selectTopRows, type TopRow } from '../evaluate/spread.ts';
 
-/** A rule that drops activities which another rule records so far. */
+/** A suggested rule that drops activities that another rule currently records. */
 export interface Suggestion {
   rule: PolicyRule;
   activities: readonly Activity[];
-  /** Index of the rule that records them. */
+  /** The index of the rule that currently records the activities. */
   recordedBy: number;
 }
 
-/** A rule cannot tell refused requests from others. A robot that is refused more often is of interest. */
+/** A rule cannot distinguish denied requests, so an account that is denied more often than this stays in the log. */
 const MAX_DENIED_SHARE = 0.05;
 
 const WRITE_REASONS = {
@@ -30,11 +30,11 @@ const WRITE_REASONS = {
   routine: 'it is routine, but it changes objects',
 };
 
-/** Returns a function that says why an activity is kept; undefined if machines repeat it and no investigation asks for it. */
+/** Returns a function that gives the reason to keep recording an activity, or undefined if the activity is noise. */
 function createKeepCheck(activities: readonly Activity[]): (activity: Activity) => string | undefined {
-  // A rule sees only the account.
+  // Audit rules match only the authenticated account, not the impersonated user.
   const impersonating = new Set(
-    activities.filter(({ impersonatedUser }) => impersonatedUser !== undefined).map(formatActivityKey),
+    activities.filter(({ impersonatedUser }) => impersonatedUser !== undefined).map(toActivityKey),
   );
   const byAccount = Map.groupBy(activities, ({ who }) => who);
   const findReason = (activity: Activity): string | undefined => {
@@ -42,14 +42,14 @@ function createKeepCheck(activities: readonly Activity[]): (activity: Activity) 
     const request = toSampleRequest(activity);
     if ([who, resource].some((name) => name.includes(OTHER)))
       return 'there are too many names to tell them apart';
-    if (impersonating.has(formatActivityKey(activity))) return 'the account acts for others';
+    if (impersonating.has(toActivityKey(activity))) return 'the account acts for others';
     if (requester === 'person')
       return (
         findReason({ ...activity, requester: 'workload' }) ??
         `this may be a human user. If it is a program, add - ${JSON.stringify(buildDropRule([activity]))}`
       );
     if (request.user === null) return 'these are failed logins';
-    // A denial among many kinds shows where the permissions of the account end.
+    // For an account that accesses many kinds of resources, even one denial shows the limit of its permissions.
     const isSpread = (byAccount.get(who)?.length ?? 0) >= MANY_ACTIVITIES;
     if (evidence > (isSpread ? 0 : seen.events * MAX_DENIED_SHARE))
       return `${count(evidence, 'request was', 'requests were')} denied`;
@@ -63,34 +63,33 @@ function createKeepCheck(activities: readonly Activity[]): (activity: Activity) 
   return findReason;
 }
 
-/** Smaller activities are rare enough to be of interest. */
+/** Activities below this share are rare enough to be worth recording. */
 const MIN_ACTIVITY_SHARE = 0.001;
 const MIN_RULE_SHARE = 0.01;
-/** Fewer events are no habit. */
+/** Fewer events than this do not establish a pattern. */
 const MIN_RULE_EVENTS = 20;
 const MAX_RULES = 10;
 
 const RECEIVED = 'RequestReceived';
 
-/** A policy without the events that only say that a request arrived. */
 export interface LeanPolicy {
   policy: AuditPolicy;
-  /** The rules that now omit the stage. Not set if the whole policy omits it. */
+  /** The indices of the rules that now omit the stage. Not set if the stage is omitted at the policy level. */
   rules?: readonly number[];
 }
 
 /**
- * Omits the stage RequestReceived. Returns undefined if the policy has no such events to spare, or if they are the only
- * ones of a request. A policy that omits the stage rule by rule, as the presets do, keeps it for changes of RBAC (AP049).
+ * Omits the RequestReceived stage. Returns undefined if the policy records no such events, or if they are a request's only events. A policy
+ * that omits the stage per rule, as the presets do, still records it for RBAC changes (AP049).
  */
 export function withoutReceived(policy: AuditPolicy): LeanPolicy | undefined {
   const recording = [...listDecisions(policy).byRule.entries()].filter(([, { level }]) => level !== 'None');
   const twice = recording.filter(([, { omitStages }]) => !omitStages.includes(RECEIVED));
   if (twice.length === 0 || recording.some(([, { omitStages }]) => omitStages.includes('ResponseComplete')))
     return undefined;
-  const omit = <One extends AuditPolicy | PolicyRule>(one: One): One => ({
-    ...one,
-    omitStages: [...(one.omitStages ?? []), RECEIVED],
+  const omit = <T extends AuditPolicy | PolicyRule>(target: T): T => ({
+    ...target,
+    omitStages: [...(target.omitStages ?? []), RECEIVED],
   });
   if (twice.length === recording.length) return { policy: omit(policy) };
   const space = new RequestSpace(policy);
@@ -104,8 +103,8 @@ export function withoutReceived(policy: AuditPolicy): LeanPolicy | undefined {
 }
 
 /**
- * Returns rules that drop the largest harmless activities, and nothing else of the log but a few refused requests.
- * @param version for lint: a rule that adds an error or a warning is left out
+ * Suggests rules that drop the largest harmless activities. Apart from a few denied requests, they drop nothing else in the log.
+ * @param version the Kubernetes version for lint; rules that add an error or a warning are left out
  */
 export function suggestRules(
   policy: AuditPolicy,
@@ -115,17 +114,18 @@ export function suggestRules(
   const minBytes = result.written.bytes * MIN_ACTIVITY_SHARE;
   const findKeepReason = createKeepCheck(result.activities);
   const harmless = result.activities.filter(
-    (one) => one.written.bytes > 0 && one.rules.length === 1 && findKeepReason(one) === undefined,
+    (activity) =>
+      activity.written.bytes > 0 && activity.rules.length === 1 && findKeepReason(activity) === undefined,
   );
-  const isLarge = (some: readonly Activity[]): boolean => isWorthListing(some, result);
+  const isLarge = (group: readonly Activity[]): boolean => isWorthListing(group, result);
   const frequent = mergeActivities(harmless.filter(({ written }) => written.bytes >= minBytes)).filter(
     isLarge,
   );
   const taken = new Set(frequent.flat());
-  const small = harmless.filter((one) => !taken.has(one) && isSafeToMerge(one));
+  const small = harmless.filter((activity) => !taken.has(activity) && isSafeToMerge(activity));
   const spread = [...Map.groupBy(small, ({ who }) => who).values()]
-    .filter((some) => some.length >= MIN_SPREAD_ACTIVITIES && isLarge(some))
-    .flatMap((some) => mergeActivities(removeFlagged(some, version)));
+    .filter((group) => group.length >= MIN_SPREAD_ACTIVITIES && isLarge(group))
+    .flatMap((group) => mergeActivities(removeFlagged(group, version)));
   const candidates = mergeGroups([...frequent, ...spread], ['who', 'verb'])
     .filter(isLarge)
     .map(toActivityGroup)
@@ -135,12 +135,12 @@ export function suggestRules(
       rule: buildDropRule(activities),
       recordedBy: getRecordingRule(activities),
     }));
-  const before = countLintWarnings(policy, version);
+  const before = countWarnings(policy, version);
   const accepted: Suggestion[] = [];
-  for (const one of candidates) {
+  for (const candidate of candidates) {
     if (accepted.length === MAX_RULES) break;
-    const after = countLintWarnings(withSuggestions(policy, [...accepted, one]), version);
-    if (after && [...after].every(([id, count]) => count <= (before?.get(id) ?? 0))) accepted.push(one);
+    const after = countWarnings(withSuggestions(policy, [...accepted, candidate]), version);
+    if (after && [...after].every(([id, count]) => count <= (before?.get(id) ?? 0))) accepted.push(candidate);
   }
   return accepted.toSorted((a, b) => a.recordedBy - b.recordedBy);
 }
@@ -150,16 +150,13 @@ function isWorthListing(activities: readonly Activity[], whole: Pick<PolicyResul
   return events >= MIN_RULE_EVENTS && bytes >= whole.written.bytes * MIN_RULE_SHARE;
 }
 
-/**
- * Whether a rare activity may join the rule for its account. A single request must not put a wildcard into that rule, or
- * a subresource such as the console of a virtual machine.
- */
+/** Stops a single request from adding a wildcard, or a subresource such as a virtual machine's console, to its account's rule. */
 function isSafeToMerge(activity: Activity): boolean {
   const { subresource } = toSampleRequest(activity);
   return activity.evidence === 0 && !activity.resource.includes('*') && ['', 'status'].includes(subresource);
 }
 
-/** Removes the API groups and resources that lint objects to, so that one odd name does not cost the rule for all others. */
+/** Removes the API groups and resources that lint flags, so that one bad name does not disqualify the whole rule. */
 function removeFlagged(activities: readonly Activity[], version?: KubernetesVersion): Activity[] {
   const resourceActivities = activities.filter(({ resource }) => !resource.startsWith('/'));
   if (resourceActivities.length === 0) return [...activities];
@@ -171,10 +168,10 @@ function removeFlagged(activities: readonly Activity[], version?: KubernetesVers
     const { group, resources } = rule.resources?.[Number(entry)] ?? {};
     return severity === 'info' || group === undefined ? [] : [{ group, name: resources?.[Number(name)] }];
   });
-  return activities.filter((one) => {
-    const request = toSampleRequest(one);
-    const own = joinResource(request);
-    return !flagged.some(({ group, name = own }) => group === request.apiGroup && name === own);
+  return activities.filter((activity) => {
+    const request = toSampleRequest(activity);
+    const target = joinResource(request);
+    return !flagged.some(({ group, name = target }) => group === request.apiGroup && name === target);
   });
 }
 
@@ -188,28 +185,28 @@ const MERGES = [
   ['who', 'verb'],
 ] as const;
 
-/**
- * Merges activities into groups in which every user does everything. A rule for the users, verbs and resources of a group
- * then matches no other activity.
- */
+/** Merges activities into full cross products of users, verbs and resources, so that a group's rule matches no other activity. */
 function mergeActivities(activities: readonly Activity[]): Activity[][] {
   return MERGES.reduce(
     (groups, parts) => mergeGroups(groups, parts),
-    activities.map((one) => [one]),
+    activities.map((activity) => [activity]),
   );
 }
 
-/** Merges the groups that agree in two of user, verb and resource. */
+/** Merges groups that are equal in two of the three dimensions: user, verb and resource. */
 function mergeGroups(groups: readonly Activity[][], parts: (typeof MERGES)[number]): Activity[][] {
-  const toKey = (some: readonly Activity[]) =>
-    JSON.stringify([getRuleShape(some), parts.map((part) => distinct(some.map((one) => one[part])))]);
+  const toKey = (group: readonly Activity[]) =>
+    JSON.stringify([
+      getRuleShape(group),
+      parts.map((part) => distinct(group.map((activity) => activity[part]))),
+    ]);
   return [...Map.groupBy(groups, toKey).values()].map((equal) => equal.flat());
 }
 
-/** A suggestion relieves one rule, and is for nodes or users, and for URLs or resources. */
-function getRuleShape(some: readonly Activity[]): unknown {
-  const [first] = some;
-  return [getRecordingRule(some), first?.requester === 'node', first?.resource.startsWith('/')];
+/** A suggestion overrides exactly one rule, and cannot mix nodes with users or URLs with resources. */
+function getRuleShape(group: readonly Activity[]): unknown {
+  const [first] = group;
+  return [getRecordingRule(group), first?.requester === 'node', first?.resource.startsWith('/')];
 }
 
 function distinct(names: readonly string[]): string[] {
@@ -221,9 +218,9 @@ function buildDropRule(activities: readonly Activity[]): PolicyRule {
   const requests = activities.map(toSampleRequest);
   const urls = distinct(requests.flatMap(({ path }) => (path === '' ? [] : [path, `${path}/*`])));
   const byGroup = Map.groupBy(requests, ({ apiGroup }) => apiGroup);
-  const resources = [...byGroup].map(([group, some]) => ({
+  const resources = [...byGroup].map(([group, members]) => ({
     group,
-    resources: distinct(some.map(({ resource, subresource }) => joinResource({ resource, subresource }))),
+    resources: distinct(members.map(({ resource, subresource }) => joinResource({ resource, subresource }))),
   }));
   return {
     level: 'None',
@@ -233,56 +230,47 @@ function buildDropRule(activities: readonly Activity[]): PolicyRule {
   };
 }
 
-/** Puts each rule before the one that it relieves. Earlier rules keep what they take. */
+/** Inserts each suggested rule directly before the rule that it overrides, so that earlier rules are unaffected. */
 export function withSuggestions(policy: AuditPolicy, suggestions: readonly Suggestion[]): AuditPolicy {
   const before = Map.groupBy(suggestions, ({ recordedBy }) => recordedBy);
   const rules = (policy.rules ?? []).flatMap((rule, index) => [
-    ...(before.get(index) ?? []).map((one) => one.rule),
+    ...(before.get(index) ?? []).map((suggestion) => suggestion.rule),
     rule,
   ]);
   return { ...policy, rules };
 }
 
-/** Returns how many errors and warnings lint has by id; undefined if kube-apiserver refuses the policy. */
-function countLintWarnings(
-  policy: AuditPolicy,
-  version?: KubernetesVersion,
-): Map<string, number> | undefined {
+/** Counts lint errors and warnings by ID. Returns undefined if the policy is invalid. */
+function countWarnings(policy: AuditPolicy, version?: KubernetesVersion): Map<string, number> | undefined {
   const content = readPolicySpec({ policy });
   if (content.accepted === undefined) return undefined;
   const { findings } = lintPolicy(content, { skipFixTrials: true, ...(version && { version }) });
   const ids = findings.flatMap(({ id, severity }) => (severity === 'info' ? [] : [id]));
-  return new Map([...Map.groupBy(ids, (id) => id)].map(([id, some]) => [id, some.length]));
+  return new Map([...Map.groupBy(ids, (id) => id)].map(([id, matches]) => [id, matches.length]));
 }
 
-/**
- * Returns the policy with the suggested rules in place, but each records as the rule that it relieves. Simulated, each writes
- * exactly what it would save.
- */
+/** Gives each suggested rule the settings of the rule that it overrides, so that in a simulation it writes what it would save. */
 export function buildTrialPolicy(policy: AuditPolicy, suggestions: readonly Suggestion[]): AuditPolicy {
   return withSuggestions(
     policy,
-    suggestions.map((one) => {
-      const { level = 'None', omitStages, omitManagedFields } = policy.rules?.[one.recordedBy] ?? {};
+    suggestions.map((suggestion) => {
+      const { level = 'None', omitStages, omitManagedFields } = policy.rules?.[suggestion.recordedBy] ?? {};
       const settings = {
         ...(omitStages && { omitStages }),
         ...(omitManagedFields !== undefined && { omitManagedFields }),
       };
-      return { ...one, rule: { ...one.rule, level, ...settings } };
+      return { ...suggestion, rule: { ...suggestion.rule, level, ...settings } };
     }),
   );
 }
 
 export interface VerifiedSuggestion {
   suggestion: Suggestion;
-  /** The output of its rule in `trialPolicy`. */
+  /** The output of the suggested rule in the trial policy. */
   saved: RuleResult;
 }
 
-/**
- * Keeps the suggestions that take only their own activities, each with the rule that tells what it saves.
- * @param suggestions in the order of the rules that they relieve
- */
+/** Returns the suggestions that match only their own activities, with their savings. `suggestions` must be in rule order. */
 export function verifySuggestions(
   suggestions: readonly Suggestion[],
   { rules, activities }: PolicyResult,
@@ -290,34 +278,38 @@ export function verifySuggestions(
   return suggestions.flatMap((suggestion, index) => {
     const place = suggestion.recordedBy + index;
     const saved = rules.find(({ rule }) => rule === place);
-    const names = new Set(suggestion.activities.map(formatActivityKey));
-    const own = activities
-      .filter((one) => names.has(formatActivityKey(one)))
-      .flatMap((one) => one.rules.filter(({ rule }) => rule === place))
+    const names = new Set(suggestion.activities.map(toActivityKey));
+    const matched = activities
+      .filter((activity) => names.has(toActivityKey(activity)))
+      .flatMap((activity) => activity.rules.filter(({ rule }) => rule === place))
       .reduce((sum, { events }) => sum + events, 0);
-    return saved !== undefined && own > 0 && own === saved.seen.events ? [{ suggestion, saved }] : [];
+    return saved !== undefined && matched > 0 && matched === saved.seen.events ? [{ suggestion, saved }] : [];
   });
 }
 
 const MAX_RETAINED = 10;
 
-/** Returns the largest activities that a policy still writes with the suggestions, and the reason for each. */
+/** Returns the largest activities that are still recorded after the suggestions are applied, each with the reason. */
 export function listRetainedActivities(
   { activities, written }: PolicyResult,
   suggestions: readonly Suggestion[],
 ): (TopRow<Activity> & { reason: string })[] {
-  const dropped = new Set(suggestions.flatMap((one) => one.activities.map(formatActivityKey)));
-  const retained = activities.filter((one) => one.written.events > 0 && !dropped.has(formatActivityKey(one)));
+  const dropped = new Set(suggestions.flatMap((suggestion) => suggestion.activities.map(toActivityKey)));
+  const retained = activities.filter(
+    (activity) => activity.written.events > 0 && !dropped.has(toActivityKey(activity)),
+  );
   const findKeepReason = createKeepCheck(activities);
-  const findReason = (one: Activity): string =>
-    findKeepReason(one) ??
-    (one.rules.length > 1
+  const findReason = (activity: Activity): string =>
+    findKeepReason(activity) ??
+    (activity.rules.length > 1
       ? 'several rules decide about it'
       : suggestions.length >= MAX_RULES
         ? 'the rules above save more'
         : 'a rule would save too little, be invalid, or drop more');
-  const similar = Map.groupBy(retained, (one) => JSON.stringify([findReason(one), one.verb, one.resource]));
-  const measure = (some: readonly Activity[]): number => toActivityGroup(some).written.bytes;
+  const similar = Map.groupBy(retained, (activity) =>
+    JSON.stringify([findReason(activity), activity.verb, activity.resource]),
+  );
+  const measure = (group: readonly Activity[]): number => toActivityGroup(group).written.bytes;
   const rows = [...similar.values()].sort((a, b) => measure(b) - measure(a));
   return selectTopRows(rows, MAX_RETAINED, measure)
     .shown.filter(({ items }) => isWorthListing(items, { written }))
@@ -329,9 +321,9 @@ export function listRetainedActivities(
     });
 }
 
-/** Corrects the reason to keep activities that have dry runs. A rule does not see the query of a request. */
+/** Adjusts the reason for activities that include dry runs, which a rule cannot match because it does not see the query. */
 function withDryRuns(activities: readonly Activity[], reason: string): string {
-  const dryRuns = activities.reduce((sum, one) => sum + (one.dryRuns ?? 0), 0);
+  const dryRuns = activities.reduce((sum, activity) => sum + (activity.dryRuns ?? 0), 0);
   if (dryRuns === 0) return reason;
   const { events } = toActivityGroup(activities).seen;
   const part = `${formatNumber(dryRuns)} of ${count(events, 'event')} ${dryRuns === 1 ? 'is a dry run' : 'are dry runs'}`;

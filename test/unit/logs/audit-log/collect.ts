@@ -4,7 +4,7 @@ import type { EventLine } from '../../../../src/logs/audit-log/event-line.ts';
 /** The events and problems that `EventFinder` finds in a log. Lines are counted from 1. */
 export interface Found {
   events: Omit<EventLine, 'text'>[];
-  /** The JSON of each event; undefined if the event was read from JSON with more in it. */
+  /** The original JSON of each event, or undefined if the event was extracted from a larger JSON value. */
   texts: (string | undefined)[];
   lines: number[];
   wrappers: (string | undefined)[];

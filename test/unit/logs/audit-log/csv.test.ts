@@ -4,7 +4,7 @@ import { csv } from '../../../corpus/logs/text.ts';
 
 const text = fc.string({ unit: fc.constantFrom('a', ',', '"', ' ', '{'), maxLength: 8 });
 
-test('a row of CSV is decoded into the cells that it was written from', () => {
+test('splitting a CSV row returns the cells that it was built from', () => {
   fc.assert(
     fc.property(fc.array(text, { minLength: 1 }), (cells) => {
       expect(splitCsvRow(csv(cells, []).slice(0, -1), ',')).toEqual(cells);
@@ -12,7 +12,7 @@ test('a row of CSV is decoded into the cells that it was written from', () => {
   );
 });
 
-test('a row with unbalanced quotation marks has at most one more cell than commas', () => {
+test('a CSV row with unbalanced quotes has at most one more cell than it has commas', () => {
   fc.assert(
     fc.property(text, (row) => {
       expect(splitCsvRow(row, ',').length).toBeLessThanOrEqual(row.split(',').length);

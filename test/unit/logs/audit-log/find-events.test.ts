@@ -12,13 +12,13 @@ const FOLDER = join(import.meta.dirname, '../../../fixtures/events');
 interface Expected {
   requests: readonly object[];
   malformed?: readonly { line: number; why: string }[];
-  /** The field that holds the events. */
+  /** The field in which the events are wrapped. */
   wrapper?: string;
 }
 
 const expected = JSON.parse(readFileSync(join(FOLDER, 'expected.json'), 'utf8')) as Record<string, Expected>;
 
-/** Returns the request of an event with the fields of expected.json. */
+/** Converts an event's request to the format of expected.json. */
 function decodeEvent({ event: found }: EventLine): object {
   const { request, isAmbiguous } = toEventRequest(found);
   const { user, verb, apiGroup, resource, subresource, namespace, name, path, isResourceRequest } = request;
@@ -39,13 +39,16 @@ test('every fixture has a row in README.md and an entry in expected.json', () =>
   expect(rows.map(([, file]) => file).sort()).toEqual(files);
 });
 
-test.each(Object.entries(expected))('%s: the requests, and what is malformed', (file, one) => {
-  const { requests, malformed = [], wrapper } = one;
-  const found = find(readFileSync(join(FOLDER, file)));
-  expect(found.events.map(decodeEvent)).toEqual(requests);
-  expect(found.damaged.map(([line]) => line)).toEqual(malformed.map(({ line }) => line));
-  expect(found.wrappers).toEqual(requests.map(() => wrapper));
-});
+test.each(Object.entries(expected))(
+  'finds the expected requests and malformed lines in %s',
+  (file, fixture) => {
+    const { requests, malformed = [], wrapper } = fixture;
+    const found = find(readFileSync(join(FOLDER, file)));
+    expect(found.events.map(decodeEvent)).toEqual(requests);
+    expect(found.damaged.map(([line]) => line)).toEqual(malformed.map(({ line }) => line));
+    expect(found.wrappers).toEqual(requests.map(() => wrapper));
+  },
+);
 
 const EVENT = event();
 const LINE = JSON.stringify(EVENT);
@@ -53,29 +56,32 @@ const SIZE = LINE.length + 1;
 
 test.each<[string, string]>([
   ['CRLF and blank lines', `\r\n${LINE}\r\n\n`],
-  ['no line feed at the end', LINE],
-  ['a list with an event on each line', `[\n${LINE},\n${LINE}\n]\n`],
-  ['a list that begins and ends with events', `[${LINE},\n${LINE}]\n`],
+  ['no trailing newline', LINE],
+  ['an array with one event per line', `[\n${LINE},\n${LINE}\n]\n`],
+  ['an array whose brackets share a line with events', `[${LINE},\n${LINE}]\n`],
   [
-    'an EventList that begins in the line of its first event',
+    'an EventList that starts on the same line as its first event',
     `{"kind":"EventList","items":[${LINE},\n${LINE}]}`,
   ],
-  ['a text over lines in a list over lines', JSON.stringify([{ message: LINE }], undefined, 4)],
-  ['events with nothing between them', LINE + LINE],
-  ['events with tabs between them', `${LINE}\t${LINE}`],
+  ['a string-encoded event in a pretty-printed array', JSON.stringify([{ message: LINE }], undefined, 4)],
+  ['concatenated events', LINE + LINE],
+  ['tab-separated events', `${LINE}\t${LINE}`],
   ['a JSON string', JSON.stringify(LINE)],
-  ['the only column of a CSV file', `@message\n${JSON.stringify(LINE).replaceAll('\\"', '""')}\n`],
-  ['the first column of a CSV file', `log,time\n${JSON.stringify(LINE).replaceAll('\\"', '""')},2026\n`],
-  ['brackets that end nothing', `}\n]\n${LINE}`],
-])('%s: every event is found whole, with the right size', (_, log) => {
+  ['a single-column CSV file', `@message\n${JSON.stringify(LINE).replaceAll('\\"', '""')}\n`],
+  [
+    'a CSV file with events in the first column',
+    `log,time\n${JSON.stringify(LINE).replaceAll('\\"', '""')},2026\n`,
+  ],
+  ['unmatched closing brackets', `}\n]\n${LINE}`],
+])('finds every event intact and with the correct size given %s', (_, log) => {
   const { events, damaged } = find(log);
   expect(events.length).toBeGreaterThan(0);
   expect(events.map(({ bytes }) => bytes)).toEqual(events.map(() => SIZE));
-  expect(events.map((one) => one.event)).toEqual(events.map(() => EVENT));
+  expect(events.map((found) => found.event)).toEqual(events.map(() => EVENT));
   expect(damaged).toEqual([]);
 });
 
-test('an unfinished event over several lines does not hide later events', () => {
+test('an unterminated multi-line event does not hide later events', () => {
   const pretty = JSON.stringify(EVENT, undefined, 2);
   const cut = pretty.split('\n').slice(0, -4).join('\n');
   const { lines, damaged } = find(`${cut}\n${pretty}\n${LINE}\n{\n`);
@@ -84,23 +90,23 @@ test('an unfinished event over several lines does not hide later events', () => 
   expect(damaged.map(([line]) => line)).toEqual([1]);
 });
 
-/** Breaks a text at a width, as a terminal does. */
+/** Hard-wraps text at the given width, as a terminal does. */
 const wrapLines = (text: string, width: number): string => text.replace(RegExp(`.{${width}}`, 'g'), '$&\n');
 
-test('events that a terminal has wrapped are joined, even between prompts', () => {
+test('reassembles events that a terminal has wrapped, even between shell prompts', () => {
   const quoted = event({ userAgent: 'a "} {" \\' });
   const prompt = 'root@cp-0:~# ';
   for (let width = 40; width < 140; width++) {
     const log = `${wrapLines(prompt + LINE, width)}${prompt}\n${wrapLines(JSON.stringify(quoted), width)}\n${LINE}\n`;
     const { events, lines, damaged } = find(log);
-    expect(events.map((one) => one.event)).toEqual([EVENT, quoted, EVENT]);
+    expect(events.map((found) => found.event)).toEqual([EVENT, quoted, EVENT]);
     expect(events[0]?.bytes).toBe(SIZE);
     expect(lines[0]).toBe(1);
     expect(damaged).toEqual([]);
   }
 });
 
-test('events that a terminal has wrapped are joined in a quotation', () => {
+test('reassembles hard-wrapped events in indented or quoted text', () => {
   for (const prefix of ['  ', '> ']) {
     const log = wrapLines(LINE, 80).replace(/^/gm, prefix);
     expect(find(log)).toMatchObject({ events: [{ event: EVENT, bytes: SIZE }], damaged: [] });
@@ -126,7 +132,7 @@ const PODS = '2m  Warning  BackOff  pod/web-1  Back-off restarting failed contai
 
 test.each<[string, RegExp, string[]]>([
   [
-    'the audit log of Linux',
+    'a Linux audit log',
     /audit log of Linux/,
     [
       'type=SYSCALL msg=audit(1793700000.123:42): arch=c000003e syscall=59',
@@ -138,7 +144,7 @@ test.each<[string, RegExp, string[]]>([
     ],
   ],
   [
-    'kubectl get events',
+    'the output of kubectl get events',
     /kubectl get events.*--audit-log-path/,
     [
       'apiVersion: v1\nitems:\n- apiVersion: v1\n  involvedObject:\n    kind: ClusterAuditPolicy\n  kind: Event',
@@ -151,7 +157,7 @@ test.each<[string, RegExp, string[]]>([
     ],
   ],
   [
-    'messages of Kubernetes',
+    'Kubernetes component logs',
     /--audit-log-path.*--audit-policy-file/,
     [
       'I1103 10:00:02.102030       1 alloc.go:330] "allocated clusterIPs" service="shop/web"',
@@ -180,7 +186,7 @@ test.each<[string, RegExp, string[]]>([
       '{\n    "eventSource": "sts.amazonaws.com",\n    "eventName": "AssumeRole"\n}',
     ],
   ],
-  ['UTF-16, cut at its beginning', /UTF-16.*UTF-8/, [LINE.replaceAll(/./g, '$&\0')]],
+  ['UTF-16 without a byte order mark', /UTF-16.*UTF-8/, [LINE.replaceAll(/./g, '$&\0')]],
   [
     'a policy',
     /policy.*-f\b/,
@@ -192,16 +198,16 @@ test.each<[string, RegExp, string[]]>([
       '---\nkind: ClusterAuditPolicy\n---\nkind: ClusterAuditPolicy',
     ],
   ],
-])('%s: a hint says what to do instead', (_, answer, logs) => {
+])('recognizes %s and suggests what to do instead', (_, answer, logs) => {
   for (const log of logs) expect([log, find(log).hints[0]]).toEqual([log, expect.stringMatching(answer)]);
 });
 
-test('a field of a wrong type is converted, or the event is refused with the reason', () => {
+test('converts a field of the wrong type if possible, and otherwise rejects the event with a reason', () => {
   const { user, objectRef } = EVENT;
   const asText = { ...EVENT, user: JSON.stringify(user), objectRef: JSON.stringify(objectRef) };
   expect(find(JSON.stringify(asText)).events).toEqual(find(LINE).events);
   const wrong = [{ user: '' }, { user: 'jane' }, { user: { username: 7 } }, { annotations: 1 }];
-  const { events, damaged } = find(wrong.map((one) => JSON.stringify({ ...EVENT, ...one })).join('\n'));
+  const { events, damaged } = find(wrong.map((fields) => JSON.stringify({ ...EVENT, ...fields })).join('\n'));
   expect(events).toEqual([]);
   expect(damaged.map(([, message]) => message.replace('the audit event is unusable: ', ''))).toEqual([
     'its user is not an object',
@@ -211,14 +217,14 @@ test('a field of a wrong type is converted, or the event is refused with the rea
   ]);
 });
 
-test('a record without a user is a failed login only if its status is 401', () => {
+test('a record without a user counts as an authentication failure only if its status is 401', () => {
   const record = (code: number): string =>
     JSON.stringify({ ...EVENT, host: 'cp-0', user: undefined, responseStatus: { code } });
   expect(find(record(401))).toMatchObject({ events: [{}], damaged: [] });
   expect(find(record(200))).toMatchObject({ events: [], damaged: [[1, expect.stringContaining('no user')]] });
 });
 
-test('a table row: null fields are ignored outside bodies, and a time without a zone is UTC', () => {
+test('in a table row, ignores null fields outside bodies and treats timestamps without a zone as UTC', () => {
   const requestObject = { kind: 'Lease', spec: { holderIdentity: null } };
   const received = {
     level: 'Request',
@@ -228,16 +234,16 @@ test('a table row: null fields are ignored outside bodies, and a time without a 
   const nobody = { ...event(received), user: {}, responseStatus: { metadata: {}, code: 401 } };
   const nulls = { uid: null, extra: { scopes: null } };
   const status = { metadata: { continue: null }, details: { causes: null } };
-  const row = (one: Json): Json => ({
-    ...one,
-    user: { username: null, ...nulls, ...(one.user as Json) },
-    responseStatus: { ...status, ...(one.responseStatus as Json), metadata: status.metadata },
+  const row = (source: Json): Json => ({
+    ...source,
+    user: { username: null, ...nulls, ...(source.user as Json) },
+    responseStatus: { ...status, ...(source.responseStatus as Json), metadata: status.metadata },
     impersonatedUser: { username: null, ...nulls },
     requestReceivedTimestamp: '2026-01-01 00:00:00.12',
   });
-  for (const one of [event(received), nobody]) {
-    const [plain] = find(JSON.stringify(one)).events;
-    expect(find(JSON.stringify(row(one))).events).toEqual([plain]);
+  for (const original of [event(received), nobody]) {
+    const [plain] = find(JSON.stringify(original)).events;
+    expect(find(JSON.stringify(row(original))).events).toEqual([plain]);
   }
   const local = LINE.replace(/(?<=Timestamp":"[^"]+)Z/, '');
   expect(local).not.toBe(LINE);
@@ -246,7 +252,7 @@ test('a table row: null fields are ignored outside bodies, and a time without a 
     expect(find(LINE.replaceAll(/(?<=Timestamp":")[^"]+/g, time)).events).toEqual(find(LINE).events);
 });
 
-test('a body given as text has its real size, and a skipped body is marked as skipped', () => {
+test('measures a string-encoded body at its original size, and flags a skipped body', () => {
   const level = 'RequestResponse';
   const requestObject = { kind: 'ConfigMap', data: { a: '<é>' } };
   const whole = find(JSON.stringify(event({ level, requestObject })).replaceAll(/[<>]/g, goEscape));
@@ -257,20 +263,22 @@ test('a body given as text has its real size, and a skipped body is marked as sk
   expect(skipped.events).toMatchObject([{ isBodySkipped: true }]);
 });
 
-const goEscape = (one: string): string => `\\u00${one.charCodeAt(0).toString(16)}`;
+const goEscape = (char: string): string => `\\u00${char.charCodeAt(0).toString(16)}`;
 
 test('an event inside a request body is not read as an event, even in a damaged line', () => {
   const inner = JSON.stringify({ ...EVENT, user: { username: 'mallory' } });
   const outer = event({ level: 'Request', requestObject: { data: { log: inner, message: inner } } });
-  const log = [outer, { wrapper: outer }, { ...outer, more: 1 }].map((one) => JSON.stringify(one)).join('\n');
-  expect(find(log).events.map((one) => one.event.user)).toEqual([outer.user, outer.user, outer.user]);
+  const log = [outer, { wrapper: outer }, { ...outer, more: 1 }]
+    .map((record) => JSON.stringify(record))
+    .join('\n');
+  expect(find(log).events.map((found) => found.event.user)).toEqual([outer.user, outer.user, outer.user]);
   const custom = event({ level: 'Request', requestObject: { spec: [[{ ...EVENT }, 'text']] } });
-  for (const line of [outer, custom].map((one) => JSON.stringify(one)))
+  for (const line of [outer, custom].map((record) => JSON.stringify(record)))
     for (const cut of [line.slice(0, -5), line.slice(5), line.slice(line.indexOf('requestObject'))])
       expect(find(cut)).toMatchObject({ events: [], damaged: [[1, expect.anything()]] });
 });
 
-test('an event inside a body is not read when the file begins within a formatted event', () => {
+test('an event inside a body is ignored when the file starts in the middle of a pretty-printed event', () => {
   const custom = event({ level: 'Request', requestObject: { spec: [EVENT, EVENT] } });
   const rest = JSON.stringify(custom, undefined, 2).split('\n').slice(1).join('\n');
   expect(find(`${rest}\n${LINE}`).events).toMatchObject([{ event: EVENT }]);
@@ -290,27 +298,27 @@ test('an event that a client sends as its user agent is not read as an event', (
   const row = `2026-11-24,${JSON.stringify(LINE).replaceAll('\\"', '""')},AKSAudit`;
   expect(find(`TimeGenerated,AuditId,UserAgent\n${row}\n`).events).toEqual([]);
   const named = JSON.stringify(event({ userAgent: '} {' }));
-  expect(find(named + LINE).events.map((one) => one.event.userAgent)).toEqual(['} {', undefined]);
+  expect(find(named + LINE).events.map((found) => found.event.userAgent)).toEqual(['} {', undefined]);
 });
 
-test('40,000 nested unfinished events are reported as one damaged event', () => {
+test('40,000 nested unterminated events are reported as one damaged event', () => {
   const start = '{"kind":"Event","apiVersion":"audit.k8s.io/v1","a":';
   expect(find(start.repeat(40_000)).damaged).toHaveLength(1);
 });
 
-test('200,000 brackets after an unfinished event give no event', () => {
+test('200,000 brackets after an unterminated event produce no events', () => {
   const log = `{"kind":"Event","a":[\n${'}\n{\n'.repeat(200_000)}`;
   expect(find(log).events).toEqual([]);
 });
 
-test('k0s: a line with a damaged escape is damaged', () => {
+test('reports a k0s line with an invalid escape sequence as damaged', () => {
   for (const escape of ['\\q', '\\Uffffffff', '\\x'])
     expect(
       find(`time="2026" level=info msg="{\\"auditID\\":\\"${escape}\\"}" component=kube-apiserver`),
     ).toMatchObject({ events: [], damaged: [[1, expect.anything()]] });
 });
 
-test('k0s: the pieces of a line are joined, even if their times differ', () => {
+test('joins the chunks of a k0s line even if their timestamps differ', () => {
   const pieces = [LINE.slice(0, 100), LINE.slice(100)].map(
     (piece, index) =>
       `2026-11-24T09:00:0${index}.1Z time="2026-11-24 09:00:0${index}" level=info msg=${JSON.stringify(piece)} chunk=${index + 1} component=kube-apiserver`,
@@ -318,7 +326,7 @@ test('k0s: the pieces of a line are joined, even if their times differ', () => {
   expect(find(pieces.join('\n'))).toMatchObject({ events: [{ event: EVENT }], damaged: [] });
 });
 
-test('k0s in Docker or containerd: an event is whole wherever its pieces are split again', () => {
+test('reassembles a k0s event wherever Docker or containerd splits its chunks again', () => {
   const k0s = (piece: string, index: number): string =>
     `time="2026-11-24 09:00:00" level=info msg=${JSON.stringify(piece)} chunk=${index + 1} component=kube-apiserver\n`;
   const docker = (log: string): string => JSON.stringify({ log, stream: 'stdout' });
@@ -326,7 +334,7 @@ test('k0s in Docker or containerd: an event is whole wherever its pieces are spl
     `2026-11-24T09:00:00Z stdout ${log.endsWith('\n') ? 'F' : 'P'} ${log.replace('\n', '')}`;
   const long = event({ userAgent: 'a'.repeat(40_000) });
   const text = JSON.stringify(long);
-  // These sizes move the second split from the message into the fields behind it.
+  // These sizes move the second split point from the message into the fields that follow it.
   for (let size = 16_280; size < 16_384; size += 3) {
     const lines = [text.slice(0, size), text.slice(size, 2 * size), text.slice(2 * size)].map(k0s);
     const pieces = lines.flatMap((line) => [line.slice(0, 16_384), line.slice(16_384)]).filter(Boolean);
@@ -335,7 +343,7 @@ test('k0s in Docker or containerd: an event is whole wherever its pieces are spl
   }
 });
 
-test('bodies are separated from their event, whatever fields the bodies have', () => {
+test('separates the bodies from an event regardless of which fields the bodies contain', () => {
   const names = fc.constantFrom('requestObject', 'responseObject', 'a', 'items', '"}', '\\');
   const body = fc.dictionary(
     names,
@@ -345,24 +353,24 @@ test('bodies are separated from their event, whatever fields the bodies have', (
     fc.property(fc.record({ requestObject: body, responseObject: body }, { requiredKeys: [] }), (bodies) => {
       const { annotations, ...head } = EVENT;
       const text = JSON.stringify({ ...head, ...bodies, annotations }).replaceAll(/[<>&]/g, goEscape);
-      const [one] = find(text).events;
-      expect(one?.event).toEqual(EVENT);
-      expect(one?.bytes).toBe(Buffer.byteLength(text) + 1);
+      const [found] = find(text).events;
+      expect(found?.event).toEqual(EVENT);
+      expect(found?.bytes).toBe(Buffer.byteLength(text) + 1);
       for (const field of ['requestObject', 'responseObject'] as const)
-        expect(one?.[field] === undefined ? undefined : JSON.parse(one[field])).toEqual(
+        expect(found?.[field] === undefined ? undefined : JSON.parse(found[field])).toEqual(
           bodies[field] && JSON.parse(JSON.stringify(bodies[field])),
         );
     }),
   );
 });
 
-test('problems name the line, never its content', () => {
+test("problems report the line number but never the line's content", () => {
   const { damaged, others } = find(`password\n{"secret":"s3cr3t\n${LINE.slice(0, 200)}\n"x"\n\0\n`);
   expect(damaged).toEqual([[3, 'the audit event is damaged or cut off']]);
   expect(others).toBe(3);
 });
 
-test('nesting of 100,000 levels throws no error', () => {
+test('does not throw on JSON that is nested 100,000 levels deep', () => {
   const deep = '['.repeat(1e5) + ']'.repeat(1e5);
   const lines = [`{"a":${deep}}`, deep, LINE.replace('"annotations":{', `"annotations":{"a":${deep},`)];
   expect(() => find(lines.join('\n'))).not.toThrow();
@@ -373,35 +381,35 @@ test('nesting of 100,000 levels throws no error', () => {
   expect(measureManagedFields(body)).toBe(0);
 });
 
-test('a line that is cut off among whole ones is reported', () => {
+test('reports a truncated line among complete lines', () => {
   const line = JSON.stringify(event());
-  const answer = { stream: {}, values: [line, line.slice(0, -20)].map((one) => ['1', one]) };
+  const answer = { stream: {}, values: [line, line.slice(0, -20)].map((text) => ['1', text]) };
   const { events, damaged } = find(`${JSON.stringify(answer)}\n`);
   expect([events.length, damaged]).toEqual([1, [[1, 'the audit event is damaged or cut off']]]);
 });
 
 const prettyPrint = (value: unknown, unit: string): string => JSON.stringify(value, undefined, unit);
-const compact = (records: readonly unknown[]): string[] => records.map((one) => JSON.stringify(one));
+const compact = (records: readonly unknown[]): string[] => records.map((record) => JSON.stringify(record));
 
-/** Ways to print several records, given the indentation of one level. */
+/** Different ways to print several records, given the indentation unit. */
 const LAYOUTS: readonly ((records: readonly unknown[], unit: string) => string)[] = [
   (records, unit) => prettyPrint(records, unit),
   (records, unit) => prettyPrint({ items: records }, unit),
-  (records, unit) => records.map((one) => prettyPrint(one, unit)).join('\n'),
-  (records, unit) => records.map((one) => `${prettyPrint(one, unit)},`).join('\n'),
-  (records, unit) => `[\n${records.map((one) => prettyPrint(one, unit)).join(',\n')}\n]`,
-  (records, unit) => `[ ${records.map((one) => prettyPrint(one, unit)).join(', ')} ]`,
+  (records, unit) => records.map((record) => prettyPrint(record, unit)).join('\n'),
+  (records, unit) => records.map((record) => `${prettyPrint(record, unit)},`).join('\n'),
+  (records, unit) => `[\n${records.map((record) => prettyPrint(record, unit)).join(',\n')}\n]`,
+  (records, unit) => `[ ${records.map((record) => prettyPrint(record, unit)).join(', ')} ]`,
   (records, unit) => `[\n${unit}${compact(records).join(`,\n${unit}`)},\n]`,
   (records) => `[\n${compact(records).join(',\n')}\n]`,
   (records) => `[${compact(records).join(',\n')}]`,
   (records) => `[${compact(records).join('\n,')}\n]`,
 ];
 
-/** An event alone, in the record of a collector, and as a row of a table with JSON in its cells. */
-const WRAPPINGS: readonly ((one: Json) => unknown)[] = [
-  (one) => one,
-  (one) => ({ time: 1, message: JSON.stringify(one) }),
-  (one) => ({ TableName: 'PrimaryResult', ...one, user: JSON.stringify(one.user) }),
+/** A bare event, an event inside a collector record, and a table row with JSON-encoded cells. */
+const WRAPPINGS: readonly ((inner: Json) => unknown)[] = [
+  (inner) => inner,
+  (inner) => ({ time: 1, message: JSON.stringify(inner) }),
+  (inner) => ({ TableName: 'PrimaryResult', ...inner, user: JSON.stringify(inner.user) }),
 ];
 
 test('events are read in any layout, with any indentation and either line ending', () => {
@@ -418,10 +426,10 @@ test('events are read in any layout, with any indentation and either line ending
       (agents, layout, wrap, margin, unit, ending, before) => {
         const requestObject = { spec: [EVENT] };
         const events = agents.map((userAgent) => event({ userAgent }));
-        const records = events.map((one) => wrap({ ...one, requestObject }));
+        const records = events.map((inner) => wrap({ ...inner, requestObject }));
         const log = `${before}${layout(records, unit).replace(/^/gm, margin)}\n${LINE}\n`;
         const found = find(log.replaceAll('\n', ending));
-        expect(found.events.map((one) => one.event)).toEqual([...events, EVENT]);
+        expect(found.events.map((line) => line.event)).toEqual([...events, EVENT]);
         expect(found.damaged).toEqual([]);
       },
     ),
@@ -429,14 +437,20 @@ test('events are read in any layout, with any indentation and either line ending
   );
 });
 
-test.each([',\n', '\n'])('indented events are read if the first line has lost its indentation: %j', (gap) => {
-  const log = [EVENT, EVENT].map((one) => prettyPrint(one, '  ').replace(/^/gm, '    ')).join(gap);
-  expect(find(log.trimStart())).toMatchObject({ events: [{ event: EVENT }, { event: EVENT }], damaged: [] });
-});
+test.each([',\n', '\n'])(
+  'reads indented events separated by %j when the first line has lost its indentation',
+  (gap) => {
+    const log = [EVENT, EVENT].map((record) => prettyPrint(record, '  ').replace(/^/gm, '    ')).join(gap);
+    expect(find(log.trimStart())).toMatchObject({
+      events: [{ event: EVENT }, { event: EVENT }],
+      damaged: [],
+    });
+  },
+);
 
-test('an indented event that is cut off after any line is reported, and the next event is read', () => {
+test('reports an indented event that is truncated after any line, and still reads the next event', () => {
   const inner = event({ user: { username: 'mallory' } });
-  const indent = (one: Json): string[] => prettyPrint(one, '\t').replace(/^/gm, '  ').split('\n');
+  const indent = (record: Json): string[] => prettyPrint(record, '\t').replace(/^/gm, '  ').split('\n');
   const lines = indent(event({ level: 'Request', requestObject: { spec: [inner, inner] } }));
   for (let end = lines.findIndex((line) => line.includes('auditID')) + 1; end < lines.length; end++)
     expect(find([...lines.slice(0, end), ...indent(EVENT)].join('\n'))).toMatchObject({
@@ -445,13 +459,13 @@ test('an indented event that is cut off after any line is reported, and the next
     });
 });
 
-/** Returns the JSON of a value with so many levels. */
+/** Returns JSON that is nested `depth` levels deep. */
 function nest(depth: number, isList: boolean): string {
   const [open, close] = isList ? ['[', ']'] : ['{"a":', '}'];
   return `{"a":${open.repeat(depth - 1)}1${close.repeat(depth - 1)}}`;
 }
 
-test('an event is read up to the limit of nesting and skipped beyond it, in any field and wrapping', () => {
+test('reads events up to the nesting limit and skips deeper ones, in any field and wrapping', () => {
   const wrappings: ((line: string) => string)[] = [
     (line) => line,
     (line) => `cp-0 ${line}`,
@@ -483,7 +497,7 @@ test('an event is read up to the limit of nesting and skipped beyond it, in any 
   );
 });
 
-test('deep nesting in a text field, in a string or in the values of OpenTelemetry is reported', () => {
+test('reports excessive nesting in a text field, in a JSON-encoded string and in OpenTelemetry values', () => {
   const deep = nest(20_000, true);
   const pair = (key: string, value: string): string => `{"key":"${key}","value":${value}}`;
   const texts = ['stage', 'verb', 'requestURI'].map((key) => pair(key, '{"stringValue":"a"}'));

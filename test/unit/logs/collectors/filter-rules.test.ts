@@ -11,14 +11,14 @@ const relations = {
   isMissing: (value: unknown) => value === undefined,
 };
 
-/** Whether a request fulfils a condition, evaluated like in a collector. */
+/** Evaluates a condition against a request in the same way as a collector. */
 function matchesCondition(condition: Condition, request: Record<string, unknown>): boolean {
-  if ('all' in condition) return condition.all.every((one) => matchesCondition(one, request));
-  if ('any' in condition) return condition.any.some((one) => matchesCondition(one, request));
+  if ('all' in condition) return condition.all.every((term) => matchesCondition(term, request));
+  if ('any' in condition) return condition.any.some((term) => matchesCondition(term, request));
   return relations[condition.relation](request[condition.field], condition.text);
 }
 
-/** Returns the fields of an event that collectors see. */
+/** Returns the event fields that are available to collectors. */
 function toFields({ user, isResourceRequest, path, ...request }: RequestAttributes): Record<string, unknown> {
   const { verb, groups, resource, subresource } = request;
   const common = { verb, groups: user === null ? [] : groups, username: user ?? undefined };
@@ -26,7 +26,7 @@ function toFields({ user, isResourceRequest, path, ...request }: RequestAttribut
   return { ...request, ...common, target: subresource === '' ? resource : `${resource}/${subresource}` };
 }
 
-test('the tests decide about each vector like the policy', () => {
+test('the filter rules make the same decision as the policy for every test vector', () => {
   const vectors = readLines('test/vectors/evaluate.jsonl.gz').map((line) => {
     const { policy, request } = JSON.parse(line) as { policy: unknown; request: RequestAttributes };
     return { policy: policyFromJson(policy), request };
@@ -34,8 +34,9 @@ test('the tests decide about each vector like the policy', () => {
   const decisions = vectors.map(({ policy, request }) => {
     const fields = toFields(request);
     return (
-      toFilterRules(policy).find(({ conditions }) => conditions.every((one) => matchesCondition(one, fields)))
-        ?.decision.rule ?? -1
+      toFilterRules(policy).find(({ conditions }) =>
+        conditions.every((term) => matchesCondition(term, fields)),
+      )?.decision.rule ?? -1
     );
   });
   expect(decisions).toEqual(vectors.map(({ policy, request }) => compilePolicy(policy)(request).rule));

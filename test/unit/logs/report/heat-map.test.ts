@@ -6,7 +6,7 @@ function cell(verb: string, resource: string, bytes: number): Cell {
   return { verb, resource, seen: 10, written: { events: 1, bytes }, levels, rules: [] };
 }
 
-test('the largest resources and verbs come first, and equal ones are added up', () => {
+test('the heat map sorts resources and verbs by size, and merges duplicate cells', () => {
   const { verbs, rows, left } = buildHeatMap([
     cell('get', 'pods', 5),
     cell('create', 'pods', 50),
@@ -22,7 +22,7 @@ test('the largest resources and verbs come first, and equal ones are added up', 
   expect(left).toEqual({ events: 0, bytes: 0 });
 });
 
-test('cells that do not fit are summed up', () => {
+test('cells that do not fit in the heat map are summed', () => {
   const cells = Array.from({ length: 40 }, (_, index) => cell('get', `kind-${index}`, 100 - index));
   const { rows, left } = buildHeatMap(cells);
   expect(rows).toHaveLength(30);
@@ -36,6 +36,6 @@ test.each([
   [1, 2],
   [1e-9, 1],
   [0, 0],
-])('%d of 1000 bytes has the colour %d', (bytes, level) => {
+])('%d of 1000 bytes maps to heat level %d', (bytes, level) => {
   expect(computeHeatLevel(bytes, 1000)).toBe(level);
 });

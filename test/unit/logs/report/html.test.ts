@@ -6,14 +6,14 @@ test('values are escaped in elements and attributes', () => {
   expect(html`<i title="${hostile}">${hostile}</i>`.toString()).toBe(`<i title="${escaped}">${escaped}</i>`);
 });
 
-test('HTML parts are not escaped again; undefined and false print nothing', () => {
+test('nested HTML is not escaped again, and undefined and false render as nothing', () => {
   const part = html`<b>${1}</b>`;
   expect(html`<p>${[part, 'a<', part]}${undefined}${false}</p>`.toString()).toBe(
     '<p><b>1</b>a&#60;<b>1</b></p>',
   );
 });
 
-test('invisible characters and direction marks become visible', () => {
+test('invisible and bidirectional control characters are made visible', () => {
   expect(html`${'a\u202eb\u2028c\u0000\n\ud800'}`.toString()).toBe('a\\u{202e}b\\u{2028}c\\u{0}\\n\\u{d800}');
   expect(escapeLines(['<a>', 'b\u202e']).toString()).toBe('&#60;a&#62;\nb\\u{202e}');
 });

@@ -1,7 +1,7 @@
 import { extractRuleSources } from '../../../../src/logs/report/rule-source.ts';
 import { policyTexts } from '../../../support/simulation.ts';
 
-test('the source of a rule is its lines and the comments directly above, without indentation', () => {
+test("a rule's source consists of its dedented lines and the comments directly above it", () => {
   const text = [
     'rules:',
     '  # first',
@@ -19,7 +19,7 @@ test('the source of a rule is its lines and the comments directly above, without
   ]);
 });
 
-test('the last rule ends with the list of rules, even if its dash is not indented', () => {
+test('the last rule ends where the rule list ends, even if the list is not indented', () => {
   const text = 'rules:\n- level: None\n  users: [a]\nomitStages: []\n---\nother: document\n';
   expect(extractRuleSources(text, [2])).toEqual([['- level: None', '  users: [a]']]);
 });
@@ -32,7 +32,7 @@ test('the last rule of a JSON file ends with its closing bracket', () => {
   ]);
 });
 
-test('rules on one line get that line, shortened; a rule without a line gets no source', () => {
+test('rules that share a line each get the truncated line, and a rule with no line number gets no source', () => {
   const line = `{"rules": [{"level": "None"}, {"level": "Metadata", "users": ["${'u'.repeat(500)}"]}]}`;
   const [first, second, third] = extractRuleSources(line, [1, 1, undefined]);
   expect(first).toEqual([line.slice(0, 120), '… lines are cut after 120 characters']);
@@ -40,14 +40,14 @@ test('rules on one line get that line, shortened; a rule without a line gets no 
   expect(third).toEqual([]);
 });
 
-test('a long rule is cut, with the number of missing lines', () => {
+test('a long rule is truncated with a note on the number of omitted lines', () => {
   const users = Array.from({ length: 40 }, (_, index) => `    - user-${index}`);
   const [source] = extractRuleSources(['- level: None', '  users:', ...users].join('\n'), [1]);
   expect(source).toHaveLength(21);
   expect(source?.at(-1)).toBe('… 22 more lines');
 });
 
-test('a rule with many comments: only the lines that are shown are measured', () => {
+test('only the displayed lines are measured for a rule with many comments', () => {
   const comments = Array.from({ length: 200_000 }, () => '    #');
   const text = ['- level: None', ...comments, `  users: [${'u'.repeat(200)}]`].join('\n');
   expect(extractRuleSources(text, [1])[0]).toEqual([
@@ -57,7 +57,7 @@ test('a rule with many comments: only the lines that are shown are measured', ()
   ]);
 });
 
-test('in real policies the source of each rule begins with its level', () => {
+test('in real policies, the source of each rule starts with its level', () => {
   for (const { text, ruleLines } of policyTexts()) {
     const sources = extractRuleSources(text, ruleLines).map((lines) =>
       lines.filter((line) => !line.startsWith('#')),

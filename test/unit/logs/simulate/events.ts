@@ -13,7 +13,7 @@ export type Json = Record<string, unknown>;
 
 let number = 0;
 
-/** Returns an event that kube-apiserver could have written, with its own ID. */
+/** Returns a realistic kube-apiserver event with a unique audit ID. */
 export function event(fields: Json = {}): Json {
   const { requestReceivedTimestamp = '2026-01-01T00:00:00.000000Z' } = fields;
   return {
@@ -35,7 +35,7 @@ export function event(fields: Json = {}): Json {
   };
 }
 
-/** Returns an event of a request for a URL, which has no objectRef. */
+/** Returns an event for a non-resource URL, which has no objectRef. */
 export function urlEvent(requestURI: string, fields: Json = {}): Json {
   return without(event({ requestURI, ...fields }), 'objectRef');
 }
@@ -53,7 +53,7 @@ export const CATCH_ALL = policyWithRules({ level: 'Metadata' });
 export type Plan = Pick<ResultContext, 'policies' | 'recordedWith'>;
 type Lines = readonly (Json | string)[];
 
-/** Reads events or texts, one on each line: those of one file, or of several by their names. */
+/** Reads a log from events or raw lines, given either as a single file or as a map of file names to lines. */
 export function readTestLog(
   files: Lines | Record<string, Lines>,
   { policies, recordedWith = {} }: Plan = { policies: [CATCH_ALL] },
@@ -91,7 +91,7 @@ export function simulate(
   return simulatePlan(readTestLog(lines, plan), plan);
 }
 
-/** Reads the event in a text; undefined if there is none. */
+/** Parses the first event in the text, or returns undefined if there is none. */
 export function read(text: string): RecordedEvent | undefined {
   const [event] = find(text).events;
   return event && toRecordedEvent(event);

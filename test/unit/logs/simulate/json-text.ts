@@ -3,13 +3,13 @@ import { anyCharacter } from '../../../support/any-character.ts';
 
 const TOKEN = /"(?:[^"\\]|\\.)*"|[[\]{}:,]|[^\s[\]{}:,"]+/g;
 
-/** Returns the same JSON with white space between its tokens, taken from `spaces` in turn. */
+/** Inserts whitespace between JSON tokens, cycling through `spaces`. */
 export function insertSpaces(json: string, spaces: readonly string[]): string {
   let next = 0;
   return json.replace(TOKEN, (token) => token + (spaces[next++ % spaces.length] ?? ''));
 }
 
-/** Returns the same JSON with a space after each of these tokens, like the output of a printer. */
+/** Inserts a space after each of the given JSON tokens, as a pretty-printer would. */
 export function insertSpacesAfter(json: string, tokens: string): string {
   return json.replace(TOKEN, (token) => (tokens.includes(token) ? `${token} ` : token));
 }
@@ -19,7 +19,7 @@ export const spaces = fc.array(fc.constantFrom('', '', ' ', '\n  ', '\r\n', '\t'
   maxLength: 7,
 });
 
-/** Names and texts that clients may choose. */
+/** Arbitrary client-controlled strings. */
 export const anyText = fc.oneof(
   fc.string({ unit: anyCharacter, maxLength: 8 }),
   fc.constantFrom(
@@ -40,9 +40,9 @@ export const anyText = fc.oneof(
 );
 
 /**
- * Names that do not end in a backslash, because of a fault in `JSON.parse` of Node.js 24 to 26. After an object with such a
- * name, it misreads a name with a quotation mark in place of the backslash.
- * Example: `JSON.parse('{"x\\\\":1}')`, then `JSON.parse('{"x\\"":1}')`, which returns `{ 'x\\': 1 }`.
+ * Excludes keys that end in a backslash, to avoid a `JSON.parse` bug in Node.js 24 to 26. After parsing such a key, Node.js misreads a key
+ * that has a quote in place of the backslash. For example, after `JSON.parse('{"x\\\\":1}')`, `JSON.parse('{"x\\"":1}')` returns `{ 'x\\':
+ * 1 }`.
  */
 export const anyName = anyText.filter((text) => !text.endsWith('\\'));
 export function countBytes(text: string): number {

@@ -14,10 +14,10 @@ import { createRandom } from '../../../../support/random.ts';
 import { event, policyWithRules, readTestLog } from '../events.ts';
 
 test.each([
-  ['alike', (draw: () => number) => 1000 + draw() * 100, 0.9, 1],
-  ['some much larger than others', (draw: () => number) => Math.exp(5 + 2 * draw()), 0.9, 1],
+  ['similar', (draw: () => number) => 1000 + draw() * 100, 0.9, 1],
+  ['widely varying', (draw: () => number) => Math.exp(5 + 2 * draw()), 0.9, 1],
 ] as const)(
-  'bodies that are %s: the interval holds what was missing in about 95 of 100 draws',
+  'for bodies of %s size, the confidence interval contains the true total in about 95 of 100 trials',
   (_, size, least, max) => {
     const draw = createRandom(7);
     const draws = 2000;
@@ -36,7 +36,7 @@ test.each([
   },
 );
 
-test('fewer than five bodies give no estimate', () => {
+test('no estimate is made from fewer than five bodies', () => {
   const known = createMoments();
   for (let n = 0; n < 4; n++) addMoment(known, 100);
   expect(projectSum(known, 10)).toBeUndefined();
@@ -44,7 +44,7 @@ test('fewer than five bodies give no estimate', () => {
   expect(projectSum(known, 10)).toEqual({ sum: 1000, variance: 0 });
 });
 
-test('merged samples add up, and a kind beyond the limit replaces no other kind', () => {
+test('merging samples adds them up, and kinds beyond the limit do not evict existing kinds', () => {
   const add = (samples: Samples, kind: string) => {
     const sample = ensureSample(samples, kind);
     if (sample) addMoment(sample.request, 10);
@@ -59,7 +59,7 @@ test('merged samples add up, and a kind beyond the limit replaces no other kind'
   expect(into.get('kind 1')?.request).toEqual({ count: 2, sum: 20, sumOfSquares: 200 });
 });
 
-test('a rule names the kinds of bodies that have no similar body in the log', () => {
+test("a rule's estimate lists the kinds of requests that have no body samples in the log", () => {
   const create = (resource: string, more = {}) =>
     event({
       verb: 'create',
@@ -69,7 +69,7 @@ test('a rule names the kinds of bodies that have no similar body in the log', ()
     });
   const cut = create('secrets', { annotations: { 'audit.k8s.io/truncated': 'true' } });
   const { rows } = readTestLog([
-    ...['pods', 'pods', 'secrets', 'secrets'].map((one) => create(one)),
+    ...['pods', 'pods', 'secrets', 'secrets'].map((resource) => create(resource)),
     cut,
   ]).table;
   const rule = evaluateRows(rows, policyWithRules({ level: 'Request' }));
@@ -87,7 +87,7 @@ test('a rule names the kinds of bodies that have no similar body in the log', ()
   expect(estimate.highBytes - 200).toBe(200 - estimate.lowBytes);
   const twice = sumEstimates([estimate, estimate]);
   expect(twice.bytes).toBe(400);
-  // Both estimates use the same samples. If the samples are too small, both estimates are too low.
+  // Both estimates use the same samples, so their errors add up instead of cancelling out.
   expect(twice.highBytes - 400).toBe(2 * (estimate.highBytes - 200));
   expect(sumEstimates([])).toEqual({ events: 0, bytes: 0, lowBytes: 0, highBytes: 0 });
 });

@@ -1,23 +1,26 @@
 import { SeenEvents } from '../../../../../src/logs/simulate/count/duplicates.ts';
 import { event, simulate, without } from '../events.ts';
 
-test('a repeated event counts once: on a line, in a list, or with other spaces', () => {
-  const one = event();
+test('a duplicate event is counted once, even if it is inside a list or formatted differently', () => {
+  const original = event();
   const { log } = simulate([
-    one,
-    one,
-    JSON.stringify({ items: [one] }),
-    JSON.stringify(one).replaceAll(':{', ': {'),
+    original,
+    original,
+    JSON.stringify({ items: [original] }),
+    JSON.stringify(original).replaceAll(':{', ': {'),
   ]);
   expect(log).toMatchObject({ recorded: { events: 1 }, duplicates: 3 });
 });
 
-test('an event without an ID counts each time', () => {
-  const one = without(event(), 'auditID');
-  expect(simulate([one, one, one]).log).toMatchObject({ recorded: { events: 3 }, duplicates: 0 });
+test('an event without an audit ID is never treated as a duplicate', () => {
+  const original = without(event(), 'auditID');
+  expect(simulate([original, original, original]).log).toMatchObject({
+    recorded: { events: 3 },
+    duplicates: 0,
+  });
 });
 
-test('different requests of a client with the same Audit-ID all count', () => {
+test('distinct requests that reuse the same Audit-ID are all counted', () => {
   const auditID = 'mine';
   const events = [
     event({ auditID }),
@@ -33,10 +36,10 @@ test('different requests of a client with the same Audit-ID all count', () => {
 });
 
 test.each([0, 1, -1, 2 ** 31 - 1, -(2 ** 31)])(
-  'a hash of %d is known when it was added, not before',
+  'the hash %d is reported as seen only after it has been added',
   (number) => {
     const seen = new SeenEvents();
-    // Enough events to switch from the Map to the hash table, which must still know the first one.
+    // Add enough events to switch from the Map to the hash table, which must still contain the first event.
     for (let high = 100; high < 5100; high++) seen.add({ high, low: 9 }, 2);
     expect(seen.add({ high: 100, low: 9 })).toBe(2);
     for (const identity of [

@@ -5,18 +5,18 @@ import { event, type Json, simulate } from '../events.ts';
 const at = (seconds: number): string => new Date(Date.UTC(2026, 0, 1) + seconds * 1000).toISOString();
 const request = (seconds: number, fields: Json = {}): Json =>
   event({ requestReceivedTimestamp: at(seconds), ...fields });
-/** Returns an event for every 20 seconds between two minutes. */
+/** Returns one event every 20 seconds from minute `from` to minute `to`. */
 const minutes = (from: number, to: number, fields?: Json): Json[] =>
   Array.from({ length: (to - from) * 3 }, (_, index) => request(from * 60 + index * 20, fields));
 const findJoins = (events: readonly Json[]) => simulate(events).log.joinedFiles?.map(({ line }) => line);
 
-test('simulate says that a file has the logs of three API servers, and what to do', async () => {
+test('simulate detects a file that concatenates the logs of three API servers and explains what to do', async () => {
   const { code, out } = await run(['simulate', 'test/corpus/logs/requests/three-servers.log.gz']);
   expect(code).toBe(0);
   expect(out).toMatch(/three-servers\.log\.gz:\d+, .* several API servers\. .* one file for each API server/);
 });
 
-test('logs that end at the same time are detected, whatever their lengths and order', () => {
+test('detects concatenated logs that end at the same time, regardless of their length and order', () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: 4, max: 40 }), { minLength: 2, maxLength: 4 }), (lengths) => {
       const logs = lengths.map((length) => minutes(60 - length, 60));
@@ -42,14 +42,14 @@ test.each<[string, Json[]]>([
     [...minutes(0, 10), ...minutes(15, 30), ...minutes(10, 15), ...minutes(30, 35)],
   ],
   ['a clock that is set back', [...minutes(0, 30), ...minutes(25, 60)]],
-  ['rotated files, the newest first', [...minutes(40, 60), ...minutes(20, 40), ...minutes(0, 20)]],
+  ['rotated files concatenated newest first', [...minutes(40, 60), ...minutes(20, 40), ...minutes(0, 20)]],
   ['the same log twice', [...HOUR, ...HOUR]],
   ['an export with the newest event first', HOUR.toReversed()],
-])('one API server gets no note: %s', (_, events) => {
+])('does not mistake a single API server for several given %s', (_, events) => {
   expect(findJoins(events)).toBeUndefined();
 });
 
-test('an export in random order gets no note', () => {
+test('does not mistake a randomly ordered export for several API servers', () => {
   const shuffled = fc.shuffledSubarray(HOUR, { minLength: HOUR.length });
   fc.assert(
     fc.property(fc.noBias(shuffled), (events) => findJoins(events) === undefined),

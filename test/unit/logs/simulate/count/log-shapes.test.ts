@@ -5,19 +5,25 @@ import { cutBytes } from '../../../../corpus/logs/text.ts';
 
 const RIGHT = { isRight: true, why: '' };
 
-test.each(SHAPES)('simulate finds the events: $name', async (shape) => {
+test.each(SHAPES)('simulate finds all events in the log format: $name', async (shape) => {
   expect(await scoreSimulate(shape)).toMatchObject(RIGHT);
 });
 
-test.each(SHAPES)('filter prints the events as they stand in the plain log: $name', async (shape) => {
-  expect(await scoreFilter(shape)).toMatchObject(RIGHT);
-});
+test.each(SHAPES)(
+  'filter prints the events exactly as they appear in the plain log: $name',
+  async (shape) => {
+    expect(await scoreFilter(shape)).toMatchObject(RIGHT);
+  },
+);
 
-test.each(SHAPES.filter(isOneFile))('explain --event finds the events: $name', async (shape) => {
-  expect(await scoreExplain(shape)).toMatchObject(RIGHT);
-});
+test.each(SHAPES.filter(isOneFile))(
+  'explain --event finds all events in the log format: $name',
+  async (shape) => {
+    expect(await scoreExplain(shape)).toMatchObject(RIGHT);
+  },
+);
 
-test('journald cuts the long event within a character', () => {
+test('the journald fixture splits the long event in the middle of a character', () => {
   const [, rest] = cutBytes(LINES[7]!, 48 * 1024);
   expect(rest![0]! & 0xc0).toBe(0x80);
 });

@@ -2,35 +2,35 @@ import { CATCH_ALL, event, read, simulate, urlEvent, without, type Json } from '
 
 test.each<[string, Json]>([
   ['no verb', { verb: undefined }],
-  ['a verb that is no text', { verb: null }],
+  ['a non-string verb', { verb: null }],
   ['no stage', { stage: undefined }],
   ['no level', { level: undefined }],
-  ['another level', { level: 'Everything' }],
+  ['an unknown level', { level: 'Everything' }],
   ['neither URI nor objectRef', { requestURI: undefined, objectRef: undefined }],
-  ['no URI, and an objectRef that is none', { requestURI: '', objectRef: null }],
-])('an object with %s is no audit event', (_, fields) => {
+  ['an empty URI and a null objectRef', { requestURI: '', objectRef: null }],
+])('an object with %s is not an audit event', (_, fields) => {
   expect(read(JSON.stringify(event(fields)))).toBeUndefined();
 });
 
-test('an unknown method has an empty verb', () => {
+test('accepts an empty verb, which an unknown HTTP method produces', () => {
   expect(read(JSON.stringify(event({ verb: '' })))?.request).toMatchObject({
     verb: '',
     resource: 'configmaps',
   });
 });
 
-test('a status code that a log store has changed to text is read', () => {
+test('reads a status code that a log store has converted to a string', () => {
   expect(read(JSON.stringify(event({ responseStatus: { code: '403' } })))?.status).toBe(403);
 });
 
-test('events in records with different names are all counted, and only some of the names are kept', () => {
+test('counts events from any number of wrapper fields, but stores only the first 20 field names', () => {
   const records = Array.from({ length: 100 }, (_, i) => ({ [`record-${i}`]: event() }));
   const { log } = simulate(records);
   expect(log.recorded.events).toBe(100);
   expect(Object.keys(log.wrappers)).toHaveLength(20);
 });
 
-test('the time of v1beta1 and v1alpha1 events is read, and so is the mark of a truncated event', () => {
+test('reads v1beta1 and v1alpha1 timestamps and the truncation annotation', () => {
   const time = Date.UTC(2018, 4, 6, 7, 8, 9);
   const old = { requestReceivedTimestamp: undefined, stageTimestamp: undefined };
   expect(read(JSON.stringify(event({ ...old, timestamp: '2018-05-06T07:08:09Z' })))?.writtenMs).toBe(time);
@@ -44,7 +44,7 @@ test('the time of v1beta1 and v1alpha1 events is read, and so is the mark of a t
   ).toBe(true);
 });
 
-test('the size at RequestReceived excludes the answer, the impersonated user and data of the body', () => {
+test('the RequestReceived size excludes the response, the impersonated user and fields taken from the body', () => {
   const end = event({
     verb: 'create',
     requestURI: '/api/v1/namespaces/day/configmaps',
@@ -69,7 +69,7 @@ test('the size at RequestReceived excludes the answer, the impersonated user and
   expect(read(JSON.stringify(start))?.receivedBytes()).toBe(JSON.stringify(start).length + 1);
 });
 
-test('names such as __proto__ and constructor are ordinary names', () => {
+test('__proto__ and constructor are treated as ordinary names', () => {
   const names = ['__proto__', 'constructor', 'toString', 'hasOwnProperty'];
   const events = names.flatMap((name) => [
     event({ verb: name, stage: name, user: { username: name, groups: [name] } }),
@@ -83,7 +83,7 @@ test('names such as __proto__ and constructor are ordinary names', () => {
   expect({}).not.toHaveProperty('polluted');
 });
 
-test('lists on a line: their events are read, and other items are counted as foreign', () => {
+test('reads events from single-line lists and counts lines without events as foreign', () => {
   const lines = [
     JSON.stringify({ kind: 'EventList', items: [event(), event(), { foreign: true }, 1] }),
     JSON.stringify([event(), 'x']),

@@ -8,7 +8,7 @@ import { event, policyWithRules, simulatePlan, simulate, readTestLog } from '../
 
 const at = (minutes: number) => ({ requestReceivedTimestamp: new Date(minutes * 60_000).toISOString() });
 
-test('known lines give the same result as parsed ones, whatever byte is changed', () => {
+test('cached lines give the same result as parsed lines when any single byte is changed', () => {
   const draw = createRandom(1);
   const drawBelow = (limit: number): number => Math.floor(draw() * limit);
   const originals = [...generateAuditLog(0.5, true)]
@@ -17,14 +17,14 @@ test('known lines give the same result as parsed ones, whatever byte is changed'
   const mutateLine = (line: string, place: number): string =>
     line.slice(0, place) + '0179af"\\x-:,'.charAt(drawBelow(12)) + line.slice(place + 1);
   const lines = originals.flatMap((line) => [
-    // A line is learnt when it comes for the fourth time.
+    // A line is cached the fourth time it is seen.
     ...Array<string>(4).fill(line),
     ...Array.from({ length: 40 }, () => mutateLine(line, drawBelow(line.length))),
   ]);
   const plan = { policies: [{ ...policyWithRules({ level: 'RequestResponse' }), omitManagedFields: true }] };
   const known = simulate(lines, plan);
   expect(known.log.recorded.events).toBeGreaterThan(originals.length);
-  // A line between spaces is read as the same event, but never learnt.
+  // A line padded with spaces parses to the same event, but is never cached.
   const parsed = simulate(
     lines.map((line) => `${line} `).map((line) => ` ${line}`),
     plan,
@@ -34,7 +34,7 @@ test('known lines give the same result as parsed ones, whatever byte is changed'
 });
 
 test.each([10, 700])(
-  'with %d namespaces, a full table adds up to the log and keeps a rare deletion',
+  "with %d namespaces, the table's totals match the log and a rare deletion is preserved",
   (size) => {
     const lines = Array.from({ length: size }, (_, n) =>
       ['pods', 'services'].map((resource) =>
@@ -64,7 +64,7 @@ test.each([10, 700])(
   },
 );
 
-test('folded accounts are counted as a lower bound, and never named first', () => {
+test('folded accounts are counted as a lower bound and are never listed first', () => {
   const { who } = createActivityLabels({ activities: [] });
   const named = (...names: string[]) =>
     who(names.map((name) => ({ who: name, verb: 'get', resource: 'pods' })));
@@ -73,7 +73,7 @@ test('folded accounts are counted as a lower bound, and never named first', () =
   expect(named(OTHER)).toBe(OTHER);
 });
 
-test('each API server is measured over its own time, and the busiest decides how long files last', () => {
+test('each API server is measured over its own time span, and the busiest server determines retention', () => {
   const over = (from: number) =>
     Array.from({ length: 100 }, (_, n) => event(at(from + (n * (1440 - from)) / 99)));
   const log = readTestLog({ 'cp-0/audit.log': over(1380), 'cp-1/audit.log': over(0) });
@@ -91,6 +91,6 @@ test.each([
   ['dora', { user: { username: 'admin', extra: { arn: ['arn:aws:sts::1:assumed-role/ops/dora'] } } }],
   ['dora', { annotations: { 'authentication.openshift.io/username': 'dora' } }],
   [undefined, { user: { username: 'system:node:a', extra: { sessionName: ['i-0abc'] } } }],
-])('the person is %s in %j', (person, fields) => {
-  expect(simulate([event(fields)]).log.activities.map((one) => one.person)).toEqual([person]);
+])('identifies %s as the human user in %j', (person, fields) => {
+  expect(simulate([event(fields)]).log.activities.map((activity) => activity.person)).toEqual([person]);
 });

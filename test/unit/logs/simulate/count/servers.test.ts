@@ -3,7 +3,7 @@ import { listDailyCaveats } from '../../../../../src/logs/simulate/evaluate/log-
 import { toLogSource } from '../../../../../src/logs/simulate/count/servers.ts';
 import { event, type Json, simulate } from '../events.ts';
 
-/** Returns events at a constant rate. The times are hours. */
+/** Returns events at a constant rate. `from` and `to` are in hours. */
 function generateEvents(from: number, to: number, perHour = 20): Json[] {
   return Array.from({ length: (to - from) * perHour + 1 }, (_, n) =>
     event({ requestReceivedTimestamp: new Date((from + n / perHour) * 3_600_000).toISOString() }),
@@ -20,7 +20,9 @@ test.each([
   [['cp-0/kube-apiserver.log', 'cp-0/kube-apiserver-2026-11-24T10-00-00.000.log']],
   [['2026-11-23/audit.log', '2026-11-24/audit.log', '2026/11/25/audit.log']],
   [['stream/000000.gz', 'stream/000001.gz']],
-])('%j are parts of one log', (files) => expect(new Set(files.map(toLogSource)).size).toBe(1));
+])('%j are recognized as files of the same log', (files) =>
+  expect(new Set(files.map(toLogSource)).size).toBe(1),
+);
 
 test.each([
   'cp-N-audit.log',
@@ -31,7 +33,7 @@ test.each([
   '10.0.0.N.json',
   'node-1000000N-audit.log',
   'kube-apiserver-audit-abcN/000000.gz',
-])('three servers with the files %s are each measured over their own time', (name) => {
+])('three servers with files named %s are each measured over their own time span', (name) => {
   const logs = [generateEvents(23, 24, 200), generateEvents(0, 24), generateEvents(0, 24)];
   const files = Object.fromEntries(logs.map((events, n) => [name.replace('N', String(n)), events]));
   expect(measureServers(files)).toEqual({ servers: 3, perHour: 240 });
@@ -51,7 +53,7 @@ test.each<[string, Record<string, Json[]>, number, number]>([
     2,
     40,
   ],
-  ['an excerpt beside its log', { excerpt: A.slice(50, 100), whole: A }, 1, 20],
+  ['a log and an excerpt from it', { excerpt: A.slice(50, 100), whole: A }, 1, 20],
   [
     'two downloads that overlap',
     { 'am/a': A.slice(0, 150), 'am/b': B.slice(0, 150), 'pm/a': A.slice(90), 'pm/b': B.slice(90) },
@@ -65,23 +67,25 @@ test.each<[string, Record<string, Json[]>, number, number]>([
     60,
   ],
   [
-    'more files than sources',
+    'more files than the source limit',
     Object.fromEntries(Array.from({ length: 40 }, (_, n) => [`part${n}`, generateEvents(n, n + 1, 100)])),
     1,
     100,
   ],
-])('%s', (_, files, servers, perHour) => expect(measureServers(files)).toEqual({ servers, perHour }));
+])('infers the number of API servers and their event rate given %s', (_, files, servers, perHour) =>
+  expect(measureServers(files)).toEqual({ servers, perHour }),
+);
 
-test('servers that only touch in time get a note if they cannot be joined', () => {
+test('warns about servers with adjacent time spans that cannot be merged', () => {
   const { log } = simulate({ a: generateEvents(0, 3), b: generateEvents(3, 6), c: generateEvents(0, 5) });
   expect(listDailyCaveats(log)).toContainEqual(expect.stringContaining('If one server replaced another'));
 });
 
-test('the growth of a pipeline is one row, although each run has another session', () => {
+test("a pipeline's growth is reported as one row even though each run has a new session", () => {
   const simulateMonth = (month: string, perHour: number) =>
     simulate(
-      generateEvents(0, 1, perHour).map((one, run) => ({
-        ...one,
+      generateEvents(0, 1, perHour).map((original, run) => ({
+        ...original,
         user: { username: 'ci', extra: { sessionName: [`${month}-${run}`] } },
       })),
     ).log;

@@ -13,47 +13,47 @@ const LOG = [
 const pods = [{ resources: ['pods'] }];
 
 test.each<[string, Omit<PolicyRule, 'level'>, string]>([
-  ['a user', { users: ['bob'], resources: pods }, 'no event from bob'],
+  ['its user', { users: ['bob'], resources: pods }, 'no event from bob'],
   [
-    'a group of Kubernetes',
+    'its built-in group',
     { userGroups: ['system:serviceaccounts:prod'] },
     'no event from system:serviceaccounts:prod',
   ],
-  ['a group of people', { userGroups: ['ops'] }, 'no event from ops; the log has jane list pods'],
+  ['its custom group', { userGroups: ['ops'] }, 'no event from ops; the log has jane list pods'],
   [
-    'a resource of a user',
+    'its combination of user and resource',
     { users: [BOT], resources: [{ group: 'coordination.k8s.io', resources: ['leases'] }] },
     `no event from ${BOT} about leases.coordination.k8s.io; the log has ${BOT} get deployments.apps`,
   ],
   [
-    'a resource of nobody',
+    'its resources',
     { resources: [{ resources: ['pods/exec', 'pods/attach', 'secrets', 'a', 'b'] }, { group: 'batch' }] },
     'no event about pods/exec, pods/attach, secrets or 3 more',
   ],
   [
-    'a subresource',
+    'its subresource and verbs',
     { users: ['jane'], resources: [{ resources: ['pods/*'] }], verbs: ['get', 'watch'] },
     'no event from jane about pods/* with verb get or watch; the log has jane list pods',
   ],
-  ['a URL', { nonResourceURLs: ['/livez*'] }, 'no event about /livez*'],
-  ['a verb', { verbs: ['delete'] }, 'no event with verb delete'],
+  ['its URL', { nonResourceURLs: ['/livez*'] }, 'no event about /livez*'],
+  ['its verb', { verbs: ['delete'] }, 'no event with verb delete'],
   [
-    'a namespace',
+    'its namespace',
     { users: [BOT], namespaces: ['prod'] },
     `no event from ${BOT} in prod; the log has ${BOT} get deployments.apps`,
   ],
   [
-    'a name',
+    'its resource name',
     { resources: [{ group: 'apps', resources: ['deployments'], resourceNames: ['db'] }] },
     `no event about deployments.apps in db; the log has ${BOT} get deployments.apps`,
   ],
-])('a rule without events misses %s', (_, rule, why) => {
+])('explains that a rule has no events because nothing matches %s', (_, rule, why) => {
   const policy = policyWithRules({ level: 'None', ...rule }, { level: 'Metadata' });
   const [result] = simulate(LOG, { policies: [policy] }).policies;
   expect(result?.rules.map(({ whyDead }) => whyDead)).toEqual([why, undefined, undefined]);
 });
 
-test('a rule without events names the earlier rule that takes its requests', () => {
+test('a rule without events reports the earlier rule that shadows it', () => {
   const policy = policyWithRules(
     { level: 'None', userGroups: ['system:nodes'], verbs: ['get'] },
     { level: 'None', userGroups: ['system:nodes'], resources: [{ resources: ['nodes'] }] },

@@ -12,7 +12,7 @@ import type { RecordedEvent } from '../../../../../src/logs/simulate/model/recor
 import { describeSaving } from '../../../../../src/logs/simulate/evaluate/saving-text.ts';
 import { read, simulate } from '../events.ts';
 
-/** The number of random logs. `AUDIT_POLICY_TEST_SEEDS=100` takes some minutes. */
+/** The number of random logs to test. `AUDIT_POLICY_TEST_SEEDS=100` takes several minutes. */
 const SEEDS = Number(process.env.AUDIT_POLICY_TEST_SEEDS ?? 2);
 const MINUTES = 1;
 
@@ -44,7 +44,7 @@ function measureOutput(policy: AuditPolicy, events: readonly RecordedEvent[]): n
 }
 
 test.each(Array.from({ length: SEEDS }, (_, seed) => seed))(
-  'no policy is said to write less, or more, if the log with its bodies shows the opposite: seed %i',
+  'never claims that a policy writes less or more when the full log shows the opposite (seed %i)',
   (seed) => {
     const first = (seed * 7) % POLICIES.length;
     const compared = [...POLICIES.slice(first), ...POLICIES.slice(0, first)];

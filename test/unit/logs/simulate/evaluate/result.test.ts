@@ -16,8 +16,8 @@ const at = (time: string): Json => ({ requestReceivedTimestamp: time });
 const DAY_1 = '2026-01-01T00:00:00.000000Z';
 const DAY_2 = '2026-01-02T00:00:00.000000Z';
 
-describe('time', () => {
-  test('a log without timestamps has no figures per day', () => {
+describe('daily figures', () => {
+  test('a log without timestamps has no daily figures', () => {
     const { log, policies } = simulate([event(at('')), event({ requestReceivedTimestamp: undefined })], {
       policies: [CATCH_ALL],
     });
@@ -28,7 +28,7 @@ describe('time', () => {
     expect(policies[0]?.timeline.bytes).toEqual([]);
   });
 
-  test('a log of a single moment has no figures per day', () => {
+  test('a log whose events all have the same timestamp has no daily figures', () => {
     const { log, policies } = simulate([event(at(DAY_1)), event(at(DAY_1))], { policies: [CATCH_ALL] });
     expect(log).toMatchObject({ fromMs: Date.UTC(2026, 0, 1), toMs: Date.UTC(2026, 0, 1), covered: 1 });
     expect(policies[0]).not.toHaveProperty('perDay');
@@ -36,7 +36,7 @@ describe('time', () => {
     expect(log.timeline.byRequester).toMatchObject({ person: [log.recorded.bytes], node: [0] });
   });
 
-  test('a log of one day has figures per day', () => {
+  test('the daily figures of a one-day log equal its totals', () => {
     const { log, policies } = simulate([event(at(DAY_1)), event(at(DAY_2)), event(at('no time'))], {
       policies: [CATCH_ALL],
     });
@@ -49,7 +49,7 @@ describe('time', () => {
     expect(policy?.timeline.bytes.filter((bytes) => bytes > 0)).toHaveLength(2);
   });
 
-  test('an event counts at the time of its writing, however old its request is', () => {
+  test('an event is counted at its stage timestamp, regardless of when the request started', () => {
     const old = { requestReceivedTimestamp: '2025-12-01T00:00:00.000000Z', stageTimestamp: DAY_2 };
     const { log, policies } = simulate([event(at(DAY_1)), event(old)], { policies: [CATCH_ALL] });
     expect(log).toMatchObject({ fromMs: Date.UTC(2026, 0, 1), toMs: Date.UTC(2026, 0, 2) });
@@ -57,7 +57,7 @@ describe('time', () => {
     expect(policy?.perDay?.bytes).toBe(policy ? policy.written.bytes + policy.estimated.bytes : 0);
   });
 
-  test('the retention of the log directory is that of one API server of several', () => {
+  test('retention is computed per API server when several servers share a log', () => {
     const plan = { policies: [CATCH_ALL] };
     const simulator = readTestLog([event(at(DAY_1)), event(at(DAY_2))], plan);
     const limits = { maxSize: 1, maxBackup: 3 };
@@ -67,8 +67,8 @@ describe('time', () => {
   });
 });
 
-describe('a rule', () => {
-  test('counts each request once, and names users and resources', () => {
+describe('rule results', () => {
+  test('counts each request once and lists the top users and resources', () => {
     const policy = policyWithRules(
       { level: 'None', users: ['joe'] },
       { level: 'Metadata', omitStages: ['RequestReceived'] },
@@ -104,7 +104,7 @@ describe('a rule', () => {
     expect(none).toMatchObject({ rule: -1, requests: 0, seen: { events: 0 } });
   });
 
-  test('a failed login counts, though it has an event at ResponseStarted only', () => {
+  test('counts an authentication failure even though its only event is at ResponseStarted', () => {
     const { policies } = simulate(
       [event({ user: {}, stage: 'ResponseStarted', responseStatus: { code: 401 } })],
       { policies: [CATCH_ALL] },
@@ -116,7 +116,7 @@ describe('a rule', () => {
     });
   });
 
-  test('events of stages missing from the log are estimated', () => {
+  test('estimates the events of stages that are missing from the log', () => {
     const { policies } = simulate([event(), event()], {
       policies: [CATCH_ALL, { ...CATCH_ALL, omitStages: ['RequestReceived'] }],
     });
@@ -150,20 +150,20 @@ describe('missing information in the log', () => {
     unknown?.map(({ reason }) => reason).toSorted();
 
   test.each<[string, PolicyRule[], string[]]>([
-    ['all', [WIDE], []],
-    ['not some user', [{ level: 'None', users: ['joe'] }, WIDE], ['unrecorded']],
-    ['not what no rule takes', [{ ...WIDE, verbs: ['get'] }], ['unrecorded']],
-    ['without a stage', [{ ...WIDE, omitStages: ['RequestReceived'] }], ['stages']],
-    ['without managed fields', [{ ...WIDE, omitManagedFields: true }], ['managed-fields']],
+    ['everything', [WIDE], []],
+    ['nothing for one user', [{ level: 'None', users: ['joe'] }, WIDE], ['unrecorded']],
+    ['only some verbs', [{ ...WIDE, verbs: ['get'] }], ['unrecorded']],
+    ['all but one stage', [{ ...WIDE, omitStages: ['RequestReceived'] }], ['stages']],
+    ['no managed fields', [{ ...WIDE, omitManagedFields: true }], ['managed-fields']],
     [
-      'without all that',
+      'less in all of these ways',
       [
         { level: 'None', users: ['joe'] },
         { ...WIDE, omitStages: ['Panic'], omitManagedFields: true },
       ],
       ['managed-fields', 'stages', 'unrecorded'],
     ],
-  ])('recorded with a policy that writes %s', (_, rules, expected) => {
+  ])('reports what is unknown when the recording policy writes %s', (_, rules, expected) => {
     const { policies, log } = simulate([event({ level: 'RequestResponse' })], {
       policies: [policyWithRules(WIDE)],
       recordedWith: policyWithRules(...rules),
@@ -172,7 +172,7 @@ describe('missing information in the log', () => {
     expect(log.recordedWith).toEqual({ title: 'recorder', disagreeing: 0 });
   });
 
-  test('the named example is a request that the policy writes and the recording policy does not', () => {
+  test('the example is a request that the policy writes but the recording policy does not', () => {
     const recordedWith = policyWithRules(
       {
         level: 'None',
@@ -201,13 +201,13 @@ describe('missing information in the log', () => {
     expect(compilePolicy(recordedWith)(witness).level).toBe('None');
   });
 
-  test('without a recording policy, bodies and recorder are unknown', () => {
+  test('reports the bodies and the recorder as unknown when no recording policy is given', () => {
     const { policies, log } = simulate([event()], { policies: [policyWithRules(WIDE)] });
     expect(reasons(policies[0]?.rules[0]?.unknown)).toEqual(['bodies', 'recorder']);
     expect(log).not.toHaveProperty('recordedWith');
   });
 
-  test('events that contradict the recording policy are counted, and the first is named', () => {
+  test("counts the events that contradict the recording policy and reports the first one's position", () => {
     const recordedWith = policyWithRules(
       { level: 'None', users: ['joe'] },
       { level: 'Metadata', omitStages: ['RequestReceived'] },
@@ -228,8 +228,8 @@ describe('missing information in the log', () => {
   });
 });
 
-describe('a comparison', () => {
-  test('counts requests that are lost, gained, or have other bodies, with the first of each as example', () => {
+describe('policy comparison', () => {
+  test('counts lost, gained and changed requests, with the first of each as an example', () => {
     const before = policyWithRules(
       { level: 'None', verbs: ['watch'] },
       { level: 'Request', verbs: ['create'] },
@@ -273,7 +273,7 @@ describe('a comparison', () => {
     ]);
   });
 
-  test('has no changes between a policy and itself', () => {
+  test('finds no changes between a policy and itself', () => {
     const [comparison] = simulate([event(), event({ verb: 'create' })], {
       policies: [CATCH_ALL, CATCH_ALL],
     }).comparisons;

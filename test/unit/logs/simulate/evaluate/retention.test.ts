@@ -8,16 +8,16 @@ test.each([
   ['size', { maxSize: 100, maxBackup: 9, maxAge: 30 }, { retentionDays: 10, retentionLimit: 'size' }],
   ['age', { maxSize: 100, maxBackup: 9, maxAge: 7 }, { retentionDays: 7, retentionLimit: 'age' }],
   ['age', { maxAge: 7 }, { retentionDays: 7, retentionLimit: 'age' }],
-  ['nothing', { maxSize: 100 }, {}],
-] as const)('%s limits the log of 100 MB per day that has %j', (_, limits, expected) => {
+  ['unset', { maxSize: 100 }, {}],
+] as const)('the retention limit is %s for a log of 100 MB per day with %j', (_, limits, expected) => {
   expect(computeRetention(100 * MB, limits)).toEqual(expected);
 });
 
 test.each([1000, 10 * MB, 5000 * MB])(
-  'flags for %d bytes a day keep 30 days, even if the days are busier',
+  'rotation flags for %d bytes per day retain 30 days, even on busier days',
   (perDay) => {
     const { maxSize, maxBackup, maxAge, diskBytes } = planLogRotation(30, perDay);
-    // Just after a rotation the current file is empty.
+    // Immediately after a rotation, the current file is empty.
     const { retentionDays = 0 } = computeRetention(perDay * 1.5, {
       maxSize,
       maxBackup: maxBackup - 1,
@@ -29,19 +29,19 @@ test.each([1000, 10 * MB, 5000 * MB])(
   },
 );
 
-test('flags can use a given size', () => {
+test('rotation flags respect a given maximum file size', () => {
   expect(planLogRotation(10, 100 * MB, 500)).toMatchObject({ maxSize: 500, maxBackup: 3 });
 });
 
 const times = (number: number, events: number): number[] => Array.from({ length: number }, () => events);
 
 test.each([
-  ['one event an hour at night', [...times(60, 2), ...times(15, 0).flatMap(() => [0, 0, 0, 0, 0, 1])], 1],
-  ['a job each five minutes', times(12, 500).flatMap((one) => [one, ...times(9, 0), 1]), 1],
+  ['one event per hour at night', [...times(60, 2), ...times(15, 0).flatMap(() => [0, 0, 0, 0, 0, 1])], 1],
+  ['a job that runs every five minutes', times(12, 500).flatMap((burst) => [burst, ...times(9, 0), 1]), 1],
   ['two recordings with nothing between them', [...times(10, 300), ...times(80, 0), ...times(10, 300)], 0.2],
-  ['an event of a wrong clock', [1, ...times(98, 0), 300], 0.02],
-  ['two events a day', [1, ...times(98, 0), 1], 1],
-  ['no time', [], 0],
-])('%s: the share of time without gaps', (_, events, expected) => {
+  ['one event with a wrong timestamp', [1, ...times(98, 0), 300], 0.02],
+  ['two events per day', [1, ...times(98, 0), 1], 1],
+  ['an empty time range', [], 0],
+])('computes the share of time without gaps for %s', (_, events, expected) => {
   expect(computeCoveredShare(events)).toBeCloseTo(expected, 9);
 });

@@ -27,8 +27,8 @@ function compare(lines: Json[], from: PolicyRule[], to: PolicyRule[], recordedWi
   return comparison;
 }
 
-describe('a saving', () => {
-  test('is known to the byte, though both policies want a body missing from the log', () => {
+describe('savings', () => {
+  test('a saving is exact even if both policies record a body that is missing from the log', () => {
     const leases = times(3, lease);
     const { saving } = compare(
       [...leases, event({ verb: 'update' })],
@@ -43,7 +43,7 @@ describe('a saving', () => {
     });
   });
 
-  test('counts unknown bodies that only one policy writes with usual sizes, and reports their number', () => {
+  test('counts bodies that only one policy writes at typical sizes, and reports how many there are', () => {
     const lines = [...times(2, () => event({ verb: 'update' })), lease()];
     const { saving } = compare(lines, [REST], [WRITES, REST]);
     const { request } = getTypicalSize('update configmaps');
@@ -56,7 +56,7 @@ describe('a saving', () => {
     expect(compare(lines, [WRITES, REST], [REST]).saving.usualBodies).toEqual({ from: 2, to: 0 });
   });
 
-  test('is an estimate if the log has similar bodies', () => {
+  test('a saving is estimated from similar bodies in the log', () => {
     const known = times(5, () =>
       event({ verb: 'update', level: 'Request', requestObject: { data: 'x'.repeat(100) } }),
     );
@@ -66,7 +66,7 @@ describe('a saving', () => {
     expect(saving.bytes).toBe(6 * (body + 'Request'.length - 'Metadata'.length));
   });
 
-  test('is not exact if the policies differ on requests that the recording policy left out', () => {
+  test('a saving is not exact if the policies differ on requests that the recording policy omitted', () => {
     const recorder = policyWithRules(LEASES, REST);
     const gets: PolicyRule = { level: 'None', verbs: ['get'] };
     const isExact = (from: PolicyRule[], to: PolicyRule[]) =>
@@ -79,7 +79,7 @@ describe('a saving', () => {
     expect(isExact([REST], [gets, REST])).toBe(false);
   });
 
-  test('is exact if the recording policy omits the managed fields of bodies that it does not record', () => {
+  test('a saving is exact if the recording policy sets omitManagedFields but records no bodies', () => {
     const recorder = { ...RECORDER, omitManagedFields: true };
     const plan = { policies: [recorder, policyWithRules(LEASES, REST)], recordedWith: recorder };
     const { comparisons, policies } = simulate([event(), lease()], plan);
@@ -87,20 +87,20 @@ describe('a saving', () => {
     expect(policies.flatMap(({ rules }) => rules.flatMap(({ unknown }) => unknown))).toEqual([]);
   });
 
-  test('is not exact if the recording policy is unknown', () => {
+  test('a saving is not exact if the recording policy is unknown', () => {
     const plan = { policies: [RECORDER, policyWithRules(LEASES, REST)] };
     const [comparison] = simulate([event(), lease()], plan).comparisons;
     expect(comparison?.saving).toMatchObject({ isExact: false, isEstimated: false });
   });
 });
 
-describe('changes', () => {
+describe('change classification', () => {
   const user = (username: string) => ({ user: { username } });
   const robot = user('system:serviceaccount:ops:agent');
   const pod = (fields: Json) => event({ requestURI: '/api/v1/namespaces/day/pods/web', ...fields });
   const secret = (fields: Json) => event({ requestURI: '/api/v1/namespaces/day/secrets/db', ...fields });
 
-  test('begin with evidence for an investigation, and end with routine', () => {
+  test('lists security-relevant changes first and routine changes last', () => {
     const lines = [
       ...times(9, () => lease(robot)),
       ...times(3, () => pod({ verb: 'list' })),
@@ -120,7 +120,7 @@ describe('changes', () => {
     ]);
   });
 
-  test('to webhooks by a machine are a loss', () => {
+  test("dropping a ServiceAccount's change to a webhook configuration counts as a loss", () => {
     const requestURI = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
     const { changes } = compare(
       [event({ requestURI, verb: 'create', ...robot })],
@@ -130,7 +130,7 @@ describe('changes', () => {
     expect(changes).toMatchObject([{ isRoutine: false }]);
   });
 
-  test('that no longer record the content of secrets are no loss', () => {
+  test('no longer recording the contents of Secrets does not count as a loss', () => {
     const update = { verb: 'update', level: 'Request', requestObject: {} };
     const { changes } = compare(
       [secret(update), pod(update)],
@@ -157,7 +157,7 @@ test('truncated bodies are unknown, even if the log has similar bodies', () => {
   expect(policies[0]).toMatchObject({ unknownBodies: 1, estimated: { bytes: 0 } });
 });
 
-test('a detection counts only requests with the status code that its rule asks for', () => {
+test('a detection counts only requests with the status code that its Falco rule requires', () => {
   const get = (code: number) =>
     event({ requestURI: '/api/v1/namespaces/day/secrets/db', responseStatus: { code } });
   const { detections } = compare([get(200), get(200), get(404)], [REST], [{ level: 'None' }]);
@@ -171,7 +171,7 @@ test('a detection counts only requests with the status code that its rule asks f
   expect(counted).toContainEqual(['Disallowed K8s User', 3, 0]);
 });
 
-test('a policy that writes nothing saves the whole log', () => {
+test('a policy that writes nothing saves 100 % of the log', () => {
   const { saving } = compare([event()], [REST], [{ level: 'None' }]);
   expect(saving).toMatchObject({ share: 1, isExact: true });
   expect(compare([event()], [{ level: 'None' }], [REST]).saving).toMatchObject({ share: 0, isExact: true });

@@ -8,7 +8,7 @@ import { anyName, anyText, countBytes } from '../json-text.ts';
 
 type Json = Record<string, unknown>;
 
-/** Does the same as `copyWithoutManagedFields` of k8s.io/apiserver, on parsed values. */
+/** Mirrors `copyWithoutManagedFields` from k8s.io/apiserver, operating on parsed values. */
 function withoutManagedFields(object: Json): Json {
   const { items, rows } = object;
   return {
@@ -56,7 +56,7 @@ const metadata = fc
     order,
   )
   .map(([fields, by]) => Object.fromEntries(shuffle(Object.entries(fields), by)));
-// A body can have `managedFields` anywhere. Only those in the metadata of the object itself are removed.
+// `managedFields` can appear anywhere in a body, but is removed only from the object's own metadata.
 const elsewhere = fc.record(
   { managedFields: fc.constant([1]), metadata: fc.constant({ managedFields: [2] }), template: metadata },
   { requiredKeys: [] },
@@ -105,7 +105,7 @@ test.each([
     '{"items":[],"metadata":{"managedFields":[1.5e+3,-2]},"n":9007199254740993}',
     '{"items":[],"metadata":{},"n":9007199254740993}',
   ],
-])('%s without managed fields has the size of %s', (body, left) => {
+])('removing managed fields from %s gives %s', (body, left) => {
   expect(cut(body)).toBe(left);
   expect(measureManagedFields(body)).toBe(body.length - left.length);
 });

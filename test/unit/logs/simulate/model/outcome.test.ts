@@ -69,7 +69,7 @@ function applyDecision(event: Json, { level, omitManagedFields }: Decision): Jso
     level,
     requestObject: depth < 2 ? undefined : event.verb === 'patch' ? requestObject : strip(requestObject),
     responseObject: depth < 3 ? undefined : strip(responseObject),
-    // An empty map stays as it was recorded; one that becomes empty is left out.
+    // A map that was recorded empty is kept, but a map that becomes empty is omitted.
     annotations:
       notes.length === 0 && Object.keys(annotations ?? {}).length > 0
         ? undefined
@@ -92,10 +92,10 @@ test('the size of an event is exact at the recorded level and below', () => {
         expect(dense).toMatchObject({
           level,
           bytes: expected,
-          lacksRequestBody: false,
-          lacksResponseBody: false,
+          missingRequestBody: false,
+          missingResponseBody: false,
         });
-        // The layout of the log does not matter: the size is that of the line that kube-apiserver writes.
+        // Formatting does not affect the result, because sizes refer to the line that kube-apiserver writes.
         expect(computeOutcome(read(insertSpacesAfter(toGoJson(event), tokens)), decided)).toEqual(dense);
       },
     ),
@@ -103,7 +103,7 @@ test('the size of an event is exact at the recorded level and below', () => {
   );
 });
 
-test('the request body and the response body have their own sizes', () => {
+test('the request body and the response body are measured separately', () => {
   const event = {
     ...METADATA_EVENT,
     level: 'RequestResponse',
@@ -118,7 +118,7 @@ test('the request body and the response body have their own sizes', () => {
   });
 });
 
-test('a stage that is left out, and level None, write nothing', () => {
+test('nothing is written for an omitted stage or at level None', () => {
   const event = read(JSON.stringify(METADATA_EVENT));
   expect(computeOutcome(event, decision('None'))).toBeUndefined();
   expect(computeOutcome(event, decision('Metadata', { omitStages: ['ResponseComplete'] }))).toBeUndefined();
@@ -129,39 +129,34 @@ test.each<[string, object, boolean, boolean]>([
   ['an update', {}, true, true],
   ['a get', { verb: 'get' }, false, true],
   ['a watch', { verb: 'watch', requestURI: '/api/v1/configmaps?watch=1' }, false, false],
-  [
-    'a watch that is refused',
-    { verb: 'watch', stage: 'ResponseStarted', responseStatus: { code: 403 } },
-    false,
-    true,
-  ],
+  ['a denied watch', { verb: 'watch', stage: 'ResponseStarted', responseStatus: { code: 403 } }, false, true],
   ['an exec', { verb: 'create', requestURI: '/api/v1/namespaces/day/pods/web/exec' }, false, false],
-  ['a request that comes in', { stage: 'RequestReceived' }, false, false],
+  ['a RequestReceived event', { stage: 'RequestReceived' }, false, false],
   ['a request that panics', { stage: 'Panic' }, true, false],
   ['a URL', { verb: 'get', requestURI: '/healthz', objectRef: undefined }, false, false],
   [
-    'a URL that is refused',
+    'a denied URL request',
     { verb: 'get', requestURI: '/metrics', objectRef: undefined, responseStatus: { code: 403 } },
     false,
     true,
   ],
   [
-    'a URL that is not there',
+    'a URL that is not found',
     { verb: 'get', requestURI: '/no', objectRef: undefined, responseStatus: { code: 404 } },
     false,
     false,
   ],
 ])(
-  '%s recorded at Metadata: the bodies that a higher level would add are marked as missing',
+  'for %s recorded at Metadata, marks the bodies that a higher level would add as missing',
   (_, fields, request, response) => {
     const event = read(JSON.stringify({ ...METADATA_EVENT, ...fields }));
     expect(computeOutcome(event, decision('RequestResponse'))).toMatchObject({
-      lacksRequestBody: request,
-      lacksResponseBody: response,
+      missingRequestBody: request,
+      missingResponseBody: response,
     });
     expect(computeOutcome(event, decision('Metadata'))).toMatchObject({
-      lacksRequestBody: false,
-      lacksResponseBody: false,
+      missingRequestBody: false,
+      missingResponseBody: false,
     });
   },
 );

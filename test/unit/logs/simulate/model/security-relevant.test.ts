@@ -21,38 +21,47 @@ function listMissed(log: readonly Json[], after = DROP_ALL) {
 
 test.each<[string, Json]>([
   [
-    'a robot deletes a namespace',
+    'a ServiceAccount deletes a namespace',
     { user: machine('bot'), verb: 'delete', requestURI: '/api/v1/namespaces/a' },
   ],
-  ['a robot deletes all pods', { user: machine('bot'), verb: 'deletecollection', requestURI: api('pods') }],
+  [
+    'a ServiceAccount deletes all pods',
+    { user: machine('bot'), verb: 'deletecollection', requestURI: api('pods') },
+  ],
   ['a controller deletes a pod', { user: scheduler, verb: 'delete', requestURI: api('pods/b') }],
-  ['a robot is refused', { user: machine('bot'), requestURI: api('pods'), ...denied }],
-  ['a node is refused', { user: node, requestURI: api('pods'), ...denied }],
+  ['a ServiceAccount is denied', { user: machine('bot'), requestURI: api('pods'), ...denied }],
+  ['a node is denied', { user: node, requestURI: api('pods'), ...denied }],
   ['a node reads a secret', { user: node, requestURI: api('secrets/b') }],
-  ['a robot reads a secret', { user: machine('bot'), requestURI: api('secrets/b') }],
-  ['a robot opens a shell', { user: machine('bot'), requestURI: api('pods/b/exec') }],
+  ['a ServiceAccount reads a secret', { user: machine('bot'), requestURI: api('secrets/b') }],
+  ['a ServiceAccount opens a shell', { user: machine('bot'), requestURI: api('pods/b/exec') }],
   [
     'a controller grants permissions',
     { user: scheduler, verb: 'update', requestURI: '/apis/rbac.authorization.k8s.io/v1/clusterroles/a' },
   ],
   [
-    'a proxy acts for a person',
+    'a proxy impersonates a user',
     { user: machine('proxy'), requestURI: api('pods'), impersonatedUser: { username: 'jane' } },
   ],
-  ['a robot creates a DaemonSet', { user: machine('bot'), verb: 'create', requestURI: DAEMON_SETS }],
-  ['a robot changes a service', { user: machine('bot'), verb: 'patch', requestURI: api('services/b') }],
-  ['a robot deletes an event', { user: machine('bot'), verb: 'delete', requestURI: api('events/b') }],
+  ['a ServiceAccount creates a DaemonSet', { user: machine('bot'), verb: 'create', requestURI: DAEMON_SETS }],
+  [
+    'a ServiceAccount changes a service',
+    { user: machine('bot'), verb: 'patch', requestURI: api('services/b') },
+  ],
+  [
+    'a ServiceAccount deletes an event',
+    { user: machine('bot'), verb: 'delete', requestURI: api('events/b') },
+  ],
   ['a node creates a pod', { user: node, verb: 'create', requestURI: api('pods') }],
   [
     'an add-on in kube-system creates a pod',
     { user: inKubeSystem('ebs-csi-controller'), verb: 'create', requestURI: api('pods') },
   ],
   [
-    'a controller of Kubernetes creates a DaemonSet',
+    'a built-in controller creates a DaemonSet',
     { user: inKubeSystem('clusterrole-aggregation-controller'), verb: 'create', requestURI: DAEMON_SETS },
   ],
   [
-    'a login to OpenShift',
+    'a user logs in to OpenShift',
     {
       user: { username: 'system:anonymous' },
       verb: 'post',
@@ -60,26 +69,29 @@ test.each<[string, Json]>([
       annotations: { 'authentication.openshift.io/username': 'dora' },
     },
   ],
-  ['a person lists pods', { requestURI: api('pods') }],
-  ['a URL is refused', { requestURI: '/metrics', ...denied }],
-])('evidence: %s', (_, fields) => {
-  const one = String(fields.requestURI).startsWith('/api') ? event(fields) : urlEvent('/', fields);
-  expect(listMissed([one])).toMatchObject([{ kind: 'lost', requests: 1, isRoutine: false }]);
+  ['a user lists pods', { requestURI: api('pods') }],
+  ['access to a URL is denied', { requestURI: '/metrics', ...denied }],
+])('a dropped request counts as a loss when %s', (_, fields) => {
+  const request = String(fields.requestURI).startsWith('/api') ? event(fields) : urlEvent('/', fields);
+  expect(listMissed([request])).toMatchObject([{ kind: 'lost', requests: 1, isRoutine: false }]);
 });
 
 test.each<[string, Json]>([
-  ['a robot reads pods', { user: machine('bot'), requestURI: api('pods') }],
+  ['a ServiceAccount reads pods', { user: machine('bot'), requestURI: api('pods') }],
   [
-    'a controller of Kubernetes creates a pod',
+    'a built-in controller creates a pod',
     { user: inKubeSystem('replicaset-controller'), verb: 'create', requestURI: api('pods') },
   ],
   [
     'the namespace controller deletes events',
     { user: inKubeSystem('namespace-controller'), verb: 'deletecollection', requestURI: api('events') },
   ],
-  ['a robot reports a status', { user: machine('bot'), verb: 'patch', requestURI: api('pods/b/status') }],
   [
-    'a robot checks the permissions of its caller',
+    'a ServiceAccount updates a status',
+    { user: machine('bot'), verb: 'patch', requestURI: api('pods/b/status') },
+  ],
+  [
+    'a ServiceAccount checks the permissions of its caller',
     {
       user: machine('bot'),
       verb: 'create',
@@ -87,7 +99,7 @@ test.each<[string, Json]>([
     },
   ],
   [
-    'a robot deletes a lease',
+    'a ServiceAccount deletes a lease',
     {
       user: machine('bot'),
       verb: 'delete',
@@ -98,24 +110,24 @@ test.each<[string, Json]>([
     'a kubelet reviews a token',
     { user: node, verb: 'create', requestURI: '/apis/authentication.k8s.io/v1/tokenreviews' },
   ],
-])('routine: %s', (_, fields) => {
+])('a dropped request counts as routine when %s', (_, fields) => {
   expect(listMissed([event(fields)])).toEqual([]);
 });
 
-test('one refused request among many similar requests is listed separately', () => {
+test('a single denied request is listed separately from many similar allowed requests', () => {
   const poll = { user: machine('bot'), requestURI: api('pods') };
   const log = [...Array.from({ length: 50 }, () => event(poll)), event({ ...poll, ...denied })];
   expect(listMissed(log)).toMatchObject([{ requests: 1 }]);
 });
 
-test('a pod of an ordinary account is not hidden among those of a controller', () => {
+test('a pod created by an ordinary account is not hidden among pods created by a controller', () => {
   const log = [inKubeSystem('replicaset-controller'), machine('bot')].map((user) =>
     event({ user, verb: 'create', requestURI: api('pods') }),
   );
   expect(listMissed(log)).toMatchObject([{ requests: 1, example: { user: machine('bot').username } }]);
 });
 
-test('each account that deleted something is named', () => {
+test('each account that deleted an object is listed separately', () => {
   const log = ['a', 'b'].map((name) =>
     event({ user: machine(name), verb: 'delete', requestURI: '/api/v1/namespaces/a' }),
   );
@@ -125,14 +137,14 @@ test('each account that deleted something is named', () => {
   ]);
 });
 
-test('each person who deleted something through a proxy is named', () => {
+test('each user who deleted an object through a proxy is listed separately', () => {
   const log = ['jane', 'joe'].map((username) =>
     event({ user: machine('proxy'), impersonatedUser: { username }, verb: 'delete' }),
   );
   expect(listMissed(log).map(({ example }) => example.impersonatedUser)).toEqual(['jane', 'joe']);
 });
 
-test('a shell that is still open at the end of the log is missed, and a closed one is missed once', () => {
+test('a dropped shell session counts as one loss, whether it is still open or has closed', () => {
   const shell = { requestURI: api('pods/b/exec'), auditID: 'shell' };
   const [start, end] = ['ResponseStarted', 'ResponseComplete'].map((stage) => event({ ...shell, stage }));
   for (const log of [[start!], [start!, end!], [end!]])
@@ -143,14 +155,14 @@ test('a shell that is still open at the end of the log is missed, and a closed o
   ]);
 });
 
-test('a request that was never answered is missed, and a refused one is missed once', () => {
+test('a dropped request counts as one loss, whether it was denied or never completed', () => {
   const deletion = { verb: 'deletecollection', requestURI: api('secrets') };
   const received = event({ ...deletion, stage: 'RequestReceived', responseStatus: undefined });
   expect(listMissed([received])).toMatchObject([{ resource: 'secrets', requests: 1 }]);
   expect(listMissed([received, event({ ...deletion, ...denied })])).toMatchObject([{ requests: 1 }]);
 });
 
-test("the files of an API server's node and its debug flags are missed", () => {
+test("dropping requests for the API server's host logs or debug flags counts as a loss", () => {
   const log = [
     urlEvent('/logs/auth.log', { user: machine('bot') }),
     urlEvent('/debug/flags/v', { verb: 'put' }),
@@ -159,13 +171,13 @@ test("the files of an API server's node and its debug flags are missed", () => {
   expect(listMissed(log).map(({ example }) => example.path)).toEqual(['/debug/flags/v', '/logs/auth.log']);
 });
 
-test('a new workload comes before frequent changes by machines', () => {
+test('a new workload is ranked above frequent changes by ServiceAccounts', () => {
   const patch = () => event({ user: machine('bot'), verb: 'patch', requestURI: api('services/b') });
   const log = [patch(), patch(), event({ user: machine('bot'), verb: 'create', requestURI: DAEMON_SETS })];
   expect(listMissed(log).map(({ resource }) => resource)).toEqual(['daemonsets.apps', 'services']);
 });
 
-test('changes by people come first, then the rarest deletion', () => {
+test('changes by human users are ranked first, followed by the rarest deletion', () => {
   const times = (number: number, fields: Json) => Array.from({ length: number }, () => event(fields));
   const log = [
     ...times(9, { user: machine('bot'), requestURI: api('secrets') }),
@@ -183,7 +195,7 @@ test('changes by people come first, then the rarest deletion', () => {
   ]);
 });
 
-test('a deletion keeps its name among thousands of kinds of changes', () => {
+test('a deletion is still reported among thousands of other kinds of requests', () => {
   const log = Array.from({ length: 2100 }, (_, i) =>
     event({ user: machine('bot'), requestURI: `/apis/example.com/v1/things${i}` }),
   );

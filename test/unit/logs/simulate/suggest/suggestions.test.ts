@@ -27,7 +27,7 @@ const times = (number: number, fields: Json) =>
 const update = (uri: string, fields: Json = {}) => ({ verb: 'update', requestURI: uri, ...fields });
 const LEASE = '/apis/coordination.k8s.io/v1/namespaces/a/leases/b';
 
-/** Returns the suggestions that the command prints, after a trial with the same log. */
+/** Returns the suggestions that the command would print, after verifying them against the same log. */
 function suggest(log: readonly Json[], policy: AuditPolicy = CATCH_ALL) {
   const [result] = simulate(log, { policies: [policy] }).policies;
   const suggestions = suggestRules(policy, result!);
@@ -38,7 +38,7 @@ function suggest(log: readonly Json[], policy: AuditPolicy = CATCH_ALL) {
 const rules = (tried: readonly { suggestion: Suggestion }[]) =>
   tried.map(({ suggestion }) => suggestion.rule);
 
-test('machines with the same requests share a rule, and no rule combines different requests', () => {
+test('accounts that send the same requests share a rule, and no rule combines different requests', () => {
   const log = [
     ...times(30, update(LEASE, { user: serviceAccount('ops', 'a') })),
     ...times(30, update(LEASE, { user: serviceAccount('ops', 'b') })),
@@ -57,55 +57,52 @@ test('machines with the same requests share a rule, and no rule combines differe
 const api = (path: string) => `/api/v1/namespaces/a/${path}`;
 
 test.each<[string, Json]>([
-  ['a lease that is renewed', { user: bot, ...update(LEASE) }],
-  ['a poll', { user: bot, requestURI: api('services/b') }],
-  [
-    'a custom resource that is watched',
-    { user: bot, verb: 'watch', requestURI: '/apis/example.com/v1/things' },
-  ],
-  ['the status of a custom resource', { user: bot, ...update('/apis/example.com/v1/things/a/status') }],
+  ['lease renewals', { user: bot, ...update(LEASE) }],
+  ['polling', { user: bot, requestURI: api('services/b') }],
+  ['watches of a custom resource', { user: bot, verb: 'watch', requestURI: '/apis/example.com/v1/things' }],
+  ['status updates of a custom resource', { user: bot, ...update('/apis/example.com/v1/things/a/status') }],
   ['events', { user: bot, verb: 'create', requestURI: api('events') }],
-  ['a scrape', { user: bot, requestURI: '/metrics' }],
-  ['a health check by nobody', { user: { username: 'system:anonymous' }, requestURI: '/readyz' }],
+  ['metrics scrapes', { user: bot, requestURI: '/metrics' }],
+  ['anonymous health checks', { user: { username: 'system:anonymous' }, requestURI: '/readyz' }],
   [
-    'a review by a kubelet',
+    'token reviews by a kubelet',
     { user: node, verb: 'create', requestURI: '/apis/authentication.k8s.io/v1/tokenreviews' },
   ],
-])('%s is noise', (_, fields) => {
+])('suggests dropping %s', (_, fields) => {
   expect(suggest(times(30, fields))).toHaveLength(1);
 });
 
 test.each<[string, Json]>([
-  ['a person', { user: { username: 'jane' }, ...update(LEASE) }],
-  ['the administrator of k3s', { user: { username: 'system:admin' }, requestURI: api('pods') }],
-  ['the administrator of AKS', { user: { username: 'masterclient' }, requestURI: api('pods') }],
-  ['a failed login', { user: {}, requestURI: '/readyz', responseStatus: { code: 401 } }],
-  ['an anonymous look around', { user: { username: 'system:anonymous' }, requestURI: api('pods') }],
-  ['a secret', { user: bot, requestURI: api('secrets/b') }],
-  ['a config map', { user: bot, requestURI: api('configmaps/b') }],
-  ['a new token', { user: node, verb: 'create', requestURI: api('serviceaccounts/b/token') }],
-  ['a shell', { user: bot, requestURI: api('pods/b/exec') }],
-  ['the output of a container', { user: bot, requestURI: api('pods/b/log') }],
-  ['a role', { user: bot, requestURI: '/apis/rbac.authorization.k8s.io/v1/clusterroles' }],
+  ['requests by a human user', { user: { username: 'jane' }, ...update(LEASE) }],
+  ['requests by the k3s administrator', { user: { username: 'system:admin' }, requestURI: api('pods') }],
+  ['requests by the AKS administrator', { user: { username: 'masterclient' }, requestURI: api('pods') }],
+  ['authentication failures', { user: {}, requestURI: '/readyz', responseStatus: { code: 401 } }],
+  ['anonymous reads', { user: { username: 'system:anonymous' }, requestURI: api('pods') }],
+  ['Secret reads', { user: bot, requestURI: api('secrets/b') }],
+  ['ConfigMap reads', { user: bot, requestURI: api('configmaps/b') }],
+  ['token requests', { user: node, verb: 'create', requestURI: api('serviceaccounts/b/token') }],
+  ['exec requests', { user: bot, requestURI: api('pods/b/exec') }],
+  ['container log reads', { user: bot, requestURI: api('pods/b/log') }],
+  ['ClusterRole reads', { user: bot, requestURI: '/apis/rbac.authorization.k8s.io/v1/clusterroles' }],
   [
-    'a webhook',
+    'webhook configuration reads',
     { user: bot, requestURI: '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations' },
   ],
-  ['a definition', { user: bot, requestURI: '/apis/apiextensions.k8s.io/v1/customresourcedefinitions' }],
-  ['a custom resource for credentials', { user: bot, requestURI: '/apis/example.com/v1/vaultkeys' }],
-  ['the status of a service', { user: bot, ...update(api('services/b/status')) }],
-  ['a new pod', { user: bot, verb: 'create', requestURI: api('pods') }],
-  ['a lease that is deleted', { user: bot, verb: 'delete', requestURI: LEASE }],
-  ['discovery', { user: bot, requestURI: '/apis' }],
+  ['CRD reads', { user: bot, requestURI: '/apis/apiextensions.k8s.io/v1/customresourcedefinitions' }],
   [
-    'a request for somebody else',
-    { user: bot, requestURI: api('pods'), impersonatedUser: { username: 'jane' } },
+    'reads of a custom resource that holds credentials',
+    { user: bot, requestURI: '/apis/example.com/v1/vaultkeys' },
   ],
-])('%s is no noise, however often', (_, fields) => {
+  ['Service status updates', { user: bot, ...update(api('services/b/status')) }],
+  ['pod creations', { user: bot, verb: 'create', requestURI: api('pods') }],
+  ['lease deletions', { user: bot, verb: 'delete', requestURI: LEASE }],
+  ['discovery', { user: bot, requestURI: '/apis' }],
+  ['impersonated requests', { user: bot, requestURI: api('pods'), impersonatedUser: { username: 'jane' } }],
+])('never suggests dropping %s, however frequent', (_, fields) => {
   expect(suggest(times(100, fields))).toEqual([]);
 });
 
-test('a few refused requests do not prevent a suggestion, but many do', () => {
+test('a few denied requests do not prevent a suggestion, but many do', () => {
   const poll = { user: bot, requestURI: api('pods') };
   const refused = { ...poll, responseStatus: { metadata: {}, code: 403 } };
   const [found] = suggest([...times(100, poll), ...times(2, refused)]);
@@ -113,7 +110,7 @@ test('a few refused requests do not prevent a suggestion, but many do', () => {
   expect(suggest([...times(100, poll), ...times(20, refused)])).toEqual([]);
 });
 
-/** Returns the reason for each activity that makes up much of the log, but is not dropped. */
+/** Returns the reason why each large activity is not dropped. */
 function listRetained(log: readonly Json[], policy: AuditPolicy = CATCH_ALL): string[] {
   const [result] = simulate(log, { policies: [policy] }).policies;
   return listRetainedActivities(result!, suggestRules(policy, result!)).map(({ reason }) => reason);
@@ -122,22 +119,22 @@ function listRetained(log: readonly Json[], policy: AuditPolicy = CATCH_ALL): st
 test.each<[string, Json, string]>([
   ['a program with a certificate', { user: { username: 'jenkins' } }, 'If it is a program, add - {"level"'],
   [
-    'secrets, read with a certificate',
+    'secrets that are read with a certificate',
     { user: { username: 'eve' }, requestURI: api('secrets') },
     'an investigation asks for it',
   ],
   ['secrets', { user: bot, requestURI: api('secrets') }, 'an investigation asks for it'],
   ['deletions', { user: bot, verb: 'delete' }, 'an investigation asks for it'],
   ['new pods', { user: bot, verb: 'create' }, 'it changes objects'],
-  ['refusals', { user: bot, responseStatus: { code: 403 } }, '30 requests were denied'],
+  ['denied requests', { user: bot, responseStatus: { code: 403 } }, '30 requests were denied'],
   ['a proxy', { user: bot, impersonatedUser: { username: 'jane' } }, 'the account acts for others'],
-])('%s: no rule drops these requests, and the reason is given', (_, fields, reason) => {
+])('explains why no rule is suggested for %s', (_, fields, reason) => {
   expect(listRetained(times(30, { requestURI: api('pods'), ...fields }))).toEqual([
     expect.stringContaining(reason),
   ]);
 });
 
-test('no rule drops the requests of an account that also acts for a person', () => {
+test('no rule is suggested for an account that also impersonates a user', () => {
   const poll = { user: bot, requestURI: api('pods') };
   const log = [...times(100, poll), event({ ...poll, impersonatedUser: { username: 'jane' } })];
   expect(suggest(log)).toEqual([]);
@@ -145,27 +142,24 @@ test('no rule drops the requests of an account that also acts for a person', () 
 });
 
 test.each<[string, AuditPolicy, AuditPolicy['omitStages']]>([
-  ['two events', CATCH_ALL, ['RequestReceived']],
+  ['two events per request', CATCH_ALL, ['RequestReceived']],
   [
-    'two events of some',
+    'two events for some requests',
     policyWithRules({ level: 'Metadata', omitStages: ['RequestReceived'] }, { level: 'Request' }),
     ['RequestReceived'],
   ],
-  ['one event', { ...CATCH_ALL, omitStages: ['RequestReceived'] }, undefined],
+  ['one event per request', { ...CATCH_ALL, omitStages: ['RequestReceived'] }, undefined],
   [
-    'one event by each rule',
+    'one event per request in every rule',
     policyWithRules({ level: 'None' }, { level: 'Metadata', omitStages: ['RequestReceived'] }),
     undefined,
   ],
   ['only the first event', { ...CATCH_ALL, omitStages: ['ResponseComplete'] }, undefined],
-])(
-  'omitStages is suggested as needed for a policy that records %s of each request',
-  (_, policy, omitStages) => {
-    expect(withoutReceived(policy)?.policy.omitStages).toEqual(omitStages);
-  },
-);
+])('suggests omitStages only if needed for a policy that records %s', (_, policy, omitStages) => {
+  expect(withoutReceived(policy)?.policy.omitStages).toEqual(omitStages);
+});
 
-test('a suggested rule comes before the rule that records its requests, and earlier rules stay effective', () => {
+test('a suggested rule is inserted before the rule that records its requests, and earlier rules still apply', () => {
   const policy = policyWithRules(
     { level: 'Request', namespaces: ['a'] },
     { level: 'None', users: ['jane'] },
@@ -186,19 +180,19 @@ test('a suggested rule comes before the rule that records its requests, and earl
     both.map(({ suggestion }) => suggestion),
   );
   expect(relieved.rules?.map(({ level }) => level)).toEqual(['None', 'Request', 'None', 'None', 'Metadata']);
-  // Another rule records some of these requests on purpose.
+  // Another rule deliberately records some of these requests.
   expect(suggest([...times(30, poll), ...times(30, { ...poll, requestURI: api('pods') })], policy)).toEqual(
     [],
   );
 });
 
-test('a rule that kube-apiserver refuses, or lint warns about, is left out', () => {
+test('does not suggest a rule that is invalid or that triggers a lint warning', () => {
   const odd = serviceAccount('a', '*');
   expect(suggest(times(30, { user: odd, requestURI: api('pods') }))).toEqual([]);
   expect(suggest(times(30, { user: bot, requestURI: '/apis/Not_a_group/v1/things' }))).toEqual([]);
 });
 
-/** Names that are easily taken for each other, or for syntax. */
+/** Names that are easily confused with each other or with syntax. */
 const USERS: readonly Json[] = [
   bot,
   serviceAccount('ci', 'other'),
@@ -248,7 +242,7 @@ const noise = fc.record({
 });
 const name = ({ who, verb, resource }: Activity) => `${who} ${verb} ${resource}`;
 
-test('suggested rules save exactly the promised bytes, and drop no other requests', () => {
+test('suggested rules save exactly the reported number of bytes and drop no other requests', () => {
   let found = 0;
   fc.assert(
     fc.property(
@@ -265,15 +259,17 @@ test('suggested rules save exactly the promised bytes, and drop no other request
           tried.map(({ suggestion }) => suggestion),
         );
         const promised = tried.flatMap(({ suggestion }) => suggestion.activities.map(name));
-        const [before, left] = [policy, after].map((one) => simulate(log, { policies: [one] }).policies[0]!);
-        const saved = tried.reduce((sum, one) => sum + totalBytes(one.saved), 0);
+        const [before, left] = [policy, after].map(
+          (variant) => simulate(log, { policies: [variant] }).policies[0]!,
+        );
+        const saved = tried.reduce((sum, result) => sum + totalBytes(result.saved), 0);
         expect(totalBytes(before!) - totalBytes(left!)).toBe(saved);
         const others = ({ activities }: PolicyResult) =>
           activities
-            .filter((one) => !promised.includes(name(one)))
-            .map((one) => [name(one), one.written.events]);
+            .filter((activity) => !promised.includes(name(activity)))
+            .map((activity) => [name(activity), activity.written.events]);
         expect(Object.fromEntries(others(left!))).toEqual(Object.fromEntries(others(before!)));
-        expect(promised.filter((one) => /^(?:kubelet|ci:bot|no user)/.test(one))).toEqual([]);
+        expect(promised.filter((key) => /^(?:kubelet|ci:bot|no user)/.test(key))).toEqual([]);
       },
     ),
     { numRuns: 100 },
