@@ -2,25 +2,21 @@ import { redactForLink } from './asked-event.ts';
 import { getElement } from './elements.ts';
 import { LINK_PREFIX, encodeLink, type PageState, parsePageState, decodeLink } from './link.ts';
 
-/** Browsers limit how often a page may write its history. */
+/** Browsers rate-limit calls to the History API. */
 const SAVE_DELAY_MS = 200;
 
-/** The page, as far as its address and history need it. */
 interface Page {
   read: () => PageState;
-  /** @param name how the page calls this policy */
+  /** @param name the label that the page shows for this policy */
   restore: (state: PageState, name: string) => void;
   showExample: () => void;
 }
 
-/**
- * Fills the page from the browser's history, from a link or with an example, and connects "Copy link".
- * @returns the function to call after each change
- */
+/** Initializes the page from the history, a link or an example, and wires up "Copy link". Call the result after each change. */
 export function connectAddress({ read, restore, showExample }: Page): () => void {
   const button = getElement('copy-link', HTMLButtonElement);
   const status = getElement('link-status', HTMLElement);
-  /** The state that the address stands for, as JSON. */
+  /** The state that the current URL represents, as JSON. */
   let linkedState = '';
   let saveTimer: ReturnType<typeof setTimeout> | undefined;
 
@@ -36,12 +32,12 @@ export function connectAddress({ read, restore, showExample }: Page): () => void
   };
   const save = (): void => {
     const state = read();
-    // After an edit, the link in the address bar would show another policy.
+    // Remove the fragment after an edit, because the link in the address bar would open a different policy.
     const isCurrent = JSON.stringify(state) === linkedState;
     history.replaceState(state, '', isCurrent ? undefined : location.href.split('#')[0]);
   };
 
-  // Nobody else can open the address of a file.
+  // A file: URL cannot be shared with other users.
   button.hidden = !['http:', 'https:'].includes(location.protocol);
   button.onclick = async () => {
     const state = read();
@@ -56,12 +52,12 @@ export function connectAddress({ read, restore, showExample }: Page): () => void
       await navigator.clipboard.writeText(location.href);
       status.textContent = 'Link copied. It holds the policy and the question, and no log.';
     } catch {
-      // A page without HTTPS has no clipboard.
+      // The Clipboard API is unavailable without HTTPS.
       status.textContent = 'Copy the link from the address bar.';
     }
   };
   window.addEventListener('popstate', () => void open());
-  // The caller needs the returned function before the first change.
+  // Defer the first load, because it triggers a change and the caller does not have the returned function yet.
   queueMicrotask(() => void open(showExample));
   return () => {
     status.textContent = '';

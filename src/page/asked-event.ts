@@ -1,12 +1,11 @@
 import { at, type JsonObject } from '../api/json.ts';
 import { EventFinder } from '../logs/audit-log/find-events.ts';
 
-/** Whether a question is meant as an audit event. The options of a command can have braces, too. */
+/** Whether the input looks like an audit event. A brace alone is not enough, because kubectl options can contain JSON. */
 export function isEvent(request: string): boolean {
   return /auditID|^\W*\{/.test(request);
 }
 
-/** Returns the first audit event in a text, whatever wraps it. */
 export function findFirstEvent(text: string): JsonObject | undefined {
   const found: JsonObject[] = [];
   const finder = new EventFinder<number>({
@@ -19,7 +18,7 @@ export function findFirstEvent(text: string): JsonObject | undefined {
   return found[0];
 }
 
-/** Returns a question for a link. Of an event it keeps only what rules look at: bodies can hold secrets. */
+/** Reduces an audit event to the fields that rules match on before it is shared, because bodies can contain secrets. */
 export function redactForLink(request: string): string {
   if (!isEvent(request)) return request;
   const event = findFirstEvent(request);

@@ -11,30 +11,29 @@ import { html, type Html } from '../logs/report/html.ts';
 import { renderOmitted, renderHtmlTable } from '../logs/report/parts.ts';
 import { renderQuestions } from '../logs/report/questions.ts';
 import { findFirstEvent, isEvent } from './asked-event.ts';
-import { renderLineLink, toDisplaySentence } from './findings.ts';
+import { renderLineLink, asSentence } from './findings.ts';
 
-/** A request in the words of a visitor. */
 export interface RequestForm {
-  /** A kubectl command, or an audit event in any wrapping. */
+  /** A kubectl command, or an audit event in any supported wrapping. */
   request: string;
   user: string;
-  /** Separated by commas or spaces. */
+  /** Group names separated by commas or spaces. */
   groups: string;
 }
 
 export interface DecisionView {
   decision: string;
-  /** The decision in a few words, for screen readers. */
+  /** A short summary of the decision for screen readers. */
   verdict: string;
-  /** The arguments that ask the command line the same. */
+  /** The arguments of the equivalent CLI command. */
   command: string;
-  /** The rule that decides the first request; -1 if there is none. */
+  /** The index of the rule that decides the first request, or -1 if no rule matches. */
   rule: number;
 }
 
 interface SentRequest {
   request: RequestAttributes;
-  /** The case in which kubectl sends this request: `older kubectl`. */
+  /** The condition under which kubectl sends this request, such as `older kubectl`. */
   when?: string | undefined;
 }
 
@@ -49,7 +48,7 @@ const HINTS = {
   apiGroup: 'Write its group behind it, as in widgets.example.com',
 };
 
-/** Explains which rule decides a request, and why the earlier ones do not. */
+/** Explains which rule decides a request and why the earlier rules do not match. */
 export function renderDecisionView(content: PolicyContent, form: RequestForm): DecisionView {
   const toNotice = (text: string): DecisionView => ({
     decision: html`<p>${text}</p>`.toString(),
@@ -62,23 +61,23 @@ export function renderDecisionView(content: PolicyContent, form: RequestForm): D
     return toNotice('No rule yet: this policy cannot be loaded. Fix its errors first.');
   try {
     const { requests, notes, args } = parseRequestForm(form);
-    const explained = requests.map((one) => ({ ...one, explanation: explain(policy, one.request) }));
-    const answers = explained.map((one) => renderExplanation(one, (rule) => renderRuleLink(content, rule)));
+    const explained = requests.map((sent) => ({ ...sent, explanation: explain(policy, sent.request) }));
+    const answers = explained.map((sent) => renderExplanation(sent, (rule) => renderRuleLink(content, rule)));
     return {
       decision:
         html`${!content.accepted && html`<p class="note">As kube-apiserver would run this policy, with its errors:</p>`}
-        ${answers} ${notes.map((note) => html`<p class="note">${toDisplaySentence(note)}</p>`)}`.toString(),
+        ${answers} ${notes.map((note) => html`<p class="note">${asSentence(note)}</p>`)}`.toString(),
       verdict: explained.map(({ explanation }) => formatVerdict(explanation)).join('. '),
       command: html`explain -f policy.yaml ${args.map(quoteShellWord).join(' ')}`.toString(),
       rule: explained[0]?.explanation.decision.rule ?? -1,
     };
   } catch (error) {
     if (!(error instanceof UnclearRequest)) throw error;
-    return toNotice(toDisplaySentence(error.message));
+    return toNotice(asSentence(error.message));
   }
 }
 
-/** Returns the answers to the first questions of an investigation; nothing for a policy that cannot be loaded. */
+/** Renders the answers to the standard investigation questions, or an empty string if the policy cannot be loaded. */
 export function renderPolicyQuestions(content: PolicyContent): string {
   const policy = content.accepted?.policy ?? content.running;
   const subject = content.accepted ? 'This policy' : 'With its errors, this policy';
@@ -87,7 +86,6 @@ export function renderPolicyQuestions(content: PolicyContent): string {
     : '';
 }
 
-/** Returns a link that selects the first line of a rule. */
 function renderRuleLink({ locate }: PolicyContent, rule: number): Html {
   return renderLineLink(locate?.(['rules', rule], 'value')?.line ?? 1, `rule ${rule + 1}`);
 }
@@ -96,10 +94,7 @@ function quoteShellWord(word: string): string {
   return /^[\w@%+:,./-][\w@%+=:,./-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-/**
- * Returns the requests that a visitor asks about, and the arguments of `explain` for the same question.
- * @throws UnclearRequest
- */
+/** Converts the form to requests and to the arguments of the equivalent `explain` command. Throws `UnclearRequest`. */
 function parseRequestForm(form: RequestForm): { requests: SentRequest[]; notes: string[]; args: string[] } {
   const { request } = form;
   const user = form.user.trim();
@@ -116,24 +111,20 @@ function parseRequestForm(form: RequestForm): { requests: SentRequest[]; notes: 
     };
   }
   const who = toRequestUser({ ...(user === '' ? {} : { user }), groups });
-  // A document may show the prompt. A browser removes the line breaks of a pasted text, or makes spaces of them.
+  // Strip a copied shell prompt, and line continuations whose newline the browser removed or replaced with a space.
   const words = splitShellWords(request.replaceAll(/^\s*\$ |\\(?=\s|$)/g, ''));
   if (listManifestFiles(words).length > 0)
     throw new UnclearRequest(
       'this page cannot read the file of -f. Write, for example: kubectl create deployment web',
     );
+  const userArgs = user === '' ? [] : ['--user', user];
   const { steps, notes } = predictRequests(words);
   return {
     requests: steps
       .filter(({ isMain }) => isMain)
       .map(({ target, note }) => ({ request: { ...who, ...target }, when: note })),
     notes: notes.map((note) => formatNote(note, HINTS)),
-    args: [
-      ...(user === '' ? [] : ['--user', user]),
-      ...groups.flatMap((one) => ['--group', one]),
-      '--',
-      ...words,
-    ],
+    args: [...userArgs, ...groups.flatMap((group) => ['--group', group]), '--', ...words],
   };
 }
 
@@ -150,8 +141,8 @@ function renderExplanation(
   link: (rule: number) => Html,
 ): Html {
   const { decision, rules, whyNoBody } = explanation;
-  // The deciding rule comes first: the rules before it can fill the box.
-  const form =
+  // List the deciding rule first, because the preceding rules could push it out of view.
+  const evaluated =
     decision.rule < 0
       ? rules
       : [...rules.slice(decision.rule, decision.rule + 1), ...rules.slice(0, decision.rule)];
@@ -168,7 +159,7 @@ function renderExplanation(
           : 'The log will not say that this happened.'
       }
     </p>
-    ${renderHtmlTable('Why', form, [
+    ${renderHtmlTable('Why', evaluated, [
       { title: 'Rule', cell: ({ rule, level }) => html`${link(rule)} ${level}` },
       {
         title: 'Why',
@@ -176,5 +167,5 @@ function renderExplanation(
           mismatch ? mismatch.text : html`<b>decides: it is the first that matches</b>`,
       },
     ])}
-    ${renderOmitted(rules.length - form.length, 'rule that is not asked', 'rules that are not asked')}`;
+    ${renderOmitted(rules.length - evaluated.length, 'rule that is not asked', 'rules that are not asked')}`;
 }

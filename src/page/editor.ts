@@ -3,13 +3,12 @@ import { type Note, SEVERITY_LABELS } from './findings.ts';
 import type { Edit } from '../analysis/edit/edit-text.ts';
 
 /**
- * The text of the policy. Behind it lies a list with an item for each line, which has its number, colour and advice. An invisible copy
- * of the line keeps the advice behind it, whatever the width of its characters.
+ * The policy editor. A list behind the textarea has one item per line, which shows the line number, highlight and advice. Each item
+ * contains an invisible copy of its line, so that the advice starts where the line ends, whatever the character widths.
  */
 export class Editor {
   readonly #text = getElement('text', HTMLTextAreaElement);
   readonly #lines = getElement('lines', HTMLOListElement);
-  /** The text before the latest change. */
   #before = '';
 
   constructor(onChange: () => void) {
@@ -25,7 +24,6 @@ export class Editor {
     return this.#text.value;
   }
 
-  /** Whether the next key would replace the whole text. */
   get isSelected(): boolean {
     return this.#text.selectionStart === 0 && this.#text.selectionEnd === this.text.length;
   }
@@ -36,19 +34,20 @@ export class Editor {
     this.#text.focus();
     this.#text.setSelectionRange(start, end);
     const markup = text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
-    // Nothing else keeps the history of a textarea. Chromium takes seconds to insert many lines as text, and Firefox inserts no HTML.
+    // Only execCommand preserves a textarea's undo history. Try insertHTML first, because insertText takes seconds for many lines in
+    // Chromium. Firefox does not support insertHTML here.
     // eslint-disable-next-line @typescript-eslint/no-deprecated
     if (!document.execCommand('insertHTML', false, markup)) document.execCommand('insertText', false, text);
     window.scrollTo(0, scrollY);
   }
 
-  /** Sets the text without undo, and without touching the focus: the first Tab still starts at the top of the page. */
+  /** Sets the text without adding an undo step or moving the focus, so that the first Tab still starts at the top of the page. */
   reset(text: string): void {
     this.#text.value = text;
     this.#text.dispatchEvent(new Event('input'));
   }
 
-  /** The focus stays where it is: on a phone, the keyboard would cover the findings. */
+  /** Replaces the text without moving the focus, because the on-screen keyboard would cover the findings on a phone. */
   replaceAll(text: string): void {
     const focused = document.activeElement;
     this.write({ start: 0, end: this.text.length, text });
@@ -66,7 +65,7 @@ export class Editor {
     this.#lines.children[line - 1]?.scrollIntoView({ block: 'nearest', inline: 'start' });
   }
 
-  /** Shows the worst finding of each line, and the rule that decides. */
+  /** Highlights the most severe finding on each line, and the lines of the deciding rule. */
   mark(notes: readonly Note[], [first, last]: readonly [number, number] = [0, 0]): void {
     const worst = new Map(notes.toReversed().map((note) => [note.line, note]));
     for (const [index, item] of [...this.#lines.children].entries()) {
@@ -90,7 +89,7 @@ export class Editor {
   }
 }
 
-/** The list of findings has the same, so the keyboard and screen readers pass over it. */
+/** The note is hidden from the keyboard and from screen readers, because it duplicates the list of findings. */
 function createNoteElement({ severity, advice, edit }: Note): HTMLElement {
   const note = document.createElement(edit ? 'button' : 'span');
   note.textContent = `← ${SEVERITY_LABELS[severity]}: ${advice}`;
@@ -100,7 +99,7 @@ function createNoteElement({ severity, advice, edit }: Note): HTMLElement {
   return note;
 }
 
-/** Keeps the edits that the page offers at their places, which count from the start of the text. */
+/** Shifts the offsets of the offered edits to match the changed text. */
 function moveEdits(before: string, now: string): void {
   const added = now.length - before.length;
   let start = 0;
@@ -110,7 +109,7 @@ function moveEdits(before: string, now: string): void {
   for (const { dataset } of document.querySelectorAll<HTMLElement>('[data-start]')) {
     const [from, to] = [Number(dataset.start), Number(dataset.end)];
     if (from >= end) Object.assign(dataset, { start: from + added, end: to + added });
-    // The text that it replaces is another one now.
+    // Disable the edit, because the text that it would replace has changed.
     else if (to > start) delete dataset.start;
   }
 }

@@ -6,7 +6,6 @@ import { html } from '../logs/report/html.ts';
 import { renderOmitted, renderHtmlTable } from '../logs/report/parts.ts';
 import { readPolicy } from './read-policy.ts';
 
-/** Two texts of policies. */
 export interface PolicyVersions {
   before: string;
   after: string;
@@ -14,7 +13,7 @@ export interface PolicyVersions {
 
 const MAX_CHANGES = 50;
 
-/** Returns the requests that two policies record differently, leaks and losses first, as a part of the page. */
+/** Renders the requests that two policies record differently, with leaks and losses first. */
 export function renderPolicyDiff({ before, after }: PolicyVersions): string {
   if (before === after)
     return html`<p>Nothing yet. Change a line, and see which requests the log loses.</p>`.toString();

@@ -12,13 +12,13 @@ import { html, type Html } from '../logs/report/html.ts';
 import { count, formatList } from '../text/format.ts';
 import { computeEdit, readPolicy } from './read-policy.ts';
 
-/** The advice of a finding, for the end of its line. */
+/** A finding's advice, shown at the end of the affected line. */
 export interface Note {
   line: number;
   severity: Severity;
   advice: string;
   edit?: Edit;
-  /** The reason why `lint --fix` would not make the edit. Continues "This change". */
+  /** The reason why `lint --fix` would not apply the edit. Completes a sentence that starts with "This change". */
   sideEffect?: string;
 }
 
@@ -27,25 +27,25 @@ export const SEVERITY_LABELS: Readonly<Record<Severity, string>> = {
   warning: 'warning',
   info: 'hint',
 };
-/** Each edit is tried, which takes as long as reading the policy. */
+/** Limits the number of edits, because checking each one requires parsing the policy again. */
 const MAX_EDITS = 20;
-/** Longer advice stands above its button. */
+/** Advice longer than this is shown above the button instead of on it. */
 const MAX_BUTTON_LENGTH = 70;
 
-/** Returns what lint says of a policy, as a part of the page and as notes beside its lines. */
+/** Lints a policy and returns the findings both as HTML and as notes for the editor. */
 export function renderLintResult(
   text: string,
   content: PolicyContent,
-  minimumSource?: string,
+  minimumYaml?: string,
   hasLog = false,
 ): { findings: string; count: string; notes: Note[]; minimum: string } {
-  const { minimums = [], problems = [] } = minimumSource === undefined ? {} : readMinimumFile(minimumSource);
+  const { minimums = [], problems = [] } = minimumYaml === undefined ? {} : readMinimumFile(minimumYaml);
   const hasMinimum = minimums.length > 0;
   const { findings, checked } = lintPolicy(content, { minimums });
   const visible = applySuppressions(text, findings, checked)
     .findings.filter((finding) => !hasLog || !findRule(finding)?.assumesTraffic)
     .sort(compareFindings);
-  // Lint has tried its fixes for leaks, but not against a minimum.
+  // Lint has already checked its fixes for leaks, but not against the minimum.
   const countErrors = (policy: PolicyContent): number => {
     const all =
       hasMinimum && content.accepted
@@ -78,7 +78,7 @@ export function renderLintResult(
     count: found.length === 0 ? 'No findings' : formatList(found),
     notes,
     minimum: html`${hasMinimum && 'The findings include it.'}${
-      minimumSource !== undefined &&
+      minimumYaml !== undefined &&
       !hasMinimum &&
       `That file is not a valid minimum: ${formatErrors(problems)}`
     }`.toString(),
@@ -88,17 +88,14 @@ export function renderLintResult(
 function renderFinding(finding: Finding, { edit, sideEffect }: Partial<Note> = {}): Html {
   const { severity, message, isFieldNamed, hint, witness, position, ignoreLines, fix } = finding;
   const path = trimReportedField(finding.path, message);
-  // The link names the line already, so the number of the rule can go. Lint names the level, but speaks of the whole rule.
+  // Drop the rule index, because the link already shows the line. Also drop `level` if the finding is about the whole rule.
   const place = path.replace(/^(?:spec\.policy\.)?rules\[\d+\]\.?/, '');
   const field = place === 'level' && ignoreLines.length > 0 ? '' : place;
   const text =
-    field === '' ? toDisplaySentence(message) : withFullStop(isFieldNamed ? message : `${field}: ${message}`);
-  const advice = toDisplaySentence(hint);
+    field === '' ? asSentence(message) : withFullStop(isFieldNamed ? message : `${field}: ${message}`);
+  const advice = asSentence(hint);
   const isOnButton = edit !== undefined && !fix?.summary && hint.length <= MAX_BUTTON_LENGTH;
-  const title = (isOnButton ? advice : toDisplaySentence(fix?.summary ?? 'apply this advice')).replace(
-    /\.$/,
-    '',
-  );
+  const title = (isOnButton ? advice : asSentence(fix?.summary ?? 'apply this advice')).replace(/\.$/, '');
   return html`<li class="${severity}">
     <span class="severity">${SEVERITY_LABELS[severity]}</span> ${renderLineLink(position?.line ?? 1)}: ${text}
     ${!isOnButton && html`<b>${advice}</b>`}${edit && renderEditButton(edit, title)}
@@ -107,20 +104,19 @@ function renderFinding(finding: Finding, { edit, sideEffect }: Partial<Note> = {
   </li>`;
 }
 
-/** Returns a link that selects a line of the policy. */
 export function renderLineLink(line: number, name = `Line ${line}`): Html {
   return html`<a href="#text" data-line="${line}">${name}</a>`;
 }
 
-/** Returns a button that changes the policy. `html` would escape the line breaks of the new text. */
+/** Renders a button that applies an edit. The text is URI-encoded, because `html` would escape its line breaks. */
 export function renderEditButton({ start, end, text }: Edit, title: string): Html {
   return html`<button data-start="${start}" data-end="${end}" data-text="${encodeURIComponent(text)}">
     ${title}
   </button>`;
 }
 
-/** Capitalizes a plain first word. Names such as kube-apiserver and omitStages keep their spelling. */
-export function toDisplaySentence(text: string): string {
+/** Capitalizes the first word and adds a full stop. Names such as kube-apiserver and omitStages are not capitalized. */
+export function asSentence(text: string): string {
   return withFullStop(text.replace(/^[a-z](?=[a-z]*(?![\w-]))/, (letter) => letter.toUpperCase()));
 }
 

@@ -1,18 +1,18 @@
 import type { RequestForm } from './decision.ts';
 
-/** The part of the page that a link and the browser's history keep. */
+/** The state that is saved in links and in the browser history. */
 export interface PageState extends RequestForm {
   text: string;
 }
 
 export const LINK_PREFIX = '#policy=';
-/** Browsers differ in the longest address that they open. This stays below the limits of the common ones. */
+/** The maximum URL length varies by browser. This value is below the limit of all common browsers. */
 const MAX_LINK_LENGTH = 32_000;
-/** A short link can unpack to a thousand times its size, and the editor makes an element for each line. */
+/** A short link can decompress to a thousand times its size, and the editor creates one element per line. */
 const MAX_UNPACKED_BYTES = 256 * 1024;
 const MAX_LINES = 10_000;
 
-/** Returns the fragment of a link, with its `#`; undefined if `unpack` would reject it. */
+/** Encodes the state as a URL fragment, including the `#`. Returns undefined if `decodeLink` would reject the fragment. */
 export async function encodeLink({ text, request, user, groups }: PageState): Promise<string | undefined> {
   const json = new Blob([JSON.stringify({ text, request, user, groups })]);
   const packed = new Response(json.stream().pipeThrough(new CompressionStream('deflate')));
@@ -21,7 +21,7 @@ export async function encodeLink({ text, request, user, groups }: PageState): Pr
   return (await decodeLink(fragment)) === undefined ? undefined : fragment;
 }
 
-/** Reads the fragment of a link, which anybody may have written. Returns undefined if it is damaged or too large. */
+/** Decodes an untrusted URL fragment. Returns undefined if the fragment is malformed or too large. */
 export async function decodeLink(fragment: string): Promise<PageState | undefined> {
   if (fragment.length > MAX_LINK_LENGTH) return undefined;
   const base64 = fragment.slice(LINK_PREFIX.length).replaceAll('-', '+').replaceAll('_', '/');
@@ -41,9 +41,9 @@ export async function decodeLink(fragment: string): Promise<PageState | undefine
   return state && state.text.split(/\r\n?|\n/).length <= MAX_LINES ? state : undefined;
 }
 
-/** Returns the state in a value of unknown origin. */
+/** Validates an untrusted value, and returns undefined if it is not a `PageState`. */
 export function parsePageState(value: unknown): PageState | undefined {
   const { text, request, user, groups } = (value ?? {}) as Record<string, unknown>;
   const state = { text, request, user, groups };
-  return Object.values(state).every((one) => typeof one === 'string') ? (state as PageState) : undefined;
+  return Object.values(state).every((field) => typeof field === 'string') ? (state as PageState) : undefined;
 }

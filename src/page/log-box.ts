@@ -3,16 +3,15 @@ import { getElement, onFiles, showParts } from './elements.ts';
 import type { LogTaskOutput } from './log.ts';
 import { TaskWorker } from './task-worker.ts';
 
-/** The first minute of a log, in gzip and base64. The build fills it in. */
+/** The first minute of an audit log, gzipped and base64-encoded. The build injects this value. */
 declare const __EXAMPLE_LOG__: string;
 
-/** The text of the editor, and the text that it is compared with. */
 export interface EditedPolicy extends PolicyVersions {
-  /** The editor has an untouched example, so the user has no policy yet. */
+  /** True if the editor contains an unmodified example rather than the user's own policy. */
   isExample: boolean;
 }
 
-/** The part of the page that takes an audit log and shows its figures. */
+/** The panel that accepts an audit log and shows its figures. */
 export class LogBox {
   readonly #box = getElement('log-box', HTMLElement);
   readonly #stop = getElement('stop', HTMLButtonElement);
@@ -23,10 +22,9 @@ export class LogBox {
   #logId = 0;
   #hasLog = false;
   #policy: EditedPolicy = { before: '', after: '', isExample: true };
-  /** The latest example in the editor. Nobody runs it, so a saving against it would mean nothing. */
+  /** The most recently loaded example. It is never used as a baseline, because the user does not actually run it. */
   #example = '';
 
-  /** @param onLog is called when `hasLog` changes */
   constructor(onBusy: (name: string, isBusy: boolean) => void, onLog: () => void) {
     this.#onLog = onLog;
     this.#worker = new TaskWorker('log', (answer) => this.#show(answer), onBusy);
@@ -40,24 +38,22 @@ export class LogBox {
       const files = [...(event.dataTransfer?.files ?? [])];
       if (files.length === 0) return;
       event.preventDefault();
-      // The rest of the page would take a small file without audit events for a policy.
+      // The page's own drop handler would mistake a small file without audit events for a policy.
       event.stopPropagation();
       this.open(files);
     });
   }
 
-  /** Whether the figures of a log are shown. */
   get hasLog(): boolean {
     return this.#hasLog;
   }
 
-  /** Replaces the log. */
   open(files: readonly File[]): void {
     this.#reset(files, 'Reading the log');
     this.#box.scrollIntoView();
   }
 
-  /** Call it whenever one of the texts changes. */
+  /** Must be called whenever the policy or its baseline changes. */
   setPolicy(policy: EditedPolicy): void {
     this.#policy = policy;
     if (policy.isExample) this.#example = policy.after;
@@ -101,7 +97,7 @@ export class LogBox {
   }
 }
 
-/** Follows a link of the report without changing the address, whose fragment can hold a policy. */
+/** Scrolls to a report link's target without changing the URL, because the URL fragment may contain a policy. */
 function scrollToTarget(event: MouseEvent): void {
   const link = event.target instanceof Element ? event.target.closest('a') : null;
   const target = link && document.getElementById(link.hash.slice(1));

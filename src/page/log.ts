@@ -11,36 +11,35 @@ import { readPolicy } from './read-policy.ts';
 import { renderNoiseHeadline, renderNoiseOffer, renderSuggestions } from './suggestions.ts';
 
 export interface LogTaskInput {
-  /** Changes with the files. A worker receives copies of them, which it cannot recognize. */
+  /** Changes whenever the files change. The worker receives copies of the files, so it cannot compare them by identity. */
   logId: number;
   files: readonly File[];
-  /** The text of the editor. */
   text: string;
-  /** The text is an untouched example, so the answer is about the log alone. */
+  /** True if the text is an unmodified example, in which case only the log is analyzed. */
   isExample: boolean;
-  /** The user's policy before the edits. */
+  /** The user's policy before it was edited. */
   before: string | undefined;
   pricePerGb: number | undefined;
 }
 
-/** Parts of the page. A part that is not there stays. */
+/** HTML for parts of the page. Parts that are omitted keep their current content. */
 export interface LogTaskOutput {
-  /** How far the files are read, or why they are of no use. */
+  /** The reading progress, or the reason why the files cannot be used. */
   status: string;
-  /** Empty if the files are of no use. */
+  /** Empty if the files cannot be used. */
   headline?: string;
   report?: string;
   suggestions?: string;
 }
 
-/** Titles lose what is before their last space, so this one has a no-break space. */
-const USER_POLICY_TITLE = 'Your\u00a0policy';
+/** Uses a no-break space, because `shortenTitles` drops everything before a title's last space. */
+const TITLE = 'Your\u00a0policy';
 
-/** Stays in the worker between questions, so that an edit reads no file. */
+/** Cached in the worker between tasks, so that editing the policy does not reread the files. */
 let loaded: { id: number; log: LoadedLog } | undefined;
 
-/** Tells how large a log is, what the policy of the editor writes of it, and which rules would save. */
-export async function analyzeLog(input: LogTaskInput, emit: (answer: LogTaskOutput) => void): Promise<void> {
+/** Reports the size of a log, what the edited policy would write for it, and which rules would reduce the output. */
+export async function analyzeLog(input: LogTaskInput, emit: (output: LogTaskOutput) => void): Promise<void> {
   const { logId, files, text, isExample, before, pricePerGb } = input;
   if (loaded?.id !== logId) loaded = { id: logId, log: new LoadedLog(files) };
   const content = readPolicy(text);
@@ -49,7 +48,7 @@ export async function analyzeLog(input: LogTaskInput, emit: (answer: LogTaskOutp
   let log: RecordedLog;
   try {
     log = await loaded.log.read(
-      [old, policy].filter((one) => one !== undefined),
+      [old, policy].filter((candidate) => candidate !== undefined),
       (part) => emit({ status: `Reading the log: ${Math.floor(part * 100)} %` }),
     );
   } catch (error) {
@@ -70,15 +69,11 @@ export async function analyzeLog(input: LogTaskInput, emit: (answer: LogTaskOutp
     return;
   }
   const ruleLines = locateRules(content);
-  const result = computeSimulation(log, {
-    policies: [policy],
-    titles: [USER_POLICY_TITLE],
-    ruleLines: [ruleLines],
-    pricePerGb,
-  });
-  // Losses count against the log: the policy before the edits may have dropped the same requests.
+  const context = { policies: [policy], titles: [TITLE], ruleLines: [ruleLines], pricePerGb };
+  const result = computeSimulation(log, context);
+  // Measure losses against the log, because the policy may have dropped the same requests before it was edited.
   const simulation = { ...result, logComparison: compareWithLog(simulate, policy) };
-  // The saving comes first, because the suggestions take as long again.
+  // Emit the saving first, because computing the suggestions doubles the time.
   const { headline, report } = renderOutput(simulation, [{ text, ruleLines, findings: [] }], html``);
   emit({ status: '', headline, report });
   const suggestions = html`${old && renderEditSaving(simulate({ policies: [old, policy] }))}
@@ -86,17 +81,13 @@ export async function analyzeLog(input: LogTaskInput, emit: (answer: LogTaskOutp
   emit({ status: '', headline, suggestions: suggestions.toString() });
 }
 
-/** Says what the second policy saves against the first. */
 function renderEditSaving({ policies, comparisons: [comparison] }: Simulation): Html | undefined {
   if (comparison === undefined) return undefined;
-  const { before, amount, after } = describeSaving(comparison, policies, [
-    'the loaded policy',
-    USER_POLICY_TITLE,
-  ]);
+  const { before, amount, after } = describeSaving(comparison, policies, ['the loaded policy', TITLE]);
   return html`<p id="edits-save">${before}<b>${amount}</b>${after}.</p>`;
 }
 
-/** Returns the report with lower headings, since the page has its own. */
+/** Renders the report with its headings demoted by one level, because the page has its own top-level heading. */
 function renderOutput(
   simulation: Simulation,
   texts: PolicyText[],

@@ -11,7 +11,7 @@ else {
     try {
       await task(data, (answer) => self.postMessage(answer));
     } finally {
-      // Says that the answer is complete.
+      // An undefined message signals that the task has finished.
       self.postMessage(undefined);
     }
   };

@@ -6,16 +6,16 @@ import { getElement, onFiles, showParts } from './elements.ts';
 import { LogBox } from './log-box.ts';
 import { TaskWorker } from './task-worker.ts';
 
-/** The texts of the examples by their names. The build fills them in. */
+/** The example policies, keyed by name. The build injects this value. */
 declare const __EXAMPLES__: Readonly<Record<string, string>>;
 const EXAMPLES = __EXAMPLES__;
 
-/** Enough to tell a log from a policy. */
+/** The number of bytes to read in order to distinguish a log from a policy. */
 const HEAD_BYTES = 64 * 1024;
 const MAX_POLICY_BYTES = 1024 * 1024;
-/** Only audit events and packed files have these. */
+/** Matches an audit event or the NUL byte of a compressed file. */
 const LOG_MARKER = /auditID|\0/;
-/** The field of an event as JSON writes it, also inside the string of a wrapping. */
+/** Matches the `auditID` JSON key, including when it is escaped inside a wrapper string. */
 const EVENT_IDS = /auditID\\*"\s*:/g;
 const MANIFEST_HEADER = /^[ \t{]*["']?(?:apiVersion|kind)["']? *:/m;
 
@@ -29,9 +29,9 @@ export function startPage(): void {
   const groups = getElement('groups', HTMLInputElement);
   const readForm = (): RequestForm => ({ request: request.value, user: user.value, groups: groups.value });
   const busy = new Set<string>();
-  /** The text to compare with. */
+  /** The baseline text that edits are compared with. */
   let before = '';
-  let minimumText: string | undefined;
+  let minimumYaml: string | undefined;
 
   const onBusy = (name: string, isBusy: boolean): void => {
     if (isBusy) busy.add(name);
@@ -51,7 +51,7 @@ export function startPage(): void {
 
   const check = (): void => {
     saveState();
-    checker.submit({ text: editor.text, asked: readForm(), minimum: minimumText, hasLog: logBox.hasLog });
+    checker.submit({ text: editor.text, asked: readForm(), minimum: minimumYaml, hasLog: logBox.hasLog });
   };
   const compare = (): void => {
     const after = editor.text;
@@ -60,26 +60,22 @@ export function startPage(): void {
   };
   const editor = new Editor(() => {
     copy.textContent = 'Copy';
-    // An edited example is no longer selected, so that it can be chosen again.
+    // Deselect an example once it is edited, so that the user can select it again.
     example.value = Object.keys(EXAMPLES).find((name) => EXAMPLES[name] === editor.text) ?? '';
     check();
     compare();
   });
-  const compareWith = (text: string, name: string): void => {
+  const setBaseline = (text: string, name: string): string => {
     before = text;
     compared.textContent = name;
+    return text;
+  };
+  const compareWith = (text: string, name: string): void => {
+    setBaseline(text, name);
     compare();
   };
-  const load = (text: string, name: string): void => {
-    before = text;
-    compared.textContent = name;
-    editor.replaceAll(text);
-  };
-  const start = (text: string, name: string): void => {
-    before = text;
-    compared.textContent = name;
-    editor.reset(text);
-  };
+  const load = (text: string, name: string): void => editor.replaceAll(setBaseline(text, name));
+  const start = (text: string, name: string): void => editor.reset(setBaseline(text, name));
   const saveState = connectAddress({
     read: () => ({ text: editor.text, ...readForm() }),
     restore: (state, name) => {
@@ -88,7 +84,7 @@ export function startPage(): void {
     },
     showExample: () => start(Object.values(EXAMPLES)[0] ?? '', 'the first example'),
   });
-  /** Moves one audit event into the question, and several into the box for logs. */
+  /** Sends a single pasted audit event to the request field, and multiple events to the log panel. */
   const routeEvents = (text: string, events: number): void => {
     if (events > 1) {
       logBox.open([new File([text], 'the pasted log')]);
@@ -98,7 +94,7 @@ export function startPage(): void {
     request.focus();
     check();
   };
-  /** Takes the policies out of the files, and reads the others as a log. */
+  /** Loads the files that look like policies, and opens the remaining files as a log. */
   const open = async (files: readonly File[], onPolicy = load): Promise<void> => {
     const arePolicies = await Promise.all(files.map((file) => isPolicy(file, files.length === 1)));
     const [policy, other] = files.filter((_, index) => arePolicies[index]);
@@ -116,7 +112,7 @@ export function startPage(): void {
   for (const input of [request, user, groups]) input.oninput = check;
   onFiles('open', open);
   onFiles('open-minimum', async ([file]) => {
-    minimumText = file && (await readTextFile(file));
+    minimumYaml = file && (await readTextFile(file));
     check();
   });
   onFiles('compare-file', (files) => open(files, compareWith));
@@ -128,7 +124,7 @@ export function startPage(): void {
   };
 
   handleClicks(main, editor);
-  // A whole policy in the middle of an example would be no policy.
+  // A pasted policy replaces the editor's text, because inserting it into the middle of an example would produce invalid YAML.
   document.addEventListener('paste', (event) => {
     const text = event.clipboardData?.getData('text/plain').replace(/\r\n?/g, '\n') ?? '';
     const events = text.match(EVENT_IDS)?.length ?? 0;
@@ -153,9 +149,9 @@ export function startPage(): void {
   });
 }
 
-/** Lets links select a line of the policy, and buttons change it. Both are in the HTML of the answers. */
+/** Handles clicks in the rendered results: links select a line of the policy, and buttons edit the policy. */
 function handleClicks(main: HTMLElement, editor: Editor): void {
-  /** Writes what the buttons offer, as a single change for undo. */
+  /** Applies the buttons' edits as a single undo step. */
   const write = (buttons: readonly HTMLElement[]): void => {
     const edits = buttons.map(({ dataset: { start, end, text = '' } }) => ({
       start: Number(start),
@@ -163,7 +159,7 @@ function handleClicks(main: HTMLElement, editor: Editor): void {
       text: decodeURIComponent(text),
     }));
     for (const { dataset } of buttons) delete dataset.start;
-    // From the last one, since each lands before those at the same place.
+    // Apply the edits in reverse, because each insertion lands before earlier insertions at the same offset.
     const after = edits.reduceRight(applyEdit, editor.text);
     const start = Math.min(...edits.map((edit) => edit.start));
     const end = Math.max(...edits.map((edit) => edit.end));
@@ -188,7 +184,7 @@ function handleClicks(main: HTMLElement, editor: Editor): void {
   });
 }
 
-/** Whether a file is small text without audit events. Beside others, it must have the head of an object. A folder cannot be read. */
+/** Whether a file is small, readable and free of audit events. If other files accompany it, it must also look like a manifest. */
 async function isPolicy(file: File, isAlone: boolean): Promise<boolean> {
   const head = await file
     .slice(0, HEAD_BYTES)
@@ -197,7 +193,7 @@ async function isPolicy(file: File, isAlone: boolean): Promise<boolean> {
   return file.size <= MAX_POLICY_BYTES && !LOG_MARKER.test(head) && (isAlone || MANIFEST_HEADER.test(head));
 }
 
-/** A textarea has no carriage returns, either. */
+/** Normalizes line endings in the same way as a textarea. */
 async function readTextFile(file: File): Promise<string> {
   return (await file.text()).replace(/\r\n?/g, '\n');
 }

@@ -7,7 +7,7 @@ import { readPolicyFile, readPolicySpec, locateRules, type PolicyContent } from 
 import { documentProblem, type Problem } from '../policy/problem.ts';
 import { findLastRuleLine } from '../logs/report/rule-source.ts';
 
-/** Reads the text of the editor: a policy file, the first ClusterAuditPolicy, or the first policy in another object. */
+/** Parses the editor's text as a policy file, the first ClusterAuditPolicy, or the first policy embedded in another object. */
 export function readPolicy(text: string): PolicyContent {
   if (text.trim() === '')
     return { problems: [createWrongKind('there is no policy yet', 'paste one, or choose an example')] };
@@ -35,7 +35,7 @@ export function readPolicy(text: string): PolicyContent {
   };
 }
 
-/** @param nextLine where another policy begins */
+/** @param nextLine the line on which a second policy starts, if there is one */
 function warnAboutNext(content: PolicyContent, nextLine: number | undefined): PolicyContent {
   if (nextLine === undefined) return content;
   const more = documentProblem(nextLine, {
@@ -47,7 +47,7 @@ function warnAboutNext(content: PolicyContent, nextLine: number | undefined): Po
   return { ...content, problems: [...content.problems, more] };
 }
 
-/** Returns the kind of an object that is no policy. */
+/** Returns the object's kind, or undefined if the object is an audit policy. */
 function readOtherKind(value: unknown): string | undefined {
   const isPolicy =
     (getString(value, 'apiVersion') ?? '').startsWith('audit.k8s.io') || at(value, 'rules') !== undefined;
@@ -59,7 +59,7 @@ function createWrongKind(message: string, advice: string): Problem {
   return documentProblem(1, { code: 'WrongKind', message, advice });
 }
 
-/** Returns the lines of a rule, from 1 and without the comments that follow it; undefined for a rule that is not there. */
+/** Returns a rule's 1-based line range, excluding trailing comments, or undefined if the rule does not exist. */
 export function findRuleLines(
   content: PolicyContent,
   text: string,
@@ -67,12 +67,11 @@ export function findRuleLines(
 ): [first: number, last: number] | undefined {
   const starts = locateRules(content);
   const first = starts[rule];
-  return first === undefined
-    ? undefined
-    : [first, findLastRuleLine(text.split('\n'), first, starts[rule + 1])];
+  if (first === undefined) return undefined;
+  return [first, findLastRuleLine(text.split('\n'), first, starts[rule + 1])];
 }
 
-/** Returns the edit that writes changes into the policy of the editor; undefined if its text does not allow it. */
+/** Returns the text edit that applies the changes, or undefined if the policy's formatting does not allow it. */
 export function computeEdit(
   text: string,
   content: PolicyContent,

@@ -25,14 +25,13 @@ import { formatBytes, count, formatList, formatRule, formatShare } from '../text
 import { renderEditButton } from './findings.ts';
 import { computeEdit, readPolicy } from './read-policy.ts';
 
-/** A change that makes the log smaller. Without an edit, the user has to write it. */
+/** A change that reduces the log. If `edit` is missing, the user must make the change manually. */
 interface Row {
   drops: string;
   saves: string;
   edit?: Edit | undefined;
 }
 
-/** `Your log: 1.36 GB per day. 71 % of it is noise`. */
 export function renderNoiseHeadline({ left: { atFirst, withRules }, rules }: NoisePolicy): Html {
   const whole = totalBytes(atFirst);
   const size = atFirst.perDay ? `${formatBytes(atFirst.perDay.bytes)} per day` : formatBytes(whole);
@@ -49,7 +48,7 @@ export function renderNoiseHeadline({ left: { atFirst, withRules }, rules }: Noi
     }`;
 }
 
-/** Offers a whole policy against the noise of a log, in place of the text of the editor. */
+/** Offers to replace the editor's text with a complete policy that drops the log's noise. */
 export function renderNoiseOffer(
   { policy, rules, left }: NoisePolicy,
   log: LogSummary,
@@ -73,7 +72,6 @@ ${stringify({ ...head, ...policy, rules: policy.rules?.slice(rules.length) })}`;
     ${renderRows(rows)}`;
 }
 
-/** Offers the changes to the policy of the editor that make its log smaller. */
 export function renderSuggestions(
   given: AuditPolicy,
   content: PolicyContent,
@@ -87,18 +85,13 @@ export function renderSuggestions(
   const rows: Row[] = rules.map((tried) => {
     const row = buildRuleRow(tried, written, log);
     const { rule, recordedBy } = tried.suggestion;
-    return {
-      ...row,
-      edit: computeInsertion(text, content, [insertAt(['rules', recordedBy], rule, row.comment)]),
-    };
+    return { ...row, edit: toInsertion(text, content, [insertAt(['rules', recordedBy], rule, row.comment)]) };
   });
-  return renderSuggestionList(
-    once ? [buildOmitStageRow(content, text, once.saves, once.rules), ...rows] : rows,
-  );
+  return renderSuggestionList(once ? [buildStageRow(content, text, once.saves, once.rules), ...rows] : rows);
 }
 
-/** Offers to record each request once: many policies record it when it arrives, and again when it is answered. */
-export function buildOmitStageRow(
+/** Offers to omit the RequestReceived stage. Many policies record each request twice: on arrival and on completion. */
+export function buildStageRow(
   content: PolicyContent,
   text: string,
   saves: string,
@@ -113,7 +106,7 @@ export function buildOmitStageRow(
   return {
     drops: `the second event of each request, by omitStages: [RequestReceived]${place}`,
     saves,
-    edit: computeInsertion(text, content, changes),
+    edit: toInsertion(text, content, changes),
   };
 }
 
@@ -158,12 +151,8 @@ function renderRows(rows: readonly Row[]): Html {
   ]);
 }
 
-/** "Add all" writes the edits one after the other, so none may replace a line. */
-function computeInsertion(
-  text: string,
-  content: PolicyContent,
-  changes: readonly Change[],
-): Edit | undefined {
+/** Allows only pure insertions, because "Add all" applies the edits in sequence. */
+function toInsertion(text: string, content: PolicyContent, changes: readonly Change[]): Edit | undefined {
   const edit = computeEdit(text, content, changes);
   return edit?.start === edit?.end ? edit : undefined;
 }

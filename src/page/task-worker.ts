@@ -3,11 +3,11 @@ import type { TASKS, TaskName } from './tasks.ts';
 type TaskInput<Name extends TaskName> = Parameters<(typeof TASKS)[Name]>[0];
 type TaskOutput<Name extends TaskName> = Parameters<Parameters<(typeof TASKS)[Name]>[1]>[0];
 
-/** The page's only script, for the workers too: a page that is opened from a disk cannot load another one. */
+/** Workers run a copy of the page's inline script, because a page opened from disk cannot load another script file. */
 const script =
   'document' in globalThis ? URL.createObjectURL(new Blob([document.currentScript?.textContent ?? ''])) : '';
 
-/** Runs a task beside the page. While it is busy, later questions replace each other, so only the latest gets an answer. */
+/** Runs a task in a Web Worker. While the worker is busy, only the most recently submitted input is queued. */
 export class TaskWorker<Name extends TaskName> {
   readonly #name: Name;
   readonly #onOutput: (output: TaskOutput<Name>) => void;
@@ -34,7 +34,7 @@ export class TaskWorker<Name extends TaskName> {
     this.#onBusy(this.#name, true);
   }
 
-  /** Ends a work of seconds that nobody needs any more. */
+  /** Cancels the running task by replacing the worker. */
   stop(): void {
     if (!this.#isBusy) return;
     this.#next = undefined;

@@ -4,25 +4,23 @@ import { renderLintResult, type Note } from './findings.ts';
 import { analyzeLog } from './log.ts';
 import { findRuleLines, readPolicy } from './read-policy.ts';
 
+interface CheckInput {
+  text: string;
+  asked: RequestForm;
+  minimum?: string | undefined;
+  hasLog: boolean;
+}
+
 export interface CheckOutput {
-  /** Finished HTML, by the ids of its elements. */
+  /** Rendered HTML, keyed by element ID. */
   parts: Record<string, string>;
   notes: Note[];
-  /** The lines of the rule that decides. */
   deciding?: [first: number, last: number];
 }
 
-/** The work of the page that takes long. Each task runs in a worker of its own, and tells finished HTML. */
+/** The page's long-running tasks. Each task runs in its own worker and emits rendered HTML. */
 export const TASKS = {
-  check: (
-    {
-      text,
-      asked,
-      minimum,
-      hasLog,
-    }: { text: string; asked: RequestForm; minimum?: string | undefined; hasLog: boolean },
-    emit: (output: CheckOutput) => void,
-  ): void => {
+  check: ({ text, asked, minimum, hasLog }: CheckInput, emit: (output: CheckOutput) => void): void => {
     const content = readPolicy(text);
     const { rule, ...decided } = renderDecisionView(content, asked);
     const { notes, ...found } = renderLintResult(text, content, minimum, hasLog);

@@ -26,7 +26,7 @@ const buildLink = (value: unknown) =>
   `${server.url.href}#policy=${deflateSync(JSON.stringify(value)).toString('base64url')}`;
 const QUESTION = { request: 'kubectl get pods', user: '', groups: '' };
 
-test('a link carries policy and question as text, and the server sees neither', async () => {
+test('a shared link restores the policy and the request as plain text, without sending them to the server', async () => {
   const page = await visit();
   await page.selectOption('#example', 'Preset baseline');
   const markup = '<img src=x> Zoë';
@@ -45,7 +45,7 @@ test('a link carries policy and question as text, and the server sees neither', 
   );
 });
 
-test('a link has the request of a pasted event, without its bodies and addresses', async () => {
+test('a shared link includes the request of a pasted event, but not its bodies or source IPs', async () => {
   const page = await visit();
   const event = {
     kind: 'Event',
@@ -69,7 +69,7 @@ test('a link has the request of a pasted event, without its bodies and addresses
   expect(await other.innerText('#decision')).toBe(await page.innerText('#decision'));
 });
 
-test('an edit outlives a reload and Back, without storage, and takes the old link out of the address', async () => {
+test('an edit survives reload and Back without using web storage, and removes the stale link from the URL', async () => {
   const page = await visit(buildLink({ ...QUESTION, text: '# sent' }));
   await typePolicy(page, TYPO);
   await waitUntilSaved(page, TYPO);
@@ -82,14 +82,14 @@ test('an edit outlives a reload and Back, without storage, and takes the old lin
   }
   expect(await page.evaluate(() => localStorage.length + sessionStorage.length)).toBe(0);
 
-  // A second link in the same tab loads no new document.
+  // Opening a second link in the same tab does not reload the document.
   await page.goto(buildLink({ ...QUESTION, text: '# second' }));
   await waitUntilSaved(page, '# second');
   await page.goBack();
   await page.waitForFunction((text) => document.querySelector('textarea')?.value === text, TYPO);
 });
 
-test('a link that is cut, has other data or unpacks to too much is refused, and so is a policy too long for one', async () => {
+test('rejects truncated, malformed and oversized links, and creates no link for an oversized policy', async () => {
   const page = await visit();
   const example = await page.inputValue('#text');
   for (const link of [
@@ -108,7 +108,7 @@ test('a link that is cut, has other data or unpacks to too much is refused, and 
   expect(await readLinkStatus(page)).toBe('The policy is too long for a link. Send it as a file.');
 });
 
-test('a page from a file offers no link, and keeps its policy over a reload', async () => {
+test('a page opened from a file hides "Copy link" and keeps its policy across a reload', async () => {
   const { page } = await openBuiltPage();
   expect(await page.isVisible('#copy-link')).toBe(false);
   await typePolicy(page, TYPO);

@@ -35,8 +35,8 @@ async function openLog(page: Page, ...files: ReturnType<typeof createFile>[]): P
   await waitUntilIdle(page);
 }
 
-test('a log alone: its size, noise and price, and a button that writes the policy of "simulate --suggest"', async () => {
-  const { page, consoleMessages: complaints } = await openBuiltPage();
+test('without a policy, shows the size, noise and cost of a log and offers the "simulate --suggest" policy', async () => {
+  const { page, consoleMessages } = await openBuiltPage();
   await openLog(page);
   expect(await page.innerText('#headline h2')).toMatch(
     /^Your log: [\d.]+ GB per day. \d+\s% of it is noise$/,
@@ -61,10 +61,10 @@ test('a log alone: its size, noise and price, and a button that writes the polic
   expect(await page.innerText('#headline')).toMatch(
     /Your\spolicy saves .* of this log[^]*Saves about [\d.]+ a month at [\d.]+ per GB/,
   );
-  expect(complaints).toEqual([]);
+  expect(consoleMessages).toEqual([]);
 });
 
-test('losses count against the log, also those that the policy had before the edit', async () => {
+test('reports losses relative to the log, including losses that predate the edit', async () => {
   const { page } = await openBuiltPage();
   const blind = USER_POLICY.replace('rules:\n', 'rules:\n  - level: None\n    verbs: [get, list, watch]\n');
   await openPolicy(page, blind);
@@ -77,7 +77,7 @@ test('losses count against the log, also those that the policy had before the ed
   expect(await page.innerText('#headline')).toContain('would miss nothing');
 });
 
-test('an edit reads no file, and another log does', async () => {
+test('editing the policy does not reread the log, but opening another log does', async () => {
   const { page } = await openBuiltPage();
   const file = join(folder, 'deleted.log');
   writeFileSync(file, LOG.join(''));
@@ -97,7 +97,7 @@ test('an edit reads no file, and another log does', async () => {
   expect(await page.innerText('#headline')).toContain('100 events');
 });
 
-test('the links of the report scroll, and leave the address as it is', async () => {
+test('links in the report scroll to their target without changing the URL', async () => {
   const { page } = await openBuiltPage();
   await openLog(page);
   const address = page.url();
@@ -107,7 +107,7 @@ test('the links of the report scroll, and leave the address as it is', async () 
   expect(await page.evaluate(() => document.activeElement?.id)).toBe('log');
 });
 
-test('a small file without events that is dropped on the box for logs does not replace the policy', async () => {
+test('dropping a small file without events on the log panel does not replace the policy', async () => {
   const { page } = await openBuiltPage();
   const policy = await page.inputValue('#text');
   await page.locator('.drop').evaluate((box) => {
@@ -120,7 +120,7 @@ test('a small file without events that is dropped on the box for logs does not r
   expect(await page.inputValue('#text')).toBe(policy);
 });
 
-test('with a log, lint does not guess the noise, and no note names an option of the command line', async () => {
+test('once a log is loaded, lint stops guessing about noise, and notes mention no CLI options', async () => {
   const { page } = await openBuiltPage();
   await typePolicy(page, USER_POLICY);
   expect(await page.innerText('#findings')).toMatch(/logs routine traffic/i);
@@ -135,8 +135,8 @@ test('with a log, lint does not guess the noise, and no note names an option of 
   expect(text).not.toMatch(/[ (]--?[a-z]/);
 });
 
-test('a log of several gzip members: figures match "simulate", and "Add all" applies every suggestion', async () => {
-  const { page, consoleMessages: complaints, requests } = await openBuiltPage();
+test('reads a multi-member gzip log, matches the figures of "simulate", and applies all suggestions with "Add all"', async () => {
+  const { page, consoleMessages, requests } = await openBuiltPage();
   await openPolicy(page, USER_POLICY.replace('rules:\n', 'rules:\n  - level: None\n    verbs: [watch]\n'));
   const log = Buffer.concat([LOG.slice(0, 300), LOG.slice(300)].map((part) => gzipSync(part.join(''))));
   await page.setInputFiles('#open-log', { name: 'audit.log.gz', mimeType: '', buffer: log });
@@ -166,10 +166,10 @@ test('a log of several gzip members: figures match "simulate", and "Add all" app
   await page.focus('#text');
   await page.keyboard.press('Control+z');
   expect(await page.inputValue('#text')).toBe(readFileSync(policy, 'utf8'));
-  expect({ complaints, requests }).toEqual({ complaints: [], requests: [] });
+  expect({ consoleMessages, requests }).toEqual({ consoleMessages: [], requests: [] });
 });
 
-test('files that are dropped together: the policies are compared, and the log is read', async () => {
+test('dropping several files at once compares the policies and reads the log', async () => {
   const { page } = await openBuiltPage();
   const files = [
     ['audit.log', LOG.join('')],
@@ -188,7 +188,7 @@ test('files that are dropped together: the policies are compared, and the log is
   expect(await page.innerText('#changes')).toMatch(/lost user=jane/);
 });
 
-test('reading a log can be stopped, and edits do not start it again', async () => {
+test('reading a log can be cancelled, and later edits do not restart it', async () => {
   const { page } = await openBuiltPage();
   await page.evaluate(() => {
     document.getElementById('try-log')?.click();
@@ -199,7 +199,7 @@ test('reading a log can be stopped, and edits do not start it again', async () =
   expect(await page.innerText('#headline')).toBe('');
 });
 
-test('a log with a policy in one line: savings without buttons; with an error: only the size of the log', async () => {
+test('shows savings without buttons for a single-line policy, and only the log size for an invalid policy', async () => {
   const { page } = await openBuiltPage();
   await typePolicy(
     page,
@@ -215,7 +215,7 @@ test('a log with a policy in one line: savings without buttons; with an error: o
   expect(await page.innerText('#suggestions')).toMatch(/^Your policy has errors/);
 });
 
-test('HTML in the names of a log is shown as text, and a file that is not a log is reported', async () => {
+test('escapes HTML in names from a log, and reports files that are not audit logs', async () => {
   const { page } = await openBuiltPage();
   const name = '<img src=x onerror=window.hurt=1>';
   const log = LOG.join('').replaceAll('system:serviceaccount:ci:deployer', name);
@@ -240,7 +240,7 @@ test('HTML in the names of a log is shown as text, and a file that is not a log 
   }
 });
 
-test('a dropped folder is reported', async () => {
+test('reports an error when a folder is dropped', async () => {
   const { page } = await openBuiltPage();
   const session = await page.context().newCDPSession(page);
   const data = { items: [], files: [folder], dragOperationsMask: 1 };

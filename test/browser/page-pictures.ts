@@ -1,4 +1,4 @@
-/** Makes the pictures of the README: `npm run page && npx node test/browser/page-pictures.ts`. */
+/** Generates the README screenshots: `npm run page && npx node test/browser/page-pictures.ts`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ReportBrowser } from './report-browser.ts';
@@ -10,7 +10,7 @@ try {
   for (const colorScheme of ['light', 'dark'] as const) {
     const { page } = await browser.open(html, { colorScheme, viewport: { width: 1280, height: 960 } });
     const text = await page.inputValue('#text');
-    // Edits the policy, so that the box about edits shows a difference.
+    // Edit the policy so that the comparison panel shows a difference.
     await page.fill('#text', text.replace('watch]', 'watch, create]'));
     await page.locator('#text').blur();
     await page.waitForSelector('#main[aria-busy=false]');

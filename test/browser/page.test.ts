@@ -7,7 +7,7 @@ import { findBrokenWords, findLowContrasts, findOverflowing, findStructuralFault
 
 jest.setTimeout(120_000);
 
-test('a ConfigMap: one click corrects the policy in it, and without a policy the finding names the ConfigMap', async () => {
+test('one click fixes a policy inside a ConfigMap, and a ConfigMap without a policy is reported', async () => {
   const { page } = await openBuiltPage();
   const head = 'apiVersion: v1\nkind: ConfigMap\ndata:\n  policy: |\n';
   const text = head + TYPO.replaceAll(/^(?=.)/gm, '    ');
@@ -20,8 +20,8 @@ test('a ConfigMap: one click corrects the policy in it, and without a policy the
   expect(await page.locator('#findings').innerText()).toContain('This is a ConfigMap');
 });
 
-test('a misspelled field: one click corrects the field, and the deciding rule is marked', async () => {
-  const { page, consoleMessages: complaints, requests } = await openBuiltPage();
+test('one click fixes a misspelled field, and the deciding rule is highlighted', async () => {
+  const { page, consoleMessages, requests } = await openBuiltPage();
   await typePolicy(page, TYPO);
   expect(await page.locator('#findings').innerText()).toContain('1 error');
   expect(await page.locator('#lines .error').innerText()).toBe('← error: write users');
@@ -38,21 +38,21 @@ test('a misspelled field: one click corrects the field, and the deciding rule is
 
   await page.keyboard.press('Control+z');
   expect(await page.inputValue('#text')).toBe(TYPO);
-  expect({ complaints, requests }).toEqual({ complaints: [], requests: [] });
+  expect({ consoleMessages, requests }).toEqual({ consoleMessages: [], requests: [] });
 });
 
-test('the keyboard alone can reach and apply advice from lint', async () => {
+test('a lint fix can be reached and applied using only the keyboard', async () => {
   const { page } = await openBuiltPage();
   const text = TYPO.replace('user: [jane]', 'users: [jane] # not a robot').replace(
     'Metadata',
     'RequestResponse',
   );
   await typePolicy(page, text);
-  const readFocusedText = () => page.evaluate(() => document.activeElement?.textContent.trim());
+  const readFocusedLabel = () => page.evaluate(() => document.activeElement?.textContent.trim());
   await page.focus('#text');
   for (
     let tabs = 0;
-    (await readFocusedText()) !== 'Add omitManagedFields: true to the policy' && tabs < 20;
+    (await readFocusedLabel()) !== 'Add omitManagedFields: true to the policy' && tabs < 20;
     tabs++
   )
     await page.keyboard.press('Tab');
@@ -83,14 +83,14 @@ test('an audit event can be entered as the request', async () => {
   );
 });
 
-test('a kubectl command with braces is no audit event', async () => {
+test('a kubectl command that contains braces is not mistaken for an audit event', async () => {
   const { page } = await openBuiltPage();
   await page.fill('#request', `$ kubectl patch secret db -n prod -p '{"data":{}}'`);
   await waitUntilIdle(page);
   expect(await page.innerText('#decision')).toMatch(/Recorded at level Metadata: rule 2 decides/);
 });
 
-test('a pasted policy replaces the example, and edits are compared with it', async () => {
+test('a pasted policy replaces the example and becomes the baseline for edits', async () => {
   const { page } = await openBuiltPage({ permissions: ['clipboard-read', 'clipboard-write'] });
   const paste = async (text: string) => {
     await page.evaluate((copied) => navigator.clipboard.writeText(copied), text);
@@ -103,13 +103,13 @@ test('a pasted policy replaces the example, and edits are compared with it', asy
   expect(await page.innerText('#changes')).toMatch(/^Nothing yet/);
   expect(await page.inputValue('#example')).toBe('');
 
-  // A part of a policy goes where the cursor is.
+  // A pasted fragment of a policy is inserted at the cursor.
   await page.keyboard.press('Control+End');
   await paste('  - level: Request\n');
   expect(await page.inputValue('#text')).toBe(`${TYPO}  - level: Request\n`);
 });
 
-test('a policy of 1600 lines opens, undo brings the old text back, and a link leads to the start of its line', async () => {
+test('a 1,600-line policy can be opened and undone, and a rule link scrolls to the start of its line', async () => {
   const { page } = await openBuiltPage();
   const example = await page.inputValue('#text');
   const rule = `  - level: None\n    users: [jane]\n    resources:\n      - group: ''\n${'        # <b>&amp;\n'.repeat(4)}`;
@@ -136,7 +136,7 @@ test('a policy of 1600 lines opens, undo brings the old text back, and a link le
   expect(await page.inputValue('#text')).toBe(example);
 });
 
-test('advice stands behind its line, also behind tabs', async () => {
+test('advice is positioned at the end of its line, even when the line contains tabs', async () => {
   const { page } = await openBuiltPage();
   const measureNotePosition = async (indent: string) => {
     await typePolicy(
@@ -148,7 +148,7 @@ test('advice stands behind its line, also behind tabs', async () => {
   expect(await measureNotePosition('\t\t')).toBeCloseTo((await measureNotePosition(' '.repeat(16))) ?? 0, 0);
 });
 
-test('an edited policy: the page lists requests that the log loses and gains', async () => {
+test('lists the requests that are lost and gained after a policy is edited', async () => {
   const { page } = await openBuiltPage();
   await typePolicy(
     page,
@@ -159,7 +159,7 @@ test('an edited policy: the page lists requests that the log loses and gains', a
   expect(rows.at(-1)).toMatch(/^gained/);
 });
 
-test('HTML in the names of a policy is shown as text', async () => {
+test('escapes HTML in names from a policy', async () => {
   const { page } = await openBuiltPage();
   const name = '<img src=x onerror="window.hurt=1">';
   await typePolicy(page, TYPO.replace('user: [jane]', `users: ['${name}']\n    '${name}': 1`));
@@ -168,7 +168,7 @@ test('HTML in the names of a policy is shown as text', async () => {
   expect(await page.locator('main img').count()).toBe(0);
 });
 
-test('after a fault of the program, the page goes on', async () => {
+test('the page keeps working after a worker throws an error', async () => {
   const { page } = await openBuiltPage();
   await page.evaluate(() => {
     const worker = Worker.prototype as { postMessage: (this: Worker, question: unknown) => void };
@@ -185,7 +185,7 @@ test('after a fault of the program, the page goes on', async () => {
   expect(await page.locator('#decision').innerText()).toContain('verb=delete');
 });
 
-test('the Content-Security-Policy stops network requests from the page and from workers', async () => {
+test('the Content-Security-Policy blocks network requests from the page and from workers', async () => {
   const server = await startServer((_, response) => response.end());
   const url = server.url.href;
   const connect = (address: string): Promise<unknown> => {
@@ -205,7 +205,7 @@ test('the Content-Security-Policy stops network requests from the page and from 
   await server.close();
 });
 
-test.each(['light', 'dark'] as const)('%s: texts have enough contrast', async (colorScheme) => {
+test.each(['light', 'dark'] as const)('text has sufficient contrast in %s mode', async (colorScheme) => {
   const { page } = await openBuiltPage({ colorScheme });
   await typePolicy(page, TYPO);
   expect((await page.evaluate(findLowContrasts)).low).toEqual([]);
@@ -216,7 +216,7 @@ test.each(['light', 'dark'] as const)('%s: texts have enough contrast', async (c
   expect(low).toEqual([]);
 });
 
-test('on a phone, nothing reaches beyond the page, and no line ends inside a word', async () => {
+test('on a phone, nothing overflows the page and no word is split across lines', async () => {
   const { page } = await openBuiltPage({ viewport: { width: 390, height: 844 } });
   await page.click('#try-log');
   await waitUntilIdle(page);
@@ -224,7 +224,7 @@ test('on a phone, nothing reaches beyond the page, and no line ends inside a wor
   expect(await page.evaluate(findBrokenWords)).toEqual([]);
 });
 
-test('long names stay in their columns, and paper shows the whole policy', async () => {
+test('long names do not overflow their columns, and printing shows the whole policy', async () => {
   const { page } = await openBuiltPage();
   const name = 'x'.repeat(300);
   await page.fill('#user', name);
@@ -237,12 +237,12 @@ test('long names stay in their columns, and paper shows the whole policy', async
   expect(await isClipped('.editor', 'Height')).toBe(false);
 });
 
-test('the page has no structural accessibility faults', async () => {
+test('the page has no structural accessibility problems', async () => {
   const { page } = await openBuiltPage();
   expect(await page.evaluate(findStructuralFaults)).toEqual([]);
 });
 
-test.each(['light', 'dark'] as const)('%s: axe-core finds nothing', async (colorScheme) => {
+test.each(['light', 'dark'] as const)('axe-core reports no violations in %s mode', async (colorScheme) => {
   const { page } = await openBuiltPage({ colorScheme });
   await page.evaluate(axe.source);
   const findViolations = () =>
@@ -263,7 +263,7 @@ test.each(['light', 'dark'] as const)('%s: axe-core finds nothing', async (color
   expect(await findViolations()).toEqual([]);
 });
 
-test('at the start: three answers with their rules, a short announcement, and the menu at the first Tab', async () => {
+test('on load, shows three answers with their rules, announces a short summary, and focuses the menu on the first Tab', async () => {
   const { page } = await openBuiltPage();
   expect(await page.locator('#questions li').allInnerTexts()).toEqual([
     'who read a secret: no, because rule 1 drops it',
@@ -283,7 +283,7 @@ test('at the start: three answers with their rules, a short announcement, and th
   expect(selected).toBe('  - level: Metadata\n');
 });
 
-test('bare names of resources and long advice get buttons that write what they say', async () => {
+test('buttons apply the fixes for bare resource names and for long advice', async () => {
   const { page } = await openBuiltPage();
   const text = TYPO.replace('user: [jane]', 'resources: ["secrets"]');
   await typePolicy(page, text);
@@ -303,7 +303,7 @@ test('bare names of resources and long advice get buttons that write what they s
   expect(await page.textContent('#count')).not.toContain('error');
 });
 
-test('kubectl exec: each answer names its kubectl and begins with the deciding rule, and the footer has the command', async () => {
+test('for kubectl exec, shows one result per kubectl version with the deciding rule first, and the equivalent command', async () => {
   const { page } = await openBuiltPage();
   await page.fill('#request', 'kubectl exec web -- sh');
   await page.fill('#user', "o'brien");
@@ -323,7 +323,7 @@ test('kubectl exec: each answer names its kubectl and begins with the deciding r
   );
 });
 
-test('an audit event that is pasted as a policy moves to the question, and several move to the log', async () => {
+test('pasting one audit event into the editor fills the request field, and pasting several opens them as a log', async () => {
   const { page } = await openBuiltPage({ permissions: ['clipboard-read', 'clipboard-write'] });
   const example = await page.inputValue('#text');
   const [first = '', second = ''] = readFileSync('examples/audit.jsonl', 'utf8').split('\n');
@@ -338,7 +338,7 @@ test('an audit event that is pasted as a policy moves to the question, and sever
   expect(await page.innerText('#report')).toContain('alice@example.com get /version');
 });
 
-test("a platform's minimum adds its findings, and one click meets a demand", async () => {
+test('loading a minimum adds its findings, and one click meets a requirement', async () => {
   const { page } = await openBuiltPage();
   await page.setInputFiles('#open-minimum', 'examples/minimum.yaml');
   await page.waitForSelector('#minimum >> text=The findings include it');

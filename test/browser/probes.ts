@@ -1,4 +1,4 @@
-/** Functions that run in the page. Only the text of one function gets there, so they share no code. */
+/** These functions run in the browser. Each one is serialized separately, so they cannot share code. */
 
 export interface LowContrast {
   text: string;
@@ -6,8 +6,8 @@ export interface LowContrast {
 }
 
 /**
- * Returns the visible texts with less contrast than level AA of WCAG asks for (4.5), parts of diagrams with less than
- * 3, and the number of checked elements.
+ * Returns visible text whose contrast ratio is below WCAG level AA (4.5), chart elements whose ratio is below 3, and the number of elements
+ * checked.
  */
 export function findLowContrasts(): { checked: number; low: LowContrast[] } {
   const canvas = document.createElement('canvas');
@@ -15,7 +15,7 @@ export function findLowContrasts(): { checked: number; low: LowContrast[] } {
   const context = canvas.getContext('2d', { willReadFrequently: true });
   if (!context) throw new Error('no canvas');
 
-  /** Returns the luminance of colors painted on top of each other, in any notation and with any transparency. */
+  /** Returns the luminance of a stack of colors, which may be translucent and use any CSS notation. */
   const computeLuminance = (colors: readonly string[]): number => {
     context.clearRect(0, 0, 1, 1);
     for (const color of ['#fff', ...colors]) {
@@ -34,8 +34,8 @@ export function findLowContrasts(): { checked: number; low: LowContrast[] } {
   const low: LowContrast[] = [];
   let checked = 0;
   for (const element of document.querySelectorAll('body *')) {
-    const own = Array.from(element.childNodes, (node) => (node instanceof Text ? node.data : ''));
-    const text = own.join('').trim();
+    const textParts = Array.from(element.childNodes, (node) => (node instanceof Text ? node.data : ''));
+    const text = textParts.join('').trim();
     const isDiagram = element.matches('.day path, .sure');
     if (text === '' && !isDiagram) continue;
     const style = getComputedStyle(element);
@@ -53,7 +53,7 @@ export function findLowContrasts(): { checked: number; low: LowContrast[] } {
   return { checked, low };
 }
 
-/** Returns elements that reach beyond the right edge of the page and are not in a scrolling part. */
+/** Returns the elements that overflow the right edge of the page and are not inside a scrollable container. */
 export function findOverflowing(): string[] {
   const width = document.documentElement.clientWidth;
   const isWide = document.documentElement.scrollWidth > width;
@@ -64,7 +64,7 @@ export function findOverflowing(): string[] {
     .concat(isWide ? ['the page'] : []);
 }
 
-/** Returns words that a line break divides. */
+/** Returns the words that are split across two lines. */
 export function findBrokenWords(): string[] {
   const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
   const broken: string[] = [];
@@ -81,14 +81,14 @@ export function findBrokenWords(): string[] {
   return broken;
 }
 
-/** Returns parts of the content that cannot be seen. */
+/** Returns the content elements that are not visible. */
 export function findHidden(): string[] {
   return [...document.querySelectorAll('main :is(tr, li, p, pre)')]
     .filter((element) => !element.checkVisibility() || element.getBoundingClientRect().height === 0)
     .map((element) => `${element.tagName} ${element.textContent.trim().slice(0, 40)}`);
 }
 
-/** Returns faults that matter to readers who do not see the page. */
+/** Returns structural problems that affect screen reader users. */
 export function findStructuralFaults(): string[] {
   const headings = [...document.querySelectorAll('h1, h2, h3, h4')];
   const levels = headings.map(({ tagName }) => Number(tagName.slice(1)));

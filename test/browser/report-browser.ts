@@ -10,7 +10,7 @@ export interface OpenPage {
   page: Page;
   /** Script errors and all console messages. */
   consoleMessages: string[];
-  /** Requests, except those for the file itself and for blobs that its scripts made. */
+  /** Network requests, excluding those for the page itself and for blob URLs. */
   requests: string[];
 }
 
@@ -25,7 +25,7 @@ export class ReportBrowser {
     this.#folder = folder;
   }
 
-  /** @throws ChromiumMissingError when there is no browser; the message says what to install */
+  /** @throws ChromiumMissingError if no browser is available; the message explains what to install */
   static async start(): Promise<ReportBrowser> {
     const { executablePath, env } = await ensureChromium();
     const folder = await mkdtemp(join(tmpdir(), 'audit-policy-report-'));
@@ -39,7 +39,7 @@ export class ReportBrowser {
     );
   }
 
-  /** Opens a page from a file, like a user who got it by mail. */
+  /** Opens a page from a local file, as a user would after receiving it by email. */
   async open(html: string, options: BrowserContextOptions = {}): Promise<OpenPage> {
     const file = join(this.#folder, `${String(++this.#files)}.html`);
     await writeFile(file, html);

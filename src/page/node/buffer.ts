@@ -1,14 +1,14 @@
 const utf8 = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-/** More arguments of one call may exceed the stack. */
+/** Passing more arguments than this to a single call may overflow the stack. */
 const MAX_ARGUMENTS = 8192;
 
 type Encoding = 'utf8' | 'latin1' | 'utf16le' | 'hex' | 'base64';
 
-/** Without the static methods, which Buffer has in another form. */
+/** Hides the static methods of Uint8Array, because Buffer declares them with different signatures. */
 const Bytes: new (content: ArrayLike<number> | number) => Uint8Array<ArrayBuffer> = Uint8Array;
 
-/** The part of the Buffer of Node.js that the pure folders use. `build.mjs` puts it in the place of the global one. */
+/** The subset of the Node.js Buffer that the pure folders use. The build substitutes it for the global Buffer. */
 class PageBuffer extends Bytes {
   static from(source: string | ArrayLike<number>, encoding: Encoding = 'utf8'): PageBuffer {
     return new PageBuffer(typeof source === 'string' ? encodeString(source, encoding) : source);

@@ -1,6 +1,6 @@
-/** Stands for `node:util`, `node:crypto` and `object-hash` in the page, as far as the pure folders use them. */
+/** Browser shims for the parts of `node:util`, `node:crypto` and `object-hash` that the pure folders use. */
 
-/** Returns equal texts for equal values of JSON. */
+/** Serializes a JSON value with sorted keys, so that equal values produce equal strings. */
 export default function toCanonicalJson(value: unknown): string {
   return JSON.stringify(value, (_, inner: unknown) =>
     typeof inner === 'object' && inner !== null && !Array.isArray(inner)
@@ -13,7 +13,7 @@ export function isDeepStrictEqual(a: unknown, b: unknown): boolean {
   return toCanonicalJson(a) === toCanonicalJson(b);
 }
 
-/** Returns the text itself instead of its hash: the page shows no hash, and only compares them. */
+/** Returns the text itself instead of a hash, because the page only compares hashes and never displays them. */
 export function createHash(): { update: (text: string) => { digest: () => string } } {
   return { update: (text) => ({ digest: () => text }) };
 }

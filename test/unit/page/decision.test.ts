@@ -3,8 +3,8 @@ import { readPolicy } from '../../../src/page/read-policy.ts';
 
 const POLICY = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Metadata}]\n';
 
-// Browsers remove line breaks from a pasted text, or replace them by spaces.
-test.each(['', ' '])('a command of several lines, joined by %j', (joint) => {
+// Browsers remove line breaks from pasted text or replace them with spaces.
+test.each(['', ' '])('parses a multi-line command whose lines were joined with %j', (joint) => {
   const request = ['kubectl get pods \\', '  -n prod \\', '-o yaml \\'].join(joint);
   const { decision } = renderDecisionView(readPolicy(POLICY), { request, user: '', groups: '' });
   expect(decision).toContain('verb=list pods namespace=prod.');

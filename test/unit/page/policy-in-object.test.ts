@@ -1,6 +1,6 @@
 import { renderLintResult } from '../../../src/page/findings.ts';
 import { findRuleLines, readPolicy } from '../../../src/page/read-policy.ts';
-import { buildOmitStageRow } from '../../../src/page/suggestions.ts';
+import { buildStageRow } from '../../../src/page/suggestions.ts';
 import { applyEdit } from '../../../src/analysis/edit/edit-text.ts';
 
 const POLICY = `apiVersion: audit.k8s.io/v1
@@ -20,15 +20,15 @@ const configMap = (policy: string): string =>
 
 const listNotes = (text: string) => renderLintResult(text, readPolicy(text)).notes;
 
-/** Returns the text after a click on each advice. */
+/** Returns the text that results from applying each offered fix separately. */
 const applyFixes = (text: string): string[] =>
   listNotes(text).flatMap(({ edit }) => (edit === undefined ? [] : [applyEdit(text, edit)]));
 
-test('a policy in a ConfigMap: the advice is at its line, and a click changes only the policy', () => {
+test('for a policy in a ConfigMap, advice points to the correct line and a fix changes only the policy', () => {
   expect(listNotes(configMap(TYPO))).toContainEqual(
     expect.objectContaining({ line: 10, severity: 'error', advice: 'write users' }),
   );
-  // The error and the warning about the lost condition offer the same correction.
+  // The error and the warning about the lost condition offer the same fix.
   expect(applyFixes(configMap(TYPO))).toEqual([configMap(POLICY), configMap(POLICY)]);
 });
 
@@ -38,11 +38,11 @@ test.each([
     'ClusterAuditPolicy',
     `kind: ClusterAuditPolicy\nspec:\n  policy:\n    rules:\n    - level: Metadata\n    - level: Metadata\n      users: [jane]\nstatus: {}\n`,
   ],
-])('a click removes the last rule of a %s, and what follows stays', (_, text) => {
+])('a fix removes the last rule of a %s and preserves the text that follows', (_, text) => {
   expect(applyFixes(text)).toContain(text.replace(/ +- level: Metadata\n +users.*\n/, ''));
 });
 
-test('the lines of the last rule end before other fields', () => {
+test("the last rule's line range excludes the fields that follow it", () => {
   const text = configMap(POLICY);
   expect(findRuleLines(readPolicy(text), text, 1)).toEqual([9, 10]);
   const json = JSON.stringify({ a: { rules: [{ level: 'None' }] }, b: 1 }, null, 2);
@@ -50,22 +50,22 @@ test('the lines of the last rule end before other fields', () => {
 });
 
 test.each([
-  ['a text in quotation marks', `kind: ConfigMap\ndata:\n  policy: ${JSON.stringify(TYPO)}\n`],
-  ['a list of quoted texts', `kind: X\nfiles:\n- content: ${JSON.stringify(POLICY)}\n`],
-])('%s: findings without a click', (_, text) => {
+  ['a quoted string', `kind: ConfigMap\ndata:\n  policy: ${JSON.stringify(TYPO)}\n`],
+  ['a list of quoted strings', `kind: X\nfiles:\n- content: ${JSON.stringify(POLICY)}\n`],
+])('reports findings but offers no fixes for a policy in %s', (_, text) => {
   expect(listNotes(text)).toContainEqual(expect.objectContaining({ line: 3 }));
   expect(applyFixes(text)).toEqual([]);
 });
 
-test('a click corrects rules without a head', () => {
+test('fixes a list of rules that has no apiVersion or Policy kind', () => {
   const text = 'kind: X\ncustom_rules:\n- level: None\n  user: [jane]\n';
   const corrected = text.replace('user', 'users');
   expect(applyFixes(text)).toEqual([corrected, corrected]);
 });
 
-test('a stage to leave out is offered for a policy in a block, and not for a text in quotation marks', () => {
+test('offers to omit a stage for a policy in a block scalar, but not in a quoted string', () => {
   const policy = POLICY.replace(/omitStages.*\n/, '');
-  const findOfferedEdit = (text: string) => buildOmitStageRow(readPolicy(text), text, '1 MB').edit;
+  const findOfferedEdit = (text: string) => buildStageRow(readPolicy(text), text, '1 MB').edit;
   const text = configMap(policy);
   expect(applyEdit(text, findOfferedEdit(text)!)).toBe(
     text.replace('    rules:', '    omitStages: [RequestReceived]\n    rules:'),
@@ -73,13 +73,13 @@ test('a stage to leave out is offered for a policy in a block, and not for a tex
   expect(findOfferedEdit(`kind: ConfigMap\ndata:\n  policy: ${JSON.stringify(policy)}\n`)).toBeUndefined();
 });
 
-test('two ConfigMaps: the page reads the first and says so', () => {
+test('given two ConfigMaps, reads the first and warns about the second', () => {
   const { accepted, problems } = readPolicy(`${configMap(POLICY)}---\n${configMap(TYPO)}`);
   expect(accepted?.rules).toBe(2);
   expect(problems).toMatchObject([{ code: 'MultipleDocuments', position: { line: 17 } }]);
 });
 
-test('an object without a policy: the only finding names its kind', () => {
+test('reports the kind of an object that contains no policy', () => {
   expect(readPolicy('kind: ConfigMap\ndata: { a: b }\n').problems).toMatchObject([
     { message: 'this is a ConfigMap, and no audit policy is in it' },
   ]);
