@@ -7,17 +7,17 @@ import { findLua, toLuaInput } from './fluent-bit/lua.ts';
 import { go } from '../control-plane/go.ts';
 import { cacheRoot } from '../control-plane/paths.ts';
 
-/** Log lines for the output of `collectorText`. */
+/** A configuration from `renderCollectorConfig`, and the log lines to run through it. */
 export interface CollectorInput {
   text: string;
   lines: readonly string[];
   form: Form;
 }
 
-/** How a receiver hands over an event: as text, as a map, or as text with its fields copied into attributes. */
+/** How a receiver delivers an event: as text, as a map, or as text with its fields copied into attributes. */
 export type Form = 'text' | 'parsed' | 'attributes';
 
-/** Compiles the collector with `otel/main.go`, and returns its path. Go compiles only what has changed. */
+/** Builds the collector from `otel/main.go` and returns the path of the binary. Go recompiles only what has changed. */
 export async function buildOtel(): Promise<string> {
   const program = join(cacheRoot(), 'bin', 'otel');
   const cwd = join(import.meta.dirname, 'otel');
@@ -35,7 +35,7 @@ async function buildVector(): Promise<string> {
   return join(target, 'release', 'vector-filter');
 }
 
-/** Yields for each question the lines that the collector outputs, in their order, with null for each dropped line. */
+/** For each input, yields the collector's output lines in order, with null for each dropped line. */
 export async function* runCollector(
   collector: Collector,
   inputs: Iterable<CollectorInput>,

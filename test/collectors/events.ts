@@ -3,7 +3,7 @@ import type { Decision, RequestAttributes } from '../../src/policy/evaluate.ts';
 import { LEVELS, STAGES } from '../../src/policy/types.ts';
 
 export interface RequestEvent {
-  /** The attributes that the rules are compared with. */
+  /** The attributes that policy rules are matched against. */
   request: RequestAttributes;
   line: string;
 }
@@ -18,7 +18,7 @@ const BODIES = [
   'skipped-too-big-size-object',
 ];
 
-/** Returns an event for a request, or none if no API server would write one. Stage, level and bodies depend on `i`. */
+/** Returns an event for a request, or nothing if no API server would write one. `i` selects the stage, level and bodies. */
 export function buildEvents(request: RequestAttributes, i: number): RequestEvent[] {
   const { verb, isResourceRequest, apiGroup, apiVersion, namespace, resource, subresource, name } = request;
   if (isResourceRequest ? resource === '' : !request.path.startsWith('/')) return [];
@@ -46,7 +46,7 @@ export function buildEvents(request: RequestAttributes, i: number): RequestEvent
     ...(level === 'RequestResponse' && { responseObject: BODIES[i % BODIES.length] }),
     ...(Object.keys(annotations).length > 0 && { annotations }),
   };
-  // The name of a new object comes from the body. An empty user counts as absent.
+  // A new object's name comes from the body, so rules cannot match it. An empty username is treated as no user.
   const isNameOfBody = verb === 'create' && subresource === '';
   const seen = {
     ...request,
@@ -56,10 +56,7 @@ export function buildEvents(request: RequestAttributes, i: number): RequestEvent
   return [{ request: seen, line: JSON.stringify(event) }];
 }
 
-/**
- * Returns the line that remains of an event after a decision, or null if none does. Changed lines are serialised as by
- * JavaScript.
- */
+/** Returns the expected output line for a decision, or null if the event is dropped. Lines are serialized with JSON.stringify. */
 export function computeExpectedLine(line: string, decision: Decision, hasLists: boolean): string | null {
   const event = JSON.parse(line) as Record<string, unknown>;
   if (decision.level === 'None' || decision.omitStages.includes(String(event.stage))) return null;

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { Collector } from '../../src/logs/collectors/collector-text.ts';
 import type { AuditPolicy } from '../../src/policy/types.ts';
 
-/** Names that a configuration file or a program could take for something else. */
+/** Names that a configuration file or a script could misinterpret as syntax. */
 export const UNUSUAL_NAMES = [
   'a$b',
   '$$',
@@ -22,8 +22,8 @@ export const UNUSUAL_NAMES = [
 ];
 
 /**
- * Returns the file with the collector's output for `EVERY_CONDITION`. `npm run test:long` writes it once the real
- * collector agrees.
+ * Returns the path of the verified configuration for `EVERY_CONDITION`. `npm run test:long` writes the file after checking it against the
+ * real collector.
  */
 export function getVerifiedPath(collector: Collector): string {
   return join(

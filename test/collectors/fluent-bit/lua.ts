@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { isObject } from '../../../src/api/json.ts';
 import { cacheRoot } from '../../control-plane/paths.ts';
 
-/** Returns the LuaJIT of the PATH, or installs that of conda-forge. Fluent Bit embeds LuaJIT. */
+/** Returns LuaJIT from the PATH, or installs it from conda-forge. Fluent Bit embeds LuaJIT. */
 export async function findLua(): Promise<string> {
   if (spawnSync('luajit', ['-v']).status === 0) return 'luajit';
   const prefix = join(cacheRoot(), 'luajit');
@@ -24,7 +24,7 @@ export async function findLua(): Promise<string> {
   return program;
 }
 
-/** Writes a question for ask.lua, as one line of Lua. */
+/** Serializes an input for ask.lua as a single line of Lua. */
 export function toLuaInput({
   text,
   lines,
@@ -37,7 +37,7 @@ export function toLuaInput({
   const records = lines.map(
     (line) => (form === 'parsed' ? tryParseObject(line) : undefined) ?? { log: line },
   );
-  // A function for each record: one function can hold only 65,536 constants.
+  // Wrap each record in its own function, because a Lua function can hold only 65,536 constants.
   const makers = records.map((record) => `function() return ${toLuaValue(record)} end`);
   return `return ${toLuaValue(text)}, {${makers.join()}}`;
 }
@@ -53,10 +53,10 @@ function tryParseObject(line: string): object | undefined {
 
 function toLuaValue(value: unknown): string {
   if (typeof value === 'string')
-    return `"${value.replaceAll(/["\\\p{Cc}]/gu, (one) => `\\u{${one.charCodeAt(0).toString(16)}}`)}"`;
+    return `"${value.replaceAll(/["\\\p{Cc}]/gu, (char) => `\\u{${char.charCodeAt(0).toString(16)}}`)}"`;
   if (Array.isArray(value)) return `array{${value.map(toLuaValue).join()}}`;
   if (!isObject(value)) return value === null ? 'flb_null' : JSON.stringify(value);
   return `{${Object.entries(value)
-    .map(([key, one]) => `[${toLuaValue(key)}]=${toLuaValue(one)}`)
+    .map(([key, child]) => `[${toLuaValue(key)}]=${toLuaValue(child)}`)
     .join()}}`;
 }

@@ -1,8 +1,8 @@
 // A small OpenTelemetry Collector: `otel --config FILE` runs it.
 //
-// With the argument `ask`, it only runs processors on log lines. It reads JSON lines `{"text": CONFIGURATION, "lines":
-// [LINE, ...], "form": FORM}`, and answers each with the list of the lines that the processors leave, with null for each dropped
-// one. The form "parsed" gives them events as maps, and "attributes" copies the fields into attributes and answers with those.
+// With the argument `ask`, it only runs processors on log lines. For each input line `{"text": CONFIGURATION, "lines":
+// [LINE, ...], "form": FORM}`, it prints a JSON list of the processed lines, with null for each dropped line. The form
+// "parsed" delivers events as maps. The form "attributes" copies their fields into attributes and prints the attributes.
 package main
 
 import (
@@ -52,7 +52,7 @@ func factories() (otelcol.Factories, error) {
 		Processors: must(otelcol.MakeFactoryMap[processor.Factory](transformprocessor.NewFactory(), filterprocessor.NewFactory())),
 		Exporters:  must(otelcol.MakeFactoryMap[exporter.Factory](fileexporter.NewFactory(), otlphttpexporter.NewFactory())),
 		Extensions: must(otelcol.MakeFactoryMap[extension.Factory](filestorage.NewFactory(), healthcheckextension.NewFactory())),
-		// Without logs and metrics of its own, so it opens no port.
+		// Disable the collector's own telemetry so that it opens no port.
 		Telemetry: telemetry.NewFactory(func() component.Config { return &struct{}{} }),
 	}, nil
 }
@@ -94,7 +94,7 @@ func ask(in io.Reader, out io.Writer) {
 	}
 }
 
-// run returns what the processors of a configuration leave of each line.
+// run passes each line through the configured processors and returns the results.
 func run(text string, lines []string, form string) []*string {
 	ctx := context.Background()
 	resolver := must(confmap.NewResolver(confmap.ResolverSettings{
