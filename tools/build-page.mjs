@@ -5,14 +5,14 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
-import { auditLog } from '../bench/simulate/cluster/audit-log.ts';
-import { pageExamples } from './page-examples.ts';
+import { generateAuditLog } from '../bench/simulate/cluster/audit-log.ts';
+import { loadPageExamples } from './page-examples.ts';
 import { thirdPartyLicenses } from './third-party-licenses.mjs';
 import { STYLE } from '../src/logs/report/style.ts';
 
 const root = join(import.meta.dirname, '..');
 const here = join(root, 'src/page');
-const exampleLog = gzipSync([...auditLog(1).take(800)].join('\n'), { level: 9 }).toString('base64');
+const exampleLog = gzipSync([...generateAuditLog(1).take(800)].join('\n'), { level: 9 }).toString('base64');
 const { outputFiles, metafile } = await build({
   absWorkingDir: root,
   entryPoints: [join(here, 'main.ts')],
@@ -25,7 +25,7 @@ const { outputFiles, metafile } = await build({
   target: 'es2024',
   // An end of the element would end the script, too.
   supported: { 'inline-script': false },
-  define: { __EXAMPLE_LOG__: JSON.stringify(exampleLog), __EXAMPLES__: JSON.stringify(pageExamples()) },
+  define: { __EXAMPLE_LOG__: JSON.stringify(exampleLog), __EXAMPLES__: JSON.stringify(loadPageExamples()) },
   inject: [join(here, 'node/buffer.ts')],
   alias: Object.fromEntries(
     ['node:crypto', 'node:util', 'object-hash'].map((name) => [name, join(here, 'node/modules.ts')]),
