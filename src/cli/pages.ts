@@ -1,9 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/**
- * Returns the text of `docs/<path>.md`. Neither the package nor the image has that folder: build.mjs replaces this module by one that
- * holds the texts.
- */
+/** Reads `docs/<path>.md`. The package and the image have no docs folder, so build.mjs replaces this module with embedded pages. */
 export function readPage(path: string): string {
   return readFileSync(new URL(`../../docs/${path}.md`, import.meta.url), 'utf8');
 }

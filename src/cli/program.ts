@@ -5,13 +5,9 @@ import { colorize, printable } from './output/terminal.ts';
 /** The hidden command that kubectl calls to complete a command line; see complete.ts. */
 export const COMPLETE = '__complete';
 
-/** Adds one command to the program. */
 export type AddCommand = (program: Command, io: Io, finish: Finish) => void;
 
-/**
- * All commands, in the order of the help and of the reference. Each is loaded only when it runs, so that the program starts fast
- * (docs/performance.md).
- */
+/** All commands, in the order shown in the help and the reference. They are loaded on demand to keep startup fast. */
 export const COMMANDS = {
   validate: async () => (await import('./commands/validate.ts')).addValidate,
   lint: async () => (await import('./commands/lint/lint.ts')).addLint,
@@ -33,7 +29,7 @@ export const COMMANDS = {
   version: async () => (await import('./commands/version.ts')).addVersion,
 } as const satisfies Record<string, () => Promise<AddCommand>>;
 
-/** The headings of the help. All other commands follow under `Other:`. */
+/** The command groups in the help. All other commands are listed under `Other:`. */
 const HELP_GROUPS: Readonly<Record<string, readonly (keyof typeof COMMANDS)[]>> = {
   'Policies:': ['validate', 'lint', 'explain', 'generate', 'test', 'diff'],
   'Logs:': ['simulate', 'filter'],
@@ -41,7 +37,7 @@ const HELP_GROUPS: Readonly<Record<string, readonly (keyof typeof COMMANDS)[]>> 
   'Operator:': ['manager', 'check'],
 };
 
-/** Loads the command of this name; all commands if there is none. */
+/** Loads the named command, or all commands if the name is unknown. */
 export async function loadCommands(name = ''): Promise<AddCommand[]> {
   const loaders = Object.entries(COMMANDS);
   const chosen = loaders.filter(([each]) => each === name);
@@ -49,9 +45,8 @@ export async function loadCommands(name = ''): Promise<AddCommand[]> {
 }
 
 /**
- * Runs the program with the arguments that follow its name. Never rejects: errors go to standard error. The output is escaped, since
- * files, names and servers are untrusted.
- * @returns the exit code, see EXIT
+ * Runs the program and returns its exit code. Errors are printed to standard error instead of being thrown. All output is escaped, because
+ * files, object names and servers are untrusted.
  */
 export async function runProgram(args: readonly string[], rawIo: Io): Promise<ExitCode> {
   const io = withSafeOutput(rawIo);
@@ -84,19 +79,19 @@ export async function runProgram(args: readonly string[], rawIo: Io): Promise<Ex
   }
 }
 
-/** Accepts `-o=json`, as kubectl does. The words behind `--` are not ours. */
+/** Accepts `-o=json`, as kubectl does. Arguments after `--` are left unchanged. */
 function normalizeShortOptions(args: readonly string[]): readonly string[] {
   const end = args.includes('--') ? args.indexOf('--') : args.length;
   return args.map((arg, index) => (index < end ? arg.replace(/^(-[A-Za-z])=(?=.)/, '$1') : arg));
 }
 
-/** Removes options like `--flag=` of the commands that charts run. Charts write them for values that are not set. */
+/** Drops empty options such as `--flag=` for the commands that Helm charts run, because charts render unset values that way. */
 function withoutEmptyOptions(args: readonly string[]): readonly string[] {
   const isRunByCharts = args[0] === 'manager' || args[0] === 'check';
   return isRunByCharts ? args.filter((arg) => !/^--[a-z-]+=$/.test(arg)) : args;
 }
 
-/** Lets the help of every command fit 80 columns. */
+/** Allows every command's help to be wrapped to 80 columns. */
 export const MIN_HELP_COLUMNS = 30;
 
 function createProgram(io: Io, finish: Finish, commands: readonly AddCommand[]): Command {
@@ -107,7 +102,7 @@ function createProgram(io: Io, finish: Finish, commands: readonly AddCommand[]):
     .version(VERSION)
     .commandsGroup('Other:')
     .helpCommand(true)
-    // Narrower texts than usual, since some options are long.
+    // Some option names are long, so allow narrower descriptions than Commander's default.
     .configureHelp({ minWidthToWrap: MIN_HELP_COLUMNS })
     .exitOverride()
     .configureOutput({ writeOut: (text) => io.out(text), writeErr: (text) => io.err(text) })
@@ -116,7 +111,7 @@ function createProgram(io: Io, finish: Finish, commands: readonly AddCommand[]):
   for (const add of commands) add(program, io, finish);
   for (const [heading, names] of Object.entries(HELP_GROUPS))
     for (const name of names) program.commands.find((each) => each.name() === name)?.helpGroup(heading);
-  // Only here: the commands have copied the text above.
+  // Set this last so that it applies only to the root command. The subcommands have already copied the earlier text.
   return program.showHelpAfterError('(Options follow the command. --help shows the options and an example)');
 }
 
@@ -130,10 +125,7 @@ function withSafeOutput(io: Io): Io {
   return { ...io, out: (text) => io.out(prepare(text)), err: (text) => io.err(printable(text)) };
 }
 
-/**
- * Describes an unexpected error in one line, with its place in the code.
- * @param isDebugging adds the whole stack
- */
+/** Describes an unexpected error and its source location in one line. With `isDebugging`, appends the full stack trace. */
 export function formatBugReport(error: unknown, isDebugging: boolean): string {
   const { message, stack = '' } = error instanceof Error ? error : new Error(String(error));
   const place = /^ +at (.+)$/m.exec(stack)?.[1];

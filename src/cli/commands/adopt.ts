@@ -29,6 +29,7 @@ import {
   referenceToJson,
   type ReferenceChange,
 } from './diff/references.ts';
+import { countLabels, formatCounts } from '../output/counts.ts';
 
 interface Options extends ScopeOptions, AssumedVersionOption {
   check?: boolean;
@@ -45,17 +46,15 @@ Plans every cluster that references a policy, as the operator would. OUTLOOK is:
   nothing      no change
   condition    only the condition is written
   configMap    the ConfigMap is written or adopted, without a rollout
-  rolls        the HelmRelease values change, which starts a rollout of the
-               control plane
-  waits        the change waits, for example for a suspended HelmRelease
-  refused      the operator refuses the change, or KCM finds no policy
-  observer     KCM writes the policy, and the operator only reports; ROLLOUT
-               says whether the files of -f would make KCM start one
+  rolls        the HelmRelease values change, which rolls the control plane
+  waits        the change is blocked, for example by a suspended HelmRelease
+  refused      the operator rejects the change, or KCM cannot find the policy
+  observer     KCM writes the policy, and the operator only reports on it;
+               ROLLOUT shows whether the -f files would trigger a rollout
   impossible   KCM is older than 1.10, so the cluster cannot reference a policy
-Before the CRDs of this project are installed, -f is the only source of
-policies.
-Exit code: 0 no rollout and nothing refused, 1 a rollout (now or later), or
-something is refused, 2 wrong usage, or the management cluster is not readable.`;
+Until this project's CRDs are installed, policies can only be supplied with -f.
+Exit code: 0 no rollout and nothing rejected, 1 a rollout (now or later) or a
+rejection, 2 usage error, or the management cluster cannot be read.`;
 
 const IMPACTS: View<ClusterImpact> = {
   list: 'clusters',
@@ -72,21 +71,18 @@ const IMPACTS: View<ClusterImpact> = {
   ],
 };
 
-/** `adopt --check`: forecasts the changes of a first installation. */
 export function addAdopt(program: Command, io: Io, finish: Finish): void {
   addAssumedVersionOption(
     addOutputOption(
       addScopeOptions(
         program
           .command('adopt')
-          .description(
-            'Forecast which clusters the operator would change after its installation. Writes nothing.',
-          ),
+          .description('Forecast which clusters the operator would change once installed. Writes nothing.'),
       )
         .option('--check', 'only forecast (required)')
         .option(
           '-f, --filename <path>',
-          'treat the policies and ClusterDeployments of this file as applied; can be repeated',
+          'treat the policies and ClusterDeployments in this file as applied; can be repeated',
           collect,
         ),
       ['wide', 'json', 'yaml'],
@@ -118,23 +114,21 @@ interface Forecast {
   references: ReferenceChange[];
   /** The number of policies in files that are invalid, or whose edit the API server would reject. */
   invalid: number;
-  /** Names other namespaces if this one has no cluster. */
+  /** A hint about other namespaces, if the selected namespace has no clusters. */
   hint: string;
 }
 
 async function forecast(session: Session, options: Options, io: Io): Promise<Forecast> {
   const namespace = resolveNamespace(options, session);
-  const manifests = await loadManifests(options, namespace ?? session.namespace, io);
-  const invalid = manifests === undefined ? 0 : reportIgnored(manifests, io);
+  const inputs = options.filename === undefined ? [] : await readInputs(options.filename, io);
+  const manifests = readManifests(inputs, namespace ?? session.namespace);
+  const invalid = reportIgnored(manifests, io);
   const fleet = await readFleet(session, { namespace });
   const { cache } = fleet;
-  if ((manifests?.deployments.size ?? 0) === 0)
+  const deployments = [...manifests.deployments.values()];
+  if (deployments.length === 0)
     requireKind(fleet, CLUSTER_DEPLOYMENTS, `${CLUSTERS_HINT}. Or give ClusterDeployments with -f`);
-  const { changed, references, rejected } = applyOverlay(
-    fleet,
-    manifests ? listPolicyObjects(manifests) : [],
-    [...(manifests?.deployments.values() ?? [])],
-  );
+  const { changed, references, rejected } = applyOverlay(fleet, listPolicyObjects(manifests), deployments);
   for (const key of rejected) io.err(`${printableLine(explainRejectedEdit(key))}\n`);
   const keys = await listSelectedKeys(session, CLUSTER_DEPLOYMENTS, namespace, options.selector);
   const settings = buildForecastSettings(options);
@@ -162,7 +156,7 @@ async function forecast(session: Session, options: Options, io: Io): Promise<For
   return { impacts, references: compareReferences(moved), invalid: invalid + rejected.size, hint };
 }
 
-/** Warns about objects of files that are ignored. @returns the number of refused policies */
+/** Warns about objects in the files that will be ignored. Returns the number of invalid policies. */
 function reportIgnored({ policies, barePolicies }: Manifests, io: Io): number {
   for (const place of barePolicies)
     io.err(
@@ -174,14 +168,6 @@ function reportIgnored({ policies, barePolicies }: Manifests, io: Io): number {
     io.err(`${printableLine(formatInvalidPolicy(`ClusterAuditPolicy ${key}`, content.problems))}\n`);
   }
   return invalid.length;
-}
-
-async function loadManifests(
-  { filename = [] }: Options,
-  namespace: string,
-  io: Io,
-): Promise<Manifests | undefined> {
-  return filename.length === 0 ? undefined : readManifests(await readInputs(filename, io), namespace);
 }
 
 function print(
@@ -209,16 +195,13 @@ interface Summary {
 }
 
 function summarize(impacts: readonly ClusterImpact[]): Summary {
-  const byOutlook = new Map<string, number>();
-  for (const { outlook } of impacts) byOutlook.set(outlook, (byOutlook.get(outlook) ?? 0) + 1);
   return {
     willRoll: impacts.filter(({ willRoll }) => willRoll).length,
-    byOutlook: Object.fromEntries([...byOutlook].sort(([a], [b]) => (a < b ? -1 : 1))),
+    byOutlook: countLabels(impacts.map(({ outlook }) => outlook).sort()),
   };
 }
 
 function formatSummary(clusters: number, { willRoll, byOutlook }: Summary): string {
-  const parts = Object.entries(byOutlook).map(([outlook, number]) => `${number} ${outlook}`);
   const rolls = willRoll === 0 ? 'no rollout' : `${count(willRoll, 'control plane')} would start a rollout`;
-  return `${count(clusters, 'cluster')}: ${parts.join(', ')}; ${rolls}`;
+  return `${count(clusters, 'cluster')}: ${formatCounts(byOutlook)}; ${rolls}`;
 }

@@ -9,11 +9,11 @@ import type { Io } from '../io.ts';
 import { GUIDES } from './docs.ts';
 import { KINDS } from './get.ts';
 
-/* Directives of cobra, and so of kubectl: complete names of files, or nothing else. */
+/* Cobra completion directives, as used by kubectl. They turn file name completion on or off. */
 const FILES = ':0';
 const NO_FILES = ':4';
 
-/** A shell that waits for names seems to hang. */
+/** Keep the timeout short, because the shell appears to hang while it waits for completions. */
 const MAX_WAIT_MS = 2000;
 
 interface Completion {
@@ -21,7 +21,7 @@ interface Completion {
   description?: string;
 }
 
-/** The arguments of commands that take no files. */
+/** Completions for commands whose arguments are not files. */
 const ARGUMENTS: ReadonlyMap<string, readonly Completion[]> = new Map([
   [
     'generate',
@@ -34,9 +34,9 @@ const ARGUMENTS: ReadonlyMap<string, readonly Completion[]> = new Map([
 ]);
 
 /**
- * Completes a command line, as kubectl asks a plugin to (`kubectl_complete-NAME`). Returns one word a line, with a tab and its
- * description, and then a directive.
- * @param words the command line after the program's name; the last word may be incomplete or empty
+ * Implements kubectl's plugin completion protocol (`kubectl_complete-NAME`). Returns one completion per line, each followed by a tab and
+ * its description, and then a directive.
+ * @param words the arguments after the program name; the last may be incomplete or empty
  */
 export async function complete(program: Command, words: readonly string[], io: Io): Promise<string> {
   const current = words.at(-1) ?? '';
@@ -69,10 +69,7 @@ export async function complete(program: Command, words: readonly string[], io: I
   );
 }
 
-/**
- * Returns the clusters or policies that the options select; none after a failure, which would disturb the command line. `get` needs their
- * kind first.
- */
+/** Lists the selected clusters or policies. Errors are ignored so that they do not garble the command line. */
 async function listObjectNames(command: Command, words: readonly string[], io: Io): Promise<Completion[]> {
   try {
     const { operands } = command.configureOutput({ writeErr: () => undefined }).parseOptions([...words]);

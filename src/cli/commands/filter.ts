@@ -31,7 +31,7 @@ interface Options extends Selectors {
 
 interface Query {
   policy: AuditPolicy;
-  /** The title of the policy; undefined without -f. */
+  /** The policy's title. Undefined if `-f` was not given. */
   title: string | undefined;
   selectors: Selectors;
   isTable: boolean;
@@ -48,27 +48,26 @@ Examples:
   $ ${name} filter -f policy.yaml --for fluent-bit > filter.lua
 
 Reads the same logs as simulate, or standard input. An event must match every
-selector. Separate alternatives by commas, or repeat the option. "pods" has no
-subresources except evictions; "pods/*" has all. With --resource, --name also
-selects each deletecollection, because the log does not name its objects.
+selector. Separate alternatives with commas, or repeat the option. "pods" also
+matches evictions, and "pods/*" matches all subresources. With --resource,
+--name also matches any deletecollection, because its objects are not logged.
 
 The table has one row per request, printed when the response starts. Requests
-without a response come last, with the code "-". TIME is the arrival in UTC.
+without a response come last, with the code "-". TIME is the arrival time (UTC).
 "bob through alice" means that alice impersonated bob, or that bob used the EKS
-role alice. In "A via B", B connected, and A is from a header that a client can
-forge.
+role alice. In "A via B", B is the connecting address, and A comes from a header
+that a client can forge.
 
-JSON lines have every stage. Events that need no change keep their bytes. An
-event that is among the last two million is not repeated. Cut-off events pass
-unchanged, whatever the policy says; selectors and the table skip them.
+JSON output includes every stage. Unmodified events are copied byte for byte.
+Duplicates within the last two million events are dropped. Truncated events are
+passed through regardless of the policy, but selectors and the table skip them.
 An event is skipped and reported if a field is nested more than ${MAX_FIELD_DEPTH} levels
 deep, or a body more than ${MAX_BODY_DEPTH}.
-A filter only removes: events that the API server did not record are missing,
-and the full log stays on the node's disk.
+A filter can only remove data. It cannot restore events that the API server did
+not record, and the full log remains on the node's disk.
 Exit code: 0 success, even without a match, 1 the policy is invalid (nothing is
-printed) or a part of the log is unreadable, 2 wrong usage or unusable input.`;
+printed) or part of the log is unreadable, 2 usage error or unusable input.`;
 
-/** `filter`: prints the events of a log that match selectors, and that a policy would have recorded. */
 export function addFilter(program: Command, io: Io, finish: Finish): void {
   const command = program
     .command('filter')
@@ -81,7 +80,7 @@ export function addFilter(program: Command, io: Io, finish: Finish): void {
         'table',
       ]),
     )
-    .option('-f, --filename <path>', 'print only what the policy in this file, or in -, records', collect)
+    .option('-f, --filename <path>', 'print only what this policy file (or -) would record', collect)
     .addOption(
       new Option(
         '--for <collector>',
@@ -180,7 +179,7 @@ async function filterLogs(
       hasCutOff ||= text !== '';
       if (passesDamaged) print(text, encoding);
     },
-    /** An event comes out before the next one comes in. */
+    /** Flushes the output after every chunk, so that events are printed before more input is read. */
     afterLines: async (): Promise<void> => {
       const ready = rows.take();
       if (ready.length > 0) {
@@ -202,7 +201,7 @@ async function filterLogs(
     if (others > 0) io.err(`${count(others, 'line')} without an audit event skipped.\n`);
     if (repeated > 0) io.err(`${count(repeated, 'repeated event')} skipped.\n`);
   } catch (error) {
-    // The reader has seen enough.
+    // The downstream process has closed the pipe, as `head` does.
     if (io.outputEnded?.aborted === true) return EXIT.ok;
     throw error;
   }
@@ -214,7 +213,7 @@ async function filterLogs(
   return EXIT.problems;
 }
 
-/** Escapes on a terminal only, because names are data. */
+/** Escapes only on a terminal. In a pipe, names are data and must pass through unchanged. */
 async function write(data: Buffer, io: Io): Promise<void> {
   if (io.outData === undefined) io.out(printableJson(data.toString()));
   else if (data.length > 0) await io.outData(data);

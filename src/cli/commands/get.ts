@@ -16,13 +16,13 @@ Examples:
   $ ${name} get policies -A
   $ ${name} get clusters -n fleet -l stage=prod -o wide
 
-READY of a cluster is True if its policy is delivered, and no problem is known.
-DEPLOYED counts these clusters. STATE is RollingOut until the policy is rolled
-out: "status" has the steps. ROLLOUT is the message of a policy's condition
-RolledOut, from the operator's last records. The operator need not run.
+A cluster is READY if its policy is delivered and it has no known problems.
+DEPLOYED counts the ready clusters. STATE is RollingOut until the rollout ends;
+run "status" for details. ROLLOUT is the message of the policy's RolledOut
+condition, based on the operator's last records. The operator may be stopped.
 For the fields of -o json and -o yaml, run "${name} docs cli".
-Exit code: 0 success, 1 a name was not found, 2 wrong usage, or the management
-cluster is not readable.`;
+Exit code: 0 success, 1 a name was not found, 2 usage error, or the management
+cluster cannot be read.`;
 
 const POLICIES: View<PolicyState> = {
   list: 'policies',
@@ -58,7 +58,7 @@ const CLUSTERS: View<ClusterState> = {
   ],
 };
 
-/** The words for a kind. */
+/** The accepted names and aliases of each kind. */
 export const KINDS: Readonly<Record<string, 'policies' | 'clusters'>> = {
   policies: 'policies',
   policy: 'policies',
@@ -72,7 +72,6 @@ export const KINDS: Readonly<Record<string, 'policies' | 'clusters'>> = {
   cld: 'clusters',
 };
 
-/** `get`: prints policies or clusters as a table. */
 export function addGet(program: Command, io: Io, finish: Finish): void {
   addShowOptions(
     program
@@ -88,26 +87,15 @@ export function addGet(program: Command, io: Io, finish: Finish): void {
       const found = await withSession(options, io, async (session) => {
         const namespace = resolveNamespace(options, session);
         const fleet = await readFleet(session, { namespace, isReadOnly: true });
-        if (kind === 'policies') requireKind(fleet, CLUSTER_AUDIT_POLICIES, POLICIES_HINT);
-        else requireKind(fleet, CLUSTER_DEPLOYMENTS, CLUSTERS_HINT);
+        const resource = kind === 'policies' ? CLUSTER_AUDIT_POLICIES : CLUSTER_DEPLOYMENTS;
+        requireKind(fleet, resource, kind === 'policies' ? POLICIES_HINT : CLUSTERS_HINT);
         const selection = { ...options, namespace, names };
+        const readPolicies = () => selectPolicies(fleet, selection);
+        const readClusters = () => selectClusters(fleet, selection, buildForecastSettings(options));
         const items: readonly NamespacedName[] =
           kind === 'policies'
-            ? await show(
-                POLICIES,
-                createFleetSource(fleet, () => selectPolicies(fleet, selection)),
-                options,
-                io,
-              )
-            : await show(
-                CLUSTERS,
-                createFleetSource(fleet, () =>
-                  selectClusters(fleet, selection, buildForecastSettings(options)),
-                ),
-                options,
-                io,
-              );
-        const resource = kind === 'policies' ? CLUSTER_AUDIT_POLICIES : CLUSTER_DEPLOYMENTS;
+            ? await show(POLICIES, createFleetSource(fleet, readPolicies), options, io)
+            : await show(CLUSTERS, createFleetSource(fleet, readClusters), options, io);
         return {
           items,
           where: namespace === undefined ? 'any namespace' : `namespace "${namespace}"`,

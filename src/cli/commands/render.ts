@@ -43,14 +43,12 @@ Examples:
   $ kubectl get clusterauditpolicy baseline -o yaml \\
       | ${name} render --policy-only -
 
-Prints the ConfigMap and the server-side apply of the HelmRelease values for
-each ClusterDeployment that references a policy. The command needs no management
-cluster. It assumes that each cluster has a HelmRelease. Notes go to standard
-error.
-Exit code: 0 success, 1 a policy is missing or invalid (a note names the
-cluster), 2 wrong usage or unusable input.`;
+Prints the ConfigMap and the server-side apply patch for the HelmRelease values
+of each ClusterDeployment that references a policy. The command works offline
+and assumes that each cluster has a HelmRelease. Notes go to standard error.
+Exit code: 0 success, 1 a policy is missing or invalid (a note identifies the
+cluster), 2 usage error or unusable input.`;
 
-/** `render`: applies the operator's plan to files. */
 export function addRender(program: Command, io: Io, finish: Finish): void {
   addAssumedVersionOption(
     addInputOptions(
@@ -59,10 +57,11 @@ export function addRender(program: Command, io: Io, finish: Finish): void {
         .description('Print the objects that the operator would write for the clusters in these files.'),
     ),
   )
-    .addOption(
-      new Option('-n, --namespace <name>', 'assume this namespace for objects without one')
-        .argParser(parseNamespace)
-        .default('default'),
+    .option(
+      '-n, --namespace <name>',
+      'assume this namespace for objects without one',
+      parseNamespace,
+      'default',
     )
     .option(
       '--output <folder>',
@@ -71,7 +70,7 @@ export function addRender(program: Command, io: Io, finish: Finish): void {
     .addOption(
       new Option(
         '--policy-only',
-        'print only the content of the one ClusterAuditPolicy in these files, as a policy file of kube-apiserver',
+        'print the single ClusterAuditPolicy in these files as a kube-apiserver policy file',
       ).conflicts('output'),
     )
     .addHelpText('after', help(io.programName))
@@ -98,7 +97,7 @@ export function addRender(program: Command, io: Io, finish: Finish): void {
     });
 }
 
-/** Prints the content of the ConfigMap, if kube-apiserver of this version starts with it. */
+/** Prints the policy file as it would appear in the ConfigMap, provided that it is valid for the given Kubernetes version. */
 function writePolicy(
   { content: { accepted, problems }, source }: SourcedPolicy,
   version: KubernetesVersion,
@@ -114,7 +113,7 @@ function writePolicy(
     return EXIT.problems;
   }
   const { yaml, policy } = accepted;
-  // A terminal gets unsafe characters escaped, which needs quotes that the ConfigMap may not have.
+  // Escaping unsafe characters for the terminal requires quoted strings, which the ConfigMap's YAML may not use.
   io.out(
     isPrintable(yaml) ? yaml : toYaml([{ apiVersion: POLICY_API_VERSION, kind: POLICY_KIND, ...policy }]),
   );
@@ -138,7 +137,7 @@ async function write(
   for (const path of await writeFiles(folder, files)) io.out(`${path}\n`);
 }
 
-/** Prints the problems of a policy once, even if several clusters name it. */
+/** Prints each policy's problems only once, even if several clusters reference the policy. */
 function report(clusters: readonly RenderedCluster[], io: Io): void {
   const reported = new Set<string>();
   for (const { deployment, notes, cause } of clusters) {
@@ -151,20 +150,19 @@ function report(clusters: readonly RenderedCluster[], io: Io): void {
     io.err('nothing to write, because no cluster references a policy\n');
 }
 
-/** The writes for one cluster, or the reason why there are none. */
 export interface RenderedCluster {
   deployment: ClusterDeployment;
-  /** The ConfigMap and the server-side apply of the HelmRelease values; empty when nothing is deployed. */
+  /** The ConfigMap and the server-side apply patch for the HelmRelease values. Empty if nothing would be deployed. */
   documents: object[];
-  /** Problems, removals and warnings, for people. */
+  /** Human-readable notes about problems, removals and risks. */
   notes: string[];
   /** The policy is missing or invalid, or the cluster is not supported. */
   isInvalid: boolean;
-  /** The refused policy, and its problems for this cluster. */
+  /** The invalid policy and the problems that affect this cluster. */
   cause?: { policy: SourcedPolicy; problems: readonly Problem[] };
 }
 
-/** Plans one cluster of the files. Assumes that its HelmRelease exists. */
+/** Plans one cluster from the input files, assuming that its HelmRelease exists. */
 function renderCluster(
   deployment: ClusterDeployment,
   manifests: Manifests,
@@ -207,10 +205,7 @@ function renderCluster(
   };
 }
 
-/**
- * Adds the owner of the reference, which files do not have: a reference to the operator's ConfigMap counts as written by the operator,
- * long ago.
- */
+/** Files have no managed fields, so assume that the operator wrote any reference to its ConfigMap, and did so long ago. */
 function withAssumedOwner(
   { name, namespace }: ClusterDeployment,
   found: HelmRelease = readHelmRelease({ metadata: { name, namespace } }),
@@ -218,11 +213,11 @@ function withAssumedOwner(
   const { policyRef } = found;
   if (policyRef?.name !== configMapName(name)) return { ...found, policyRefOwners: [] };
   const owner = { manager: FIELD_MANAGER, applies: true, keys: ['name', 'key', 'hash'], timeMs: 0 };
-  // Files do not say how far a rollout is: every one counts as done.
+  // Files do not show the progress of a rollout, so assume that it has finished.
   return { ...found, policyRefOwners: [owner], settled: true };
 }
 
-/** Returns both documents, even if the files contain one of them already. */
+/** Returns both the ConfigMap and the HelmRelease patch, even if the input files already contain one of them. */
 function buildDocuments(observed: Observed, helmRelease: HelmRelease): object[] {
   const desired = getAcceptedPolicy(observed);
   if (desired === undefined) return [];

@@ -1,7 +1,6 @@
 import type { Command } from 'commander';
 import { EXIT, VERSION, type Finish, type Io } from '../io.ts';
 
-/** `version`: prints the same as `--version`. */
 export function addVersion(program: Command, io: Io, finish: Finish): void {
   program
     .command('version')

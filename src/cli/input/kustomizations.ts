@@ -8,7 +8,7 @@ import { splitLines } from '../output/problems.ts';
 import { identifyFile, readInput, type Input } from './files.ts';
 
 const FILE_NAMES = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
-/** In the order in which kustomize applies them. */
+/** The patch fields, in the order in which kustomize applies them. */
 const PATCH_FIELDS = ['patchesStrategicMerge', 'patches', 'patchesJson6902'] as const;
 
 export interface Kustomization {
@@ -18,18 +18,18 @@ export interface Kustomization {
   patches: readonly Patch[];
 }
 
-/** One document of a patch: an object for a strategic merge, or a list of operations. */
+/** A single patch document: either a strategic merge patch or a list of JSON patch operations. */
 export interface Patch {
   source: Input;
-  /** The place of an inline patch in its kustomization, such as `patches[0]`; empty for a file. */
+  /** The path of an inline patch within its kustomization, such as `patches[0]`. Empty for a patch file. */
   path: string;
   field: (typeof PATCH_FIELDS)[number];
   object: ParsedObject;
-  /** Selects the objects to patch. Without it, the patch names its object. */
+  /** Selects the objects to patch. If undefined, the patch's own kind and name identify the target. */
   target: unknown;
 }
 
-/** Reads kustomizations and the local files that they name, each once. A file that cannot be read counts as absent. */
+/** Reads and caches kustomizations and the local files that they reference. Unreadable files are treated as missing. */
 export class KustomizationReader {
   readonly #inputs: readonly Input[];
   readonly #files = new Map<string, Input | undefined>();
@@ -40,7 +40,7 @@ export class KustomizationReader {
     for (const input of inputs) if (input.identity !== undefined) this.#files.set(input.identity, input);
   }
 
-  /** Returns the kustomizations beside and above the inputs: a patch may be in a subfolder, and may be the only input. */
+  /** Finds kustomizations in the inputs' folders and their ancestors, because the only input may be a patch in a subfolder. */
   async findNearInputs(): Promise<Kustomization[]> {
     const folders = new Map<string, string>();
     for (const { file } of this.#inputs) {
@@ -98,7 +98,7 @@ export function resolvePath(folder: string, path: string): string {
   return isAbsolute(path) ? path : join(folder, path);
 }
 
-/** A pipe or a device could block forever. */
+/** Reads regular files only, because reading a pipe or a device could block forever. */
 async function readRegularFile(path: string): Promise<Input | undefined> {
   const found = await stat(path).catch(() => undefined);
   if (found?.isFile() !== true) return undefined;

@@ -2,24 +2,23 @@ import { applySuppressions, type IgnoredFinding } from '../../analysis/lint/igno
 import { compareFindings, lintPolicy, type Finding, type LintOptions } from '../../analysis/lint/lint.ts';
 import type { CheckedPolicy } from './policies.ts';
 
-/** A policy, and the findings of lint. */
 export interface LintedPolicy {
   policy: CheckedPolicy;
-  /** The worst first, then by their place in the text. */
+  /** Sorted by severity, then by position in the file. */
   findings: readonly Finding[];
-  /** Findings that a comment suppresses. */
+  /** Findings suppressed by a `lint-ignore` comment. */
   ignored: readonly IgnoredFinding[];
-  /** Ids of lint rules that could not be decided within the limit on their work. */
+  /** IDs of the lint rules that reached their work limit before finishing. */
   undecided: readonly string[];
 }
 
-/** Lints the policies of one input. Its comments apply to all of them; the first policy gets the findings about comments. */
+/** Lints all policies in one input. Suppression comments apply to the whole input, and findings about them go to the first policy. */
 export function lintInput(policies: readonly CheckedPolicy[], options: LintOptions): LintedPolicy[] {
   const results = policies.map((policy) =>
     lintPolicy(policy, { ...options, validateOnly: policy.isMinimum === true }),
   );
   const all = results.flatMap(({ findings }) => findings);
-  // A comment may apply to any of the policies.
+  // A comment could refer to any of the policies, so only count lint rules that were checked for all of them.
   const [first] = results;
   const checked = new Set(
     [...(first?.checked ?? [])].filter((id) => results.every((one) => one.checked.has(id))),
@@ -28,7 +27,7 @@ export function lintInput(policies: readonly CheckedPolicy[], options: LintOptio
   const unsuppressed = new Set(suppressed.findings);
   const known = new Set(all);
   const commentFindings = suppressed.findings.filter((finding) => !known.has(finding));
-  // The result of a patch has the lines of its base, and mostly the same findings.
+  // A patched policy shares its base's lines and most of its findings, so report each finding only once.
   const reported = new Set<string>();
   const isNew = ({ patchedBy }: CheckedPolicy, { id, position, message }: Finding): boolean => {
     const key = JSON.stringify([id, position, message]);

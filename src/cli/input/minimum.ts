@@ -5,10 +5,7 @@ import { type Io, UsageError } from '../io.ts';
 import { printableLine } from '../output/terminal.ts';
 import { type CheckedPolicy, readPolicies } from './policies.ts';
 
-/**
- * Reads a policy file as a minimum, or each key of the ConfigMap `audit-policy-minimum`.
- * @throws UsageError if one is invalid
- */
+/** Reads a minimum from a policy file, or one from each key of the `audit-policy-minimum` ConfigMap. Throws if any is invalid. */
 export async function readMinimums(path: string, io: Io): Promise<Minimum[]> {
   const found = await readPolicies([path], undefined, io);
   const policies = found.some(({ isMinimum }) => isMinimum)
@@ -24,7 +21,7 @@ export async function readMinimums(path: string, io: Io): Promise<Minimum[]> {
   });
 }
 
-/** Marks the policies of the minimum's own file, which may lie among the others. */
+/** Flags the policies that come from the minimum file itself, which may be among the files being linted. */
 export async function markMinimum(
   policies: readonly CheckedPolicy[],
   path: string | undefined,

@@ -5,41 +5,31 @@ import { UsageError } from '../io.ts';
 import { formatUsageProblem } from '../output/problems.ts';
 import type { Input } from './files.ts';
 
-/** The kinds that commands read; they skip all others. */
+/** The kinds that the commands read. All other kinds are skipped. */
 export type KnownKind = 'ClusterAuditPolicy' | 'ClusterDeployment' | 'HelmRelease';
 
 /**
- * Returns the kind of an object if a command reads it. The group counts, since other projects have a ClusterDeployment, too. A missing
- * group is accepted here and refused by `identify`.
+ * Returns an object's kind if the commands read it. The API group must match, because other projects also define ClusterDeployment. A
+ * missing apiVersion is accepted here and rejected by `qualifyObject`.
  */
 export function findKnownKind({ value }: ParsedObject): KnownKind | undefined {
   const apiVersion = getString(value, 'apiVersion') ?? '';
   const isInGroup = (group: string) => apiVersion === '' || parseApiGroup(apiVersion) === group;
-  switch (getString(value, 'kind')) {
-    case 'ClusterAuditPolicy':
-      return 'ClusterAuditPolicy';
-    case 'ClusterDeployment':
-      return isInGroup(K0RDENT_GROUP) ? 'ClusterDeployment' : undefined;
-    case 'HelmRelease':
-      return isInGroup(parseApiGroup(HELM_RELEASE_API_VERSION)) ? 'HelmRelease' : undefined;
-    default:
-      return undefined;
-  }
+  const kind = getString(value, 'kind');
+  if (kind === 'ClusterDeployment' && isInGroup(K0RDENT_GROUP)) return kind;
+  if (kind === 'HelmRelease' && isInGroup(parseApiGroup(HELM_RELEASE_API_VERSION))) return kind;
+  return kind === 'ClusterAuditPolicy' ? kind : undefined;
 }
 
 export function parseApiGroup(apiVersion: string): string {
   return apiVersion.includes('/') ? (apiVersion.split('/')[0] ?? '') : '';
 }
 
-/** Returns the place where an object begins: `file:line`. */
 export function formatLocation(source: Input, { startLine }: ParsedObject): string {
   return `${source.name}:${startLine}`;
 }
 
-/**
- * Returns the object with a namespace: its own, or `namespace`.
- * @throws UsageError naming file and line when the apiVersion or the name is missing or invalid
- */
+/** Validates an object's apiVersion and name, and returns a copy whose namespace defaults to `namespace`. */
 export function qualifyObject(
   source: Input,
   object: ParsedObject,
@@ -48,7 +38,7 @@ export function qualifyObject(
 ): unknown {
   const fail = (problem: string) =>
     new UsageError(`${formatLocation(source, object)}: this ${kind} has ${problem}.`);
-  // A policy reports this among its other problems.
+  // For a policy, a missing apiVersion is reported along with its other problems.
   if (kind !== 'ClusterAuditPolicy' && !getString(object.value, 'apiVersion')) throw fail('no apiVersion');
   const name = at(object.value, 'metadata', 'name');
   if (name === undefined || name === null || name === '') throw fail('no metadata.name');
@@ -66,7 +56,6 @@ export function qualifyObject(
   };
 }
 
-/** Returns the error for an object that a command needs and cannot read. */
 export function createReadError(source: Input, object: ParsedObject): UsageError {
   const [first] = listParseErrors(object);
   return new UsageError(first ? formatUsageProblem(source, first) : `${source.name}: cannot be read.`);

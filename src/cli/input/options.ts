@@ -14,7 +14,7 @@ export interface InputOptions {
   filename?: string[];
 }
 
-/** Adds files, folders and standard input, as arguments or by -f as in kubectl. */
+/** Accepts files, folders and standard input, either as arguments or with `-f` as in kubectl. */
 export function addInputOptions(command: Command): Command {
   return command
     .argument('[files...]', 'files, folders (read recursively), or - for standard input')
@@ -32,7 +32,7 @@ export function addKubeconfigOptions(command: Command): Command {
       '--kubeconfig <file>',
       'use this kubeconfig (default: KUBECONFIG, then the Pod’s ServiceAccount, then ~/.kube/config)',
     )
-    .option('--context <name>', 'use this context of the kubeconfig (default: its current one)');
+    .option('--context <name>', 'use this context of the kubeconfig (default: the current context)');
 }
 
 export interface AssumedVersionOption {
@@ -43,46 +43,53 @@ export function addAssumedVersionOption(command: Command): Command {
   return command.addOption(
     new Option(
       '--assume-kubernetes-version <version>',
-      'assume this version for clusters that do not report theirs',
+      'assume this version for clusters whose version is unknown',
     )
       .argParser(parseVersion)
       .default(OLDEST_TESTED, formatVersion(OLDEST_TESTED)),
   );
 }
 
-/** @param help differs from the default where warnings for older versions are not shown */
+/** Commands that do not warn about older Kubernetes versions pass their own `help` text. */
 export function createVersionOption(
   help = `check for this version (default: ${formatVersion(NEWEST_TESTED)}, with warnings for older ones)`,
 ): Option {
   return new Option('--kubernetes-version <version>', help).argParser(parseVersion);
 }
 
+export function createOutputOption(formats: readonly string[] = ['text', 'json']): Option {
+  return new Option('-o, --output <format>', 'print in this format').choices(formats).default('text');
+}
+
+export function createDurationOption(flags: string, help: string, byDefault: string): Option {
+  return new Option(flags, help).argParser(parseDuration).default(parseDuration(byDefault), byDefault);
+}
+
 export function listPaths({ filename = [] }: InputOptions, args: readonly string[]): string[] {
   return [...filename, ...args];
 }
 
-/** Collects the values of an option that can be repeated. */
+/** Collects the values of a repeatable option. */
 export function collect(value: string, before: readonly string[] | undefined): string[] {
   return [...(before ?? []), value];
 }
 
-/* Parsers for commander. Each throws an InvalidArgumentError that shows a correct value. */
+/* Option parsers for Commander. On invalid input, each throws an InvalidArgumentError that describes a valid value. */
 
-/** `1.34`, `v1.34.2+k0s.0` */
 function parseVersion(text: string): KubernetesVersion {
   const version = parseKubernetesVersion(text);
   if (version === undefined) throw new InvalidArgumentError('Write it like 1.34 or v1.34.2.');
   return version;
 }
 
-/** Parses Go's duration strings, as Flux writes them: `90s`, `1h30m`. @returns milliseconds */
+/** Parses a Go duration string such as `90s` or `1h30m` into milliseconds. */
 export function parseDuration(text: string): number {
   const ms = parseGoDuration(text);
   if (ms === undefined) throw new InvalidArgumentError('Write it like 30s, 10m or 1h30m.');
   return ms;
 }
 
-/** Parses a whole number of this range. */
+/** Returns a parser for integers in the given range. */
 export function parseCount(minimum: number, maximum = Infinity): (text: string) => number {
   return (text) => {
     const count = Number(text);
@@ -101,14 +108,14 @@ export function parseAmount(text: string): number {
   return amount;
 }
 
-/** Parses the booleans of Go programs, which charts and scripts use. */
+/** Parses `true`, `false`, `1` and `0`, which charts and scripts commonly pass to Go programs. */
 export function parseBoolean(text: string): boolean {
   if (['true', '1'].includes(text.toLowerCase())) return true;
   if (['false', '0'].includes(text.toLowerCase())) return false;
   throw new InvalidArgumentError('Must be true, false, 1 or 0.');
 }
 
-/** Parses namespaces, separated by commas, and adds them to those given before. */
+/** Parses a comma-separated list of namespaces and merges it with earlier values of the option. */
 export function parseNamespaces(text: string, before: readonly string[] = []): string[] {
   const names = text.split(',').map((name) => parseNamespace(name.trim()));
   return [...new Set([...before, ...names])];
@@ -128,7 +135,7 @@ export function parseNamespace(text: string): string {
   return text;
 }
 
-/** Parses names of lint profiles, separated by commas, and adds them to those given before. */
+/** Parses a comma-separated list of lint profiles and merges it with earlier values of the option. */
 export function parseProfiles(text: string, before: readonly Profile[] = []): Profile[] {
   const known = Object.keys(PROFILES) as Profile[];
   const profiles = text.split(',').map((part) => {
@@ -139,7 +146,7 @@ export function parseProfiles(text: string, before: readonly Profile[] = []): Pr
   return [...new Set([...before, ...profiles])];
 }
 
-/** Returns the environment variable of an option of `manager`: `AUDIT_POLICY_DRY_RUN` for `dry-run`. */
+/** Returns the environment variable for a `manager` option, such as `AUDIT_POLICY_DRY_RUN` for `dry-run`. */
 export function toEnvName(option: string): string {
   return `AUDIT_POLICY_${option.replaceAll('-', '_').toUpperCase()}`;
 }

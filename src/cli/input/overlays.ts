@@ -19,7 +19,7 @@ import { KustomizationReader, resolvePath, type Kustomization, type Patch } from
 import { findKnownKind } from './objects.ts';
 
 const KIND = 'ClusterAuditPolicy';
-/** Ends the work on kustomizations that include each other. */
+/** Prevents infinite recursion when kustomizations include each other. */
 const MAX_LAYERS = 500;
 
 interface Id {
@@ -27,37 +27,37 @@ interface Id {
   namespace: string;
 }
 
-/** A ClusterAuditPolicy on its way through the layers of an overlay. */
+/** A ClusterAuditPolicy as it passes through the layers of an overlay. */
 interface Resource {
-  /** Absent after a patch deleted the object. */
+  /** Undefined if a patch has deleted the object. */
   object: Traced<Input> | undefined;
   id: Id;
-  /** A patch may also use a name or a namespace from a lower layer. */
+  /** A patch may also target the object by the name or namespace that it had in a lower layer. */
   formerIds: readonly Id[];
   patches: readonly Patch[];
-  /** The reason why the result cannot be computed. */
+  /** The reason why the patched result cannot be computed. */
   obstacle?: string;
 }
 
-/** A ClusterAuditPolicy with the patches of an overlay. */
+/** A ClusterAuditPolicy with an overlay's patches applied. */
 export interface PatchedPolicy extends Id {
   kustomization: Input;
-  /** The file to which the positions of `content` refer. */
+  /** The file that the positions in `content` refer to. */
   source: Input;
   content: PolicyContent;
 }
 
 export interface Overlays {
-  /** Kustomizations and patch files. None of them is a policy file. */
+  /** The kustomizations and patch files, which must not be treated as policy files. */
   files: ReadonlySet<Input>;
-  /** The patches of policies among the inputs. */
+  /** The patches in the inputs that target a policy. */
   patches: readonly Patch[];
   policies: readonly PatchedPolicy[];
-  /** Messages about patches whose result is unknown. */
+  /** A message for each patch whose result cannot be computed. */
   skipped: readonly string[];
 }
 
-/** Finds the inputs that are kustomize patches of a policy, and applies them to their bases. The bases need not be inputs. */
+/** Finds the inputs that are kustomize patches for a policy and applies them to their bases, which do not have to be inputs. */
 export async function readOverlays(inputs: readonly Input[]): Promise<Overlays> {
   const reader = new KustomizationReader(inputs);
   const kustomizations = await reader.findNearInputs();
@@ -106,7 +106,7 @@ function isPolicyPatch({ object, target }: Patch): boolean {
   );
 }
 
-/** A patch with rules can be checked alone, since they replace those of the base. */
+/** A patch that contains rules can be checked without its base, because its rules replace the base's rules. */
 function resolveWithoutBase(patch: Patch): Resource {
   const { value } = patch.object;
   const resource = { object: undefined, id: readId(value), formerIds: [], patches: [] };
@@ -125,7 +125,7 @@ function resolvePaths({ value, folder }: Kustomization, ...fields: string[]): st
   return entries.filter((entry) => typeof entry === 'string').map((entry) => resolvePath(folder, entry));
 }
 
-/** Returns the policies that a kustomization includes, before its own patches. */
+/** Returns the policies that a kustomization includes, before its own patches are applied. */
 async function buildResources(kustomization: Kustomization, build: Build): Promise<Resource[]> {
   const resources: Resource[] = [];
   for (const path of resolvePaths(kustomization, 'resources', 'bases')) {
@@ -157,7 +157,7 @@ function readId(object: unknown): Id {
   return { name, namespace };
 }
 
-/** Applies the components, the patches and the new names of a kustomization, in the order of kustomize. */
+/** Applies a kustomization's components, patches and name transformations in the same order as kustomize. */
 async function transform(bases: Resource[], kustomization: Kustomization, build: Build): Promise<Resource[]> {
   const { value, patches } = kustomization;
   let resources = bases;
@@ -202,9 +202,8 @@ function selects({ object, target }: Patch, { id, formerIds }: Resource): boolea
 }
 
 /**
- * Matches a field of a target, which is a regular expression. Running one from a file could take forever, so only names, `a|b` and
- * one `.*` in each are evaluated.
- * @returns undefined for any other expression
+ * Matches text against a patch target field, which is a regular expression. An untrusted expression could run forever, so only literals,
+ * `a|b` and one `.*` per alternative are supported. Returns undefined for any other expression.
  */
 function matches(pattern: string, text: string): boolean | undefined {
   const choices = (pattern || '.*')
@@ -217,7 +216,7 @@ function matches(pattern: string, text: string): boolean | undefined {
   );
 }
 
-/** Whether a target needs more than `matches` to decide. */
+/** Whether a patch target uses a selector or a pattern that `matches` does not support. */
 function isComplex(target: unknown): boolean {
   const hasSelector = ['labelSelector', 'annotationSelector'].some((field) => getString(target, field));
   const fields = ['group', 'version', 'kind', 'name', 'namespace'];
@@ -246,8 +245,8 @@ function applyPatch(resource: Resource, patch: Patch): Resource {
 }
 
 /**
- * Reads a merged policy. Its positions can refer to one file only: one that has an error, or else the one that wrote the rules last,
- * where comments can suppress their findings.
+ * Reads a merged policy. Positions can refer to only one file, so prefer a file that contains an error. Otherwise use the file that last
+ * set the rules, because comments there can suppress findings.
  */
 function readMergedPolicy(object: Traced<Input>): Pick<PatchedPolicy, 'source' | 'content'> {
   const spec = at(toPlainValue(object), 'spec');

@@ -19,35 +19,32 @@ import { readEvents } from './log-events.ts';
 import { findLogs } from './log-files.ts';
 import { createReadError } from './objects.ts';
 
-/** A request to explain. */
 export interface RequestInput {
   request: RequestAttributes;
-  /** False for requests that kubectl only sends before or after the one in question. */
+  /** False for auxiliary requests that kubectl sends before or after the main request. */
   isMain: boolean;
-  /** The condition under which kubectl sends it, if any. */
+  /** The condition under which kubectl sends the request, if it is not always sent. */
   when?: string;
-  /** The level and stage of the audit event that describes it; absent if they are unknown, or the request is. */
+  /** The level and stage of the source audit event. Undefined if they are unknown or the request is ambiguous. */
   recorded?: { level: string; stage: string };
-  /** All events of one request have the same. */
+  /** The ID shared by all events of the same request. */
   auditID?: string;
 }
 
 export interface RequestInputs {
   requests: readonly RequestInput[];
-  /** Surprising results, for the user. */
+  /** Notes that explain surprising results to the user. */
   notes: readonly string[];
 }
 
-/** @throws UnclearRequest */
 export function readSpecRequest(spec: RequestSpec): RequestInputs {
   const { request, notes } = toRequest(spec);
   return { requests: [{ request, isMain: true }], notes };
 }
 
 /**
- * Returns the requests of a kubectl command line without running it. Reads the files of its `-f`.
- * @param spec names the user
- * @throws UnclearRequest, or UsageError for a file that cannot be read
+ * Returns the requests that a kubectl command would send as the user in `spec`. Reads its `-f` files but does not run it.
+ * @throws UnclearRequest, or UsageError if a file cannot be read
  */
 export async function readKubectlRequests(
   line: readonly string[],
@@ -86,13 +83,10 @@ function readManifestObjects(inputs: readonly Input[]): ManifestObject[] {
   );
 }
 
-/** More events are a log, which `simulate` summarizes. */
+/** Larger logs should be summarized with `simulate` instead. */
 const MAX_EVENTS = 100;
 
-/**
- * Reads the requests of the audit events in a log, however they are wrapped or compressed.
- * @throws UsageError if there is none
- */
+/** Reads the requests from the audit events in a log. Throws a UsageError if the log contains no events. */
 export async function readEventRequests(path: string, io: Io): Promise<RequestInputs> {
   const requests: RequestInput[] = [];
   const damaged: string[] = [];
@@ -123,12 +117,11 @@ export async function readEventRequests(path: string, io: Io): Promise<RequestIn
   };
 }
 
-/** Returns the message as a whole sentence. */
 export function toSentence({ message, commandHint }: UnclearRequest): string {
   return message.endsWith('?') ? message : `${message}${commandHint}.`;
 }
 
-/** Turns an unclear request into an error of usage. */
+/** Runs an action and converts an UnclearRequest into a UsageError. */
 export async function withUsageErrors<T>(action: () => T | Promise<T>): Promise<T> {
   try {
     return await action();

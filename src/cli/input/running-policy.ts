@@ -4,10 +4,7 @@ import { formatProblems } from '../output/problems.ts';
 import { printableLine } from '../output/terminal.ts';
 import type { CheckedPolicy } from './policies.ts';
 
-/**
- * Returns the policy that kube-apiserver makes of a text; undefined if there is none. Prints the problems of a refused
- * text either way.
- */
+/** Returns the policy as kube-apiserver would run it, or undefined if it would fail to start. Prints an invalid policy's problems. */
 export function resolveRunningPolicy(
   { accepted, running, source, title, problems }: CheckedPolicy,
   io: Io,

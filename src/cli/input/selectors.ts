@@ -7,7 +7,6 @@ import { parseGoDuration } from '../../text/format.ts';
 import { UsageError } from '../io.ts';
 import { collect, parseNamespaces } from './options.ts';
 
-/** Adds an option for each field of `Selectors`. */
 export function addSelectorOptions(command: Command): Command {
   return command
     .option('--user <names>', 'select accounts, impersonated users or EKS session names', parseUsers)
@@ -17,7 +16,7 @@ export function addSelectorOptions(command: Command): Command {
     .option('--name <names>', 'select objects by name', parseList)
     .option(
       '--since <time>',
-      'select requests from this time on: 2h, 7d, 2026-12-17 or "2026-12-17 18:23:21" (UTC)',
+      'select requests since this time: 2h, 7d, 2026-12-17 or "2026-12-17 18:23:21" (UTC)',
       (text) => parseTime(text).firstMs,
     )
     .option(
@@ -29,7 +28,7 @@ export function addSelectorOptions(command: Command): Command {
     .option('--failed', 'select responses with status 400 or higher');
 }
 
-/** @throws UsageError if the time range cannot be what the user meant */
+/** @throws UsageError if the time range is reversed, or an unquoted time was parsed as a file name */
 export function checkTimeRange({ since, until }: Selectors, paths: readonly string[]): void {
   const time = paths.find((path) => /^\d\d:\d\d(?::\d\d)?$/.test(path));
   if (time !== undefined && (since ?? until) !== undefined)
@@ -43,7 +42,7 @@ function parseList(text: string, before: readonly string[] = []): string[] {
   return [...before, ...values];
 }
 
-/** Keeps the commas, because a user name can contain them. */
+/** Does not split on commas, because a user name can contain them. */
 function parseUsers(text: string, before?: readonly string[]): string[] {
   if (text.trim() === '') throw new InvalidArgumentError('A value is empty.');
   return collect(text, before);
@@ -66,7 +65,7 @@ function parseVerbs(text: string, before?: readonly string[]): string[] {
 
 const TIMESTAMP = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(:\d\d)?(\.\d+)?)?(?:Z| UTC|([+-]\d\d:\d\d))?$/;
 
-/** Returns the first and the last millisecond of a day, a minute or a second. A duration counts back from now. */
+/** Returns the first and last millisecond of the given day, minute or second. A duration is interpreted as that long ago. */
 function parseTime(text: string): { firstMs: number; lastMs: number } {
   const agoMs = parseGoDuration(text.replace(/^(\d+)d/, (_, days: string) => `${Number(days) * 24}h`));
   if (agoMs !== undefined) return { firstMs: Date.now() - agoMs, lastMs: Date.now() - agoMs };

@@ -6,37 +6,37 @@ import type { Input } from './files.ts';
 
 const TERRAFORM = /\.(?:tf|tfvars|hcl)$/i;
 const SHELL = /\.sh$/i;
-/** By its ending, or as a file of a Helm chart. */
+/** Matches template file extensions and files in a Helm chart's `templates` folder. */
 const TEMPLATE = /\.(?:j2|tpl|tftpl|tmpl)$|(?:^|[/\\])templates[/\\]/i;
-/** A policy in the language of Terraform. */
+/** Matches a policy written in Terraform's HCL. */
 const HCL_POLICY = /apiVersion"?\s*=\s*"audit\.k8s\.io/;
-/** Begins a placeholder, a variable or a command substitution, outside of a comment. */
+/** Matches the start of a placeholder, variable or command substitution outside a comment. */
 const SUBSTITUTION = /^[^#]*?(?:\{[{%#]|[$%]\{|<%|\$[\w(]|`)/;
 
-/** Whether a file can hold a policy only in a here-document. */
+/** Whether a file is a shell or Terraform script, which can only contain a literal policy in a here-document. */
 export function isScript({ name }: Input): boolean {
   return TERRAFORM.test(name) || SHELL.test(name);
 }
 
-/** Whether a script builds a policy by other means than a here-document, such as `yamlencode` or `echo`. */
+/** Whether a script builds a policy without a here-document, for example with `yamlencode` or `echo`. */
 export function buildsPolicy({ name, text }: Input, hasHereDocument: boolean): boolean {
   if (TERRAFORM.test(name)) return HCL_POLICY.test(text);
   return SHELL.test(name) && !hasHereDocument && isPolicyText(text);
 }
 
-/** Whether a policy in a folder is refused only for the parts that a program fills in. A file that the user names gets the errors. */
+/** Whether a policy found in a folder is invalid only because of unexpanded placeholders. Explicitly passed files never count. */
 export function isIncomplete(policy: PolicyContent & { source: Input; path?: string }): boolean {
   const { source, path = '', accepted, problems } = policy;
   if (source.isNamed) return false;
-  // A variable without braces is valid YAML.
+  // A variable without braces is valid YAML, so a valid policy can still be incomplete.
   if (accepted !== undefined) return path.includes(HERE_DOCUMENT) && /\$[\w(]/.test(accepted.yaml);
   if (!TEMPLATE.test(source.name) && !path.includes(HERE_DOCUMENT)) return false;
   const lines = splitLines(source);
   const isTemplated = ({ code, position }: Problem): boolean => {
     if (code === 'UnsubstitutedPlaceholder') return true;
-    // A script may append the rules to the head.
+    // A script may write the header first and append the rules later.
     if (code === 'NoRules' && source.text.includes('>>')) return true;
-    // The parser may notice a placeholder some lines after it.
+    // The parser may report the error several lines after the placeholder that caused it.
     if (code === 'SyntaxError') return lines.some((line) => SUBSTITUTION.test(line));
     return SUBSTITUTION.test(lines[(position?.line ?? 0) - 1] ?? '');
   };

@@ -5,16 +5,14 @@ import { UsageError } from '../io.ts';
 import { printableLine } from './terminal.ts';
 
 export interface OutputFile {
-  /** Folder and file name below the output folder. Both are names of objects, which cannot lead out of it. */
+  /** The path relative to the output folder. Both parts are Kubernetes object names, so they cannot escape the folder. */
   path: readonly [folder: string, file: string];
   text: string;
 }
 
 /**
- * Writes files below a folder, and leaves other files alone. Each is first written elsewhere and then moved, so that it is never
- * incomplete.
- * @returns their paths
- * @throws UsageError when the folder cannot be written
+ * Writes files into a folder and returns their paths. Each file is staged and then renamed, so it is never partially written.
+ * @throws UsageError if the folder is not writable
  */
 export async function writeFiles(folder: string, files: readonly OutputFile[]): Promise<string[]> {
   let temporary: string | undefined;
@@ -27,7 +25,7 @@ export async function writeFiles(folder: string, files: readonly OutputFile[]): 
       await writeFile(file, text);
     }
     for (const { path } of files) await mkdir(join(folder, path[0]), { recursive: true });
-    // Checked before the first move: a folder in the way would stop the moves halfway.
+    // Check all targets before the first rename, so that a folder with the same name cannot stop the renames halfway.
     for (const { path } of files) await requireNotFolder(join(folder, ...path));
     for (const { path } of files) await rename(join(temporary, ...path), join(folder, ...path));
   } catch (error) {
@@ -39,10 +37,7 @@ export async function writeFiles(folder: string, files: readonly OutputFile[]): 
   return files.map(({ path }) => join(folder, ...path));
 }
 
-/**
- * Writes one file completely or not at all. A symbolic link stays, and its target is written.
- * @throws UsageError when it cannot be written
- */
+/** Writes a file atomically. If the path is a symbolic link, the link is preserved and its target is replaced. */
 export async function writeAtomically(path: string, text: string): Promise<void> {
   const target = await realpath(path).catch(() => path);
   const temporary = `${target}.${process.pid}.tmp`;
@@ -58,8 +53,8 @@ export async function writeAtomically(path: string, text: string): Promise<void>
 }
 
 /**
- * Writes a new text into a file that still has the old one. The file stays the same, with its owner, mode and links.
- * @throws UsageError when it has changed, or cannot be written
+ * Overwrites a file in place, which preserves its owner, mode and links.
+ * @throws UsageError if the file no longer contains `before` or is not writable
  */
 export function rewriteFile(path: string, before: string, after: string): Promise<void> {
   return accessPath(path, async () => {
@@ -87,23 +82,19 @@ export function rewriteFile(path: string, before: string, after: string): Promis
 }
 
 async function requireNotFolder(path: string): Promise<void> {
-  const found = await stat(path).catch(() => undefined);
-  if (found?.isDirectory()) throw new UsageError(`${printableLine(path)}: cannot be written: is a folder.`);
+  if ((await tryStat(path))?.isDirectory())
+    throw new UsageError(`${printableLine(path)}: cannot be written: is a folder.`);
 }
 
-/**
- * Refuses to replace an input of the command, a pipe or a device by a report.
- * @param inputs files that the command reads
- * @throws UsageError
- */
+/** Throws a UsageError if writing the report would overwrite one of the command's inputs, a pipe or a device. */
 export async function checkReportPath(path: string, inputs: readonly string[]): Promise<void> {
   if (path === '-') throw new UsageError('--report needs a file: standard output is for the figures.');
-  const target = await found(path);
+  const target = await tryStat(path);
   if (target === undefined) return;
   if (!target.isFile())
     throw new UsageError(`--report ${printableLine(path)}: is not a regular file. Specify another file.`);
   for (const input of inputs) {
-    const other = await found(input);
+    const other = await tryStat(input);
     if (other?.dev === target.dev && other.ino === target.ino)
       throw new UsageError(
         `--report ${printableLine(path)}: is an input of this command. Specify another file.`,
@@ -111,6 +102,6 @@ export async function checkReportPath(path: string, inputs: readonly string[]): 
   }
 }
 
-function found(path: string) {
+function tryStat(path: string) {
   return stat(path).catch(() => undefined);
 }

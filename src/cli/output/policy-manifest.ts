@@ -12,18 +12,16 @@ const NO_CONTENT = /^\s*(?:#|$)/;
 const DOCUMENT_MARKER = /^(?:---|\.\.\.|%YAML \S+)(?:\s+|$)/;
 const FIELD = /^["']?(\w+)["']?\s*:/;
 const COMMENT = /(?:^|\s)(#.*)/;
-/** A ClusterAuditPolicy has its own. */
+/** These fields are dropped from the policy, because the ClusterAuditPolicy has its own. */
 const HEAD_FIELDS: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
 
-/** Returns a ClusterAuditPolicy as an object. */
 export function buildPolicyManifest(metadata: ManifestName, policy: object | null): object {
   return { apiVersion: K0RDENT_API_VERSION, kind: 'ClusterAuditPolicy', metadata, spec: { policy } };
 }
 
 /**
- * Returns a ClusterAuditPolicy around the lines of a policy, so that comments, order and quoting stay. The result is right only for
- * YAML in block style: the caller must read it again.
- * @param locate finds the policy in `text`
+ * Wraps a policy's original lines in a ClusterAuditPolicy, preserving comments, order and quoting. This only works for block-style YAML, so
+ * the caller must verify the result by parsing it.
  */
 export function wrapInManifest(text: string, locate: Locate, metadata: ManifestName): string {
   const heading: string[] = [];
@@ -58,7 +56,7 @@ export function wrapInManifest(text: string, locate: Locate, metadata: ManifestN
     .join('');
 }
 
-/** An editor would check the manifest against the schema of a policy file. */
+/** Updates the schema comment. Otherwise an editor would validate the manifest against the policy file schema. */
 function withManifestSchema(comment: string): string {
   return comment.replace(
     'audit.k8s.io/policy_v1.json',
@@ -66,7 +64,7 @@ function withManifestSchema(comment: string): string {
   );
 }
 
-/** Returns the lines of the block that holds the rules, without its indentation. A list of rules alone gets its key. */
+/** Returns the dedented lines of the block that contains the rules. Adds the `rules:` key to a bare list of rules. */
 function extractPolicyLines(text: string, locate: Locate): string[] {
   const lines = text.split(LINE_BREAK);
   const key = locate(['rules'], 'key') ?? { line: 1, column: 1 };
@@ -81,7 +79,7 @@ function extractPolicyLines(text: string, locate: Locate): string[] {
   const first = lines.slice(0, start - 1).findLastIndex(isOutside) + 1;
   const after = lines.findIndex((line, index) => index >= start && isOutside(line));
   const block = lines.slice(first, after < 0 ? undefined : after);
-  // Comments further left at the end are about the next field of the object around the policy.
+  // Trailing comments with less indentation belong to the next field of the enclosing object.
   const last = block.findLastIndex((line) => line.trim() !== '' && measureIndent(line) >= indent);
   const own = block
     .slice(0, last + 1)

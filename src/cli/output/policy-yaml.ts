@@ -1,22 +1,19 @@
-import { isMap, isScalar, isSeq, visit, type YAMLMap, type YAMLSeq } from 'yaml';
+import { isMap, isScalar, isSeq, visit, type YAMLSeq } from 'yaml';
 import type { CommentedRule } from '../../analysis/presets/preset.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { createDocument, stringifyYaml } from './yaml.ts';
 
-/** Longer lists have one entry a line. */
+/** Lists longer than this are written with one item per line. */
 const MAX_FLOW_LENGTH = 70;
 
 export interface Comments {
-  /** Stands above all. */
+  /** The comment at the top of the document. */
   heading: string;
-  /** One for each rule. */
+  /** One comment per rule. */
   comments: readonly Pick<CommentedRule, 'why'>[];
 }
 
-/**
- * Returns rules as YAML with their comments.
- * @param rulesAt the path of the rules in `content`
- */
+/** Serializes `content` as YAML with a comment above each rule. `rulesAt` is the path to the rules. */
 export function toCommentedYaml(
   content: object,
   rulesAt: readonly string[],
@@ -34,7 +31,7 @@ export function toCommentedYaml(
   return stringifyYaml(document, { flowCollectionPadding: false });
 }
 
-/** Writes the core group out, since readers look for it. */
+/** Spells out the core group as `group: ""`, because readers expect to see it. */
 export function withExplicitCoreGroup({ rules = [], ...policy }: AuditPolicy): AuditPolicy {
   return {
     ...policy,
@@ -50,9 +47,8 @@ export function withExplicitCoreGroup({ rules = [], ...policy }: AuditPolicy): A
 function addRuleComments(rules: YAMLSeq, comments: Comments['comments']): void {
   for (const [i, item] of rules.items.entries()) {
     if (!isMap(item)) continue;
-    const map: YAMLMap = item;
-    map.commentBefore = formatComment(comments[i]?.why ?? '');
-    map.spaceBefore = i > 0;
+    item.commentBefore = formatComment(comments[i]?.why ?? '');
+    item.spaceBefore = i > 0;
   }
 }
 

@@ -4,14 +4,14 @@ import { displayWidth, printable, printableLine } from './terminal.ts';
 
 /** Wide enough to recognise the line, narrow enough for a terminal. */
 const EXCERPT_COLUMNS = 100;
-/** Characters shown before the column in question, for longer lines. */
+/** In a long line, this many characters are shown before the problem's column. */
 const LEAD_CHARACTERS = 50;
 const TAB = '    ';
 const LINE_BREAK = /\r\n|\r|\n/;
-/** More problems in one file come from one mistake, or from an attacker. */
+/** More problems than this in one file indicate a repeated mistake or malicious input. */
 const MAX_SHOWN = 100;
 
-/** Formats problems for people and editors: `file:line:column: error: …`, then the source line and a caret. */
+/** Formats each problem as `file:line:column: error: …`, followed by the source line and a caret. */
 export function formatProblems(source: Input, problems: readonly Problem[]): string {
   const lines = splitLines(source);
   const shown = problems
@@ -23,7 +23,7 @@ export function formatProblems(source: Input, problems: readonly Problem[]): str
     .join('');
 }
 
-/** Formats one problem without its severity, for a message that begins with `error:`. */
+/** Formats a problem without its severity, for use in a message that already starts with `error:`. */
 export function formatUsageProblem(source: Input, problem: Problem): string {
   return formatProblem(source.name, problem, splitLines(source), '');
 }
@@ -39,14 +39,14 @@ function formatProblem(file: string, problem: Problem, lines: readonly string[],
 
 const LINES = new WeakMap<Input, readonly string[]>();
 
-/** Splits a text into lines as positions count them. Keeps them, since a file may have thousands of policies. */
+/** Splits an input into lines. The result is cached, because a file may contain thousands of policies. */
 export function splitLines(source: Input): readonly string[] {
   const lines = LINES.get(source) ?? source.text.split(LINE_BREAK);
   LINES.set(source, lines);
   return lines;
 }
 
-/** Returns `file:line:column: message`, then the source line and a caret; without a position `file: message`. */
+/** Returns `file:line:column: message` followed by the source line and a caret, or just `file: message` if there is no position. */
 export function formatWithExcerpt(
   file: string,
   position: Position | undefined,
@@ -64,9 +64,7 @@ export function formatWithExcerpt(
   ].join('\n');
 }
 
-/**
- * Returns the part of a source line around a column (from 1, in code points), and the number of terminal columns before that place.
- */
+/** Returns the part of a line around `column` (1-based, in code points), and the terminal column at which to draw the caret. */
 function cutExcerpt(line: string, column: number): { text: string; caretAt: number } {
   const characters = Array.from(line);
   const place = Math.min(column - 1, characters.length);

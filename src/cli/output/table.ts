@@ -1,30 +1,30 @@
 import { displayWidth, printableLine } from './terminal.ts';
 
-/** Rows under headers. Each column is as wide as its widest cell. */
+/** A text table in which each column is as wide as its widest cell. */
 export class Table {
   readonly #headers: readonly string[];
   readonly #gap: string;
   #widths: number[];
 
-  /** @param gap spaces between columns */
+  /** @param gap the number of spaces between columns */
   constructor(headers: readonly string[], gap = 3) {
     this.#headers = headers;
     this.#gap = ' '.repeat(gap);
     this.#widths = headers.map(displayWidth);
   }
 
-  /** Returns the whole table; rows that follow keep its widths. */
+  /** Formats the header and the rows. Rows added later reuse these column widths. */
   withHeader(rows: readonly (readonly string[])[]): string {
     this.#fit(rows);
     return this.#format([this.#headers, ...rows]);
   }
 
-  /** Returns the whole table indented by two spaces, without the last line feed. */
+  /** Formats the table with a two-space indent and no trailing newline. */
   indented(rows: readonly (readonly string[])[]): string {
     return this.withHeader(rows).trimEnd().replace(/^/gm, '  ');
   }
 
-  /** Returns more rows, to be printed below. */
+  /** Formats additional rows using the current column widths. */
   formatRows(rows: readonly (readonly string[])[]): string {
     return this.#format(rows);
   }

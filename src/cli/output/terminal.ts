@@ -2,35 +2,33 @@ import { escapeUnsafe, printable, printableLine } from '../../text/escape.ts';
 
 export { printable, printableLine };
 
-/** Escapes unsafe characters of a JSON text. They stand only in strings, so the value stays the same. */
+/** Escapes unsafe characters in JSON. They can only occur inside strings, so the parsed value is unchanged. */
 export function printableJson(json: string): string {
   return escapeUnsafe(json, (character) =>
     Array.from({ length: character.length }, (_, i) => `\\u${hex(character.charCodeAt(i), 4)}`).join(''),
   );
 }
 
-/** Returns an object as an indented JSON document. */
 export function toJson(value: object): string {
   return `${printableJson(JSON.stringify(value, null, 2))}\n`;
 }
 
-/** Escapes unsafe characters of a YAML text, in which they stand only in double quotes. */
+/** Escapes unsafe characters in YAML. They must only occur inside double-quoted strings. */
 export function printableYaml(yaml: string): string {
   return escapeUnsafe(yaml, (character) =>
     character.length > 1 ? `\\U${hex(codePoint(character), 8)}` : `\\u${hex(codePoint(character), 4)}`,
   );
 }
 
-/** A cell that says that something is broken, the mark of a failure, and the severity of a problem. */
+/** Matches table cells that indicate a failure, the failure symbol, and the `error` severity of a problem. */
 const FAILURE_WORDS =
   /(?<=^| {2})(?:False|RolloutFailed|NotConsumed|not enforced)(?= {2}|$)|✗|(?<=\d: )error(?=: )/gm;
 
-/** Colours words that report a failure. The text must be printable already, since escaping would show the colour codes. */
+/** Colours words that indicate a failure. Escape the text first, because escaping afterwards would break the colour codes. */
 export function colorize(text: string): string {
   return text.replaceAll(FAILURE_WORDS, '\u{1b}[31m$&\u{1b}[39m');
 }
 
-/** Whether a text has no unsafe characters. */
 export function isPrintable(text: string): boolean {
   return printable(text) === text;
 }
@@ -39,7 +37,7 @@ const NO_WIDTH = /^[\p{Mn}\p{Me}]$/u;
 const DOUBLE_WIDTH =
   /^[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Emoji_Presentation}\u3000-\u303e\uff01-\uff60\uffe0-\uffe6]$/u;
 
-/** Estimates the terminal columns of a printable text: East Asian characters and emoji take two. */
+/** Estimates the width of printable text in terminal columns. East Asian characters and emoji are two columns wide. */
 export function displayWidth(text: string): number {
   return Array.from(text).reduce(
     (sum, character) => sum + (NO_WIDTH.test(character) ? 0 : DOUBLE_WIDTH.test(character) ? 2 : 1),
@@ -55,7 +53,7 @@ function hex(number: number, digits: number): string {
   return number.toString(16).padStart(digits, '0');
 }
 
-/* Marks before lines, as flux prints them: success, failure, information. */
+/* The symbols that the flux CLI uses for success, failure and information. */
 export const TICK = '✔';
 export const CROSS = '✗';
 export const MARKER = '►';

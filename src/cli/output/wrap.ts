@@ -1,15 +1,12 @@
 import { displayWidth, printableLine } from './terminal.ts';
 
-/** Lines are no longer than this, unless the name of a cluster or a command is. */
+/** The maximum line width. Only a long cluster name or command can exceed it. */
 export const MAX_COLUMNS = 80;
 
-/** A command in a message. People copy it, so it is neither shortened nor wrapped. */
+/** Matches a quoted command in a message. Users copy these commands, so they are never truncated or wrapped. */
 const COMMAND = /("kubectl [^"]*")/;
 
-/**
- * Breaks a text between words, or between parts that stay together.
- * @param indent begins all lines but the first
- */
+/** Wraps a string at spaces, or a list between its items. Continuation lines start with `indent`. */
 export function wrap(text: string | readonly string[], indent = ''): string {
   const lines: string[] = [];
   for (const part of typeof text === 'string' ? splitWords(text) : text.map(printableLine)) {
@@ -22,7 +19,7 @@ export function wrap(text: string | readonly string[], indent = ''): string {
   return lines.map((line) => `${line}\n`).join('');
 }
 
-/** Splits a text at its spaces, except for those within a command. */
+/** Splits text at spaces, except inside a quoted command. */
 function splitWords(text: string): string[] {
   return printableLine(text)
     .split(COMMAND)

@@ -1,20 +1,16 @@
 import { Document, visit, type ToStringOptions } from 'yaml';
 import { isPrintable, printableYaml } from './terminal.ts';
 
-/** Returns objects as YAML documents. */
 export function toYaml(objects: readonly object[]): string {
   return objects.map((object) => stringifyYaml(createDocument(object))).join('---\n');
 }
 
-/** kubectl reads YAML 1.1, in which a hash such as 0b110101 is a number without its quotes. */
+/** kubectl parses YAML 1.1, where an unquoted hash such as 0b110101 would be read as a number. */
 export function createDocument(object: object): Document {
   return new Document(object, { version: '1.1' });
 }
 
-/**
- * Strings with control characters are quoted and escaped: their values stay complete, and a terminal does not interpret
- * them.
- */
+/** Quotes and escapes strings that contain control characters, so that values are preserved but a terminal does not interpret them. */
 export function stringifyYaml(document: Document, options: ToStringOptions = {}): string {
   visit(document, {
     Scalar(_, scalar) {

@@ -12,10 +12,7 @@ const CHECK = 'backup';
 const LABEL = `${K0RDENT_GROUP}/component`;
 const MAX_NAMES = 5;
 
-/**
- * Warns about policies that KCM's ManagementBackup would omit. Reports nothing without KCM.
- * @param namespaces to check; all if empty
- */
+/** Warns about policies that KCM's ManagementBackup would omit. An empty `namespaces` list means all namespaces. */
 export async function checkBackup(
   client: KubeClient,
   namespaces: readonly string[],
@@ -43,8 +40,6 @@ export async function checkBackup(
     ];
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
-    return [
-      unchecked(CHECK, `backup: not checked, because you have no permission. ${error.message}`, 'aside'),
-    ];
+    return [unchecked(CHECK, 'backup', error.message)];
   }
 }

@@ -11,9 +11,9 @@ const CHECK = 'default-policy';
 const MAX_PARALLEL_READS = 10;
 
 /**
- * Names the namespaces that lack the policy of the chart value `defaultPolicy`. Reports nothing if that value is not set.
- * A missing policy is only a warning: Helm runs this check when it has just installed the CRD, so no policy can exist yet.
- * @param namespaces to check; if empty, those that have clusters
+ * Reports namespaces that are missing the policy set in the chart value `defaultPolicy`. A missing policy is only a warning, because Helm
+ * runs this check right after installing the CRD, before any policy can exist.
+ * @param namespaces the namespaces to check; if empty, every namespace that has clusters
  */
 export async function checkDefaultPolicy(
   client: KubeClient,
@@ -37,8 +37,7 @@ export async function checkDefaultPolicy(
     return [evaluate(name, checked.length, missing.sort())];
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
-    const message = `default policy: not checked, because you have no permission. ${error.message}`;
-    return [unchecked(CHECK, message, 'aside')];
+    return [unchecked(CHECK, 'default policy', error.message)];
   }
 }
 

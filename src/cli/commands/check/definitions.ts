@@ -9,12 +9,12 @@ import { findDefinition, isServed, POLICIES_HINT } from '../../fleet/read-fleet.
 import { failed, info, ok, type Finding } from './finding.ts';
 import { checkAccess } from './permissions.ts';
 
-/** The facts about definitions that other checks need. */
+/** Information about the installed CRDs that other checks depend on. */
 export interface Definitions {
   findings: Finding[];
   /** KCM 1.10 or newer is installed. */
   kcmPresent: boolean;
-  /** KCM of any version is installed. */
+  /** Some version of KCM is installed. */
   hasManagements: boolean;
   referenceIsPruned: boolean;
   hasPolicies: boolean;
@@ -25,16 +25,13 @@ export interface Definitions {
 interface Definition {
   finding?: Finding;
   isServed: boolean;
-  /** Absent when the definition could not be read. */
+  /** Undefined if the CRD could not be read. */
   keepsAuditPolicy?: boolean;
-  /** It is KCM's ClusterAuditPolicy. */
+  /** True for KCM's ClusterAuditPolicy CRD, whose spec is immutable. */
   isSpecImmutable?: boolean;
 }
 
-/**
- * Checks whether the kinds are defined and served, and reports their owners.
- * @param acceptsOldKcm reports KCM older than 1.10, but does not fail
- */
+/** Checks that the CRDs are installed and served. With `acceptsOldKcm`, KCM older than 1.10 is reported but does not fail. */
 export async function checkDefinitions(client: KubeClient, acceptsOldKcm = false): Promise<Definitions> {
   const check = (kind: kinds.Resource, missing: IfMissing) => checkDefinition(client, kind, missing);
   const [policies, deployments, helmReleases, reports, managements] = await Promise.all([
@@ -111,7 +108,7 @@ async function checkDefinition(
       isServed: true,
       finding: {
         ...ok(check, `CRD ${name}: served (you have no permission to see its owner)`),
-        // For the other kinds only the owner is unknown.
+        // Only the ClusterDeployment schema needs checking. For other kinds, an unreadable CRD just hides the owner.
         ...(kind === kinds.CLUSTER_DEPLOYMENTS ? { unseen: 'aside' as const } : {}),
       },
     };
@@ -146,7 +143,7 @@ function findCrdProblem(raw: unknown, { version }: kinds.Resource, served: boole
   return served ? undefined : `does not serve version ${version}`;
 }
 
-/** Names the project of a definition, which its schema shows. */
+/** Infers from a CRD's schema whether it comes from KCM or from this project. */
 function describeSchema(raw: unknown, kind: kinds.Resource): string | undefined {
   const version = getList(raw, 'spec', 'versions').find((entry) => getString(entry, 'name') === kind.version);
   const spec = at(version, 'schema', 'openAPIV3Schema', 'properties', 'spec');
@@ -163,7 +160,7 @@ function describeSchema(raw: unknown, kind: kinds.Resource): string | undefined 
   return preservesUnknown(spec) ? "this project's schema for fleets without KCM" : "KCM's schema";
 }
 
-/** Names the tool that installed a definition, by its labels, annotations or managed fields. */
+/** Identifies the tool that installed a CRD from its labels, annotations or managed fields. */
 function describeOwner(raw: unknown): string {
   const helm = getAnnotation(raw, 'meta.helm.sh/release-name');
   if (helm !== undefined) {
@@ -185,14 +182,14 @@ function describeOwner(raw: unknown): string {
 
 const CHECK = 'kcm';
 
-/** These versions lack a permission, and stop at the first policy that is cleared. */
+/** These KCM versions are not allowed to delete ConfigMaps, so they get stuck when a cluster's policy is cleared. */
 const CLEAR_BUG_VERSIONS = /^v?1\.11\.[0-4]$/;
-/** The ServiceAccount of KCM's default installation. */
+/** The ServiceAccount used by a default KCM installation. */
 const KCM_ACCOUNT = { namespace: 'kcm-system', name: 'kcm-controller-manager' };
 const CLEAR_BUG_ADVICE =
   'Without that permission, KCM cannot clear a policy, and then applies no further change of that cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations"';
 
-/** Reports KCM's version: the Management names a Release, which has the version. */
+/** Reports the KCM version, which is read from the Release that the Management object references. */
 export async function checkKcm(client: KubeClient, { hasManagements }: Definitions): Promise<Finding> {
   if (!hasManagements) return info(CHECK, 'KCM: not installed, so the operator writes all policies');
   try {

@@ -1,13 +1,13 @@
 import { CROSS, MARKER, printableLine, TICK } from '../../output/terminal.ts';
 
-/** The result of one check; the shape of `-o json`. */
+/** The result of one check, as printed by `-o json`. */
 export interface Finding {
-  /** A stable name: `crd/clusterdeployments.k0rdent.mirantis.com`, `webhook`, `rbac`. */
+  /** A stable identifier, such as `crd/clusterdeployments.k0rdent.mirantis.com`, `webhook` or `rbac`. */
   check: string;
-  /** `info`: optional parts that are missing, and checks that the user has no permission for. */
+  /** `info` is used for missing optional components and for checks that the user is not allowed to run. */
   status: 'ok' | 'failed' | 'info';
   message: string;
-  /** The user has no permission for this check. With `aside` the other checks are sufficient. */
+  /** Set if the user is not allowed to run the check. `aside` means that the overall result can still be trusted. */
   unseen?: 'matters' | 'aside';
 }
 
@@ -29,6 +29,15 @@ export function info(check: string, message: string): Finding {
   return { check, status: 'info', message };
 }
 
-export function unchecked(check: string, message: string, impact: NonNullable<Finding['unseen']>): Finding {
-  return { check, status: 'info', message, unseen: impact };
+/** Reports a check that was skipped because the user is not allowed to run it. */
+export function unchecked(
+  check: string,
+  subject: string,
+  why: string,
+  impact: Finding['unseen'] = 'aside',
+): Finding {
+  return {
+    ...info(check, `${subject}: not checked, because you have no permission. ${why}`),
+    unseen: impact,
+  };
 }

@@ -9,9 +9,8 @@ import { readMinimums } from '../../../operator/webhook/minimum.ts';
 import { info, ok, unchecked, type Finding } from './finding.ts';
 
 /**
- * Checks whether the webhook can use the minimum, if there is one. A problem is only a warning, because a failed check would
- * stop an upgrade of the chart.
- * @param namespace of the operator
+ * Checks that the webhook can use the minimum in the operator's namespace. Problems are only warnings, because a failed check would block a
+ * chart upgrade.
  */
 export async function checkMinimum(client: KubeClient, namespace: string): Promise<Finding[]> {
   try {
@@ -27,8 +26,6 @@ export async function checkMinimum(client: KubeClient, namespace: string): Promi
   } catch (error) {
     if (isKubeError(error, 'NotFound')) return [];
     if (!isKubeError(error, 'Forbidden')) throw error;
-    return [
-      unchecked('minimum', `minimum: not checked, because you have no permission. ${error.message}`, 'aside'),
-    ];
+    return [unchecked('minimum', 'minimum', error.message)];
   }
 }

@@ -13,13 +13,11 @@ import { failed, ok, unchecked, type Finding } from './finding.ts';
 
 const CHECK = 'rbac';
 
-/** A ServiceAccount. */
 export interface Account {
   namespace: string;
   name: string;
 }
 
-/** One verb on one resource, as an access review has it. */
 interface ResourceAttributes {
   group: string;
   resource: string;
@@ -32,14 +30,13 @@ interface ResourceAttributes {
 export interface PermissionsOptions {
   /** The operator's ServiceAccount. */
   account: Account;
-  /** The ServiceAccount that runs this command, if any: it may always ask for its own permissions. */
+  /** The ServiceAccount running this command, if any. A ServiceAccount can always review its own permissions. */
   self: Account | undefined;
   operator: OperatorLocation;
-  /** The namespaces that the operator works in; all when empty. */
+  /** The namespaces that the operator watches. An empty list means all namespaces. */
   namespaces: readonly string[];
 }
 
-/** Checks the permissions of the operator's ServiceAccount. */
 export async function checkPermissions(client: KubeClient, options: PermissionsOptions): Promise<Finding> {
   const { account, self } = options;
   const isSelf = self?.namespace === account.namespace && self.name === account.name;
@@ -74,11 +71,7 @@ export async function checkPermissions(client: KubeClient, options: PermissionsO
     return failed(CHECK, `${title}: is missing ${missing.join(', ')}`);
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
-    return unchecked(
-      CHECK,
-      `${title}: not checked, because you have no permission. ${error.message}`,
-      'matters',
-    );
+    return unchecked(CHECK, title, error.message, 'matters');
   }
 }
 
@@ -110,7 +103,7 @@ function expandPermission({ kind: { group, plural }, subresource, verbs }: Permi
   }));
 }
 
-/** Returns the ServiceAccount that runs this command; undefined for a person, or if the server does not answer. */
+/** Returns the ServiceAccount running this command. Undefined for other users, or if SelfSubjectReview is unavailable. */
 export async function findOwnAccount(client: KubeClient): Promise<Account | undefined> {
   const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview' };
   const path = '/apis/authentication.k8s.io/v1/selfsubjectreviews';
@@ -125,7 +118,7 @@ export async function findOwnAccount(client: KubeClient): Promise<Account | unde
   }
 }
 
-/** @param account undefined for the own user */
+/** Submits an access review for `account`, or for the current user if `account` is undefined. */
 export async function checkAccess(
   client: KubeClient,
   attributes: ResourceAttributes,
@@ -155,16 +148,13 @@ function describePermission({ verb, resource, subresource, name, namespace }: Re
   return `${verb} ${target}${which}${where}`;
 }
 
-/** A permission that the operator needs, as RBAC has it. */
 export interface Permission {
   kind: kinds.Resource;
   subresource?: string;
   verbs: readonly string[];
 }
 
-/**
- * The permissions that the operator needs in each namespace where it works. A test compares them, and those below, with `config/rbac`.
- */
+/** Permissions needed in every watched namespace. A test checks all the permission lists in this file against `config/rbac`. */
 export const WORK_PERMISSIONS: readonly Permission[] = [
   { kind: kinds.CLUSTER_AUDIT_POLICIES, verbs: ['get', 'list', 'watch'] },
   { kind: kinds.CLUSTER_DEPLOYMENTS, verbs: ['get', 'list', 'watch'] },
@@ -181,14 +171,14 @@ export const WORK_PERMISSIONS: readonly Permission[] = [
   { kind: kinds.EVENTS, verbs: ['create', 'patch'] },
 ];
 
-/** The permissions on certain CustomResourceDefinitions, which show the schema of a kind, and whether KCM is installed. */
+/** The operator watches a few CRDs to learn their schemas and to detect whether KCM is installed. */
 export const DEFINITION_PERMISSIONS = {
   kind: kinds.CUSTOM_RESOURCE_DEFINITIONS,
   names: WATCHED_CRDS.map(kinds.crdName),
   verbs: ['list', 'watch'],
 } satisfies Permission & { names: string[] };
 
-/** The permissions in the operator's own namespace, on the Lease that names the leader. Only `create` is for any name. */
+/** Permissions on the leader election Lease in the operator's namespace. Only `create` is not restricted to the Lease's name. */
 export const LEASE_PERMISSION: Permission = {
   kind: kinds.LEASES,
   verbs: ['get', 'watch', 'update', 'create'],

@@ -5,12 +5,13 @@ import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import { addConnectionOptions, type ConnectionOptions } from '../../fleet/session.ts';
 import {
   addAssumedVersionOption,
+  createOutputOption,
   type AssumedVersionOption,
   collect,
   createVersionOption,
   parseNamespace,
 } from '../../input/options.ts';
-import { type CheckedPolicy, readPolicies } from '../../input/policies.ts';
+import { type CheckedPolicy, readSinglePolicy } from '../../input/policies.ts';
 import { resolveRunningPolicy } from '../../input/running-policy.ts';
 import { EXIT, UsageError, type ExitCode, type Finish, type Io } from '../../io.ts';
 import { formatProblems } from '../../output/problems.ts';
@@ -35,26 +36,25 @@ Examples:
   $ ${name} diff -f policy.yaml -n fleet baseline
 
 Lists the rules that were added, removed, moved or changed, and the requests
-that are recorded differently. Leaks come first: requests whose secrets or
-tokens are written to the log from now on. Changes without an effect are
-ignored, such as the order within a list, or level Request for a read. The old
-policy may have errors, if kube-apiserver starts with it. With -f it compares
-the policies and ClusterDeployments in files with those of the management
-cluster. If spec.auditPolicy changes, it compares the old policy with the new
-one. It names the clusters that would start a rollout, and those that could lose
-etcd's quorum. The command writes nothing.
+that are recorded differently. Leaks are listed first: these are requests whose
+secrets or tokens would now be written to the log. Changes that have no effect
+are ignored, such as reordering a list or using level Request for a read. The
+old policy may be invalid, as long as kube-apiserver would start with it.
+With -f, compares the policies and ClusterDeployments in the files with those in
+the management cluster. If spec.auditPolicy changes, the old and new policies
+are compared. The output lists the clusters that would start a rollout and those
+that could lose etcd quorum. The command is read-only.
 Exit code: 0 the policies are equivalent, 1 they differ, or with -f a cluster
-would start a rollout or the API server would reject an edit, 2 wrong usage, a
-refused new policy, or the management cluster is not readable. With --fail-on
-leak, only a leak gives 1.`;
+would start a rollout or the API server would reject an edit, 2 usage error, an
+invalid new policy, or the management cluster cannot be read. With --fail-on
+leak, the exit code is 1 only for a leak.`;
 
-/** `diff`: shows the effect of an edited policy on requests and clusters. */
 export function addDiff(program: Command, io: Io, finish: Finish): void {
   addAssumedVersionOption(
     addConnectionOptions(
       program
         .command('diff')
-        .description('Compare two policies, or the policies in files with those of the fleet.')
+        .description('Compare two policies, or compare policy files with the fleet.')
         .argument(
           '[files...]',
           'the old and the new file (one can be - for standard input); with -f: names of policies',
@@ -64,27 +64,24 @@ export function addDiff(program: Command, io: Io, finish: Finish): void {
           'compare this file, folder or - with the management cluster; can be repeated',
           collect,
         )
-        .addOption(
-          new Option(
-            '-n, --namespace <name>',
-            'read the policies of this namespace (default: the namespace of the context)',
-          ).argParser(parseNamespace),
+        .option(
+          '-n, --namespace <name>',
+          'compare policies in this namespace (default: the namespace of the context)',
+          parseNamespace,
         )
-        .option('--all', 'read the policies of all namespaces'),
+        .option('--all', 'compare policies in all namespaces'),
     ),
   )
     .addOption(
       new Option(
         '--fail-on <change>',
-        'exit with 1 for this: any difference, or only a leak of secrets or tokens',
+        'exit with 1 on any difference, or only on a leak of secrets or tokens',
       )
         .choices(['difference', 'leak'])
         .default('difference'),
     )
     .addOption(createVersionOption('check the two files for this version'))
-    .addOption(
-      new Option('-o, --output <format>', 'print in this format').choices(['text', 'json']).default('text'),
-    )
+    .addOption(createOutputOption())
     .addHelpText('after', help(io.programName))
     .action(async (args: string[], options: Options) => {
       finish(
@@ -106,7 +103,7 @@ async function diffFiles(paths: readonly string[], options: Options, io: Io): Pr
   return compared.diff.isSame ? EXIT.ok : EXIT.problems;
 }
 
-/** @throws UsageError if no leak was found, but one may be among the requests that were not compared */
+/** @throws UsageError if no leak was found but some requests could not be compared, so a leak cannot be ruled out */
 function checkLeaks(compared: readonly RequestChanges[]): ExitCode {
   if (compared.some(({ changes }) => changes.some(isLeak))) return EXIT.problems;
   if (compared.every(({ undecided }) => undecided.length === 0)) return EXIT.ok;
@@ -134,21 +131,9 @@ async function readPolicyPair(
   if (before === '-' && after === '-')
     throw new UsageError('both policies are -. Specify a file for one of them.');
   return [
-    await readSinglePolicy(before, kubernetesVersion, io),
-    await readSinglePolicy(after, kubernetesVersion, io),
+    await readSinglePolicy([before], kubernetesVersion, io),
+    await readSinglePolicy([after], kubernetesVersion, io),
   ];
-}
-
-async function readSinglePolicy(
-  path: string,
-  version: KubernetesVersion | undefined,
-  io: Io,
-): Promise<CheckedPolicy> {
-  const [policy, ...more] = await readPolicies([path], version, io);
-  if (policy === undefined || more.length > 0) {
-    throw new UsageError(`${path}: has ${more.length + 1} policies. Specify a file with one policy.`);
-  }
-  return policy;
 }
 
 async function diffAgainstFleet(names: readonly string[], options: Options, io: Io): Promise<ExitCode> {
@@ -156,11 +141,8 @@ async function diffAgainstFleet(names: readonly string[], options: Options, io: 
   if (kubernetesVersion !== undefined)
     throw new UsageError('-f uses the version of each cluster. Remove --kubernetes-version.');
   const diff = await diffFleet({ ...options, filename, names }, io);
-  if (diff.invalid.length > 0)
-    return reportInvalid(
-      diff.invalid.map(({ checked }) => checked),
-      io,
-    );
+  const invalid = diff.invalid.map(({ checked }) => checked);
+  if (invalid.length > 0) return reportInvalid(invalid, io);
   io.out(options.output === 'json' ? toJson(fleetDiffToJson(diff)) : formatFleetDiff(diff));
   if (options.failOn === 'leak')
     return checkLeaks([...diff.policies, ...diff.references].map(({ requests }) => requests));

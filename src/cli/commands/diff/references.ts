@@ -15,20 +15,20 @@ import {
   type PolicySide,
 } from './comparison.ts';
 
-/** The clusters of one namespace whose `spec.auditPolicy` changes in the same way. */
+/** A group of clusters in one namespace that have the same change to `spec.auditPolicy`. */
 export interface ReferenceChange {
   namespace: string;
   clusters: readonly string[];
   from: Reference | undefined;
   to: Reference | undefined;
-  /** Absent unless both references lead to a valid policy. */
+  /** Undefined unless both references resolve to a valid policy. */
   compared: PolicyComparison | undefined;
   after: PolicySide | undefined;
-  /** Without a valid old policy, every recorded request counts as gained. */
+  /** If there is no valid old policy, every recorded request counts as newly recorded. */
   requests: RequestChanges;
 }
 
-/** Compares the old and the new policy of changed references, once for each pair. */
+/** Compares the old and new policies of changed references. Each distinct pair is compared only once. */
 export function compareReferences(changes: readonly ChangedReference[]): ReferenceChange[] {
   const groups = Map.groupBy(changes, ({ namespace, from, to }) =>
     JSON.stringify([namespace, from?.name, to?.name]),
@@ -56,14 +56,16 @@ function readSide(namespace: string, reference: Reference | undefined): PolicySi
   };
 }
 
-/** `-o json` names all. */
 const MAX_NAMED = 10;
+
+export function formatNames(names: readonly string[]): string {
+  return names.slice(0, MAX_NAMED).join(', ') + (names.length > MAX_NAMED ? ' …' : '');
+}
 
 export function formatReferenceChange(change: ReferenceChange): string {
   const { namespace, clusters, from, to, compared, after, requests } = change;
-  const named = clusters.slice(0, MAX_NAMED).join(', ') + (clusters.length > MAX_NAMED ? ' …' : '');
   const lines = [
-    `spec.auditPolicy ${from?.name ?? '(none)'} → ${to?.name ?? '(none)'} in ${count(clusters.length, 'cluster')} of ${namespace}: ${named}`,
+    `spec.auditPolicy ${from?.name ?? '(none)'} → ${to?.name ?? '(none)'} in ${count(clusters.length, 'cluster')} of ${namespace}: ${formatNames(clusters)}`,
     ...[from, to].flatMap(explainNotCompared),
     ...(to === undefined ? ['no request is recorded any more'] : []),
     ...(compared === undefined && after ? formatLeaks(NO_RULES, after, requests) : []),

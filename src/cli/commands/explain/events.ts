@@ -3,13 +3,13 @@ import { STAGES } from '../../../policy/types.ts';
 import { formatList } from '../../../text/format.ts';
 import { findPolicyMismatch, type ExplainedRequest } from './text.ts';
 
-/** The answer for one request, and notes about its events if it has several. */
+/** The explanation of one request, with notes if the request produced several events. */
 interface RequestSummary {
   shown: ExplainedRequest;
   notes: readonly string[];
 }
 
-/** Joins the events that the stages of one request wrote. A client can choose its auditID, so the requests must be equal, too. */
+/** Groups events that belong to the same request. A client can set its own auditID, so the request attributes must match too. */
 export function groupByRequest(explained: readonly ExplainedRequest[]): RequestSummary[] {
   return [...Map.groupBy(explained, ({ policy }) => policy).values()]
     .flatMap((samePolicy) => [
@@ -30,7 +30,7 @@ export function groupByRequest(explained: readonly ExplainedRequest[]): RequestS
     });
 }
 
-/** ResponseStarted gets no such advice: it is the only stage of a failed login. */
+/** Never suggest omitting ResponseStarted, because it is the only stage recorded for a failed login. */
 function suggestOmitStages({ policy: { accepted, running }, explanation }: ExplainedRequest): string[] {
   if (!explanation.stages.includes('RequestReceived')) return [];
   const omitted = [...((accepted?.policy ?? running)?.omitStages ?? []), 'RequestReceived'];

@@ -1,8 +1,8 @@
-import { Option, type Command } from 'commander';
+import type { Command } from 'commander';
 import { explain } from '../../../analysis/explain.ts';
 import type { RequestSpec } from '../../../analysis/request-parsing/request-spec.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
-import { collect, createVersionOption } from '../../input/options.ts';
+import { collect, createOutputOption, createVersionOption } from '../../input/options.ts';
 import { readPolicies } from '../../input/policies.ts';
 import {
   withUsageErrors,
@@ -45,16 +45,15 @@ Examples:
   $ ${name} explain -f a.yaml --user system:anonymous --url /livez
   $ tail -1 audit.log | ${name} explain -f policy.yaml --event -
 
-The command never runs kubectl and sends nothing. Some kubectl commands send
-several requests, and each gets an answer. Write resources as for kubectl:
-deploy, pods/exec, ingresses.networking.k8s.io. Audit rules see the user who
-logs in, not the one of kubectl --as. The user is automatically in the groups
-that kube-apiserver adds, such as system:authenticated. Add the groups of a
-certificate yourself: for a kubelet, --group system:nodes.
-An invalid policy gets an answer, too, if kube-apiserver starts with it.
-Exit code: 0 success, 1 a policy is invalid, 2 wrong usage or unusable input.`;
+The command never runs kubectl or sends a request. If a kubectl command sends
+several requests, each is explained. Write resources as you would for kubectl:
+deploy, pods/exec, ingresses.networking.k8s.io. Audit rules match the
+authenticated user, not the user impersonated with kubectl --as. Groups that
+kube-apiserver adds, such as system:authenticated, are added automatically. Pass
+a certificate's groups yourself, for example --group system:nodes for a kubelet.
+An invalid policy is still explained if kube-apiserver would start with it.
+Exit code: 0 success, 1 a policy is invalid, 2 usage error or unusable input.`;
 
-/** `explain`: shows which rule decides about a request, and why the others do not. */
 export function addExplain(program: Command, io: Io, finish: Finish): void {
   program.hook('preSubcommand', (_, subcommand) => {
     if (subcommand.name() === 'explain') checkCommandLine(io.programName, program.args);
@@ -63,14 +62,14 @@ export function addExplain(program: Command, io: Io, finish: Finish): void {
   const given = new Set<string>();
   for (const option of ['user', 'no-user']) command.on(`option:${option}`, () => given.add(option));
   command
-    .description('Show which rule of a policy decides about a request.')
+    .description('Show which rule of a policy matches a request.')
     .argument('[kubectl...]', 'explain this kubectl command line, after --')
     .requiredOption(
       '-f, --filename <path>',
       'read policies from this file, folder or - (required); can be repeated',
       collect,
     )
-    .option('--user <name>', 'assume this user (default: a user that no rule names)')
+    .option('--user <name>', 'assume this user (default: a user that no rule lists)')
     .option('--no-user', 'assume a failed login (401), which has no user')
     .option('--group <name>', 'add the user to this group; can be repeated', collect)
     .option(
@@ -80,16 +79,14 @@ export function addExplain(program: Command, io: Io, finish: Finish): void {
     .option('--resource <resource>', 'assume a request for this resource, such as pods or pods/exec')
     .option('--subresource <name>', 'assume this subresource, such as exec, log or status')
     .option('-n, --namespace <name>', 'assume this namespace (default: cluster scope)')
-    .option('--name <name>', 'assume an object of this name')
+    .option('--name <name>', 'assume this object name')
     .option('--api-group <group>', 'assume this API group (default: the group of the resource)')
     .option('--api-version <version>', 'assume this API version; no rule depends on it')
     .option('--url <url>', 'assume a request for this URL, such as /healthz')
-    .option('--event <file>', 'explain the audit events (JSON) of this file, or - for standard input')
+    .option('--event <file>', 'explain the audit events (JSON) in this file, or - for standard input')
     .option('-v, --verbose', 'also show why each other rule does not match')
     .addOption(createVersionOption('check the policy for this version'))
-    .addOption(
-      new Option('-o, --output <format>', 'print in this format').choices(['text', 'json']).default('text'),
-    )
+    .addOption(createOutputOption())
     .addHelpText('after', help(io.programName))
     .action(async (line: string[], options: Options) => {
       if (given.size > 1)
@@ -127,14 +124,14 @@ const SPEC_OPTIONS = [
   'url',
 ] as const satisfies (keyof Options)[];
 
-/** Returns the requests to explain: of audit events, of a kubectl command line, or of options. */
+/** Returns the requests to explain, which come from audit events, a kubectl command line or flags. */
 function readRequests(
   line: readonly string[],
   options: Options,
   io: Io,
 ): RequestInputs | Promise<RequestInputs> {
   const { event, user, group, apiGroup } = options;
-  /** These can stand beside a kubectl command. */
+  /** These flags can be combined with a kubectl command. */
   const common: RequestSpec = {
     ...(user === false ? { noUser: true } : user === undefined ? {} : { user }),
     ...(group === undefined ? {} : { groups: group }),
@@ -184,10 +181,9 @@ function formatExplanations(
 const MAX_LENGTH = 300;
 
 /**
- * Rejects a command line without `-f`, and a kubectl command with options but without `--`, whose options would be parsed as ours.
- * @param program its name on the command line
- * @param words the command line from the subcommand on. Commander has removed a `--` that no option precedes.
- * @throws UsageError with the corrected line
+ * Rejects a command line that has no `-f`, or that has kubectl flags without a preceding `--`, since they would be parsed as ours.
+ * @param words the arguments, starting with the subcommand. Commander strips a `--` that is not preceded by an option.
+ * @throws UsageError showing the corrected command line
  */
 function checkCommandLine(program: string, [command = '', ...words]: readonly string[]): void {
   if (words.includes('--help') || words.includes('-h')) return;
@@ -215,7 +211,7 @@ function isKubectl(word: string): boolean {
   return word === 'kubectl' || word.endsWith('/kubectl');
 }
 
-/** Whether the next word is the value of an option. Only FLAGS have none. */
+/** Whether a word is an option that takes a value. Every option does, except those in FLAGS. */
 function takesValue(before: string | undefined): boolean {
   return before?.startsWith('-') === true && !before.includes('=') && !FLAGS.includes(before);
 }

@@ -7,14 +7,13 @@ import type { RequestInput } from '../../input/request-input.ts';
 import { Table } from '../../output/table.ts';
 import { printableLine } from '../../output/terminal.ts';
 
-/** A request, and the decision of a policy about it. */
 export interface ExplainedRequest {
   policy: CheckedPolicy;
   input: RequestInput;
   explanation: Explanation;
 }
 
-/** Returns the request and the decision. With `isVerbose`, a main request also gets the reason of each rule. */
+/** Formats a request and the policy's decision. With `isVerbose`, main requests also show why each rule does or does not match. */
 export function formatExplanation(
   { policy, input, explanation }: ExplainedRequest,
   notes: readonly string[],
@@ -27,11 +26,7 @@ export function formatExplanation(
     String(rule + 1),
     level,
     verdict,
-    mismatch === undefined
-      ? verdict === 'late'
-        ? `matches, but rule ${decision.rule + 1} comes first`
-        : ''
-      : mismatch.text,
+    mismatch?.text ?? (verdict === 'late' ? `matches, but rule ${decision.rule + 1} comes first` : ''),
   ]);
   return [
     `${printableLine(describeRequest(input.request))}${when}\n`,
@@ -49,10 +44,7 @@ export function formatExplanation(
   ].join('');
 }
 
-/**
- * Returns the level or the stage of an audit event if the policy would not have written it so. Undefined if it would, if the event
- * does not tell, and for other requests.
- */
+/** Returns the level or stage of a recorded event if the policy could not have produced that event. */
 export function findPolicyMismatch({
   input: { recorded },
   explanation: { decision },
@@ -63,7 +55,7 @@ export function findPolicyMismatch({
   return decision.omitStages.includes(stage) ? `stage ${stage}` : undefined;
 }
 
-/** `Metadata by rule 3 (line 12), recorded at ResponseComplete (or Panic)` */
+/** Formats a decision, for example `Metadata by rule 3 (line 12), recorded at ResponseComplete (or Panic)`. */
 export function formatDecision(policy: CheckedPolicy, explanation: Explanation): string {
   const { decision, stages } = explanation;
   const { level, rule } = decision;
@@ -74,7 +66,6 @@ export function formatDecision(policy: CheckedPolicy, explanation: Explanation):
   return `${by}, recorded at ${formatStages(stages)}${level === 'Metadata' ? '' : describeBodies(explanation)}`;
 }
 
-/** Only for levels with bodies. */
 function describeBodies({ decision, whyNoBody }: Explanation): string {
   if (whyNoBody !== undefined) return `, without a body: ${whyNoBody}`;
   return decision.omitManagedFields ? ', without managed fields' : '';
@@ -85,7 +76,7 @@ function formatStages(stages: readonly string[]): string {
   return stages.join(', ').replace('ResponseComplete, Panic', 'ResponseComplete (or Panic)');
 }
 
-/** Rules count from 1; `rule` is null when none matches. */
+/** In the JSON output, rules are numbered from 1, and `rule` is null if no rule matches. */
 export function explanationToJson({ policy, input, explanation }: ExplainedRequest): object {
   const { decision, stages, rules, whyNoBody } = explanation;
   return {

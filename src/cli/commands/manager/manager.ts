@@ -7,14 +7,12 @@ const help = (name: string) => `
 Example:
   $ ${name} manager --kubeconfig ~/.kube/config --dry-run
 
-Every option is also an environment variable: --dry-run is
-AUDIT_POLICY_DRY_RUN=true. The option overrides the variable; an empty option or
-variable counts as not set. The log goes to standard output, one JSON object a
-line.
-Exit code: 0 stopped by SIGINT or SIGTERM, 2 wrong usage or unusable kubeconfig,
+Every option has an environment variable, such as AUDIT_POLICY_DRY_RUN=true for
+--dry-run. The option overrides the variable. Empty options and variables are
+ignored. Logs are written to standard output as one JSON object per line.
+Exit code: 0 stopped by SIGINT or SIGTERM, 2 usage error or unusable kubeconfig,
 70 a bug in the program.`;
 
-/** `manager`: runs the controllers against a management cluster until it is stopped. */
 export function addManager(program: Command, io: Io, finish: Finish): void {
   addManagerOptions(
     program.command('manager').description('Run the controllers against a management cluster.'),
@@ -22,7 +20,7 @@ export function addManager(program: Command, io: Io, finish: Finish): void {
     .addHelpText('after', help(io.programName))
     .hook('preAction', (_, command) => readEnvironment(command, io.env))
     .action(async (options: ManagerOptions) => {
-      // Loaded late: this is most of the program, and its help needs none of it.
+      // Import lazily, because this module pulls in most of the program and `--help` does not need it.
       const { manage } = await import('./manage.ts');
       await manage(options, io);
       finish(EXIT.ok);
@@ -30,9 +28,9 @@ export function addManager(program: Command, io: Io, finish: Finish): void {
 }
 
 /**
- * Fills in the options that were not given on the command line. An empty variable counts as not set, since charts write the
- * default that way. (Commander reads the environment, too, but takes any value of a switch for true.)
- * @throws UsageError naming the variable
+ * Reads options from environment variables unless they were given as flags. Empty variables are ignored, because charts use them for
+ * defaults. Commander's own support is not used, since it treats any value of a boolean option as true.
+ * @throws UsageError if a variable has an invalid value
  */
 export function readEnvironment(command: Command, env: Io['env']): void {
   for (const option of command.options) {

@@ -17,25 +17,27 @@ import type { Action, Observed } from '../../../operator/plan/types.ts';
 import { describeActions } from '../../../operator/plan/status/cluster-state.ts';
 import type { Fleet } from '../../fleet/read-fleet.ts';
 
-/** The result for one cluster. */
 export interface Outcome {
   isReleased: boolean;
-  /** It failed, and the next clusters may fail, too. */
+  /** The release failed in a way that could affect the remaining clusters too. */
   isFatal: boolean;
   message: string;
 }
 
 export interface ReleaseOptions {
   fleet: Fleet;
-  /** The limit for each cluster. */
+  /** The timeout for each cluster. */
   timeoutMs: number;
   pollMs: number;
-  /** Called at each step. */
   onProgress: (key: string, text: string) => void;
   signal: AbortSignal;
 }
 
-/** Removes the operator's values from clusters and, after the rollout by Flux, the ConfigMap. */
+/**
+ * Removes the policy from clusters. Each iteration refreshes a cluster and asks `planRelease` for the next step: `write` sends the actions
+ * and plans again, `wait` polls until the timeout, and `done`, `left` and `failed` end the loop. The reference in the HelmRelease values is
+ * removed first. The ConfigMap is deleted only after Flux has rolled out that change.
+ */
 export class Releaser {
   readonly #options: ReleaseOptions;
   readonly #applier: Applier;
@@ -48,7 +50,7 @@ export class Releaser {
     this.#timers = new RolloutTimers({ cache, clock: session.clock, settings: SETTINGS });
   }
 
-  /** Continues until the cluster is released or cannot be. Skips steps of earlier runs. */
+  /** Runs until the cluster is released or cannot make progress. Steps completed by an earlier run are skipped. */
   async release(key: string): Promise<Outcome> {
     try {
       return await this.#runSteps(key);
@@ -76,7 +78,7 @@ export class Releaser {
       if (step.type === 'failed') return fatal(step.why);
       if (step.type === 'write') {
         const removes = step.actions.some(removesReference);
-        // Each repetition would roll the control plane again.
+        // Do not remove the reference twice, because every removal triggers another control-plane rollout.
         if (removes && isRemoved)
           return fatal('another writer has restored audit.policyRef in the HelmRelease values');
         const sent = await this.#send(step.actions, observed.deployment);
@@ -92,7 +94,6 @@ export class Releaser {
     }
   }
 
-  /** Reads one cluster again from the API server. */
   async #refresh(key: string): Promise<ClusterDeployment | undefined> {
     const { fleet, signal } = this.#options;
     const { cache, session } = fleet;
@@ -106,7 +107,7 @@ export class Releaser {
     return now;
   }
 
-  /** Sends writes up to the first that fails. After a conflict the cluster is planned again. */
+  /** Sends the writes in order and stops at the first failure. After a conflict, the caller plans again. */
   async #send(
     actions: readonly Action[],
     deployment: ClusterDeployment,
@@ -127,7 +128,7 @@ export class Releaser {
     return { isComplete: true };
   }
 
-  /** Removes the outdated condition. Without the permission to do so, the release is complete all the same. */
+  /** Removes the stale condition. This is best effort: the release succeeds even if the user cannot update the status. */
   async #finish(observed: Observed, note = 'released'): Promise<Outcome> {
     const { fleet, signal } = this.#options;
     const { client, clock } = fleet.session;
@@ -159,31 +160,28 @@ function fatal(message: string): Outcome {
   return { isReleased: false, isFatal: true, message };
 }
 
-/** The next step of a release. */
 export type Step =
   | { type: 'write'; actions: readonly Action[] }
-  /** Flux or the API server has not finished. */
+  /** Flux or the API server has not finished yet. */
   | { type: 'wait'; why: string }
-  /** Nothing of the operator's is left. */
+  /** Everything that the operator wrote has been removed. */
   | { type: 'done'; note?: string }
-  /** The release cannot continue. */
+  /** The cluster cannot be released and is left as it is. */
   | { type: 'left'; why: string }
-  /** The rollout by Flux has failed. */
+  /** The Flux rollout has failed. */
   | { type: 'failed'; why: string };
 
-/** Deletes ConfigMaps at once, since the user waits. One that Flux still uses is never deleted. */
+/** Delete ConfigMaps without a retention period, because the user is waiting. A ConfigMap that is still in use is never deleted. */
 const SETTINGS = { ...DEFAULT_SETTINGS, configMapRetentionMs: 0 };
 
-/** The conditions that end by themselves, and what the command says while it waits. */
+/** The progress message for each transient condition reason. */
 const WAIT_MESSAGES: Partial<Record<Reason, string>> = {
   RollInProgress: 'an earlier rollout has not finished',
   HelmReleasePending: 'Flux has not tried the current values',
   RollingOut: 'the removal has not reached all control-plane nodes',
 };
 
-/**
- * Returns the next step of a release. Plans as if the cluster's reference had been cleared, by the operator's own rules. Pure.
- */
+/** Returns the next step of a release by running the operator's planner as if `spec.auditPolicy` had been cleared. */
 export function planRelease(observed: Observed): Step {
   if (observed.deployment.deleting) return { type: 'done', note: 'the ClusterDeployment is being deleted' };
   if (isObserver(observed)) return planKcmRelease(observed);
@@ -193,7 +191,7 @@ export function planRelease(observed: Observed): Step {
   const cleared = withoutReference(observed);
   const { configMap, helmRelease } = cleared;
   const { actions: planned, condition } = planCluster(cleared, SETTINGS);
-  // Phases and halts are the operator's to record: it measures the deadlines.
+  // Only the operator records phases and halts, because it tracks the deadlines.
   const actions = planned.filter((action) => !isRecordWrite(action));
   if (actions.length > 0) return { type: 'write', actions };
   if (typeof condition !== 'string' && !(condition.reason === 'RolloutFailed' && helmRelease?.failure)) {
@@ -231,7 +229,7 @@ export function planRelease(observed: Observed): Step {
   return { type: 'wait', why: 'Flux is rolling out the change' };
 }
 
-/** KCM would restore the values, so only KCM can remove the policy of its clusters. */
+/** KCM would restore the Helm values, so only KCM can remove the policy from a cluster that it manages. */
 function planKcmRelease({ deployment: { auditPolicy }, helmRelease }: Observed): Step {
   if (auditPolicy !== undefined)
     return {

@@ -1,4 +1,4 @@
-import { Option, type Command } from 'commander';
+import type { Command } from 'commander';
 import { CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
 import { ANNOTATION_DEFAULT, configMapName } from '../../../api/names.ts';
 import type { Observed } from '../../../operator/plan/types.ts';
@@ -20,7 +20,7 @@ import {
   type ScopeOptions,
   type Session,
 } from '../../fleet/session.ts';
-import { parseCount, parseDuration } from '../../input/options.ts';
+import { createDurationOption, parseCount } from '../../input/options.ts';
 import { EXIT, UsageError, type ExitCode, type Finish, type Io } from '../../io.ts';
 import { CROSS, MARKER, printableLine, TICK } from '../../output/terminal.ts';
 import { confirm, formatKey, describeOrphans, formatPreview, requireStoppedOperator } from './preflight.ts';
@@ -42,22 +42,21 @@ Examples:
       --replicas=0
   $ ${name} release --all -A
 
-Removes audit.policyRef from the HelmRelease values and, once that rollout has
-ended, deletes the ConfigMap. The API servers then have no audit policy and stop
-auditing. Stop the operator first, because it would restore the policies. The
-command refuses to begin while one runs, unless the clusters are paused or name
-no policy. After a failed rollout it begins no other cluster. You can stop the
-command and run it again. It changes no cluster that KCM manages: clear
-spec.auditPolicy there instead.
+Removes audit.policyRef from the HelmRelease values, waits for the rollout, and
+deletes the ConfigMap. The API servers then have no audit policy and stop
+auditing. Stop the operator first, or it will restore the policies. The command
+does not start while an operator is running, unless the clusters are paused or
+reference no policy. After a failed rollout, no further clusters are started.
+It is safe to interrupt the command and run it again. Clusters managed by KCM
+are not changed; clear their spec.auditPolicy instead.
 With the chart value defaultPolicy or requirePolicy, a cluster must opt out
 before you can clear its spec.auditPolicy. Annotate it with
 ${ANNOTATION_DEFAULT}=false.
-Exit code: 0 all clusters are released, 1 some are not, 2 wrong usage, refused,
-or the management cluster is not readable.`;
+Exit code: 0 all clusters are released, 1 some are not, 2 usage error, a failed
+precondition, or the management cluster cannot be read.`;
 
 const POLL_MS = 1000;
 
-/** `release`: removes the operator's objects and values from clusters, in the safe order. */
 export function addRelease(program: Command, io: Io, finish: Finish): void {
   addOperatorOptions(
     addScopeOptions(
@@ -67,21 +66,24 @@ export function addRelease(program: Command, io: Io, finish: Finish): void {
           'Remove the audit policies from clusters. This starts a rollout of their control planes.',
         )
         .argument('[clusters...]', 'release these clusters')
-        .option('--all', 'release all clusters of the namespace, or of all namespaces with -A')
+        .option('--all', 'release all clusters in the namespace, or in all namespaces with -A')
         .option('--dry-run', 'only print the changes')
         .option('-y, --yes', 'do not ask for confirmation'),
     )
       .addOption(
-        new Option('--timeout <duration>', 'wait at most this long for the rollout of each cluster')
-          .argParser(parseDuration)
-          .default(30 * 60_000, '30m'),
+        createDurationOption(
+          '--timeout <duration>',
+          'wait at most this long for the rollout of each cluster',
+          '30m',
+        ),
       )
-      .addOption(
-        new Option('--max-concurrent-changes <count>', 'change at most this many clusters at a time')
-          .argParser(parseCount(1))
-          .default(10),
+      .option(
+        '--max-concurrent-changes <count>',
+        'change at most this many clusters at a time',
+        parseCount(1),
+        10,
       )
-      .option('--operator-stopped', 'assume that no operator runs, if you have no permission to check'),
+      .option('--operator-stopped', 'assume that no operator is running if you are not allowed to check'),
   )
     .addHelpText('after', help(io.programName))
     .action(async (names: string[], options: Options) => {
@@ -102,7 +104,7 @@ async function release(
   const namespace = resolveNamespace(options, session);
   const fleet = await readFleet(session, { namespace });
   requireKind(fleet, CLUSTER_DEPLOYMENTS, CLUSTERS_HINT);
-  // Skipped with -l: the labels of a deleted ClusterDeployment are unknown.
+  // Skip orphans when a selector is given, because the labels of a deleted ClusterDeployment are unknown.
   if (options.selector === undefined) for (const line of describeOrphans(fleet.cache, names)) io.out(line);
   const all = fleet.cache.deployments.list();
   const hint = await suggestOtherNamespaces(session, CLUSTER_DEPLOYMENTS, { ...options, namespace }, all);
@@ -144,7 +146,7 @@ function isDone(observed: Observed): boolean {
   return planRelease(observed).type === 'done';
 }
 
-/** Clusters that an earlier run has begun come first: they still change. */
+/** Sorts partially released clusters first, because their rollouts are already in progress. */
 function byStartedFirst(a: Observed, b: Observed): number {
   const isUntouched = ({ deployment, helmRelease }: Observed) =>
     helmRelease?.policyRef?.name === configMapName(deployment.name) ? 1 : 0;

@@ -21,7 +21,7 @@ import { count, formatList, formatNumber } from '../../../text/format.ts';
 import { Table } from '../../output/table.ts';
 import { printableLine } from '../../output/terminal.ts';
 
-/** Describes what a policy saves, then what an investigation would miss, then all else. */
+/** Describes a policy's savings, the security-relevant events that it drops, and any other changes. */
 export function formatPolicyComparison(
   comparison: Comparison,
   policies: readonly PolicyResult[],
@@ -29,20 +29,20 @@ export function formatPolicyComparison(
 ): string {
   const before = policies[comparison.from];
   if (before === undefined) return '';
-  const saving = describeSaving(comparison, policies, namesOf(policies));
+  const saving = describeSaving(comparison, policies, listTitles(policies));
   return `${[saving.before + saving.amount + saving.after, ...formatLosses(comparison, before, maxRows)].join('\n')}\n`;
 }
 
-/** Describes what a policy saves of the log as it is, and what it loses. */
+/** Describes a policy's savings and losses relative to the recorded log. */
 export function formatLogComparison(comparison: Comparison, policy: PolicyResult, maxRows: number): string {
-  const { before, amount, after } = describeLogSaving(comparison, policy, namesOf([policy]).join());
+  const { before, amount, after } = describeLogSaving(comparison, policy, listTitles([policy]).join());
   const { costPerDay = 0 } = comparison.saving;
   const cost = costPerDay > 0 ? formatCostSaving(comparison.saving, costPerDay) : undefined;
   const price = cost === undefined ? [] : [`  ${cost}`];
   return `${[before + amount + after, ...price, ...formatLosses(comparison, policy, maxRows)].join('\n')}\n`;
 }
 
-function namesOf(policies: readonly PolicyResult[]): string[] {
+function listTitles(policies: readonly PolicyResult[]): string[] {
   return shortenTitles(policies.map(({ title }) => printableLine(title)));
 }
 
@@ -72,7 +72,6 @@ function formatMissedTable(missed: readonly Change[], maxRows: number): string {
   return table + formatMoreRows(missed.length, maxRows);
 }
 
-/** Says how to see the rest of a table. */
 function formatMoreRows(rows: number, shown: number): string {
   return rows > shown ? `\n  and ${formatNumber(rows - shown)} more (--top ${rows} shows them)` : '';
 }
@@ -89,7 +88,7 @@ const OTHER_CHANGES = [
   ['gained', 'gained', 'recorded in addition'],
 ] as const;
 
-/** Sums up the changes that are no loss to an investigation, one line for each kind. */
+/** Summarizes the changes that are not security-relevant, with one line per kind of change. */
 function formatOtherChanges(comparison: Comparison, missed: readonly Change[]): string[] {
   return OTHER_CHANGES.flatMap(([kind, total, words]) => {
     const reported = missed.filter((change) => change.kind === kind);

@@ -12,10 +12,7 @@ import { formatBytes, count, formatList, formatNumber, formatShare } from '../..
 import { Table } from '../../output/table.ts';
 import { printableLine } from '../../output/terminal.ts';
 
-/**
- * Says how a day has changed since another log, and who has changed it.
- * @param changes the complete result of `groupChanges`
- */
+/** Describes how the daily volume has changed since an earlier log, and which accounts caused the change. */
 export function formatGrowth(growth: Growth, changes: readonly GrowthRow[][], maxRows: number): string {
   const { since, before, after } = growth;
   const { who, what, kinds } = createActivityLabels({ activities: changes.flat() });
@@ -49,7 +46,7 @@ function formatChange(rates: Rates): string {
   return `${computeByteChange(rates) < 0 ? '-' : '+'}${formatBytes(Math.abs(computeByteChange(rates)))}`;
 }
 
-/** Returns `× 3.2` from twice as much on, otherwise `+12 %`. */
+/** Formats growth as a factor (`× 3.2`) if the volume has at least doubled, and as a percentage (`+12 %`) otherwise. */
 function formatFactor(rates: Rates): string {
   const [before, after] = [rates.before.bytes, rates.after.bytes];
   if (before === 0) return 'new';

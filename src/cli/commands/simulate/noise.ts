@@ -43,13 +43,10 @@ import {
 import { Table } from '../../output/table.ts';
 import { printableLine } from '../../output/terminal.ts';
 
-/** Narrow, so that long names fit on a terminal. */
+/** Keep the column gap narrow so that long names fit in a terminal. */
 const GAP = 2;
 
-/**
- * Returns who makes the log, or the output of a policy, and by which rules.
- * @param top rows of the table
- */
+/** Shows which accounts and rules produce the most volume, either in the log itself or under `policy`. */
 export function formatVolumeTables(log: LogSummary, top: number, policy?: PolicyResult): string {
   const names = createActivityLabels(log);
   const { activities } = policy ?? log;
@@ -73,7 +70,7 @@ interface NoiseOptions {
   hasRules: boolean;
 }
 
-/** The largest groups, then what an investigation asks for of the others, then the sum of the rest. It adds up to the whole. */
+/** Lists the largest groups, then the remaining security-relevant groups, then a total for the rest. The rows add up to 100 %. */
 function formatNoiseTable(all: readonly Activity[], { whole, top, names, hasRules }: NoiseOptions): string {
   const row = ({ activities, written }: ActivityGroup, name: string, hasRule = true): string[] => {
     const perDay = activities.reduce((sum, one) => sum + (one.perDay?.events ?? 0), 0);
@@ -91,7 +88,7 @@ function formatNoiseTable(all: readonly Activity[], { whole, top, names, hasRule
     row(group, describeActivities(names, group.activities) + describeMajority(group));
   const topRow = (one: TopRow<Activity>): string[] => {
     if (one.account === undefined) return groupRow(toActivityGroup(one.items));
-    // A merged row must not hide what the sections below would show.
+    // A merged row must not hide security-relevant activity that the sections below would otherwise show.
     const notable = sortByRelevance(one.items).filter((activity) => rankActivity(activity) < ROUTINE_RANK);
     const actions = formatActions(notable.slice(0, Math.ceil(top / 2)), top, names);
     const name =
@@ -134,7 +131,7 @@ function formatNoiseTable(all: readonly Activity[], { whole, top, names, hasRule
   return `${table}\n  and ${formatCount(rest.length, 'more row')}, ${formatCount(events, 'event')} (--top ${rows} shows them)`;
 }
 
-/** Begins with what a person did most seldom: a secret that was read once, before pods that were listed all day. */
+/** Lists a user's rarest actions first, so that a single read of a Secret appears before pod listings that ran all day. */
 function formatActions(activities: readonly Activity[], top: number, { what }: ActivityLabels): string {
   const actions = activities
     .toSorted((a, b) => a.written.events - b.written.events)
@@ -145,7 +142,7 @@ function formatActions(activities: readonly Activity[], top: number, { what }: A
   );
 }
 
-/** Rules that have events. The notes explain the others. */
+/** Lists only the rules that matched events. The other rules are explained in the notes. */
 function formatRulesTable(policy: PolicyResult, names: ActivityLabels): string {
   const describeRule = describeRules(names, policy.activities);
   const whole = totalBytes(policy);
@@ -171,7 +168,7 @@ function formatRulesTable(policy: PolicyResult, names: ActivityLabels): string {
   return new Table(['RULE', 'LEVEL', 'EVENTS', 'BYTES', 'SHARE', 'PER DAY', 'MOSTLY'], GAP).indented(rows);
 }
 
-/** Names the None rules that have no events because the log was recorded without their requests. */
+/** Lists the None rules that match no events because their requests were already dropped when the log was recorded. */
 function describeAppliedRules(rules: readonly RuleResult[]): string[] {
   const applied = rules.filter(({ isAlreadyApplied }) => isAlreadyApplied);
   const [first] = applied;
@@ -181,7 +178,7 @@ function describeAppliedRules(rules: readonly RuleResult[]): string[] {
   return [`  ${name}: ${describeApplied(first)}`];
 }
 
-/** Reasons why rules have no events, and what is not known of the others. */
+/** Explains why some rules match no events, and what the log cannot show about the other rules. */
 function listRuleNotes(rules: readonly RuleResult[]): string[] {
   return rules
     .filter(({ rule, isDead, isAlreadyApplied }) => (rule >= 0 || !isDead) && !isAlreadyApplied)

@@ -19,10 +19,7 @@ import { printableJson, printableLine } from '../../output/terminal.ts';
 const WIDTH = 30;
 const STEP_MS = 100;
 
-/**
- * A progress bar on a terminal; prints nothing elsewhere.
- * @param total number of bytes to read; 0 when unknown
- */
+/** Shows a progress bar if standard error is a terminal. `total` is the number of bytes to read, or 0 if unknown. */
 export class Progress {
   readonly #io: Io;
   readonly #total: number;
@@ -43,7 +40,6 @@ export class Progress {
     this.#io.progress?.(`\r${formatBar(bytes, this.#total)}\x1b[K`);
   }
 
-  /** Removes the bar. */
   end(): void {
     if (this.#isShown) this.#io.progress?.('\r\x1b[K');
   }
@@ -57,7 +53,7 @@ function formatBar(bytes: number, total: number): string {
   return `[${'#'.repeat(full)}${'.'.repeat(rest)}] ${Math.floor(share * 100)} % of ${formatBytes(total)}`;
 }
 
-/** Rules count from 1; `rule` is null when none matches. */
+/** In the JSON output, rules are numbered from 1, and `rule` is null if no rule matches. */
 export function formatSimulationJson(simulation: Simulation & { growth?: Growth }): string {
   const text = JSON.stringify(
     limitSimulation(simulation),
@@ -68,12 +64,11 @@ export function formatSimulationJson(simulation: Simulation & { growth?: Growth 
   return `${printableJson(text)}\n`;
 }
 
-/** The part of a policy that a simulation needs. */
 export type SimulatedPolicy = Pick<CheckedPolicy, 'title' | 'locate'> & {
   accepted: Pick<AcceptedPolicy, 'policy'>;
 };
 
-/** Returns the HTML report, with the findings of `lint` without options. */
+/** Renders the HTML report, including the findings of `lint` with its default options. */
 export function renderHtmlReport(
   simulation: Simulation,
   policies: readonly CheckedPolicy[],
@@ -97,8 +92,8 @@ export function renderHtmlReport(
 const GB = 1e9;
 
 /**
- * Lint rule AP043, which needs a log. Without a policy, the log itself is evaluated. A policy that cannot be evaluated counts
- * as over budget.
+ * Implements lint rule AP043, which needs a log. If there is no policy, the log itself is checked. A policy whose daily volume cannot be
+ * computed counts as over budget.
  */
 export function exceedsBudget({ policies, log }: Simulation, budget: number | undefined, io: Io): boolean {
   if (budget === undefined) return false;

@@ -36,7 +36,7 @@ import type { SimulatedPolicy } from './output.ts';
 
 const NO_NOISE = 'no harmless activity makes 1 % of the output';
 
-/** Returns a whole policy against the noise of a log, as YAML. */
+/** Returns YAML for a complete policy that drops the noise in a log. */
 export function formatSuggestedPolicy(
   log: LogSummary,
   simulate: Simulate,
@@ -63,7 +63,7 @@ export function formatSuggestedPolicy(
   return toCommentedYaml(policy, ['rules'], { heading, comments }) + retained;
 }
 
-/** Routine traffic that is rare in this log stays on purpose, so the comment tells lint that. */
+/** Routine traffic that is rare in this log is deliberately still recorded, so suppress the lint finding about it. */
 function commentLastRule(policy: AuditPolicy, version?: KubernetesVersion): Pick<CommentedRule, 'why'> {
   const { why } = recordEverythingElse();
   const { findings } = lintPolicy(readPolicySpec({ policy }), {
@@ -76,7 +76,7 @@ function commentLastRule(policy: AuditPolicy, version?: KubernetesVersion): Pick
     : { why };
 }
 
-/** Returns rules that drop noise, as YAML. They are to be pasted, so that the user's file keeps its comments. */
+/** Returns YAML rules that drop noise. The user pastes them into the policy, which preserves the file's comments. */
 export function formatSuggestedRules(
   { log, policies: [given] }: Simulation,
   current: SimulatedPolicy,
@@ -92,7 +92,7 @@ export function formatSuggestedRules(
   if (tried.length === 0) return `${advice}# No ${once ? 'other ' : ''}suggestion: ${NO_NOISE}.\n${retained}`;
   const comments = commentRules(tried, given, names);
   const all = formatTotalSaving(tried, given);
-  // From the end of the file, so that its line numbers stay right while the user pastes.
+  // List insertions from the end of the file backwards, so that line numbers stay valid while the user pastes.
   const order = once
     ? '# Paste these rules before you do that, so that their line numbers stay right.\n'
     : '';
@@ -122,7 +122,7 @@ function formatTotalSaving(tried: readonly VerifiedSuggestion[], whole: PolicyRe
   return `Together, these rules save ${formatRuleSavings(saved, whole)}.\n${SUGGESTION_RISK}${dropsDenied ? '' : '\nIn this log, they drop no denied request.'}`;
 }
 
-/** Says how to record each request once. */
+/** Explains how to omit RequestReceived so that each request is recorded only once. */
 function formatOmitStagesAdvice(
   { title, locate }: SimulatedPolicy,
   { policy, rules }: LeanPolicy,
@@ -143,7 +143,7 @@ function formatOmitStagesAdvice(
   return advice.map((text) => `# ${text}\n`).join('');
 }
 
-/** Says what else the policy loses on older clusters. */
+/** Warns if the policy would also stop recording some RBAC grants on older Kubernetes versions. */
 function describeLostGrants(policy: AuditPolicy): string[] {
   const version = { major: 1, minor: 36 };
   const { findings } = lintPolicy(readPolicySpec({ policy }), { version });
@@ -151,7 +151,7 @@ function describeLostGrants(policy: AuditPolicy): string[] {
   return found === undefined ? [] : [`But ${found.message}: ${found.hint}.`];
 }
 
-/** Lists what looks like noise and is not dropped. */
+/** Lists activities that look like noise but are not dropped. */
 function formatRetainedNoise(
   result: PolicyResult,
   tried: readonly VerifiedSuggestion[],
@@ -167,7 +167,7 @@ function formatRetainedNoise(
   return lines.length === 0 ? '' : `\n# No rule drops these:\n${lines.join('')}`;
 }
 
-/** Indents a text like the rules of the file, so that all of it can be pasted. */
+/** Indents text to match the rules in the policy file, so that it can be pasted as is. */
 function indentLikeRules(text: string, { locate }: SimulatedPolicy, place: number): string {
   const { column = 0 } = locate?.(['rules', place], 'value') ?? {};
   return text.replace(/^(?=.)/gm, ' '.repeat(Math.max(0, column - '- '.length - 1)));

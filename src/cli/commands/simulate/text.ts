@@ -34,10 +34,7 @@ import { printableLine } from '../../output/terminal.ts';
 import { formatPolicyComparison, formatLogComparison } from './comparison-text.ts';
 import { formatVolumeTables } from './noise.ts';
 
-/**
- * Returns the figures for people. Those that are not exact have a sign before them, see `Precision`.
- * @param maxRows of each table
- */
+/** Formats a simulation as text. Inexact figures are prefixed with a symbol; see `Precision`. */
 export function formatSimulation(
   { log, policies, comparisons, logComparison }: Simulation,
   maxRows: number,
@@ -74,7 +71,7 @@ function formatLogSummary(log: LogSummary, hasPolicy: boolean): string {
   return `${lines.map(printableLine).join('\n  ')}\n`;
 }
 
-/** Returns how much the policy writes, what that costs, and how long it is kept. */
+/** Describes how much the policy writes, what that costs, and how long the log is retained. */
 function formatPolicyHeader(policy: PolicyResult): string[] {
   const { title, written, estimated, unknownBodies, usualBodies } = policy;
   const marks = {
@@ -93,7 +90,7 @@ function formatPolicyHeader(policy: PolicyResult): string[] {
   ];
 }
 
-/** The signs before the figures, and what they assume. */
+/** The precision symbols that prefix the figures, and a note about assumed body sizes. */
 interface PrecisionMarks {
   events: Precision;
   bytes: Precision;
@@ -126,7 +123,6 @@ function formatDailyFigures(
   return lines;
 }
 
-/** Describes the unreadable parts of the log, for standard error. */
 export function formatLogProblems({ problems }: LogSummary): string {
   if (problems.count === 0) return '';
   const first = problems.first.map((one) => `  ${formatLogProblem(one)}\n`).join('');

@@ -3,7 +3,7 @@ import type { ClusterState } from '../../../operator/plan/status/cluster-state.t
 import { orDash, type Column } from '../../fleet/printer.ts';
 import { formatState } from '../../../operator/plan/status/state-names.ts';
 
-/** Returns the columns of the table. Scripts rely on the order of those of `-o wide`, so it does not include the default ones. */
+/** Returns the table columns. `-o wide` does not extend the default columns, because scripts rely on its column order. */
 export function listColumns(isWide: boolean, now: () => number): Column<ClusterState>[] {
   const cluster: Column<ClusterState> = { header: 'CLUSTER', cell: ({ name }) => name };
   const state: Column<ClusterState> = { header: 'STATE', cell: (each) => formatState(each.state) };
@@ -34,7 +34,7 @@ export function listColumns(isWide: boolean, now: () => number): Column<ClusterS
   ];
 }
 
-/** The cell has no spaces, so that scripts can split the row. */
+/** The cell contains no spaces, so that scripts can split the row on whitespace. */
 function formatRunning({ running }: ClusterState): string {
   if (running === null) return '-';
   const { confidence, from, hash, to } = running;
@@ -53,7 +53,7 @@ function formatDelivered({ delivered, helmRelease }: ClusterState): string {
   return delivered === null ? '-' : 'no';
 }
 
-/** Returns `4d`, `3h`, `12m` or `5s`, as kubectl does. */
+/** Formats an age like kubectl does: `4d`, `3h`, `12m` or `5s`. */
 function formatAge(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1000));
   const [size, unit] = AGES.find(([each]) => seconds >= each) ?? [1, 's'];

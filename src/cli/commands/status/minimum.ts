@@ -22,19 +22,16 @@ import { printableLine, toJson } from '../../output/terminal.ts';
 import { toYaml } from '../../output/yaml.ts';
 
 export interface MinimumOptions extends ShowOptions {
-  /** True without a file. */
+  /** `true` if `--minimum` is given without a file. */
   minimum?: string | true;
   operatorNamespace?: string;
   report?: string;
 }
 
-/** Prints the table, and returns whether the clusters pass. */
+/** Prints the compliance table and returns whether the clusters pass. */
 type ShowMinimum = (fleet: Fleet, states: readonly ClusterState[], selection: Selection) => Promise<boolean>;
 
-/**
- * Reads the file of `status --minimum`, so that a mistake is reported before the fleet is read. Undefined without the option.
- * @throws UsageError
- */
+/** Reads the `--minimum` file up front, so that mistakes are reported before the fleet is read. Undefined without `--minimum`. */
 export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<ShowMinimum | undefined> {
   const { minimum: path, output, report } = options;
   if (path === undefined && report !== undefined) throw new UsageError('--report needs --minimum.');
@@ -70,12 +67,12 @@ export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<S
       );
       io.err(`report: ${printableLine(report)}\n`);
     }
-    // As in `status`, a policy that Flux has applied passes where the nodes cannot be seen.
+    // As in plain `status`, a policy that Flux has applied passes if the nodes cannot be observed.
     return summary.result === 'kept' || summary.result === 'unconfirmed';
   };
 }
 
-/** @throws UsageError if every policy would meet the minimum, or one of its requirements */
+/** @throws UsageError if the minimum is empty or has a requirement that every policy would meet */
 function requireUsable(minimums: Minimum[], source: string): Minimum[] {
   const subject = `--minimum ${printableLine(source)}`;
   if (minimums.flatMap((minimum) => evaluateRequirements(minimum, [])).length === 0)
@@ -85,7 +82,7 @@ function requireUsable(minimums: Minimum[], source: string): Minimum[] {
   return minimums;
 }
 
-/** Reads each key of the ConfigMap that the webhook enforces. @throws UsageError if it is missing, or has a key that the webhook ignores */
+/** Reads the minimums from the webhook's ConfigMap. Throws a UsageError if it is missing or has a key that the webhook ignores. */
 async function fetchMinimums({ client }: Session, namespace: string): Promise<Minimum[]> {
   const subject = `--minimum: ConfigMap ${namespace}/${MINIMUM_CONFIG_MAP}`;
   const configMap = await client.find(CONFIG_MAPS, { namespace, name: MINIMUM_CONFIG_MAP });
@@ -93,14 +90,14 @@ async function fetchMinimums({ client }: Session, namespace: string): Promise<Mi
     throw new UsageError(`${subject} not found. Specify a file, or set --operator-namespace.`);
   const { minimums, problems } = readMinimumFile(toYaml([configMap as object]));
   if (minimums.length === 0 && problems.length > 0) {
-    // The lines of the problems are those of a text that the user never sees.
+    // Omit line numbers, because they refer to generated YAML that the user never sees.
     const errors = problems.filter(({ severity }) => severity === 'error').map(formatBareProblem);
     throw new UsageError(`${subject} is invalid: ${printableLine(summarize(errors))}`);
   }
   return minimums;
 }
 
-/** Returns the clusters that only Cluster API knows, and the named ones that were not found. */
+/** Returns the Cluster API Clusters that have no ClusterDeployment, and any requested clusters that were not found. */
 function listUnmanaged(
   { cache }: Fleet,
   states: readonly ClusterState[],
@@ -121,7 +118,7 @@ function listUnmanaged(
   ].map((cluster) => ({ ...cluster, evidence: 'unknown', since: null, revisions: [] }));
 }
 
-/** Says which clusters were read, so that a part is not taken for the fleet. */
+/** Describes which clusters were read, so that a partial result is not mistaken for the whole fleet. */
 function describeScope({ unreadable }: Fleet, { namespace, selector, names }: Selection): string {
   const limits = [
     namespace !== undefined && `namespace ${namespace}`,

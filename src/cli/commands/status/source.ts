@@ -18,21 +18,18 @@ const REPORTS_ONLY =
 export interface SourceOptions {
   selection: Selection;
   settings: PlanSettings;
-  /** Adds the HelmReleases that belong to no ClusterDeployment. */
+  /** Whether to include HelmReleases that have no ClusterDeployment. */
   hasStrays: boolean;
-  /** Applied to every state that is read. */
+  /** A transformation applied to each cluster state after it is read. */
   adjust: (state: ClusterState) => ClusterState;
 }
 
-/** The clusters of `status`. Without a fleet, they come from the reports. */
+/** Supplies the clusters for `status`. If `fleet` is undefined, they come from ClusterAuditReports. */
 export interface StatusSource extends Source<ClusterState> {
   fleet?: Fleet;
 }
 
-/**
- * Reads the fleet, and tells the user which permissions limit the result.
- * @throws UsageError if the user may not read the fleet
- */
+/** Reads the fleet and warns if missing permissions limit the result. Throws a UsageError if the fleet cannot be read. */
 export async function openFleet(
   session: Session,
   { adjust, hasStrays, selection, settings }: SourceOptions,
@@ -49,7 +46,7 @@ export async function openFleet(
   return { ...createFleetSource(fleet, read), fleet };
 }
 
-/** Like `openFleet`, but beside KCM a user who may not read the fleet gets the reports. */
+/** Like `openFleet`, but falls back to ClusterAuditReports if KCM is installed and the user cannot read the fleet. */
 export async function openFleetOrReports(
   session: Session,
   options: SourceOptions,

@@ -33,24 +33,24 @@ Columns:
                HASH(unconfirmed)  Flux has applied it; the nodes are not visible
                unknown            not visible, or the policy is not read
   DESIRED      the revision of the policy that the cluster references
-  AGE          time since the HelmRelease values got their revision; beside KCM,
-               since the last step of its rollout
+  AGE          time since the revision was written to the HelmRelease values;
+               with KCM, time since the last rollout step
 With -o wide:
-  DELIVERED    the ConfigMap and the HelmRelease values have the policy; "other"
-               if they have another revision
+  DELIVERED    the ConfigMap and the HelmRelease values contain the policy;
+               "other" if they contain a different revision
   CONSUMED     the control plane reads that revision
   ROLLED OUT   all control-plane nodes use it
   SINCE        the same as AGE
-If neither you nor the operator can see the nodes, ask the API servers: run
-verify. The operator need not run, unless you may only read its reports.
+If neither you nor the operator can see the nodes, run verify to query the API
+servers. The operator only has to be running if you can only read its reports.
 For the fields of -o json and -o yaml, run "${name} docs cli".
 Exit code: 0 every cluster has the policy that it references, 1 a policy is not
-in place, a removal has not finished, a name was not found, or there is no
-cluster, 2 wrong usage, or the management cluster is not readable.
---minimum checks the policy that a cluster runs: during a rollout, the old and
-the new one. "not verified" means that Flux has applied a policy that meets the
-minimum, but the nodes are not visible. The exit code is 1 for FAIL and UNKNOWN.
-Without a file, put cluster names before --minimum.`;
+in place, a removal has not finished, a name was not found, or there are no
+clusters, 2 usage error, or the management cluster cannot be read.
+--minimum checks the policy that each cluster is running, or both policies
+during a rollout. "not verified" means that Flux has applied a compliant policy
+but the nodes are not visible. The exit code is 1 for FAIL and UNKNOWN. If you
+omit the file, put cluster names before --minimum.`;
 
 const HALTS_UNREADABLE =
   'note: you have no permission to read ControllerRevisions. A halt is shown only if a cluster waits for it.\n';
@@ -59,19 +59,17 @@ interface StatusOptions extends MinimumOptions {
   requirePolicy?: boolean;
 }
 
-/** `status`: shows the delivery of the policies to the fleet. */
 export function addStatus(program: Command, io: Io, finish: Finish): void {
   addShowOptions(
     program
       .command('status')
-      .description('Show which clusters have their policy, how far the others are, and what holds them up.')
+      .description('Show the rollout progress of each cluster and what is blocking it.')
       .argument('[clusters...]', 'show only these, as trees'),
   )
-    .addOption(
-      new Option(
-        '--timeout <duration>',
-        'with --watch: stop when every cluster has its policy, or after this time',
-      ).argParser(parseDuration),
+    .option(
+      '--timeout <duration>',
+      'with --watch: stop when every cluster has its policy, or after this time',
+      parseDuration,
     )
     .option('--require-policy', 'fail if a cluster references no policy')
     .addOption(
@@ -81,7 +79,7 @@ export function addStatus(program: Command, io: Io, finish: Finish): void {
       ).conflicts(['watch', 'headers']),
     )
     .addOption(createOperatorNamespaceOption('with --minimum: read the ConfigMap'))
-    .option('--report <file>', 'with --minimum: write an HTML page, too')
+    .option('--report <file>', 'with --minimum: also write an HTML report')
     .addHelpText('after', help(io.programName))
     .action(async (names: string[], options: StatusOptions) => {
       if (options.timeout !== undefined && options.watch !== true)
@@ -99,7 +97,7 @@ async function runStatus(names: readonly string[], options: StatusOptions, io: I
     const sourceOptions: SourceOptions = {
       selection,
       settings: buildForecastSettings(options),
-      // A HelmRelease is not a ClusterDeployment, which is what `-o name` prints.
+      // `-o name` prints ClusterDeployment names, so leave out HelmReleases that have no ClusterDeployment.
       hasStrays: options.output !== 'name',
       adjust: (state) => (options.requirePolicy && state.policy === null ? { ...state, ok: false } : state),
     };
@@ -132,7 +130,7 @@ function isComplete(names: readonly string[], items: readonly ClusterState[]): b
   return items.length > 0 && listMissingNames(names, items).length === 0 && items.every(({ ok }) => ok);
 }
 
-/** Prints the clusters as an overview, as trees, or in the format of `-o` and `--watch`. Returns their last states. */
+/** Prints the clusters as an overview, as trees, or as requested by `-o` and `--watch`. Returns their final states. */
 async function showClusters(
   source: StatusSource,
   names: readonly string[],
@@ -173,7 +171,7 @@ async function showClusters(
   return all;
 }
 
-/** Returns all halts, or with a selection of clusters only the halts of their policies. Null if they cannot be read. */
+/** Returns the halts, limited to the policies of the selected clusters if there is a selection. Null if halts cannot be read. */
 async function selectHalts(
   fleet: Fleet | undefined,
   clusters: readonly ClusterState[],
@@ -194,7 +192,7 @@ function formatHeading(
   return text === '' ? '' : `${text}\n`;
 }
 
-/** Returns the text below a table that has ended. */
+/** Returns the notes and summary that follow a finished table. */
 function formatFooter(
   items: readonly ClusterState[],
   names: readonly string[],

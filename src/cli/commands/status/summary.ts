@@ -2,25 +2,18 @@ import { count } from '../../../text/format.ts';
 import type { ClusterState } from '../../../operator/plan/status/cluster-state.ts';
 import { formatState } from '../../../operator/plan/status/state-names.ts';
 import { wrap } from '../../output/wrap.ts';
+import { countLabels } from '../../output/counts.ts';
 
 export interface Summary {
   clusters: number;
   inPlace: number;
-  /** The numbers of all others, by state. */
+  /** The number of clusters in each state other than InPlace. */
   others: Readonly<Record<string, number>>;
 }
 
 export function summarize(items: readonly ClusterState[]): Summary {
-  const others = new Map<string, number>();
-  for (const { state } of items) {
-    if (state !== 'InPlace') others.set(state, (others.get(state) ?? 0) + 1);
-  }
-  const sorted = [...others].sort(([a], [b]) => (a < b ? -1 : 1));
-  return {
-    clusters: items.length,
-    inPlace: items.filter(({ state }) => state === 'InPlace').length,
-    others: Object.fromEntries(sorted),
-  };
+  const { InPlace: inPlace = 0, ...others } = countLabels(items.map(({ state }) => state).sort());
+  return { clusters: items.length, inPlace, others };
 }
 
 export function formatSummary({ clusters, inPlace, others }: Summary): string {

@@ -11,7 +11,7 @@ import { Table } from '../../output/table.ts';
 import { CROSS, MARKER, printableLine, TICK } from '../../output/terminal.ts';
 import { wrap } from '../../output/wrap.ts';
 
-/** Nothing has gone wrong in these states: the cluster is changing, or waits for its turn, for another controller or on request. */
+/** These states are not failures: the cluster is rolling out, queued, waiting for another controller, or deliberately paused. */
 const IN_PROGRESS: ReadonlySet<string> = new Set([
   ...([
     'ChangeHeld',
@@ -34,7 +34,7 @@ const IN_PROGRESS: ReadonlySet<string> = new Set([
 ]);
 
 interface Step {
-  /** Undefined when it is unknown, or in progress. */
+  /** Undefined if the step is in progress or its result is unknown. */
   isOk: boolean | undefined;
   text: string;
 }
@@ -52,7 +52,7 @@ const MODES: Readonly<Record<Mode, string>> = {
   impossible: 'cannot reference a policy',
 };
 
-/** Returns one cluster as a tree: the hash at each step of the delivery, then the reason why it is not complete. */
+/** Formats a cluster as a tree that shows the hash at each delivery step, followed by the reason if delivery is incomplete. */
 export function formatTree(cluster: ClusterState): string {
   const { changes, namespace, name, mode, ok, state, message, kubernetesVersion } = cluster;
   const steps = listSteps(cluster);
@@ -80,7 +80,7 @@ const CHANGES: Readonly<Record<Phase, string>> = {
   stuck: 'not finished by its deadline',
 };
 
-/** Answers which policy ran when. */
+/** Shows which revision the cluster ran at what time. */
 function formatHistory({ changes }: ClusterState): string {
   if (changes.length === 0) return '';
   const rows = changes.map(({ hash, since, state }, index) => {
@@ -112,7 +112,7 @@ function listSteps(cluster: ClusterState): Step[] {
   const { name, policy, configMap, consumed, helmRelease, ok } = cluster;
   const desired = policy?.hash ?? null;
   const isDesired = (hash: string | null | undefined) => desired !== null && hash === desired;
-  // A ConfigMap that the operator deletes later is not wrong.
+  // A ConfigMap that is only awaiting deletion by the operator is not a failure.
   const isCleared = configMap === null || (ok ? undefined : false);
   const rollOut = helmRelease?.rollOut ?? null;
   const describeHash = (hash: string | null | undefined) =>

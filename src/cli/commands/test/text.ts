@@ -7,15 +7,13 @@ import { findRuleLine, type CheckedPolicy } from '../../input/policies.ts';
 import { formatDecision } from '../explain/text.ts';
 import type { Input } from '../../input/files.ts';
 
-/** A test, and the policy's decision about each of its requests. */
 export interface TestResult {
   test: PolicyTestCase;
   results: readonly ExpectationResult[];
-  /** The reasons why it fails; empty when it passes. */
+  /** Failure messages. Empty if the test passed. */
   failures: readonly string[];
 }
 
-/** A test file with its results. */
 export interface TestFileResult {
   source: Input;
   name: string;
@@ -36,15 +34,15 @@ function formatFileResult(file: TestFileResult): string {
   return `${source.name}: ${policy.title}\n${problems}${file.tests.map((test) => formatTestResult(file, test)).join('')}`;
 }
 
-function formatTestResult(file: TestFileResult, ran: TestResult): string {
-  const name = printableLine(ran.test.name);
-  if (ran.failures.length === 0) return `  ok      ${name}\n`;
-  return `  FAILED  ${name}\n${formatFailures(file, ran)
+function formatTestResult(file: TestFileResult, result: TestResult): string {
+  const name = printableLine(result.test.name);
+  if (result.failures.length === 0) return `  ok      ${name}\n`;
+  return `  FAILED  ${name}\n${formatFailures(file, result)
     .map((line) => `          ${line}\n`)
     .join('')}`;
 }
 
-/** Returns the request, the expectation, the decision, and the place of the test. */
+/** Describes each failure with the test's location, the request, the expectation and the actual decision. */
 function formatFailures(
   { source, policy }: TestFileResult,
   { test, results, failures }: TestResult,
@@ -60,19 +58,19 @@ function formatFailures(
     ]);
 }
 
-/** Rules count from 1; `rule` is null when none matches. */
+/** In the JSON output, rules are numbered from 1, and `rule` is null if no rule matches. */
 export function testsToJson(files: readonly TestFileResult[]): object {
   const tests = files.flatMap((file) => file.tests);
   const failed = tests.filter(({ failures }) => failures.length > 0).length;
   return {
     passed: tests.length - failed,
     failed,
-    files: files.map(({ source, name, policy, tests: ran }) => ({
+    files: files.map(({ source, name, policy, tests }) => ({
       file: source.name,
       name,
       policy: policy.source.name,
       problems: policy.problems,
-      tests: ran.map(({ test, results, failures }) => ({
+      tests: tests.map(({ test, results, failures }) => ({
         name: test.name,
         line: test.line,
         ok: failures.length === 0,
@@ -90,18 +88,18 @@ export function testsToJson(files: readonly TestFileResult[]): object {
   };
 }
 
-/** `policy.yaml:12` */
+/** Returns the location of a rule, such as `policy.yaml:12`. */
 function locateRule(policy: CheckedPolicy, rule: number): string {
   const line = findRuleLine(policy, rule);
   return line === undefined ? policy.source.name : `${policy.source.name}:${line}`;
 }
 
-/** Returns JUnit's XML, as CI systems read it: one suite for each file. */
+/** Formats the results as JUnit XML, with one test suite per file. */
 export function formatJunit(files: readonly TestFileResult[]): string {
   const tests = files.flatMap((file) => file.tests);
   const suites = files.map((file) => {
     const { source, name } = file;
-    const cases = file.tests.map((ran) => formatJunitCase(file, ran)).join('');
+    const cases = file.tests.map((result) => formatJunitCase(file, result)).join('');
     return `  <testsuite${formatAttributes({ name: name || source.name, file: source.name, ...countResults(file.tests) })}>\n${cases}  </testsuite>\n`;
   });
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites${formatAttributes({ name: 'audit-policy', ...countResults(tests) })}>\n${suites.join('')}</testsuites>\n`;
@@ -112,12 +110,12 @@ function countResults(tests: readonly TestResult[]): Record<string, string> {
   return { tests: String(tests.length), failures: String(failures), errors: '0', skipped: '0' };
 }
 
-function formatJunitCase(file: TestFileResult, ran: TestResult): string {
-  const { test, failures } = ran;
+function formatJunitCase(file: TestFileResult, result: TestResult): string {
+  const { test, failures } = result;
   const head = `    <testcase${formatAttributes({ name: test.name, classname: file.name || file.source.name, file: file.source.name, line: String(test.line) })}`;
   const [first] = failures;
   if (first === undefined) return `${head}/>\n`;
-  const body = escapeXml(formatFailures(file, ran).join('\n'));
+  const body = escapeXml(formatFailures(file, result).join('\n'));
   return `${head}>\n      <failure${formatAttributes({ message: first, type: 'expectation' })}>${body}</failure>\n    </testcase>\n`;
 }
 
@@ -135,7 +133,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
   "'": '&apos;',
 };
 
-/** Escapes a text. Characters that XML does not allow at all (most control characters, U+FFFE, U+FFFF) become U+FFFD. */
+/** Escapes text for XML. Characters that XML forbids (most control characters, U+FFFE and U+FFFF) are replaced with U+FFFD. */
 function escapeXml(text: string): string {
   return text
     .replace(/[&<>"']/g, (character) => ENTITIES[character] ?? character)

@@ -8,26 +8,26 @@ import { systemClock } from '../../../framework/runtime/clock.ts';
 import type { ApiServer } from './verdict.ts';
 
 export interface Inspection {
-  /** The source of the flags: `/flagz` of each API server, or its pod. */
+  /** Where the flags were read from: each API server's `/flagz` endpoint, or its Pod spec. */
   method: 'flagz' | 'pods';
-  /** The number of API servers that run. */
+  /** The number of running API servers. */
   live: number;
   apiServers: ApiServer[];
 }
 
-/* The cluster is untrusted. The largest honest answer is a list of pods, with some 20 KB for each. */
+/* The workload cluster is untrusted. The largest legitimate response is a Pod list, at about 20 KB per Pod. */
 const MAX_BYTES = 2 ** 20;
 const REQUEST_TIMEOUT_MS = 10_000;
-/** Enough to meet each of five API servers behind a balancer that picks them at random. */
+/** Enough connections to reach all of five API servers behind a load balancer that picks backends at random. */
 const MAX_CONNECTIONS = 40;
-/** An API server renews its Lease every 10 to 20 seconds. After a crash, the Lease stays for an hour. */
+/** An API server renews its Lease every 10 to 20 seconds. After a crash, the stale Lease remains for an hour. */
 const MAX_LEASE_AGE_MS = 60_000;
 
 type Get = (path: string, more?: Pick<KubeRequest, 'accept' | 'query'>) => Promise<KubeResponse>;
 
 /**
- * Asks all API servers of a cluster for their audit flags.
- * @param now the time of the management cluster, epoch milliseconds
+ * Reads the audit flags of every API server in a cluster.
+ * @param now returns the management cluster's time in epoch milliseconds
  * @throws KubeError
  */
 export async function inspectApiServers(
@@ -36,7 +36,7 @@ export async function inspectApiServers(
   now: () => number,
   signal: AbortSignal,
 ): Promise<Inspection> {
-  // Loaded late, since the help of a command needs no connection.
+  // Import lazily, because `--help` does not need the HTTP client.
   const { HttpTransport } = await import('../../../framework/kube/http-transport.ts');
   const clock = systemClock;
   const transport = new HttpTransport({ connection, clock, random: Math.random, userAgent, maxInFlight: 1 });
@@ -68,8 +68,8 @@ export async function inspectApiServers(
 }
 
 /**
- * Asks on new connections until every API server has answered: a balancer leads each connection to one of them. Returns undefined when they
- * do not serve their flags.
+ * Reconnects until every API server has responded, since the load balancer routes each connection to a single server. Returns undefined if
+ * the API servers do not serve `/flagz`.
  */
 async function queryEachServer(
   get: Get,
@@ -86,10 +86,10 @@ async function queryEachServer(
         throw invalidResponse('a proxy closes each connection, so the API servers cannot be distinguished');
       const { body: flagz } = await get('/flagz', { accept: buildAcceptHeader('Flagz') });
       const server = parseResponses(status, flagz, now());
-      // Two can have started in the same second. Most of them differ in another flag.
+      // Two servers may start in the same second, but they usually differ in at least one flag.
       found.set(JSON.stringify([server.startTime, flagz]), server);
     } catch (error) {
-      // 406: before 1.35 the answers are text for people.
+      // Before Kubernetes 1.35, these endpoints only serve plain text and respond with 406.
       if (isKubeError(error) && (error.status === 404 || error.status === 406)) return undefined;
       throw error;
     }
@@ -97,7 +97,7 @@ async function queryEachServer(
   return [...found.values()];
 }
 
-/** The API server picks the best version that it serves. */
+/** List all versions, and let the API server pick the best version that it serves. */
 function buildAcceptHeader(kind: string): string {
   const versions = ['v1', 'v1beta1', 'v1alpha1'];
   return versions.map((version) => `application/json;v=${version};g=config.k8s.io;as=${kind}`).join(',');
@@ -113,7 +113,7 @@ function parseResponses(status: unknown, flagz: unknown, nowMs: number): ApiServ
   return toApiServer(startMs, startedMs, (name) => getString(flagz, 'flags', name));
 }
 
-/** Reads a static pod of kubeadm or RKE2. @returns nothing when it does not run */
+/** Reads the flags from a kubeadm or RKE2 static Pod. Returns an empty list if the container is not running. */
 function readPod(pod: unknown, skewMs: number): ApiServer[] {
   const isApiServer = (entry: unknown) => getString(entry, 'name') === 'kube-apiserver';
   const container = getList(pod, 'spec', 'containers').find(isApiServer);
@@ -145,7 +145,7 @@ async function list(get: Get, resource: Resource, labelSelector: string) {
   return { items: getList(body, 'items'), dateMs: Date.parse(String(headers.date)) };
 }
 
-/** Returns epoch milliseconds, or NaN. */
+/** Reads a timestamp as epoch milliseconds. Returns NaN if it is missing or invalid. */
 function readTime(value: unknown, ...path: string[]): number {
   return Date.parse(getString(value, ...path) ?? '');
 }

@@ -15,27 +15,27 @@ import { VERSION } from '../../io.ts';
 import { inspectApiServers, type Inspection } from './api-servers.ts';
 import { evaluateApiServer, evaluateCluster, type ApiServer, type Verdict } from './verdict.ts';
 
-/** The record of one check; the shape of `-o json`. Fields that are not known are null. */
+/** The result of verifying one cluster, as printed by `-o json`. Unknown fields are null. */
 export interface Proof extends Verdict {
   namespace: string;
   name: string;
   policy: string | null;
   hash: string | null;
-  /** The content that the hash stands for. */
+  /** The policy YAML that the hash identifies. */
   text: string | null;
-  /** When the management cluster had the hash for this cluster (RFC 3339). */
+  /** When the hash was first written for this cluster in the management cluster (RFC 3339). */
   writtenAt: string | null;
   checkedAt: string;
-  /** The origin of the kubeconfig, and the server that it names. */
+  /** Where the kubeconfig was read from. */
   kubeconfig: string | null;
   server: string | null;
   method: Inspection['method'] | null;
-  /** The number of API servers that run. */
+  /** The number of running API servers. */
   live: number | null;
   apiServers: (Omit<ApiServer, 'startedMs'> & Verdict)[];
 }
 
-/** A way to a cluster, and its origin for people. */
+/** A connection to a workload cluster, with a description of where its kubeconfig came from. */
 export interface Access {
   connection: Connection;
   kubeconfig: string;
@@ -44,8 +44,8 @@ export interface Access {
 const TIMEOUT_SECONDS = 30;
 
 /**
- * Proves which policy the API servers of one cluster run. Never rejects for a fault of that cluster.
- * @param access default: the kubeconfig in the Secret of the cluster
+ * Determines which policy a cluster's API servers are running. Errors from that cluster are reported in the result, not thrown.
+ * @param access defaults to the kubeconfig in the cluster's Secret
  */
 export async function prove(fleet: Fleet, cluster: ClusterState, access?: Access): Promise<Proof> {
   const { client, clock } = fleet.session;
@@ -93,8 +93,8 @@ export async function prove(fleet: Fleet, cluster: ClusterState, access?: Access
 }
 
 /**
- * Returns when the management cluster first had this content for the cluster, epoch milliseconds; infinite when it has not. A field manager
- * has one time for all of its fields, so each time may be too late, and the earliest counts.
+ * Returns when this revision was first written for the cluster, in epoch milliseconds, or Infinity if it never was. A field manager has a
+ * single timestamp for all its fields, so any timestamp may be too late and the earliest is used.
  */
 async function findWriteTime(client: KubeClient, cluster: ClusterState, hash: string): Promise<number> {
   const { namespace, name, helmRelease, since } = cluster;
@@ -110,7 +110,7 @@ async function findWriteTime(client: KubeClient, cluster: ClusterState, hash: st
   return Math.min(...times.map((time) => Date.parse(time ?? '')).filter((ms) => !Number.isNaN(ms)));
 }
 
-/** Reads the kubeconfig that Cluster API keeps in a Secret. */
+/** Reads the kubeconfig that Cluster API stores in a Secret. */
 async function readKubeconfigSecret(client: KubeClient, observed: Observed): Promise<Access> {
   const { namespace, name } = observed.deployment;
   const secret = { namespace, name: `${observed.capiCluster?.name ?? name}-kubeconfig` };

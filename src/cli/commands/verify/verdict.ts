@@ -4,32 +4,28 @@ export type Result = 'enforced' | 'not enforced' | 'unknown';
 
 export interface Verdict {
   result: Result;
-  /** Empty when `enforced`. */
+  /** Empty if the result is `enforced`. */
   reason: string;
 }
 
-/** One running kube-apiserver. Flags that are not set are empty. */
+/** A running kube-apiserver. Unset flags are empty strings. */
 export interface ApiServer {
-  /** By the clock of its own machine (RFC 3339). */
+  /** The start time according to the server's own clock (RFC 3339). */
   startTime: string;
-  /** The same moment by the clock of the management cluster, epoch milliseconds. */
+  /** The start time according to the management cluster's clock, in epoch milliseconds. */
   startedMs: number;
   auditPolicyFile: string;
   auditLogPath: string;
   auditWebhookConfigFile: string;
 }
 
-/** The desired policy of a cluster. */
 export interface Desired {
   hash: string;
-  /** When the management cluster first had the hash for this cluster, epoch milliseconds; infinite when it has not. */
+  /** When the hash was first written for this cluster, in epoch milliseconds. Infinity if it was never written. */
   writtenMs: number;
 }
 
-/**
- * Evaluates a cluster by its API servers; the worst one decides. Pure.
- * @param live the number of API servers that run
- */
+/** Combines the verdicts of a cluster's API servers. The worst verdict wins. `live` is the number of running API servers. */
 export function evaluateCluster(apiServers: readonly Verdict[], live: number): Verdict {
   const all = Math.max(live, apiServers.length);
   const worst = (result: Result): Verdict | undefined => {
@@ -37,7 +33,7 @@ export function evaluateCluster(apiServers: readonly Verdict[], live: number): V
     const subject = all === 1 ? 'kube-apiserver' : `${found.length} of ${all} API servers`;
     return found[0] && { result, reason: `${subject}: ${found[0].reason}` };
   };
-  // One that has not answered may be worse than all that have.
+  // A server that did not respond could be in a worse state than all those that did.
   const unanswered: Verdict | undefined =
     apiServers.length < live || all === 0
       ? {
@@ -48,10 +44,7 @@ export function evaluateCluster(apiServers: readonly Verdict[], live: number): V
   return worst('not enforced') ?? unanswered ?? worst('unknown') ?? { result: 'enforced', reason: '' };
 }
 
-/**
- * Evaluates one API server. A policy file is read at the start only, so the name of the file and the time of the start identify its content.
- * Pure.
- */
+/** kube-apiserver reads its policy file only at startup, so the file name and the start time together identify the policy. */
 export function evaluateApiServer(server: ApiServer, { hash, writtenMs }: Desired): Verdict {
   const { auditLogPath, auditPolicyFile, auditWebhookConfigFile, startedMs } = server;
   const notEnforced = (reason: string): Verdict => ({ result: 'not enforced', reason });
@@ -72,7 +65,7 @@ export function evaluateApiServer(server: ApiServer, { hash, writtenMs }: Desire
           `the policy file is ${quoted(file)}, which has no hash. See "kubectl audit-policy docs control-planes".`,
         );
   }
-  // For instance after a policy was changed and changed back.
+  // This can happen after a policy is changed and then reverted.
   if (startedMs < writtenMs)
     return unknown('it started before the hash was written, so it may use older content. Restart it.');
   return { result: 'enforced', reason: '' };

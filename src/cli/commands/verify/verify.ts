@@ -19,8 +19,8 @@ import { orDash, Printer, type View } from '../../fleet/printer.ts';
 import { suggestOtherNamespaces, listMissingNames, selectClusters } from '../../fleet/selection.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';
 import { printableLine } from '../../output/terminal.ts';
-import type { Result } from './verdict.ts';
 import { prove, type Access, type Proof } from './prove.ts';
+import { countLabels, formatCounts } from '../../output/counts.ts';
 
 interface Options extends ScopeOptions {
   all?: boolean;
@@ -34,21 +34,21 @@ Examples:
   $ ${name} verify --all -A -o json > proof.json
   $ ${name} verify -n fleet edge-1 --child-kubeconfig edge-1.yaml
 
-Asks every API server of a cluster which audit policy it runs. A policy is
-enforced when all of them name the file policy-<hash>.yaml, have a log path or a
-webhook, and have started after the hash was written.
+Checks which audit policy each API server of a cluster is running. A policy is
+enforced if every API server uses the file policy-<hash>.yaml, has a log path or
+a webhook, and was started after the hash was written.
 
 Requires:
   - API servers that run as static pods, as with kubeadm; otherwise
     Kubernetes 1.36, or 1.35 with the feature gates ComponentFlagz and
     ComponentStatusz
-  - a ClusterDeployment for each cluster, also with --child-kubeconfig
+  - a ClusterDeployment for each cluster, even with --child-kubeconfig
   - permission to read Secret <cluster>-kubeconfig, or --child-kubeconfig.
     config/verify in the repository has the roles.
 
-Exit code: 0 all are enforced, 1 one is not, or is unknown, a name was not
-found, or there is no cluster with a policy, 2 wrong usage, or the management
-cluster is not readable.`;
+Exit code: 0 every policy is enforced, 1 a policy is not enforced or unknown, a
+name was not found, or no cluster has a policy, 2 usage error, or the management
+cluster cannot be read.`;
 
 const VIEW: View<Proof> = {
   list: 'clusters',
@@ -66,20 +66,18 @@ const VIEW: View<Proof> = {
   ],
 };
 
-/** The number of clusters that are asked at a time. */
 const MAX_PARALLEL_CLUSTERS = 4;
 
-/** `verify`: proves which policy the API servers of clusters run. */
 export function addVerify(program: Command, io: Io, finish: Finish): void {
   addOutputOption(
     addScopeOptions(
       program
         .command('verify')
-        .description('Ask the API servers of clusters whether they enforce their policy.')
+        .description('Check that each cluster’s API servers enforce its policy.')
         .argument('[clusters...]', 'verify these clusters')
         .option(
           '--all',
-          'verify all clusters of the namespace that reference a policy, or of all namespaces with -A',
+          'verify all clusters that reference a policy in the namespace, or in all namespaces with -A',
         )
         .option(
           '--child-kubeconfig <file>',
@@ -149,7 +147,7 @@ async function proveAll(
   return proofs;
 }
 
-/** Explains why a policy is not proven, and lists the API servers that differ from the others. */
+/** Explains why a policy could not be verified, and lists the API servers that are not confirmed to enforce it. */
 function formatNote(
   { namespace, name, result, reason, apiServers }: Proof,
   isAcrossNamespaces = false,
@@ -165,10 +163,6 @@ function formatNote(
 }
 
 function formatSummary(proofs: readonly Proof[]): string {
-  const results: readonly Result[] = ['enforced', 'not enforced', 'unknown'];
-  const counts = results
-    .map((result) => ({ result, number: proofs.filter((proof) => proof.result === result).length }))
-    .filter(({ number }) => number > 0)
-    .map(({ result, number }) => `${number} ${result}`);
-  return `${count(proofs.length, 'cluster')}: ${counts.join(', ')}\n`;
+  const counts = countLabels(proofs.map(({ result }) => result).sort());
+  return `${count(proofs.length, 'cluster')}: ${formatCounts(counts)}\n`;
 }
