@@ -8,7 +8,7 @@ const ROOT = resolve('.');
 const folder = new TestFolder();
 afterAll(() => folder.remove());
 
-// The program repeats this line below its message. GitHub must not read it as a command or as another error.
+// The program echoes this line below its message. GitHub must not interpret it as a workflow command or as another error.
 const HOSTILE = 'a.yaml:1:1: error: x ##[error]x ::error::x%0A';
 folder.write('bad/policy.yaml', `apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: "${HOSTILE}"\n`);
 folder.write(
@@ -46,7 +46,7 @@ describe('action.yml', () => {
     },
   } = parse(readFileSync('action.yml', 'utf8')) as Action;
 
-  /** Runs the step like GitHub. */
+  /** Runs the action's step the way a GitHub runner would. */
   const runAction = (given: Record<string, string>, actionPath = ROOT): ActionResult => {
     const env: Record<string, string | undefined> = {
       PATH: process.env.PATH,
@@ -67,22 +67,25 @@ describe('action.yml', () => {
     ['validate', 'bad', ['bad/policy.yaml:4: error: rule 1, level: Unsupported value']],
     ['lint', 'bad --profile allow-list', ['bad/policy.yaml:4: error: rule 1, level: Unsupported value']],
     ['test', 'failing', ['failing/a.audit-test.yaml:6: error: expected level None, found Metadata']],
-  ])('%s marks the lines with errors, and hostile file content adds no marks', (command, args, expected) => {
-    const { status, stdout } = runAction({ command, args });
-    expect(status).toBe(1);
-    const [matcher, stop = '', ...lines] = stdout.trimEnd().split('\n');
-    const path = matcher?.replace('::add-matcher::', '') ?? '';
-    const token = /^::stop-commands::([0-9a-f]{32})$/.exec(stop)?.[1];
-    expect(lines.slice(-3)).toEqual([
-      `::${token}::`,
-      '::remove-matcher owner=audit-policy::',
-      '::remove-matcher owner=audit-policy-test::',
-    ]);
-    const found = matchAnnotations(path, lines.slice(0, -3));
-    expect(found.map((text, i) => text.slice(0, expected[i]?.length))).toEqual(expected);
-  });
+  ])(
+    '%s annotates the lines that have errors, and malicious file content cannot add annotations',
+    (command, args, expected) => {
+      const { status, stdout } = runAction({ command, args });
+      expect(status).toBe(1);
+      const [matcher, stop = '', ...lines] = stdout.trimEnd().split('\n');
+      const path = matcher?.replace('::add-matcher::', '') ?? '';
+      const token = /^::stop-commands::([0-9a-f]{32})$/.exec(stop)?.[1];
+      expect(lines.slice(-3)).toEqual([
+        `::${token}::`,
+        '::remove-matcher owner=audit-policy::',
+        '::remove-matcher owner=audit-policy-test::',
+      ]);
+      const found = matchAnnotations(path, lines.slice(0, -3));
+      expect(found.map((text, i) => text.slice(0, expected[i]?.length))).toEqual(expected);
+    },
+  );
 
-  /** Returns the arguments that the program would get. */
+  /** Returns the arguments that the action passes to the program. */
   const captureArguments = (args: string): string[] => {
     const action = new TestFolder();
     action.write('tools/run.sh', `#!/bin/sh\nprintf '<%s>\\n' "$@"\n`);
@@ -98,11 +101,11 @@ describe('action.yml', () => {
     [`it's.yaml that's.yaml * a\\b "open`, ["it's.yaml", "that's.yaml", '*', 'a\\b', '"open']],
     ['$(echo x) `echo x` "$HOME" ;', ['$(echo', 'x)', '`echo', 'x`', '$HOME', ';']],
     ['', []],
-  ])('args %j are %j', (args, expected) => {
+  ])('the args input %j is split into %j', (args, expected) => {
     expect(captureArguments(args)).toEqual(expected);
   });
 
-  test('a folder with a space in its name can be checked', () => {
+  test('the action accepts a folder name that contains a space', () => {
     folder.write('my policies/policy.yaml', readFileSync(join(folder.path, 'good/policy.yaml'), 'utf8'));
     const { status, stdout } = runAction({ args: '"my policies"' });
     rmSync(join(folder.path, 'my policies'), { recursive: true });
@@ -110,7 +113,7 @@ describe('action.yml', () => {
     expect(status).toBe(0);
   });
 
-  test('without inputs, the action validates all policies', () => {
+  test('the action validates all policies by default', () => {
     const { status, stdout } = runAction({});
     expect(status).toBe(1);
     expect(stdout).toContain('3 policies checked, 1 invalid');
@@ -125,7 +128,7 @@ interface Pattern {
   message?: number;
 }
 
-/** Returns the annotations that GitHub shows for these lines. It compares each line with the next pattern of each matcher. */
+/** Returns the annotations that GitHub would show, by matching each line against the next pattern of each problem matcher. */
 function matchAnnotations(path: string, lines: readonly string[]): string[] {
   const { problemMatcher } = JSON.parse(readFileSync(path, 'utf8')) as {
     problemMatcher: { severity?: string; pattern: Pattern[] }[];
@@ -150,15 +153,19 @@ describe('.pre-commit-hooks.yaml', () => {
     args: string[];
   }[];
 
-  test.each(hooks.map((hook) => [hook.id, hook] as const))('%s', (_, { entry, args }) => {
-    const [program = '', ...words] = entry.split(' ');
-    const statuses = ['good', words[0] === 'test' ? 'failing' : 'bad'].map(
-      (name) => spawnSync(join(ROOT, program), [...words, ...args], { cwd: join(folder.path, name) }).status,
-    );
-    expect(statuses).toEqual([0, 1]);
-  });
+  test.each(hooks.map((hook) => [hook.id, hook] as const))(
+    'hook %s passes on valid input and fails on invalid input',
+    (_, { entry, args }) => {
+      const [program = '', ...words] = entry.split(' ');
+      const statuses = ['good', words[0] === 'test' ? 'failing' : 'bad'].map(
+        (name) =>
+          spawnSync(join(ROOT, program), [...words, ...args], { cwd: join(folder.path, name) }).status,
+      );
+      expect(statuses).toEqual([0, 1]);
+    },
+  );
 
-  test('each command of the action has a hook', () => {
+  test('every command of the action has a pre-commit hook', () => {
     expect(hooks.map(({ id }) => id)).toEqual(
       ['validate', 'lint', 'test'].map((name) => `audit-policy-${name}`),
     );

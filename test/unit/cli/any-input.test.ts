@@ -39,7 +39,7 @@ const SNIPPETS = [
   '${x}',
 ];
 
-/** Manifests in which a random piece is replaced by other text. */
+/** Generates manifests in which a random substring is replaced with other text. */
 const damaged = fc
   .tuple(
     fc.constantFrom(...MANIFESTS),
@@ -67,7 +67,7 @@ const COMMANDS = [
 ];
 
 describe.each(COMMANDS.map((args) => ({ name: args.join(' '), args })))('$name', ({ args }) => {
-  test('any input gives exit code 0, 1 or 2, and no control characters in the output', async () => {
+  test('exits with 0, 1 or 2 on arbitrary input and never prints control characters', async () => {
     const text = fc.oneof(
       { weight: 3, arbitrary: damaged },
       fc.string({ unit: anyCharacter, maxLength: 60 }),

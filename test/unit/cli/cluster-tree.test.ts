@@ -24,7 +24,7 @@ const good: ClusterState = {
   changes: [],
 };
 
-test('only the first wrong step has a cross, and the steps that follow from it have an arrow', () => {
+test('the tree marks the first failed step with a cross and later steps with an arrow', () => {
   const tree = formatTree({
     ...good,
     ok: false,
@@ -53,7 +53,7 @@ const rolling: ClusterState = {
 };
 
 test.each(['RollingOut', 'ChangeQueued', 'RollInProgress', 'Pending', 'Clearing', 'NotWritten', 'Paused'])(
-  'normal progress has no cross: %s',
+  'the tree shows no failure mark in state %s',
   (state) => {
     const tree = formatTree({ ...rolling, state, configMap: null });
     expect(tree).toContain(`► ns/c: ${state} `);
@@ -61,35 +61,35 @@ test.each(['RollingOut', 'ChangeQueued', 'RollInProgress', 'Pending', 'Clearing'
   },
 );
 
-test('a failure is spelled as in the condition, and its cross is not on an upgrade in progress', () =>
+test("a failed rollout uses the condition's reason and does not mark an in-progress upgrade as failed", () =>
   expect(formatTree({ ...rolling, state: 'RollOutFailed' }).match(/✗ [^ ]+ \w+/g)).toEqual([
     '✗ ns/c: RolloutFailed',
     '✗ control plane',
   ]));
 
-test('a rollout that has missed its deadline has a cross', () => {
+test('a rollout that has missed its deadline is marked as failed', () => {
   const changes = [{ hash: '11111111', state: 'stuck', since: '2026-11-01T11:50:00.000Z' }] as const;
   expect(formatTree({ ...rolling, state: 'RollingOut', changes })).toMatch(/^✗ /);
 });
 
-test('without a HelmRelease, the tree ends with that line', () => {
+test('the tree ends at the HelmRelease if it does not exist', () => {
   const tree = formatTree({ ...good, ok: false, consumed: null, configMap: null, helmRelease: null });
   expect(tree).toContain('├─ ✗ ConfigMap c-audit-policy: none\n└─ ► HelmRelease c: does not exist\n');
 });
 
-test('before the values name a policy, the tree shows no upgrade by Flux', () => {
+test('the tree omits the Flux upgrade until the values reference a policy', () => {
   const helmRelease = { name: 'c', hash: null, rollOut: null };
   const tree = formatTree({ ...good, ok: false, consumed: null, configMap: null, helmRelease });
   expect(tree).toContain('└─ ► HelmRelease c: none in the values\n');
   expect(tree).not.toContain('upgrade');
 });
 
-test('control characters in the name of a policy are escaped', () => {
+test('control characters in a policy name are escaped', () => {
   const tree = formatTree({ ...good, policy: { name: '\u001b[2Jx\ny', hash: '11111111' } });
   expect(tree).toContain('ClusterAuditPolicy \\u{1b}[2Jx\\ny:');
 });
 
-test('a fleet is counted by state', () => {
+test('the summary counts clusters by state', () => {
   const bad = { ...good, ok: false, state: 'PolicyNotFound' };
   expect(summarize([good, bad, bad])).toEqual({ clusters: 3, inPlace: 1, others: { PolicyNotFound: 2 } });
   expect(summarize([])).toEqual({ clusters: 0, inPlace: 0, others: {} });
@@ -100,13 +100,15 @@ test.each([
   ['yes', 'unknown', '└─ ► control plane: reads the policy, but its nodes cannot be observed'],
   ['no', 'no', '└─ ✗ control plane: does not read the policy'],
   ['unknown', 'unknown', '└─ ► control plane: unknown whether it reads the policy'],
-] as const)('a control plane that reads it (%s) on all nodes (%s)', (consumed, rolledOut, line) =>
-  expect(formatTree({ ...good, ok: false, state: 'RollOutFailed', consumed, rolledOut })).toContain(
-    `${line}\n`,
-  ),
+] as const)(
+  'the tree describes a control plane with consumed=%s and rolledOut=%s',
+  (consumed, rolledOut, line) =>
+    expect(formatTree({ ...good, ok: false, state: 'RollOutFailed', consumed, rolledOut })).toContain(
+      `${line}\n`,
+    ),
 );
 
-test('the tree is followed by past changes, the newest first', () => {
+test('the tree is followed by the change history, newest first', () => {
   const changes = [
     { hash: '11111111', state: 'done', since: '2026-11-01T11:50:00.000Z' },
     { hash: '33333333', state: 'rolling', since: '2026-11-01T11:40:00.000Z' },

@@ -4,15 +4,19 @@ import { run } from './run.ts';
 const red = (text: string): string => `\u001b[31m${text}\u001b[39m`;
 
 test.each([
-  ['a cell', 'a   False   x', `a   ${red('False')}   x`],
-  ['the last cell', 'edge-3  no  RolloutFailed\n', `edge-3  no  ${red('RolloutFailed')}\n`],
-  ['a mark', '├─ ✗ HelmRelease', `├─ ${red('✗')} HelmRelease`],
-  ['a word in a sentence', 'it is False that error: x', 'it is False that error: x'],
-])('%s', (_, text, expected) => {
+  ['highlights a failure in a cell', 'a   False   x', `a   ${red('False')}   x`],
+  [
+    'highlights a failure in the last cell',
+    'edge-3  no  RolloutFailed\n',
+    `edge-3  no  ${red('RolloutFailed')}\n`,
+  ],
+  ['highlights the failure symbol', '├─ ✗ HelmRelease', `├─ ${red('✗')} HelmRelease`],
+  ['ignores the same words in a sentence', 'it is False that error: x', 'it is False that error: x'],
+])('colorize %s', (_, text, expected) => {
   expect(colorize(text)).toBe(expected);
 });
 
-test('colours appear only if the terminal supports them, and untrusted text stays escaped', async () => {
+test('output is coloured only on a colour terminal, and untrusted text stays escaped', async () => {
   const stdin = 'kind: Policy\napiVersion: audit.k8s.io/v1\nrules: [{level: "\\e[31m"}]\n';
   const plain = await run(['validate', '-'], { stdin });
   expect(plain.out).not.toContain('\u001b');

@@ -26,21 +26,21 @@ test('commands are completed with their descriptions, in the order of --help', a
 });
 
 test.each<[string, string[], string[]]>([
-  ['a command', ['val'], ['validate', ':4']],
-  ['no such command', ['frob', ''], expect.arrayContaining(['validate', 'explain']) as string[]],
-  ['files', ['validate', ''], [':0']],
-  ['an option', ['validate', '--kub'], ['--kubernetes-version', ':4']],
+  ['a partial command', ['val'], ['validate', ':4']],
+  ['an unknown command', ['frob', ''], expect.arrayContaining(['validate', 'explain']) as string[]],
+  ['file arguments', ['validate', ''], [':0']],
+  ['a partial option', ['validate', '--kub'], ['--kubernetes-version', ':4']],
   [
-    'its options',
+    'all options of a command',
     ['generate', 'gke', '--'],
     ['--list', '--filename', '--patch', '--name', '--namespace', '--group', '--known-apis', '--help', ':4'],
   ],
-  ['a choice', ['validate', '-o', ''], ['text', 'json', ':4']],
-  ['a choice that has begun', ['test', '--output', 'ju'], ['junit', ':4']],
-  ['a choice behind =', ['test', '--output=j'], ['--output=json', '--output=junit', ':4']],
-  ['a file for an option', ['explain', '-f', ''], [':0']],
-  ['no file for another', ['explain', '--user', ''], [':4']],
-  ['nothing behind a switch but files', ['manager', '--dry-run', ''], [':4']],
+  ['the choices of an option', ['validate', '-o', ''], ['text', 'json', ':4']],
+  ['a partial choice', ['test', '--output', 'ju'], ['junit', ':4']],
+  ['a choice after =', ['test', '--output=j'], ['--output=json', '--output=junit', ':4']],
+  ['an option that takes a file', ['explain', '-f', ''], [':0']],
+  ['an option that does not take a file', ['explain', '--user', ''], [':4']],
+  ['the word after a boolean flag', ['manager', '--dry-run', ''], [':4']],
   [
     'presets',
     ['generate', ''],
@@ -58,28 +58,28 @@ test.each<[string, string[], string[]]>([
       ':4',
     ],
   ],
-  ['a file for an optional value', ['status', '--minimum', ''], [':0']],
-  ['a preset', ['generate', 'k'], ['k0rdent', ':4']],
+  ['an option with an optional file', ['status', '--minimum', ''], [':0']],
+  ['a partial preset', ['generate', 'k'], ['k0rdent', ':4']],
   ['guides', ['docs', 'p'], ['policies', 'performance', ':4']],
   ['clusters without a kubeconfig', ['status', ''], [':4']],
-  ['clusters behind a wrong option', ['status', '--request-timeout', 'soon', ''], [':4']],
+  ['clusters after an invalid option', ['status', '--request-timeout', 'soon', ''], [':4']],
   ['kinds', ['get', ''], ['policies', 'clusters', ':4']],
-  ['a kubectl command is not ours', ['explain', '-f', 'x', '--', 'kubectl', '-'], [':4']],
-  ['hostile words', ['\u001b[2J', '\u202e'], [':4']],
-])('%s', async (_, words, expected) => {
+  ['a kubectl command after --', ['explain', '-f', 'x', '--', 'kubectl', '-'], [':4']],
+  ['control characters', ['\u001b[2J', '\u202e'], [':4']],
+])('completion handles %s', async (_, words, expected) => {
   expect(listWords(await complete(...words))).toEqual(expected);
 });
 
-test('no word at all is completed like an empty word', async () => {
+test('completion treats no arguments like one empty argument', async () => {
   expect(await complete()).toEqual(await complete(''));
 });
 
-test('completion works under the program name that kubectl calls', async () => {
+test('completion works when invoked as kubectl_complete-audit_policy', async () => {
   mkdirSync(join(folder.path, 'bin'));
   const name = join(folder.path, 'bin', 'kubectl_complete-audit_policy.ts');
   symlinkSync(join(import.meta.dirname, '../../../src/main.ts'), name);
-  const said = await new Promise<string>((resolve) =>
+  const output = await new Promise<string>((resolve) =>
     execFile(process.execPath, [name, 'generate', 'k0'], (_error, out, err) => resolve(out + err)),
   );
-  expect(said).toMatch(/^k0rdent\t[^\n]+\n:4\n$/);
+  expect(output).toMatch(/^k0rdent\t[^\n]+\n:4\n$/);
 });

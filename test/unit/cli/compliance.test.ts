@@ -14,7 +14,7 @@ import { run } from './run.ts';
 
 const [MAY, JUNE] = ['2026-05-01T00:00:00.000Z', '2026-06-01T00:00:00.000Z'];
 
-describe('the revisions that a cluster runs', () => {
+describe('determineRunningPolicy', () => {
   const { hash } = metadata;
   const changes = (...entries: [string, Phase][]) => ({
     changes: entries.map(([each, state]) => ({ hash: each, state, since: JUNE })),
@@ -30,7 +30,7 @@ describe('the revisions that a cluster runs', () => {
 
   test.each<[string, ClusterState, string, string[]]>([
     ['all nodes have the policy', done, 'confirmed', [hash]],
-    ['only Flux can be seen', applied, 'unconfirmed', [hash]],
+    ['only Flux can be observed', applied, 'unconfirmed', [hash]],
     [
       'an edit is not delivered yet',
       evaluateClusterState(edited, settings, false),
@@ -38,26 +38,26 @@ describe('the revisions that a cluster runs', () => {
       [request.hash],
     ],
     [
-      'an edit is refused',
+      'an edit is invalid',
       { ...done, delivered: false, policy: { name: 'p', hash: null } },
       'confirmed',
       [hash],
     ],
     [
-      'a rollout goes on',
+      'a rollout is in progress',
       rolling(['b', 'failed'], ['a', 'done'], ['z', 'done']),
       'confirmed',
       [hash, 'b', 'a'],
     ],
-    ['the rollout before was not seen', rolling(['a', 'applied']), 'unconfirmed', [hash, 'a']],
-    ['the first rollout goes on', rolling(), 'unknown', [hash]],
+    ['the previous rollout was not confirmed', rolling(['a', 'applied']), 'unconfirmed', [hash, 'a']],
+    ['the first rollout is in progress', rolling(), 'unknown', [hash]],
     ['a rollout follows a removal', rolling(['none', 'done']), 'unknown', [hash]],
-    ['the control plane takes no policy', { ...done, consumed: 'no' }, 'unknown', []],
+    ['the control plane does not read the policy', { ...done, consumed: 'no' }, 'unknown', []],
     ['the ConfigMap was changed', { ...done, configMap: { name: 'c', hash: 'other' } }, 'unknown', []],
     ['the HelmRelease is missing', { ...done, helmRelease: null }, 'unknown', []],
     ['the policy was never delivered', evaluateClusterState(observed(), settings, false), 'none', []],
     ['the policy is being removed', { ...done, policy: null }, 'none', []],
-  ])('%s', (_, cluster, evidence, hashes) =>
+  ])('determines the running revisions when %s', (_, cluster, evidence, hashes) =>
     expect(determineRunningPolicy(cluster, seen)).toMatchObject({ evidence, hashes }),
   );
 
@@ -65,11 +65,11 @@ describe('the revisions that a cluster runs', () => {
     ['the user cannot see the nodes', { nodes: 'unseen' }, 'unconfirmed'],
     ['the provider has outdated nodes', { nodes: 'outdated' }, 'unknown'],
     ['the API servers write no log', { hasLog: false }, 'noLog'],
-  ])('a finished rollout is not enough if %s', (_, sight, evidence) =>
-    expect(determineRunningPolicy(done, { ...seen, ...sight })).toMatchObject({ evidence, since: null }),
+  ])('a finished rollout is not confirmed if %s', (_, status, evidence) =>
+    expect(determineRunningPolicy(done, { ...seen, ...status })).toMatchObject({ evidence, since: null }),
   );
 
-  test('before Flux has applied an edit, the cluster counts by both revisions', () => {
+  test('both revisions count until Flux has applied an edit', () => {
     const cluster: ClusterState = { ...rolling(['a', 'done']), consumed: 'no' };
     const behind = { ...seen, reads: (each: string) => each === 'a' };
     expect(determineRunningPolicy(cluster, behind)).toMatchObject({
@@ -79,7 +79,7 @@ describe('the revisions that a cluster runs', () => {
     expect(determineRunningPolicy(cluster, { ...seen, reads: () => false }).evidence).toBe('unknown');
   });
 
-  test('the time is known only if the operator has recorded the end of this rollout', () => {
+  test('the completion time is known only if the operator recorded the end of the current rollout', () => {
     const recorded = { hash, state: 'done', sinceMs: Date.parse(MAY) } as const;
     expect(determineRunningPolicy(done, seen, recorded).since).toBe(MAY);
     expect(determineRunningPolicy(done, seen, { ...recorded, state: 'rolling' }).since).toBeNull();
@@ -88,7 +88,7 @@ describe('the revisions that a cluster runs', () => {
   });
 });
 
-describe('the demands', () => {
+describe('minimum requirements', () => {
   const secrets = [{ resources: ['secrets'] }];
   const rules: AuditPolicy['rules'] = [
     { level: 'None', users: ['probe'] },
@@ -108,7 +108,7 @@ describe('the demands', () => {
   const headline = (...clusters: RunningCluster[]) =>
     buildMinimumTable(evaluateRequirements(minimum, clusters), clusters, '').headline;
 
-  test('an exemption is no demand, and a demand is kept since the latest rollout', () => {
+  test('exemptions are not requirements, and a requirement counts as met since the latest rollout', () => {
     expect(evaluateRequirements(minimum, [cluster('a', { since: JUNE }), cluster('b')])).toEqual([
       { rule: 2, reason: 'secrets', isWarning: false, result: 'kept', kept: 2, since: JUNE, findings: [] },
     ]);
@@ -117,7 +117,7 @@ describe('the demands', () => {
     ]);
   });
 
-  test('one revision of a rollout breaks a demand, and clusters with the same cause share a finding', () => {
+  test('a requirement fails if any revision in a rollout violates it, and clusters with the same cause share a finding', () => {
     const clusters = ['a', 'b'].map((name) => cluster(name, { revisions: [good, bad] }));
     expect(evaluateRequirements(minimum, clusters)).toMatchObject([
       {
@@ -127,14 +127,14 @@ describe('the demands', () => {
     ]);
   });
 
-  test('an undecided search keeps nothing, but what it has found is broken', () => {
+  test('an incomplete search never passes a requirement but still reports the violations it found', () => {
     const undecided: typeof checkMinimum = (...args) => ({ ...checkMinimum(...args), isUndecided: true });
-    const demands = evaluateRequirements(
+    const requirements = evaluateRequirements(
       minimum,
       [cluster('a'), cluster('b', { revisions: [bad] })],
       undecided,
     );
-    expect(summarizeCompliance(demands, 2)).toMatchObject({
+    expect(summarizeCompliance(requirements, 2)).toMatchObject({
       result: 'broken',
       kept: 0,
       broken: 1,
@@ -153,18 +153,18 @@ describe('the demands', () => {
       { revisions: [{ ...good, policy: undefined }] },
       'UNKNOWN: 1 of 2 clusters meets the minimum. 1 is unknown.',
     ],
-  ])('the first line has the worst result: %j', (parts, line) =>
+  ])('the headline shows the worst result for a cluster with %j', (parts, line) =>
     expect(headline(cluster('a'), cluster('b', parts))).toBe(line),
   );
 
-  test('a cluster that keeps the minimum but is about to change has a note', () => {
+  test('a compliant cluster with a pending change gets a note', () => {
     const clusters = [cluster('a'), cluster('b', { note: 'its rollout has not finished' })];
     expect(buildMinimumTable(evaluateRequirements(minimum, clusters), clusters, '').notes).toEqual([
       'ns/b: pass, its rollout has not finished',
     ]);
   });
 
-  test('an empty fleet proves nothing', () => expect(headline()).toMatch(/^UNKNOWN: 0 of 0 /));
+  test('the result for an empty fleet is UNKNOWN', () => expect(headline()).toMatch(/^UNKNOWN: 0 of 0 /));
 });
 
 test.each([
@@ -172,7 +172,7 @@ test.each([
   [['--minimum', '-', '--watch'], 'cannot be used with'],
   [['--minimum', '-', '-o', 'name'], 'has no -o name'],
   [['--minimum', '-'], 'requires nothing'],
-])('status %j is wrong usage', async (args, message) => {
+])('status %j is a usage error', async (args, message) => {
   const stdin = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]';
   const { code, err } = await run(['status', ...args], { stdin });
   expect(code).toBe(2);
@@ -188,7 +188,7 @@ test.each([
     '# Everybody\n- {level: Request, users: ["*"]}',
     'rule 1 ("Everybody") requires nothing, because it matches no request',
   ],
-])('a demand that every policy would keep is refused: %j', async (rules, message) => {
+])('a requirement that every policy would meet is rejected: %j', async (rules, message) => {
   const stdin = `apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n${rules}`;
   const err = expect.stringContaining(message) as string;
   expect(await run(['status', '--minimum', '-'], { stdin })).toMatchObject({ code: 2, err });

@@ -16,7 +16,7 @@ const COMMANDS = [
   ['explain', '-f', POLICY, '--event'],
 ];
 
-/** Writes a log in which mallory's `user` has so many levels, and jane sends the next request. */
+/** Writes a log with two events: mallory's, whose `user` field is nested `depth` levels deep, and then jane's. */
 function writeLog(depth: number): string {
   const user = { username: 'mallory', extra: 'DEEP' };
   const extra = `${'{"a":'.repeat(depth - 1)}1${'}'.repeat(depth - 1)}`;
@@ -38,7 +38,7 @@ describe.each(COMMANDS.map((args) => [args.filter((arg) => arg !== POLICY).join(
       expect(err).not.toContain('pass unchanged');
     });
 
-    test('reads an event at the limit', async () => {
+    test('reads an event that is nested exactly to the depth limit', async () => {
       const { code, out } = await run([...args, writeLog(1000)]);
       expect(code).toBe(0);
       expect(out).toContain('mallory');

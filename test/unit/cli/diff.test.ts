@@ -35,7 +35,7 @@ rules:
 `,
 );
 
-test('different policies: the edits, the changed requests with examples, the sum, and exit 1', async () => {
+test('diff prints the edits, example requests and a summary, and exits with 1 when policies differ', async () => {
   expect(await diff(OLD, NEW)).toEqual({
     code: 1,
     err: '',
@@ -60,7 +60,7 @@ different: 5 edits. Changes for requests: 1 lost, 3 less. Clusters with this pol
   });
 });
 
-test('files that differ only in comments and the order of keys: no difference, and exit 0', async () => {
+test('diff exits with 0 when files differ only in comments and key order', async () => {
   const same = file('same.yaml', '# a comment\nrules: [{users: [a, b], level: None}, {level: Metadata}]\n');
   const again = file('again.yaml', 'rules: [{level: None, users: [a, b]}, {level: Metadata}]\n');
   for (const [one, other] of [
@@ -73,7 +73,7 @@ test('files that differ only in comments and the order of keys: no difference, a
   }
 });
 
-test('equivalent policies: exit 0, and a note that the delivered bytes differ', async () => {
+test('diff exits with 0 for equivalent policies and notes that their rendered bytes differ', async () => {
   const one = file('one.yaml', 'rules: [{level: None, users: [a, b]}, {level: Metadata}]\n');
   const other = file('other.yaml', 'rules: [{level: None, users: [b, a]}, {level: Metadata}]\n');
   const { code, out } = await diff(one, other);
@@ -83,7 +83,7 @@ test('equivalent policies: exit 0, and a note that the delivered bytes differ', 
   expect(before).not.toBe(after);
 });
 
-test('merged rules: two edits, but every request is recorded as before', async () => {
+test('merging two rules is reported as two edits that affect no requests', async () => {
   const apart = file('apart.yaml', 'rules: [{level: None, users: [a]}, {level: None, users: [b]}]\n');
   const together = file('together.yaml', 'rules: [{level: None, users: [a, b]}]\n');
   const { code, out } = await diff(apart, together);
@@ -92,7 +92,7 @@ test('merged rules: two edits, but every request is recorded as before', async (
   expect(out).toContain('different: 2 edits. Every request is recorded as before. Clusters');
 });
 
-test('changed stages and managed fields are shown when the level stays the same', async () => {
+test('changes to stages and managed fields are shown even if the level is unchanged', async () => {
   const before = file(
     'before.yaml',
     'rules: [{level: Request, verbs: [update], resources: [{resources: [pods]}]}]\n',
@@ -117,7 +117,7 @@ test('a rule that omits every stage is shown as None, with the reason', async ()
   expect((await diff(before, after)).out).toContain('→ None by rule 1 (line 3), which omits every stage\n');
 });
 
-test('-o json: edits and changed requests, with rules counted from 1', async () => {
+test('diff -o json lists edits and changed requests with 1-based rule numbers', async () => {
   const { code, out } = await diff(OLD, NEW, '-o', 'json');
   const json = JSON.parse(out) as Record<string, unknown>;
   expect(code).toBe(1);
@@ -151,7 +151,7 @@ test('a policy on standard input can be compared with a manifest', async () => {
   );
 });
 
-test('a refused policy: its problems, and exit 2', async () => {
+test('diff prints the problems and exits with 2 if the new policy is invalid', async () => {
   const typo = file('typo.yaml', 'rules: [{level: Metadata, user: [x]}]\n');
   const { code, out, err } = await diff(OLD, typo);
   expect({ code, out }).toEqual({ code: 2, out: '' });
@@ -166,7 +166,7 @@ describe('leaks', () => {
   const safe = file('safe.yaml', `rules:\n${secrets}${bodies}- level: Metadata\n`);
   const moved = file('moved.yaml', `rules:\n${bodies}${secrets}`);
 
-  test('a leak comes before the edits and the losses, with a request whose body is recorded', async () => {
+  test('leaks are listed before edits and losses, with an example request whose body is recorded', async () => {
     const { code, out } = await diff(safe, moved);
     expect(code).toBe(1);
     expect(out.split('\n').slice(1, 5)).toEqual([
@@ -181,7 +181,7 @@ describe('leaks', () => {
     });
   });
 
-  test('a wildcard: secrets are named, and the other resources keep their line', () => {
+  test('a wildcard resource reports secrets as a leak and lists the other resources separately', () => {
     const side = (resources: string[]) => ({
       policy: { rules: [{ level: 'Request', resources: [{ resources }] }, { level: 'Metadata' }] },
       findLine: () => undefined,
@@ -192,7 +192,7 @@ describe('leaks', () => {
     expect(formatRequestChanges(side(['pods']), side(['pods']))).toEqual([]);
   });
 
-  test('--fail-on leak: 1 for a leak, 0 for other differences, 2 for errors', async () => {
+  test('--fail-on leak exits with 1 for a leak, 0 for other differences and 2 for errors', async () => {
     const runFailOnLeak = async (...files: string[]) => (await diff(...files, '--fail-on', 'leak')).code;
     expect(await runFailOnLeak(safe, moved)).toBe(1);
     expect(await runFailOnLeak(moved, safe)).toBe(0);
@@ -200,12 +200,12 @@ describe('leaks', () => {
   });
 });
 
-describe('an old policy with errors', () => {
+describe('an invalid old policy', () => {
   const rules = (field: string) =>
     `rules:\n- {level: None, ${field}: [system:kube-proxy], verbs: [watch]}\n- level: Metadata\n`;
   const corrected = file('corrected.yaml', rules('users'));
 
-  test('is compared as kube-apiserver runs it, and its error is named', async () => {
+  test('an invalid old policy is compared as kube-apiserver would run it, and its error is reported', async () => {
     const running = file('running.yaml', rules('user'));
     const { code, out, err } = await diff(running, corrected);
     expect(code).toBe(1);
@@ -229,14 +229,14 @@ describe('an old policy with errors', () => {
     expect(out).toMatch(/\nequivalent: every request is recorded as before\n$/);
   });
 
-  test('is an error if no kube-apiserver starts with it', async () => {
+  test('diff fails if kube-apiserver would not start with the old policy', async () => {
     const { code, out, err } = await diff(file('quiet.yaml', 'rules: [{level: Quiet}]\n'), corrected);
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toContain('"Quiet"');
   });
 });
 
-test('only the first hundred changes are printed, and the rest is counted', async () => {
+test('diff prints the first 100 changes and counts the rest', async () => {
   const many = (name: string, level: string) =>
     file(
       name,
@@ -247,7 +247,7 @@ test('only the first hundred changes are printed, and the rest is counted', asyn
   expect(out).toContain('120 edits. Changes for requests: 120 more. Clusters');
 });
 
-test('names from files cannot forge a line of the output', async () => {
+test('names in a policy cannot inject lines into the output', async () => {
   const hostile = file(
     'hostile.yaml',
     'rules: [{level: None, users: ["a\\n  lost \\e[31m"]}, {level: Metadata}]\n',
@@ -259,12 +259,12 @@ test('names from files cannot forge a line of the output', async () => {
 
 test.each<[string, string[], string]>([
   [
-    'nothing',
+    'no arguments',
     [],
     'diff needs two files, the old and the new one (0 are given). Use -f to compare with the management cluster.',
   ],
   ['one file', [OLD], 'diff needs two files, the old and the new one (1 is given). Use -f'],
-  ['three', [OLD, NEW, OLD], '(3 are given)'],
+  ['three files', [OLD, NEW, OLD], '(3 are given)'],
   ['standard input twice', ['-', '-'], 'both policies are -. Specify a file for one of them.'],
   [
     '--all without files',
@@ -273,18 +273,18 @@ test.each<[string, string[], string]>([
   ],
   ['-n with two files', [OLD, NEW, '-n', 'fleet'], '-n needs -f, because it selects policies'],
   [
-    'a version for clusters',
+    '--kubernetes-version with -f',
     ['-f', OLD, '--kubernetes-version', '1.34'],
     '-f uses the version of each cluster',
   ],
-  ['no such file', [OLD, 'no-such.yaml'], 'no-such.yaml: no such file or folder.'],
-])('usage: %s', async (_, args, message) => {
+  ['a missing file', [OLD, 'no-such.yaml'], 'no-such.yaml: no such file or folder.'],
+])('diff reports a usage error for %s', async (_, args, message) => {
   const { code, out, err } = await diff(...args);
   expect({ code, out }).toEqual({ code: 2, out: '' });
   expect(err).toContain(message);
 });
 
-test('usage: a file with two policies', async () => {
+test('diff rejects a file that contains two policies', async () => {
   const two = folder.write('two.yaml', `${policy('a')}---\n${policy('b')}`);
   const { code, err } = await diff(two, NEW);
   expect(code).toBe(2);

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { toOutputPattern, parseShownCommands, type ShownCommand } from '../../support/shown-commands.ts';
 import { TestFolder } from './run.ts';
 
-/** Pages whose commands the test runs in order, each page in its own folder. */
+/** The pages whose commands are run in order. Each page gets its own working directory. */
 const PAGES = ['docs/policies.md', 'docs/minimum.md'];
 
 const PROGRAM = `"${process.execPath}" "${resolve('bin/audit-policy-operator.mjs')}"`;
@@ -12,7 +12,7 @@ const SHELL = `
 kubectl() { shift; ${PROGRAM} "$@"; }
 `;
 
-/** Returns the commands of a page, and writes its YAML files. Their first line is a comment with the name of the file. */
+/** Returns the commands on a page and writes its YAML blocks to files. A comment on each block's first line gives the file name. */
 function prepare(page: string, folder: TestFolder): ShownCommand[] {
   const text = readFileSync(page, 'utf8');
   for (const [, content = '', name = ''] of text.matchAll(/```yaml\n(# (\S+\.yaml)\n.*?)```/gs))
@@ -40,7 +40,7 @@ test('the README starts with the commands for the demo and the tests, and CI run
   expect(readFileSync('.ci/run', 'utf8')).toMatch(/ npm ci .*^npm test /ms);
 });
 
-test('no document runs npx audit-policy, because that package name is not ours', () => {
+test('the docs never run npx audit-policy, because we do not own that package name', () => {
   const pages = ['README.md', 'CONTRIBUTING.md', ...globSync('{docs,charts,examples,test}/**/*.md')];
   expect(pages.filter((page) => readFileSync(page, 'utf8').includes('npx audit-policy'))).toEqual([]);
 });

@@ -8,23 +8,19 @@ afterAll(() => {
 
 const POLICY = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: None\n  user: [a]\n';
 
-/** Returns a key with a text as its value, indented below it. */
+/** Returns a YAML key followed by the given text as its indented value. */
 function nestUnder(key: string, text: string, columns = 4): string {
   return `${key}\n${text.replaceAll(/^(?=.)/gm, ' '.repeat(columns))}`;
 }
 
 test.each<[string, string, string]>([
-  [
-    'the ConfigMap of the operator',
-    nestUnder('kind: ConfigMap\napiVersion: v1\ndata:\n  policy: |', POLICY),
-    '9:7',
-  ],
+  ['the operator ConfigMap', nestUnder('kind: ConfigMap\napiVersion: v1\ndata:\n  policy: |', POLICY), '9:7'],
   [
     'a ConfigMap with other keys',
     nestUnder('data:\n  a: b\n  audit.yaml: |-', `\n---\n# why\n${POLICY}`),
     '11:7',
   ],
-  ['Windows line breaks', nestUnder('data:\n  policy: |', POLICY).replaceAll('\n', '\r\n'), '7:7'],
+  ['a file with CRLF line endings', nestUnder('data:\n  policy: |', POLICY).replaceAll('\n', '\r\n'), '7:7'],
   ['Talos', nestUnder('cluster:\n  apiServer:\n    auditPolicy:', POLICY, 6), '8:9'],
   [
     'a second document',
@@ -39,15 +35,19 @@ test.each<[string, string, string]>([
   ],
   ['Cluster API and k0s', nestUnder('spec:\n  files:\n  - content: |2', POLICY, 6), '8:9'],
   ['Helm values', 'audit:\n  policy:\n    rules:\n    - level: None\n      user: [a]\n', '5:7'],
-  ['a text in a text', nestUnder('data:\n  a: |', nestUnder('write_files:\n- content: |', POLICY)), '9:11'],
-  ['a text in double quotes', `a: 1\ndata: {policy: ${JSON.stringify(POLICY)}}\n`, '2:16'],
+  [
+    'a nested block scalar',
+    nestUnder('data:\n  a: |', nestUnder('write_files:\n- content: |', POLICY)),
+    '9:11',
+  ],
+  ['a double-quoted string', `a: 1\ndata: {policy: ${JSON.stringify(POLICY)}}\n`, '2:16'],
   ['JSON', JSON.stringify({ items: [{ data: { policy: POLICY } }] }), '1:29'],
   ['Terraform', `module "a" {\n${nestUnder('  b = <<-EOT', POLICY)}  EOT\n}\n`, '7:7'],
-  ['Terraform in a function', `a = f(<<X\n---\n${POLICY}X\n)\nb = <<Y\nY\n`, '7:3'],
+  ['a Terraform function argument', `a = f(<<X\n---\n${POLICY}X\n)\nb = <<Y\nY\n`, '7:3'],
   ['a shell script', `set -e\ncat > a <<'EOF'\n${POLICY}EOF\nx=$((1<<n))\n`, '7:3'],
-  ['a mark with a dash', `cat > a << 'POLICY-EOF'\n${POLICY}POLICY-EOF\n`, '6:3'],
+  ['a here-document with a dashed marker', `cat > a << 'POLICY-EOF'\n${POLICY}POLICY-EOF\n`, '6:3'],
   ['a shell script with tabs', `sudo tee a <<-EOF\n${POLICY.replaceAll(/^/gm, '\t')}\nEOF\n`, '6:4'],
-  ['a script in a block', nestUnder('run: |', `cat <<EOF >a\n${POLICY}EOF\n`), '7:7'],
+  ['a script in a block scalar', nestUnder('run: |', `cat <<EOF >a\n${POLICY}EOF\n`), '7:7'],
   [
     'cloud-init in Terraform',
     nestUnder('a = <<-E', nestUnder('write_files:\n- content: |', POLICY)) + '\nE\n',
@@ -55,7 +55,7 @@ test.each<[string, string, string]>([
   ],
   ['Kubespray', nestUnder('a: 1\ncustom_rules: |', '- level: None\n  user: [a]\n'), '4:7'],
   ['rules in a field', 'a: 1\ncustom_rules:\n- user: [a]\n  level: none\n', '3:3'],
-])('%s: a problem has its line in the file', async (_, stdin, place) => {
+])('validate reports the line and column of a problem in %s', async (_, stdin, place) => {
   const { code, out } = await run(['validate', '-'], { stdin });
   expect(out).toContain(
     `standard input:${place}: error: rule 1: unknown field "user", did you mean "users"?`,
@@ -64,7 +64,7 @@ test.each<[string, string, string]>([
   expect(code).toBe(1);
 });
 
-test('an accepted policy is named by its object and field', async () => {
+test('a valid embedded policy is identified by its object and field', async () => {
   const text = POLICY.replace('user:', 'users:');
   const stdin = nestUnder('kind: ConfigMap\napiVersion: v1\nmetadata: {name: a}\ndata:\n  policy: |', text);
   expect((await run(['validate', '-'], { stdin })).out).toContain(
@@ -81,7 +81,7 @@ test('an accepted policy is named by its object and field', async () => {
   });
 });
 
-test('every command takes the ConfigMap of the operator, as kubectl prints it', async () => {
+test("every command accepts the operator's ConfigMap as printed by kubectl", async () => {
   const policy = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Metadata\n';
   const map = {
     apiVersion: 'v1',
@@ -119,15 +119,15 @@ tests:
 });
 
 test.each([
-  ['only an alias inside counts', '    - users: *a\n      level: None\n', '5:14: error: YAML aliases'],
-  ['so does a merge key', '    - <<: *a\n      level: None\n', '5:11: error: YAML aliases'],
-  ['none inside', '    - level: None\n', '1 policy checked, 0 invalid'],
-])('aliases in Helm values: %s', async (_, rule, expected) => {
+  ['an alias in the policy is an error', '    - users: *a\n      level: None\n', '5:14: error: YAML aliases'],
+  ['a merge key in the policy is an error', '    - <<: *a\n      level: None\n', '5:11: error: YAML aliases'],
+  ['aliases outside the policy are allowed', '    - level: None\n', '1 policy checked, 0 invalid'],
+])('in Helm values, %s', async (_, rule, expected) => {
   const stdin = `x: &a [b]\ny: *a\naudit:\n    rules:\n${rule}z: *a\n`;
   expect((await run(['validate', '-'], { stdin })).out).toContain(expected);
 });
 
-test('other objects, copies in annotations, and audit events hold no policy', async () => {
+test('unrelated objects, copies in annotations and audit events are not treated as policies', async () => {
   const files = {
     'alerts.yaml': 'groups:\n- rules:\n  - {alert: a, level: page}\n',
     'copy.yaml': `metadata:\n  annotations:\n    last-applied: ${JSON.stringify(POLICY)}\n`,
@@ -147,13 +147,13 @@ test.each([
   ['', '{% for rule in rules %}\n', '6:2: error: "{% for rule in rules %}" is a placeholder'],
   ['{# from Ansible #}\n', '', '1:1: error: "{# from Ansible #}" is a placeholder'],
   ['', 'POLICY\n', '6:1: error: "POLICY" is left over from a shell script'],
-])('text around a policy: %j and %j', async (before, after, expected) => {
+])('validate explains stray text %j before and %j after a policy', async (before, after, expected) => {
   const { out } = await run(['validate', '-'], { stdin: `${before}${POLICY}${after}` });
   expect(out).toContain(`standard input:${expected}`);
   expect(out).not.toContain('not readable');
 });
 
-test('a policy file with the marks of a here-document is refused', async () => {
+test('a policy file with leftover here-document markers is invalid', async () => {
   const file = folder.write('marks.yaml', `cat <<EOF > a.yaml\n${POLICY}EOF\n`);
   expect((await run(['validate', file])).out).toContain(
     `${file}:1:1: error: "cat <<EOF > a.yaml" is left over from a shell script`,
@@ -167,7 +167,7 @@ test('a file with only rules is accepted with a warning', async () => {
   expect(code).toBe(0);
 });
 
-test('Terraform files in a folder: policies that Terraform completes are skipped and named', async () => {
+test('policies that Terraform interpolates are reported as skipped when a folder is validated', async () => {
   const text = POLICY.replace('user:', 'users:');
   folder.write('terraform/a.tf', `a = <<E\n${text}E\n`);
   folder.write('terraform/b.tf', `a = <<E\n${text.replace('[a]', '["${var.a}"]')}E\n`);
@@ -198,7 +198,7 @@ test.each([
   ['{% if users %}', 'Ansible'],
   ['${users}', 'a shell script or Terraform'],
   ['%{ if users }', 'Terraform'],
-])('%s is named as a template of %s', async (mark, language) => {
+])('%s is recognized as template syntax from %s', async (mark, language) => {
   for (const text of [`${POLICY}${mark}\n`, POLICY.replace('[a]', `["${mark}"]`)]) {
     const { out } = await run(['validate', '-'], { stdin: text });
     expect(out).toContain(
@@ -207,7 +207,7 @@ test.each([
   }
 });
 
-test('a template in a block is not blamed for a syntax error elsewhere', async () => {
+test('a placeholder in a block scalar is not blamed for an unrelated syntax error', async () => {
   const stdin = 'a: |\n  {{ x }}\n  cat <<EOF\n  EOF\nb: [\n';
   expect((await run(['validate', '-'], { stdin })).out).toContain('error: not readable as YAML or JSON');
 });

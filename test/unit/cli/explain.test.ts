@@ -29,14 +29,14 @@ const verdict = async (...args: string[]): Promise<string[]> => {
   return out.split('\n').filter((line) => line !== '' && !line.startsWith(' '));
 };
 
-test('explain prints only the verdict, and -v adds why a rule does not match', async () => {
+test('explain prints only the decision by default, and -v adds why rules do not match', async () => {
   const request = ['--', 'kubectl', 'get', 'pod', 'web'];
   const { out } = await explain(...request);
   expect(out).toMatch(/^user=.*\n→ None: no rule .*\n$/);
   expect((await explain('-v', ...request)).out).toMatch(/\n {2}3 +Request +no +user is not in "dev"\n/);
 });
 
-test('explain -v prints the verdict, and the reason for each rule', async () => {
+test('explain -v prints the decision and why each rule does or does not match', async () => {
   expect(
     await explain(
       '-v',
@@ -68,22 +68,26 @@ test('explain -v prints the verdict, and the reason for each rule', async () => 
 
 test.each<[string, string[], string]>([
   [
-    'nobody matches',
+    'no rule matches',
     ['--verb', 'get', '--resource', 'pods'],
     `None: no rule of ${POLICY} matches, so nothing is recorded`,
   ],
-  ['None', ['--user', 'system:kube-proxy', '--url', '/x'], `None by rule 1 (line 6): nothing is recorded`],
   [
-    'Metadata has no fields',
+    'a None rule matches',
+    ['--user', 'system:kube-proxy', '--url', '/x'],
+    `None by rule 1 (line 6): nothing is recorded`,
+  ],
+  [
+    'a Metadata rule matches',
     ['--verb', 'get', '--resource', 'secrets'],
     `Metadata by rule 2 (line 10), recorded at ResponseComplete (or Panic)`,
   ],
   [
-    'no user',
+    'the request has no user',
     ['--no-user', '--verb', 'list', '--resource', 'pods'],
     `None: no rule of ${POLICY} matches, so nothing is recorded`,
   ],
-])('%s', async (_, args, expected) => {
+])('explain prints the decision when %s', async (_, args, expected) => {
   expect((await verdict(...args)).at(-1)).toBe(`→ ${expected}`);
 });
 
@@ -97,12 +101,12 @@ test.each([
     'nodes',
   ],
   ['only the URLs of discovery have one', '--url', '/metrics'],
-])('no level records a body: %s', async (why, ...args) => {
+])('explain says that no body is recorded because %s', async (why, ...args) => {
   const [, answer] = await verdict('--group', 'dev', '--verb', 'get', ...args);
   expect(answer).toMatch(new RegExp(`^→ Request by rule 3 .*, without a body: ${why}$`));
 });
 
-test('a kubectl command line: explain lists each of its requests', async () => {
+test('explain lists every request that a kubectl command sends', async () => {
   const lines = await verdict(
     '--group',
     'dev',
@@ -125,14 +129,14 @@ test('a kubectl command line: explain lists each of its requests', async () => {
 });
 
 test.each(['--user=system:kube-proxy', '--user=eve', '--group=dev'])(
-  'exec by %s: explain says where the command is recorded',
+  'explain notes that the exec command is recorded in requestURI with %s',
   async (who) => {
     const { out } = await explain(who, '--verb=create', '--resource=pods/exec');
     expect(out).toContain('\n  Every level but None records the command and its arguments, in requestURI\n');
   },
 );
 
-test('kubectl with files: explain lists a request for each object, and prints no content', async () => {
+test('explain lists one request per object in a kubectl -f file without printing its content', async () => {
   const file = folder.write(
     'objects.yaml',
     'apiVersion: v1\nkind: Secret\nmetadata: {name: s, namespace: prod}\nstringData: {a: hunter2}\n---\napiVersion: example.com/v1\nkind: Widget\nmetadata: {name: w}\n',
@@ -147,7 +151,7 @@ test('kubectl with files: explain lists a request for each object, and prints no
   expect(out).not.toContain('hunter2');
 });
 
-test('--api-group gives the group of a custom resource in a kubectl command line', async () => {
+test('--api-group sets the group of a custom resource in a kubectl command', async () => {
   const { code, out } = await explain('--api-group', 'example.com', '--', 'kubectl', 'get', 'widgets');
   expect(code).toBe(0);
   expect(out).toContain('verb=list widgets.example.com namespace=default\n');
@@ -169,11 +173,11 @@ describe('audit events', () => {
     });
 
   test.each<[string, unknown, number]>([
-    ['one', EVENT, 1],
-    ['one, spread over lines', JSON.stringify(EVENT, null, 2), 1],
-    ['one a line', `${JSON.stringify(EVENT)}\n\n${JSON.stringify(EVENT)}\n`, 2],
-    ['a list', { kind: 'EventList', items: [EVENT, EVENT, EVENT] }, 3],
-  ])('%s: explain uses the authenticated user, and prints no body', async (_, value, count) => {
+    ['a single event', EVENT, 1],
+    ['a pretty-printed event', JSON.stringify(EVENT, null, 2), 1],
+    ['JSON lines', `${JSON.stringify(EVENT)}\n\n${JSON.stringify(EVENT)}\n`, 2],
+    ['an EventList', { kind: 'EventList', items: [EVENT, EVENT, EVENT] }, 3],
+  ])('explain reads %s, uses the authenticated user and prints no body', async (_, value, count) => {
     const { code, out, err } = await event(value);
     expect({ code, err }).toEqual({ code: 0, err: '' });
     expect(
@@ -186,7 +190,7 @@ describe('audit events', () => {
   test.each<[string, object, string]>([
     ['level', { level: 'Request', stage: 'ResponseComplete' }, 'level Request'],
     ['stage', { level: 'None', stage: 'RequestReceived' }, 'stage RequestReceived'],
-  ])('a %s that the policy would not record: another policy ran', async (_, fields, sign) => {
+  ])("explain detects a different running policy from an event's %s", async (_, fields, sign) => {
     const { code, out, err } = await event({ ...EVENT, ...fields });
     expect(code).toBe(0);
     expect(out).toContain(
@@ -200,26 +204,26 @@ describe('audit events', () => {
   });
 
   test.each<[string, object]>([
-    ['the level of the policy', { level: 'Metadata', stage: 'ResponseComplete' }],
+    ['the expected level', { level: 'Metadata', stage: 'ResponseComplete' }],
     ['an unknown level', { level: '\u001b[31m', stage: 'x' }],
     ['another object in the URI', { level: 'Request', requestURI: '/api/v1/namespaces/a/secrets/t' }],
-  ])('%s is no sign of another policy', async (_, fields) => {
-    const ofEve = { ...EVENT, user: { username: 'eve' }, ...fields };
-    const { out, err } = await event(ofEve);
+  ])('explain does not suspect a different policy for an event with %s', async (_, fields) => {
+    const eveEvent = { ...EVENT, user: { username: 'eve' }, ...fields };
+    const { out, err } = await event(eveEvent);
     expect(out).toContain('→ Metadata by rule 2');
     expect(out + err).not.toContain('another policy');
-    const json = await event(ofEve, '-o', 'json');
+    const json = await event(eveEvent, '-o', 'json');
     expect(json.out).not.toContain('"byOtherPolicy": true');
   });
 
-  test('401: no user, so a rule about users cannot match', async () => {
+  test('a 401 event has no user, so rules that select users cannot match', async () => {
     const { out } = await event({ ...EVENT, user: {}, responseStatus: { code: 401 } }, '-v');
     expect(out).toContain('no user (401) verb=get secrets');
     expect(out).toContain('→ Metadata by rule 2');
     expect(out).toContain('users: the request has no user');
   });
 
-  test('the events of one request get one answer, with the way to drop the first', async () => {
+  test('events of the same request are explained once, with advice on omitting RequestReceived', async () => {
     const file = folder.write('twice.yaml', policy('a', '[{level: Metadata}]'));
     const stdin = [
       ['a', 'RequestReceived'],
@@ -240,7 +244,7 @@ describe('audit events', () => {
     });
   });
 
-  test('only the first hundred events are explained, and a note names simulate for the rest', async () => {
+  test('explain handles the first 100 events and suggests simulate for the rest', async () => {
     const { code, out, err } = await event(`${JSON.stringify(EVENT)}\n`.repeat(103));
     expect({ code, err }).toEqual({
       code: 0,
@@ -249,7 +253,7 @@ describe('audit events', () => {
     expect(out.match(/^→/gm)).toHaveLength(100);
   });
 
-  test('a truncated gzip file gives a note, and a missing path gives an error', async () => {
+  test('a truncated gzip file produces a note, and a missing path produces an error', async () => {
     folder.write('logs/audit.log', `${JSON.stringify(EVENT)}\n`);
     folder.write('logs/audit-1.log.gz', gzipSync(`${JSON.stringify(EVENT)}\n`).subarray(0, -9));
     const logs = join(folder.path, 'logs');
@@ -262,20 +266,20 @@ describe('audit events', () => {
 
   test.each<[string, string, string]>([
     [
-      'cut off',
+      'a truncated event',
       JSON.stringify({ auditID: 'a', ...EVENT }).slice(0, 99),
       'standard input:1: the audit event is damaged or cut off.',
     ],
-    ['something else', '{"kind":"Pod"}', 'It has 1 line of other programs.'],
-    ['nothing', '', ''],
-  ])('%s: no audit event found, and exit 2', async (_, text, message) => {
+    ['an unrelated object', '{"kind":"Pod"}', 'It has 1 line of other programs.'],
+    ['empty input', '', ''],
+  ])('explain --event exits with 2 for %s', async (_, text, message) => {
     const err = `error: standard input: no audit event found.${message && ` ${message}`}\n`;
     expect(await event(text)).toEqual({ code: 2, out: '', err });
   });
 });
 
-describe('JSON', () => {
-  test('has the request, the verdict and all rules, counted from 1', async () => {
+describe('JSON output', () => {
+  test('JSON output contains the request, the decision and all rules with 1-based numbers', async () => {
     const { out } = await explain('--verb', 'get', '--resource', 'secrets', '-o', 'json');
     expect(JSON.parse(out)).toEqual({
       requests: [
@@ -323,7 +327,7 @@ describe('JSON', () => {
     });
   });
 
-  test('has null for the rule if no rule matches', async () => {
+  test('JSON output sets rule to null if no rule matches', async () => {
     const { out } = await explain('--url', '/healthz', '-o', 'json');
     expect(JSON.parse(out)).toMatchObject({
       requests: [{ level: 'None', rule: null, line: null, stages: [] }],
@@ -331,7 +335,7 @@ describe('JSON', () => {
   });
 });
 
-test('several policies: each has its own verdict, with its name and lines', async () => {
+test('explain prints a separate decision for each policy, with its name and line numbers', async () => {
   const file = folder.write('two.yaml', `${policy('a')}---\n${policy('b', '[{level: None}]')}`);
   const { code, out } = await run(['explain', '-f', file, '--url', '/x']);
   expect(code).toBe(0);
@@ -340,7 +344,7 @@ test('several policies: each has its own verdict, with its name and lines', asyn
   expect(out).toContain(`→ None by rule 1 (line 9): nothing is recorded`);
 });
 
-test('a policy that no kube-apiserver starts with: only its problems, and exit 1', async () => {
+test('explain prints only the problems and exits with 1 if kube-apiserver would not start with the policy', async () => {
   const file = folder.write('loud.yaml', policy('a', '[{level: Loud}]'));
   expect(await run(['explain', '-f', file, '--url', '/x'])).toMatchObject({ code: 1, out: '' });
 });
@@ -364,7 +368,7 @@ test.each([
   expect(lines[1]).toBe(`→ Request by rule 3 (line 12), recorded at ResponseComplete (or Panic), ${words}`);
 });
 
-test('a refused policy that kube-apiserver runs: the answer, its problems, and exit 1', async () => {
+test('explain evaluates an invalid policy that kube-apiserver would run, and exits with 1', async () => {
   const file = folder.write('bad.yaml', policy('a', '[{level: None, user: [x]}]'));
   expect(await run(['explain', '-f', file, '--url', '/x'])).toEqual({
     code: 1,
@@ -384,39 +388,39 @@ test.each<[string, string[], string]>([
     ['explain', '-f', POLICY],
     'no request given. Use --verb and --resource, --url, --event, or -- kubectl …',
   ],
-  ['half a request', ['explain', '-f', POLICY, '--resource', 'pods'], 'no verb given'],
+  ['an incomplete request', ['explain', '-f', POLICY, '--resource', 'pods'], 'no verb given'],
   [
-    'an event and more',
+    '--event with request flags',
     ['explain', '-f', POLICY, '--event', '-', '--user', 'a'],
     '--event already describes the request',
   ],
   [
-    'a command and more',
+    'a kubectl command with request flags',
     ['explain', '-f', POLICY, '--api-version', 'v1', '--', 'kubectl', 'get', 'pods'],
     'the kubectl command already describes the request. Remove --api-version.',
   ],
   [
-    'a command without kubectl and with -n in front of it',
+    '-n before a kubectl command',
     ['explain', '-f', POLICY, '-n', 'prod', '--', 'get', 'pods'],
     'Remove --namespace, or write it after --.',
   ],
   [
-    'a user and none',
+    '--user followed by --no-user',
     ['explain', '-f', POLICY, '--user', 'x', '--no-user', '--url', '/x'],
     '--user and --no-user contradict each other',
   ],
   [
-    'none and a user',
+    '--no-user followed by --user',
     ['explain', '-f', POLICY, '--no-user', '--user', 'x', '--url', '/x'],
     '--user and --no-user contradict each other',
   ],
   [
-    'a command without --, whose options are unknown here',
+    'a missing -- before flags that only kubectl has',
     ['explain', '-f', 'p.yaml', 'kubectl', 'get', 'pods', '-l', 'a=b'],
     'a kubectl command with options needs -- before it. Write: audit-policy-operator explain -f p.yaml -- kubectl get pods -l a=b\n',
   ],
   [
-    'a command without --, whose options are known here',
+    'a missing -- before flags that explain also has',
     ['explain', '--no-user', 'kubectl', 'apply', '-f', 'x.yaml'],
     'explain -f policy.yaml --no-user -- kubectl apply -f x.yaml\n',
   ],
@@ -426,32 +430,32 @@ test.each<[string, string[], string]>([
     'specify the policy with -f: audit-policy-operator explain -f b.yaml -- kubectl get pods -n prod\n',
   ],
   [
-    'a command before the own options',
+    'a kubectl command without -f or --',
     ['explain', 'kubectl', 'get', 'pods', '-n', 'prod'],
     'explain -f policy.yaml -- kubectl get pods -n prod\n',
   ],
-  ['no kubectl command', ['explain', '-f', POLICY, '--', 'rm', '-rf'], 'unknown command: kubectl rm'],
+  ['an unknown kubectl command', ['explain', '-f', POLICY, '--', 'rm', '-rf'], 'unknown command: kubectl rm'],
   ['a mistyped command', ['explain', '-f', POLICY, '--', 'kubectl', 'gett'], 'Did you mean "get"?\n'],
   [
-    'a command of something else',
+    'another program',
     ['explain', '-f', POLICY, '--', 'ls'],
     'kubectl ls. For plugins and other programs, describe the request with --verb',
   ],
-])('%s: exit 2 and a hint', async (_, args, message) => {
+])('explain exits with 2 and a hint for %s', async (_, args, message) => {
   const { code, out, err } = await run(args);
   expect({ code, out }).toEqual({ code: 2, out: '' });
   expect(err).toContain(message);
 });
 
 test.each([
-  ['behind --, with options', ['--', 'kubectl', 'get', 'pods', '-n', 'prod']],
-  ['without --, and without options', ['kubectl', 'get', 'pods']],
-  ['a user of that name', ['--user', 'kubectl', '--verb', 'get', '--resource', 'pods']],
-])('a kubectl command %s is understood', async (_, args) => {
+  ['a kubectl command with flags after --', ['--', 'kubectl', 'get', 'pods', '-n', 'prod']],
+  ['a kubectl command without flags or --', ['kubectl', 'get', 'pods']],
+  ['a user named kubectl', ['--user', 'kubectl', '--verb', 'get', '--resource', 'pods']],
+])('explain accepts %s', async (_, args) => {
   expect(await explain(...args)).toMatchObject({ code: 0, err: '' });
 });
 
-test('arguments cannot add control characters or lines to the output', async () => {
+test('arguments cannot inject control characters or lines into the output', async () => {
   const hostile = '\u001b]0;owned\u0007\u202e\n';
   const { out, err } = await explain(
     '--user',

@@ -24,7 +24,7 @@ const splitCells = (text: string) =>
     .slice(1, -1)
     .map((line) => line.split(/ {2,}/));
 
-/** Returns the cells of the table, without its header. */
+/** Runs `filter -o table` and returns the cells without the header row. */
 async function table(events: readonly Json[], ...args: string[]): Promise<string[][]> {
   return splitCells((await run(['filter', '-o', 'table', ...args], { stdin: toJsonLines(events) })).out);
 }
@@ -74,14 +74,14 @@ describe('selectors', () => {
     [['--since', '2026-01-02 10:00:00', '--until', '2026-01-02 10:00:00 UTC'], 'delete'],
     [['--since', '2026-01-02T11:00:00.501+01:00'], 'custom'],
     [['--verb', 'delete', '-f', POLICY], 'delete purge'],
-  ])('%j selects "%s" in both formats', async (args, expected) => {
+  ])('filter %j selects "%s" in both output formats', async (args, expected) => {
     const selected = EVENTS.filter(({ auditID }) => expected.split(' ').includes(auditID));
     const { code, out } = await run(['filter', ...args], { stdin: toJsonLines(EVENTS) });
     expect({ code, out }).toEqual({ code: 0, out: selected.map((one) => toJsonLines([one])).join('') });
     expect(await table(EVENTS, ...args)).toEqual(await table(selected));
   });
 
-  test('a duration counts back from now', async () => {
+  test('durations in --since and --until are relative to the current time', async () => {
     const events = [1, 3, 50].map((hours) =>
       request('get', `/${hours}`, at(new Date(Date.now() - hours * 3_600_000).toISOString())),
     );
@@ -101,24 +101,27 @@ describe('selectors', () => {
     [['--since', '1h', '--until', '2h'], '--since is later than --until.'],
     [['-f', POLICY, '--for', 'otel', '--people'], '--for cannot be combined with --people'],
     [['-f', POLICY, '--for', 'otel', '-o', 'table'], '--for cannot be combined with --output'],
-  ])('%j is rejected', async (args, message) => {
+  ])('filter %j is a usage error', async (args, message) => {
     const { code, out, err } = await run(['filter', ...args], { stdin: toJsonLines(EVENTS) });
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toContain(message);
   });
 
-  test.each(['json', 'table'])('an empty result as %s reports the events that were read', async (format) => {
-    const filter = (...args: string[]) =>
-      run(['filter', '-o', format, ...args], { stdin: toJsonLines(EVENTS) });
-    const err =
-      'No matching events. Read 9 events from 2026-01-01 00:00:00 UTC to 2026-01-03 00:00:00 UTC.\n';
-    expect(await filter('--verb', 'delete', '--failed')).toEqual({ code: 0, out: '', err });
-    expect((await filter('--verb', 'delete', '--resource', 'secrest')).err).toContain(
-      `${err}None of them matches --resource. `,
-    );
-  });
+  test.each(['json', 'table'])(
+    'filter -o %s reports how many events were read when none match',
+    async (format) => {
+      const filter = (...args: string[]) =>
+        run(['filter', '-o', format, ...args], { stdin: toJsonLines(EVENTS) });
+      const err =
+        'No matching events. Read 9 events from 2026-01-01 00:00:00 UTC to 2026-01-03 00:00:00 UTC.\n';
+      expect(await filter('--verb', 'delete', '--failed')).toEqual({ code: 0, out: '', err });
+      expect((await filter('--verb', 'delete', '--resource', 'secrest')).err).toContain(
+        `${err}None of them matches --resource. `,
+      );
+    },
+  );
 
-  test.each(['--people', '--output=table'])('%s skips and reports a cut-off event', async (flag) => {
+  test.each(['--people', '--output=table'])('filter %s skips and reports a truncated event', async (flag) => {
     const stdin = `${toJsonLines([event({ auditID: 'cut' })]).slice(0, 200)}\n${toJsonLines([event()])}`;
     const { code, out, err } = await run(['filter', flag], { stdin });
     expect(code).toBe(1);
@@ -128,7 +131,7 @@ describe('selectors', () => {
   });
 });
 
-describe('the table', () => {
+describe('table output', () => {
   test('shows who deleted a pod in a recorded log', async () => {
     const args = 'filter examples/audit.jsonl --verb delete --resource pods -o table'.split(' ');
     expect((await run(args)).out).toBe(
@@ -148,11 +151,11 @@ describe('the table', () => {
     [request('patch', '/apis/apps/v1/namespaces/a/deployments/b/scale'), 'deployments.apps/scale a/b'],
     [request('patch', '/api/v1/nodes/a?dryRun=All'), 'nodes a (dry run)'],
     [request('get', `/${'a'.repeat(500)}`), `/${'a'.repeat(399)}…`],
-  ])('describes request %#', async (one, cells) => {
+  ])('the table formats the cells of request %#', async (one, cells) => {
     expect(`${(await table([one])).flat().join('|')}|`).toContain(`|${cells}|`);
   });
 
-  test('escapes control characters, also in a pipe', async () => {
+  test('the table escapes control characters even when piped', async () => {
     const stdin = toJsonLines([
       request('get', '/a%0Ab', { user: { username: '\u001b[2J\u009b\u202e\r\n\t\u2028' } }),
     ]);
@@ -183,17 +186,17 @@ describe('the table', () => {
       [complete, { ...complete, ...at('2026-01-01T00:00:00.000001Z') }],
       ['bob through jane 200', 'bob through jane 200'],
     ],
-  ])('has one row per request with %s', async (_, events, expected) => {
+  ])('the table has one row per request given %s', async (_, events, expected) => {
     expect((await table(events)).map(([, user, , code]) => `${user} ${code}`)).toEqual(expected);
   });
 
-  test('has one row for a request in overlapping files', async () => {
+  test('the table lists a request once when log files overlap', async () => {
     const first = folder.write('1.log', toJsonLines([received(complete), started]));
     const second = folder.write('2.log', toJsonLines([started, complete]));
     expect(await table([], first, second)).toHaveLength(1);
   });
 
-  /** Returns the number of rows after each piece of the input, and at its end. */
+  /** Returns the number of rows printed after each input chunk and at the end of the input. */
   async function countRows(pieces: readonly Json[][]): Promise<number[]> {
     const counts: number[] = [];
     let out = '';
@@ -207,13 +210,13 @@ describe('the table', () => {
     return [...counts, splitCells(out).length];
   }
 
-  test('prints each row before it reads more input', async () => {
+  test('prints each row before reading more input', async () => {
     expect(await countRows([[received(complete)], [started], [event()], [complete]])).toEqual([
       0, 1, 2, 2, 2,
     ]);
   });
 
-  test('prints the oldest request when too many wait for their response', async () => {
+  test('prints the oldest pending request when too many are awaiting a response', async () => {
     const others = Array.from({ length: MAX_PENDING_REQUESTS }, () => received(event()));
     const counts = await countRows([[received(complete), ...others], [complete]]);
     expect(counts).toEqual([1, 1, MAX_PENDING_REQUESTS + 1]);

@@ -14,15 +14,15 @@ afterAll(() => folder.remove());
 
 const HEAD = 'apiVersion: audit.k8s.io/v1\nkind: Policy\n';
 const METADATA = folder.write('metadata.yaml', `${HEAD}rules: [{level: Metadata}]\n`);
-const REFUSED = folder.write('refused.yaml', `${HEAD}rules: [{level: Loud}]\n`);
+const INVALID = folder.write('refused.yaml', `${HEAD}rules: [{level: Loud}]\n`);
 const PLAIN = joinLines(LINES);
 const [LINE = ''] = LINES;
 
-/** Runs `filter` with its output in a pipe, and returns the bytes that it writes. */
+/** Runs `filter` with its output piped, and returns the bytes written. */
 async function filter(args: readonly string[], options: RunOptions = {}) {
   const data: Uint8Array[] = [];
-  const ended = await run(['filter', ...args], { ...options, onData: (some) => data.push(some) });
-  return { ...ended, data: Buffer.concat(data) };
+  const result = await run(['filter', ...args], { ...options, onData: (some) => data.push(some) });
+  return { ...result, data: Buffer.concat(data) };
 }
 
 /** Returns the events that `filter` keeps for a policy with these rules. */
@@ -37,7 +37,7 @@ async function filterEvents(events: readonly Json[], ...rules: string[]): Promis
 }
 
 describe('input', () => {
-  test('is standard input, files and folders, also compressed, and keeps its bytes', async () => {
+  test('filter reads standard input, folders and compressed files without changing the events', async () => {
     folder.write('logs/a/audit-1.log.gz', gzipSync(joinLines(LINES.slice(0, 3))));
     folder.write('logs/audit.log', joinLines(LINES.slice(3)));
     const expected = { code: 0, err: '', out: '', data: Buffer.from(PLAIN) };
@@ -46,7 +46,7 @@ describe('input', () => {
     expect(await filter(['-'], { stdin: PLAIN.trimEnd() })).toEqual(expected);
   });
 
-  test('may overlap: each event is printed once', async () => {
+  test('filter prints each event once when logs overlap', async () => {
     const files = [LINES.slice(0, 3), LINES.slice(1)].map((lines, i) =>
       folder.write(`overlap/${i}.log`, joinLines(lines)),
     );
@@ -58,7 +58,7 @@ describe('input', () => {
     });
   });
 
-  test('can be spelled otherwise: a line that is an event keeps its bytes, and large numbers', async () => {
+  test('filter preserves the formatting and large numbers of unmodified events', async () => {
     const text = toJsonLines([event({ level: 'Request', requestObject: { a: 0 }, userAgent: 'a & b' })])
       .replace('"a":0', '"a": 9007199254740993')
       .replaceAll('":"', '": "');
@@ -68,43 +68,47 @@ describe('input', () => {
 
   test.each<[string, string[], string]>([
     [
-      'a log beside --for',
+      'a log combined with --for',
       ['-f', METADATA, '--for', 'otel', 'a.log'],
       '--for needs a policy (-f), and takes no log.',
     ],
-    ['--for alone', ['--for', 'vector'], '--for needs a policy (-f), and takes no log.'],
+    ['--for without a policy', ['--for', 'vector'], '--for needs a policy (-f), and takes no log.'],
     ['an unknown collector', ['-f', METADATA, '--for', 'x'], 'Allowed choices are otel, vector'],
     [
       'two policies',
       ['-f', METADATA, '-f', METADATA.replace('metadata', 'some'), 'a.log'],
       'filter takes one policy.',
     ],
-    ['one input for two', ['-f', '-'], 'standard input can be a policy or a log, not both.'],
+    [
+      'reading both policy and log from stdin',
+      ['-f', '-'],
+      'standard input can be a policy or a log, not both.',
+    ],
     ['a missing log', ['missing.log'], 'missing.log: no such file or folder.'],
-    ['no event', [], 'standard input: no audit event found. It has 1 line of other programs.'],
-  ])('%s is an error of usage', async (_, args, message) => {
+    ['a log without events', [], 'standard input: no audit event found. It has 1 line of other programs.'],
+  ])('%s is a usage error', async (_, args, message) => {
     folder.write('some.yaml', `${HEAD}rules: [{level: Metadata}]\n`);
     const { code, data, err } = await filter(args, { stdin: 'hello\n' });
     expect({ code, size: data.length }).toEqual({ code: 2, size: 0 });
     expect(err).toContain(message);
   });
 
-  test('on a terminal, no log is an error, and its text does no harm', async () => {
+  test('on a terminal, filter requires a log argument and escapes control characters', async () => {
     const { err } = await run(['filter'], { isInteractive: true });
     expect(err).toContain('no audit log given');
     const { out } = await run(['filter'], { stdin: toJsonLines([event({ userAgent: '\u202e\u009b2J' })]) });
     expect(out).toContain('"userAgent":"\\u202e\\u009b2J"');
   });
 
-  test('a refused policy prints nothing', async () => {
-    const { code, data, err } = await filter(['-f', REFUSED], { stdin: PLAIN });
+  test('filter prints no events if the policy is invalid', async () => {
+    const { code, data, err } = await filter(['-f', INVALID], { stdin: PLAIN });
     expect({ code, size: data.length }).toEqual({ code: 1, size: 0 });
-    expect(err).toContain(`${REFUSED}:3`);
+    expect(err).toContain(`${INVALID}:3`);
   });
 });
 
-describe('lines', () => {
-  test('without an event are counted', async () => {
+describe('unreadable lines', () => {
+  test('filter counts lines that contain no event', async () => {
     const { code, data, err } = await filter([], { stdin: `I1124 hello\n${LINE}\n{"a":1}\n` });
     expect({ code, text: data.toString() }).toEqual({ code: 0, text: `${LINE}\n` });
     expect(err).toBe('2 lines without an audit event skipped.\n');
@@ -114,7 +118,7 @@ describe('lines', () => {
     ['within a character', Buffer.from(LINES[2]!).subarray(0, LINES[2]!.indexOf('ë') + 1)],
     ['at its beginning', Buffer.from(LINE.slice(LINE.indexOf('"verb"')))],
     ['in a record', Buffer.from(JSON.stringify({ log: `${LINE.slice(0, 300)}\n`, stream: 'stdout' }))],
-  ])('with an event that is cut off %s pass unchanged, whatever the policy', async (_, cut) => {
+  ])('an event truncated %s is passed through regardless of the policy', async (_, cut) => {
     const none = folder.write('none.yaml', `${HEAD}rules: [{level: None}]\n`);
     const stdin = Buffer.concat([Buffer.from(`${LINE}\n`), cut, Buffer.from(`\n${LINES[1]!}\n`)]);
     const { code, data, err } = await filter(['-f', none], { stdin });
@@ -124,7 +128,7 @@ describe('lines', () => {
     );
   });
 
-  test('with whole and cut-off events give each once', async () => {
+  test('a line with both complete and truncated events yields each event once', async () => {
     const list = `{"kind":"EventList","apiVersion":"audit.k8s.io/v1","metadata":{},"items":[${LINE},`;
     const cut = LINES[1]!.slice(0, 400);
     const { data } = await filter([], { stdin: `${list}${cut}\n${cut}${LINES[2]!}\n` });
@@ -132,15 +136,20 @@ describe('lines', () => {
   });
 });
 
-describe('a policy', () => {
+describe('filtering by policy', () => {
   const BODIES = { requestObject: { a: 1 }, responseObject: { b: 2 } };
   const FULL = event({ level: 'RequestResponse', verb: 'update', ...BODIES });
   const PATCH = 'patch.webhook.admission.k8s.io/round_0_index_0';
 
   test.each<[string, Json, string[], Json | undefined]>([
-    ['drops', FULL, ['rules: [{level: None}]'], undefined],
-    ['drops what no rule matches', FULL, ['rules: [{level: Request, verbs: [get]}]'], undefined],
-    ['drops a stage', FULL, ['omitStages: [ResponseComplete]', 'rules: [{level: Request}]'], undefined],
+    ['drops events at level None', FULL, ['rules: [{level: None}]'], undefined],
+    ['drops events that match no rule', FULL, ['rules: [{level: Request, verbs: [get]}]'], undefined],
+    [
+      'drops omitted stages',
+      FULL,
+      ['omitStages: [ResponseComplete]', 'rules: [{level: Request}]'],
+      undefined,
+    ],
     [
       'removes the response',
       FULL,
@@ -167,18 +176,18 @@ describe('a policy', () => {
     ],
     ['never raises the level', event(), ['rules: [{level: RequestResponse}]'], {}],
     [
-      'drops what only a user could match if the name is empty',
+      'ignores group rules if the user name is empty',
       event({ user: { username: '', groups: ['dev'] } }),
       ['rules: [{level: Metadata, userGroups: [dev]}]'],
       undefined,
     ],
-  ])('%s', async (_, before, rules, change) => {
+  ])('filter -f %s', async (_, before, rules, change) => {
     expect(await filterEvents([before], ...rules)).toEqual(
       change === undefined ? [] : [{ ...before, ...change }],
     );
   });
 
-  test('removes managed fields, except from a patch as it was sent', async () => {
+  test('filter removes managed fields except from the request body of a patch', async () => {
     const object = { metadata: { managedFields: [{ manager: 'a' }], name: 'b' } };
     const [update, patch] = ['update', 'patch'].map((verb) => ({
       ...FULL,
@@ -194,7 +203,7 @@ describe('a policy', () => {
     ]);
   });
 
-  test('that wants more than was recorded is told so, once', async () => {
+  test('filter warns once if the policy needs bodies that the log does not contain', async () => {
     const bodies = folder.write('bodies.yaml', `${HEAD}rules:\n- level: Request\n`);
     const stdin = toJsonLines([event(), event({ verb: 'create' }), event({ verb: 'update' })]);
     const { code, err } = await filter(['-f', bodies], { stdin });
@@ -205,15 +214,18 @@ describe('a policy', () => {
     expect((await filter(['-f', METADATA], { stdin })).err).toBe('');
   });
 
-  test.each(globSync('examples/policies/*.yaml'))('%s leaves what simulate counts', async (policy) => {
-    const log = folder.write('corpus.log', PLAIN);
-    const { data } = await filter(['-f', policy, log]);
-    const { out } = await run(['simulate', '-f', policy, '-o', 'json', log]);
-    const { written } = (JSON.parse(out) as Simulation).policies[0]!;
-    expect({ events: data.toString().split('\n').length - 1, bytes: data.length }).toEqual(written);
-  });
+  test.each(globSync('examples/policies/*.yaml'))(
+    'filter and simulate agree on the output size of %s',
+    async (policy) => {
+      const log = folder.write('corpus.log', PLAIN);
+      const { data } = await filter(['-f', policy, log]);
+      const { out } = await run(['simulate', '-f', policy, '-o', 'json', log]);
+      const { written } = (JSON.parse(out) as Simulation).policies[0]!;
+      expect({ events: data.toString().split('\n').length - 1, bytes: data.length }).toEqual(written);
+    },
+  );
 
-  test('is printed for a collector', async () => {
+  test('filter --for prints a collector configuration', async () => {
     for (const collector of ['otel', 'vector'])
       expect(await filter(['-f', METADATA, '--for', collector])).toMatchObject({ code: 0, err: '' });
   });
@@ -222,7 +234,7 @@ describe('a policy', () => {
 describe('in a pipe', () => {
   const PROGRAM = [resolve('bin/audit-policy-operator.mjs'), 'filter'];
 
-  test('an event comes out before the next one is written', async () => {
+  test('filter streams each event before the next one arrives', async () => {
     const program = spawn(process.execPath, PROGRAM, { stdio: ['pipe', 'pipe', 'inherit'] });
     for (const line of LINES.slice(0, 4)) {
       program.stdin.write(`${line}\n`);
@@ -233,7 +245,7 @@ describe('in a pipe', () => {
     expect(await once(program, 'exit')).toEqual([0, null]);
   });
 
-  test('a reader that has seen enough ends it without a word, though the log goes on', () => {
+  test('filter exits silently when the downstream pipe closes', () => {
     const endless = String.raw`yes "$LINE" | awk 'NR > 1 { sub(/"auditID":"/, "&" NR) } 1'`;
     const { stdout, stderr } = spawnSync(
       'bash',
@@ -245,7 +257,7 @@ describe('in a pipe', () => {
 });
 
 test.each([['simulate'], ['filter'], ['explain', '-f', 'examples/recording/metadata.yaml', '--event']])(
-  '%s reads an event with spaces before every line',
+  '%s reads an event whose lines are all indented',
   async (...args) => {
     const { code, out } = await run([...args, 'test/corpus/logs/requests/indented-event.txt']);
     expect(code).toBe(0);

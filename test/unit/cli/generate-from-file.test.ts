@@ -47,29 +47,29 @@ test.each([
   ['a Secret', `apiVersion: v1\nkind: Secret\ndata: {a: ${btoa(POLICY)}}\n`],
   ['a here-document', `set -e\ncat > a <<EOF\n${POLICY}EOF\n`],
   ['a field', `# Talos\napiServer:\n  auditPolicy:\n${indented(FIELD)}  # Another field.\n  image: a\n`],
-])('%s: comments, order and quoting stay', async (_, stdin) => {
+])('generate -f preserves comments, order and quoting for %s', async (_, stdin) => {
   expect(await convert(stdin)).toEqual({ code: 0, out: MANIFEST, err: '' });
 });
 
-test('rules alone get their key', async () => {
+test('generate -f adds the rules key to a bare list of rules', async () => {
   const { out } = await convert('a: 1\ncustom_rules:\n# All.\n- level: Metadata\nb: 2\n');
   expect(out).toMatch(/\n {2}policy:\n {4}rules:\n {4}# All\.\n {4}- level: Metadata\n$/);
 });
 
-test.each([undefined, 2])('JSON with indentation %s becomes YAML', async (space) => {
+test.each([undefined, 2])('generate -f converts JSON with indentation %s to YAML', async (space) => {
   const { out, err } = await convert(JSON.stringify(parseDocuments(POLICY)[0], null, space));
   expect(readHash(out)).toBe(readHash(MANIFEST));
   expect(out).toContain('      - level: Metadata\n');
   expect(err).toBe('');
 });
 
-test('lost comments are reported', async () => {
+test('generate -f warns when comments are lost', async () => {
   const { code, err } = await convert('audit: {rules: [\n  {level: Metadata}, # all\n]}\n');
   expect(err).toContain('its comments are lost');
   expect(code).toBe(0);
 });
 
-test('each valid policy file of the corpus keeps its hash and its comments', async () => {
+test('generate -f preserves the hash and comments of every valid policy in the corpus', async () => {
   const corpus = 'test/corpus/lint/policies';
   const texts = readdirSync(corpus).map((name) => readFileSync(`${corpus}/${name}`, 'utf8'));
   const valid = texts.filter((text) => readPolicyFile(text).accepted);
@@ -85,18 +85,21 @@ test('each valid policy file of the corpus keeps its hash and its comments', asy
 test.each([
   ['users:', 'user:', 'standard input:12:3: error: rule 1: unknown field "user"'],
   ['level: Metadata', 'level: Meta', 'standard input:14:10: error:'],
-])('a policy with %s as %s gives its errors and no manifest', async (right, wrong, error) => {
-  const { code, out, err } = await convert(POLICY.replace(right, wrong));
-  expect({ code, out }).toEqual({ code: 1, out: '' });
-  expect(err).toContain(error);
-});
+])(
+  'generate -f prints errors instead of a manifest when %s is misspelt as %s',
+  async (right, wrong, error) => {
+    const { code, out, err } = await convert(POLICY.replace(right, wrong));
+    expect({ code, out }).toEqual({ code: 1, out: '' });
+    expect(err).toContain(error);
+  },
+);
 
 test.each([
   [['-f', '-'], '-f needs --name'],
   [['gke', '-f', '-', '--name', 'a'], '-f replaces the preset'],
   [['-f', '-', '--name', 'a', '--group', 'b'], 'cannot be used with'],
   [['-f', '-', '--name', 'a'], '-: has 2 policies'],
-])('generate %j: exit 2', async (args, message) => {
+])('generate %j exits with 2', async (args, message) => {
   const { code, out, err } = await run(['generate', ...args], { stdin: `${MANIFEST}---\n${MANIFEST}` });
   expect({ code, out }).toEqual({ code: 2, out: '' });
   expect(err).toContain(message);

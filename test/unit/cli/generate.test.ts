@@ -9,16 +9,16 @@ const requiredFlags = (name: string): string[] => (name === 'humans' ? GROUPS : 
 const NAMES = PRESETS.map(({ name }) => name);
 
 describe.each(PRESETS.map((preset) => ({ name: preset.name, preset })))('$name', ({ name, preset }) => {
-  const wanted = toAuditPolicy(
+  const expected = toAuditPolicy(
     preset.build({ knownApis: KUBERNETES_APIS, groups: ['oidc:admins', 'dev ops: "x"'] }),
   );
 
-  test('generate prints the policy of the preset, with the reason for each rule', async () => {
+  test('generate prints the preset with a comment on each rule', async () => {
     const { code, out, err } = await run(['generate', name, ...requiredFlags(name)]);
     expect({ code, err }).toEqual({ code: 0, err: '' });
     const { accepted, problems } = readPolicyFile(out);
     expect(problems).toEqual([]);
-    expect(accepted?.fingerprint()).toBe(fingerprint(wanted));
+    expect(accepted?.fingerprint()).toBe(fingerprint(expected));
     expect(accepted?.checkVersion({ major: 1, minor: 34 })).toEqual([]);
     const comments = out.split('\n').filter((line) => line.trimStart().startsWith('#'));
     for (const { why } of preset.build({ knownApis: [], groups: [] }).rules)
@@ -28,7 +28,7 @@ describe.each(PRESETS.map((preset) => ({ name: preset.name, preset })))('$name',
     expect(out.split('\n').filter((line) => line.length > 125)).toEqual([]);
   });
 
-  test('--name gives a ClusterAuditPolicy with the same policy', async () => {
+  test('--name wraps the same policy in a ClusterAuditPolicy', async () => {
     const { code, out } = await run([
       'generate',
       name,
@@ -45,17 +45,17 @@ describe.each(PRESETS.map((preset) => ({ name: preset.name, preset })))('$name',
       kind: 'ClusterAuditPolicy',
       metadata: { name: 'mine', namespace: 'fleet' },
     });
-    expect(readPolicySpec(manifest.spec).accepted?.fingerprint()).toBe(fingerprint(wanted));
+    expect(readPolicySpec(manifest.spec).accepted?.fingerprint()).toBe(fingerprint(expected));
     const validated = await run(['validate', '-', '--kubernetes-version', '1.34'], { stdin: out });
     expect(validated.out).toContain('1 policy checked, 0 invalid');
   });
 
-  test('lint has no warnings under the profile of the preset', async () => {
+  test('the preset has no lint warnings under its own profile', async () => {
     const { out: yaml } = await run(['generate', name, ...requiredFlags(name)]);
     const { code, out } = await run(['lint', '-', '--profile', preset.profile, '--fail-on', 'warning'], {
       stdin: yaml,
     });
-    // AP041 is reported for every policy, since the flags that CIS asks for are not part of a policy.
+    // AP041 is always reported, because the kube-apiserver flags that CIS requires are not part of a policy.
     expect(out.match(/\[AP\w+\]/g) ?? []).toEqual(name === 'cis' ? ['[AP041]'] : []);
     expect(code).toBe(0);
   });
@@ -81,7 +81,7 @@ test.each<[string[], string[]]>([
     [...KUBERNETES_APIS, 'example.com'],
   ],
   [['apps, batch,apps'], ['apps', 'batch']],
-])('--known-apis %j', async (given, groups) => {
+])('--known-apis %j expands to the expected API groups', async (given, groups) => {
   const { out } = await run(['generate', 'gke', ...given.flatMap((list) => ['--known-apis', list])]);
   const written = readPolicyFile(out).accepted?.policy.rules?.findLast(
     ({ level }) => level === 'RequestResponse',
@@ -91,39 +91,39 @@ test.each<[string[], string[]]>([
 
 test.each<[string, string[], string]>([
   ['no preset', [], `no preset given. Choose one of ${NAMES.join(', ')}.`],
-  ['a misspelt one', ['basline'], 'unknown preset "basline". Did you mean baseline?'],
-  ['another', ['x'], `unknown preset "x". Choose one of ${NAMES.join(', ')}`],
+  ['a misspelt preset', ['basline'], 'unknown preset "basline". Did you mean baseline?'],
+  ['an unknown preset', ['x'], `unknown preset "x". Choose one of ${NAMES.join(', ')}`],
   ['--patch without a file', ['gke', '--patch'], '--patch needs -f'],
   ['a preset and --list', ['gke', '--list'], '--list shows all presets'],
   ['a namespace without a name', ['gke', '-n', 'fleet'], '-n needs --name'],
-  ['a bad name', ['gke', '--name', 'A_b'], 'Must be the name of an object'],
-  ['groups where there are none', ['gke', '--group', 'a'], 'preset gke does not use --group'],
+  ['an invalid name', ['gke', '--name', 'A_b'], 'Must be the name of an object'],
+  ['--group on a preset that does not use it', ['gke', '--group', 'a'], 'preset gke does not use --group'],
   [
-    'known APIs where there are none',
+    '--known-apis on a preset that does not use it',
     ['cis', '--known-apis', 'apps'],
     'preset cis does not use --known-apis',
   ],
   ['humans without a group', ['humans'], 'humans needs at least one --group, such as oidc:platform-admins.'],
   ['humans with an empty group', ['humans', '--group', ''], 'humans needs at least one --group'],
-  ['humans of every group', ['humans', '--group', '*'], 'groups have no wildcards'],
-  ['an empty API', ['gke', '--known-apis', 'apps,'], 'Write "core" for the core group'],
+  ['humans with a wildcard group', ['humans', '--group', '*'], 'groups have no wildcards'],
+  ['an empty API group', ['gke', '--known-apis', 'apps,'], 'Write "core" for the core group'],
   [
-    'every API, which Kubernetes 1.35 does not take',
+    'a wildcard API group, which Kubernetes 1.35 rejects',
     ['gke', '--known-apis', '*'],
     'these options give an invalid policy: rule 10, resources[',
   ],
   [
-    'no group at all',
+    'an invalid API group',
     ['gke', '--known-apis', 'Apps/v1'],
     'these options give an invalid policy: rule 10, resources[',
   ],
-])('%s: exit 2 and a hint', async (_, args, message) => {
+])('generate exits with 2 and a hint for %s', async (_, args, message) => {
   const { code, out, err } = await run(['generate', ...args]);
   expect({ code, out }).toEqual({ code: 2, out: '' });
   expect(err).toContain(message);
 });
 
-test('control characters in a group are escaped, and the policy keeps the exact name', async () => {
+test('control characters in a group name are escaped without changing the name', async () => {
   const group = 'a\u001b[2J\u202e\nb: # c';
   const { out } = await run(['generate', 'humans', '--group', group]);
   expect(out).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u202e]/);

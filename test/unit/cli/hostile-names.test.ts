@@ -1,8 +1,8 @@
 import { event } from '../logs/simulate/events.ts';
 import { TestFolder, cluster, policy, run } from './run.ts';
 
-/** A name that clears a terminal, changes its colour and turns text around, unless the CLI escapes it. */
-const NASTY = 'x\u001b[2J\u009b31m\u202egnp\u2066y';
+/** A name that would clear the terminal, change its colour and reverse the text direction if it were not escaped. */
+const HOSTILE = 'x\u001b[2J\u009b31m\u202egnp\u2066y';
 const SAFE = /^[^\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]*$/u;
 
 let folder: TestFolder;
@@ -20,7 +20,13 @@ function kubeconfig(parts: {
   server?: string;
   exec?: string;
 }): string {
-  const { context = NASTY, cluster: of = NASTY, user = NASTY, server = 'https://127.0.0.1:1', exec } = parts;
+  const {
+    context = HOSTILE,
+    cluster: of = HOSTILE,
+    user = HOSTILE,
+    server = 'https://127.0.0.1:1',
+    exec,
+  } = parts;
   const credentials =
     exec === undefined
       ? { token: 'x' }
@@ -29,33 +35,33 @@ function kubeconfig(parts: {
     apiVersion: 'v1',
     kind: 'Config',
     'current-context': context,
-    contexts: [{ name: NASTY, context: { cluster: of, user } }],
-    clusters: [{ name: NASTY, cluster: { server } }],
-    users: [{ name: NASTY, user: credentials }],
+    contexts: [{ name: HOSTILE, context: { cluster: of, user } }],
+    clusters: [{ name: HOSTILE, cluster: { server } }],
+    users: [{ name: HOSTILE, user: credentials }],
   });
 }
 
 test.each<[string, string]>([
-  ['a context that is not there', kubeconfig({ context: `${NASTY}-not` })],
-  ['a cluster that is not there', kubeconfig({ cluster: `${NASTY}-not` })],
-  ['a user that is not there', kubeconfig({ user: `${NASTY}-not` })],
-  ['a server that is no address', kubeconfig({ server: NASTY })],
-  ['a program that is not there', kubeconfig({ exec: NASTY })],
-  ['no kubeconfig at all', NASTY],
-])('a kubeconfig with %s: hostile names are escaped', async (what, text) => {
-  const path = folder.write(`${NASTY}-${what.length}`, text);
+  ['a missing context', kubeconfig({ context: `${HOSTILE}-not` })],
+  ['a missing cluster', kubeconfig({ cluster: `${HOSTILE}-not` })],
+  ['a missing user', kubeconfig({ user: `${HOSTILE}-not` })],
+  ['an invalid server URL', kubeconfig({ server: HOSTILE })],
+  ['a missing exec plugin', kubeconfig({ exec: HOSTILE })],
+  ['unparsable content', HOSTILE],
+])('malicious names are escaped in the error for a kubeconfig with %s', async (what, text) => {
+  const path = folder.write(`${HOSTILE}-${what.length}`, text);
   const { out, err } = await run(['manager', '--kubeconfig', path, '--log-level', 'silent']);
   expect(err).toContain('\\u{1b}');
   expect((out + err).replaceAll('\n', '')).toMatch(SAFE);
 });
 
 test.each<[string, string[]]>([
-  ['a kubeconfig that is not there', ['manager', '--kubeconfig', `/nowhere/${NASTY}`]],
-  ['a file that is not there', ['validate', `/nowhere/${NASTY}`]],
-  ['an option that is none', ['validate', `--${NASTY}`]],
-  ['a command that is none', [NASTY]],
-  ['a value that is none', ['manager', '--roll-deadline', NASTY]],
-])('%s: the hostile name is escaped', async (_, args) => {
+  ['a missing kubeconfig', ['manager', '--kubeconfig', `/nowhere/${HOSTILE}`]],
+  ['a missing file', ['validate', `/nowhere/${HOSTILE}`]],
+  ['an unknown option', ['validate', `--${HOSTILE}`]],
+  ['an unknown command', [HOSTILE]],
+  ['an invalid value', ['manager', '--roll-deadline', HOSTILE]],
+])('a malicious name is escaped in the error for %s', async (_, args) => {
   const { code, out, err } = await run(args);
   expect(code).toBe(2);
   expect(out + err).toContain('\\u{1b}');
@@ -69,8 +75,8 @@ test.each([
   ['lint as JSON', ['lint', '-', '-o', 'json']],
   ['lint as SARIF', ['lint', '-', '-o', 'sarif']],
   ['render', ['render', '-']],
-])('%s of manifests with hostile names: no control characters in the output', async (_, args) => {
-  const name = json(NASTY);
+])('%s prints no control characters for manifests with malicious names', async (_, args) => {
+  const name = json(HOSTILE);
   const stdin = `${policy('p').replace(/rules:/, `${name}: 1\n    rules:`)}---\n${cluster('c', `{auditPolicy: ${name}}`)}---\napiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: ${name}}]\n`;
   const { code, out, err } = await run(args, { stdin });
   expect(code).not.toBe(0);
@@ -78,7 +84,7 @@ test.each([
   expect((out + err).replaceAll(/[\n\t]/g, '')).toMatch(SAFE);
 });
 
-describe('a line feed in a value starts no new line in the output', () => {
+describe('newline injection', () => {
   const VALUE = 'x\nforged\r\n\tforged\u2028forged';
   const FORGED = /^\s*forged/m;
   const rules = (level: string): string =>
@@ -102,21 +108,27 @@ describe('a line feed in a value starts no new line in the output', () => {
     }),
   });
 
-  test.each(['validate', 'lint', 'render'])('%s of manifests', async (command) => {
-    const name = json(VALUE);
-    const objects = [policy(name, '[{level: None}]', name), policy('bad', `[{level: ${name}, ${name}: 1}]`)];
-    const stdin = [...objects, cluster(name, `{auditPolicy: ${name}}`, '', name)].join('---\n');
-    const { out, err } = await run([command, '-'], { stdin });
-    expect(out + err).toContain('forged');
-    expect(out + err).not.toMatch(FORGED);
-  });
+  test.each(['validate', 'lint', 'render'])(
+    'a newline in a manifest cannot inject a line into the output of %s',
+    async (command) => {
+      const name = json(VALUE);
+      const objects = [
+        policy(name, '[{level: None}]', name),
+        policy('bad', `[{level: ${name}, ${name}: 1}]`),
+      ];
+      const stdin = [...objects, cluster(name, `{auditPolicy: ${name}}`, '', name)].join('---\n');
+      const { out, err } = await run([command, '-'], { stdin });
+      expect(out + err).toContain('forged');
+      expect(out + err).not.toMatch(FORGED);
+    },
+  );
 
   test.each<[string, (file: string, other: string) => string[]]>([
     ['lint', (file) => ['lint', file]],
     ['diff', (file, other) => ['diff', file, other]],
     ['explain', (file) => ['explain', '-f', file, '--event', '-']],
     ['simulate', (file, other) => ['simulate', '-f', file, '-f', other, '-']],
-  ])('%s', async (_, args) => {
+  ])('a newline in a policy or event cannot inject a line into the output of %s', async (_, args) => {
     const file = folder.write('one.json', rules('Request'));
     const other = folder.write('other.json', rules('RequestResponse'));
     const { out, err } = await run(args(file, other), { stdin: `${audited}\n` });

@@ -7,24 +7,28 @@ afterAll(() => folder.remove());
 
 const good = folder.write('good/policy.yaml', policy('good'));
 
-describe.each(['validate', 'render', 'lint'])('%s: unusable input', (command) => {
+describe.each(['validate', 'render', 'lint'])('%s with unusable input', (command) => {
   const rows: [what: string, args: string[], message: string][] = [
-    ['no file at all', [], 'error: no file given. Specify a file, a folder, or - for standard input.\n'],
-    ['a file that is not there', ['nowhere.yaml'], 'error: nowhere.yaml: no such file or folder.\n'],
-    ['a file below a file', [`${good}/x`], `error: ${good}/x: a part of the path is not a folder.\n`],
-    ['standard input without anything', ['-'], 'error: standard input is empty.\n'],
+    ['no arguments', [], 'error: no file given. Specify a file, a folder, or - for standard input.\n'],
+    ['a missing file', ['nowhere.yaml'], 'error: nowhere.yaml: no such file or folder.\n'],
+    [
+      'a path that treats a file as a folder',
+      [`${good}/x`],
+      `error: ${good}/x: a part of the path is not a folder.\n`,
+    ],
+    ['empty standard input', ['-'], 'error: standard input is empty.\n'],
   ];
-  test.each(rows)('%s', async (_, args, message) => {
+  test.each(rows)('exits with 2 for %s', async (_, args, message) => {
     expect(await run([command, ...args])).toEqual({ code: 2, out: '', err: message });
   });
 
   const contents: [what: string, content: Uint8Array, message: string][] = [
-    ['a binary file', Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0, 0, 1]), 'a binary file, not text.'],
+    ['binary', Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0, 0, 1]), 'a binary file, not text.'],
     ['not UTF-8', Buffer.from('kind: Policy # \xe9', 'latin1'), 'not UTF-8 text.'],
     ['UTF-16', Buffer.from('\ufeffkind: Policy', 'utf16le'), 'UTF-16 text; save it as UTF-8.'],
     ['too large', Buffer.alloc(32 * 1024 * 1024 + 1, '#'), 'larger than 32 MiB.'],
   ];
-  test.each(contents)('%s: a file', async (what, content, message) => {
+  test.each(contents)('rejects a file that is %s', async (what, content, message) => {
     const file = folder.write(`${what}.yaml`, content);
     expect(await run([command, good, file])).toEqual({
       code: 2,
@@ -32,12 +36,12 @@ describe.each(['validate', 'render', 'lint'])('%s: unusable input', (command) =>
       err: `error: ${file}: ${message}\n`,
     });
   });
-  test.each(contents)('%s: standard input', async (_, content, message) => {
-    const ended = await run([command, '-'], { stdin: content });
-    expect(ended).toEqual({ code: 2, out: '', err: `error: standard input: ${message}\n` });
+  test.each(contents)('rejects standard input that is %s', async (_, content, message) => {
+    const result = await run([command, '-'], { stdin: content });
+    expect(result).toEqual({ code: 2, out: '', err: `error: standard input: ${message}\n` });
   });
 
-  test('a folder whose only manifests are hidden', async () => {
+  test('rejects a folder that contains only hidden manifests', async () => {
     const file = folder.write(`empty-${command}/notes.txt`, 'x');
     folder.write(`empty-${command}/.git/config.yaml`, 'x');
     const path = join(file, '..');
@@ -55,8 +59,8 @@ describe.each(['validate', 'render', 'lint'])('%s: unusable input', (command) =>
   });
 });
 
-describe('files that are read', () => {
-  test('a binary file in a folder is named and skipped', async () => {
+describe('reading input files', () => {
+  test('a binary file in a folder is skipped with a note', async () => {
     const file = folder.write('with-binary/a.yaml', Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0, 0, 1]));
     folder.write('with-binary/b.yaml', policy('b'));
     const { code, out, err } = await run(['validate', join(file, '..')]);
@@ -64,7 +68,7 @@ describe('files that are read', () => {
     expect(out).toContain('1 policy checked, 0 invalid');
   });
 
-  test('folders are read with their subfolders, but without hidden folders', async () => {
+  test('folders are read recursively, skipping hidden folders', async () => {
     const path = folder.write('mounted/..2026_01/a.yaml', policy('a'));
     symlinkSync(path, join(folder.path, 'mounted/a.yaml'));
     folder.write('mounted/deep/er/b.yml', policy('b'));
@@ -76,7 +80,7 @@ describe('files that are read', () => {
     expect(out).toContain('2 policies checked, 0 invalid');
   });
 
-  test('a file that is named twice is read once', async () => {
+  test('a file that is passed twice is read once', async () => {
     const args = ['-f', good, '-f', join(good, '../..', 'good'), good, '-', '-'];
     const { out, err } = await run(['validate', ...args], { stdin: policy('other') });
     expect(err).toBe('');
@@ -91,7 +95,7 @@ describe('files that are read', () => {
     });
   });
 
-  test('the items of a List are checked one by one', async () => {
+  test('each item of a List is checked separately', async () => {
     const list = `apiVersion: v1
 kind: List
 items:
@@ -127,7 +131,7 @@ items:
     });
   });
 
-  test('a ClusterDeployment of another API group is ignored', async () => {
+  test('a ClusterDeployment from another API group is ignored', async () => {
     const other = cluster('hive', '{auditPolicy: x}').replace(
       'k0rdent.mirantis.com/v1beta1',
       'hive.openshift.io/v1',

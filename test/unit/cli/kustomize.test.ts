@@ -12,7 +12,7 @@ const WITH_TARGET = 'patches: [{path: p.yaml, target: {kind: ClusterAuditPolicy}
 const SMALLER = buildPatch('{omitManagedFields: true}');
 let repositories = 0;
 
-/** Runs a command on a path of a new repository. The output has paths relative to the repository. */
+/** Runs a command on a path in a fresh repository. Paths in the output are relative to the repository. */
 async function check(files: Record<string, string>, path = '.', command = ['validate']) {
   const root = String(repositories++);
   for (const [name, text] of Object.entries(files)) folder.write(join(root, name), text);
@@ -21,7 +21,7 @@ async function check(files: Record<string, string>, path = '.', command = ['vali
   return { code, out: relative(out), err: relative(err) };
 }
 
-test('a patch is no policy: the base and the result are checked', async () => {
+test('validate checks the base and the patched result, but not the patch itself', async () => {
   const files = buildRepository(FILE, { 'prod/p.yaml': SMALLER });
   const { code, out } = await check(files);
   expect(out).toContain('base/policy.yaml: ClusterAuditPolicy trail: valid');
@@ -33,14 +33,14 @@ test('a patch is no policy: the base and the result are checked', async () => {
   expect((await check(files, '.', ['lint', '--fail-on', 'error'])).code).toBe(0);
 });
 
-test('a patch in a subfolder finds its base when it is named alone', async () => {
+test('a patch in a subfolder is applied to its base even when it is the only input', async () => {
   const files = buildRepository('patchesStrategicMerge: [more/p.yaml]', { 'prod/more/p.yaml': SMALLER });
   const { code, out } = await check(files, 'prod/more/p.yaml');
   expect(out).toContain('1 policy checked, 0 invalid');
   expect(code).toBe(0);
 });
 
-test('a policy without rules that is no patch stays refused', async () => {
+test('a policy without rules is still invalid if it is not a patch', async () => {
   const { code, out } = await check(
     buildRepository(FILE, { 'prod/p.yaml': SMALLER, 'prod/q.yaml': SMALLER }),
   );
@@ -77,7 +77,7 @@ test.each([
     'apiVersion: v1\nkind: ConfigMap\ndata:\n  policy: |\n    rules: [{level: None, user: [a]}]\n',
     /^prod\/p\.yaml:5:27: error: rule 1: unknown field "user"/m,
   ],
-])('%s: the error has its place in the patch', async (_, kustomization, patch, error) => {
+])('the error for %s is reported at its position in the patch', async (_, kustomization, patch, error) => {
   const { code, out } = await check(buildRepository(kustomization, { 'prod/p.yaml': patch }));
   expect(out).toMatch(error);
   expect(out).toContain('2 policies checked, 1 invalid');
@@ -99,7 +99,7 @@ test.each([
   ],
   [WITH_TARGET, '- {op: move, from: /a, path: /b}', 'only add, replace and remove are evaluated'],
   [WITH_TARGET, '- {op: remove, path: /spec/policy/rules/7}', 'the base has no /spec/policy/rules/7'],
-])('%s with %j is named as skipped', async (kustomization, patch, reason) => {
+])('%s with the patch %j is reported as skipped', async (kustomization, patch, reason) => {
   const { code, err } = await check(buildRepository(kustomization, { 'prod/p.yaml': patch }), 'prod/p.yaml');
   expect(err).toBe(
     `skipped prod/p.yaml: a kustomize patch, and ${reason}. Check the output of "kubectl kustomize"\n`,
@@ -107,7 +107,7 @@ test.each([
   expect(code).toBe(0);
 });
 
-test('a comment in the base suppresses its finding in the result, too', async () => {
+test('a lint-ignore comment in the base also applies to the patched result', async () => {
   const base = BASE.replace('- level: Metadata', '- level: RequestResponse');
   const files = (text: string) => buildRepository(FILE, { 'base/policy.yaml': text, 'prod/p.yaml': SMALLER });
   const before = await check(files(base), 'prod', ['lint']);
@@ -117,7 +117,7 @@ test('a comment in the base suppresses its finding in the result, too', async ()
   expect((await check(files(silenced), 'prod', ['lint'])).out).not.toContain(`[${id}]`);
 });
 
-test('kustomizations that include each other end', async () => {
+test('kustomizations that include each other do not cause an infinite loop', async () => {
   const files = buildRepository(FILE, {
     'base/kustomization.yaml': 'resources: [../prod, ., .]',
     'prod/p.yaml': SMALLER,

@@ -21,7 +21,7 @@ test.each([
     '{group: sql.example.com, resources: [databases]}',
   ],
   ['a shell removes the backslashes of a here-document', 'escaped-quotes.sh', 'error'],
-])('--fix leaves the file and the finding when %s', async (_, name, finding) => {
+])('--fix leaves the file unchanged and reports the finding when %s', async (_, name, finding) => {
   const text = read(corpusFile(name));
   const file = folder.write(name, text);
   expect((await run(['lint', file])).out).not.toContain('--fix');
@@ -29,11 +29,11 @@ test.each([
   expect(read(file)).toBe(text);
 });
 
-test('lint advises no invented group for a swapped entry', async () => {
+test('lint does not suggest a made-up group when group and resource are swapped', async () => {
   expect((await run(['lint', corpusFile('swapped-group.yaml')])).out).not.toContain('group: example.com');
 });
 
-test('--fix leaves a valid policy in a here-document with escaped quotation marks', async () => {
+test('--fix does not modify a valid policy in a here-document with escaped quotes', async () => {
   const text = read(corpusFile('escaped-quotes.sh')).replace(/group: .*\n +/, '');
   const file = folder.write('valid.sh', text);
   await run(['lint', '--fix', file]);
@@ -41,7 +41,7 @@ test('--fix leaves a valid policy in a here-document with escaped quotation mark
 });
 
 test.each(['no-reads-and-bodies.yaml', 'no-reads-and-jobs.yaml'])(
-  '%s: --fix inserts one rule for exec, with a comment, and claims nothing else',
+  '--fix on %s inserts one commented rule for exec and reports no other changes',
   async (name) => {
     const text = read(corpusFile(name));
     const { out, err } = await fix(text);
@@ -61,17 +61,17 @@ test.each([
     '- level: Request\n  omitManagedFields: true\n  verbs: [update]\n  resources: [{group: apps}]\n',
   ],
   [
-    'brings back the stage with the bodies',
+    'restores the stage that carries the bodies',
     '- level: Request\n  omitStages: [RequestReceived, ResponseComplete]\n  resources: [{group: apps}]\n',
   ],
   ['makes a misspelt rule drop requests', `- level: None\n  resources: [{resources: [event]}]\n${REST}`],
-  ['narrows a rule that kube-apiserver applies to everybody', `${REST}  user: [jane]\n`],
+  ['narrows a rule that currently matches all users', `${REST}  user: [jane]\n`],
   [
     'reveals a rule with bodies',
     '- level: None\n  user: [jane]\n- level: Request\n  resources: [{group: apps}]\n',
   ],
   ['leaves the policy invalid', '- level: Metdata\n- level: Loud\n'],
-])('a fix is not automatic if it %s', async (_, rules) => {
+])('a fix is not applied automatically if it %s', async (_, rules) => {
   const text = `${HEAD}rules:\n${rules}`;
   expect((await fix(text)).out).toBe(text);
 });
@@ -79,11 +79,11 @@ test.each([
 test.each([
   [`${REST}  user: [jane]\n`, /line 5: not fixed, because the fix drops .* \[AP004\]/],
   ['- level: Metdata\n- level: Loud\n', /line 4: not fixed, because the fix leaves the policy invalid/],
-])('--fix says why an error remains in %j', async (rules, reason) => {
+])('--fix explains why it did not fix an error in %j', async (rules, reason) => {
   expect((await fix(`${HEAD}rules:\n${rules}`)).err).toMatch(reason);
 });
 
-test('a comment explains a lowered level, because the old comments may contradict it', async () => {
+test('--fix adds a comment when it lowers a level, because existing comments may now be wrong', async () => {
   const policy = (level: string) =>
     `${HEAD}rules:\n# REQUEST LEVEL\n${level}\n  resources: [{resources: [secrets]}]\n`;
   expect((await fix(policy('- level: Request'))).out).toBe(
@@ -91,14 +91,14 @@ test('a comment explains a lowered level, because the old comments may contradic
   );
 });
 
-test('the removal of a leak does not lower the level of other requests', async () => {
+test('fixing a leak does not lower the level of other requests', async () => {
   const rule = '- level: Request\n  resources: [{resources: [secrets, pods/exec]}]\n';
   const { out } = await fix(`${HEAD}rules:\n${rule}`);
   expect(out).toMatch(/rules:\n# Keeps the content of secrets out of the log\.\n- level: Metadata\n/);
   expect(out).toContain(rule);
 });
 
-test('a rule that is inserted into a list in brackets has a comment, too', async () => {
+test('a rule inserted into a flow-style list also gets a comment', async () => {
   const { out } = await fix(`${HEAD}omitManagedFields: true\nrules: [{level: Request}]\n`);
   expect(out).toMatch(/\n# Keeps the content of secrets.*\nrules: \[\{level: Metadata, /);
 });
@@ -107,7 +107,7 @@ test.each([
   ['one fix reveals another', '- level: metadata\n  verbs: [update]\n', 2],
   ['one fix removes two findings', `- level: None\n  user: [jane]\n${REST}`, 1],
   ['a comment prevents a removal', `${REST}  verbs: [update]\n# Again.\n${REST}  verbs: [update]\n`, 1],
-])('lint announces the corrections of --fix when %s', async (_, rules, expected) => {
+])('lint predicts the number of fixes correctly when %s', async (_, rules, expected) => {
   const stdin = `${HEAD}rules:\n${rules}`;
   const { out } = await run(['lint', '--profile', 'allow-list', '-'], { stdin });
   const { err } = await fix(stdin, '--profile', 'allow-list');
@@ -115,7 +115,7 @@ test.each([
   expect(counts.map((match) => Number(match?.[1]))).toEqual([expected, expected]);
 });
 
-test('lint says that more corrections may follow in a long policy', async () => {
+test('lint says that more fixes may follow when the policy is too long to preview', async () => {
   const rules = Array.from({ length: 50 }, (_, i) => `${REST}  users: [u${i}]\n  verbs: [LIST]\n`).join('');
   const { out } = await run(['lint', '--profile', 'allow-list', '-'], { stdin: `${HEAD}rules:\n${rules}` });
   expect(out).toContain('--fix makes 2 corrections, and more may follow\n');
@@ -128,14 +128,14 @@ describe.each(['lint', 'validate'])('%s', (command) => {
     folder.write('Chart.yaml', 'apiVersion: v2\nname: a\nversion: 1.0.0\n'),
     folder.write('playbook.yaml', '- hosts: all\n  tasks: []\n'),
     folder.write('alerts.yaml', 'name: a\nrules: [{alert: Down, expr: up == 0}]\n'),
-  ])('a named file without a policy gets one error (%#)', async (file) => {
+  ])('reports a single error for an explicitly passed file that contains no policy (%#)', async (file) => {
     const { code, out, err } = await run([command, file]);
     expect(code).not.toBe(0);
     expect(`${out}${err}`.match(/error: .*/g)).toEqual([expect.stringContaining('no audit policy found')]);
   });
 
   test.each(['kind: Policy\n', 'rules: []\n', 'rule:\n- level: Loud\n', 'level: Metadata\n'])(
-    'the broken policy %j gets its errors',
+    'exits with 1 for the malformed policy %j',
     async (stdin) => expect((await run([command, '-'], { stdin })).code).toBe(1),
   );
 });
@@ -143,9 +143,9 @@ describe.each(['lint', 'validate'])('%s', (command) => {
 test.each([
   ['a symbolic link to the file', (file: string, link: string) => symlinkSync(file, link)],
   ['a hard link to the file', linkSync],
-  ['a symbolic link to nothing', (file: string, link: string) => symlinkSync(`${file}.gone`, link)],
+  ['a dangling symbolic link', (file: string, link: string) => symlinkSync(`${file}.gone`, link)],
   ['a symbolic link to the folder', (file: string, link: string) => symlinkSync(join(file, '..'), link)],
-])('%s does not stop --fix', async (name, createLink) => {
+])('--fix works in a folder that contains %s', async (name, createLink) => {
   const file = folder.write(`${name}/policy.yaml`, `${HEAD}rules:\n- level: metadata\n`);
   createLink(file, join(folder.path, name, 'link.yaml'));
   const { code, out } = await run(['lint', '--fix', join(folder.path, name)]);

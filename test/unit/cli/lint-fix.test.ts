@@ -22,7 +22,7 @@ const WRONG = `${HEAD}rules:
 const RIGHT = WRONG.replace('metadata', 'Metadata').replace('"update"', '"update", "patch"');
 const read = (path: string) => readFileSync(path, 'utf8');
 
-test('--fix corrects the file, says what it did, and ends with 0 if nothing remains', async () => {
+test('--fix rewrites the file, reports its fixes and exits with 0 if no findings remain', async () => {
   const file = folder.write('fixed.yaml', WRONG);
   const { code, out } = await run(['lint', '--fix', ...ALLOW_LIST, file]);
   expect(read(file)).toBe(RIGHT);
@@ -43,7 +43,7 @@ test('--fix shows the old and the new name of a misspelt field', async () => {
 test.each([
   ['as text', 'auditPolicy: |'],
   ['as an object', 'auditPolicy:'],
-])('a policy in Helm values, %s, is corrected in its place', async (name, key) => {
+])('--fix edits a policy in place when Helm values embed it %s', async (name, key) => {
   const values = (policy: string) =>
     `# The control plane.\napiServer:\n  ${key}\n${policy.replaceAll(/^(?=.)/gm, '    ')}replicas: 3 # odd\n`;
   const file = folder.write(`${name}/values.yaml`, values(WRONG));
@@ -51,7 +51,7 @@ test.each([
   expect(read(file)).toBe(values(RIGHT));
 });
 
-test('it says which requests are recorded differently', async () => {
+test('--fix reports which requests are recorded differently', async () => {
   const file = folder.write('effect.yaml', WRONG.replace('metadata', 'Metadata'));
   const { out } = await run(['lint', '--fix', ...ALLOW_LIST, file]);
   expect(out).toMatch(/gained[^]*verb=patch \w+\.apps/);
@@ -67,7 +67,7 @@ test('--dry-run shows the changed lines and writes nothing', async () => {
   expect((await run(['lint', '--dry-run', file])).code).toBe(2);
 });
 
-test('- prints the corrected bytes, and the report goes to standard error', async () => {
+test('--fix on standard input prints the fixed text and sends the report to standard error', async () => {
   const windows = (text: string) => `\ufeff${text.replaceAll('\n', '\r\n')}`;
   const chunks: Uint8Array[] = [];
   const { out, err } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], {
@@ -79,13 +79,13 @@ test('- prints the corrected bytes, and the report goes to standard error', asyn
   expect((await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: RIGHT })).out).toBe(RIGHT);
 });
 
-test('a finding that needs a decision stays, and so does one that a comment suppresses', async () => {
+test('--fix skips suppressed findings and findings that need a manual decision', async () => {
   const text = `${HEAD}rules:\n- level: Request # lint-ignore: AP021 wanted\n  users: ["team-*", jane]\n`;
   const { code, out } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: text });
   expect({ code, out }).toEqual({ code: 1, out: text });
 });
 
-test('a rule that begins to match does not write secrets into the log', async () => {
+test('fixing a rule that matched nothing does not leak secrets into the log', async () => {
   const text = `${HEAD}rules:\n- level: Request\n  resources: [{resources: [secret, services]}]\n`;
   const { code, out, err } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: text });
   expect(code).toBe(0);
@@ -105,7 +105,7 @@ test.each([
     'The policy then drops access to secrets',
   ],
   [
-    'a group stands among the users',
+    'a group is listed under users',
     `- level: None\n  users: [system:masters]\n${REST}`,
     'The policy then drops kubectl exec',
   ],
@@ -115,21 +115,21 @@ test.each([
     'The policy then drops kubectl exec',
   ],
   [
-    'a rule is for every verb of anonymous users',
+    'a rule for anonymous users has a wildcard verb',
     `- level: None\n  users: [system:anonymous]\n  verbs: ['*']\n${REST}`,
     'The policy then drops anonymous requests',
   ],
   [
-    'two rules are for the rest',
+    'there are two catch-all rules',
     `${REST}- level: Request\n  resources: [{group: apps}]\n- level: None\n`,
     'move this rule to the end, and remove rule 3',
   ],
   [
-    'a verb means few of all updates',
+    'a verb stands for only some updates',
     `- level: None\n  verbs: [approve]\n${REST}`,
     'a separate rule with verbs: [update] that names the resources',
   ],
-])('a correction that would lose evidence is left: %s', async (_, rules, hint) => {
+])('--fix skips a fix that would drop security-relevant events when %s', async (_, rules, hint) => {
   const text = `${HEAD}omitStages: [RequestReceived]\nrules:\n${rules}`;
   const { out, err } = await run(['lint', '--fix', '-'], { stdin: text });
   expect(out).toBe(text);
@@ -140,23 +140,23 @@ const WRITES = `${REST}  verbs: [create, update, patch, delete, deletecollection
 
 test.each([
   [
-    'of an invalid policy',
+    'in an invalid policy',
     `${DROPS_SECRETS.replace('{', '{group: core, ')}${REST}  omitStage: [Panic]\n`,
     'core',
   ],
   ['that records only changes', DROPS_SECRETS.replace('secrets', 'secret') + WRITES, '[secret]'],
   [
-    'that names the secrets',
+    'that lists secrets',
     `- level: None\n  verbs: [GET]\n${DROPS_SECRETS.replace('None', 'Metadata')}`,
     'GET',
   ],
   ['for all ServiceAccounts', `- level: None\n  userGroups: [system:serviceaccount]\n${REST}`, 'account]'],
-])('a misspelt rule at level None takes no secrets from a rule %s', async (_, rules, typo) => {
+])('--fix does not let a misspelt None rule hide secrets from a rule %s', async (_, rules, typo) => {
   const { out } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: `${HEAD}rules:\n${rules}` });
   expect(out).toContain(typo);
 });
 
-test.each([21, 101])('%i rules that need a decision do not hold up a harmless correction', async (length) => {
+test.each([21, 101])('%i rules that need a manual decision do not block a safe fix', async (length) => {
   const robots = Array.from({ length }, (_, i) => `- level: None\n  users: [“robot-${i}”]\n`).join('');
   const text = `${HEAD}rules:\n${robots}${REST}  resources: [{resources: [configmap]}]\n${REST}`;
   const { out } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: text });
@@ -164,7 +164,7 @@ test.each([21, 101])('%i rules that need a decision do not hold up a harmless co
 });
 
 test.each(['events', 'secrets'])(
-  'an unreachable rule that a comment ignores stays unreachable, as does a later rule that drops %s',
+  '--fix does not revive a suppressed unreachable rule or a later rule that drops %s',
   async (resource) => {
     const stdin = `${HEAD}rules:\n${REST}${IGNORED}${DROPS_SECRETS.replace('secrets', resource)}`;
     const { out, err } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin });
@@ -173,14 +173,14 @@ test.each(['events', 'secrets'])(
   },
 );
 
-test('a variable of a script is not corrected', async () => {
+test('--fix does not replace a shell variable in a script', async () => {
   const text = `cat <<EOF\n${HEAD}rules:\n${REST}  resources: [{resources: [$secrets]}]\nEOF\n`;
   const file = folder.write('variable.sh', text);
   await run(['lint', '--fix', ...ALLOW_LIST, file]);
   expect(read(file)).toBe(text);
 });
 
-test('a file that cannot be written does not stop the others', async () => {
+test('an unwritable file does not prevent other files from being fixed', async () => {
   const pipe = join(folder.path, 'pipe.yaml');
   execFileSync('mkfifo', [pipe]);
   const file = folder.write('after-pipe.yaml', WRONG);
@@ -192,12 +192,12 @@ test('a file that cannot be written does not stop the others', async () => {
   expect(err).toContain('pipe.yaml: is not a regular file');
 });
 
-test('a correction that would add an error is left', async () => {
+test('--fix skips a fix that would introduce an error', async () => {
   const text = `${HEAD}rules:\n- level: Metadata\n  resources: [{group: policy, resources: [podsecuritypolicies]}]\n`;
   expect((await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: text })).out).toBe(text);
 });
 
-test('each policy of a file is corrected, and the mode and links of the file stay', async () => {
+test("--fix fixes every policy in a file and preserves the file's mode and links", async () => {
   const script = (policy: string) => `#!/bin/sh\ncat >a <<EOF\n${policy}EOF\ncat >b <<'EOF'\n${policy}EOF\n`;
   const file = folder.write('install.sh', script(WRONG));
   chmodSync(file, 0o750);
@@ -215,7 +215,7 @@ test('each policy of a file is corrected, and the mode and links of the file sta
   });
 });
 
-test('rules keep their numbers if a patch of kustomize counts them', async () => {
+test('--fix preserves rule indices if a kustomize patch addresses rules by index', async () => {
   const base = `apiVersion: k0rdent.mirantis.com/v1beta1\nkind: ClusterAuditPolicy\nmetadata: {name: a}\nspec:\n  policy:\n    rules:\n    - level: Request\n`;
   const file = folder.write('overlay/policy.yaml', base);
   const patch = '[{op: replace, path: /spec/policy/rules/0/level, value: Metadata}]';
@@ -227,14 +227,14 @@ test('rules keep their numbers if a patch of kustomize counts them', async () =>
   expect(read(file)).toBe(base);
 });
 
-test('a file that has changed since it was read is not written', async () => {
+test('a file that has changed since it was read is not overwritten', async () => {
   const file = folder.write('changed.yaml', WRONG);
   writeFileSync(file, `${WRONG}# newer\n`);
   await expect(rewriteFile(file, WRONG, RIGHT)).rejects.toThrow('has changed since it was read');
   expect(read(file)).toBe(`${WRONG}# newer\n`);
 });
 
-/** Policies of the corpus that stay invalid: they are not YAML, only their authors know what they meant, or the fix loses events. */
+/** Corpus policies that remain invalid after `--fix`: they are not YAML, their intent is ambiguous, or the fix would drop events. */
 const STAY_INVALID = [
   'blank-of-a-web-page.yaml',
   'bullets-of-a-word-processor.yaml',
@@ -248,7 +248,7 @@ const STAY_INVALID = [
 ];
 
 test.each(corpusFiles().map((file) => [basename(file), file]))(
-  '%s: all comments stay, and the file validates unless an error needs a decision',
+  '--fix preserves all comments in %s and makes it valid unless a manual decision is needed',
   async (name, original) => {
     const before = read(original);
     const file = folder.write(`corpus/${name}`, before);

@@ -13,16 +13,16 @@ const lintCase = (name: string) =>
   run(['lint', '--minimum', `${CORPUS}/${name}/minimum.yaml`, `${CORPUS}/${name}/policy.yaml`]);
 
 async function repair(minimum: string, stdin: string, ...args: string[]) {
-  const ended = await run(['lint', '--fix', '--minimum', minimum, ...args, '-'], { stdin });
-  const policy: AuditPolicy = readPolicyFile(ended.out).accepted!.policy;
-  return { ...ended, policy, rules: policy.rules! };
+  const result = await run(['lint', '--fix', '--minimum', minimum, ...args, '-'], { stdin });
+  const policy: AuditPolicy = readPolicyFile(result.out).accepted!.policy;
+  return { ...result, policy, rules: policy.rules! };
 }
 
 const repairCase = (name: string, file = 'policy.yaml', ...args: string[]) =>
   repair(`${CORPUS}/${name}/minimum.yaml`, readFileSync(`${CORPUS}/${name}/${file}`, 'utf8'), ...args);
 
 test.each(['rule.yaml', 'whole.yaml'])(
-  'a new rule with bodies keeps the only event of a server-side apply in YAML: %s',
+  'an inserted rule with bodies keeps the only event of a YAML server-side apply: %s',
   async (file) => {
     const { policy, rules, out, err } = await repairCase('yaml-apply', file, '--kubernetes-version', '1.34');
     expect([policy, ...rules].map(({ omitStages = [] }) => omitStages)).toEqual([
@@ -37,26 +37,26 @@ test.each(['rule.yaml', 'whole.yaml'])(
   },
 );
 
-test('from Kubernetes 1.37 on, the policy keeps omitting RequestReceived', async () => {
+test('--fix keeps omitting RequestReceived on Kubernetes 1.37 and later', async () => {
   const { policy, rules } = await repairCase('yaml-apply', 'whole.yaml', '--kubernetes-version', '1.37');
   expect([policy.omitStages, rules.length]).toEqual([['RequestReceived'], 2]);
 });
 
-test('a policy may drop health checks although the minimum requires all changes by administrators', async () => {
+test('a policy may drop health checks even if the minimum requires all changes by administrators', async () => {
   const { code, out } = await lintCase('read-only-urls');
   expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('AP056') as string });
 });
 
 test.each([
-  ['an exempted account', 'exempted-account'],
-  ['a name that matches nobody', 'wrong-name'],
-])('the new rule leaves out %s', async (_, name) => {
+  ['an exempt account', 'exempted-account'],
+  ['a name that matches no account', 'wrong-name'],
+])('the rule inserted for the minimum excludes %s', async (_, name) => {
   const { rules } = await repairCase(name);
   expect(rules).toHaveLength(3);
   expect(rules[0]).toMatchObject({ level: 'Metadata', users: ['backup-robot'], resources: SECRETS });
 });
 
-test('exempted accounts stay dropped if the breaking rule does not name them', async () => {
+test('exempt accounts are still dropped if the violating rule does not list them', async () => {
   const { rules, out } = await repair(
     'examples/minimum.yaml',
     `${HEAD}rules:\n- level: None\n  verbs: [list]\n- level: Metadata\n`,
@@ -69,7 +69,7 @@ test('exempted accounts stay dropped if the breaking rule does not name them', a
   expect(out.match(/^#.*\n- level/gm)).toHaveLength(rules.length - 2);
 });
 
-test('a rule gets one finding that names all requirements, and one new rule for those that are alike', async () => {
+test('a rule gets one finding for all violated requirements, and similar requirements share one inserted rule', async () => {
   const { code, out } = await lintCase('many-requirements');
   expect(code).toBe(1);
   expect(out.match(/^.*AP056.*$/gm)).toEqual([
@@ -80,14 +80,14 @@ test('a rule gets one finding that names all requirements, and one new rule for 
   expect(repaired.out).toContain('# Minimum: Who used a secret.\n  # Minimum: Who opened a shell.\n');
 });
 
-test('a long policy with wrong names is brought up to minimum-pci', async () => {
+test('--fix makes a long policy with incorrect names meet minimum-pci', async () => {
   const minimum = folder.write('pci.yaml', (await run(['generate', 'minimum-pci'])).out);
   const { out, rules } = await repair(minimum, readFileSync(`${CORPUS}/many-exemptions.yaml`, 'utf8'));
   expect(rules.length).toBeGreaterThan(20);
   expect((await run(['lint', '--minimum', minimum, '-'], { stdin: out })).out).not.toContain('AP056');
 });
 
-test('the hint says why no rule is inserted for an unknown resource', async () => {
+test('the hint explains why no rule is inserted for an unknown resource', async () => {
   const stdin = `${HEAD}rules:\n- level: None\n  resources: [{resources: [gadgets]}]\n- level: Metadata\n`;
   const { out, err } = await repair(`${CORPUS}/read-only-urls/minimum.yaml`, stdin);
   expect(out).toBe(stdin);

@@ -17,7 +17,7 @@ const lint = (minimum: string, args: string[], stdin = '') =>
 const configMap = (key: string, text: string) =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: audit-policy-minimum}\ndata:\n  ${key}: |\n${text.replaceAll(/^(?=.)/gm, '    ')}`;
 
-test('a finding names the reason, an example and the rule, and no comment suppresses it', async () => {
+test('a minimum violation shows the reason, the rule and an example, and cannot be suppressed', async () => {
   const { code, out } = await lint(MINIMUM, ['-'], TEAM);
   expect(code).toBe(1);
   expect(out).toMatch(
@@ -27,7 +27,7 @@ test('a finding names the reason, an example and the rule, and no comment suppre
   expect(out).toContain('no lint-ignore suppresses AP056');
 });
 
-test('--fix inserts only the missing rule, and leaves the minimum in the same folder alone', async () => {
+test('--fix inserts only the missing rule and does not modify a minimum file in the same folder', async () => {
   const file = folder.write('repository/team.yaml', TEAM);
   const { code, out } = await run(['lint', '--fix', '--minimum', MINIMUM, join(folder.path, 'repository')]);
   expect(code).toBe(0);
@@ -38,7 +38,7 @@ test('--fix inserts only the missing rule, and leaves the minimum in the same fo
   );
 });
 
-test('the ConfigMap is validated and not linted, and its key warn gives warnings', async () => {
+test('the minimum ConfigMap is validated but not linted, and its warn key produces warnings', async () => {
   expect((await run(['lint', '-'], { stdin: configMap('refuse', SHELLS) })).out).toContain('no findings');
   expect(
     (await run(['lint', '-'], { stdin: configMap('refuse', SHELLS.replace('level', 'levl')) })).code,
@@ -51,34 +51,37 @@ test('the ConfigMap is validated and not linted, and its key warn gives warnings
 });
 
 test.each([
-  ['another key', configMap('minimum.yaml', SHELLS), 'only the keys "warn" and "refuse" are read'],
+  ['an unknown key', configMap('minimum.yaml', SHELLS), 'only the keys "warn" and "refuse" are read'],
   ['101 rules', configMap('refuse', SHELLS + '- level: None\n'.repeat(100)), 'it has more than 100 rules'],
-])('a ConfigMap with %s is refused, because the webhook would ignore it', async (_, stdin, why) => {
-  const said = expect.stringContaining(`the webhook would ignore this minimum: ${why}`) as string;
+])('a minimum ConfigMap with %s is invalid, because the webhook would ignore it', async (_, stdin, why) => {
+  const output = expect.stringContaining(`the webhook would ignore this minimum: ${why}`) as string;
   for (const command of ['validate', 'lint'])
-    expect(await run([command, '-'], { stdin })).toMatchObject({ code: 1, out: said });
-  expect(await lint(folder.write('ignored.yaml', stdin), ['-'], TEAM)).toMatchObject({ code: 2, err: said });
+    expect(await run([command, '-'], { stdin })).toMatchObject({ code: 1, out: output });
+  expect(await lint(folder.write('ignored.yaml', stdin), ['-'], TEAM)).toMatchObject({
+    code: 2,
+    err: output,
+  });
 });
 
 test.each([
   ['empty', '  warn: ""\n'],
-  ['no policy', '  warn: garbage\n'],
+  ['not a policy', '  warn: garbage\n'],
   ['only a list of rules', '  warn: |\n    - level: Metadata\n'],
   ['in UTF-16', `binaryData:\n  warn: ${Buffer.from(`\ufeff${SHELLS}`, 'utf16le').toString('base64')}\n`],
-])('a key that is %s is refused beside a valid one', async (_, more) => {
+])('a minimum key that is %s is invalid even if the other key is valid', async (_, more) => {
   const stdin = configMap('refuse', SHELLS) + more;
   const out = expect.stringContaining('2 policies checked, 1 invalid') as string;
   expect(await run(['validate', '-'], { stdin })).toMatchObject({ code: 1, out });
   expect((await lint(folder.write('keys.yaml', stdin), ['-'], TEAM)).code).toBe(2);
 });
 
-test('the key warn gives warnings also as binary data', async () => {
+test('the warn key is also read from binaryData', async () => {
   const manifest = `${configMap('refuse', `${HEAD}rules: [{level: None}]\n`)}binaryData:\n  warn: ${btoa(SHELLS)}\n`;
   const out = expect.stringMatching(/warning: .*"Who opened a shell".*AP056/) as string;
   expect(await lint(folder.write('binary.yaml', manifest), ['-'], TEAM)).toMatchObject({ code: 0, out });
 });
 
-test('an invalid minimum is an error of usage', async () => {
+test('an invalid minimum is a usage error', async () => {
   const { code, err } = await lint(
     folder.write('wrong.yaml', SHELLS.replace('Metadata', 'Loud')),
     ['-'],
@@ -90,7 +93,7 @@ test('an invalid minimum is an error of usage', async () => {
   });
 });
 
-test('a minimum that demands the bodies of secrets is not corrected into a leak', async () => {
+test('--fix does not introduce a leak when the minimum requires the bodies of secrets', async () => {
   const minimum = folder.write(
     'bodies.yaml',
     `${HEAD}rules: [{level: Request, resources: [{resources: [secrets]}]}]\n`,
@@ -100,14 +103,14 @@ test('a minimum that demands the bodies of secrets is not corrected into a leak'
   expect(await lint(minimum, ['--fix', '-'], text)).toMatchObject({ code: 1, out: text, err });
 });
 
-test('many other findings do not hold up the corrections for the minimum', async () => {
+test('a large number of other findings does not block the fixes for the minimum', async () => {
   const robots = Array.from({ length: 22 }, (_, i) => `- level: None\n  users: [robot-${i}]\n`).join('');
   const stdin = `${HEAD}rules:\n${robots}- level: Metadata\n`;
   const { code, err } = await run(['lint', '--fix', '--minimum', MINIMUM, '-'], { stdin });
   expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining(': 22 corrections') as string });
 });
 
-test('a correction does not lower the level of a request', async () => {
+test('a fix for the minimum does not lower the level of any request', async () => {
   const minimum = folder.write(
     'responses.yaml',
     `${HEAD}rules: [{level: RequestResponse, resources: [{resources: [configmaps, secrets]}]}]\n`,
@@ -116,7 +119,7 @@ test('a correction does not lower the level of a request', async () => {
   expect(await lint(minimum, ['--fix', '-'], text)).toMatchObject({ code: 1, out: text });
 });
 
-test('a correction records no bodies where an earlier rule of the minimum demands none', async () => {
+test('a fix does not record bodies that an earlier rule of the minimum exempts', async () => {
   const minimum = folder.write(
     'exceptions.yaml',
     `${HEAD}rules:\n- {level: Metadata, resources: [{resources: [configmaps]}]}\n- {level: Request, verbs: [update], resources: [{resources: [configmaps, services]}]}\n`,
@@ -132,7 +135,7 @@ test('a correction records no bodies where an earlier rule of the minimum demand
   expect([code, evaluateLevel('configmaps'), evaluateLevel('services')]).toEqual([0, 'Metadata', 'Request']);
 });
 
-test('a reason stays text in a script', async () => {
+test('a reason inserted into a shell script cannot run commands', async () => {
   const minimum = folder.write('command.yaml', SHELLS.replace('Who opened', '$(id) `id`'));
   const script = folder.write('install.sh', `cat <<EOF\n${TEAM}EOF\n`);
   await lint(minimum, ['--fix', script]);
@@ -143,7 +146,7 @@ test.each([
   ['minimum-cis', 'cis'],
   ['minimum-pci', 'baseline'],
   ['minimum-pci', 'cis'],
-])('generate %s prints a minimum that the preset %s keeps', async (name, preset) => {
+])('generate %s prints a minimum that the %s preset meets', async (name, preset) => {
   const minimum = folder.write(`${name}.yaml`, (await run(['generate', name])).out);
   const { code, out } = await lint(minimum, ['-'], (await run(['generate', preset])).out);
   expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('AP056') as string });

@@ -4,7 +4,7 @@ import { ClusterStore } from '../../../src/operator/controllers/cluster-store.ts
 import { readClusterAuditPolicy } from '../../../src/operator/plan/objects/audit-policy.ts';
 import { readClusterDeployment } from '../../../src/operator/plan/objects/cluster-deployment.ts';
 
-test('annotations that a file does not have stay, as with kubectl apply', () => {
+test('the overlay preserves annotations that the file omits, as kubectl apply does', () => {
   const fleet = { cache: new ClusterStore() };
   const { policies } = fleet.cache;
   const annotations = { 'auditpolicy.dev/paused': 'true', 'auditpolicy.dev/propagation': 'Manual' };

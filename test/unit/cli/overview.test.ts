@@ -41,7 +41,7 @@ function cluster(name: string, parts: Partial<ClusterState> = {}): ClusterState 
 const queued = (name: string, parts: Partial<ClusterState> = {}) =>
   cluster(name, { state: 'ChangeQueued', message: `HelmRelease "${name}": it waits.`, ...parts });
 
-test('a wave that soaks holds up the next one', () => {
+test('a soaking wave blocks the next wave', () => {
   const soaking = cluster('a', { soaksUntil: '2026-11-01T12:00:00.000Z' });
   expect(listRollouts([soaking, queued('b', { wave: 1 }), queued('c', { wave: 2 })])).toEqual([
     {
@@ -57,7 +57,7 @@ test('a wave that soaks holds up the next one', () => {
   ]);
 });
 
-test('a rollout is held up by broken clusters first, then by those that need manual action, then by changing ones', () => {
+test('rollout blockers are ordered: broken clusters, clusters that need manual action, then clusters in progress', () => {
   const states = [
     'RollingOut',
     'Paused',
@@ -79,7 +79,7 @@ test('a rollout is held up by broken clusters first, then by those that need man
   ]);
 });
 
-test('halted clusters hold up a rollout if the broken cluster is not among them', () =>
+test('halted clusters block a rollout if the broken cluster is not listed', () =>
   expect(listRollouts([cluster('a', { state: 'ChangeHalted' })])).toMatchObject([
     { wave: 0, heldUpBy: [{ cluster: 'a', state: 'ChangeHalted' }] },
   ]));
@@ -87,13 +87,13 @@ test('halted clusters hold up a rollout if the broken cluster is not among them'
 test.each([
   ['canary', []],
   ['lostCanary', [{ cluster: 'a', state: 'CanaryDeleted' }]],
-] as const)('a queued cluster holds up a rollout only if its canary was deleted: %s', (gate, heldUpBy) => {
+] as const)('a queued cluster blocks a rollout only if its canary was deleted: %s', (gate, heldUpBy) => {
   const { condition } = planCluster({ ...edited, fleet: { ...others(0), gate } }, settings);
   const state = typeof condition === 'string' ? condition : condition.reason;
   expect(listRollouts([cluster('a', { state })])).toMatchObject([{ heldUpBy }]);
 });
 
-test('clusters that have missed their deadline are named as stuck, and not as changing', () => {
+test('clusters that have missed their deadline are reported as stuck rather than changing', () => {
   const changes = [{ hash: '11111111', state: 'stuck', since: '2026-11-01T12:00:00.000Z' }] as const;
   const stuck = ['RollingOut', 'RollInProgress'].map((state) => cluster(state, { state, changes }));
   const heldUpBy = stuck.map(({ name }) => ({ cluster: name, state: 'stuck' }));
@@ -102,7 +102,7 @@ test('clusters that have missed their deadline are named as stuck, and not as ch
   expect(formatOverview(stuck, COLUMNS)).not.toContain('Changing');
 });
 
-test('the wave is the lowest that can still change, and null only when all clusters are done', () => {
+test('the current wave is the lowest that can make progress, and is null only when all clusters are done', () => {
   const paused = cluster('a', { state: 'Paused' });
   expect(listRollouts([paused, queued('b', { wave: 1 })])).toMatchObject([{ wave: 1, lastWave: 1 }]);
   expect(listRollouts([paused, cluster('b', { wave: 1 })])).toMatchObject([{ wave: 0, lastWave: 1 }]);
@@ -111,7 +111,7 @@ test('the wave is the lowest that can still change, and null only when all clust
   ]);
 });
 
-test('the first line names the failed clusters, and each error is printed once, below the table', () => {
+test('the overview lists failed clusters first and prints each error once below the table', () => {
   const failed = ['b', 'd'].map((name) =>
     cluster(name, { state: 'RollOutFailed', message: `Error of ${name}.` }),
   );
@@ -127,12 +127,12 @@ test('the first line names the failed clusters, and each error is printed once, 
   ]);
 });
 
-test('the heading of a watch includes the error, because no messages follow', () =>
+test('the --watch heading includes the error, because no messages follow it', () =>
   expect(formatFailures([cluster('b', { state: 'RollOutFailed', message: 'Down. Repair it.' })], [])).toBe(
     'Failed: b. Down. Repair it.\n',
   ));
 
-test('the first line names a halted policy if the user may not read the halt', () => {
+test('the overview reports a halted policy even if the user cannot read the halt', () => {
   const halted = ['a', 'c'].map((name) => cluster(name, { state: 'ChangeHalted', message: 'Any text.' }));
   expect(formatOverview(halted, COLUMNS).split('\n').slice(0, 2)).toEqual([
     'Halted: policy "p" (hash 11111111).',
@@ -140,28 +140,28 @@ test('the first line names a halted policy if the user may not read the halt', (
   ]);
 });
 
-test('a finished rollout is held up by no cluster', () =>
+test('a finished rollout has no blocking clusters', () =>
   expect(formatOverview([cluster('a', { soaksUntil: '2026-11-01T12:00:00.000Z' })], COLUMNS)).toBe(
     'p (hash 11111111): 1 of 1 cluster done.\nCLUSTER  STATE\na        InPlace\n',
   ));
 
-test('clusters that wait for the same cause share the message of the first', () =>
+test('clusters that are waiting for the same reason share one note', () =>
   expect(formatOverview([queued('a'), queued('b')], COLUMNS)).toContain(
     '\n\nChangeQueued, for example a: HelmRelease "a": it waits.\n',
   ));
 
-test('where one state has several causes, each note names its clusters', () => {
+test('each note lists its clusters when one state has several causes', () => {
   const text = formatOverview([queued('a'), queued('b', { message: 'Other.', wave: 1 })], COLUMNS, true);
   expect(text).toContain('ChangeQueued (fleet/a): HelmRelease "a": it waits.\n');
   expect(text).toContain('ChangeQueued (fleet/b): Other.\n');
 });
 
-test('a message is printed unchanged, with its hashes', () => {
+test('a note prints the message unchanged, including its hashes', () => {
   const message = 'Policy "p" (hash 11111111) waits. Hash 22222222 stays deployed.';
   expect(formatOverview([queued('a', { message })], COLUMNS)).toContain(`ChangeQueued: ${message}\n`);
 });
 
-test('one state has ten notes at most', () => {
+test('the overview prints at most ten notes per state', () => {
   const clusters = Array.from({ length: 12 }, (_, index) =>
     cluster(`c${index}`, { state: 'NotConsumed', message: `Cause ${index}.` }),
   );
@@ -170,7 +170,7 @@ test('one state has ten notes at most', () => {
   );
 });
 
-test('with very long names, the messages name the clusters, and lines fit 80 columns', () => {
+test('the overview fits 80 columns with very long cluster names by listing them in the notes', () => {
   const long = 'x'.repeat(70);
   const text = formatOverview([queued(long), cluster('a')], COLUMNS);
   expect(text).not.toContain('STATE');
@@ -178,7 +178,7 @@ test('with very long names, the messages name the clusters, and lines fit 80 col
   expect(text.split('\n').filter((line) => line.length > 80)).toEqual([]);
 });
 
-test('a command stays whole on one line, with the name of its cluster and any hash', () => {
+test('a suggested command is never wrapped and keeps its cluster name and hash', () => {
   const buildCommand = (name: string) =>
     `kubectl delete machine -n team-11111111 ${name}-control-plane-of-a-cluster-with-a-long-name-x7k2p`;
   const blocked = ['a', 'b'].map((name) =>
@@ -194,7 +194,7 @@ test('a command stays whole on one line, with the name of its cluster and any ha
   );
 });
 
-test('a halt that stops the same policy in many namespaces is announced once', () => {
+test('a halt that affects the same policy in many namespaces is reported once', () => {
   const message =
     'ClusterAuditPolicy "p" is halted, because it broke cluster "x/b" (it is gone). Correct it.';
   const halted = ['y', 'z'].map((namespace) => cluster('a', { namespace, state: 'ChangeHalted', message }));
@@ -205,19 +205,19 @@ test.each([
   ['change-now', (metadata: object) => formatChangeNowCommand(readObjectMeta({ metadata }), '11111111')],
   ['resume', (metadata: object) => formatResumeCommand(readObjectMeta({ metadata }))],
 ])(
-  '1,000 clusters in several namespaces share one note, with the %s command of the first',
-  (_name, commandFor) => {
+  "1,000 clusters in several namespaces share one note that shows the first cluster's %s command",
+  (_name, formatCommand) => {
     const clusters = Array.from({ length: 1000 }, (_, index) => {
       const [name, namespace] = [`c${index}`, `team-${index % 3}`];
-      return queued(name, { namespace, message: `It waits. Run ${commandFor({ name, namespace })}.` });
+      return queued(name, { namespace, message: `It waits. Run ${formatCommand({ name, namespace })}.` });
     });
     expect(formatOverview(clusters, COLUMNS, true).split('\n\n').at(-1)).toBe(
-      `ChangeQueued, for example team-0/c0: It waits. Run\n  ${commandFor({ name: 'c0', namespace: 'team-0' })}.\n`,
+      `ChangeQueued, for example team-0/c0: It waits. Run\n  ${formatCommand({ name: 'c0', namespace: 'team-0' })}.\n`,
     );
   },
 );
 
-describe('a halt', () => {
+describe('halts', () => {
   const halt: HaltState = {
     hash: '11111111',
     since: '2026-11-01T12:00:00.000Z',
@@ -232,19 +232,19 @@ describe('a halt', () => {
       .split('\n\n')[0]
       ?.replaceAll('\n  ', ' ');
 
-  test('is announced once, and leaves the command to the message of a waiting cluster', () =>
+  test("a halt is reported once, without repeating the command from the waiting cluster's message", () =>
     expect(headline({})).toBe(
       'Halted: policy "p" (hash 11111111) since 2026-11-01 12:00 UTC. It broke cluster "b" (it is down).',
     ));
 
-  test('names three of many policies, and no time if version 0.1.0 recorded it', () => {
+  test('a halt lists up to three policies and omits the time if version 0.1.0 recorded it', () => {
     const policies = ['a', 'b', 'c', 'd', 'e'].map((namespace) => ({ namespace, name: 'p' }));
     expect(headline({ policies, since: null }, true)).toBe(
       'Halted: policies "a/p", "b/p", "c/p" and 2 more (hash 11111111). It broke cluster "fleet/b" (it is down).',
     );
   });
 
-  test("cannot make a tenant's text look like a command", () => {
+  test('tenant-controlled text in a halt cannot look like a suggested command', () => {
     const broke = { namespace: 'fleet', name: 'kubectl delete ns a', error: 'run "kubectl delete ns b"' };
     expect(headline({ broke })).toContain(`cluster 'kubectl delete ns a' (run 'kubectl delete ns b').`);
   });

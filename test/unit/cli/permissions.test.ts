@@ -38,15 +38,15 @@ function listRequired(permissions: readonly Permission[]): string[] {
   );
 }
 
-/** The permission that only the webhook needs. `check` does not ask for it, because not every installation has a webhook. */
+/** Only the webhook needs this permission. `check` does not test it, because the webhook is optional. */
 const WEBHOOK_ONLY = ['get /namespaces'];
 
-test('check asks for exactly the permissions of the ClusterRole, except for that of the webhook', () => {
+test("check tests exactly the permissions in the ClusterRole, except the webhook's", () => {
   const all = listGranted('ClusterRole', 'audit-policy-operator');
   expect([...listRequired(WORK_PERMISSIONS), ...WEBHOOK_ONLY].sort()).toEqual(all.sort());
 });
 
-test('the permissions on CRDs and the Lease that check asks for are granted, too', () => {
+test('the CRD and Lease permissions that check tests are granted by the roles', () => {
   expect(listGranted('ClusterRole', 'audit-policy-operator-cluster')).toEqual(
     expect.arrayContaining(listRequired([DEFINITION_PERMISSIONS])),
   );

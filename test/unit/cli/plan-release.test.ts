@@ -24,44 +24,52 @@ const referenceRemoved = { ...inPlace, helmRelease: helmRelease(), configMap: an
 
 const rows: [state: string, given: Observed, step: string][] = [
   ['the policy is deployed and still referenced', inPlace, 'write MarkReleased,ReleasePolicyRef'],
-  ['taken out, not settled', { ...referenceRemoved, helmRelease: helmRelease({ status: ROLLING }) }, 'wait'],
-  ['taken out, settled: no retention', referenceRemoved, 'write DeleteConfigMap'],
   [
-    'taken out, and the roll-out has failed',
+    'the removal is rolling out',
+    { ...referenceRemoved, helmRelease: helmRelease({ status: ROLLING }) },
+    'wait',
+  ],
+  ['the removal has rolled out', referenceRemoved, 'write DeleteConfigMap'],
+  [
+    'the rollout of the removal has failed',
     { ...referenceRemoved, helmRelease: helmRelease({ status: FAILED }) },
     'failed',
   ],
   [
-    'taken out, suspended meanwhile',
+    'the HelmRelease is suspended after the removal',
     { ...referenceRemoved, helmRelease: helmRelease({ spec: { suspend: true } }) },
     'left',
   ],
   ['nothing is left', without(referenceRemoved, 'configMap'), 'done'],
-  ['no HelmRelease any more', without(referenceRemoved, 'helmRelease'), 'done'],
+  ['the HelmRelease was deleted', without(referenceRemoved, 'helmRelease'), 'done'],
   [
-    'a roll-out of ours is under way',
+    'a policy rollout is in progress',
     { ...inPlace, helmRelease: delivered(metadata.hash, { status: ROLLING }) },
     'wait',
   ],
-  ['suspended', { ...inPlace, helmRelease: delivered(metadata.hash, { spec: { suspend: true } }) }, 'left'],
+  [
+    'the HelmRelease is suspended',
+    { ...inPlace, helmRelease: delivered(metadata.hash, { spec: { suspend: true } }) },
+    'left',
+  ],
   [
     'the ClusterDeployment is being deleted',
     { ...inPlace, deployment: { ...inPlace.deployment, deleting: true } },
     'done',
   ],
-  ['spec.dryRun', { ...inPlace, deployment: deployment({ auditPolicy: 'p', dryRun: true }) }, 'left'],
+  ['spec.dryRun is set', { ...inPlace, deployment: deployment({ auditPolicy: 'p', dryRun: true }) }, 'left'],
   [
-    'paused: the person who asks means it',
+    'the cluster is paused, which release overrides',
     { ...inPlace, deployment: deployment({ auditPolicy: 'p' }, {}, { 'auditpolicy.dev/paused': 'true' }) },
     'write MarkReleased,ReleasePolicyRef',
   ],
   [
-    'a reference that nobody knows',
+    'the policyRef has no known owner',
     without({ ...inPlace, helmRelease: delivered('00000000', { owners: [] }) }, 'configMap'),
     'left',
   ],
   [
-    'a reference that another applies',
+    'another field manager applies the policyRef',
     {
       ...inPlace,
       helmRelease: delivered(metadata.hash, {
@@ -71,7 +79,7 @@ const rows: [state: string, given: Observed, step: string][] = [
     'left',
   ],
   [
-    'KCM manages it',
+    'KCM manages the cluster',
     {
       ...inPlace,
       kcmPresent: true,
@@ -83,14 +91,14 @@ const rows: [state: string, given: Observed, step: string][] = [
   ],
 ];
 
-test.each(rows)('%s', (_, given, expected) => {
+test.each(rows)('release plans the next step when %s', (_, given, expected) => {
   const step = planRelease(given);
   expect(step.type === 'write' ? `write ${step.actions.map(({ type }) => type).join()}` : step.type).toBe(
     expected,
   );
 });
 
-test('nobody is told to resume a HelmRelease that would apply a halted revision', () => {
+test('release does not advise resuming a HelmRelease that would apply a halted revision', () => {
   const suspended = delivered(metadata.hash, { status: ROLLING, spec: { suspend: true } });
   expect(planRelease({ ...inPlace, helmRelease: suspended, annotatedRevisions: [halted(metadata)] })).toEqual(
     {

@@ -34,7 +34,7 @@ const FAILS = `  - name: exec "by" <dev> & co
     expect: {level: Metadata, rule: 1}
 `;
 
-test('all pass: exit 0', async () => {
+test('test exits with 0 when all policy tests pass', async () => {
   const path = folder.write('a/pass.yaml', file(PASSES));
   expect(await run(['test', path])).toEqual({
     code: 0,
@@ -43,12 +43,12 @@ test('all pass: exit 0', async () => {
   });
 });
 
-describe('some fail: exit 1', () => {
+describe('failing policy tests', () => {
   const path = folder.write('a/fail.yaml', file(PASSES + FAILS));
   const VERDICT = `→ Request by rule 2 (line 9), recorded at ResponseStarted, ResponseComplete (or Panic), without a body: exec is a stream, and only its URL is recorded`;
   const WHO = `${path}:12: user=alice groups=dev`;
 
-  test('text: a failure has its place, the request, and the expected and actual result', async () => {
+  test("text output shows a failure's location, request, and expected and actual results", async () => {
     expect(await run(['test', '-f', path])).toEqual({
       code: 1,
       err: '',
@@ -69,7 +69,7 @@ describe('some fail: exit 1', () => {
     });
   });
 
-  test('JSON', async () => {
+  test('JSON output reports passed and failed tests', async () => {
     const { code, out } = await run(['test', path, '-o', 'json']);
     expect(code).toBe(1);
     expect(JSON.parse(out)).toMatchObject({
@@ -108,7 +108,7 @@ describe('some fail: exit 1', () => {
     });
   });
 
-  test('JUnit: one suite for each file, one case for each test, and well-formed XML', async () => {
+  test('JUnit output is well-formed XML with one suite per file and one case per test', async () => {
     const { code, out } = await run(['test', path, '-o', 'junit']);
     expect(code).toBe(1);
     expectWellFormed(out);
@@ -133,7 +133,7 @@ ${failed.replace('VERB', 'create')}</failure>
   });
 });
 
-test('JUnit: characters that XML does not allow are escaped', async () => {
+test('JUnit output escapes characters that XML does not allow', async () => {
   const name = '"a\\u0000\\u001b[2J\\ufffe\\n]]> <!-- \\u202e\\U0001F600"';
   const path = folder.write('a/hostile.yaml', file(FAILS.replace(/name: .*/, `name: ${name}`)));
   const { code, out } = await run(['test', path, '-o', 'junit']);
@@ -142,7 +142,7 @@ test('JUnit: characters that XML does not allow are escaped', async () => {
   expect(out).toMatch(/name="a\\u\{0\}\\u\{1b\}\[2J.*\\n\]\]&gt; &lt;!-- \\u\{202e\}😀"/u);
 });
 
-/** Checks that a text has only characters of XML 1.0, closes its elements in order, and has no bare `<` or `&`. */
+/** Checks that the text uses only XML 1.0 characters, nests its elements correctly, and has no unescaped `<` or `&`. */
 function expectWellFormed(xml: string): void {
   expect(xml).toMatch(/^[\t\n\r -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]*$/u);
   const open: string[] = [];
@@ -160,7 +160,7 @@ function expectWellFormed(xml: string): void {
   expect(rest).not.toMatch(/[<>]|&(?!(?:amp|lt|gt|quot|apos);)/);
 }
 
-test('a folder: only its *.audit-test.yaml and .yml files run, in the order of their paths', async () => {
+test('test runs only the *.audit-test.yaml and .yml files in a folder, sorted by path', async () => {
   folder.write(
     'b/z/two.audit-test.yml',
     file(PASSES, `policy: ${POLICY}`).replace('pod.yaml', '../../a/pod.yaml'),
@@ -177,7 +177,7 @@ test('a folder: only its *.audit-test.yaml and .yml files run, in the order of t
   expect(out).toMatch(/\n3 tests, 1 failed\n$/);
 });
 
-test('a policy that kube-apiserver of that version refuses fails every test', async () => {
+test('every test fails if the policy is invalid for the given Kubernetes version', async () => {
   const any = folder.write('a/any.yaml', policy('any', '[{level: Metadata, resources: [{group: "*"}]}]'));
   const tests = file(PASSES, 'policy: any.yaml\nkubernetesVersion: "1.35"');
   const path = folder.write('a/refused.yaml', tests);
@@ -204,35 +204,39 @@ test.each<[string, string, string]>([
     file(PASSES.replace('expect:', 'expects:')),
     ':8:5: error: tests[0]: unknown field "expects", did you mean "expect"?',
   ],
-  ['another kind', policy('x'), ':2:7: error: kind: expected "PolicyTest", found "ClusterAuditPolicy"'],
-  ['no policy there', file(PASSES, 'policy: gone.yaml'), 'gone.yaml: no such file or folder.'],
   [
-    'two policies there',
+    'a file of the wrong kind',
+    policy('x'),
+    ':2:7: error: kind: expected "PolicyTest", found "ClusterAuditPolicy"',
+  ],
+  ['a missing policy file', file(PASSES, 'policy: gone.yaml'), 'gone.yaml: no such file or folder.'],
+  [
+    'a file with two policies',
     file(PASSES, 'policy: two.yaml'),
     'two.yaml has 2 policies. Specify a file with one policy.',
   ],
-  ['no policy in it', file(PASSES, 'policy: objects.yaml'), 'no audit policy found'],
+  ['a file without a policy', file(PASSES, 'policy: objects.yaml'), 'no audit policy found'],
   [
-    'an unclear request',
+    'an incomplete request',
     file(PASSES.replace('verb: list, ', '')),
     ':9: test "a failed login": no verb given',
   ],
   [
-    'no kubectl command',
+    'an unknown kubectl command',
     file(PASSES.replace('kubectl apply', 'kubectl frob')),
     ':6: test "a secret": unknown command: kubectl frob',
   ],
   [
-    'a pipe',
+    'a pipe in the kubectl command',
     file(PASSES.replace('pod.yaml', 'pod.yaml | sh')),
     ':6: test "a secret": the command line contains |',
   ],
   [
-    'a file of -f that is gone',
+    'a missing kubectl -f file',
     file(PASSES.replace('pod.yaml', 'gone.yaml')),
     'gone.yaml: no such file or folder.',
   ],
-])('%s: exit 2', async (_, text, message) => {
+])('test exits with 2 for %s', async (_, text, message) => {
   folder.write('a/two.yaml', `${policy('a')}---\n${policy('b')}`);
   folder.write('a/objects.yaml', 'apiVersion: v1\nkind: Namespace\nmetadata: {name: n}\n');
   const { code, out, err } = await run(['test', folder.write('a/unusable.yaml', text)]);
@@ -240,7 +244,7 @@ test.each<[string, string, string]>([
   expect(err).toContain(message);
 });
 
-test('a folder without test files: exit 2', async () => {
+test('test exits with 2 for a folder without test files', async () => {
   folder.write('c/policy.yaml', policy('x'));
   const { code, err } = await run(['test', `${folder.path}/c`]);
   expect({ code, err }).toEqual({

@@ -16,8 +16,8 @@ function format(text: string, line: number, column: number): string[] {
   return formatProblems(source, [problem({ position: { line, column } })]).split('\n');
 }
 
-describe('place and excerpt', () => {
-  test('file:line:column, the source line, a caret below the place', () => {
+describe('position and excerpt', () => {
+  test('a problem shows file:line:column, the source line and a caret', () => {
     expect(format('one\n  two: 2\n', 2, 3)).toEqual([
       'f.yaml:2:3: error: wrong',
       ' 2 |   two: 2',
@@ -26,41 +26,41 @@ describe('place and excerpt', () => {
     ]);
   });
 
-  test('tabs before the place keep the caret aligned', () => {
+  test('the caret stays aligned after tabs', () => {
     expect(format('\t\tx: 1', 1, 3).slice(1, 3)).toEqual([' 1 |         x: 1', '   |         ^']);
   });
 
-  test('wide characters before the place take two columns', () => {
+  test('the caret stays aligned after double-width characters', () => {
     expect(format('漢字: x', 1, 5).slice(1, 3)).toEqual([' 1 | 漢字: x', '   |       ^']);
   });
 
-  test('hostile characters before the place take the columns of their escapes', () => {
+  test('the caret stays aligned after escaped control characters', () => {
     expect(format('\u202ea', 1, 2).slice(1, 3)).toEqual([' 1 | \\u{202e}a', '   |         ^']);
   });
 
-  test('a long line is cut around the place', () => {
+  test('a long line is truncated on both sides of the problem', () => {
     const [, shown = '', caret = ''] = format(`${'a'.repeat(500)}X${'b'.repeat(500)}`, 1, 501);
     expect(shown).toHaveLength(' 1 | '.length + 1 + 50 + 50 + 1);
     expect(shown[caret.indexOf('^')]).toBe('X');
     expect(shown).toMatch(/^ 1 \| …a+Xb+…$/);
   });
 
-  test('a long line with the place at its beginning has no cut in front', () => {
+  test('a long line is truncated only at the end if the problem is at its start', () => {
     const [, shown = '', caret = ''] = format(`X${'b'.repeat(500)}`, 1, 1);
     expect(shown).toMatch(/^ 1 \| Xb{99}…$/);
     expect(caret.indexOf('^')).toBe(5);
   });
 
-  test('a place after the end of the text still has a caret', () => {
+  test('a position past the end of the text still gets a caret', () => {
     expect(format('abc', 1, 4)).toEqual(['f.yaml:1:4: error: wrong', ' 1 | abc', '   |    ^', '']);
     expect(format('abc\n', 9, 9)).toEqual(['f.yaml:9:9: error: wrong', ' 9 | ', '   | ^', '']);
   });
 
-  test('CRLF and a single CR end a line, too', () => {
+  test('CRLF and a lone CR both count as line breaks', () => {
     expect(format('a\r\nb\rc', 3, 1)[1]).toBe(' 3 | c');
   });
 
-  test('a problem without a place has no excerpt, and only a hundred problems are printed', () => {
+  test('a problem without a position has no excerpt, and at most 100 problems are printed', () => {
     const source = { name: 'f.yaml', text: '', isNamed: true };
     const lines = formatProblems(source, Array<Problem>(250).fill(problem({ severity: 'warning' }))).split(
       '\n',
@@ -70,7 +70,7 @@ describe('place and excerpt', () => {
   });
 });
 
-describe('the text of a problem has path, fault and suggestion, each once', () => {
+describe('a problem message includes the path, the error and the suggestion once each', () => {
   const rows: [expected: string, given: Partial<Problem>][] = [
     ['wrong', {}],
     ['rule 1, verbs: expected a list', { path: 'rules[0].verbs', message: 'expected a list' }],
@@ -125,10 +125,12 @@ describe('the text of a problem has path, fault and suggestion, each once', () =
       },
     ],
   ];
-  test.each(rows)('%s', (expected, given) => expect(formatProblemLine(problem(given))).toBe(expected));
+  test.each(rows)('formats a problem as: %s', (expected, given) =>
+    expect(formatProblemLine(problem(given))).toBe(expected),
+  );
 });
 
-test('a refused policy: its name, the first errors, and the number of others', () => {
+test('an invalid policy is summarized by its name, its first errors and a count of the rest', () => {
   const one = problem({
     path: 'rules[1].verbs',
     message: 'expected a list',

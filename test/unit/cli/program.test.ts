@@ -3,7 +3,7 @@ import { formatVersion, NEWEST_TESTED } from '../../../src/policy/kubernetes-ver
 import { run } from './run.ts';
 
 describe('help', () => {
-  test.each([['--help'], ['-h'], ['help']])('%s: commands and an example', async (flag) => {
+  test.each([['--help'], ['-h'], ['help']])('%s lists the commands and an example', async (flag) => {
     const { code, out, err } = await run([flag]);
     expect({ code, err }).toEqual({ code: 0, err: '' });
     for (const part of [
@@ -21,7 +21,7 @@ describe('help', () => {
       expect(out).toContain(part);
   });
 
-  test('the commands are grouped by what they work on', async () => {
+  test('the help groups commands by topic', async () => {
     const { out } = await run(['--help']);
     const firstOfGroups = [...out.matchAll(/^(\w+):\n {2}([a-z]+)/gm)].map(
       ([, group, name]) => `${group} ${name}`,
@@ -48,7 +48,7 @@ describe('help', () => {
       'validate',
       [`default: ${formatVersion(NEWEST_TESTED)}`, 'default: "text"', '--kubernetes-version 1.34'],
     ],
-  ])('%s --help: defaults, an example and the exit codes', async (command, parts) => {
+  ])('%s --help shows defaults, an example and the exit codes', async (command, parts) => {
     const { code, out } = await run([command, '--help']);
     expect(code).toBe(0);
     const text = out.replaceAll(/\n {20,}/g, ' ');
@@ -61,18 +61,18 @@ describe('help', () => {
     expect(out.split('\n').filter((line) => line.length > 80)).toEqual([]);
   });
 
-  test('as a kubectl plugin, the help shows the command with kubectl', async () => {
+  test('the help uses the kubectl plugin name when run as a plugin', async () => {
     const { out } = await run(['render', '--help'], { programName: 'kubectl audit-policy' });
     expect(out).toContain('Usage: kubectl audit-policy render');
     expect(out).toContain('$ kubectl audit-policy render -f');
     expect(out).not.toContain('audit-policy-operator');
   });
 
-  test.each(['--version', 'version'])('%s', async (flag) => {
+  test.each(['--version', 'version'])('%s prints the version', async (flag) => {
     expect(await run([flag])).toEqual({ code: 0, out: 'dev\n', err: '' });
   });
 
-  test('no arguments: the help on standard error, and exit 2', async () => {
+  test('running without arguments prints the help to standard error and exits with 2', async () => {
     const { code, out, err } = await run([]);
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toContain('Usage: audit-policy-operator');
@@ -84,14 +84,10 @@ describe('usage', () => {
     ['an unknown command', ['rendr'], 'Did you mean render?'],
     ['an unknown option', ['validate', '--kubernets-version', '1'], 'Did you mean --kubernetes-version?'],
     ['an option without its value', ['render', 'x', '--output'], 'argument missing'],
-    [
-      'a value that is none of the choices',
-      ['validate', 'x', '-o', 'xml'],
-      'Allowed choices are text, json.',
-    ],
+    ['an invalid choice', ['validate', 'x', '-o', 'xml'], 'Allowed choices are text, json.'],
     ['too many arguments', ['manager', 'now'], 'too many arguments'],
     ['an option before its command', ['-n', 'fleet', 'status'], 'Options follow the command.'],
-  ])('%s: exit 2 and a hint', async (_, args, hint) => {
+  ])('the program exits with 2 and a hint for %s', async (_, args, hint) => {
     const { code, out, err } = await run(args);
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toMatch(/^error: /);
@@ -99,7 +95,7 @@ describe('usage', () => {
     expect(err).toContain('--help shows the options and an example');
   });
 
-  test('a short option takes its value behind =, as in kubectl', async () => {
+  test('a short option accepts its value after =, as in kubectl', async () => {
     const stdin = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Metadata}]\n';
     const { code, out } = await run(['validate', '-f=-', '-o=json'], { stdin });
     expect(code).toBe(0);
@@ -118,7 +114,7 @@ describe('an unexpected error', () => {
     },
   };
 
-  test('gives one line with the place, and exit 70', async () => {
+  test('an unexpected error prints one line with its source location and exits with 70', async () => {
     const { code, out, err } = await run(['validate', '-'], { stdin });
     expect({ code, out }).toEqual({ code: 70, out: '' });
     expect(err).toMatch(
@@ -126,7 +122,7 @@ describe('an unexpected error', () => {
     );
   });
 
-  test('shows the stack at log level debug', async () => {
+  test('an unexpected error includes the stack trace at log level debug', async () => {
     const { code, err } = await run(['validate', '-'], { stdin, env: { AUDIT_POLICY_LOG_LEVEL: 'debug' } });
     expect(code).toBe(70);
     expect(err).toMatch(/\n {4}at .*\n/);
@@ -135,7 +131,7 @@ describe('an unexpected error', () => {
     expect(formatBugReport(error, true)).toContain(error.stack);
   });
 
-  test('may be a thrown text instead of an Error', () => {
+  test('the bug report handles a thrown string', () => {
     expect(formatBugReport('just text', false)).toContain('just text');
   });
 });

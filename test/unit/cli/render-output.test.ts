@@ -11,7 +11,7 @@ describe('--output', () => {
   const texts = [policy('p'), cluster('c', '{auditPolicy: p}'), cluster('d', '{auditPolicy: gone}')];
   const stdin = texts.join('---\n');
 
-  test('writes one file per cluster; a cluster without its policy gets none, and other files stay', async () => {
+  test('--output writes one file per cluster, skips clusters with a missing policy and leaves other files alone', async () => {
     const kept = folder.write('out/fleet/d.yaml', 'from before');
     const target = join(folder.path, 'out');
     const { code, out, err } = await run(['render', '-', '--output', target], { stdin });
@@ -22,7 +22,7 @@ describe('--output', () => {
     expect(readdirSync(target)).toEqual(['fleet']);
   });
 
-  test('a target that cannot be written is an error, and no new file is left', async () => {
+  test('an unwritable output folder is an error and leaves no new files behind', async () => {
     const file = folder.write('file', 'x');
     const { code, err } = await run(['render', '-', '--output', file], { stdin });
     expect({ code, err }).toEqual({ code: 2, err: `error: ${file}: cannot be written: is a file.\n` });
@@ -38,7 +38,7 @@ describe('--output', () => {
     expect(readdirSync(taken)).toEqual(['fleet']);
   });
 
-  test('unusable input writes nothing at all', async () => {
+  test('render writes nothing if the input is invalid', async () => {
     const target = join(folder.path, 'untouched');
     const { code } = await run(['render', '-', '--output', target], { stdin: `${stdin}---\n{` });
     expect(code).toBe(2);
@@ -46,7 +46,7 @@ describe('--output', () => {
   });
 });
 
-describe('deterministic', () => {
+describe('deterministic output', () => {
   const all = [
     policy('p'),
     policy('q', '[{level: Request, verbs: [create]}]'),
@@ -60,7 +60,7 @@ describe('deterministic', () => {
     release('b'),
   ];
 
-  test('the order of documents and their spread over files do not change the output', async () => {
+  test('the output does not depend on how documents are ordered or split across files', async () => {
     const expected = (await run(['render', '-'], { stdin: all.join('---\n') })).out;
     expect(parseDocuments(expected)).toHaveLength(4);
     const order = fc.shuffledSubarray(all, { minLength: all.length });
@@ -76,7 +76,7 @@ describe('deterministic', () => {
     );
   });
 
-  test('the order of files changes neither the output nor the messages', async () => {
+  test('the output and messages do not depend on the order of the files', async () => {
     const files = all.map((text, i) => folder.write(`ordered/${i}.yaml`, text));
     const expected = await run(['render', ...files]);
     await fc.assert(
@@ -87,7 +87,7 @@ describe('deterministic', () => {
     );
   });
 
-  test('objects in a List give the same output as separate documents', async () => {
+  test('objects in a List produce the same output as separate documents', async () => {
     const items = parseDocuments(all.join('---\n'));
     const stdin = stringify({ apiVersion: 'v1', kind: 'List', items });
     const one = await run(['render', '-'], { stdin: all.join('---\n') });

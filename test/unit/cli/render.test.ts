@@ -8,8 +8,8 @@ afterAll(() => folder.remove());
 
 const EXAMPLE = ['render', '-f', 'examples/policies', '-f', 'examples/clusters.yaml'];
 
-describe('the fleet of examples/', () => {
-  test('renders ConfigMap and HelmRelease of each cluster in order; problems go to standard error', async () => {
+describe('the example fleet', () => {
+  test("renders each cluster's ConfigMap and HelmRelease in order, and prints problems to standard error", async () => {
     const { code, out, err } = await run(EXAMPLE);
     expect(code).toBe(1);
     expect(parseDocuments(out)).toMatchObject([
@@ -29,7 +29,7 @@ describe('the fleet of examples/', () => {
     ]);
   });
 
-  test('the bytes in the ConfigMap are those that the operator writes', async () => {
+  test('the rendered ConfigMap contains the same bytes that the operator writes', async () => {
     const { out } = await run(EXAMPLE);
     const source = parse(readFileSync('examples/policies/k0rdent-full-example.yaml', 'utf8')) as {
       spec: unknown;
@@ -39,15 +39,15 @@ describe('the fleet of examples/', () => {
   });
 });
 
-test('the whole output for one cluster', async () => {
+test('render prints the expected YAML for a single cluster', async () => {
   const stdin = `${policy('p')}---\n${cluster('c', '{auditPolicy: p}')}`;
   expect(await run(['render', '-'], { stdin })).toEqual({ code: 0, out: METADATA_OUTPUT, err: '' });
 });
 
-describe('messages about a cluster', () => {
+describe('cluster notes', () => {
   const render = (...texts: string[]) => run(['render', '-'], { stdin: texts.join('---\n') });
 
-  test('a refused policy: each problem is reported once, with its place, then each affected cluster', async () => {
+  test('each problem in an invalid policy is reported once, followed by the affected clusters', async () => {
     const clusters = ['b', 'a'].map((name) => cluster(name, '{auditPolicy: typo}'));
     const { code, out, err } = await render(policy('typo', '[{level: None, user: [x]}]'), ...clusters);
     expect({ code, out }).toEqual({ code: 1, out: '' });
@@ -61,7 +61,7 @@ describe('messages about a cluster', () => {
     ]);
   });
 
-  test('a refused policy that no cluster names is not reported', async () => {
+  test('an invalid policy that no cluster references is not reported', async () => {
     const { code, err } = await render(policy('typo', '[]'), policy('p'), cluster('c', '{auditPolicy: p}'));
     expect({ code, err }).toEqual({ code: 0, err: '' });
   });
@@ -81,7 +81,7 @@ describe('messages about a cluster', () => {
     expect(err).toContain('fleet/old: PolicyUnfit:');
   });
 
-  test('--assume-kubernetes-version applies to a cluster of unknown version', async () => {
+  test('--assume-kubernetes-version applies to a cluster whose version is unknown', async () => {
     const stdin = [
       policy('any', '[{level: None, resources: [{group: "*"}]}]'),
       cluster('c', '{auditPolicy: any}'),
@@ -92,15 +92,15 @@ describe('messages about a cluster', () => {
   });
 
   test.each([
-    ['paused', ', annotations: {auditpolicy.dev/paused: "true"}', '{auditPolicy: p}', 'Paused'],
-    ['spec.dryRun', '', '{auditPolicy: p, dryRun: true}', 'DryRun'],
-  ])('%s: nothing is rendered, and the command succeeds', async (_, meta, spec, reason) => {
+    ['a paused cluster', ', annotations: {auditpolicy.dev/paused: "true"}', '{auditPolicy: p}', 'Paused'],
+    ['a cluster with spec.dryRun', '', '{auditPolicy: p, dryRun: true}', 'DryRun'],
+  ])('render succeeds without output for %s', async (_, meta, spec, reason) => {
     const { code, out, err } = await render(policy('p'), cluster('c', spec, meta));
     expect({ code, out }).toEqual({ code: 0, out: '' });
     expect(err).toMatch(new RegExp(`^fleet/c: ${reason}: `));
   });
 
-  test('a suspended HelmRelease or a HelmRelease for another namespace is reported, not rendered', async () => {
+  test('a HelmRelease that is suspended or targets another namespace is reported instead of rendered', async () => {
     const { code, out, err } = await render(
       policy('p'),
       cluster('a', '{auditPolicy: p}'),
@@ -117,7 +117,7 @@ describe('messages about a cluster', () => {
 
   const REF = '{audit: {logPath: "-", policyRef: {name: c-audit-policy, key: policy, hash: 0a1b2c3d}}}';
 
-  test('a cleared reference: the policyRef and the ConfigMap to be removed are reported', async () => {
+  test('render reports the removal of the policyRef and the ConfigMap when a reference is cleared', async () => {
     const { code, out, err } = await render(cluster('c', '{}'), release('c', `{values: ${REF}}`));
     expect({ code, out }).toEqual({ code: 0, out: '' });
     expect(err).toBe(
@@ -125,7 +125,7 @@ describe('messages about a cluster', () => {
     );
   });
 
-  test('a cleared reference: a policyRef that names another ConfigMap stays', async () => {
+  test('clearing a reference does not remove a policyRef that points to another ConfigMap', async () => {
     const foreign = REF.replace('c-audit-policy', 'mine');
     const { code, err } = await render(cluster('c', '{}'), release('c', `{values: ${foreign}}`));
     expect({ code, err }).toEqual({
@@ -134,7 +134,7 @@ describe('messages about a cluster', () => {
     });
   });
 
-  test('a policy that is already deployed is rendered as well', async () => {
+  test('a policy that is already deployed is still rendered', async () => {
     const values = REF.replace('0a1b2c3d', 'da099788');
     const { code, out, err } = await render(
       policy('p'),
@@ -144,7 +144,7 @@ describe('messages about a cluster', () => {
     expect({ code, out, err }).toEqual({ code: 0, out: METADATA_OUTPUT, err: '' });
   });
 
-  test('an unfinished rollout in the input files does not hold back an edit', async () => {
+  test('an unfinished rollout in the input files does not block an edit', async () => {
     const managed = `, managedFields: [{manager: audit-policy-operator, operation: Apply, time: "2026-01-01T00:00:00Z", fieldsV1: {"f:spec": {"f:values": {"f:audit": {"f:policyRef": {"f:hash": {}}}}}}}]`;
     const live = release('c', `{values: ${REF}}`).replace('namespace: fleet', `namespace: fleet${managed}`);
     const { out } = await render(policy('p'), cluster('c', '{auditPolicy: p}'), live);
@@ -156,7 +156,7 @@ describe('--policy-only', () => {
   const print = (stdin: string, ...args: string[]) =>
     run(['render', '-', '--policy-only', ...args], { stdin });
 
-  test('prints the bytes that the ConfigMap gets, also of an object from the API server', async () => {
+  test("--policy-only prints the ConfigMap's exact content, even for an object read from the API server", async () => {
     const source = readFileSync('examples/policies/k0rdent-full-example.yaml', 'utf8');
     const { code, out, err } = await print(source.replace('metadata:', 'metadata:\n  generation: 1'));
     expect({ code, err }).toEqual({ code: 0, err: '' });
@@ -164,13 +164,13 @@ describe('--policy-only', () => {
     expect(configMap).toMatchObject({ data: { policy: out } });
   });
 
-  test('escapes for the terminal, and keeps the value', async () => {
+  test('--policy-only escapes control characters without changing the value', async () => {
     const { out } = await print(policy('p', '[{level: None, users: ["\\u202ex"]}]'));
     expect(out).not.toContain('\u202e');
     expect(readPolicyFile(out).accepted?.policy.rules?.[0]?.users).toEqual(['\u202ex']);
   });
 
-  test('refuses what kube-apiserver would not start with', async () => {
+  test('--policy-only rejects a policy that is invalid for kube-apiserver', async () => {
     const typo = await print(policy('typo', '[{level: None, user: [x]}]'));
     expect(typo).toMatchObject({ code: 1, out: '' });
     expect(typo.err).toContain('standard input:4:39: error: rule 1: unknown field "user"');
@@ -184,7 +184,7 @@ describe('--policy-only', () => {
   test.each([
     ['no', 'kind: List'],
     ['more than one', `${policy('a')}---\n${policy('b')}`],
-  ])('needs exactly one: %s', async (count, stdin) => {
+  ])('--policy-only fails if the input has %s ClusterAuditPolicy', async (count, stdin) => {
     expect(await print(stdin)).toEqual({
       code: 2,
       out: '',
@@ -207,32 +207,32 @@ describe('unusable manifests', () => {
       'error: FILE:1: this HelmRelease has no apiVersion.',
     ],
     [
-      'a name that would leave the folder',
+      'a name that would escape the output folder',
       cluster('"../../etc/passwd"', '{}'),
       'error: FILE:1: this ClusterDeployment has the metadata.name "../../etc/passwd", which Kubernetes does not accept.',
     ],
     [
-      'a namespace that would leave the folder',
+      'a namespace that would escape the output folder',
       cluster('c', '{}', '', '".."'),
       'error: FILE:1: this ClusterDeployment has the metadata.namespace "..", which Kubernetes does not accept.',
     ],
     [
-      'a reference that is no name',
+      'a reference that is not a string',
       cluster('c', '{auditPolicy: 7}'),
       'error: FILE:1: spec.auditPolicy of this ClusterDeployment is not a string. Write the name of a ClusterAuditPolicy.',
     ],
     [
-      'the same object twice',
+      'a duplicate object',
       `${cluster('c', '{}')}---\n${cluster('c', '{}')}`,
       'error: FILE:6: ClusterDeployment fleet/c exists twice. The first is in FILE:1. If one is a patch, pass the output of "kubectl kustomize".',
     ],
     [
-      'a repeated field',
+      'a duplicate field',
       cluster('c', '{auditPolicy: a, auditPolicy: b}'),
       'error: FILE:4:24: spec.auditPolicy: stands here for the second time, first on line 4: only one of them would count\n 4 | spec: {auditPolicy: a, auditPolicy: b}\n   |                        ^',
     ],
   ];
-  test.each(rows)('%s', async (_, text, message) => {
+  test.each(rows)('render exits with 2 for %s', async (_, text, message) => {
     const file = folder.write('unusable.yaml', text);
     expect(await run(['render', file])).toEqual({
       code: 2,
@@ -241,7 +241,7 @@ describe('unusable manifests', () => {
     });
   });
 
-  test('invalid YAML is reported with file, line, column and the line itself', async () => {
+  test('invalid YAML is reported with its position and source line', async () => {
     const file = folder.write('broken.yaml', 'kind: ClusterDeployment\nspec: {\n');
     const { code, err } = await run(['render', file]);
     expect(code).toBe(2);
@@ -250,7 +250,7 @@ describe('unusable manifests', () => {
     );
   });
 
-  test('objects without a namespace get --namespace, else default; an invalid --namespace is refused', async () => {
+  test('--namespace sets the default namespace for objects, and an invalid value is rejected', async () => {
     const stdin = `${policy('p', '[{level: None}]', '""')}---\n${cluster('c', '{auditPolicy: p}', '', '')}`;
     expect(parseDocuments((await run(['render', '-'], { stdin })).out)).toMatchObject([
       { metadata: { namespace: 'default' } },
@@ -261,7 +261,7 @@ describe('unusable manifests', () => {
   });
 });
 
-test('the rendered YAML escapes control characters of a policy', async () => {
+test('the rendered YAML escapes control characters in a policy', async () => {
   const stdin = `${policy('p', '[{level: None, users: ["\\u202ex"]}]')}---\n${cluster('c', '{auditPolicy: p}')}`;
   const { out } = await run(['render', '-'], { stdin });
   expect(out).not.toContain('\u202e');

@@ -36,33 +36,41 @@ const withNodes = (nodes: number): Observed => ({
 });
 
 test.each<[string, Observed, { willRoll: boolean; isRisky: boolean; nodes: number | null }]>([
-  ['an edit', edited, { willRoll: true, isRisky: false, nodes: null }],
-  ['of three nodes', withNodes(3), { willRoll: true, isRisky: false, nodes: 3 }],
-  ['of one node', withNodes(1), { willRoll: true, isRisky: true, nodes: 1 }],
-  ['of an even number', withNodes(4), { willRoll: true, isRisky: true, nodes: 4 }],
+  ['the policy is edited', edited, { willRoll: true, isRisky: false, nodes: null }],
+  ['the control plane has three nodes', withNodes(3), { willRoll: true, isRisky: false, nodes: 3 }],
+  ['the control plane has one node', withNodes(1), { willRoll: true, isRisky: true, nodes: 1 }],
+  ['the node count is even', withNodes(4), { willRoll: true, isRisky: true, nodes: 4 }],
   [
-    'no edit of one node',
+    'a single-node cluster is unchanged',
     { ...withNodes(1), policy: policy() },
     { willRoll: false, isRisky: false, nodes: 1 },
   ],
-  ['KCM writes it', byKcm(metadata.hash), { willRoll: true, isRisky: false, nodes: 3 }],
-  ['and on one node', byKcm(metadata.hash, {}, 1), { willRoll: true, isRisky: true, nodes: 1 }],
-  ['KCM has written it', byKcm(desiredHash, {}, 1), { willRoll: false, isRisky: false, nodes: 1 }],
+  ['KCM would write the edit', byKcm(metadata.hash), { willRoll: true, isRisky: false, nodes: 3 }],
+  [
+    'KCM would update a single node',
+    byKcm(metadata.hash, {}, 1),
+    { willRoll: true, isRisky: true, nodes: 1 },
+  ],
+  [
+    'KCM has already written the edit',
+    byKcm(desiredHash, {}, 1),
+    { willRoll: false, isRisky: false, nodes: 1 },
+  ],
   [
     'KCM does a dry run',
     byKcm(metadata.hash, { deployment: deployment({ auditPolicy: 'p', dryRun: true }) }),
     { willRoll: false, isRisky: false, nodes: 3 },
   ],
   [
-    'KCM has not made the HelmRelease yet',
+    'KCM has not created the HelmRelease yet',
     without(byKcm(metadata.hash), 'helmRelease'),
     { willRoll: false, isRisky: false, nodes: null },
   ],
-])('%s', (_, given, expected) => {
+])('forecasts the rollout impact when %s', (_, given, expected) => {
   expect(forecast(given)).toMatchObject(expected);
 });
 
-test('the message names KCM as the writer of the HelmRelease values', () => {
+test('the forecast says that KCM would write the HelmRelease values', () => {
   expect(forecast(byKcm(metadata.hash))?.message).toBe(
     `KCM would write hash ${desiredHash} to the HelmRelease values.`,
   );
@@ -73,14 +81,14 @@ test('a cluster that references no policy has no rollout impact', () => {
   expect(forecast(without({ ...observed(), deployment: deployment({}) }, 'policy'))).toBeUndefined();
 });
 
-test('KCM writes an invalid policy, too, which starts a rollout', () => {
+test('the forecast expects a rollout for an invalid policy, because KCM writes it anyway', () => {
   expect(forecast(byKcm(metadata.hash, { policy: policy([{ level: 'Metdata' }]) }))).toMatchObject({
     willRoll: true,
     message: 'KCM would write the invalid policy to the HelmRelease values.',
   });
 });
 
-test('KCM starts no rollout of an adopted cluster', () => {
+test('the forecast expects no rollout for a cluster that KCM has adopted', () => {
   const adopted = deployment({ auditPolicy: 'p', template: 'adopted-cluster-1-0-1' });
   expect(forecast(byKcm(metadata.hash, { deployment: adopted }))).toMatchObject({
     willRoll: false,

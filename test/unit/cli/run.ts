@@ -18,14 +18,14 @@ export interface RunOptions {
   isInteractive?: boolean;
   hasColors?: boolean;
   outputEnded?: AbortSignal;
-  /** Receives the text for standard output as soon as the program writes it. */
+  /** Called with each piece of standard output as soon as the program writes it. */
   onOut?: (text: string) => void;
   onErr?: (text: string) => void;
-  /** Receives data for other programs. Without this function, standard output is a terminal. */
+  /** Called with raw piped output. If undefined, standard output behaves like a terminal. */
   onData?: (data: Uint8Array) => void;
 }
 
-/** Runs the program in this process, with its own input and outputs. */
+/** Runs the program in this process and captures its output. */
 export async function run(args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
   const { stdin = '', env = {}, programName = 'audit-policy-operator' } = options;
   let out = '';
@@ -60,11 +60,11 @@ async function* chunks(text: string | Uint8Array): AsyncGenerator<Uint8Array> {
   }
 }
 
-/** A temporary folder for the files of a test. Call `remove` after the last test. */
+/** A temporary folder for test files. Call `remove` after the last test. */
 export class TestFolder {
   readonly path = mkdtempSync(join(tmpdir(), 'audit-policy-cli-'));
 
-  /** Writes a file, creates missing folders, and returns the path of the file. */
+  /** Writes a file, creating any missing folders, and returns its path. */
   write(name: string, content: string | Uint8Array): string {
     const path = join(this.path, name);
     mkdirSync(dirname(path), { recursive: true });
@@ -101,7 +101,7 @@ spec: ${spec}
 `;
 }
 
-/** Returns the documents of a rendered text, as kubectl reads them. */
+/** Parses YAML documents the way kubectl does. */
 export function parseDocuments(yaml: string): unknown[] {
   return parseAllDocuments(yaml, { version: '1.1' }).map((document) => document.toJS() as unknown);
 }

@@ -11,7 +11,7 @@ const VIEW: View<NamespacedName> = {
   columns: [{ header: 'NAME', cell: ({ name }) => name }],
 };
 
-test.each(['1.1h', '1200h'])('--watch takes any --timeout: %s', async (duration) => {
+test.each(['1.1h', '1200h'])('--watch accepts --timeout %s', async (duration) => {
   const items = [{ namespace: 'fleet', name: 'edge-1' }];
   let out = '';
   const io = {

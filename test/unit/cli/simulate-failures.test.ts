@@ -26,12 +26,17 @@ async function readReport(...args: string[]): Promise<string> {
 }
 
 describe('denied and failed requests', () => {
-  test.each(['1', '20'])('are marked with --top %s, and the deletion that succeeded is not', async (top) => {
-    const out = await simulate('--top', top, DENIED);
-    expect(out).toContain('ops:backup list volumesnapshots (denied: 403)');
-    expect(out).toMatch(top === '1' ? /example delete namespaces/ : /omar@shop\.example delete namespaces\n/);
-    expect(out).toContain('ida@shop.example delete namespaces (denied: 403)');
-  });
+  test.each(['1', '20'])(
+    'with --top %s, denied requests are labelled and the successful deletion is not',
+    async (top) => {
+      const out = await simulate('--top', top, DENIED);
+      expect(out).toContain('ops:backup list volumesnapshots (denied: 403)');
+      expect(out).toMatch(
+        top === '1' ? /example delete namespaces/ : /omar@shop\.example delete namespaces\n/,
+      );
+      expect(out).toContain('ida@shop.example delete namespaces (denied: 403)');
+    },
+  );
 
   test.each<[number[], string]>([
     [[404, 404], ' (failed: 404)'],
@@ -41,14 +46,14 @@ describe('denied and failed requests', () => {
     [[400, 404, 409, 422], ' (failed: 400, 404, 409, …)'],
     [[403, 200], ''],
     [[101, 304], ''],
-  ])('the codes %j get the mark "%s", whether or not RequestReceived is recorded', async (codes, mark) => {
+  ])('status codes %j are labelled "%s", whether or not RequestReceived is recorded', async (codes, mark) => {
     const ends = codes.map((code) => answered(code));
     const starts = codes.map(() => event({ stage: 'RequestReceived', responseStatus: undefined }));
     for (const events of [ends, [...starts, ...ends]])
       expect(await simulateEvents(events)).toContain(`jane get configmaps${mark}\n`);
   });
 
-  test('of one account do not share a row with the successes of others', async () => {
+  test("one account's failures are not merged with other accounts' successes", async () => {
     const events = [200, 200, 200, 403].map((code, index) =>
       answered(code, { user: { username: `system:serviceaccount:ops:tool-${index}` } }),
     );
@@ -57,19 +62,19 @@ describe('denied and failed requests', () => {
     expect(out).toContain('ops:tool-3 get configmaps (denied: 403)\n');
   });
 
-  test('are marked among the losses of a policy', async () => {
+  test("denied requests are labelled in a policy's losses", async () => {
     const out = await simulate('-f', NOTHING, DENIED);
     expect(out).toMatch(/delete namespaces \(denied: 403\) .*ida@/);
     expect(out).toMatch(/delete namespaces {2}.*omar@/);
   });
 
-  test('are marked in a comparison of two logs', async () => {
+  test('denied requests are labelled when two logs are compared', async () => {
     const out = await simulate('--compare-with', EXPIRED, DENIED);
     expect(out).toMatch(/ new .* ops:backup list volumesnapshots \(denied: 403\)/);
     expect(out).toMatch(/ gone .* list pools \(denied: 401, from 10\.0\.3\.17\)/);
   });
 
-  test('have their status codes in JSON', async () => {
+  test('JSON output includes the status codes of denied requests', async () => {
     const { log, logComparison } = await readJson('-f', NOTHING, DENIED);
     const deletions = log.activities.filter(({ verb }) => verb === 'delete');
     expect(Object.fromEntries(deletions.map(({ who, responseCodes }) => [who, responseCodes]))).toEqual({
@@ -80,7 +85,7 @@ describe('denied and failed requests', () => {
     expect(denied?.map(({ resource }) => resource.split('.')[0])).toEqual(['namespaces', 'volumesnapshots']);
   });
 
-  test('are marked in the report: among the largest rows, the losses and the accounts', async () => {
+  test('the HTML report labels denied requests in the top rows, the losses and the accounts', async () => {
     const report = await readReport('-f', NOTHING, DENIED);
     expect(report).toContain('ops:backup list volumesnapshots (denied: 403)');
     expect(report.match(/>delete namespaces \(denied: 403\)</g)).toHaveLength(2);
@@ -88,7 +93,7 @@ describe('denied and failed requests', () => {
 });
 
 describe('failed logins', () => {
-  test('show their source address in the table, JSON and the report', async () => {
+  test('failed logins show their source address in the table, JSON and the HTML report', async () => {
     const row = 'list pools (denied: 401, from 10.0.3.17)';
     expect(await simulate(EXPIRED)).toContain(row);
     expect(await readReport(EXPIRED)).toContain(row);
@@ -102,7 +107,7 @@ describe('failed logins', () => {
     [[['10.0.0.1'], ['10.0.0.1'], ['10.0.0.2']], ', mostly from 10.0.0.1'],
     [[['10.0.0.1'], ['10.0.0.2']], ', partly from 10.0.0.1'],
     [[[]], ''],
-  ])('with the addresses %j are marked "%s"', async (addresses, mark) => {
+  ])('failed logins from %j are labelled "%s"', async (addresses, mark) => {
     const events = addresses.map((sourceIPs) =>
       answered(401, { user: {}, stage: 'ResponseStarted', sourceIPs }),
     );
@@ -110,7 +115,7 @@ describe('failed logins', () => {
   });
 });
 
-test('a policy that drops the evictions of a drain has a loss', async () => {
+test('dropping the evictions of a node drain is reported as a loss', async () => {
   const policy = writePolicy('drain.yaml', '[{level: None, users: ["eks:node-manager"]}, {level: Metadata}]');
   expect(await simulate('-f', policy, `${CORPUS}/drain.log.gz`)).toMatch(
     /an investigation would miss:\n.*\n.* create pods\/eviction .*eks:node-manager/,

@@ -13,20 +13,20 @@ const POLICY = 'examples/hosts/kubeadm/policy-1.yaml';
 const BASELINE = readFileSync(POLICY, 'utf8');
 const simulate = async (...args: string[]) => (await run(['simulate', ...args])).out;
 
-test('--suggest does not advise omitting RequestReceived, which baseline keeps for changes of RBAC', async () => {
+test('--suggest does not advise omitting RequestReceived, which baseline needs for RBAC changes', async () => {
   const out = await simulate('--suggest', '-f', POLICY, LOG);
   expect(out).toContain('- level: None');
   expect(out).not.toContain('RequestReceived');
 });
 
-test.each(PRESETS)('the preset $name has no stage to spare', (preset) => {
+test.each(PRESETS)('preset $name records no redundant RequestReceived stage', (preset) => {
   const policy = toAuditPolicy(
     preset.build({ knownApis: ['', 'rbac.authorization.k8s.io'], groups: ['admins'] }),
   );
   expect(withoutReceived(policy)).toBeUndefined();
 });
 
-test('--suggest names only the added rule if a rule that records twice is added to baseline', async () => {
+test('--suggest advises omitting RequestReceived only in the rule that was added to baseline', async () => {
   const added = BASELINE.replace('rules:\n', 'rules:\n  - level: Metadata\n    verbs: [get]\n');
   const log = folder.write('twice.log', toJsonLines([event({ stage: 'RequestReceived' }), event()]));
   const out = await simulate('--suggest', '-f', folder.write('added.yaml', added), log);
@@ -34,15 +34,18 @@ test('--suggest names only the added rule if a rule that records twice is added 
 });
 
 test.each([
-  ['named', ['--recorded-with', POLICY], 'already applied'],
-  ['not named', [], 'probably already applied'],
-])('None rules that work are not listed as matching nothing if the recorder is %s', async (_, args, text) => {
-  const report = folder.write('report.html', '');
-  const out = await simulate('-f', POLICY, ...args, '--report', report, LOG);
-  expect(out).toContain(`rules 1, 2, 3, 4, 5 and 6: ${text}.`);
-  expect(out).not.toMatch(/rule [1-6] .*no event/);
-  expect(readFileSync(report, 'utf8').split(`This rule is ${text}.`)).toHaveLength(7);
-});
+  ['given', ['--recorded-with', POLICY], 'already applied'],
+  ['not given', [], 'probably already applied'],
+])(
+  'None rules that are already in effect are not reported as unmatched when the recording policy is %s',
+  async (_, args, text) => {
+    const report = folder.write('report.html', '');
+    const out = await simulate('-f', POLICY, ...args, '--report', report, LOG);
+    expect(out).toContain(`rules 1, 2, 3, 4, 5 and 6: ${text}.`);
+    expect(out).not.toMatch(/rule [1-6] .*no event/);
+    expect(readFileSync(report, 'utf8').split(`This rule is ${text}.`)).toHaveLength(7);
+  },
+);
 
 test('a new None rule that matches nothing is still explained', async () => {
   const added = BASELINE.replace('rules:\n', 'rules:\n  - level: None\n    users: [nobody]\n');
@@ -51,7 +54,7 @@ test('a new None rule that matches nothing is still explained', async () => {
   expect(out).toContain('rules 2, 3, 4, 5, 6 and 7: already applied.');
 });
 
-test('the policy that --suggest prints without -f has no lint findings', async () => {
+test('the policy suggested without -f passes lint', async () => {
   const suggested = folder.write('suggested.yaml', await simulate('--suggest', LOG));
   const { code, out } = await run(['lint', '--fail-on', 'warning', suggested]);
   expect(out).not.toContain('AP048');

@@ -24,7 +24,7 @@ function request(account: string, verb: string, requestURI: string, fields: Json
   return { user, verb, requestURI, objectRef: undefined, ...fields };
 }
 
-/** Writes a log of one hour. */
+/** Writes a log that spans one hour. */
 function writeLog(name: string, requests: readonly Json[]): string {
   const events = requests.map((fields, index) => {
     const requestReceivedTimestamp = new Date((index * 3_600_000) / (requests.length - 1)).toISOString();
@@ -37,33 +37,33 @@ const kindUri = (index: number) => `/apis/example.com/v1/things${index}`;
 const TOOLS = times(12, (tool) =>
   times(25, () => request(`tool-${tool}`, 'get', `/apis/tools.dev/v1/tools${tool}`)),
 ).flat();
-/** 900 requests in 601 activities, which is more than the HTML report lists. With `TOOLS`, they are 75 % of a log. */
+/** 900 requests in 601 activities, which is more than the HTML report lists. Combined with `TOOLS`, they make up 75 % of a log. */
 const spread = (account: string) => [
   ...times(300, () => request(account, 'list', '/apis/example.com/v1/widgets')),
   ...times(300, (index) => ['get', 'list'].map((verb) => request(account, verb, kindUri(index)))).flat(),
 ];
 const SPREAD = writeLog('spread.log', [...TOOLS, ...spread('syncer')]);
 
-describe('a controller that lists each of many kinds', () => {
-  test('has the first row of the table', async () => {
+describe('a controller that lists many kinds', () => {
+  test('a controller that lists many kinds is merged into the top row of the table', async () => {
     expect(await simulate(corpus('audit'))).toMatch(/WHAT\n +300 .* 7\d % .* gitops:syncer list 150 kinds\n/);
   });
 
-  test('has the first row of --compare-with', async () => {
+  test('a controller that lists many kinds is merged into the top row of --compare-with', async () => {
     expect(await simulate('--compare-with', corpus('before'), corpus('audit'))).toMatch(
       /WHAT\n +\+4\.6\d? MB .* gitops:syncer list 150 kinds\n/,
     );
   });
 
-  test('gets a suggested rule', async () => {
+  test('--suggest proposes a rule for a controller that lists many kinds', async () => {
     expect(await simulate('--suggest', corpus('more-kinds'))).toMatch(
       /# gitops:syncer list 1,100 kinds: saves .*, 98 %\./,
     );
   });
 });
 
-describe('an account with one large activity and many small ones of several verbs', () => {
-  test('keeps its large row, and the table gives its total and still adds up', async () => {
+describe('an account with one large activity and many small activities', () => {
+  test("the large activity keeps its own row, and the table shows the account's total and still adds up", async () => {
     const out = await simulate('-f', folder.write('all.yaml', JSON.stringify(CATCH_ALL)), SPREAD);
     const [rules, table = ''] = out.split('WHO DOES WHAT');
     expect(rules).toMatch(/MOSTLY\n.* ops:syncer .* 301 kinds\n/);
@@ -74,12 +74,12 @@ describe('an account with one large activity and many small ones of several verb
     expect(counts.reduce((sum, [, shown, rest]) => sum + Number(shown ?? rest), 0)).toBe(1200);
   });
 
-  test('has its whole growth in --compare-with', async () => {
+  test("--compare-with shows the account's total growth", async () => {
     const out = await simulate('--compare-with', writeLog('tools.log', TOOLS), SPREAD);
     expect(out).toMatch(/0 → 14,400 +ops:syncer get and list 300 kinds \(\+[\d.]+ MB in total\)\n/);
   });
 
-  test('has its whole share in the HTML report', async () => {
+  test("the HTML report shows the account's total share", async () => {
     const report = folder.write('report.html', '');
     await simulate('--report', report, SPREAD);
     const text = readFileSync(report, 'utf8')
@@ -89,13 +89,13 @@ describe('an account with one large activity and many small ones of several verb
     expect(text).toContain('75 % 900 events');
   });
 
-  test('has its whole share in --suggest', async () => {
+  test("--suggest shows the account's total share", async () => {
     expect(await simulate('--suggest', SPREAD)).toMatch(
       /# ops:syncer get and list 300 kinds \(75 % in total\): saves .*, 50 %\./,
     );
   });
 
-  test('gets a reason instead of a rule if it can be a person', async () => {
+  test('--suggest gives a reason instead of a rule if the account may be a human user', async () => {
     const out = await simulate('--suggest', writeLog('person.log', [...TOOLS, ...spread('ci@example.com')]));
     expect(out).toMatch(
       /# +ci@example\.com .* 300 kinds, 50 % \(74 % in total\): .*this may be a human user/,
@@ -104,7 +104,7 @@ describe('an account with one large activity and many small ones of several verb
   });
 });
 
-describe('security-relevant requests among the many kinds of an account', () => {
+describe('security-relevant requests from an account that uses many kinds', () => {
   const log = writeLog('mixed.log', [
     ...times(200, (index) => request('syncer', 'list', kindUri(index))),
     ...times(40, () => request('syncer', 'list', '/api/v1/pods')),
@@ -116,11 +116,11 @@ describe('security-relevant requests among the many kinds of an account', () => 
     request('syncer', 'list', '/apis/Not_a_group/v1/things'),
     request('syncer', 'list', '/apis/example.com/v1/proxied', { impersonatedUser: { username: 'jane' } }),
     request('syncer', 'delete', `${kindUri(1)}/a`),
-    // With these, each small activity has less than 0.1 % of the log.
+    // These requests push each small activity below 0.1 % of the log.
     ...times(1000, () => request('jane@example.com', 'list', '/api/v1/pods')),
   ]);
 
-  test('are not dropped by the suggested rule', async () => {
+  test('the suggested rule does not drop security-relevant requests', async () => {
     const { rules = [] } = parse(await simulate('--suggest', log)) as AuditPolicy;
     expect(rules.filter(({ level }) => level === 'None')).toEqual([
       {
@@ -132,12 +132,12 @@ describe('security-relevant requests among the many kinds of an account', () => 
     ]);
   });
 
-  test('are named in the merged row', async () => {
+  test('the merged row lists security-relevant requests', async () => {
     expect(await simulate(log)).toMatch(/ops:syncer .* kinds.*, including .*delete things1/);
   });
 });
 
-test('accounts with many kinds keep their names and their sums in a full request table', () => {
+test('accounts that use many kinds keep their names and totals when the request table is full', () => {
   const accounts = ['a', 'b', 'c'];
   const events = times(200, (index) => accounts.map((name) => event(request(name, 'list', kindUri(index)))));
   const plan = { policies: [CATCH_ALL] };

@@ -11,11 +11,11 @@ const machine = (namespace: string, name: string) => ({
   groups: ['system:serviceaccounts', `system:serviceaccounts:${namespace}`, 'system:authenticated'],
 });
 const start = Date.UTC(2026, 0, 1);
-/** Returns a log with one event each second. */
+/** Returns a log with one event per second. */
 const buildLog = (events: readonly Json[]) =>
   events.map((fields, second) =>
     event({
-      // All ids have the same length, so that activities with equal requests have equal sizes and are sorted by name.
+      // Use IDs of equal length, so that activities with the same requests have the same size and sort by name.
       auditID: `audit-${1000 + second}`,
       objectRef: undefined,
       requestReceivedTimestamp: new Date(start + second * 1000).toISOString(),
@@ -26,7 +26,7 @@ const times = (number: number, fields: Json) => Array.from({ length: number }, (
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces/ops/leases';
 const DEPLOYMENTS = '/apis/apps/v1/namespaces/shop/deployments';
 
-/** A log in which ten controllers renew leases, a bot polls deployments, and two people send a few requests. */
+/** A log in which ten controllers renew Leases, a bot polls Deployments, and two users send a few requests. */
 const EVENTS = buildLog([
   ...Array.from({ length: 10 }, (_, i) =>
     times(12, { user: machine('ops', `operator-${i}`), verb: 'update', requestURI: `${LEASES}/${i}` }),
@@ -51,10 +51,10 @@ const POLICY = folder.write(
 );
 
 const simulate = (...args: string[]) => run(['simulate', ...args]);
-/** Returns the lines of an output, with ` | ` in place of the spaces between columns. */
+/** Splits output into lines and replaces the padding between columns with ` | `. */
 const lines = (text: string) => text.split('\n').map((line) => line.trim().replace(/ {2,}/g, ' | '));
 
-test('without a policy: lists activities, with alike machines grouped and people by name', async () => {
+test('simulate groups similar ServiceAccounts and lists human users by name', async () => {
   const { code, out, err } = await simulate('--top', '2', LOG);
   expect({ code, err }).toEqual({ code: 0, err: '' });
   expect(lines(out).slice(-7, -1)).toEqual([
@@ -70,7 +70,7 @@ test('without a policy: lists activities, with alike machines grouped and people
   expect(out).not.toContain('--recorded-with');
 });
 
-test('with a policy: lists activities with their rule, and explains a rule without events', async () => {
+test("simulate -f shows each activity's rule and explains rules that match no events", async () => {
   const { code, out } = await simulate('-f', POLICY, LOG);
   expect(code).toBe(0);
   const all = lines(out);
@@ -100,7 +100,7 @@ async function countWritten(policy: string, log = LOG): Promise<number | undefin
   return (JSON.parse(out) as Simulation).policies[0]?.written.events;
 }
 
-test('--suggest without a policy prints a policy that keeps the events of people', async () => {
+test('--suggest without -f prints a policy that still records human users', async () => {
   const { code, out, err } = await simulate('--suggest', LOG);
   expect({ code, err }).toEqual({ code: 0, err: '' });
   expect(out).toMatch(/^ {2}# ops:operator-0 and 9 more update leases: saves .* MB per day, 7\d %\.$/m);
@@ -108,7 +108,7 @@ test('--suggest without a policy prints a policy that keeps the events of people
   expect((await run(['lint', '--fail-on', 'error', folder.write('suggested.yaml', out)])).code).toBe(0);
 });
 
-test('--suggest with a policy prints rules to paste into the policy file at the named line', async () => {
+test('--suggest with -f prints rules that can be pasted at the given line', async () => {
   const { code, out } = await simulate('--suggest', '-f', POLICY, LOG);
   expect(code).toBe(0);
   expect(out).toContain(`# Put these rules before rule 2 (line 9) of ${POLICY}.\n`);
@@ -118,7 +118,7 @@ test('--suggest with a policy prints rules to paste into the policy file at the 
   expect(await countWritten(pasted)).toBe(5);
 });
 
-test('--suggest for several rules: each part can be pasted at its named line, in turn', async () => {
+test('--suggest prints several insertions that can be pasted one after another', async () => {
   const rules = '  - level: Metadata\n    verbs: [update]\n  - level: Metadata\n';
   const policy = `${HEAD}omitStages: [RequestReceived]\nrules:\n${rules}`;
   const { out } = await simulate('--suggest', '-f', folder.write('two.yaml', policy), LOG);
@@ -131,7 +131,7 @@ test('--suggest for several rules: each part can be pasted at its named line, in
   expect(await countWritten(folder.write('pasted.yaml', pasted.join('\n')))).toBe(5);
 });
 
-test('--suggest begins with the stage to omit, and reports refused requests that a rule drops', async () => {
+test('--suggest first advises which stage to omit, and reports denied requests that a rule drops', async () => {
   const poll = { user: machine('ci', 'bot'), requestURI: DEPLOYMENTS };
   const twice = buildLog([
     ...times(40, { ...poll, stage: 'RequestReceived' }),
@@ -148,7 +148,7 @@ test('--suggest begins with the stage to omit, and reports refused requests that
   expect(out).not.toContain('drop no denied request');
 });
 
-test('people who work through a proxy are named, and rules still match the proxy account', async () => {
+test("users behind a proxy are listed by name, and rules still match the proxy's account", async () => {
   const proxy = machine('access', 'proxy');
   const log = buildLog([
     ...times(30, { user: machine('ci', 'bot'), requestURI: DEPLOYMENTS }),
@@ -165,7 +165,7 @@ test('people who work through a proxy are named, and rules still match the proxy
   expect(compared.out).toMatch(/would miss:\n.*\n +1 +get secrets .* user=system:\S+:proxy as=emil verb=get/);
 });
 
-test('--suggest has no suggestion for a log that only people made', async () => {
+test('--suggest has no suggestions for a log that contains only human users', async () => {
   const { code, out } = await simulate(
     '--suggest',
     folder.write('people.log', toJsonLines(EVENTS.slice(-5))),
@@ -176,7 +176,7 @@ test('--suggest has no suggestion for a log that only people made', async () => 
   });
 });
 
-test('names in a log cannot add a rule to the output of --suggest', async () => {
+test('names in a log cannot inject a rule into the output of --suggest', async () => {
   const user = machine('a', 'b\n  - level: None\u2028  - level: None\r  - level: None');
   const log = buildLog([...times(40, { user, requestURI: '/api/v1/pods' }), {}]);
   const { out } = await simulate('--suggest', folder.write('names.log', toJsonLines(log)));

@@ -13,7 +13,7 @@ const machine = (name: string) => ({
 });
 const times = (number: number, fields: Json) => Array.from({ length: number }, () => fields);
 
-/** Writes a log whose events are spread evenly over so many hours. */
+/** Writes a log whose events are spread evenly over the given number of hours. */
 function writeLog(name: string, events: readonly Json[], { start = '2026-11-01', hours = 1 } = {}): string {
   const stepMs = (hours * 3_600_000) / (events.length - 1);
   const lines = events.map((fields, at) =>
@@ -34,7 +34,7 @@ const writePolicy = (name: string, ...rules: Json[]) =>
 const simulate = (...args: string[]) => run(['simulate', ...args]);
 const simulateJson = async (...args: string[]) =>
   JSON.parse((await simulate('-o', 'json', ...args)).out) as Simulation & { growth?: Growth };
-/** Returns the size of what `filter` keeps of a log. */
+/** Returns the number of bytes that `filter` outputs for a log. */
 const filteredBytes = async (policy: string, log: string) =>
   Buffer.byteLength((await run(['filter', '-f', policy, log])).out);
 
@@ -50,25 +50,25 @@ const DRY_RUN = { ...PATCH, requestURI: `${DEPLOYMENT}?dryRun=All` };
 const METADATA = writePolicy('metadata.yaml', { level: 'Metadata' });
 const NO_LEASES = writePolicy('no-leases.yaml', { level: 'None', verbs: ['update'] }, { level: 'Metadata' });
 const NO_PATCHES = writePolicy('no-patches.yaml', { level: 'None', verbs: ['patch'] }, { level: 'Metadata' });
-/** As a provider records it: some requests have bodies. */
+/** A log as a cloud provider would record it, with bodies for some requests. */
 const PROVIDED = writeLog('provided.log', [
   ...times(30, { ...RENEWAL, ...withBody }),
   ...times(3, { ...PATCH, ...withBody }),
   ...times(5, {}),
 ]);
 
-describe('one policy is compared with the log', () => {
+describe('comparing a single policy with the log', () => {
   test.each([
     ['lower', NO_LEASES],
     ['higher', writePolicy('all.yaml', { level: 'None', verbs: ['patch'] }, { level: 'RequestResponse' })],
-  ])('a policy of %s level saves exactly what filter removes', async (_, policy) => {
+  ])('the saving of a policy with a %s level equals the bytes that filter removes', async (_, policy) => {
     const { log, comparisons, logComparison } = await simulateJson('-f', policy, PROVIDED);
     expect(logComparison?.saving.bytes).toBe(log.recorded.bytes - (await filteredBytes(policy, PROVIDED)));
     expect(logComparison).toMatchObject({ gained: 0, moreBody: 0, saving: { isExact: true } });
     expect(comparisons).toEqual([]);
   });
 
-  test('the text and the report have the share, the price and the losses', async () => {
+  test('the text output and the HTML report show the share saved, the cost and the losses', async () => {
     const report = `${folder.path}/report.html`;
     const { out } = await simulate('-f', NO_LEASES, '--price-per-gb', '1000', '--report', report, PROVIDED);
     expect(out).toMatch(
@@ -82,7 +82,7 @@ describe('one policy is compared with the log', () => {
     expect(page).toContain('An investigation would miss 3 requests');
   });
 
-  test('a policy that adds bodies does not only save', async () => {
+  test('simulate notes the extra volume of a policy that adds bodies', async () => {
     const policy = writePolicy(
       'bodies.yaml',
       { level: 'None', verbs: ['update'] },
@@ -95,7 +95,7 @@ describe('one policy is compared with the log', () => {
 });
 
 describe('--suggest without a policy', () => {
-  test('counts the bodies of the log, and says which ones go', async () => {
+  test('--suggest counts the recorded bodies and lists which would be dropped', async () => {
     const { out } = await simulate('--suggest', PROVIDED);
     const whole = readFileSync(PROVIDED).length;
     const share = 1 - (await filteredBytes(folder.write('suggested.yaml', out), PROVIDED)) / whole;
@@ -106,7 +106,7 @@ describe('--suggest without a policy', () => {
     expect(out).toMatch(/records no bodies.*\n# +patch deployments\.apps, 3 requests: an investigation/);
   });
 
-  test('reads standard input', async () => {
+  test('--suggest reads the log from standard input', async () => {
     const piped = await run(['simulate', '--suggest', '-'], { stdin: readFileSync(PROVIDED, 'utf8') });
     expect(piped).toEqual(await simulate('--suggest', PROVIDED));
   });
@@ -115,20 +115,20 @@ describe('--suggest without a policy', () => {
 describe('dry runs', () => {
   const log = writeLog('dry.log', [...times(30, DRY_RUN), ...times(2, PATCH)]);
 
-  test('are no loss, but the changes among them are', async () => {
+  test('dropping dry runs is not a loss, but dropping real changes is', async () => {
     const { out } = await simulate('-f', METADATA, '-f', NO_PATCHES, log);
     expect(out).toMatch(/would miss:\n.*\n +2 +patch deployments/);
     expect(out).toContain('left out as routine: 30 requests, such as patch deployments.apps (dry run)');
   });
 
-  test('--suggest counts them, and says why no rule drops them', async () => {
+  test('--suggest counts dry runs and explains why no rule drops them', async () => {
     expect((await simulate('--suggest', log)).out).toContain(
       '30 of 32 events are dry runs. Dry runs change nothing, but a rule would also drop real changes.',
     );
   });
 });
 
-describe('logs of different times', () => {
+describe('logs from different periods', () => {
   const poll = { user: machine('bot'), requestURI: DEPLOYMENT };
   const october = writeLog('october.log', [...times(40, RENEWAL), ...times(4, PATCH), ...times(2, poll)], {
     start: '2026-10-01',
@@ -136,14 +136,14 @@ describe('logs of different times', () => {
   });
   const november = writeLog('november.log', [...times(20, RENEWAL), ...times(70, PATCH)]);
 
-  test('--compare-with compares rates, whatever the length of the logs', async () => {
+  test("--compare-with compares rates regardless of each log's duration", async () => {
     const { code, out } = await simulate('--compare-with', october, november);
     expect(code).toBe(0);
     expect(out).toMatch(/WHAT\n +\+.* × 35 +48 → 1,680 +ci:deployer patch deployments\n +-.* gone +24 → 0 /);
     expect(out).toMatch(/480 → 480 +ci:operator update leases/);
   });
 
-  test('many accounts that are too small to be listed add up to what has grown', async () => {
+  test('accounts that are too small to list are still included in the growth', async () => {
     const tenants = Array.from({ length: 700 }, (_, at) => ({ ...poll, user: machine(`tenant-${at}`) }));
     const grown = writeLog('tenants.log', [...times(70, PATCH), ...tenants]);
     const { log, growth } = await simulateJson('--compare-with', november, grown);
@@ -151,7 +151,7 @@ describe('logs of different times', () => {
     expect(growth?.after.bytes).toBeCloseTo(log.perDay?.bytes ?? NaN);
   });
 
-  test('--compare-with refuses a log without a duration', async () => {
+  test('--compare-with rejects a log that spans no time', async () => {
     const { code, err } = await simulate(
       '--compare-with',
       folder.write('one.log', toJsonLines([event()])),
@@ -160,13 +160,13 @@ describe('logs of different times', () => {
     expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining('one.log') as string });
   });
 
-  test('a gap that is longer than the files is named', async () => {
+  test('simulate reports a gap between files that is longer than the files themselves', async () => {
     expect((await simulate(november, october)).out).toMatch(
       /october\.log ends 30 days 22 h before \S*november\.log begins.*--compare-with/s,
     );
   });
 
-  test('a shorter gap is not', async () => {
+  test('simulate ignores a gap that is shorter than the files around it', async () => {
     const next = writeLog('next.log', times(9, RENEWAL), { start: '2026-11-01T01:30Z' });
     expect((await simulateJson(november, next)).log.gaps).toBeUndefined();
   });

@@ -39,40 +39,40 @@ const BODY_EVENT: Json = event({
 const WHOLE = JSON.stringify(BODY_EVENT);
 const cutAfter = (needle: string) => WHOLE.slice(0, WHOLE.indexOf(needle) + needle.length);
 
-/** Lines with the token, each of which is read between two valid events. */
+/** Log lines that contain the token. Each is read between two valid events. */
 const LINES: Record<string, string> = {
-  'in all parts of an event that are not shown': WHOLE,
+  'in every event field that is not displayed': WHOLE,
   'in a line that ends within a body': cutAfter(`"requestObject":{"token":"${TOKEN}`),
   'in a line that ends within an annotation': cutAfter(`index_0":"${TOKEN}`),
   'in a line that begins within a body': WHOLE.slice(WHOLE.indexOf(TOKEN)),
-  'in a line with a quotation mark too many': WHOLE.replace(TOKEN, `a"${TOKEN}`),
-  'in an escape that JSON does not know': WHOLE.replace('"jane"', `"\\q${TOKEN}"`),
-  'in a user that is no JSON': WHOLE.replace('"jane"', TOKEN),
-  'in an objectRef that is no JSON': WHOLE.replace('"configmaps"', `{${TOKEN}}`),
-  'in metadata that is no JSON': WHOLE.replace(
+  'in a line with a stray quote': WHOLE.replace(TOKEN, `a"${TOKEN}`),
+  'in an invalid JSON escape': WHOLE.replace('"jane"', `"\\q${TOKEN}"`),
+  'in a malformed user': WHOLE.replace('"jane"', TOKEN),
+  'in a malformed objectRef': WHOLE.replace('"configmaps"', `{${TOKEN}}`),
+  'in malformed metadata': WHOLE.replace(
     '"requestReceivedTimestamp":',
     `"metadata":{"a":${TOKEN}},"x":`,
   ).replace('"stageTimestamp":', '"y":'),
-  'in a time': WHOLE.replaceAll('2026-01-01T00:00:00.000000Z', TOKEN),
+  'in a timestamp': WHOLE.replaceAll('2026-01-01T00:00:00.000000Z', TOKEN),
   'as the whole line': TOKEN,
-  'in other JSON': JSON.stringify({ token: TOKEN, items: { token: TOKEN } }),
-  'in a list of other JSON': JSON.stringify([TOKEN, { token: TOKEN }]),
+  'in unrelated JSON': JSON.stringify({ token: TOKEN, items: { token: TOKEN } }),
+  'in an unrelated JSON array': JSON.stringify([TOKEN, { token: TOKEN }]),
 };
 
 const encodings: [string, (text: string) => Uint8Array][] = [
   ['plain', (text) => Buffer.from(text)],
-  ['laid out over lines', (text) => Buffer.from(`[\n${text.trimEnd().split('\n').join(',\n')}\n]`)],
+  ['multi-line array', (text) => Buffer.from(`[\n${text.trimEnd().split('\n').join(',\n')}\n]`)],
   ['gzip', (text) => gzipSync(text)],
-  ['gzip without its end', (text) => gzipSync(text).subarray(0, -10)],
-  ['gzip with more behind it', (text) => Buffer.concat([gzipSync(text), Buffer.from(TOKEN)])],
-  ['zstd without its end', (text) => zstdCompressSync(text).subarray(0, -10)],
+  ['truncated gzip', (text) => gzipSync(text).subarray(0, -10)],
+  ['gzip with trailing data', (text) => Buffer.concat([gzipSync(text), Buffer.from(TOKEN)])],
+  ['truncated zstd', (text) => zstdCompressSync(text).subarray(0, -10)],
 ];
 
 test.each(
   Object.entries(LINES).flatMap(([where, line]) =>
     encodings.map(([how, encode]) => [where, how, line, encode] as const),
   ),
-)('a token %s (%s) comes out nowhere', async (_, __, line, encode) => {
+)('a token %s (%s) never appears in the output', async (_, __, line, encode) => {
   expect(line).toContain(TOKEN);
   const log = folder.write(
     'audit.log',
@@ -105,7 +105,7 @@ test.each(
 });
 
 test.each(Object.entries(LINES).filter(([, line]) => line !== WHOLE))(
-  'a log of nothing but a token %s: the error does not quote it',
+  "the error does not quote a token %s when that is the log's only line",
   async (_, line) => {
     const { out, err } = await run(['simulate', '-f', FULL, folder.write('audit.log', line)], {
       env: { AUDIT_POLICY_LOG_LEVEL: 'debug' },

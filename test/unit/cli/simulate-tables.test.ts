@@ -18,7 +18,7 @@ function requests(events: number, account: string, verb: string, resource: strin
   return Array.from({ length: events }, () => event({ user, verb, requestURI, objectRef: undefined }));
 }
 
-/** 600 harmless reads of two events each. A write and a deletion are the smallest rows. */
+/** 600 harmless reads with two events each, plus a write and a deletion that form the smallest rows. */
 const LONG_LIST = folder.write(
   'long-list.log',
   toJsonLines([
@@ -28,7 +28,7 @@ const LONG_LIST = folder.write(
   ]),
 );
 
-test('the text shows the smallest row if an investigation asks for it, and sums up the rest', async () => {
+test('the table shows even the smallest row if it is security-relevant, and totals the rest', async () => {
   const { out } = await simulate('--top', '2', LONG_LIST);
   expect(out.trimEnd().split('\n').slice(-3)).toEqual([
     expect.stringContaining('and of interest to an investigation:'),
@@ -37,7 +37,7 @@ test('the text shows the smallest row if an investigation asks for it, and sums 
   ]);
 });
 
-test('JSON and the report cut harmless reads first, and sum them up', async () => {
+test('JSON and the HTML report truncate harmless reads first and show their total', async () => {
   const report = folder.write('report.html', '');
   const { out } = await simulate('-o', 'json', '--report', report, LONG_LIST);
   const { log } = JSON.parse(out) as Simulation;
@@ -49,7 +49,7 @@ test('JSON and the report cut harmless reads first, and sum them up', async () =
   expect(page).toContain('thief');
 });
 
-test('API servers whose files reach back unequally are named', async () => {
+test("simulate warns if the API servers' logs cover different periods", async () => {
   const since = (from: number) =>
     toJsonLines(Array.from({ length: 100 }, (_, n) => event(at(from + (n * (1440 - from)) / 99))));
   const [whole, alike] = [folder.write('cp-0-audit.log', since(0)), folder.write('cp-1-audit.log', since(5))];
@@ -60,11 +60,11 @@ test('API servers whose files reach back unequally are named', async () => {
   expect((await simulate(whole, alike)).out).not.toContain('unequally');
 });
 
-/** CONTRIBUTING.md does not ask for jq. */
+/** jq may not be installed. */
 const describeWithJq = spawnSync('jq', ['--version']).status === 0 ? describe : describe.skip;
 
 describeWithJq('an independent count', () => {
-  test('events and bytes of each user and verb are those that jq counts', async () => {
+  test('event and byte counts per user and verb match those computed by jq', async () => {
     const log = folder.write('made.log', toJsonLines([...generateAuditLog(1)]));
     const program = `[inputs | {bytes: (utf8bytelength + 1)} + (fromjson | {verb, who: .user.username}) | select(.who)
       | .who |= sub("^system:node:.*"; "node")] | group_by([.who, .verb])
@@ -85,13 +85,13 @@ describeWithJq('an independent count', () => {
 const inSession = (name: string, fields: Json = {}): Json =>
   event({ user: { username: 'admin', extra: { sessionName: [name] } }, ...fields });
 
-test('the sessions of a pipeline make one row', async () => {
+test('the sessions of a CI pipeline are merged into one row', async () => {
   const log = toJsonLines(Array.from({ length: 30 }, (_, n) => inSession(`run-${100 + n}`)));
   const { out } = await simulate(folder.write('sessions.log', log));
   expect(out).toMatch(/\n +30 .* run-\d+ through admin and 29 more get configmaps/);
 });
 
-test('a loss names the person behind a shared account', async () => {
+test('a loss identifies the user behind a shared account', async () => {
   const policy = folder.write(
     'none.yaml',
     'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]\n',
@@ -100,13 +100,13 @@ test('a loss names the person behind a shared account', async () => {
   expect(out).toContain('user=admin person=dora verb=get configmaps');
 });
 
-test('a row of dry runs says so', async () => {
+test('a row that contains only dry runs is labelled as such', async () => {
   const dryRun = event({ verb: 'patch', requestURI: '/api/v1/namespaces/day/configmaps/web?dryRun=All' });
   const { out } = await simulate(folder.write('dry.log', toJsonLines([dryRun])));
   expect(out).toContain('jane patch configmaps, only dry runs');
 });
 
-test('a hit of Kibana is read by its document, if its fields have only some copies', async () => {
+test('a Kibana hit is read from _source if its fields are incomplete', async () => {
   const hit = {
     fields: {
       requestURI: ['/api/v1/pods'],

@@ -1,12 +1,12 @@
 import { Table } from '../../../src/cli/output/table.ts';
 
-test('columns are as wide as their widest cell; the last has no padding', () => {
+test('each column is as wide as its widest cell, and the last column is not padded', () => {
   expect(new Table(['A', 'LONGER', 'C']).withHeader([['wide cell', 'x', 'the end'], ['y']])).toBe(
     ['A           LONGER   C', 'wide cell   x        the end', 'y', ''].join('\n'),
   );
 });
 
-test('characters that take two columns are counted as two', () => {
+test('double-width characters count as two columns', () => {
   const [head, wide, narrow] = new Table(['NAME', 'X'])
     .withHeader([
       ['漢字漢字', '1'],
@@ -28,6 +28,6 @@ test('a cell stays on one line, with control characters escaped', () => {
   expect(text).toContain('x\\ny\\tz   \\u{1b}[31mred\\u{202e}');
 });
 
-test('a table has no escape sequences for colours', () => {
+test('a table contains no colour escape sequences', () => {
   expect(new Table(['A']).withHeader([['b']])).toBe('A\nb\n');
 });

@@ -19,7 +19,7 @@ const cloudInit = (encoding: string, content: string) =>
   `#cloud-config\nwrite_files:\n- encoding: ${encoding}\n  content: ${content}\n`;
 const butane = (contents: string) => `variant: fcos\nstorage:\n  files:\n  - contents:\n      ${contents}\n`;
 
-/** Validates a folder with this file and a valid policy. */
+/** Validates a folder that contains the given file and one valid policy. */
 function validateWithValidFile(name: string, content: string | Uint8Array) {
   folder.write(`${name}.d/good.yaml`, GOOD);
   return run(['validate', dirname(folder.write(`${name}.d/${name}`, content))]);
@@ -32,7 +32,7 @@ describe('folders', () => {
     ['policy.tpl', BAD],
     ['install.sh', `#!/bin/sh\ncat > "$1" <<EOF\n${BAD}EOF\n`],
     ['node.bu', butane(`inline: ${JSON.stringify(BAD)}`)],
-  ])('the mistake in %s is found', async (name, text) => {
+  ])('validate finds the mistake in %s', async (name, text) => {
     const { code, out } = await validateWithValidFile(name, text);
     expect(out).toContain(MISTAKE);
     expect(code).toBe(1);
@@ -50,13 +50,13 @@ describe('folders', () => {
     ['command.sh', `cat <<EOF\n${GOOD}$(cat more)\nEOF\n`],
     ['parts.sh', `cat > a <<EOF\n${HEAD}EOF\ncat rules >> a\n`],
     ['echo.sh', `echo '${GOOD}' > a\n`],
-  ])('%s is named as skipped', async (name, text) => {
+  ])('the template %s is reported as skipped', async (name, text) => {
     const { code, err } = await validateWithValidFile(name, text);
     expect(err).toMatch(new RegExp(`^skipped .*/${name}.*: a program completes this audit policy`));
     expect(code).toBe(0);
   });
 
-  test('a template of a Helm chart is named as skipped', async () => {
+  test('a Helm chart template is reported as skipped', async () => {
     folder.write('chart/templates/policy.yaml', `${HEAD}- level: {{ .Values.level }}\n`);
     const { code, err } = await run(['validate', dirname(folder.write('chart/good.yaml', GOOD))]);
     expect(err).toMatch(/^skipped .*templates\/policy\.yaml: a program completes this audit policy/);
@@ -71,7 +71,7 @@ describe('folders', () => {
     ['other.sh', 'echo "rules: $1" | base64\n'],
     ['nginx.conf.j2', 'server { listen {{ port }}; }\n'],
     ['latin1.sh', Buffer.from('# \xe9', 'latin1')],
-  ])('%s does not fail the check', async (name, content) => {
+  ])('the unrelated file %s does not fail validation', async (name, content) => {
     const { code, out } = await validateWithValidFile(name, content);
     expect(out).toContain('1 policy checked, 0 invalid');
     expect(code).toBe(0);
@@ -89,22 +89,25 @@ describe('encoded policies', () => {
     ['a data URL', butane(`source: data:,${encodeURIComponent(BAD)}`), '5:15'],
     ['a data URL with gzip', butane(`source: data:;base64,${base64(gzipSync(BAD))}`), '5:15'],
     ['a Secret in a script', `kubectl apply -f - <<EOF\n${secret(BAD)}EOF\n`, '5:6'],
-  ])('%s: the mistake has the place of the value', async (_, text, place) => {
-    const { code, out } = await run(['validate', '-'], { stdin: text });
-    expect(out).toContain(`standard input:${place}: ${MISTAKE}`);
-    expect(code).toBe(1);
-    const checked = checkInput(
-      { name: 'a', text, isNamed: true },
-      { version: NEWEST_TESTED, isChosen: true },
-    );
-    expect(checked).toMatchObject([{ isDerived: true }]);
-  });
+  ])(
+    'a mistake in an encoded policy (%s) is reported at the position of the value',
+    async (_, text, place) => {
+      const { code, out } = await run(['validate', '-'], { stdin: text });
+      expect(out).toContain(`standard input:${place}: ${MISTAKE}`);
+      expect(code).toBe(1);
+      const checked = checkInput(
+        { name: 'a', text, isNamed: true },
+        { version: NEWEST_TESTED, isChosen: true },
+      );
+      expect(checked).toMatchObject([{ isDerived: true }]);
+    },
+  );
 
   test.each([
     ['a password', secret('correct horse battery staple')],
     ['cloud-init with another file', cloudInit('b64', base64('nameserver 192.0.2.1\n'))],
-    ['gzip that unpacks to too much', cloudInit('gz+b64', base64(gzipSync(BAD + ' '.repeat(5e6))))],
-  ])('%s is no policy', async (_, stdin) => {
+    ['a gzip bomb', cloudInit('gz+b64', base64(gzipSync(BAD + ' '.repeat(5e6))))],
+  ])('%s is not treated as a policy', async (_, stdin) => {
     expect(await run(['validate', '-'], { stdin })).toEqual({
       code: 2,
       out: '',

@@ -24,18 +24,18 @@ const text = fc.string({
   ),
 });
 
-test.each(HOSTILE)('%j is shown as %j', (raw, shown) => {
+test.each(HOSTILE)('%j is escaped as %j', (raw, shown) => {
   expect(printable(raw)).toBe(shown);
   expect(isPrintable(raw)).toBe(false);
 });
 
-test('harmless text stays: letters of all languages, emoji, line feeds, tabs', () => {
+test('non-Latin letters, emoji, newlines and tabs are not escaped', () => {
   const harmless = 'é 漢字 العربية 😀\n\tnext';
   expect(printable(harmless)).toBe(harmless);
   expect(isPrintable(harmless)).toBe(true);
 });
 
-test('control characters are escaped, and escaping twice changes nothing more', () => {
+test('control characters are escaped, and escaping is idempotent', () => {
   fc.assert(
     fc.property(text, (raw) => {
       const shown = printable(raw);
@@ -45,7 +45,7 @@ test('control characters are escaped, and escaping twice changes nothing more', 
   );
 });
 
-test('escaped JSON has no control characters and keeps its values', () => {
+test('escaped JSON has no control characters and parses to the same values', () => {
   fc.assert(
     fc.property(text, (raw) => {
       const json = printableJson(JSON.stringify({ [raw]: raw }, null, 2));
@@ -55,7 +55,7 @@ test('escaped JSON has no control characters and keeps its values', () => {
   );
 });
 
-test('escaped YAML has no control characters and keeps its values', () => {
+test('escaped YAML has no control characters and parses to the same values', () => {
   fc.assert(
     fc.property(fc.array(text.filter((raw) => raw.isWellFormed())), (values) => {
       const yaml = toYaml([{ values, data: { policy: values.join('\n') } }]);
@@ -71,4 +71,4 @@ test.each([
   ['e\u0301', 1],
   ['😀!', 3],
   ['ﬁ', 1],
-])('%j takes %i columns', (shown, columns) => expect(displayWidth(shown)).toBe(columns));
+])('%j is %i columns wide', (shown, columns) => expect(displayWidth(shown)).toBe(columns));

@@ -21,7 +21,7 @@ describe('the examples', () => {
     ],
     { cwd: 'examples' },
   );
-  test.each(names)('%s is fine', async (name) => {
+  test.each(names)('example %s is valid', async (name) => {
     const { code, out, err } = await run(['validate', `examples/${name}`]);
     expect({ code, err }).toEqual({ code: 0, err: '' });
     expect(out).toMatch(
@@ -64,19 +64,22 @@ describe('the examples', () => {
       ],
     ],
   ];
-  test.each(refused)('%s is refused, and the message says where and what was meant', async (name, lines) => {
-    const file = `examples/refused/${name}`;
-    const { code, out, err } = await run(['validate', '-f', file]);
-    const expected = lines.map((line) => (line.startsWith(' ') ? line : `${file}:${line}`));
-    expect(out.split('\n')).toEqual([...expected, '1 policy checked, 1 invalid', '']);
-    expect({ code, err }).toEqual({ code: 1, err: '' });
-  });
+  test.each(refused)(
+    'example %s is invalid, and the message gives the position and a suggestion',
+    async (name, lines) => {
+      const file = `examples/refused/${name}`;
+      const { code, out, err } = await run(['validate', '-f', file]);
+      const expected = lines.map((line) => (line.startsWith(' ') ? line : `${file}:${line}`));
+      expect(out.split('\n')).toEqual([...expected, '1 policy checked, 1 invalid', '']);
+      expect({ code, err }).toEqual({ code: 1, err: '' });
+    },
+  );
 
-  test('there is no refused example without a test', () => {
+  test('every invalid example has a test', () => {
     expect(readdirSync('examples/refused').sort()).toEqual(refused.map(([name]) => name).sort());
   });
 
-  test('all examples at once: each accepted policy is listed, and the totals come last', async () => {
+  test('validating all examples lists each valid policy and ends with the totals', async () => {
     const { code, out } = await run(['validate', 'examples']);
     const total = names.length + refused.length;
     expect(code).toBe(1);
@@ -85,8 +88,8 @@ describe('the examples', () => {
   });
 });
 
-describe('JSON', () => {
-  test('lists accepted and refused policies', async () => {
+describe('JSON output', () => {
+  test('JSON output lists both valid and invalid policies', async () => {
     const file = folder.write('two.yaml', `${policy('fine')}---\n${policy('bad', '[{level: Metdt}]')}`);
     const { code, out, err } = await run(['validate', file, '-o', 'json']);
     expect({ code, err }).toEqual({ code: 1, err: '' });
@@ -123,7 +126,7 @@ describe('JSON', () => {
     });
   });
 
-  test('has no raw control characters, and still parses', async () => {
+  test('JSON output has no raw control characters and still parses', async () => {
     const bad = POLICY_FILE.replace('Metadata', '"\\u202e\\u009b2J"');
     const { out } = await run(['validate', '-', '-o', 'json'], { stdin: bad });
     expect(out).not.toMatch(/[\u0080-\u009f\u202e]/);
@@ -131,7 +134,7 @@ describe('JSON', () => {
   });
 });
 
-test('the problems of a file come by line', async () => {
+test("a file's problems are sorted by line", async () => {
   const stdin = `${POLICY_FILE}  verbs: [GET]
 - level: Metadata
   resources: [{group: core, resources: [Pods]}]
@@ -149,16 +152,16 @@ test('the problems of a file come by line', async () => {
   expect(json).toMatchObject({ policies: [{ problems }] });
 });
 
-test('the note that there are more problems stays the last one', async () => {
+test('the note about further problems is printed last', async () => {
   const stdin = POLICY_FILE + '- level: x\n'.repeat(200);
   const { out } = await run(['validate', '-'], { stdin });
   expect(out).toMatch(/\nstandard input: error: and more: only the first problems are reported\n1 policy/);
 });
 
-describe('the Kubernetes version', () => {
+describe('--kubernetes-version', () => {
   const validate = (...args: string[]) => run(['validate', '-', ...args], { stdin: ANY_GROUP });
 
-  test('not given: the newest version decides, and a warning names a field that the oldest refuses', async () => {
+  test('validate defaults to the newest version and warns about fields that the oldest version rejects', async () => {
     const { code, out } = await validate();
     expect(code).toBe(0);
     expect(out).toContain(
@@ -167,14 +170,14 @@ describe('the Kubernetes version', () => {
     expect(out).toContain(`standard input: valid for Kubernetes ${formatVersion(NEWEST_TESTED)}`);
   });
 
-  test('given and too old: the policy is refused', async () => {
+  test('a policy is invalid for a Kubernetes version that is too old', async () => {
     const { code, out } = await validate('--kubernetes-version', 'v1.35.4+k0s.0');
     expect(code).toBe(1);
     expect(out).toContain('standard input:6:12: error: rule 1, resources[0].group: Invalid value: "*"');
     expect(out).toContain('1 policy checked, 1 invalid');
   });
 
-  test('given and new enough: the policy is accepted without a warning', async () => {
+  test('a policy is valid without warnings for a Kubernetes version that supports it', async () => {
     const { code, out } = await validate('--kubernetes-version=1.36');
     expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('warning') as unknown });
   });
@@ -185,7 +188,7 @@ describe('the Kubernetes version', () => {
   });
 });
 
-test('YAML that only Kubernetes reads is accepted with a warning', async () => {
+test('YAML that only the Kubernetes parser accepts is valid with a warning', async () => {
   const stdin = `%YAML 1.1\n---\n${POLICY_FILE}- level: !!str None\n  users: ["a\nb"]\n`;
   const { code, out } = await run(['validate', '-'], { stdin });
   expect(out).toMatch(/^standard input:\d+:1: warning: YAML 1\.2 parsers .*: indent the line/);
@@ -193,7 +196,7 @@ test('YAML that only Kubernetes reads is accepted with a warning', async () => {
   expect(code).toBe(0);
 });
 
-describe('files that count as a policy', () => {
+describe('policy file detection', () => {
   const BESIDE = {
     'rbac.yaml': 'apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nrules: [{verbs: [get]}]\n',
     'kyverno.yaml': 'apiVersion: kyverno.io/v1\nkind: Policy\nspec: {rules: []}\n',
@@ -203,7 +206,7 @@ describe('files that count as a policy', () => {
     'empty.yaml': '# nothing yet\n',
   };
 
-  test('in a folder: files without a policy are skipped', async () => {
+  test('files in a folder that contain no policy are skipped', async () => {
     for (const [name, text] of Object.entries(BESIDE)) folder.write(`beside/${name}`, text);
     folder.write('beside/policy.yaml', POLICY_FILE);
     folder.write('beside/manifest.yaml', policy('manifest'));
@@ -212,14 +215,14 @@ describe('files that count as a policy', () => {
     expect(code).toBe(0);
   });
 
-  test('in a folder: a policy without apiVersion and kind is checked', async () => {
+  test('a policy in a folder is checked even without apiVersion and kind', async () => {
     folder.write('headless/policy.yaml', 'Rules: [{level: None}]\n');
     const { code, out } = await run(['validate', `${folder.path}/headless`]);
     expect(code).toBe(1);
     expect(out).toContain('policy.yaml:1:1: error: apiVersion is missing: write apiVersion: audit.k8s.io/v1');
   });
 
-  test('in a folder: an unreadable file is refused only if it looks like an audit policy', async () => {
+  test('an unparsable file in a folder fails only if it looks like an audit policy', async () => {
     folder.write('unreadable/policy.yaml', 'apiVersion: audit.k8s.io/v1\nrules: [\n');
     folder.write('unreadable/other.yaml', 'rules: [\n');
     folder.write('unreadable/log.json', '{"kind":"Event","apiVersion":"audit.k8s.io/v1"}\n'.repeat(2));
@@ -230,7 +233,7 @@ describe('files that count as a policy', () => {
     expect(err).toBe('skipped 2 files without an audit policy\n');
   });
 
-  test('a file given by name is checked as a policy, unless it holds other objects', async () => {
+  test('an explicitly passed file is checked as a policy unless it contains other objects', async () => {
     const headless = await run(['validate', folder.write('headless.yaml', 'rules: []\n')]);
     expect(headless.code).toBe(1);
     expect(headless.out).toContain('apiVersion is missing');
@@ -249,7 +252,7 @@ describe('files that count as a policy', () => {
     });
   });
 
-  test('an audit policy in a file with other objects is refused', async () => {
+  test('an audit policy that shares a file with other objects is invalid', async () => {
     const { code, out } = await run(['validate', '-'], { stdin: `${policy('a')}---\n${POLICY_FILE}` });
     expect(code).toBe(1);
     expect(out).toContain('standard input:6:1: error: the file has other objects beside this audit policy');
@@ -261,7 +264,7 @@ describe('files that count as a policy', () => {
       '1:13: error: apiVersion: expected "k0rdent.mirantis.com/v1beta1", found "k0rdent.mirantis.com/v1alpha1"',
     ],
     ['apiVersion:', '1:12: error: apiVersion is missing: write apiVersion: k0rdent.mirantis.com/v1beta1'],
-  ])('a ClusterAuditPolicy with %s is refused', async (head, says) => {
+  ])('a ClusterAuditPolicy with %s is invalid', async (head, says) => {
     const { code, out } = await run(['validate', '-'], { stdin: policy('a').replace(/^apiVersion.*/, head) });
     expect(code).toBe(1);
     expect(out).toContain(`standard input:${says}`);
@@ -276,7 +279,7 @@ describe('files that count as a policy', () => {
   });
 });
 
-test('control characters of a policy are escaped in the output', async () => {
+test('control characters in a policy are escaped in the output', async () => {
   const hostile = '\u001b]0;owned\u0007\u202e';
   const stdin = `${POLICY_FILE}  users: "${hostile}"\n  # ${hostile}\n  ${hostile}x: 1\n`;
   const { code, out, err } = await run(['validate', '-'], { stdin });

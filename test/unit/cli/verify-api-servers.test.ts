@@ -6,15 +6,15 @@ import { sendJson, sendStatus, startServer, type TestServer } from '../../suppor
 import { TestConnection } from '../../support/test-connection.ts';
 
 /**
- * Paths that the test server answers. It plays clusters that a real kube-apiserver cannot play. For the other clusters, see
- * test/integration/cli-verify.test.ts.
+ * Paths served by the test server, which simulates situations that are impractical to set up with a real kube-apiserver. See
+ * test/integration/cli-verify.test.ts for the other cases.
  */
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases';
 const PODS = '/api/v1/namespaces/kube-system/pods';
 const NOW = Date.parse('2026-12-17T17:00:00Z');
 const authority = createAuthority('cluster');
 
-/** The answer for each path: JSON, or a function that answers. */
+/** The response for each path: a JSON body or a handler function. */
 let responses: Record<string, unknown>;
 let server: TestServer;
 
@@ -53,9 +53,9 @@ function inspect(ca = authority.ca, signal = new AbortController().signal): Prom
 const status = (startTime: string, uptimeSeconds: unknown = 60) => ({ startTime, uptimeSeconds });
 const flagz = (file: string) => ({ flags: { 'audit-policy-file': file, 'audit-log-path': '-' } });
 
-test('connects anew until each live API server has answered for its status and flags', async () => {
+test('reconnects until every live API server has returned its status and flags', async () => {
   const numbers = new Map<Socket, number>();
-  // Acts as a load balancer that sends the first three connections to the same API server.
+  // Simulates a load balancer that routes the first three connections to the same API server.
   const assignBackend = (socket: Socket): number => {
     if (!numbers.has(socket)) numbers.set(socket, numbers.size < 3 ? 1 : 2);
     return numbers.get(socket) ?? 0;
@@ -77,11 +77,11 @@ test('connects anew until each live API server has answered for its status and f
   });
 });
 
-test('a load balancer that always leads to one API server: the other API servers stay unknown', async () => {
+test('other API servers stay unknown if the load balancer always picks the same server', async () => {
   expect(await inspect()).toMatchObject({ live: 2, apiServers: [{ auditPolicyFile: '/policy.yaml' }] });
 });
 
-test('without /flagz: the flags are read from the pods of kubeadm and RKE2', async () => {
+test('falls back to the kubeadm and RKE2 static Pods if /flagz is not served', async () => {
   const startedAt = new Date(NOW - 5000).toISOString();
   const pod = (words: object, state: object) => ({
     spec: { containers: [{ name: 'sidecar' }, { name: 'kube-apiserver', ...words }] },
@@ -109,7 +109,7 @@ test('without /flagz: the flags are read from the pods of kubeadm and RKE2', asy
 test.each([
   ['has no container status', { phase: 'Pending' }],
   ['has a waiting container', { containerStatuses: [{ name: 'kube-apiserver', state: { waiting: {} } }] }],
-])('after a restart, the advice is to try again while the only pod %s', async (_, status) => {
+])('verify advises retrying after a restart if the only Pod %s', async (_, status) => {
   delete responses['/flagz'];
   responses[PODS] = { items: [{ spec: { containers: [{ name: 'kube-apiserver' }] }, status }] };
   await expect(inspect()).rejects.toThrow(
@@ -124,40 +124,40 @@ const redirect = (response: ServerResponse) => response.writeHead(302, { locatio
 
 test.each<[string, Record<string, unknown>, string]>([
   [
-    'neither flags nor pods',
+    'a cluster without /flagz or static Pods',
     { '/flagz': undefined },
     'cannot read the flags of kube-apiserver. This needs Kubernetes 1.36',
   ],
-  ['no Lease', { [LEASES]: { items: [lease(61)] } }, 'no running kube-apiserver found'],
-  ['Leases of a wrong type', { [LEASES]: { items: 'x' } }, 'no running kube-apiserver found'],
-  ['a list of nothing', { [LEASES]: [null] }, 'no running kube-apiserver found'],
-  ['a huge answer', { [LEASES]: { items: [], LONG } }, 'the answer exceeds 1048576 bytes'],
+  ['an expired Lease', { [LEASES]: { items: [lease(61)] } }, 'no running kube-apiserver found'],
+  ['a malformed Lease list', { [LEASES]: { items: 'x' } }, 'no running kube-apiserver found'],
+  ['a response that is not an object', { [LEASES]: [null] }, 'no running kube-apiserver found'],
+  ['an oversized response', { [LEASES]: { items: [], LONG } }, 'the answer exceeds 1048576 bytes'],
   ['a redirect', { [LEASES]: redirect }, 'answered with status 302'],
   [
-    'an uptime of a wrong type',
+    'a non-numeric uptime',
     { '/statusz': status('2026-12-17T16:59:00Z', '60') },
     'cannot understand the answer',
   ],
-  ['a start that is no time', { '/statusz': status('yesterday') }, 'cannot understand the answer'],
+  ['an invalid start time', { '/statusz': status('yesterday') }, 'cannot understand the answer'],
   [
-    'flags of a wrong type',
+    'non-string flags',
     { '/flagz': { flags: { 'audit-policy-file': ['x'] } } },
     'cannot understand the answer',
   ],
-  ['a proxy without kept connections', { '/statusz': closing }, 'a proxy closes each connection'],
-])('%s', async (_, more, message) => {
+  ['a proxy without keep-alive', { '/statusz': closing }, 'a proxy closes each connection'],
+])('inspecting API servers fails on %s', async (_, more, message) => {
   Object.assign(responses, more);
   await expect(inspect()).rejects.toThrow(message);
   expect(server.received.filter(({ url }) => url === '/trap')).toEqual([]);
 });
 
-test('a server with a certificate of another authority gets no request', async () => {
+test('no request is sent to a server whose certificate is signed by another CA', async () => {
   const before = server.received.length;
   await expect(inspect(createAuthority('other').ca)).rejects.toThrow('not reachable');
   expect(server.received).toHaveLength(before);
 });
 
-test('an API server that does not answer: the abort signal ends the check', async () => {
+test('the abort signal cancels the check if an API server does not respond', async () => {
   const time = new AbortController();
   responses[LEASES] = () => time.abort();
   await expect(inspect(authority.ca, time.signal)).rejects.toMatchObject({ code: 'Aborted' });

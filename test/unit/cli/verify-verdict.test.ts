@@ -15,7 +15,7 @@ const ENFORCING_SERVER: ApiServer = {
 };
 
 test.each<[string, Partial<ApiServer>, Verdict['result'], string]>([
-  ['the right policy', {}, 'enforced', ''],
+  ['the desired policy', {}, 'enforced', ''],
   [
     'a webhook instead of a log',
     { auditLogPath: '', auditWebhookConfigFile: '/etc/falco.yaml' },
@@ -25,30 +25,30 @@ test.each<[string, Partial<ApiServer>, Verdict['result'], string]>([
   ['no policy', { auditPolicyFile: '' }, 'not enforced', '--audit-policy-file is not set.'],
   ['no backend', { auditLogPath: '' }, 'not enforced', 'it records nothing.'],
   [
-    'another policy',
+    'a different policy',
     { auditPolicyFile: '/etc/audit/policy-61d03756.yaml' },
     'not enforced',
     'the policy file is "policy-61d03756.yaml", not "policy-da099788.yaml".',
   ],
   [
-    'the hash in the name of a folder',
+    'the hash only in a folder name',
     { auditPolicyFile: '/etc/policy-da099788/audit.yaml' },
     'unknown',
     'the policy file is "audit.yaml", which has no hash.',
   ],
   [
-    'a start before the hash was written',
+    'a start time before the hash was written',
     { startedMs: 999 },
     'unknown',
     'it started before the hash was written',
   ],
-])('%s', (_, difference, result, reason) => {
+])('evaluates an API server with %s', (_, difference, result, reason) => {
   const verdict = evaluateApiServer({ ...ENFORCING_SERVER, ...difference }, DESIRED);
   expect(verdict.result).toBe(result);
   expect(verdict.reason.startsWith(reason)).toBe(true);
 });
 
-test('a hash that was never written gives the verdict unknown', () =>
+test('the verdict is unknown if the hash was never written', () =>
   expect(evaluateApiServer(ENFORCING_SERVER, { ...DESIRED, writtenMs: Infinity }).result).toBe('unknown'));
 
 const ENFORCED: Verdict = { result: 'enforced', reason: '' };
@@ -56,22 +56,22 @@ const NOT_ENFORCED: Verdict = { result: 'not enforced', reason: 'bad.' };
 const UNKNOWN: Verdict = { result: 'unknown', reason: 'odd.' };
 
 test.each<[string, Verdict[], number, Verdict]>([
-  ['one', [ENFORCED], 1, ENFORCED],
-  ['three', [ENFORCED, ENFORCED, ENFORCED], 3, ENFORCED],
+  ['one enforcing server', [ENFORCED], 1, ENFORCED],
+  ['three enforcing servers', [ENFORCED, ENFORCED, ENFORCED], 3, ENFORCED],
   [
-    'the worst decides',
+    'mixed results, where the worst wins',
     [UNKNOWN, ENFORCED, NOT_ENFORCED],
     3,
     { ...NOT_ENFORCED, reason: '1 of 3 API servers: bad.' },
   ],
   [
-    'a bad one counts before the others have answered',
+    'one failing server and no other responses',
     [NOT_ENFORCED],
     3,
     { ...NOT_ENFORCED, reason: '1 of 3 API servers: bad.' },
   ],
   [
-    'one has not answered',
+    'a server that did not respond',
     [ENFORCED, UNKNOWN],
     3,
     {
@@ -80,9 +80,9 @@ test.each<[string, Verdict[], number, Verdict]>([
         'answers came from 2 of 3 API servers. Try again, or use --child-kubeconfig with another address.',
     },
   ],
-  ['a single one is not counted', [UNKNOWN], 1, { ...UNKNOWN, reason: 'kube-apiserver: odd.' }],
+  ['a single server, omitting the count', [UNKNOWN], 1, { ...UNKNOWN, reason: 'kube-apiserver: odd.' }],
   [
-    'none',
+    'no servers',
     [],
     0,
     {
@@ -91,6 +91,6 @@ test.each<[string, Verdict[], number, Verdict]>([
         'answers came from 0 of 0 API servers. Try again, or use --child-kubeconfig with another address.',
     },
   ],
-])('a cluster: %s', (_, apiServers, live, expected) =>
+])('evaluates a cluster with %s', (_, apiServers, live, expected) =>
   expect(evaluateCluster(apiServers, live)).toEqual(expected),
 );

@@ -11,10 +11,10 @@ const OPTIONS = {
   assumeKubernetesVersion: { major: 1, minor: 34 },
 };
 
-test('--webhook-bind-address=off: no webhook runs', () =>
+test('no webhook server is created when its bind address is off', () =>
   expect(createWebhooks({ ...OPTIONS, webhookBindAddress: 'off' }, { env: {} })).toEqual([]));
 
-test('generated certificates need the namespace of the operator; certificates of a folder do not', () => {
+test("the operator's namespace is required for self-managed certificates but not with --webhook-cert-dir", () => {
   expect(() => createWebhooks(OPTIONS, { env: {} })).toThrow('own namespace is unknown');
   expect(createWebhooks({ ...OPTIONS, namespace: 'system' }, { env: {} })).toHaveLength(1);
   expect(createWebhooks({ ...OPTIONS, webhookCertDir: '/tls' }, { env: {} })).toHaveLength(1);
@@ -28,13 +28,13 @@ describe('lint', () => {
       .parse(args, { from: 'user' })
       .opts();
 
-  test('is on unless it is switched off', () => {
+  test('--webhook-lint is enabled by default and can be disabled', () => {
     expect(parse()).toMatchObject({ webhookLint: true });
     expect(parse('--webhook-lint=false')).toMatchObject({ webhookLint: false });
     expect(parse('--webhook-lint')).toMatchObject({ webhookLint: true });
   });
 
-  test('takes several profiles, and refuses an unknown profile with the list of allowed names', () => {
+  test('--webhook-lint-profile accepts several profiles and lists the allowed names for an unknown profile', () => {
     const args = ['--webhook-lint-profile', 'cis', '--webhook-lint-profile=pci'];
     expect(parse(...args).webhookLintProfile).toEqual(['cis', 'pci']);
     expect(() => parse('--webhook-lint-profile', 'sic')).toThrow('Allowed are baseline, cis, stig,');

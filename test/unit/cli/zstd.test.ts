@@ -18,7 +18,7 @@ describe.each([
   const whole = Buffer.concat([FIRST, frame]);
 
   test.each([1, 7, FIRST.length, FIRST.length + 1, whole.length])(
-    'are read in chunks of %i bytes',
+    'both zstd frames are read in chunks of %i bytes',
     async (size) => {
       const { code, out } = await run(['filter', '-'], { stdin: inChunks(whole, size) });
       expect({ code, out }).toEqual({ code: 0, out: first + second });
@@ -26,7 +26,7 @@ describe.each([
   );
 
   test.each([1, 2, 4, 5, 100, frame.length - 5, frame.length - 1])(
-    'are reported if %i bytes are missing',
+    'truncation is reported if the last %i bytes are missing',
     async (missing) => {
       const { code, out, err } = await run(['filter', '-'], { stdin: whole.subarray(0, -missing) });
       expect(code).toBe(1);
