@@ -11,60 +11,48 @@ import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import { readPolicySpec, type PolicyContent } from '../../../policy/content.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
 import { parseGoDuration } from '../../../text/format.ts';
-import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import { getAnnotation, omitUndefined, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
-/** A ClusterAuditPolicy: decoded, checked and rendered once as it arrives, not once per cluster. */
+/** A ClusterAuditPolicy. The policy is decoded, validated and rendered once when the object arrives, not once per cluster. */
 export interface ClusterAuditPolicy extends ObjectMeta {
   paused: boolean;
-  /** Annotation `auditpolicy.dev/propagation`, as written. */
   propagation?: string;
-  /** Annotation `reconcile.fluxcd.io/requestedAt`, as written. */
   requestedAt?: string;
-  /** Annotation `auditpolicy.dev/change-now`: a hash, or `none`. */
+  /** The `auditpolicy.dev/change-now` annotation, which is a hash or `none`. */
   changeNow?: string;
-  /** Annotation `auditpolicy.dev/soak`, in milliseconds; undefined when it is no duration. */
+  /** The `auditpolicy.dev/soak` annotation in milliseconds, or undefined if it is not a valid duration. */
   soakMs: number | undefined;
   content: PolicyContent;
-  /** Identifies the bytes that `content` was read from. */
+  /** The digest of the spec from which `content` was decoded. */
   specSha256: string;
   status: ClusterAuditPolicyStatus;
 }
 
-/** Its present status. Everything is absent under KCM's own CRD, which has no status. */
+/** The current status of a ClusterAuditPolicy. All fields are unset with KCM's own CRD, which has no status. */
 export interface ClusterAuditPolicyStatus {
   observedGeneration?: number;
   hash?: string;
   sha256?: string;
   rules?: number;
-  /** ClusterDeployments that name it. */
+  /** The number of ClusterDeployments that reference the policy. */
   clusters?: number;
-  /** Those of them that have exactly this revision. */
+  /** The number of referencing clusters that have the current revision. */
   clustersInPlace?: number;
-  /** The last `requestedAt` that was handled. */
   lastHandledReconcileAt?: string;
-  /** Those that the operator writes. */
+  /** Only the conditions that the operator owns. Other controllers may add their own. */
   conditions: readonly Condition[];
 }
 
-/** Other writers may add their own. */
 const OWNED_CONDITIONS: ReadonlySet<string> = new Set(['Ready', 'Stalled', ROLLED_OUT]);
 
 /**
- * Reads a ClusterAuditPolicy.
- * @param previous an earlier version. Its content is reused if the spec has the same bytes: after a restore of etcd, uid and generation may
- * be those of another spec.
+ * @param previous an earlier version of the object, whose decoded content is reused if the spec is byte-identical. Comparing uid and
+ * generation is not enough, because they can refer to a different spec after an etcd restore.
  */
 export function readClusterAuditPolicy(raw: unknown, previous?: ClusterAuditPolicy): ClusterAuditPolicy {
   const meta = readObjectMeta(raw);
   const spec = at(raw, 'spec');
   const specSha256 = sha256Hex(JSON.stringify(spec ?? null));
-  const observedGeneration = getNumber(raw, 'status', 'observedGeneration');
-  const hash = getShortString(raw, 'status', 'hash');
-  const sha256 = getShortString(raw, 'status', 'sha256');
-  const rules = getNumber(raw, 'status', 'rules');
-  const clusters = getNumber(raw, 'status', 'clusters');
-  const clustersInPlace = getNumber(raw, 'status', 'clustersInPlace');
-  const lastHandledReconcileAt = getShortString(raw, 'status', 'lastHandledReconcileAt');
   const propagation = getAnnotation(raw, ANNOTATION_PROPAGATION);
   const changeNow = getAnnotation(raw, ANNOTATION_CHANGE_NOW)?.slice(0, 64);
   const requestedAt = getAnnotation(raw, ANNOTATION_REQUESTED_AT);
@@ -78,13 +66,15 @@ export function readClusterAuditPolicy(raw: unknown, previous?: ClusterAuditPoli
     content: previous?.specSha256 === specSha256 ? previous.content : readPolicySpec(spec),
     specSha256,
     status: {
-      ...(observedGeneration !== undefined ? { observedGeneration } : {}),
-      ...(hash !== undefined ? { hash } : {}),
-      ...(sha256 !== undefined ? { sha256 } : {}),
-      ...(rules !== undefined ? { rules } : {}),
-      ...(clusters !== undefined ? { clusters } : {}),
-      ...(clustersInPlace !== undefined ? { clustersInPlace } : {}),
-      ...(lastHandledReconcileAt !== undefined ? { lastHandledReconcileAt } : {}),
+      ...omitUndefined({
+        observedGeneration: getNumber(raw, 'status', 'observedGeneration'),
+        hash: getShortString(raw, 'status', 'hash'),
+        sha256: getShortString(raw, 'status', 'sha256'),
+        rules: getNumber(raw, 'status', 'rules'),
+        clusters: getNumber(raw, 'status', 'clusters'),
+        clustersInPlace: getNumber(raw, 'status', 'clustersInPlace'),
+        lastHandledReconcileAt: getShortString(raw, 'status', 'lastHandledReconcileAt'),
+      }),
       conditions: readConditions(raw).filter(({ type }) => OWNED_CONDITIONS.has(type)),
     },
   };

@@ -4,16 +4,16 @@ import { parseRolloutEntries, type RolloutEntry } from './changes.ts';
 import { readHelmReleaseVersion, type HelmReleaseVersion } from './config-map.ts';
 import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
-/** Has room for our two conditions, whose messages have up to 4,096 characters, and for some others. */
+/** Leaves room for the operator's two conditions, with messages of up to 4,096 characters each, and for a few more. */
 const MAX_STATUS_LENGTH = 16_384;
 
-/** A ClusterAuditReport. Its status is only compared with the next one, so it stays as written, unless someone has filled it. */
+/** A ClusterAuditReport. The status is only compared with the desired status, so it is kept verbatim unless it is oversized. */
 export interface ClusterAuditReport extends ObjectMeta {
   owners: readonly JsonObject[];
   status: JsonObject;
-  /** The rollout record, the newest entry first. It is in an annotation, because the CRDs of earlier releases would prune a new field. */
+  /** The rollout history, newest first. It is stored in an annotation, because the CRDs of earlier releases would prune a new field. */
   changes: readonly RolloutEntry[];
-  /** The last HelmRelease for which all nodes are known to run the newest entry's revision. */
+  /** The latest HelmRelease generation for which all nodes are known to run the newest entry's revision. */
   verified: HelmReleaseVersion | undefined;
 }
 

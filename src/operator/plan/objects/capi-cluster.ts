@@ -1,29 +1,27 @@
 import { at, getShortString, getList, getNumber, getString } from '../../../api/json.ts';
 import { ANNOTATION_CAPI_PAUSED, LABEL_FLUX_NAME, LABEL_FLUX_NAMESPACE } from '../../../api/names.ts';
-import { getLabel, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import { getLabel, omitUndefined, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
-/** A Cluster API Cluster: the best owner of the ConfigMap, since its control plane mounts it. */
+/** A Cluster API Cluster. It is the preferred owner of the ConfigMap, because its control plane mounts the policy. */
 export interface CapiCluster extends ObjectMeta {
   apiVersion: string;
-  /** Epoch milliseconds. */
   createdMs?: number;
-  /** `namespace/name` of the ClusterDeployment whose release made it; "" without such a label. */
+  /** The `namespace/name` of the ClusterDeployment whose Helm release created the Cluster, or "" if the Flux label is missing. */
   deploymentKey: string;
-  /** `spec.controlPlaneRef`. */
   controlPlane?: { kind: string; name: string };
-  /** Its control-plane nodes, as far as they are counted. */
+  /** The replica counts of the control plane, if Cluster API reports them. */
   nodes: NodeCounts;
-  /** The conditions of its control plane that are True or False; Unknown ones are absent. */
+  /** The control-plane conditions that are True or False. Unknown conditions are omitted. */
   conditions: ControlPlaneConditions;
-  /** It has all of `NODE_CONDITIONS`, with any status. */
+  /** True if the Cluster has all `NODE_CONDITIONS`, regardless of their status. */
   reportsNodes: boolean;
-  /** Present while Cluster API does not reach the API server. The time is only shown, never compared. */
+  /** Set while Cluster API cannot reach the API server. The timestamp is for display only. */
   apiServerLost?: { sinceMs?: number };
-  /** The control plane has never been up. */
+  /** True if the control plane has not been initialized yet. */
   isInitializing?: true;
-  /** `spec` stops all controllers of the cluster. Its provider ignores the `annotation`, and keeps replacing nodes. */
+  /** `spec.paused` stops all of the cluster's controllers. The control-plane provider ignores the annotation and keeps replacing nodes. */
   pausedBy?: 'spec' | 'annotation';
-  /** The Cluster comes from a ClusterClass, and Cluster API has not passed its present spec on to the control plane. */
+  /** True if the Cluster uses a ClusterClass and its current topology has not been applied to the control plane yet. */
   isTopologyPending?: true;
 }
 
@@ -31,17 +29,20 @@ export interface NodeCounts {
   desired?: number;
   present?: number;
   ready?: number;
-  /** With the newest configuration. */
+  /** The number of nodes that have the latest configuration. */
   upToDate?: number;
 }
 
-/** The conditions by which Cluster API reports on the nodes. */
+/** The Cluster conditions that describe the control-plane nodes. */
 const NODE_CONDITIONS = [
   'ControlPlaneAvailable',
   'ControlPlaneMachinesReady',
   'ControlPlaneMachinesUpToDate',
 ] as const;
-/** K0sControlPlane stays available without an API server. Only this probe of Cluster API shows the loss. */
+/**
+ * A K0sControlPlane stays Available after its API server goes down, so only Cluster API's connection probe shows the outage.
+ * https://github.com/k0sproject/k0smotron/blob/3897bbe645698acbe9974449bb771e949dedb77e/internal/controller/controlplane/status.go#L205-L216
+ */
 const REMOTE_PROBE = 'RemoteConnectionProbe';
 type ControlPlaneCondition = (typeof NODE_CONDITIONS)[number] | typeof REMOTE_PROBE;
 export type ControlPlaneConditions = Readonly<Partial<Record<ControlPlaneCondition, boolean>>>;
@@ -70,16 +71,18 @@ export function readCapiCluster(raw: unknown): CapiCluster {
   };
 }
 
-/** The API version v1beta1 keeps the status of v1beta2 in a field of its own. */
+/**
+ * In v1beta1, Cluster API nests the v1beta2 status fields under `status.v1beta2`.
+ * https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/api/core/v1beta1/cluster_types.go#L1080
+ */
 function readNodes(raw: unknown): NodeCounts {
   const found = at(raw, 'status', 'controlPlane') ?? at(raw, 'status', 'v1beta2', 'controlPlane');
-  const counts = {
+  return omitUndefined({
     desired: getNumber(found, 'desiredReplicas'),
     present: getNumber(found, 'replicas'),
     ready: getNumber(found, 'readyReplicas'),
     upToDate: getNumber(found, 'upToDateReplicas'),
-  };
-  return Object.fromEntries(Object.entries(counts).filter(([, number]) => number !== undefined));
+  });
 }
 
 function readHealth(raw: unknown): Pick<CapiCluster, 'conditions' | 'reportsNodes' | 'apiServerLost'> {
@@ -89,7 +92,7 @@ function readHealth(raw: unknown): Pick<CapiCluster, 'conditions' | 'reportsNode
     if (status === 'True' || status === 'False') conditions[type] = status === 'True';
   }
   const reportsNodes = NODE_CONDITIONS.every((type) => findCapiCondition(raw, type) !== undefined);
-  // Unknown counts as lost: Cluster API cannot ask an API server that does not answer.
+  // Treat Unknown as an outage, because Cluster API reports it when the API server does not respond.
   const lost =
     (conditions.ControlPlaneAvailable ? undefined : findCapiCondition(raw, 'ControlPlaneAvailable')) ??
     (conditions[REMOTE_PROBE] === false ? findCapiCondition(raw, REMOTE_PROBE) : undefined);
@@ -105,7 +108,7 @@ function isTopologyPending(raw: unknown): boolean {
   );
 }
 
-/** Finds a condition of an object of Cluster API. The API version v1beta1 keeps those of v1beta2 in a field of their own. */
+/** Finds a condition on a Cluster API object. In v1beta1, the v1beta2 conditions are nested under `status.v1beta2`. */
 export function findCapiCondition(raw: unknown, type: string): unknown {
   const hasType = (entry: unknown) => getString(entry, 'type') === type;
   return (
@@ -114,7 +117,7 @@ export function findCapiCondition(raw: unknown, type: string): unknown {
   );
 }
 
-/** Whether a status or a condition describes the present spec of its object. Without a generation of its own, it does. */
+/** Reports whether a status or condition reflects the object's current generation. A missing `observedGeneration` counts as current. */
 export function isObserved(raw: unknown, report: unknown): boolean {
   const generation = getNumber(raw, 'metadata', 'generation');
   return (getNumber(report, 'observedGeneration') ?? generation) === generation;

@@ -1,31 +1,33 @@
 /**
- * The phases of a rollout; `rollout/phase.ts` decides them.
- * - `rolling`: written, and not finished
- * - `done`: all control-plane nodes run the revision
- * - `applied`: Flux has applied it, and the nodes cannot be seen
- * - `failed`: it broke the control plane, or Flux rolled it back
- * - `notConsumed`: Flux has applied it, but the control plane does not read it
- * - `stuck`: the deadline has passed, and no node is known to be broken by it
+ * The phases of a rollout. The transitions between them are defined in `rollout/phase.ts`.
+ * - `rolling`: the revision has been written, and the rollout is in progress.
+ * - `done`: all control-plane nodes run the revision.
+ * - `applied`: Flux has applied the revision, but the nodes cannot be observed.
+ * - `failed`: the revision broke the control plane, or Flux rolled it back.
+ * - `notConsumed`: Flux has applied the revision, but the control plane does not read the policy.
+ * - `stuck`: the deadline has passed, but the revision is not known to have broken any node.
  */
 const PHASES = ['rolling', 'done', 'applied', 'failed', 'notConsumed', 'stuck'] as const;
 export type Phase = (typeof PHASES)[number];
 
-/** One rollout in the record on a cluster's ConfigMap. */
+/** One entry in the rollout history that is stored on a cluster's ConfigMap. */
 export interface RolloutEntry {
-  /** The revision; `none` when the policy was removed. */
+  /** The hash of the revision, or `none` if the rollout removed the policy. */
   hash: string;
   state: Phase;
-  /** When it reached this state, epoch milliseconds. */
+  /** The time at which the rollout entered this phase, in epoch milliseconds. */
   sinceMs: number;
 }
 
-/** The hash of a change that removes the policy. */
+/** The placeholder hash for a rollout that removes the policy. */
 export const NO_POLICY = 'none';
 
 const MAX_ENTRIES = 20;
 const ENTRY_PATTERN = /^([0-9a-f]{8}|none)\/(\w+)\/(\S{20,24})$/;
 
-/** Reads `<hash>/<state>/<RFC 3339>`, separated by spaces, the newest first. Everybody may write it, so other text is ignored. */
+/**
+ * Parses space-separated `<hash>/<state>/<RFC 3339>` entries, newest first. The annotation is untrusted, so malformed entries are ignored.
+ */
 export function parseRolloutEntries(text: string): RolloutEntry[] {
   return text
     .slice(0, 50 * MAX_ENTRIES)
@@ -49,12 +51,11 @@ function formatTimestamp(ms: number): string {
   return new Date(ms).toISOString().replace(/\.\d+/, '');
 }
 
-/** Reports whether nothing of a change is left to do. */
 export function isFinished(state: Phase): boolean {
   return state === 'done' || state === 'applied';
 }
 
-/** Reports whether a change can still go on by itself. */
+/** Reports whether a rollout can still make progress without manual action. */
 export function isInProgress(state: Phase): boolean {
   return state === 'rolling' || state === 'stuck';
 }

@@ -11,33 +11,33 @@ import { CLUSTER_CONDITION } from '../../../api/reasons.ts';
 import { findClosest, normalise } from '../../../policy/suggest.ts';
 import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
-/** The fields of a ClusterDeployment that this program reads. */
 export interface ClusterDeployment extends ObjectMeta {
-  /** `spec.auditPolicy`; an empty string counts as none, as in k0rdent. */
+  /**
+   * As in k0rdent, an empty `spec.auditPolicy` means that no policy is referenced.
+   * https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/controller/clusterdeployment_controller.go#L251
+   */
   auditPolicy?: string;
-  /** A field of `spec` that was probably meant to be `auditPolicy`. The API server keeps it only where the CRD does. */
+  /** A spec field that looks like a misspelling of `auditPolicy`. It survives only if the CRD preserves unknown fields. */
   misspelled?: string;
   paused: boolean;
   dryRun: boolean;
-  /** It uses k0rdent's template `adopted-cluster`, which only connects to an existing cluster and has no control plane. */
+  /** True if the cluster uses k0rdent's `adopted-cluster` template, which connects to an existing cluster and creates no control plane. */
   isAdopted?: true;
-  /** Annotation `reconcile.fluxcd.io/requestedAt`, as written. */
   requestedAt?: string;
-  /** `status.region`: its objects are in another cluster. */
+  /** If `status.region` is set, the deployment's objects live in a regional cluster. */
   region?: string;
-  /** `status.k8sVersion`, as written. */
+  /** The raw value of `status.k8sVersion`. */
   statusVersion?: string;
-  /** Annotation `auditpolicy.dev/kubernetes-version`, as written. */
+  /** The raw value of the `auditpolicy.dev/kubernetes-version` annotation. */
   annotatedVersion?: string;
-  /** `spec.config.controlPlaneNumber`. */
   controlPlaneNumber?: number;
-  /** Annotation `auditpolicy.dev/wave`; 0 without one. */
+  /** The `auditpolicy.dev/wave` annotation, which defaults to 0. */
   wave: number;
-  /** Annotation `auditpolicy.dev/change-now`: a hash, or `none`. */
+  /** The `auditpolicy.dev/change-now` annotation, which is a hash or `none`. */
   changeNow?: string;
-  /** Our own condition. */
+  /** The ClusterAuditPolicyReady condition, which the operator owns. */
   condition?: Condition;
-  /** Its index in `status.conditions`, and the length of that list: needed where the CRD has it as an atomic list. */
+  /** The condition's index and the length of `status.conditions` are needed for patching if the CRD declares the list as atomic. */
   conditionIndex: number;
   conditionCount: number;
 }
@@ -77,10 +77,10 @@ export function readClusterDeployment(raw: unknown): ClusterDeployment {
   };
 }
 
-/** An unreadable wave counts as this one, the last: a typing error must not send production ahead. */
+/** An invalid wave annotation maps to the last wave, so that a typo cannot move a production cluster to the front. */
 export const LAST_WAVE = 1_000_000;
 
-/** Reads whole numbers, negative ones too, as Argo CD has them. */
+/** Parses an integer. Negative values are allowed, as in Argo CD sync waves. */
 function readWave(text = '0'): number {
   return /^-?\d{1,6}$/.test(text) ? Number(text) : LAST_WAVE;
 }
@@ -91,7 +91,7 @@ function findMisspelledField(spec: unknown): string | undefined {
   return Object.keys(isObject(spec) ? spec : {}).find((field) => {
     if (field === 'auditPolicy' || field.length > MAX_FIELD_LENGTH) return false;
     const word = normalise(field);
-    // Without the first test "updatePolicy" would be near enough.
+    // Require "aud", because otherwise "updatePolicy" would be close enough to match.
     return (
       word.includes('aud') &&
       (word.includes('auditpolicy') || findClosest(field, ['auditPolicy']) !== undefined)

@@ -5,8 +5,9 @@ const MAX_HEAD_LENGTH = 200;
 const MAX_TAIL_LENGTH = 600;
 
 /**
- * Quotes a condition of another program as `<reason>: <message>`, without the logs that can follow the message. Go puts the cause of an
- * error last, so a long message loses its middle.
+ * Formats another controller's condition as `<reason>: <message>`. Long messages are cut in the middle, because Go errors end with the root
+ * cause. The Helm logs that Flux appends after a blank line are dropped.
+ * https://github.com/fluxcd/helm-controller/blob/0f61a8607a62be64638f2f912d9487e653960a6e/internal/reconcile/release.go#L279
  */
 export function quoteCondition(reason: string, condition: unknown): string {
   const [paragraph = ''] = (getString(condition, 'message') ?? '').slice(0, 32_768).split('\n\n', 1);

@@ -29,64 +29,64 @@ export interface Owner {
   uid: string;
 }
 
-/** An owner as the object has it, with all fields of its entry. */
+/** An owner reference as found on the object. `raw` preserves all of its fields. */
 export interface ObservedOwner extends Owner {
   raw: JsonObject;
 }
 
-/** How often another writer has replaced the reference in the values of one HelmRelease. */
+/** Counts how often another writer has overwritten the policy reference in a HelmRelease's values. */
 export interface Reverts {
   helmReleaseUid: string;
   count: number;
 }
 
-/** A HelmRelease at one time. */
+/** Identifies one generation of a HelmRelease. */
 export interface HelmReleaseVersion {
   uid: string;
   generation: number;
 }
 
-/** The values of annotation `auditpolicy.dev/well`. */
+/** The values of the `auditpolicy.dev/well` annotation. */
 export const HEALTH_VALUES = { healthy: 'true', unhealthy: 'false', new: 'new' } as const;
 
-/** Only so many keys are known by name. */
+/** At most this many unexpected ConfigMap keys are remembered. */
 export const MAX_EXTRA_KEYS = 8;
 
 /**
- * A ConfigMap with a policy. Everybody who may write ConfigMaps can label thousands of them and fill each with a megabyte, so only a few
- * kilobytes of each are kept, and only the digest of the content.
+ * A ConfigMap that holds a policy. Anyone who can write ConfigMaps could label thousands of 1 MB objects, so the operator caches only a few
+ * kilobytes of each, and only a digest of the policy itself.
  */
 export interface PolicyConfigMap extends ObjectMeta {
-  /** It has our label. Whether it is ours is decided by `ownership`. */
+  /** True if the ConfigMap has the operator's managed-by label. The label alone does not prove ownership. */
   labelled: boolean;
   managedByKcm: boolean;
   deploymentUid?: string;
   annotatedSha256?: string;
-  /** The ClusterAuditPolicy that the content came from. */
+  /** The name of the ClusterAuditPolicy from which the content was rendered. */
   policy?: string;
   releasedAt?: string;
   reverts?: Reverts;
-  /** The HelmRelease from before its values were written for this revision. */
+  /** The HelmRelease generation before the values were updated for this revision. */
   before?: HelmReleaseVersion;
-  /** How the cluster was before its last change: `new` when its chart was not installed yet. Absent for changes of older versions. */
+  /** The cluster's health before its last change, or `new` if the chart was not installed yet. Older operators did not record this. */
   stateBefore?: keyof typeof HEALTH_VALUES;
-  /** The changes of the cluster, the newest first. Version 0.1.0 has recorded only the last one, and only when it was done. */
+  /** The cluster's rollout history, newest first. Version 0.1.0 recorded only the last rollout, and only once it was done. */
   changes: readonly RolloutEntry[];
   /** The hash that the provider has confirmed on all nodes. */
   verified?: string;
-  /** Flux' release before the last write of the values. Absent if an older operator wrote them. */
+  /** The Helm release that preceded the last update of the values. Unset if an older operator made that update. */
   release?: Release;
-  /** The chart whose values schema rejects the reference: `<chart>@<version>`. */
+  /** The chart whose values schema rejects the policy reference, as `<chart>@<version>`. */
   refusedBy?: string;
-  /** None when someone has added very many. */
+  /** Empty if the list of owner references is too large to cache. */
   owners: readonly ObservedOwner[];
-  /** The digest of `data.policy`; absent when there is none. */
+  /** The digest of `data.policy`, if that key exists. */
   sha256?: string;
-  /** Other keys of `data` and `binaryData`, up to `MAX_EXTRA_KEYS` of each. */
+  /** Unexpected keys in `data` and `binaryData`, up to `MAX_EXTRA_KEYS` each. */
   extraKeys: readonly string[];
   extraBinaryKeys: readonly string[];
   immutable: boolean;
-  /** Set by others: the operator sets none. */
+  /** Any finalizers come from other controllers, because the operator never sets one. */
   hasFinalizers: boolean;
 }
 
@@ -150,8 +150,8 @@ export function readHelmReleaseVersion(text: string | undefined): HelmReleaseVer
 }
 
 /**
- * Reads the annotations that operators before 0.3.0 leave unchanged. If such an operator has written the values since, they describe
- * an earlier rollout, and are ignored.
+ * Reads the annotations that operators older than 0.3.0 do not maintain. If such an operator has updated the values since, the annotations
+ * describe an earlier rollout and are ignored.
  */
 function readVerification(
   raw: unknown,

@@ -2,36 +2,33 @@ import { namespaced, type Resource } from '../../../api/kinds.ts';
 import { getList, getString } from '../../../api/json.ts';
 import { CONTROL_PLANE_GROUP } from '../../../api/names.ts';
 
-/** A kind of control plane, and all that distinguishes it from the others. */
+/** The provider-specific behaviour of one control-plane kind. */
 export interface ControlPlaneKind {
   /**
-   * - `machines`: on nodes of its own, with etcd
-   * - `hosted`: as pods, whose etcd is not touched when they change
-   * - `managed`: by a provider that configures the API servers itself, so no policy can be delivered
+   * - `machines`: the control plane runs on dedicated nodes, together with etcd.
+   * - `hosted`: the control plane runs as pods, which can be replaced without touching etcd.
+   * - `managed`: a cloud provider configures the API servers, so no policy can be delivered.
    */
   runs: 'machines' | 'hosted' | 'managed';
   /**
-   * Whether the provider can lose etcd for good when it replaces the machines of one node, or of an even number. Such a change needs
-   * consent (ADR 14). Only failures of k0s are known.
+   * True if rolling a control plane with one node, or an even number of nodes, can permanently lose etcd. Such a rollout requires consent
+   * (ADR 14). Only k0s is known to fail in this way.
    */
   canLoseEtcd: boolean;
-  /**
-   * Whether the etcd member of a Machine without a Node outlives that Machine. etcd then rejects the next member as long as the dead one
-   * is listed.
-   */
+  /** True if deleting a Machine without a Node leaves its etcd member behind. etcd then rejects new members until that one is removed. */
   leavesEtcdMember?: true;
-  /** How to read its audit policy; absent when the operator reads no such object. */
+  /** Describes where the kind configures its audit policy. Unset for kinds that the operator does not read. */
   audit?: AuditLayout;
 }
 
 interface AuditLayout {
-  /** The API versions that the operator can read, newest first. */
+  /** The supported API versions, newest first. */
   versions: readonly [string, ...string[]];
-  /** Where the spec has the flags of kube-apiserver. */
+  /** The path of the kube-apiserver flags within the spec. */
   flags: readonly string[];
-  /** Whether a file or a mount of the spec provides this path. */
+  /** Reports whether a file or volume mount in the spec provides the given path. */
   files: (spec: unknown, path: string) => boolean;
-  /** Where the provider shows which policy its nodes run (nodes.ts); absent if it does not. */
+  /** The source that shows which policy the nodes are running (see nodes.ts). Unset if the provider does not expose this. */
   nodes?: 'conditions' | 'conditionsAndMachines' | 'machines' | 'statefulSet';
 }
 
@@ -39,8 +36,8 @@ const K0S_FLAGS = ['spec', 'api', 'extraArgs'];
 const MANAGED: ControlPlaneKind = { runs: 'managed', canLoseEtcd: false };
 
 /**
- * All kinds. Add a new one also to config/rbac/role.yaml and the chart's rbac.yaml, which name those with `audit`, and to
- * docs/control-planes.md. `test/states/rows/control-planes.ts` plays them.
+ * The known control-plane kinds, which `test/states/rows/control-planes.ts` exercises. Document a new kind in docs/control-planes.md. If it
+ * has `audit`, also add it to config/rbac/role.yaml and the chart's rbac.yaml.
  */
 const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
   K0sControlPlane: {
@@ -98,7 +95,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
     audit: {
       versions: ['v1beta2', 'v1beta1', 'v1alpha1'],
       flags: ['serverConfig', 'kubeAPIServer', 'extraArgs'],
-      // RKE2 itself mounts every file that a flag names.
+      // RKE2 automatically mounts every file that a flag refers to.
       files: (spec, path) => hasFile(getList(spec, 'files'), path),
       nodes: 'conditionsAndMachines',
     },
@@ -126,21 +123,19 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
   ROSAControlPlane: MANAGED,
 };
 
-/** The kinds that the operator reads. */
 export const SUPPORTED_KINDS: readonly string[] = Object.keys(KINDS).filter(
   (kind) => KINDS[kind]?.audit !== undefined,
 );
 
-/** Returns the row of a kind; undefined if the operator does not know it. */
 export function findControlPlaneKind(kind: string): ControlPlaneKind | undefined {
   if (Object.hasOwn(KINDS, kind)) return KINDS[kind];
-  // The providers of further clouds follow this convention, too.
+  // Other cloud providers follow the same naming convention.
   return kind.endsWith('ManagedControlPlane') ? MANAGED : undefined;
 }
 
 /**
- * Returns a kind in the API versions that the operator can read, newest first. All providers build the plural in the same way.
- * @throws Error for a kind that the operator does not read
+ * Returns the kind's resource in each supported API version, newest first. All providers form the plural by appending "s".
+ * @throws Error if the operator does not read the kind
  */
 export function getControlPlaneVersions(kind: string): readonly [Resource, ...Resource[]] {
   const { audit } = findControlPlaneKind(kind) ?? {};
@@ -155,7 +150,7 @@ function hasFile(files: readonly unknown[], path: string): boolean {
   return files.some((file) => getString(file, 'path') === path);
 }
 
-/** Reports whether a volume that is mounted at `directory` has the file: the keys of its items name the files. */
+/** Reports whether a ConfigMap or Secret volume that is mounted at `directory` has an item at `path`. */
 export function mountsFile(directory: string | undefined, volume: unknown, path: string): boolean {
   if (directory === undefined || !isInDirectory(path, directory)) return false;
   const file = path.slice(directory.length).replace(/^\/+/, '');

@@ -3,38 +3,35 @@ import { cutString } from '../../../text/escape.ts';
 import { hasPauseAnnotation } from './capi-cluster.ts';
 import { findControlPlaneKind } from './control-plane-kinds.ts';
 
-/**
- * The facts of a control-plane object that show whether its API servers read the audit policy. Nothing else is kept, because specs can
- * hold passwords.
- */
+/** The control-plane fields that show whether the policy is in use. Nothing else is cached, because specs can contain passwords. */
 export interface ControlPlane {
-  /** The path in `--audit-policy-file`. */
+  /** The value of `--audit-policy-file`. */
   policyFile?: string;
-  /** A file or a mount of the object provides that path. */
+  /** True if a file or volume mount in the spec provides `policyFile`. */
   hasPolicyFile: boolean;
-  /** The API servers write events to a log or send them to a webhook. Without either, they record nothing. */
+  /** True if a log or webhook backend is configured. Without one, the API servers record no audit events. */
   hasBackend: boolean;
-  /** `spec.replicas`. */
+  /** The desired number of replicas. */
   nodes?: number;
   /** The Kubernetes version of the oldest node. */
   version?: string;
-  /** `spec.version` is another Kubernetes version than that of the oldest node. */
+  /** True if `spec.version` differs from the Kubernetes version of the oldest node. */
   isUpgrading?: true;
-  /** It has Cluster API's pause annotation. */
   isPaused?: true;
-  /** Its Machines run no kubelet (k0s without `--enable-worker`), so they never become ready. */
+  /** True if the Machines run no kubelet (k0s without `--enable-worker`), in which case they never become ready. */
   isWithoutKubelet?: true;
-  /** Its pods run in another cluster, where the operator cannot see them. */
+  /** True if the pods run in another cluster, where the operator cannot observe them. */
   isRemote?: true;
 }
 
-/** Reads a control-plane object; of an unknown kind, only the size and the version. */
+/** Parses a control-plane object. For an unknown kind, only the replica count and version are read. */
 export function readControlPlane(raw: unknown): ControlPlane {
   const spec = at(raw, 'spec');
   const layout = findControlPlaneKind(getString(raw, 'kind') ?? '')?.audit;
   const getFlag = (name: string) => layout && findFlag(at(spec, ...layout.flags), name);
   const flag = getFlag('audit-policy-file');
-  // RKE2 writes the policy of this Secret to a file of its own, so the name of the Secret has to carry the hash. It then logs by default.
+  // RKE2 copies this Secret's policy to a fixed path and logs by default, so the hash has to be part of the Secret's name.
+  // https://github.com/rancher/cluster-api-provider-rke2/blob/c8a3286ad22366f17faaab9c8fefb7eb80c52221/pkg/rke2/config.go#L186-L203
   const secret =
     flag === undefined ? getString(spec, 'serverConfig', 'auditPolicySecret', 'name') : undefined;
   const policyFile = flag ?? secret;
@@ -53,7 +50,7 @@ export function readControlPlane(raw: unknown): ControlPlane {
   };
 }
 
-/** Compares only the three numbers, because providers spell the suffix of their distribution in several ways. */
+/** Compares only major, minor and patch, because providers format the distribution suffix inconsistently. */
 function isUpgrading(...versions: (string | undefined)[]): boolean {
   const [desired, running] = versions.map((version) => /^v?(\d+\.\d+\.\d+)/.exec(version ?? '')?.[1]);
   return desired !== undefined && running !== undefined && desired !== running;
@@ -67,7 +64,7 @@ function isWithoutKubelet(spec: unknown): boolean {
 
 const BACKEND_FLAGS = ['audit-log-path', 'audit-webhook-config-file'];
 
-/** Finds a flag in the forms of all providers: a map, a list of `{name, value}`, a list of `--flag=value`. The last one counts. */
+/** Finds a flag in a map, a list of `{name, value}` or a list of `--flag=value`, depending on the provider. The last occurrence wins. */
 function findFlag(flags: unknown, name: string): string | undefined {
   if (isObject(flags)) return getString(flags, name);
   const values = (Array.isArray(flags) ? flags : []).flatMap((entry: unknown) => {

@@ -10,69 +10,68 @@ import {
 import { K0RDENT_GROUP, LABEL_KCM_MANAGED } from '../../../api/names.ts';
 import { copyString } from '../../../text/escape.ts';
 import { quoteCondition } from './condition-text.ts';
-import { getLabel, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import { getLabel, omitUndefined, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 import { readPolicyRefOwners, readValuesWriter, type PolicyRefOwner } from './managed-fields.ts';
 
-/** `spec.values.audit.policyRef`, of any writer. */
+/** The contents of `spec.values.audit.policyRef`, regardless of who wrote it. */
 export interface PolicyRef {
   name?: string;
   key?: string;
   hash?: string;
-  /** It has nothing but these three texts, as the operator and KCM write it. */
+  /** True if the reference has exactly these three string fields, which is how the operator and KCM write it. */
   isComplete: boolean;
 }
 
-/** A Helm release in Flux' history. */
+/** A Helm release in the HelmRelease's `status.history`. */
 export interface Release {
   version: number;
-  /** The digest of its values. */
+  /** The digest of the release's values. */
   digest: string;
-  /** Only in a rollout record: Flux' last attempt before the operator's write had failed. */
+  /** Set in a rollout record if the HelmRelease was already failing before the operator updated the values. */
   wasFailing?: true;
 }
 
-/** The fields of a Flux HelmRelease that this program reads. */
 export interface HelmRelease extends ObjectMeta {
-  /** It has KCM's label, or a ClusterDeployment as its owner. KCM restores a removed label within seconds. */
+  /**
+   * True if the HelmRelease has KCM's label or is owned by a ClusterDeployment. KCM restores a removed label within seconds.
+   * https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/helm/release.go#L70
+   */
   managedByKcm: boolean;
   suspended: boolean;
-  /** Where its objects go, in words; absent when they stay in this cluster and namespace. */
+  /** Describes the release target if it is another cluster or namespace. */
   remoteTarget?: string;
   policyRef?: PolicyRef;
-  /** Those of `.spec.values` and `.spec.values.audit` that are empty, spelled as in managedFields. */
+  /** Lists which of `.spec.values` and `.spec.values.audit` are empty, in managedFields notation. */
   emptyContainers: readonly string[];
-  /** The owners of keys under `policyRef`, from managedFields. */
   policyRefOwners: readonly PolicyRefOwner[];
-  /** The other manager that last wrote below `spec.values`. */
   valuesWriter?: string;
   controlPlaneNumber?: number;
-  /** Flux has rolled out exactly this generation. */
+  /** True if Flux has successfully rolled out the current generation. */
   settled: boolean;
-  /** Why the last attempt at exactly this generation has failed, in the words of Flux. */
+  /** Flux's explanation of why the last attempt at the current generation failed. */
   failure?: string;
-  /** Flux repeats a failed attempt by itself. */
+  /** True if Flux will retry the failed attempt automatically. */
   isRetried?: true;
-  /** Why Flux has not tried this generation yet, in its words: a dependency or a source may not be ready. */
+  /** Flux's explanation of why it has not attempted this generation yet, such as a dependency or source that is not ready. */
   waitsFor?: string;
-  /** The failure was Helm's wait for the objects of the release, which `spec.timeout` limits. */
+  /** True if Helm exceeded `spec.timeout` while waiting for the release's resources. */
   isTimeout?: true;
-  /** Flux reports that it has rolled the failed attempt back. */
+  /** True if Flux has rolled back the failed attempt. */
   isRemediated?: true;
-  /** The last value of annotation `reconcile.fluxcd.io/resetAt` that Flux has acted on. */
+  /** The last value of the `reconcile.fluxcd.io/resetAt` annotation that Flux has handled. */
   lastReset?: string;
-  /** An attempt with the current values has failed, even if another one runs now. */
+  /** True if an attempt with the current values has failed, even if another attempt is now in progress. */
   hasFailedBefore?: true;
-  /** The last generation that Flux has tried; 0 for none. */
+  /** The last generation that Flux attempted, or 0. */
   attemptedGeneration: number;
-  /** Flux knows of a release. After a restore from a backup it knows of none, although the cluster runs. */
+  /** True if the release history is not empty. A restore from backup clears the history even though the cluster is running. */
   installed: boolean;
-  /** The newest release, also a failed one, and whether it has the values of the last attempt. */
+  /** The latest release, even if it failed. `isAttempt` is true if its values match the last attempt. */
   newest?: Release & { isAttempt: boolean };
-  /** The newest release that succeeded, and its time in epoch milliseconds. The time is only shown, never compared. */
+  /** The latest successful release. Its timestamp is for display only. */
   deployed?: Release & { timeMs?: number };
-  /** The chart of the last attempt, as `<chart>@<version>`, and why its schema refuses `audit` in the values. */
-  refusal?: { chart: string; words: string };
-  /** The version of the chart that Flux tried last. */
+  /** The last attempted chart (`<chart>@<version>`), and the reason why its schema rejects the `audit` values. */
+  schemaError?: { chart: string; message: string };
   chartVersion?: string;
 }
 
@@ -85,7 +84,7 @@ export function readHelmRelease(raw: unknown): HelmRelease {
   const valuesWriter = readValuesWriter(raw);
   const policyRefOwners = readPolicyRefOwners(raw);
   const waitsFor = readPendingReason(raw, meta.generation);
-  const refusal = failure === undefined ? undefined : readSchemaError(raw);
+  const schemaError = failure === undefined ? undefined : readSchemaError(raw);
   const chartVersion = getShortString(raw, 'status', 'lastAttemptedRevision');
   return {
     ...meta,
@@ -98,8 +97,7 @@ export function readHelmRelease(raw: unknown): HelmRelease {
       ...(isEmpty(at(raw, 'spec', 'values', 'audit')) ? ['.spec.values.audit'] : []),
     ],
     policyRefOwners,
-    ...(valuesWriter === undefined ? {} : { valuesWriter }),
-    ...(controlPlaneNumber !== undefined ? { controlPlaneNumber } : {}),
+    ...omitUndefined({ valuesWriter, controlPlaneNumber }),
     settled: isSettled(raw, meta.generation),
     ...(failure ? describeFailure(raw, failure) : {}),
     ...(hasFailedBefore(raw) ? { hasFailedBefore: true } : {}),
@@ -107,7 +105,7 @@ export function readHelmRelease(raw: unknown): HelmRelease {
     installed: getList(raw, 'status', 'history').length > 0,
     ...(waitsFor ? { waitsFor } : {}),
     ...readHistory(raw),
-    ...(refusal ? { refusal } : {}),
+    ...(schemaError ? { schemaError } : {}),
     ...(chartVersion ? { chartVersion } : {}),
   };
 }
@@ -141,22 +139,25 @@ function readHistory(raw: unknown): Pick<HelmRelease, 'newest' | 'deployed'> {
   };
 }
 
-/** Helm's message for values that the schema of a chart refuses (helm.sh/helm pkg/chartutil/jsonschema.go). Flux repeats it. */
+/**
+ * Matches Helm's schema validation error as Flux reports it in a condition.
+ * https://github.com/helm/helm/blob/00b3f0b198bfa855a0eb4db3f61b8ee4059c26eb/pkg/chartutil/values.go
+ */
 const SCHEMA_ERROR = /with chart (\S{1,253}): values don't meet the specifications of the schema/;
 
-/** Finds the message of a schema that refuses the operator's own part of the values. */
-function readSchemaError(raw: unknown): HelmRelease['refusal'] {
+/** Extracts the schema validation error if it concerns the operator's part of the values. */
+function readSchemaError(raw: unknown): HelmRelease['schemaError'] {
   const message =
     getString(findCondition(raw, 'Released'), 'message') ?? getString(findCondition(raw, 'Ready'), 'message');
   const chart = SCHEMA_ERROR.exec(message?.slice(0, 4096) ?? '')?.[1];
-  const words = message
+  const detail = message
     ?.slice(0, 4096)
     .split('\n')
     .map((line) => line.trimStart())
     .find((line) => line.startsWith('-') && /\baudit\b/.test(line));
-  return chart === undefined || words === undefined
+  return chart === undefined || detail === undefined
     ? undefined
-    : { chart: copyString(chart), words: copyString(words.replace(/^-\s*/, '').slice(0, 200)) };
+    : { chart: copyString(chart), message: copyString(detail.replace(/^-\s*/, '').slice(0, 200)) };
 }
 
 function isEmpty(value: unknown): boolean {
@@ -168,9 +169,7 @@ function readPolicyRef(raw: JsonObject): PolicyRef {
   const key = getShortString(raw, 'key');
   const hash = getShortString(raw, 'hash');
   return {
-    ...(name !== undefined ? { name } : {}),
-    ...(key !== undefined ? { key } : {}),
-    ...(hash !== undefined ? { hash } : {}),
+    ...omitUndefined({ name, key, hash }),
     isComplete: [name, key, hash].every((text) => text !== undefined) && Object.keys(raw).length === 3,
   };
 }
@@ -186,8 +185,9 @@ function findCondition(raw: unknown, type: string): unknown {
 }
 
 /**
- * Reports whether Flux has rolled out the values. A suspended release gets a new `observedGeneration` without an attempt, and `Ready` can
- * be too early. So the top-level fields and the digest of the newest deployed release count as well.
+ * Reports whether Flux has rolled out the current values. Flux updates `observedGeneration` on a suspended HelmRelease without attempting a
+ * release, and `Ready` can be premature. The last attempted generation and the digest of the deployed release must therefore match too.
+ * https://github.com/fluxcd/helm-controller/blob/0f61a8607a62be64638f2f912d9487e653960a6e/internal/controller/helmrelease_controller.go#L153
  */
 function isSettled(raw: unknown, generation: number): boolean {
   const newest = getList(raw, 'status', 'history')[0];
@@ -209,14 +209,17 @@ const FAILED_REASONS = new Set([
   'ArtifactFailed',
 ]);
 
-/** Flux resets these counts when the values, the chart or the generation change. */
+/**
+ * Flux resets its failure counters when the values, chart version or generation change.
+ * https://github.com/fluxcd/helm-controller/blob/0f61a8607a62be64638f2f912d9487e653960a6e/internal/action/reset.go#L42
+ */
 function hasFailedBefore(raw: unknown): boolean {
   return ['failures', 'installFailures', 'upgradeFailures'].some((count) => getNumber(raw, 'status', count));
 }
 
 /**
- * Helm's words when its wait ends. Its client's rate limiter can notice the deadline first. A webhook that does not answer has the same
- * words, and another cause.
+ * Matches the errors that Helm returns when its wait times out, including the one from its client's rate limiter. An unresponsive webhook
+ * produces the same text for a different reason, so the caller has to rule that out.
  */
 const TIMEOUT_ERROR =
   /context deadline exceeded|would exceed context deadline|timed out waiting|timeout waiting/;
@@ -236,8 +239,8 @@ function describeFailure(raw: unknown, failure: string): Partial<HelmRelease> {
 }
 
 /**
- * Returns why Flux could not roll out this generation. An older failure does not count, and neither does a condition about an older
- * generation: `Released` stays false from the last attempt while the next one runs.
+ * Returns the reason why Flux failed to roll out this generation. Failures and conditions from older generations are ignored, because
+ * `Released` remains False from the previous attempt while the next one is running.
  */
 function readFailure(raw: unknown, generation: number): string | undefined {
   if (getNumber(raw, 'status', 'lastAttemptedGeneration') !== generation) return undefined;
@@ -258,7 +261,7 @@ function readFailure(raw: unknown, generation: number): string | undefined {
   return failed === undefined ? undefined : quoteCondition(getString(failed, 'reason') ?? '', failed);
 }
 
-/** Returns why Flux holds a generation back before its first attempt. */
+/** Returns the reason why Flux has not attempted this generation yet. */
 function readPendingReason(raw: unknown, generation: number): string | undefined {
   const ready = findCondition(raw, 'Ready');
   const isTried = getNumber(raw, 'status', 'lastAttemptedGeneration') === generation;

@@ -3,22 +3,21 @@ import { findCapiCondition } from './capi-cluster.ts';
 import { quoteCondition } from './condition-text.ts';
 import { readControlPlane, type ControlPlane } from './control-plane.ts';
 
-/** A control-plane Machine of Cluster API. */
 export interface Machine {
   name: string;
   createdMs: number;
   isDeleting: boolean;
   hasNode: boolean;
-  /** The infrastructure provider has not provided a host yet, so nothing has booted. */
+  /** True while the infrastructure provider has not provisioned a host, so nothing has booted yet. */
   isProvisioning: boolean;
   /** Undefined until a controller has written the status. */
   isReady: boolean | undefined;
   isUpToDate: boolean;
-  /** Why the Machine is not ready or not gone, quoted from its conditions. */
+  /** The condition message that explains why the Machine is not ready or not yet deleted. */
   error?: string;
-  /** The audit policy that k0smotron gave it. */
+  /** The audit policy that k0smotron configured for this Machine. */
   k0s?: AnnotatedPolicy;
-  /** The audit policy that the RKE2 provider gave it. */
+  /** The audit policy that the RKE2 provider configured for this Machine. */
   rke2?: AnnotatedPolicy;
 }
 
@@ -28,8 +27,8 @@ const K0S_CONFIG = 'k0s.controlplane.cluster.x-k8s.io/k0s-config';
 const RKE2_CONFIG = 'controlplane.cluster.x-k8s.io/rke2-server-configuration';
 
 /**
- * Some infrastructure providers report a Machine as provisioned only after its bootstrap has succeeded, and clouds limit the size of user
- * data. The policy is part of both, so it can be the cause of such an error. A Machine that waits for its bootstrap data has booted nothing.
+ * Matches infrastructure errors that the policy may have caused, since it is part of the bootstrap data. Some providers report a Machine as
+ * provisioned only after a successful bootstrap, and clouds limit the size of user data. Merely waiting for bootstrap data does not count.
  */
 const BOOTSTRAP_ERROR = /(?<!WaitingFor)bootstrap|user.?data|custom.?data/i;
 
@@ -61,13 +60,17 @@ export function readMachine(raw: unknown): Machine {
   };
 }
 
-/** In our messages, double quotes enclose names and commands, so the provider's text must not contain any. */
+/** Replaces double quotes in the provider's message, because our own messages reserve them for names and commands. */
 function quoteError(condition: unknown): string | undefined {
   if (!getString(condition, 'message')) return undefined;
   return quoteCondition(getShortString(condition, 'reason') ?? '', condition).replaceAll('"', "'");
 }
 
-/** The annotation is a copy of one field of the control plane's spec, which can hold passwords. Only the path of the policy is kept. */
+/**
+ * The annotation is a copy of part of the control-plane spec and can contain passwords, so only the policy path is extracted.
+ * https://github.com/k0sproject/k0smotron/blob/3897bbe645698acbe9974449bb771e949dedb77e/internal/controller/controlplane/helper.go#L110
+ * https://github.com/rancher/cluster-api-provider-rke2/blob/c8a3286ad22366f17faaab9c8fefb7eb80c52221/controlplane/internal/controllers/scale.go#L577
+ */
 function readAnnotatedPolicy(
   raw: unknown,
   annotation: string,

@@ -1,22 +1,22 @@
 import { at, isObject, getShortString, getList, getString } from '../../../api/json.ts';
 import { FIELD_MANAGER } from '../../../api/names.ts';
 
-/** A field manager that owns something under `spec.values.audit.policyRef`. */
+/** A field manager that owns fields under `spec.values.audit.policyRef`. */
 export interface PolicyRefOwner {
   manager: string;
-  /** It owns them by server-side apply, so it will write them again. An update happened only once. */
+  /** True if the manager uses server-side apply and will therefore write the fields again, unlike a one-off update. */
   applies: boolean;
-  /** Those of our three keys that it owns; all of them when it owns the whole map. */
+  /** The keys that the manager owns. A manager that owns the whole map owns all three. */
   keys: readonly string[];
-  /** Epoch milliseconds of its last write. */
+  /** The time of the manager's last write, in epoch milliseconds. */
   timeMs: number;
 }
 
 const ALL_KEYS = ['name', 'key', 'hash'];
-/** Any number of managers can own a field. One is enough to name in a message. */
+/** A field can have any number of managers, but a message only needs to mention one. */
 const MAX_OWNERS = 8;
 
-/** Returns the owners of keys under `spec.values.audit.policyRef`, in the order of managedFields. */
+/** Returns the field managers of `spec.values.audit.policyRef`, in managedFields order. */
 export function readPolicyRefOwners(raw: unknown): PolicyRefOwner[] {
   const owners: PolicyRefOwner[] = [];
   for (const entry of getList(raw, 'metadata', 'managedFields')) {
@@ -37,7 +37,7 @@ export function readPolicyRefOwners(raw: unknown): PolicyRefOwner[] {
   return owners;
 }
 
-/** Returns the other manager that last wrote below `spec.values`; undefined when none is known. */
+/** Returns the last field manager other than the operator to have written to `spec.values`, if any. */
 export function readValuesWriter(raw: unknown): string | undefined {
   return getList(raw, 'metadata', 'managedFields')
     .filter(

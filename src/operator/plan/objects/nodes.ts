@@ -7,21 +7,21 @@ import { readControlPlane, type ControlPlane } from './control-plane.ts';
 import type { Machine } from './machine.ts';
 
 /**
- * A provider's report on the nodes of a control plane.
- * - `silent`: it has reported nothing yet, as after a restore
- * - `unknown`: it never reports which policy its nodes run
+ * The state of the control-plane nodes according to the provider.
+ * - `silent`: the provider has not reported a status yet, for example after a restore.
+ * - `unknown`: the provider never reports which policy its nodes run.
  */
 export type NodeReport = NodeSummary | 'silent' | 'unknown';
 
-/** The Machines or pods of a control plane, compared with its present spec. */
+/** Compares the Machines or pods of a control plane with its current spec. */
 export interface NodeSummary {
-  /** The desired number is ready, and none is being replaced. */
+  /** True if the desired number of nodes is ready and none is being replaced. */
   isSteady: boolean;
-  /** A node has another policy. If the Machines do not show their policy: a node has an earlier spec, or the provider has not seen this one. */
+  /** True if a node runs a different policy. Where Machines do not expose their policy, any outdated or unobserved spec counts. */
   hasOutdated: boolean;
-  /** The number of nodes that are ready with the present spec. */
+  /** The number of ready nodes that have the current spec. */
   updated: number;
-  /** The nodes that have booted with the present spec: there are none, all are ready, or one is not. */
+  /** The readiness of the nodes that have booted with the current spec. A single unready node makes this `unready`. */
   newNodes: 'none' | 'ready' | 'unready';
   waitsFor?: PendingNode | undefined;
 }
@@ -30,32 +30,30 @@ export interface PendingNode {
   kind: 'Machine' | 'Pod';
   name: string;
   /**
-   * - `new`: it has the present spec, and is not ready
-   * - `provisioning`: it waits for a host from the infrastructure provider
-   * - `old`: it has an earlier spec, and is not ready or being deleted
-   * - `leftover`: it has an earlier spec and has never started. The provider waits for it until a person deletes it.
+   * - `new`: the node has the current spec but is not ready.
+   * - `provisioning`: the node is waiting for a host from the infrastructure provider.
+   * - `old`: the node has an earlier spec, and is unready or being deleted.
+   * - `leftover`: the node has an earlier spec and never started. It blocks the provider until a user deletes it.
    */
   state: 'new' | 'provisioning' | 'old' | 'leftover';
-  /** A leftover that is still waiting for a host, so that it has not failed. */
+  /** True for a leftover node that is still waiting for a host, and therefore has not failed. */
   hasNoHost?: true;
-  /** The provider's own error. */
   error?: string;
-  /** The counts of a StatefulSet can leave open which pod it is: then it is one from `name` to this one. */
+  /** Set if the StatefulSet's counts do not identify a single pod. The pending pod is then in the range from `name` to `lastName`. */
   lastName?: string;
-  /** Epoch milliseconds. */
   createdMs?: number;
 }
 
 const CONDITIONS = ['Available', 'MachinesReady', 'MachinesUpToDate', 'RollingOut'];
 
 /**
- * Reads the conditions of a KubeadmControlPlane or RKE2ControlPlane. They count only together with the generation that they describe.
+ * Derives the node state from the conditions of a KubeadmControlPlane or RKE2ControlPlane, taking their observed generation into account.
  * @param machines only needed while the nodes are not steady
  */
 export function readNodeConditions(raw: unknown, machines: readonly Machine[] = []): NodeReport {
   const [available, ready, upToDate, rollingOut] = CONDITIONS.map((type) => findCapiCondition(raw, type));
   if (available === undefined) return 'silent';
-  // Providers from before Cluster API 1.9 have no such condition.
+  // Providers that predate Cluster API 1.9 do not set the MachinesUpToDate condition.
   if (upToDate === undefined) return 'unknown';
   const isTrue = (condition: unknown) => getString(condition, 'status') === 'True';
   const isCurrent = isStatusCurrent(raw);
@@ -67,15 +65,16 @@ export function readNodeConditions(raw: unknown, machines: readonly Machine[] = 
     upToDate: getNumber(status, 'upToDateReplicas'),
   };
   return {
-    // RKE2's provider sets RollingOut from fresher data than MachinesUpToDate.
+    // The RKE2 provider computes RollingOut from fresher data than MachinesUpToDate.
+    // https://github.com/rancher/cluster-api-provider-rke2/blob/c8a3286ad22366f17faaab9c8fefb7eb80c52221/controlplane/internal/controllers/rke2controlplane_controller.go#L532-L543
     isSteady: [available, ready, upToDate].every(isTrue) && !isTrue(rollingOut),
     hasOutdated: !isCurrent || getString(upToDate, 'status') === 'False',
     updated: isCurrent ? countUpdated(counts) : 0,
-    // Without the Machines, any node that is not ready may be a new one.
+    // Without the Machines, any unready node could be a new one.
     ...(machines.length === 0
       ? { newNodes: counts.upToDate === 0 ? 'none' : isTrue(ready) ? 'ready' : 'unready' }
       : summarizeMachines(machines, isCurrent)),
-    // Until the provider has seen the spec, it still calls the old Machines up to date.
+    // Until the provider has observed the new spec, it still reports the old Machines as up to date.
     ...(!isCurrent && { newNodes: 'none' }),
   };
 }
@@ -88,20 +87,20 @@ function isStatusCurrent(raw: unknown): boolean {
 }
 
 /**
- * Reads an RKE2ControlPlane and its Machines. When the provider fails to patch a Machine, it still reports all Machines as up to date
- * with the new generation (test/fixtures/recordings/rke2/machine-webhook.tsv). So only a Machine's annotation shows its policy.
+ * Derives the node state of an RKE2ControlPlane from its Machines' annotations. The conditions are not enough: if the provider fails to
+ * patch a Machine, it still reports all Machines as up to date (see test/fixtures/recordings/rke2/machine-webhook.tsv).
  */
 export function readRke2Nodes(raw: unknown, machines: readonly Machine[]): NodeReport {
   const reported = readNodeConditions(raw);
   if (typeof reported !== 'object') return reported;
   if (machines.every(({ isReady }) => isReady === undefined)) return 'silent';
   if (machines.every(({ rke2 }) => rke2 === undefined)) return 'unknown';
-  // The provider annotates every Machine that it creates, so a Machine without the annotation is from before the rollout.
+  // The provider annotates every Machine that it creates, so an unannotated Machine predates the rollout.
   const nodes = compareMachines(readControlPlane(raw), machines, 'rke2', isStatusCurrent(raw));
   return { ...nodes, isSteady: nodes.isSteady && reported.isSteady };
 }
 
-/** Counts the new nodes that are ready. Cluster API calls a Machine up to date even if it never starts. */
+/** Counts the updated nodes that are ready. Cluster API reports a Machine as up to date even if it never starts. */
 export function countUpdated(counts: { [Count in keyof NodeCounts]: number | undefined }): number {
   const { desired = 1, present = desired, ready = present, upToDate = 0 } = counts;
   // Before the first Machine is replaced, the counts still describe the previous spec.
@@ -109,10 +108,10 @@ export function countUpdated(counts: { [Count in keyof NodeCounts]: number | und
   return Math.max(0, upToDate - (present - ready));
 }
 
-/** Reads the Machines of a K0sControlPlane. Its own status has no generation, so it cannot tell which spec it describes. */
+/** Derives the node state of a K0sControlPlane from its Machines, because its own status has no `observedGeneration`. */
 export function readK0sNodes(controlPlane: ControlPlane, all: readonly Machine[]): NodeReport {
   if (all.every(({ isReady }) => isReady === undefined)) return 'silent';
-  // Older versions of k0smotron write no annotation.
+  // Older versions of k0smotron do not annotate Machines.
   if (all.every(({ k0s }) => k0s === undefined)) return 'unknown';
   return compareMachines(controlPlane, all, 'k0s', true);
 }
@@ -144,12 +143,12 @@ function compareMachines(
   };
 }
 
-/** @param isCurrent whether the provider has compared the Machines with the present spec */
+/** @param isCurrent whether the provider has observed the current spec */
 function summarizeMachines(
   machines: readonly Machine[],
   isCurrent: boolean,
 ): Pick<NodeSummary, 'newNodes' | 'waitsFor'> {
-  // A Machine that is deleted before it has a Node may have failed, as when a MachineHealthCheck replaces it.
+  // A Machine that is deleted before it has a Node may have failed, for example if a MachineHealthCheck is replacing it.
   const booted = machines.filter(({ isProvisioning, isUpToDate }) => isUpToDate && !isProvisioning);
   const hasStarted = ({ hasNode, isDeleting, isReady }: Machine) =>
     isReady === true || (isDeleting && hasNode);
@@ -161,7 +160,7 @@ function summarizeMachines(
 
 function findPendingMachine(machines: readonly Machine[], isCurrent: boolean): PendingNode | undefined {
   const unready = machines.filter(({ isDeleting, isReady }) => !isReady && !isDeleting);
-  // Never the last working Machine, and never before the provider knows the spec from which it makes the next one.
+  // Suggest a deletion only if a working Machine remains and the provider will create the replacement from the current spec.
   const canDelete = isCurrent && machines.some(({ isDeleting, isReady }) => isReady && !isDeleting);
   const leftover = unready.find(({ hasNode, isUpToDate }) => canDelete && !hasNode && !isUpToDate);
   const machine =
@@ -178,14 +177,21 @@ function findPendingMachine(machines: readonly Machine[], isCurrent: boolean): P
   return { ...node, state, ...(Number.isNaN(createdMs) ? {} : { createdMs }) };
 }
 
-/** Returns the name of the StatefulSet that k0smotron makes for a Cluster. */
+/**
+ * Returns the name of a Cluster's k0smotron StatefulSet, shortened in the same way as k0smotron does.
+ * https://github.com/k0sproject/k0smotron/blob/3897bbe645698acbe9974449bb771e949dedb77e/api/k0smotron.io/v1beta2/k0smotroncluster_types.go#L823
+ */
 export function statefulSetName(cluster: string): string {
   const name = `kmc-${cluster}`;
   if (name.length <= 63) return name;
   return `${name.slice(0, 57)}-${createHash('md5').update(name).digest('hex').slice(0, 5)}`;
 }
 
-/** Reads the StatefulSet of a K0smotronControlPlane. k0smotron's own conditions turn True before the last pod has started. */
+/**
+ * Derives the node state of a K0smotronControlPlane from its StatefulSet. k0smotron's own conditions become True before the last pod
+ * starts.
+ * https://github.com/k0sproject/k0smotron/blob/3897bbe645698acbe9974449bb771e949dedb77e/internal/controller/controlplane/k0smotron_controlplane_controller.go#L646
+ */
 export function readStatefulSetNodes({ policyFile }: ControlPlane, raw: unknown): NodeReport {
   const observedGeneration = getNumber(raw, 'status', 'observedGeneration');
   if (observedGeneration === undefined) return 'silent';
@@ -200,13 +206,13 @@ export function readStatefulSetNodes({ policyFile }: ControlPlane, raw: unknown)
     isSteady: ready === desired && updated === desired,
     hasOutdated: !isCurrent || updated < desired,
     updated: isCurrent ? Math.max(0, updated - (desired - ready)) : 0,
-    // The counts do not say which pod is not ready, so it may be any updated one.
+    // The counts do not show which pod is unready, so it could be any of the updated pods.
     newNodes: !isCurrent || updated === 0 ? 'none' : ready < desired ? 'unready' : 'ready',
     waitsFor: ready < desired ? findPendingPod(raw, desired, isCurrent) : undefined,
   };
 }
 
-/** Whether a pod mounts this policy file or, without one, no ConfigMap of the operator. */
+/** Reports whether the pod spec mounts the policy file. If there is no policy, it must not mount any of the operator's ConfigMaps. */
 function mountsPolicy(pod: unknown, policyFile: string | undefined): boolean {
   const volumes = getList(pod, 'volumes');
   if (policyFile === undefined)
@@ -222,8 +228,9 @@ function mountsPolicy(pod: unknown, policyFile: string | undefined): boolean {
 }
 
 /**
- * Derives the pod that a StatefulSet waits for from its counts, so that the operator needs no permission to read pods. A StatefulSet
- * creates pods from the lowest ordinal, replaces them from the highest, and stops at one that is not ready.
+ * Infers which pod a StatefulSet is waiting for from its replica counts, so that the operator needs no permission to read pods. The
+ * controller creates pods from the lowest ordinal, replaces them from the highest, and stops at the first unready pod.
+ * https://github.com/kubernetes/kubernetes/blob/9891f82d816be0f7ee3ff1eb080089737ad596c9/pkg/controller/statefulset/stateful_set_control.go
  */
 function findPendingPod(raw: unknown, desired: number, isCurrent: boolean): PendingNode | undefined {
   const count = (name: string) => getNumber(raw, 'status', name) ?? 0;
@@ -234,7 +241,7 @@ function findPendingPod(raw: unknown, desired: number, isCurrent: boolean): Pend
     state: isCurrent ? state : 'old',
   });
   const isUpdating = at(raw, 'status', 'currentRevision') !== at(raw, 'status', 'updateRevision');
-  // Pods above the untouched ones that are not updated come from a revision that was superseded before it had finished.
+  // Pods that have neither the current nor the update revision are left over from a rollout that was superseded.
   const untouched = count('currentReplicas');
   const anyAbove = untouched < present - 1 && { lastName: pod(present - 1, 'new').name };
   if (isUpdating && updated > 0)

@@ -1,6 +1,6 @@
 import { at, getShortString, getNumber, getString } from '../../../api/json.ts';
 
-/** The metadata of every watched object. `key` is `namespace/name`. */
+/** The metadata that all watched objects share. `key` is `namespace/name`. */
 export interface ObjectMeta {
   key: string;
   namespace: string;
@@ -11,7 +11,7 @@ export interface ObjectMeta {
   deleting: boolean;
 }
 
-/** Reads the metadata of an object from the API server or a file (where uid and resourceVersion are ""). */
+/** Reads an object's metadata. For objects that come from a file, uid and resourceVersion are "". */
 export function readObjectMeta(raw: unknown): ObjectMeta {
   const name = getString(raw, 'metadata', 'name') ?? '';
   const namespace = getString(raw, 'metadata', 'namespace') ?? '';
@@ -32,4 +32,9 @@ export function getAnnotation(raw: unknown, name: string): string | undefined {
 
 export function getLabel(raw: unknown, name: string): string | undefined {
   return getShortString(raw, 'metadata', 'labels', name);
+}
+
+/** Drops undefined properties, so that optional fields are absent from the result. */
+export function omitUndefined<T extends object>(fields: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as object;
 }

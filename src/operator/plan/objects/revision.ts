@@ -3,45 +3,43 @@ import { ANNOTATION_BROKE, ANNOTATION_BROKE_AT, ANNOTATION_CANARY } from '../../
 import { cutString } from '../../../text/escape.ts';
 import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
-/** A ControllerRevision that keeps a rendered policy. Its content is read only to restore it. */
+/** A ControllerRevision that stores a rendered policy. Its content is read only when a ConfigMap has to be restored. */
 export interface StoredRevision extends ObjectMeta {
-  /** From the name. */
   sha256: string;
   createdMs: number;
-  /** The revision has broken a cluster, so no other one gets it. */
+  /** Set if the revision has broken a cluster, which stops it from being delivered to other clusters. */
   halt?: Halt;
-  /** When a halt ended, epoch milliseconds. Halts of other namespaces that began no later have ended with it. */
+  /** When the last halt was lifted, in epoch milliseconds. This also lifts halts in other namespaces that began no later. */
   haltEndedMs?: number;
   canary?: Canary;
 }
 
-/** The cluster that a revision has broken first. */
+/** Records the first cluster that a revision broke. */
 export interface Halt {
-  /** The namespace that has this record. */
   namespace: string;
-  /** The name of the ClusterDeployment, or `ELSEWHERE`. */
+  /** The name of the ClusterDeployment, or `OTHER_NAMESPACE`. */
   cluster: string;
   error: string;
-  /** Epoch milliseconds; absent in records of version 0.1.0. */
+  /** When the halt began, in epoch milliseconds. Version 0.1.0 did not record this. */
   sinceMs?: number;
 }
 
-/** Stands for the cluster in the copy of another namespace's halt. No object can have this name, and older operators print it. */
+/** Replaces the cluster name in a halt copied from another namespace. It is never a valid name, and older operators print it as is. */
 export const OTHER_NAMESPACE = 'in another namespace';
-/** Stands for that cluster in a message. */
+/** Describes a cluster from another namespace in messages, without revealing its name. */
 export const HIDDEN_CLUSTER = `a cluster ${OTHER_NAMESPACE}`;
 
-/** The cluster that gets a revision first. A cluster that is created again has the same key and another uid. */
+/** The first cluster to receive a revision. The uid distinguishes it from a recreated cluster with the same key. */
 export interface Canary {
-  /** `namespace/name` of the ClusterDeployment. */
+  /** The `namespace/name` of the ClusterDeployment. */
   key: string;
-  /** The uid of its HelmRelease. */
+  /** The uid of the cluster's HelmRelease. */
   uid: string;
-  /** The kind of its control plane; absent in records of version 0.3.0. */
+  /** The kind of the cluster's control plane. Version 0.3.0 did not record this. */
   kind?: string;
 }
 
-/** A new halt begins after the last end. Later ends are ignored, because the next halt would have no valid time. */
+/** A new halt must begin after the previous one ended. Later end times are ignored, because they would leave no valid start time. */
 const MAX_END_MS = Date.UTC(9000, 0);
 
 export function readStoredRevision(raw: unknown): StoredRevision {
@@ -59,12 +57,12 @@ export function readStoredRevision(raw: unknown): StoredRevision {
   };
 }
 
-/** Whether a revision has an annotation about its rollout. Most have none. */
+/** Reports whether a revision has a canary or halt annotation. Most revisions have neither. */
 export function isAnnotated({ canary, halt, haltEndedMs }: StoredRevision): boolean {
   return (canary ?? halt ?? haltEndedMs) !== undefined;
 }
 
-/** A revision can name only a cluster of its own namespace. */
+/** Parses the canary annotation, which may only reference a cluster in the revision's own namespace. */
 function readCanary(raw: unknown, namespace: string): Canary | undefined {
   const text = cutString(getString(raw, 'metadata', 'annotations', ANNOTATION_CANARY) ?? '', 512);
   const [found, name, uid, kind] = text.split('/');
@@ -74,8 +72,8 @@ function readCanary(raw: unknown, namespace: string): Canary | undefined {
 }
 
 /**
- * Reads the first cluster of a JSON object; version 0.1.0 has recorded several. Everybody who may write ControllerRevisions can set the
- * annotation: text that is no such object counts as none.
+ * Parses the halt annotation, a JSON object that maps clusters to errors. Version 0.1.0 recorded several clusters, but only the first is
+ * used. Anyone who can write ControllerRevisions can set the annotation, so malformed values are ignored.
  */
 function readHalt(raw: unknown, namespace: string, atMs: number): Halt | undefined {
   const text = getString(raw, 'metadata', 'annotations', ANNOTATION_BROKE);

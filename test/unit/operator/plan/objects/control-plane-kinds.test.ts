@@ -17,7 +17,7 @@ const withControlPlane = (kind: string) => ({
 });
 
 test.each(['AWSManagedControlPlane', 'AROControlPlane', 'ROSAControlPlane', 'OCIManagedControlPlane'])(
-  '%s: no policy is written, and no annotation is offered that would write one',
+  '%s: no policy is written, and no annotation is suggested to force one',
   (kind) => {
     const cluster = withControlPlane(kind);
     expect([isManaged(cluster), isHosted(cluster)]).toEqual([true, false]);
@@ -30,7 +30,7 @@ test.each(['AWSManagedControlPlane', 'AROControlPlane', 'ROSAControlPlane', 'OCI
   },
 );
 
-test('a managed control plane is not halted or queued: its reference can always be cleared', () => {
+test('clearing the reference on a managed control plane is never halted or queued', () => {
   const cluster = withControlPlane('AWSManagedControlPlane');
   const fleet = { clusters: 2, changing: 100, gate: 'wave' } as const;
   const deployment = f.deployment({});
@@ -41,7 +41,7 @@ test('a managed control plane is not halted or queued: its reference can always 
   );
 });
 
-test('a kind is asked for in the versions that the operator can read, and in no others', () => {
+test('requests a kind only in the API versions that the operator supports', () => {
   expect(getControlPlaneVersions('KamajiControlPlane').map(({ version }) => version)).toEqual([
     'v1alpha2',
     'v1alpha1',
@@ -58,7 +58,7 @@ test.each([
   ['/etc/audit/policy.yaml', '/srv/audit/policy.yaml', true],
   ['/etc/audit', '/srv/other', false],
   ['/etc/aud', '/srv/aud', false],
-])('kubeadm: a policy that is mounted at %s from %s is found: %s', (mountPath, hostPath, isFound) => {
+])('kubeadm: a volume mounted at %s from %s provides the policy: %s', (mountPath, hostPath, isFound) => {
   const apiServer = {
     extraArgs: [{ name: 'audit-policy-file', value: '/etc/audit/policy.yaml' }],
     extraVolumes: [{ name: 'audit', hostPath, mountPath }],

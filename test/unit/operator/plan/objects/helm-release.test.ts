@@ -1,7 +1,7 @@
 import { readHelmRelease } from '../../../../../src/operator/plan/objects/helm-release.ts';
 import { SETTLED, helmRelease } from '../fixtures.ts';
 
-describe('a HelmRelease is settled only when Flux has rolled out exactly this generation', () => {
+describe('a HelmRelease is settled only when Flux has rolled out the current generation', () => {
   test('a complete rollout is settled', () => expect(helmRelease().settled).toBe(true));
 
   test.each([
@@ -14,13 +14,13 @@ describe('a HelmRelease is settled only when Flux has rolled out exactly this ge
       'the newest release failed',
       { status: { ...SETTLED, history: [{ status: 'failed', configDigest: 'sha256:a' }] } },
     ],
-    ['another config is deployed', { status: { ...SETTLED, lastAttemptedConfigDigest: 'sha256:b' } }],
+    ['different values are deployed', { status: { ...SETTLED, lastAttemptedConfigDigest: 'sha256:b' } }],
     ['nothing is deployed', { status: { ...SETTLED, history: [] } }],
     ['no status', { status: {} }],
   ])('%s', (_case, parts) => expect(helmRelease(parts).settled).toBe(false));
 });
 
-describe('a failure counts only for this generation', () => {
+describe('only failures of the current generation count', () => {
   const failedRelease = (reason: string, generation = 1, type = 'Ready', status = 'False') =>
     helmRelease({ status: { lastAttemptedGeneration: generation, conditions: [{ type, status, reason }] } })
       .failure;
@@ -28,14 +28,15 @@ describe('a failure counts only for this generation', () => {
   test.each(['UpgradeFailed', 'InstallFailed', 'RollbackFailed', 'TestFailed'])('%s', (reason) =>
     expect(failedRelease(reason)).toBe(reason),
   );
-  test('Released=False is a failure, too', () =>
+  test('Released=False is also a failure', () =>
     expect(failedRelease('UpgradeFailed', 1, 'Released')).toBe('UpgradeFailed'));
-  test('Stalled', () =>
+  test('Stalled=True is a failure', () =>
     expect(failedRelease('RetriesExceeded', 1, 'Stalled', 'True')).toBe('Stalled (RetriesExceeded)'));
-  test('Stalled=False is no failure', () =>
+  test('Stalled=False is not a failure', () =>
     expect(failedRelease('RetriesExceeded', 1, 'Stalled', 'False')).toBeUndefined());
-  test('an older attempt does not count', () => expect(failedRelease('UpgradeFailed', 0)).toBeUndefined());
-  test('the previous attempt does not count while the next attempt runs', () => {
+  test('ignores a failed attempt at an older generation', () =>
+    expect(failedRelease('UpgradeFailed', 0)).toBeUndefined());
+  test('ignores the previous failure while the next attempt is running', () => {
     const upgradingRelease = (observedGeneration: number) =>
       helmRelease({
         metadata: { generation: 4 },
@@ -48,41 +49,43 @@ describe('a failure counts only for this generation', () => {
         },
       });
     expect(upgradingRelease(3).failure).toBeUndefined();
-    // Flux tries the same generation again, after it has failed once.
+    // Flux is retrying the same generation after one failure.
     expect(upgradingRelease(4).failure).toBe('UpgradeFailed');
   });
-  test('a temporary reason such as DependencyNotReady is no failure', () =>
+  test('a transient reason such as DependencyNotReady is not a failure', () =>
     expect(failedRelease('DependencyNotReady')).toBeUndefined());
-  test('Ready=True is no failure', () =>
+  test('Ready=True is not a failure', () =>
     expect(failedRelease('UpgradeFailed', 1, 'Ready', 'True')).toBeUndefined());
 });
 
 describe('fields read from spec', () => {
   test.each([
-    ['own namespace', { targetNamespace: 'ns' }, undefined],
+    ['the same namespace', { targetNamespace: 'ns' }, undefined],
     ['no target', {}, undefined],
     ['another namespace', { targetNamespace: 'x' }, 'namespace "x" (spec.targetNamespace)'],
     ['another cluster', { kubeConfig: {} }, 'another cluster (spec.kubeConfig)'],
-  ])('target: %s', (_case, spec, expected) => expect(helmRelease({ spec }).remoteTarget).toBe(expected));
+  ])('detects a remote target: %s', (_case, spec, expected) =>
+    expect(helmRelease({ spec }).remoteTarget).toBe(expected),
+  );
 
   test.each([
     ['nothing', undefined, ['.spec.values', '.spec.values.audit']],
     ['null', null, ['.spec.values', '.spec.values.audit']],
     ['an empty map', {}, ['.spec.values', '.spec.values.audit']],
     ['other values', { a: 1 }, ['.spec.values.audit']],
-    ['audit null', { audit: null }, ['.spec.values.audit']],
+    ['audit is null', { audit: null }, ['.spec.values.audit']],
     ['audit is a string', { audit: 'x' }, []],
     ['audit with content', { audit: { a: 1 } }, []],
-  ])('empty containers: %s', (_case, values, expected) =>
+  ])('detects empty containers in the values: %s', (_case, values, expected) =>
     expect(readHelmRelease({ spec: { values } }).emptyContainers).toEqual(expected),
   );
 
-  test('a policyRef of a wrong shape is no reference', () => {
+  test('ignores a malformed policyRef', () => {
     expect(helmRelease({ values: { audit: { policyRef: 'x' } } })).not.toHaveProperty('policyRef');
     expect(helmRelease({ values: { audit: 'x' } })).not.toHaveProperty('policyRef');
   });
 
-  test('reads the owners of the reference with their keys, without owners of the status', () => {
+  test('reads the field managers of the reference and their keys, ignoring the status subresource', () => {
     const policyRefFields = (keys: object) => ({
       'f:spec': { 'f:values': { 'f:audit': { 'f:policyRef': keys } } },
     });
@@ -115,7 +118,7 @@ test('a release without version and digest does not count as the last attempt', 
     isAttempt: false,
   }));
 
-test("a deadline that Helm's rate limiter notices first is a timeout", () => {
+test("a deadline error from Helm's rate limiter counts as a timeout", () => {
   const message = 'client rate limiter Wait returned an error: rate: Wait(n=1) would exceed context deadline';
   const conditions = [{ type: 'Ready', status: 'False', reason: 'UpgradeFailed', message }];
   expect(helmRelease({ status: { lastAttemptedGeneration: 1, conditions } }).isTimeout).toBe(true);

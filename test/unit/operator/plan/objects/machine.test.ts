@@ -76,7 +76,7 @@ test.each<[string, object, string | undefined]>([
   ],
 ])('the error of a Machine quotes %s', (_, raw, expected) => expect(readMachine(raw).error).toBe(expected));
 
-test('only the path of the policy is kept of the RKE2 annotation, which can hold passwords', () => {
+test('extracts only the policy path from the RKE2 annotation, which can contain passwords', () => {
   const extraArgs = ['audit-policy-file=/etc/policy.yaml', 'etcd-servers=https://root:hunter2@etcd'];
   const config = JSON.stringify({ kubeAPIServer: { extraArgs, extraEnv: { TOKEN: 'hunter2' } } });
   const annotations = { 'controlplane.cluster.x-k8s.io/rke2-server-configuration': config };

@@ -9,10 +9,7 @@ import { readControlPlane } from '../../../../../src/operator/plan/objects/contr
 import { readHelmRelease } from '../../../../../src/operator/plan/objects/helm-release.ts';
 import { readStoredRevision } from '../../../../../src/operator/plan/objects/revision.ts';
 
-/**
- * A text that another writer may put into every field that the operator reads. Only names stay short, because the API server
- * limits them.
- */
+/** Another client could put this string into any field that the operator reads, except for names, which the API server limits. */
 const LONG_STRING = 'x'.repeat(300_000);
 const generateMany = <T>(make: (index: number) => T): T[] => Array.from({ length: 5_000 }, (_, i) => make(i));
 const map = (value: string) => Object.fromEntries(generateMany((i) => [`key-${i}`, value]));
@@ -83,7 +80,7 @@ test.each<[string, (raw: unknown) => unknown]>([
   ['ConfigMap', readPolicyConfigMap],
   ['HelmRelease', readHelmRelease],
   ['ControllerRevision', readStoredRevision],
-])('a %s full of foreign data is kept in less than 12 kB', (_, read) => {
+])('a %s stuffed with oversized fields takes less than 12 kB in the cache', (_, read) => {
   expect(JSON.stringify(read(OVERSIZED_OBJECT)).length).toBeLessThan(12_000);
 });
 
@@ -116,7 +113,7 @@ test.each<[string, (raw: unknown) => unknown, object]>([
       status: { version: LONG_STRING },
     },
   ],
-])('the beginning of a text in a %s does not keep the rest of it in memory', (_, read, raw) => {
+])('a truncated string from a %s does not retain the original in memory', (_, read, raw) => {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
   const text = JSON.stringify(raw);

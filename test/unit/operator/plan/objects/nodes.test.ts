@@ -31,7 +31,7 @@ import {
   updated,
 } from '../rollout/fixtures.ts';
 
-/** Reduces a report to what it says of the spec. */
+/** Summarizes how the reported nodes compare with the spec. */
 function summarizeReport(report: NodeReport | undefined): string | undefined {
   if (typeof report !== 'object') return report;
   return report.hasOutdated ? 'outdated' : report.isSteady ? 'updated' : 'unready';
@@ -115,27 +115,27 @@ describe('KubeadmControlPlane and RKE2ControlPlane', () => {
   const time = '2026-11-01T11:00:00Z';
   test.each([
     [
-      'a new one, with its age',
+      'a new Machine, with its age',
       [serving, machine('m', 'False', 'True', {}, { creationTimestamp: time })],
       { state: 'new', createdMs: Date.parse(time) },
     ],
     [
-      'one that is being deleted',
+      'a Machine that is being deleted',
       [serving, machine('m', 'True', 'False', withNode, { deletionTimestamp: time })],
       { state: 'old' },
     ],
     [
-      'an outdated one without a node, as a leftover',
+      'an outdated Machine without a Node is a leftover',
       [serving, machine('n', 'False', 'True'), machine('m', 'False', 'False')],
       { state: 'leftover' },
     ],
     [
-      'one with a node, never as a leftover',
+      'a Machine with a Node is never a leftover',
       [serving, machine('m', 'False', 'False', withNode)],
       { state: 'old' },
     ],
-    ['the last one, never as a leftover', [machine('m', 'False', 'False')], { state: 'old' }],
-  ])('the Machine that is named: %s', (_, machines, expected) => {
+    ['the last Machine is never a leftover', [machine('m', 'False', 'False')], { state: 'old' }],
+  ])('identifies the pending Machine: %s', (_, machines, expected) => {
     const raw = { metadata: { generation: 2 }, status: { ...current, conditions: conditions() } };
     expect(readNodeConditions(raw, machines)).toHaveProperty('waitsFor', {
       kind: 'Machine',
@@ -145,7 +145,7 @@ describe('KubeadmControlPlane and RKE2ControlPlane', () => {
   });
 });
 
-describe('RKE2ControlPlane, whose conditions report success', () => {
+describe('an RKE2ControlPlane whose conditions report success', () => {
   const ANNOTATION = 'controlplane.cluster.x-k8s.io/rke2-server-configuration';
   const plane = updated(RKE2);
   const raw = buildControlPlane(plane);
@@ -216,7 +216,7 @@ describe.each([KUBEADM, RKE2, K0S] as const)('the new nodes of a %s', (kind) => 
   const withFailingOld = (plane: Plane) => withState(plane, plane.nodes.slice(0, 1), 'failing');
   const quota = 'InstanceProvisionFailed: VcpuLimitExceeded';
   test.each<[string, Plane, string, object | undefined]>([
-    ['the provider has not begun', stepUntilStable(edited)[0] ?? edited, 'none', undefined],
+    ['the provider has not started yet', stepUntilStable(edited)[0] ?? edited, 'none', undefined],
     ['the rollout has finished', updated(kind), 'ready', undefined],
     ['a new node does not start', dead, 'unready', { name: 'c-m3', state: 'new' }],
     ['an old node fails as well', withFailingOld(dead), 'unready', { name: 'c-m3', state: 'new' }],
@@ -238,7 +238,7 @@ describe.each([KUBEADM, RKE2, K0S] as const)('the new nodes of a %s', (kind) => 
       'none',
       { name: 'c-m0', state: 'old', error: 'NotReady: * NodeHealthy: Kubelet stopped posting node status' },
     ],
-    ['the policy is corrected', fixed(kind), 'none', { name: 'c-m3', state: 'leftover' }],
+    ['the policy is fixed', fixed(kind), 'none', { name: 'c-m3', state: 'leftover' }],
   ])('%s', (_, plane, newNodes, waitsFor) => {
     expect(buildControlPlaneStatus(plane).nodes).toHaveProperty('newNodes', newNodes);
     expect(buildControlPlaneStatus(plane).nodes).toHaveProperty(
@@ -251,7 +251,7 @@ describe.each([KUBEADM, RKE2, K0S] as const)('the new nodes of a %s', (kind) => 
 test.each([
   ['unready', 'before', false],
   ['ready', 'after', true],
-])('new nodes are %s if one is deleted %s it got a Node', (newNodes, _, hasNode) => {
+])('new nodes are %s if a Machine is deleted %s it got a Node', (newNodes, _, hasNode) => {
   const plane = broken();
   const machines = listMachines(plane)
     .map(readMachine)
@@ -295,7 +295,7 @@ describe('K0sControlPlane', () => {
     expect(summarizeReport(readK0sNodes(controlPlane, machines.map(readMachine)))).toBe(expected),
   );
 
-  test('only the path of the policy is kept of the annotation, which can hold passwords', () =>
+  test('extracts only the policy path from the k0s annotation, which can contain passwords', () =>
     expect(readMachine(first).k0s).toEqual({ policyFile: controlPlane.policyFile }));
 
   test.each([
@@ -303,7 +303,7 @@ describe('K0sControlPlane', () => {
     [['--enable-worker=true'], undefined],
     [['--enable-worker=false'], true],
     [undefined, true],
-  ])('with the arguments %j, it is without a kubelet: %s', (args, expected) =>
+  ])('with arguments %j, isWithoutKubelet is %s', (args, expected) =>
     expect(readControlPlane({ kind: K0S, spec: { k0sConfigSpec: { args } } }).isWithoutKubelet).toBe(
       expected,
     ),
@@ -330,10 +330,10 @@ describe('K0smotronControlPlane', () => {
   test.each<[string, Plane, string, string]>([
     ['a bad edit', broken(HOSTED), 'kmc-c-2', 'new'],
     ['a bad edit of one pod', broken(HOSTED, 1), 'kmc-c-0', 'new'],
-    ['a correction', fixed(HOSTED), 'kmc-c-2', 'leftover'],
+    ['a fix', fixed(HOSTED), 'kmc-c-2', 'leftover'],
     ['an exact undo', atRest(withPolicy(broken(HOSTED), OLD)), 'kmc-c-2', 'leftover'],
     ['an exact undo of one pod', atRest(withPolicy(broken(HOSTED, 1), OLD)), 'kmc-c-0', 'leftover'],
-  ])('the pod that is named after %s', (_, plane, name, state) =>
+  ])('identifies the pending pod after %s', (_, plane, name, state) =>
     expect(buildControlPlaneStatus(plane).nodes).toHaveProperty('waitsFor', { kind: 'Pod', name, state }),
   );
 
@@ -349,7 +349,7 @@ describe('K0smotronControlPlane', () => {
   test.each([
     ['c'.repeat(59), `kmc-${'c'.repeat(59)}`],
     ['c'.repeat(60), `kmc-${'c'.repeat(53)}-e1aac`],
-  ])('the StatefulSet of a Cluster with a long name: %#', (cluster, name) =>
+  ])('shortens the StatefulSet name for a Cluster with a long name: %#', (cluster, name) =>
     expect(statefulSetName(cluster)).toBe(name),
   );
 });

@@ -64,7 +64,7 @@ describe('a ClusterDeployment', () => {
   test.each(EMPTY_INPUTS)('%s', (_case, raw) =>
     expect(readClusterDeployment(raw)).toStrictEqual({ ...EMPTY_META, ...NONE }),
   );
-  test('empty texts are ignored, and paused and dryRun must be exactly true', () => {
+  test('ignores empty strings, and requires paused and dryRun to be exactly true', () => {
     const raw = {
       metadata: {
         annotations: { 'auditpolicy.dev/paused': 'yes', 'auditpolicy.dev/kubernetes-version': '' },
@@ -82,13 +82,13 @@ test.each([
   ['1.5', LAST_WAVE],
   ['canary', LAST_WAVE],
   ['10000000', LAST_WAVE],
-])('wave "%s" counts as %d', (wave, expected) =>
+])('wave "%s" is parsed as %d', (wave, expected) =>
   expect(readClusterDeployment({ metadata: { annotations: { 'auditpolicy.dev/wave': wave } } }).wave).toBe(
     expected,
   ),
 );
 
-describe('a ConfigMap of a policy', () => {
+describe('a policy ConfigMap', () => {
   const SHA256_OF_X = '2d711642b726b04401627ca9fbac32f5c8530fb1903cc4db02258717921a4881';
 
   test('reads all known fields', () => {
@@ -153,7 +153,7 @@ describe('a ConfigMap of a policy', () => {
   test.each(EMPTY_INPUTS)('%s', (_case, raw) =>
     expect(readPolicyConfigMap(raw)).toStrictEqual({ ...EMPTY_META, ...NONE }),
   );
-  test('ignores foreign labels and empty annotations, and reads an empty policy as content', () => {
+  test('ignores unrelated labels and empty annotations, and treats an empty policy as content', () => {
     const raw = {
       metadata: {
         labels: { 'app.kubernetes.io/managed-by': 'Helm', 'k0rdent.mirantis.com/managed': 'false' },
@@ -174,13 +174,10 @@ describe('a ConfigMap of a policy', () => {
   });
 });
 
-test.each(['', 'a', 'a/', '/1', 'a/x', 'a/12345', 'a/1 '])(
-  'an invalid count of reverts is ignored: %j',
-  (text) => {
-    const read = readPolicyConfigMap({ metadata: { annotations: { 'auditpolicy.dev/reverted': text } } });
-    expect(read).not.toHaveProperty('reverts');
-  },
-);
+test.each(['', 'a', 'a/', '/1', 'a/x', 'a/12345', 'a/1 '])('ignores an invalid revert count: %j', (text) => {
+  const read = readPolicyConfigMap({ metadata: { annotations: { 'auditpolicy.dev/reverted': text } } });
+  expect(read).not.toHaveProperty('reverts');
+});
 
 test.each(['', 'a', 'a/', '/1', 'a/x', 'a/1 '])(
   'an invalid helmrelease-before annotation is ignored: %j',
@@ -237,12 +234,12 @@ describe('a HelmRelease', () => {
     }),
   );
 
-  test('a stall without a reason is a failure, too', () => {
+  test('Stalled without a reason is also a failure', () => {
     const status = { lastAttemptedGeneration: 0, conditions: [{ type: 'Stalled', status: 'True' }] };
     expect(readHelmRelease({ status }).failure).toBe('Stalled (no reason given)');
   });
 
-  test('a failure has the message of Flux, also while Flux retries', () => {
+  test("a failure includes Flux's message, even while Flux is retrying", () => {
     const failed = {
       type: 'Ready',
       status: 'False',
@@ -258,7 +255,7 @@ describe('a HelmRelease', () => {
   });
 });
 
-describe('the owners of the reference, from managedFields', () => {
+describe('the field managers of the policy reference', () => {
   const ownedFields = (policyRef: unknown) => ({
     'f:spec': { 'f:values': { 'f:audit': { 'f:policyRef': policyRef } } },
   });
@@ -282,14 +279,14 @@ describe('the owners of the reference, from managedFields', () => {
     ]);
   });
 
-  test('an owner of the whole map owns each key', () =>
+  test('a manager that owns the whole map owns every key', () =>
     expect(read({ manager: 'a', time: TIME, fieldsV1: ownedFields({}) })[0]?.keys).toStrictEqual([
       'name',
       'key',
       'hash',
     ]));
 
-  test('other fields, the status and malformed entries do not count', () =>
+  test('ignores other fields, the status subresource and malformed entries', () =>
     expect(
       read(
         { manager: 'a', fieldsV1: { 'f:spec': { 'f:values': { 'f:audit': { 'f:logPath': {} } } } } },
@@ -299,7 +296,7 @@ describe('the owners of the reference, from managedFields', () => {
       ),
     ).toStrictEqual([]));
 
-  test('an entry without name and time gets an empty name and time 0', () =>
+  test('a missing manager name and time default to "" and 0', () =>
     expect(
       read(
         { fieldsV1: ownedFields({ 'f:hash': {} }) },
@@ -311,7 +308,7 @@ describe('the owners of the reference, from managedFields', () => {
     ]));
 });
 
-describe('the last other writer of the values', () => {
+describe('the last other field manager to write the values', () => {
   const values = { 'f:spec': { 'f:values': { 'f:a': {} } } };
   const entry = (manager: string | undefined, day: number, more: object = {}) => ({
     manager,
@@ -322,17 +319,17 @@ describe('the last other writer of the values', () => {
   test.each<[string, unknown[], string | undefined]>([
     ['nobody', [], undefined],
     ['the newest writer, in any position', [entry('a', 1), entry('b', 3), entry('c', 2)], 'b'],
-    ['not ourselves', [entry('a', 1), entry('audit-policy-operator', 2)], 'a'],
-    ['not a writer of the status', [entry('a', 1), entry('b', 2, { subresource: 'status' })], 'a'],
-    ['not a writer of other fields', [entry('a', 1), entry('b', 2, { fieldsV1: { 'f:spec': {} } })], 'a'],
-    ['one without a name', [entry(undefined, 1)], ''],
+    ['ignores the operator itself', [entry('a', 1), entry('audit-policy-operator', 2)], 'a'],
+    ['ignores writers of the status', [entry('a', 1), entry('b', 2, { subresource: 'status' })], 'a'],
+    ['ignores writers of other fields', [entry('a', 1), entry('b', 2, { fieldsV1: { 'f:spec': {} } })], 'a'],
+    ['a manager without a name', [entry(undefined, 1)], ''],
   ])('%s', (_case, managedFields, expected) =>
     expect(readValuesWriter({ metadata: { managedFields } })).toBe(expected),
   );
 });
 
 describe('other objects', () => {
-  test('a CAPI Cluster finds its ClusterDeployment by the label of Flux, in the same namespace', () => {
+  test('links a Cluster to its ClusterDeployment through the Flux label, within the same namespace', () => {
     const labels = { 'helm.toolkit.fluxcd.io/name': 'c' };
     expect(readCapiCluster({ apiVersion: 'v9', metadata: { ...META, labels } })).toStrictEqual({
       ...PARSED_META,
@@ -356,7 +353,7 @@ describe('other objects', () => {
     });
   });
 
-  test('a kept revision gets its digest from its name', () => {
+  test("parses a stored revision's digest from its name", () => {
     const sha256 = '0123456789abcdef'.repeat(4);
     const read = (name: string, creationTimestamp?: string) =>
       readStoredRevision({ metadata: { ...META, name, creationTimestamp } });
@@ -372,7 +369,7 @@ describe('other objects', () => {
     expect(readStoredRevision({}).createdMs).toBe(0);
   });
 
-  test('a ClusterAuditPolicy: reads the status, with only the parts that exist', () => {
+  test('reads only the ClusterAuditPolicy status fields that are set', () => {
     const conditions = [
       {
         type: 'Ready',
@@ -393,7 +390,7 @@ describe('other objects', () => {
     expect(bare.status).toStrictEqual({ conditions: [] });
   });
 
-  test('a ClusterAuditPolicy is decoded again only for a new spec, whatever its generation', () => {
+  test('decodes a ClusterAuditPolicy again only if its spec changes, regardless of generation', () => {
     const read = (meta: object, level: string, before?: ReturnType<typeof readClusterAuditPolicy>) =>
       readClusterAuditPolicy(
         { metadata: { ...META, ...meta }, spec: { policy: { rules: [{ level }] } } },
