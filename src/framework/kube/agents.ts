@@ -6,26 +6,25 @@ import { type Connection, type Credentials, isSameTls } from './connection.ts';
 import { KubeError } from './errors.ts';
 import type { Clock } from '../runtime/clock.ts';
 
-/** Holds the connections and the headers that authenticate the caller. */
+/** The HTTP agents and authentication headers for one API server. */
 export interface Agents {
   readonly headers: Credentials['headers'];
-  /** Keeps connections alive between requests. */
+  /** Pools keep-alive connections for ordinary requests. */
   readonly requests: HttpAgent;
   /** Opens a separate connection for each stream. */
   readonly streams: HttpAgent;
 }
 
-// The kube-apiserver closes idle connections after 90 s. Closing them earlier avoids a race with the next
-// request.
+// kube-apiserver closes idle connections after 90 s. Closing them earlier avoids racing with the next request.
+// https://github.com/kubernetes/apiserver/blob/24a394e516bfda066d7e2221d7d92c052de27c54/pkg/server/secure_serving.go#L174
 const IDLE_SOCKET_MS = 60_000;
 const CREDENTIALS_TTL_MS = 10_000;
-// An exec plugin may hang.
+// Bounds the wait for an exec credential plugin, which can hang.
 const CREDENTIALS_TIMEOUT_MS = 30_000;
 
 /**
- * Caches the access to one server.
- * Credentials are read again after ten seconds. New connections are opened when their TLS settings have
- * changed. Running requests finish on their old connection.
+ * Caches the HTTP agents and credentials for one API server. Credentials are reloaded after ten seconds. If their TLS settings have
+ * changed, the agents are replaced, and in-flight requests finish on their old connections.
  */
 export class AgentCache {
   readonly #connection: Connection;
@@ -43,13 +42,12 @@ export class AgentCache {
   }
 
   /**
-   * Returns the current access.
-   * @param rejected access that the server rejected: cached credentials are not used again
+   * @param rejected the agents whose credentials the server rejected; forces a reload
    * @throws KubeError Network if no credentials are available
    */
   get(rejected?: Agents): Agents | Promise<Agents> {
     const current = this.#access;
-    // If several requests are refused together, one of them refreshes for all.
+    // When several requests are rejected together, only one of them reloads the credentials.
     const isRejected = rejected !== undefined && rejected === current;
     if (current !== undefined && !isRejected && this.#clock.monotonic() < this.#freshUntil) return current;
     this.#refreshing ??= this.#refresh(isRejected).finally(() => {
@@ -69,7 +67,7 @@ export class AgentCache {
     try {
       this.#useCredentials(await this.#credentialsWithTimeout(isRejected));
     } catch (error) {
-      // A file may be unreadable while it is replaced. Until then the old credentials still work.
+      // A credential file can be unreadable while it is being rotated, so keep using the old credentials.
       if (before === undefined || isRejected) throw noCredentialsError(error);
     }
     this.#freshUntil = this.#clock.monotonic() + CREDENTIALS_TTL_MS;
@@ -112,8 +110,7 @@ export class AgentCache {
       return { headers, requests: new HttpAgent(poolOptions), streams: new HttpAgent() };
     }
     const { ca, cert, key, ...checks } = tls;
-    // Shared by all connections: the agent would otherwise build a context for each, and compare the PEM
-    // texts at each request.
+    // Share one TLS context. Otherwise the agent would build a context per connection, and compare the PEM data on every request.
     const secure = { ...checks, secureContext: createSecureContext({ ca, cert, key }) };
     return {
       headers,
@@ -123,7 +120,7 @@ export class AgentCache {
   }
 }
 
-/** Closes idle connections now, and the others when they become idle. */
+/** Closes idle connections immediately, and busy connections once they become idle. */
 function drain(agent: HttpAgent): void {
   agent.maxFreeSockets = 0;
   for (const sockets of Object.values(agent.freeSockets))

@@ -6,42 +6,40 @@ import type { Resource } from '../../api/kinds.ts';
 import type { KubeRequest, Query, Transport } from './transport.ts';
 import type { ListWatcher } from '../runtime/list-watcher.ts';
 
-/** Describes a write for `onWrite`. A dry run sends it nowhere else. */
+/** A write request as it is passed to `onWrite`. */
 export interface WriteRequest {
   readonly verb: 'create' | 'mergePatch' | 'jsonPatch' | 'apply' | 'delete';
   readonly resource: Resource;
-  /** For a created object, the name in its metadata. */
+  /** For a create request, this is the name in the object's metadata. */
   readonly name: ObjectName;
   readonly subresource: string | undefined;
-  /** Undefined for a delete without preconditions. */
   readonly body: unknown;
 }
 
 export interface WriteResult {
-  /** False in a dry run. */
+  /** False if the request was skipped because of a client-side dry run. */
   readonly sent: boolean;
-  /** Parsed JSON of the response, usually the current object; undefined if nothing was sent. */
+  /** The parsed response body, usually the updated object. Undefined if nothing was sent. */
   readonly object: unknown;
 }
 
-/** Options of all verbs. */
 export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Sends the request after all others. */
+  /** Sends the request only when no other requests are waiting. */
   readonly lowPriority?: boolean | undefined;
   readonly timeoutMs?: number | undefined;
 }
 
 export interface CreateOptions extends CallOptions {
-  /** Runs the whole request on the server, including admission, but stores nothing. */
+  /** Runs the request through validation and admission without persisting the object. */
   readonly serverDryRun?: boolean | undefined;
 }
 
 export interface ApplyOptions extends CallOptions {
-  /** Takes fields over from other managers. By default their fields cause a Conflict with `conflicts`. */
+  /** Takes ownership of fields from other field managers instead of failing with a Conflict. */
   readonly force?: boolean | undefined;
   readonly subresource?: string | undefined;
-  /** Runs the whole request on the server, including admission, but stores nothing. */
+  /** Runs the request through validation and admission without persisting the object. */
   readonly serverDryRun?: boolean | undefined;
 }
 
@@ -50,28 +48,24 @@ export interface PatchOptions extends CallOptions {
 }
 
 export interface DeleteOptions extends CallOptions {
-  /** Deletes only the object with this uid. Another object of the same name causes a Conflict. */
+  /** Precondition: the delete fails with a Conflict if the object has a different uid. */
   readonly uid?: string | undefined;
-  /** Deletes only this version. */
+  /** Precondition: the delete fails with a Conflict if the object has a different resourceVersion. */
   readonly resourceVersion?: string | undefined;
 }
 
 export interface KubeClientOptions {
   readonly transport: Transport;
-  /** Field manager of all writes. */
   readonly fieldManager: string;
-  /** With `client`, writes are only reported to `onWrite`. Default `none`. */
+  /** With `client`, writes are passed to `onWrite` but never sent. Defaults to `none`. */
   readonly dryRun?: 'none' | 'client' | undefined;
   /** Called before each write is sent. */
   readonly onWrite?: ((write: WriteRequest) => void) | undefined;
-  /** Called right before each write is sent; see `KubeRequest.guard`. Its error rejects the write. */
+  /** Called immediately before each write is sent. If the guard throws, the write fails with that error (see `KubeRequest.guard`). */
   readonly writeGuard?: (() => void) | undefined;
 }
 
-/**
- * Offers one method for each verb of the API.
- * Results are `unknown`, and the caller projects them. Every method throws `KubeError`.
- */
+/** A Kubernetes API client with one method per verb. Results are untyped JSON, and all methods throw `KubeError`. */
 export class KubeClient {
   readonly transport: Transport;
   readonly fieldManager: string;
@@ -83,15 +77,12 @@ export class KubeClient {
     this.fieldManager = options.fieldManager;
   }
 
-  /** Returns the same client with a guard on its writes. */
+  /** Returns a copy of this client that calls `writeGuard` before every write. */
   guarded(writeGuard: () => void): KubeClient {
     return new KubeClient({ ...this.#options, writeGuard });
   }
 
-  /**
-   * Reads one object.
-   * @throws KubeError NotFound if the object or its kind does not exist
-   */
+  /** @throws KubeError NotFound if the object or its kind does not exist */
   async get(resource: Resource, name: ObjectName, options: CallOptions = {}): Promise<unknown> {
     const response = await this.transport.request({
       method: 'GET',
@@ -101,7 +92,7 @@ export class KubeClient {
     return response.body;
   }
 
-  /** Reads one object; undefined if the object or its kind does not exist. */
+  /** Like `get`, but returns undefined if the object or its kind does not exist. */
   async find(resource: Resource, name: ObjectName, options: CallOptions = {}): Promise<unknown> {
     try {
       return await this.get(resource, name, options);
@@ -112,8 +103,8 @@ export class KubeClient {
   }
 
   /**
-   * Creates an object. `name` must match the name (or generateName) and namespace of its metadata.
-   * @throws KubeError for instance AlreadyExists, Invalid or Forbidden (quota, a terminating namespace)
+   * Creates an object. `name` must match the name (or generateName) and namespace in the object's metadata.
+   * @throws KubeError such as AlreadyExists, Invalid or Forbidden (exceeded quota, terminating namespace)
    */
   create(
     resource: Resource,
@@ -128,7 +119,7 @@ export class KubeClient {
     );
   }
 
-  /** Sends an RFC 7386 patch: given fields replace, nulls remove, and lists are replaced whole. */
+  /** Sends a JSON merge patch (RFC 7386), in which null removes a field and lists are replaced as a whole. */
   mergePatch(
     resource: Resource,
     name: ObjectName,
@@ -138,10 +129,7 @@ export class KubeClient {
     return this.#patch('mergePatch', 'application/merge-patch+json', resource, name, patch, options);
   }
 
-  /**
-   * Sends an RFC 6902 patch.
-   * @throws KubeError Invalid if a `test` fails
-   */
+  /** Sends a JSON patch (RFC 6902). A failed `test` operation results in an Invalid error. */
   jsonPatch(
     resource: Resource,
     name: ObjectName,
@@ -152,10 +140,9 @@ export class KubeClient {
   }
 
   /**
-   * Applies an object server-side, under the client's field manager.
-   * A missing object is created. With `body.metadata.uid`, a missing or different object causes a Conflict
-   * instead.
-   * @param body complete apply configuration with apiVersion, kind and metadata.name
+   * Sends a server-side apply patch, which creates the object if it is missing. If `body.metadata.uid` is set, a missing or recreated
+   * object causes a Conflict instead.
+   * @param body the complete apply configuration, including apiVersion, kind and metadata.name
    */
   apply(
     resource: Resource,
@@ -169,7 +156,6 @@ export class KubeClient {
     });
   }
 
-  /** Applies the status subresource server-side. */
   applyStatus(
     resource: Resource,
     name: ObjectName,
@@ -179,7 +165,7 @@ export class KubeClient {
     return this.apply(resource, name, body, { ...options, subresource: 'status' });
   }
 
-  /** Patches the status subresource; `patch` has the shape `{status: ...}`. */
+  /** Sends a merge patch of the form `{status: ...}` to the status subresource. */
   patchStatus(
     resource: Resource,
     name: ObjectName,
@@ -189,10 +175,7 @@ export class KubeClient {
     return this.mergePatch(resource, name, patch, { ...options, subresource: 'status' });
   }
 
-  /**
-   * Deletes one object.
-   * @throws KubeError NotFound, or Conflict if a precondition fails
-   */
+  /** @throws KubeError NotFound, or Conflict if a precondition fails */
   delete(resource: Resource, name: ObjectName, options: DeleteOptions = {}): Promise<WriteResult> {
     const { uid, resourceVersion } = options;
     const hasPreconditions = uid !== undefined || resourceVersion !== undefined;
@@ -208,7 +191,6 @@ export class KubeClient {
     );
   }
 
-  /** Returns the list and watch of a collection, for a reflector. */
   listWatcher(resource: Resource, scope: ListScope = {}): ListWatcher {
     return createListWatcher(this.transport, resource, scope);
   }

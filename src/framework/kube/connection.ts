@@ -1,42 +1,39 @@
 import type { Agent } from 'node:https';
 
-/** Describes how to reach one API server. */
+/** The address of an API server, and a source of credentials for it. */
 export interface Connection {
-  /** May have a path, which prefixes the path of every request. */
+  /** If the URL has a path, that path is prepended to every request. */
   readonly server: URL;
-  /** Namespace of the context or of the ServiceAccount; undefined if there is none. */
+  /** The default namespace from the kubeconfig context or the ServiceAccount, if any. */
   readonly namespace: string | undefined;
   /**
-   * Reads the current credentials. This is cheap enough for every few seconds, but not for every request.
-   * @param isRejected the server rejected the last credentials: ignore all caches
-   * @throws Error if a file or an exec plugin fails
+   * Loads the current credentials. This is cheap enough to call every few seconds, but not on every request.
+   * @param isRejected true if the server rejected the previous credentials, in which case all caches are bypassed
+   * @throws Error if a file cannot be read or an exec plugin fails
    */
   credentials(isRejected: boolean): Promise<Credentials>;
 }
 
-/** Authenticates the caller to the server, and the server to the caller. */
 export interface Credentials {
   /** A header with several values is sent once for each value. */
   readonly headers: Readonly<Record<string, string | string[]>>;
   readonly tls: TlsSettings;
-  /** Tunnels to the server if the kubeconfig has a proxy-url; otherwise undefined. */
+  /** Set only if the kubeconfig has a `proxy-url`. */
   readonly proxyAgent: Agent | undefined;
 }
 
-/** All texts are PEM. */
 export interface TlsSettings {
   readonly ca?: Pem;
   readonly cert?: Pem;
   readonly key?: Pem;
-  /** Expected name in the server's certificate, if it differs from the URL. */
+  /** The name to verify the server certificate against, if it differs from the host in the URL. */
   readonly servername?: string;
-  /** False accepts any server certificate. */
+  /** False disables verification of the server certificate. */
   readonly rejectUnauthorized?: boolean;
 }
 
 type Pem = string | Buffer;
 
-/** Compares the settings byte for byte. */
 export function isSameTls(a: TlsSettings, b: TlsSettings): boolean {
   return (
     isSamePem(a.ca, b.ca) &&
@@ -58,7 +55,7 @@ export interface Impersonation {
   readonly groups: readonly string[];
 }
 
-/** Sends all requests as another user. The API server checks the caller's permission to `impersonate`. */
+/** Sends all requests as another user. The caller needs the `impersonate` permission. */
 export function withImpersonation(connection: Connection, { user, groups }: Impersonation): Connection {
   return {
     ...connection,

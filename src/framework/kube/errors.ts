@@ -1,7 +1,7 @@
 import { getList, getNumber, getString } from '../../api/json.ts';
 import type { RetryClass } from '../runtime/retry.ts';
 
-/** Codes for callers to match. The last four mean that there was no usable answer. */
+/** Error codes that callers can match on. The last four mean that no usable response was received. */
 export type KubeErrorCode =
   | 'BadRequest' // 400
   | 'Unauthorized' // 401
@@ -9,7 +9,7 @@ export type KubeErrorCode =
   | 'NotFound' // 404
   | 'MethodNotAllowed' // 405
   | 'AlreadyExists' // 409, reason AlreadyExists
-  | 'Conflict' // any other 409: resourceVersion, uid, or a field of another manager (see `conflicts`)
+  | 'Conflict' // any other 409: resourceVersion, uid or field manager conflict (see `conflicts`)
   | 'Gone' // 410, reasons Gone and Expired
   | 'TooLarge' // 413, and the 500 for an object that is too large for etcd
   | 'UnsupportedMediaType' // 415
@@ -17,26 +17,26 @@ export type KubeErrorCode =
   | 'TooManyRequests' // 429
   | 'ServerError' // 5xx
   | 'Unexpected' // any other status
-  | 'Timeout' // no answer in time
-  | 'Network' // no connection, a broken one, or a problem with TLS or credentials
-  | 'InvalidResponse' // an answer that does not follow the API
-  | 'Aborted'; // the caller's signal
+  | 'Timeout' // no response in time
+  | 'Network' // connection, TLS or credential failure
+  | 'InvalidResponse' // malformed response
+  | 'Aborted'; // the caller aborted the request
 
-/** Groups the codes by the way in which a failure can end. `retry` follows from it. */
+/** Classifies error codes by how the failure can be resolved. The class determines the retry policy. */
 export type KubeErrorClass = 'terminal' | 'wait' | 'conflict' | 'transient' | 'permission' | 'aborted';
 
-/** Cause in a Status: why a field was refused, or who owns it. */
+/** An entry of `details.causes` in a Status, which explains why a field was rejected or who owns it. */
 export interface StatusCause {
   readonly reason: string;
   readonly field: string;
   readonly message: string;
 }
 
-/** A field of another manager that server-side apply may not change without `force`. */
+/** A field that is owned by another field manager, so server-side apply cannot change it without `force`. */
 export interface FieldConflict {
-  /** Path as the server writes it, for example `.spec.values.audit`. */
+  /** The field path as the server reports it, for example `.spec.values.audit`. */
   readonly field: string;
-  /** Empty if the server did not name the manager. */
+  /** Empty if the server did not report the field manager. */
   readonly manager: string;
 }
 
@@ -51,30 +51,30 @@ export interface KubeErrorInit {
 }
 
 const MAX_MESSAGE_LENGTH = 1024;
-// A person must change a permission or another manager's field. Frequent retries would only be noise.
+// Field conflicts and missing permissions need manual action, so frequent retries would only add noise.
 const FIELD_CONFLICT_RETRY_MS = 300_000;
 const WAIT_RETRY_MS = 60_000;
-// Shorter, because an API server that has just started refuses allowed requests for some seconds.
+// Retry sooner, because a freshly started API server returns 403 until its RBAC informers have synced.
+// https://github.com/kubernetes/kubernetes/issues/121635
 const PERMISSION_RETRY_MS = 30_000;
 
 /**
- * Reports any failure of a request to the API.
- * The message is the server's own, truncated. It never contains a header or a body, so it may be logged and
- * shown. `retry` tells a controller how to continue (see runtime/retry.ts).
+ * A failed request to the Kubernetes API. The message is the server's own, truncated. It never contains headers or bodies, so it is safe to
+ * log and display. `retry` is the retry policy for controllers (see runtime/retry.ts).
  */
 export class KubeError extends Error {
   override readonly name = 'KubeError';
   readonly code: KubeErrorCode;
-  /** HTTP status; undefined if there was no answer. */
+  /** The HTTP status code, or undefined if there was no response. */
   readonly status: number | undefined;
-  /** Reason of the Status, for example `NotFound`; undefined without a Status. */
+  /** The reason from the Status object, for example `NotFound`. Undefined if the response was not a Status. */
   readonly reason: string | undefined;
   readonly causes: readonly StatusCause[];
-  /** Fields of other managers, if server-side apply was refused; otherwise empty. */
+  /** The conflicting fields of a rejected server-side apply. Empty for all other errors. */
   readonly conflicts: readonly FieldConflict[];
   readonly errorClass: KubeErrorClass;
   readonly retry: RetryClass;
-  /** The delay for `after`, and the server's Retry-After for `backoff`. Milliseconds. */
+  /** The fixed delay if `retry` is `after`, or the server's Retry-After if `retry` is `backoff`. */
   readonly retryAfterMs: number | undefined;
 
   constructor(init: KubeErrorInit) {
@@ -91,15 +91,15 @@ export class KubeError extends Error {
   }
 }
 
-/** Without `codes`, every `KubeError` matches. */
+/** Matches any `KubeError` if no codes are given. */
 export function isKubeError(error: unknown, ...codes: readonly KubeErrorCode[]): error is KubeError {
   return error instanceof KubeError && (codes.length === 0 || codes.includes(error.code));
 }
 
 /**
- * Converts an answer with a status outside 200-299, or the Status of an ERROR watch event.
- * @param body parsed body: a Status if the API server itself answered
- * @param retryAfterMs from the Retry-After header; defaults to the Status' `details.retryAfterSeconds`
+ * Converts a non-2xx response, or the Status of an ERROR watch event, to a `KubeError`.
+ * @param body the parsed body, which is a Status if the response came from the API server itself
+ * @param retryAfterMs the value of the Retry-After header; defaults to `details.retryAfterSeconds` of the Status
  */
 export function errorFromStatus(status: number, body: unknown, retryAfterMs?: number): KubeError {
   const parsed = parseStatus(body);
@@ -114,8 +114,8 @@ export function errorFromStatus(status: number, body: unknown, retryAfterMs?: nu
 }
 
 /**
- * An object that is too large for etcd gets a 500 without a reason. Only the message shows that a retry is
- * pointless.
+ * The API server returns a generic 500 for an object that is too large for etcd. Only the message shows that retrying is pointless.
+ * https://github.com/kubernetes/apiserver/blob/24a394e516bfda066d7e2221d7d92c052de27c54/pkg/endpoints/handlers/responsewriters/status.go#L61
  */
 function isTooLargeForStorage(status: number, message: string): boolean {
   return (
@@ -176,7 +176,8 @@ function isFieldConflict(cause: StatusCause): boolean {
 }
 
 function toFieldConflict({ field, message }: StatusCause): FieldConflict {
-  // A Status has no field for the manager's name. Its message reads `conflict with "helm" using v1`.
+  // The field manager's name appears only in the message: `conflict with "helm" using v1`.
+  // https://github.com/kubernetes/apimachinery/blob/eed236ceee2c19c2753a3d93ac0631dc20750454/pkg/util/managedfields/internal/conflict.go#L38
   return { field, manager: /^conflict with "((?:[^"\\]|\\.)*)"/.exec(message)?.[1] ?? '' };
 }
 

@@ -12,45 +12,46 @@ import { TLSSocket } from 'node:tls';
 import { KubeError } from './errors.ts';
 import { abortReason, type Clock, type Timer } from '../runtime/clock.ts';
 
-/** Describes one request on the wire, without retries and whatever its status. */
+/** A single HTTP round trip. Retries and the handling of status codes are left to the caller. */
 export interface ExchangeRequest {
   readonly server: URL;
   readonly agent: HttpAgent;
   readonly method: string;
-  /** Includes the query, and is relative to the server's own path. */
+  /** The request path and query string, relative to the server URL. */
   readonly path: string;
   readonly headers: Readonly<Record<string, string | string[] | number>>;
   readonly body?: string | undefined;
-  /** See `KubeRequest`. */
+  /** See `KubeRequest.guard`. */
   readonly guard?: (() => void) | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly clock: Clock;
   readonly connectTimeoutMs: number;
   readonly timeoutMs: number;
-  /** `head` limits only the time until the headers arrive, for streams. */
+  /** Streams use `head`, so that the timeout applies only until the response headers arrive. */
   readonly timeoutCovers: 'all' | 'head';
 }
 
-/** Consumes one answer. An error that it throws ends the exchange. */
+/** Consumes a response body. If the reader throws, the exchange fails with that error. */
 export interface ResponseReader<T> {
   chunk(chunk: Buffer): void;
-  /** Called when the answer is complete. */
+  /** Called once the whole response has been received. */
   end(): T;
 }
 
 const staleSocketErrors = new WeakSet<KubeError>();
 
 /**
- * Reports whether the server had closed the kept-alive connection before the request.
- * No byte of an answer arrived, so a repeatable request can be sent again.
+ * Reports whether a request failed because the server had already closed the keep-alive connection. No response was received, so an
+ * idempotent request can be retried.
+ * https://github.com/nodejs/node/issues/47130
  */
 export function isStaleSocketError(error: KubeError): boolean {
   return staleSocketErrors.has(error);
 }
 
 /**
- * Sends one request, and passes its answer to the reader as it arrives.
- * @throws KubeError Timeout, Network or Aborted, or the error of the reader
+ * Sends one request and streams the response to the reader.
+ * @throws KubeError Timeout, Network or Aborted, or any error that the reader throws
  */
 export function exchange<T>(
   request: ExchangeRequest,
@@ -89,7 +90,7 @@ export function exchange<T>(
     try {
       outgoing = open(request);
     } catch (cause) {
-      // Node.js refuses invalid header characters, for instance from a broken token.
+      // Node.js throws on invalid header characters, which a corrupt token can contain.
       reject(new KubeError({ code: 'Network', message: 'request: invalid path or header', cause }));
       return;
     }
@@ -102,7 +103,7 @@ export function exchange<T>(
     outgoing.on('socket', (socket) => {
       if (isSettled) return;
       const isConnected = !isConnecting(socket);
-      // The guard runs as late as possible, because connecting may take long.
+      // Run the guard as late as possible, because connecting can take a long time.
       if (request.guard !== undefined && isConnected) send();
       if (isConnected) return;
       const host = request.server.host;

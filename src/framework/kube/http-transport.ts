@@ -23,39 +23,40 @@ export interface HttpTransportOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly userAgent: string;
-  /** Maximum of concurrent requests, without streams. Each has its own kept-alive connection. Default 32. */
+  /** The maximum number of concurrent requests, excluding streams. Each uses its own keep-alive connection. Defaults to 32. */
   readonly maxInFlight?: number | undefined;
-  /** Time for one request, without streams. Default: that of the request, or 30 seconds. */
+  /** Overrides the timeout of every request except streams. If unset, each request's own timeout applies, or 30 seconds. */
   readonly timeoutMs?: number | undefined;
-  /** Called when an exchange has ended. Must not throw. */
+  /** Called after each HTTP round trip. Must not throw. */
   readonly onExchange?: ((info: ExchangeInfo) => void) | undefined;
-  /** Called with the `Date` header of each answer. Must not throw. */
+  /** Called with the `Date` header of each response. Must not throw. */
   readonly onDate?: ((date: string, tookMs: number) => void) | undefined;
 }
 
-/** Describes one exchange. Each retry is reported separately. */
+/** The result of one HTTP round trip. Each retry is reported separately. */
 export interface ExchangeInfo {
   readonly method: string;
   readonly verb: KubeVerb;
-  /** Without the query. */
+  /** The request path without the query string. */
   readonly path: string;
   readonly isStream: boolean;
-  /** Undefined if there was no answer. */
+  /** Undefined if there was no response. */
   readonly status: number | undefined;
-  /** Undefined after a success. */
+  /** Undefined if the request succeeded. */
   readonly error: unknown;
   readonly durationMs: number;
 }
 
 const DEFAULT_TIMEOUT_MS = 30_000;
 const CONNECT_TIMEOUT_MS = 10_000;
-// A WatchList answers only after the server's cache has caught up.
+// The API server responds to a WatchList request only after its watch cache has caught up.
+// https://github.com/kubernetes/apiserver/blob/24a394e516bfda066d7e2221d7d92c052de27c54/pkg/storage/cacher/cacher.go#L621
 const STREAM_HEAD_TIMEOUT_MS = 60_000;
 
 /**
- * Sends requests with the HTTP client of Node.js, the fastest available (see docs/performance.md).
- * It does not request compression. The API server's CPU is the bottleneck, and gzip would cost more than the
- * bytes. It does not limit the rate of requests either, because the API server has its own limits.
+ * Sends requests with the built-in Node.js HTTP client, which is the fastest option (see docs/performance.md). Compression is disabled,
+ * because the API server's CPU is the bottleneck and gzip would cost more than it saves. There is no client-side rate limit either, because
+ * the API server enforces its own.
  */
 export class HttpTransport implements Transport {
   readonly #options: HttpTransportOptions;
@@ -122,7 +123,7 @@ export class HttpTransport implements Transport {
     }
   }
 
-  /** Retries once with new credentials if the server answers Unauthorized. */
+  /** Retries once with fresh credentials if the server returns 401 Unauthorized. */
   async #withCredentials<T>(send: (access: Agents) => Promise<T>): Promise<T> {
     const access = await this.#access.get();
     try {
@@ -159,7 +160,7 @@ export class HttpTransport implements Transport {
     };
   }
 
-  /** Sends one request. An answer outside 200-299 becomes an error. */
+  /** Sends one request, and converts a non-2xx response to an error. */
   async #exchange<T>(
     wire: ExchangeRequest,
     what: Pick<ExchangeInfo, 'path' | 'verb'>,
@@ -196,7 +197,7 @@ function queryString(query: Query | undefined): string {
   return parameters.size === 0 ? '' : `?${parameters.toString()}`;
 }
 
-/** An abort while waiting throws the same error as an abort while sending. */
+/** Converts an abort during a wait to the same error as an abort during a request. */
 async function abortable<T>(waiting: Promise<T>): Promise<T> {
   try {
     return await waiting;

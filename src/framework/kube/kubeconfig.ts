@@ -3,7 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { Agent, type RequestOptions } from 'node:https';
 import { delimiter, dirname, join, resolve } from 'node:path';
 
-// The package's index would load all generated models.
+// Import the module directly, because the package index would load all generated API models.
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import type { Cluster } from '@kubernetes/client-node/dist/config_types.js';
 import { parse } from 'yaml';
@@ -12,32 +12,32 @@ import { at, getList, getString } from '../../api/json.ts';
 import type { Connection, Credentials, TlsSettings } from './connection.ts';
 import { findKuberc, readCredentialPolicy } from './kuberc.ts';
 
-/** Reports an unusable kubeconfig. Its message names the file, for the user. */
+/** An unusable kubeconfig. The message includes the file name and can be shown to users. */
 export class KubeConfigError extends Error {
   override readonly name = 'KubeConfigError';
 }
 
-/** Settings that replace those of the kubeconfig, as kubectl's options do. */
+/** Settings that override the kubeconfig, like the kubectl flags with the same names. */
 export interface Overrides {
-  /** Names in the kubeconfig. */
+  /** `cluster` and `user` refer to named entries in the kubeconfig. */
   readonly cluster?: string;
   readonly user?: string;
   readonly server?: string;
   readonly token?: string;
-  /** A file. */
+  /** The path of a CA certificate file. */
   readonly certificateAuthority?: string;
   readonly tlsServerName?: string;
   readonly insecureSkipTlsVerify?: boolean;
-  /** The file with kubectl's preferences. */
+  /** The path of kubectl's preferences file. */
   readonly kuberc?: string;
 }
 
 export interface KubeConfigSource {
-  /** Undefined selects the usual places. */
+  /** If unset, the default kubeconfig locations are searched. */
   readonly path?: string | undefined;
-  /** Undefined selects the current context. */
+  /** Defaults to the current context. */
   readonly context?: string | undefined;
-  /** Environment with KUBECONFIG, KUBERC, KUBERNETES_SERVICE_HOST and HOME. */
+  /** The environment from which KUBECONFIG, KUBERC, KUBERNETES_SERVICE_HOST and HOME are read. */
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly overrides?: Overrides;
 }
@@ -45,10 +45,9 @@ export interface KubeConfigSource {
 const SERVICE_ACCOUNT_TOKEN_FILE = '/var/run/secrets/kubernetes.io/serviceaccount/token';
 
 /**
- * Finds the API server in this order: the given file, the files of KUBECONFIG, the Pod's ServiceAccount unless
- * another server is given, `~/.kube/config`.
- * Files that change later are read again with the next credentials.
- * @throws KubeConfigError if no kubeconfig exists or it is inconsistent
+ * Loads the connection from the first available source: the given file, KUBECONFIG, the Pod's ServiceAccount (unless the server is
+ * overridden), or `~/.kube/config`. Changes to the files are picked up the next time credentials are loaded.
+ * @throws KubeConfigError if there is no kubeconfig, or if it is inconsistent
  */
 export function loadConnection(source: KubeConfigSource): Connection {
   const load = selectLoader(source);
@@ -70,11 +69,11 @@ export function loadConnection(source: KubeConfigSource): Connection {
 }
 
 interface Loader {
-  /** Names the source in messages. */
+  /** Identifies the source in error messages. */
   readonly description: string;
-  /** Reads and checks the configuration. The result contains no cached token. */
+  /** Reads and validates the configuration from scratch, so the result has no cached token. */
   read(): KubeConfig;
-  /** Changes with the content of the files. */
+  /** Returns a value that changes whenever the file contents change. */
   fingerprint(): string;
 }
 
@@ -84,7 +83,7 @@ function selectLoader(source: KubeConfigSource): Loader {
   const files = (env.KUBECONFIG ?? '').split(delimiter).filter((file) => file !== '');
   if (files.length > 0) return fileLoader(files, source);
   const isPod = env.KUBERNETES_SERVICE_HOST !== undefined && existsSync(SERVICE_ACCOUNT_TOKEN_FILE);
-  // The token of the Pod is for its own server.
+  // The ServiceAccount token must not be sent to a different server.
   if (isPod && server === undefined) {
     return configLoader('the ServiceAccount of this Pod', source, (config) => config.loadFromCluster());
   }
@@ -162,12 +161,15 @@ function readFile(file: string): KubeConfig {
 function readErrorMessage(error: unknown): string {
   const message = getString(error, 'message');
   if (message !== undefined && getString(error, 'syscall') !== undefined) return message;
-  // Other parts of a YAML error quote the file, which may contain a key.
+  // Use only the reason. The rest of a YAML error quotes the file, which may contain a private key.
   const reason = getString(error, 'reason');
   return reason === undefined ? 'not a kubeconfig' : `invalid YAML: ${reason}`;
 }
 
-/** client-node supports `tokenFile` for Pods, but not for users. */
+/**
+ * client-node ignores `tokenFile` in a kubeconfig, so convert it to the auth provider that client-node uses in Pods.
+ * https://github.com/kubernetes-client/javascript/blob/072811b3615b6d97a56448c89f6674574cebd0bb/src/config_types.ts#L167
+ */
 function withTokenFiles(config: KubeConfig, text: string, dir: string): KubeConfig {
   const tokenFiles = new Map<unknown, string>();
   for (const entry of getList(parse(text), 'users')) {
@@ -195,7 +197,7 @@ function uniqueByName<T extends { readonly name: string }>(all: readonly T[]): T
   return [...byName.values()];
 }
 
-/** Checks that the context leads to a server, and works around two problems of client-node. */
+/** Returns a config with only the selected context, after checking that the context's cluster and user exist. */
 function selectContext(config: KubeConfig, source: KubeConfigSource, description: string): KubeConfig {
   const { context: requested, overrides = {} } = source;
   const name = requested ?? config.getCurrentContext();
@@ -227,9 +229,11 @@ function selectContext(config: KubeConfig, source: KubeConfigSource, description
   const { token } = overrides;
   const selected = new KubeConfig();
   selected.loadFromOptions({
-    // client-node refuses plain HTTP unless TLS verification is off.
+    // client-node rejects plain HTTP unless TLS verification is disabled.
+    // https://github.com/kubernetes-client/javascript/blob/072811b3615b6d97a56448c89f6674574cebd0bb/src/config.ts#L635
     clusters: [cluster.server.startsWith('http:') ? { ...cluster, skipTLSVerify: true } : cluster],
-    // Without a user, client-node ignores the CA.
+    // Always set a user, because client-node ignores the CA without one.
+    // https://github.com/kubernetes-client/javascript/blob/072811b3615b6d97a56448c89f6674574cebd0bb/src/config.ts#L715
     users: [token === undefined ? user : { name: user.name, token }],
     contexts: [{ ...context, user: user.name }],
     currentContext: name,
@@ -239,7 +243,7 @@ function selectContext(config: KubeConfig, source: KubeConfigSource, description
 
 function withOverrides(cluster: Cluster, overrides: Overrides): Cluster {
   const { certificateAuthority, insecureSkipTlsVerify, server, tlsServerName } = overrides;
-  // The expected name belongs to the address.
+  // The kubeconfig's TLS server name no longer applies once the server is overridden.
   const { tlsServerName: expected, ...others } = cluster;
   const name = tlsServerName ?? (server === undefined ? expected : undefined);
   return {
@@ -251,7 +255,7 @@ function withOverrides(cluster: Cluster, overrides: Overrides): Cluster {
   };
 }
 
-/** Lets the kubeconfig run only those credential programs that the user allows. */
+/** Restricts exec credential plugins to those that the user's kuberc allows. */
 function restrictExecPlugins(config: KubeConfig, kuberc: string | undefined): KubeConfig {
   const user = config.getCurrentUser();
   const hasExecPlugin = Boolean(at(user, 'exec') ?? at(user, 'authProvider', 'config', 'exec'));
@@ -280,7 +284,7 @@ async function readCredentials(config: KubeConfig): Promise<Credentials> {
   await config.applyToHTTPSOptions(options);
   const headers: Record<string, string> = {};
   for (const [name, value] of Object.entries(options.headers ?? {})) {
-    // Most token files end in a line feed.
+    // Token files usually end with a newline, which is not valid in a header.
     if (typeof value === 'string') headers[name.toLowerCase()] = value.trim();
   }
   if (typeof options.auth === 'string') {

@@ -5,12 +5,12 @@ import type { ExecCredentialPluginPolicy } from '@kubernetes/client-node/dist/ex
 import { parseAllDocuments } from 'yaml';
 
 const API_GROUP = 'kubectl.config.k8s.io/';
-/** Its files have no rules for credential programs. */
+/** This kuberc version has no credential plugin policy. */
 const ALPHA_VERSION = `${API_GROUP}v1alpha1`;
 
 /**
- * Finds the file with kubectl's preferences, as kubectl does: the given file, KUBERC, `~/.kube/kuberc`. Returns undefined if there is
- * none, or if it is switched off.
+ * Locates the kuberc file in the same order as kubectl: the given path, KUBERC, `~/.kube/kuberc`. Returns undefined if there is no such
+ * file or if kuberc is disabled.
  */
 export function findKuberc(
   path: string | undefined,
@@ -24,8 +24,8 @@ export function findKuberc(
 }
 
 /**
- * Reads which credential programs of a kubeconfig may run. The file may have one document for each version of kubectl.
- * @throws Error if it cannot be read, or has no preferences
+ * Reads the credential plugin policy from a kuberc file, which may contain one document per kubectl version.
+ * @throws Error if the file is unreadable or contains no Preference document
  */
 export function readCredentialPolicy(file: string): ExecCredentialPluginPolicy {
   const documents = parseAllDocuments(readFileSync(file, 'utf8')).flatMap((document) => {

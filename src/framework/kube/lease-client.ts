@@ -9,14 +9,14 @@ import type { LeaseClient, LeaseRecord, StoredLease } from '../runtime/lease.ts'
 const WATCH_TIMEOUT_SECONDS = 300;
 
 export interface KubeLeaseClientOptions {
-  /** Must not be shared: a renewal must not wait behind other requests. */
+  /** Use a dedicated transport, so that lease renewals never queue behind other requests. */
   readonly transport: Transport;
   readonly namespace: string;
   readonly name: string;
   readonly fieldManager: string;
 }
 
-/** Reads and writes a Lease of coordination.k8s.io. All methods reject with `KubeError`. */
+/** Creates a client for one coordination.k8s.io Lease. All methods reject with `KubeError`. */
 export function createLeaseClient({
   transport,
   namespace,
@@ -24,7 +24,7 @@ export function createLeaseClient({
   fieldManager,
 }: KubeLeaseClientOptions): LeaseClient {
   const path = objectPath(LEASES, { namespace, name });
-  // The elector has its own retries.
+  // The leader elector does its own retries.
   const call = { isRetried: false } as const;
   const write = async (
     request: { method: 'POST' | 'PUT'; path: string },
@@ -57,7 +57,7 @@ export function createLeaseClient({
       write({ method: 'PUT', path }, record, before.resourceVersion, signal),
     watch: (onChange, signal) =>
       createListWatcher(transport, LEASES, { namespace, fieldSelector: `metadata.name=${name}` }).watch({
-        // The watch starts at the current state, and first reports the existing Lease.
+        // Without a resourceVersion, the watch starts with a synthetic event for the existing Lease.
         resourceVersion: undefined,
         sendInitialEvents: false,
         timeoutSeconds: WATCH_TIMEOUT_SECONDS,
@@ -82,7 +82,7 @@ function toLeaseSpec({ holder, durationMs, acquiredAt, renewedAt, transitions }:
   };
 }
 
-/** Reads a Lease that others may have written: a missing or invalid field counts as empty or 0. */
+/** Parses a Lease that any client may have written. Missing or invalid fields default to "" or 0. */
 function readLease(raw: unknown): StoredLease {
   const spec = at(raw, 'spec');
   return {
@@ -95,7 +95,10 @@ function readLease(raw: unknown): StoredLease {
   };
 }
 
-/** MicroTime requires six digits. */
+/**
+ * MicroTime requires exactly six fractional digits.
+ * https://github.com/kubernetes/apimachinery/blob/eed236ceee2c19c2753a3d93ac0631dc20750454/pkg/apis/meta/v1/micro_time.go#L26
+ */
 function toMicroTime(epochMs: number): string {
   return new Date(epochMs).toISOString().replace('Z', '000Z');
 }

@@ -1,12 +1,9 @@
 import { abortReason } from '../runtime/clock.ts';
 
-/**
- * Limits concurrent requests, first come, first served.
- * Requests of low priority are sent only when no others wait.
- */
+/** Limits the number of concurrent requests, in FIFO order. Low-priority requests are sent only when no others are waiting. */
 export class Limiter {
   readonly #maxInFlight: number;
-  /** The functions that let the waiting requests go on. */
+  /** Each set holds the callbacks that unblock the waiting requests of one priority. */
   readonly #normal = new Set<() => void>();
   readonly #low = new Set<() => void>();
   #inFlight = 0;
@@ -19,14 +16,13 @@ export class Limiter {
     return this.#inFlight;
   }
 
-  /** Counts the requests that wait. */
   get waiting(): number {
     return this.#normal.size + this.#low.size;
   }
 
   /**
-   * Waits until the request may be sent.
-   * @returns a function that must be called once, when the request has ended
+   * Waits for a free slot.
+   * @returns a function that releases the slot; call it when the request has finished
    * @throws the signal's reason if it is aborted first
    */
   async acquire(isLowPriority: boolean, signal?: AbortSignal): Promise<() => void> {

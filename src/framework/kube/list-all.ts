@@ -6,8 +6,8 @@ import type { Resource } from '../../api/kinds.ts';
 const PAGE_SIZE = 500;
 
 /**
- * Reads a whole collection page by page, and keeps only the projection of each object.
- * @throws KubeError for instance NotFound if the kind is not served
+ * Lists a whole collection page by page, keeping only the projection of each object.
+ * @throws KubeError such as NotFound if the kind is not served
  */
 export async function listAll<T>(
   client: KubeClient,
@@ -19,7 +19,7 @@ export async function listAll<T>(
   try {
     return await readPages(client, resource, scope, project, options);
   } catch (error) {
-    // The first page's version was compacted, because of too many pages or a slow reader. Start once more.
+    // The continue token expired because etcd compacted its revision. Restart the list once.
     if (!isKubeError(error, 'Gone')) throw error;
     return await readPages(client, resource, scope, project, options);
   }

@@ -5,25 +5,23 @@ import type { Resource } from '../../api/kinds.ts';
 import type { KubeRequest, Transport } from './transport.ts';
 import type { ListPage, ListRequest } from '../runtime/list-watcher.ts';
 
-/** Selects a part of a collection. */
 export interface ListScope {
-  /** Undefined selects all namespaces. */
+  /** If unset, all namespaces are listed. */
   readonly namespace?: string | undefined;
   readonly labelSelector?: string | undefined;
   readonly fieldSelector?: string | undefined;
 }
 
-/** Reads one page of a collection. */
 export type ReadPage = (
   request: Omit<ListRequest, 'signal'> & Pick<KubeRequest, 'signal'>,
 ) => Promise<ListPage>;
 
-/** An ordinary page of 500 objects has 5 MB. Other writers can fill one with 750 MB. */
+/** A typical page of 500 objects is 5 MB, but other clients can inflate a page to 750 MB. */
 const MAX_PAGE_BYTES = 16 * 2 ** 20;
-// A busy server needs long for a page of 500 large objects.
+// A busy API server can take a long time to return 500 large objects.
 const TIMEOUT_MS = 120_000;
 
-/** Creates the reader of one collection. It reads a page that is too long for the memory in smaller ones. */
+/** Creates a page reader for one collection. If a page exceeds the size limit, the reader retries with fewer items per page. */
 export function createPageReader(
   transport: Transport,
   resource: Resource,

@@ -6,7 +6,7 @@ import type { Resource } from '../../api/kinds.ts';
 import type { Transport } from './transport.ts';
 import type { ListWatcher, WatchRequest } from '../runtime/list-watcher.ts';
 
-/** Creates the list and watch of one collection. Both reject with `KubeError`. */
+/** Creates the ListWatcher for one collection. Both of its methods reject with `KubeError`. */
 export function createListWatcher(transport: Transport, resource: Resource, scope: ListScope): ListWatcher {
   const path = collectionPath(resource, scope.namespace);
   return {
@@ -33,7 +33,7 @@ export function createListWatcher(transport: Transport, resource: Resource, scop
 function handleLine(line: string, request: WatchRequest): void {
   const event = parseLine(line);
   const { type, object } = event;
-  // A server that fails after a 200 may send a bare Status.
+  // A server that fails after responding with 200 may send a bare Status instead of an ERROR event.
   const status = type === 'ERROR' ? object : event;
   if (getString(status, 'kind') === 'Status') throw errorFromStatus(getNumber(status, 'code') ?? 500, status);
   if (typeof type === 'string') {

@@ -3,12 +3,12 @@ import { KubeError, errorFromStatus } from './errors.ts';
 import type { ResponseReader } from './exchange.ts';
 import type { KubeResponse } from './transport.ts';
 
-// Only the message of an error is used, and it needs no more than this.
+// Only the message of an error response is used, so the rest of a huge body can be discarded.
 const MAX_ERROR_BYTES = 2 ** 20;
 
 /**
- * Reads a whole answer and parses it if it is JSON.
- * @throws KubeError InvalidResponse for invalid JSON, TooLarge for more than `maxBytes`
+ * Buffers a response and parses it if it is JSON.
+ * @throws KubeError InvalidResponse if the JSON is invalid, or TooLarge if the body exceeds `maxBytes`
  */
 export function createJsonReader(
   status: number,
@@ -28,7 +28,7 @@ export function createJsonReader(
   };
 }
 
-/** Reads the answer to a refused request, and throws it as an error. */
+/** Buffers an error response and throws it as a `KubeError`. */
 export function createErrorReader(
   status: number,
   headers: IncomingHttpHeaders,
@@ -76,11 +76,7 @@ function isJson(headers: IncomingHttpHeaders): boolean {
   return headers['content-type']?.startsWith('application/json') === true;
 }
 
-/**
- * Reads the Retry-After header, which holds seconds or a date.
- * @param now epoch milliseconds
- * @returns milliseconds
- */
+/** Converts the Retry-After header, which is in seconds or a date, to a delay in milliseconds. `now` is in epoch milliseconds. */
 function readRetryAfter(headers: IncomingHttpHeaders, now: number): number | undefined {
   const value = headers['retry-after'];
   if (value === undefined) return undefined;
@@ -89,24 +85,21 @@ function readRetryAfter(headers: IncomingHttpHeaders, now: number): number | und
 }
 
 const LINE_FEED = 0x0a;
-/** Protects the memory from an attack or an accident. */
+/** Bounds memory use if the server sends a line that never ends. */
 const MAX_LINE_BYTES = 64 * 2 ** 20;
 
-/**
- * Splits a stream of bytes into lines of UTF-8 text, whatever the size of its chunks.
- * Each byte is scanned once and copied at most once. A character may span two chunks.
- */
+/** Splits a byte stream into UTF-8 lines, regardless of chunk boundaries. Each byte is scanned once and copied at most once. */
 export class LineSplitter {
   readonly #onLine: (line: string) => void;
   #pending: Buffer[] = [];
   #pendingBytes = 0;
 
-  /** @param onLine called with each line that is not empty, without its line feed */
+  /** @param onLine called with each non-empty line, without the trailing newline */
   constructor(onLine: (line: string) => void) {
     this.#onLine = onLine;
   }
 
-  /** @throws RangeError if a line is too long, or the error of `onLine` */
+  /** @throws RangeError if a line is too long, or any error that `onLine` throws */
   push(chunk: Buffer): void {
     let start = 0;
     for (;;) {
@@ -119,7 +112,7 @@ export class LineSplitter {
     this.#append(chunk.subarray(start));
   }
 
-  /** Emits the last line, which may lack a line feed. */
+  /** Emits the last line even if it has no trailing newline. */
   end(): void {
     this.#emit();
   }

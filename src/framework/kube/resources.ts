@@ -1,20 +1,19 @@
 import type { Resource } from '../../api/kinds.ts';
 
 export interface ObjectName {
-  /** Required for namespaced kinds, ignored for others. */
+  /** Required for namespaced kinds, and ignored for cluster-scoped kinds. */
   readonly namespace?: string | undefined;
   readonly name: string;
 }
 
-/** Returns `v1`, or `group/version`. */
+/** Returns `v1` for the core group, and `group/version` for all others. */
 export function getApiVersion(resource: Pick<Resource, 'group' | 'version'>): string {
   return resource.group === '' ? resource.version : `${resource.group}/${resource.version}`;
 }
 
 /**
- * Builds the path of a collection; without a `namespace`, that of all namespaces.
- * Names are percent-encoded, so that no name can change the rest of the path.
- * @throws RangeError for an empty name, `.` and `..`, which no encoding makes safe
+ * Builds the API path of a collection, across all namespaces if none is given. Segments are percent-encoded to prevent path injection.
+ * @throws RangeError if a segment is empty, `.` or `..`, which cannot be encoded safely
  */
 export function collectionPath(resource: Resource, namespace?: string): string {
   const root = resource.group === '' ? ['api'] : ['apis', resource.group];
@@ -23,8 +22,8 @@ export function collectionPath(resource: Resource, namespace?: string): string {
 }
 
 /**
- * Builds the path of one object or of its subresource.
- * @throws RangeError as `collectionPath`, and for a namespaced kind without a namespace
+ * Builds the API path of an object or subresource.
+ * @throws RangeError if a segment is invalid, or if a namespaced kind has no namespace
  */
 export function objectPath(
   resource: Resource,
@@ -39,7 +38,7 @@ export function objectPath(
 }
 
 function encodeSegment(segment: string): string {
-  // URL parsers resolve dot segments even when encoded, so these would address another object.
+  // URL parsers resolve dot segments even when they are encoded, so these names would address a different object.
   if (segment === '' || segment === '.' || segment === '..') {
     throw new RangeError(`API path: "${segment}" is not a valid name`);
   }

@@ -3,26 +3,23 @@ import { isStaleSocketError } from './exchange.ts';
 import type { KubeRequest } from './transport.ts';
 import type { Random } from '../runtime/clock.ts';
 
-/** Counts the retries of one request by their cause. */
+/** The number of times that a request has been retried, by cause. */
 export interface RetryCount {
   overload: number;
   network: number;
 }
 
 const MAX_OVERLOAD_RETRIES = 3;
-// Leaves longer delays to the caller, who can do other work in the meantime.
+// Longer delays are left to the caller, which can do other work in the meantime.
 const MAX_WAIT_MS = 10_000;
 
 /**
- * Returns the delay in milliseconds before the transport retries, or undefined if the caller must handle the
- * failure.
- * Counts the retry.
- *
- * - 429: up to three retries of any request, because the API server refused it before it did anything. The
- *   delay is Retry-After or else 1 s, doubled each time, plus jitter.
- * - 503 with Retry-After: the same, but for repeatable requests only.
- * - A closed kept-alive connection: one immediate retry of a repeatable request.
- * - Any other connection problem: one immediate retry of a GET.
+ * Returns the delay in milliseconds before the next attempt and increments `count`, or returns undefined if the request is not retried.
+ * - 429: any request is retried up to three times, because the API server rejected it before processing it. The delay is Retry-After, or an
+ * exponential back-off from 1 s, plus jitter.
+ * - 503 with Retry-After: the same, but only for idempotent requests.
+ * - Stale keep-alive connection: an idempotent request is retried once, immediately.
+ * - Any other connection error: a GET is retried once, immediately.
  */
 export function retryDelay(
   request: KubeRequest,
@@ -44,9 +41,8 @@ export function retryDelay(
 }
 
 /**
- * Reports whether sending a request twice has the effect of sending it once.
- * A repeated POST may create two objects, or answer AlreadyExists to its own work. A repeated JSON patch may
- * fail a `test` that its first run made false.
+ * Reports whether a request is idempotent. A repeated POST may create a second object or fail with AlreadyExists. A repeated JSON patch may
+ * fail a `test` operation because the first attempt succeeded.
  */
 function isRepeatable({ contentType, method }: KubeRequest): boolean {
   if (method === 'POST') return false;

@@ -3,7 +3,7 @@ import { at, getList, getString } from '../../api/json.ts';
 import type { Connection, Credentials } from './connection.ts';
 import { KubeError } from './errors.ts';
 
-/** Fields with which the writer of a kubeconfig could reach into this machine, or hide who answers. */
+/** Fields that would let the author of a kubeconfig access this machine or spoof the server. */
 const FORBIDDEN_FIELDS: Readonly<Record<string, string>> = {
   exec: 'would run a program on this machine',
   'auth-provider': 'could run a program on this machine',
@@ -16,8 +16,8 @@ const FORBIDDEN_FIELDS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Reads a kubeconfig that somebody else wrote, such as the one in the Secret of a cluster. It must hold everything itself.
- * @param source names the text in messages, which never quote it: it holds a key
+ * Parses an untrusted kubeconfig, such as the one in a cluster's Secret. The kubeconfig must be self-contained.
+ * @param source identifies the kubeconfig in error messages, which never quote its content because it holds a private key
  * @throws KubeError InvalidResponse
  */
 export function loadSecretConnection(text: string, source: string): Connection {
@@ -33,7 +33,7 @@ export function loadSecretConnection(text: string, source: string): Connection {
   const cluster = findEntry('cluster', getString(context, 'cluster'));
   const user = findEntry('user', getString(context, 'user'));
   for (const [field, effect] of Object.entries(FORBIDDEN_FIELDS)) {
-    // client-go writes some empty fields.
+    // Empty values are allowed, because client-go serializes some empty fields.
     if (at(cluster, field) || at(user, field)) throw invalid(`"${field}" is not allowed, since it ${effect}`);
   }
   const server = URL.parse(getString(cluster, 'server') ?? '');
@@ -53,7 +53,6 @@ export function loadSecretConnection(text: string, source: string): Connection {
   return { server, namespace: undefined, credentials: () => Promise.resolve(credentials) };
 }
 
-/** Returns undefined for invalid YAML. */
 function parseYaml(text: string): unknown {
   try {
     return parse(text, { logLevel: 'error' });

@@ -1,81 +1,68 @@
 export interface KubeRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  /** Relative to the server's URL, with each segment encoded (see resources.ts). */
+  /** The path relative to the server URL, with each segment already encoded (see resources.ts). */
   readonly path: string;
   readonly query?: Query | undefined;
-  /** Sent as JSON, except for a string, which is sent unchanged. */
+  /** A string body is sent as is. Any other value is serialized as JSON. */
   readonly body?: unknown;
-  /** Default `application/json`. */
+  /** Defaults to `application/json`. */
   readonly contentType?: string | undefined;
-  /** Default `application/json`. */
+  /** Defaults to `application/json`. */
   readonly accept?: string | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** Limits each attempt; excludes the wait for the limiter. Default 30,000. */
+  /** The timeout per attempt, excluding time spent in the concurrency limiter. Defaults to 30 seconds. */
   readonly timeoutMs?: number | undefined;
-  /** Limits the length of the answer; a longer one fails with `TooLarge`. Default: no limit. */
+  /** Larger responses fail with `TooLarge`. There is no limit by default. */
   readonly maxBytes?: number | undefined;
-  /** Sends the request only when no others wait. */
+  /** Sends the request only when no other requests are waiting. */
   readonly lowPriority?: boolean | undefined;
   /**
-   * Called right before each attempt, when the connection is ready. If it throws, nothing is sent and the
-   * request rejects with that error.
+   * Called before each attempt, once the connection is ready. If the guard throws, nothing is sent and the request fails with that error.
    */
   readonly guard?: (() => void) | undefined;
-  /**
-   * False disables the retries of the transport (retry-rules.ts), for callers with their own back-off.
-   * Default true.
-   */
+  /** Set to false to disable the transport's retries (retry-rules.ts) if the caller has its own back-off. */
   readonly isRetried?: boolean | undefined;
 }
 
 /** Undefined parameters are omitted. */
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
-/** An answer with a status in 200-299. All others are thrown as `KubeError`. */
+/** A 2xx response. Any other status is thrown as a `KubeError`. */
 export interface KubeResponse {
   readonly status: number;
   /** Header names are in lower case. */
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
-  /** Parsed JSON; undefined for an empty body, and text if the answer is not JSON. */
+  /** The parsed JSON, the raw text if the response is not JSON, or undefined if the body is empty. */
   readonly body: unknown;
 }
 
-/**
- * A request with an endless answer, such as a watch. It has its own connection and does not count for the
- * limiter.
- */
+/** A long-running request such as a watch. It uses a dedicated connection and bypasses the concurrency limit. */
 export interface KubeStreamRequest {
   readonly path: string;
   readonly query?: Query | undefined;
   readonly signal: AbortSignal;
-  /** Called when the server has answered 200. */
+  /** Called once the server has responded with 200. */
   readonly onOpen?: (() => void) | undefined;
   /** Called with the size of each chunk. */
   readonly onBytes?: ((count: number) => void) | undefined;
-  /**
-   * Called with each line that is not empty, without its line feed. If it throws, the stream ends with that
-   * error.
-   */
+  /** Called with each non-empty line, without the trailing newline. If the callback throws, the stream fails with that error. */
   readonly onLine: (line: string) => void;
 }
 
-/** Carries requests to one API server. */
+/** Sends requests to one API server. */
 export interface Transport {
-  /**
-   * Sends a request and reads its answer.
-   * @throws KubeError for everything but an answer in 200-299
-   */
+  /** @throws KubeError unless the server returns a 2xx response */
   request(request: KubeRequest): Promise<KubeResponse>;
   /**
-   * Opens a stream and reads it to its end.
-   * @throws KubeError if the stream does not open or breaks, or the error of `onLine`
+   * Opens a stream and reads it until the server closes it.
+   * @throws KubeError if the stream cannot be opened or breaks, or any error that `onLine` throws
    */
   stream(request: KubeStreamRequest): Promise<void>;
-  /** Closes all connections. Running requests fail. */
+  /** Closes all connections, which fails any in-flight requests. */
   close(): void;
 }
 
-/** Names the verbs as RBAC does, but separates apply from other patches. */
+/** The RBAC verbs, plus `apply` to distinguish server-side apply from other patches. */
 export type KubeVerb = 'get' | 'list' | 'watch' | 'create' | 'update' | 'patch' | 'apply' | 'delete';
 
 const APPLY_CONTENT_TYPE = 'application/apply-patch+yaml';

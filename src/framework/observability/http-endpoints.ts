@@ -2,29 +2,28 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { once } from 'node:events';
 import { isAborted } from '../runtime/clock.ts';
 
-/** Without a host, the server listens on all addresses. */
+/** If `host` is unset, the server listens on all interfaces. */
 export interface BindAddress {
   readonly host?: string | undefined;
   readonly port: number;
 }
 
-/** The default status is 200. */
+/** The status defaults to 200, and the content type to plain text. */
 export interface RouteResponse {
   readonly status?: number;
-  /** Default: plain text. */
   readonly contentType?: string;
   readonly body: string;
 }
 
 export interface HttpEndpointsOptions {
-  /** Used in logs and errors. */
+  /** Identifies the server in logs and errors. */
   readonly name: string;
   readonly address: BindAddress;
-  /** Handlers by path, without the query. */
+  /** Handlers keyed by URL path, without the query string. */
   readonly routes: Readonly<Record<string, () => RouteResponse | Promise<RouteResponse>>>;
   /** Called when a handler throws. */
   readonly onError: (error: unknown) => void;
-  /** Called with the actual address and port. */
+  /** Called with the address and port that the server is bound to. */
   readonly onListening?: (address: { readonly host: string; readonly port: number }) => void;
 }
 
@@ -33,8 +32,8 @@ const MAX_CONNECTIONS = 64;
 const MAX_HEADER_BYTES = 8192;
 
 /**
- * Serves GET requests of probes and Prometheus, and reads no bodies.
- * It runs until its signal is aborted, and rejects if it cannot listen.
+ * Serves health probes and Prometheus metrics. Only GET requests are accepted, and request bodies are discarded. `run` serves until its
+ * signal is aborted, and rejects if the server cannot listen.
  */
 export class HttpEndpoints {
   readonly name: string;
@@ -65,7 +64,7 @@ export class HttpEndpoints {
     if (signal.aborted) return;
     const { address, onListening } = this.#options;
     this.#server.listen({ host: address.host, port: address.port });
-    // Rejects with the server's error if that is emitted first.
+    // `once` rejects if the server emits an error first.
     await once(this.#server, 'listening');
     const bound = this.#server.address();
     if (bound !== null && typeof bound !== 'string') onListening?.({ host: bound.address, port: bound.port });

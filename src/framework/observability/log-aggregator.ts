@@ -4,8 +4,8 @@ import type { Clock, Timer } from '../runtime/clock.ts';
 export type ReportRepeats = (message: string, count: number) => void;
 
 /**
- * Reports a message at once, and its repetitions once per interval with their count.
- * Ten thousand equal errors in a minute must not become ten thousand log lines.
+ * Keeps a repeated message from flooding the log. The first occurrence is reported immediately, and repeats are reported once per interval
+ * with their count.
  */
 export class LogAggregator {
   readonly #clock: Clock;
@@ -30,7 +30,7 @@ export class LogAggregator {
     this.#timer ??= this.#clock.setTimeout(() => this.flush(), this.#intervalMs);
   }
 
-  /** Reports the remaining repetitions and starts again. */
+  /** Reports any pending repeats and starts a new interval. */
   flush(): void {
     this.#timer?.cancel();
     this.#timer = undefined;

@@ -1,2 +1,2 @@
-/** In a separate file, so that the command's options do not load the logger. */
+/** The levels are in a separate file so that parsing the command line does not load the logger. */
 export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;

@@ -3,16 +3,12 @@ import { getLogFields } from './log-scope.ts';
 
 export type { Logger };
 
-/**
- * Characters that JSON leaves unescaped but a terminal obeys: C1 controls, and invisible or
- * direction-changing characters.
- */
+/** Characters that JSON does not escape but terminals interpret: C1 controls, and invisible or bidirectional formatting characters. */
 const UNSAFE = /[\u007f-\u009f\p{Cf}\p{Cs}\u2028\u2029]/gu;
 
 /**
- * Writes one JSON object per line to standard output or to `destination`.
- * Values are escaped, so names from users can neither forge a line nor move a cursor. Objects of the API are
- * never logged whole.
+ * Creates a logger that writes one JSON object per line to stdout or `destination`. Values are escaped, so user-supplied names cannot forge
+ * log lines or inject terminal sequences. API objects are never logged in full.
  */
 export function createLogger(level: string, destination?: DestinationStream): Logger {
   const options: LoggerOptions = {
@@ -34,7 +30,7 @@ function escapeCodeUnits(character: string): string {
     .join('');
 }
 
-/** The code and message of an API error are enough. Only unexpected errors need a stack. */
+/** API errors are logged with their code and message only. Unexpected errors include a stack trace. */
 function describeError(error: unknown): unknown {
   if (error instanceof Error && 'code' in error && error.name === 'KubeError') {
     const status = 'status' in error ? error.status : undefined;

@@ -3,15 +3,15 @@ import { isKubeError } from '../kube/errors.ts';
 import type { ExchangeInfo } from '../kube/http-transport.ts';
 import type { ReconcileOutcome } from '../runtime/controller.ts';
 
-/** Provides values that are computed only when Prometheus scrapes. */
+/** Provides metric values that are computed at scrape time. */
 export interface MetricSources {
-  /** Waiting keys of each queue. */
+  /** Returns the number of waiting keys in each work queue. */
   queueDepths(): Readonly<Record<string, number>>;
-  /** Milliseconds since the API server last sent anything on the watch of each kind. */
+  /** Returns the time in milliseconds since each kind's watch last received data. */
   watchAges(): ReadonlyMap<string, number>;
-  /** Watched namespaces that the operator may not read. */
+  /** Returns the watched namespaces that the operator has no permission to read. */
   unreadableNamespaces(): readonly string[];
-  /** Clusters in each state. The set of states is fixed. */
+  /** Returns the number of clusters in each of a fixed set of states. */
   clusters(): ReadonlyMap<string, number>;
   isLeading(): boolean;
 }
@@ -20,9 +20,8 @@ const RESULTS = { done: 'success', requeued: 'requeued', failed: 'error', aborte
 const DURATION_BUCKETS = [0.01, 0.1, 1, 10, 60];
 
 /**
- * Defines all metrics of the process.
- * No label identifies a cluster or a user, and only the namespaces of `--watch-namespace` are named. The number of series therefore does not grow with the
- * fleet, and a reader of the metrics learns no names.
+ * Defines all Prometheus metrics of the process. Labels never identify a cluster or user, and only namespaces from `--watch-namespace`
+ * appear in them. This keeps cardinality independent of fleet size and avoids leaking names.
  */
 export class Metrics {
   readonly #registry = new Registry();
@@ -37,7 +36,6 @@ export class Metrics {
   #sources: MetricSources | undefined;
   #minimumProblems = (): number => 0;
 
-  /** @param version version of the program */
   constructor(version: string) {
     const registers = [this.#registry];
     this.#reconciles = new Counter({
@@ -91,15 +89,12 @@ export class Metrics {
     this.#addProcess();
   }
 
-  /**
-   * Sets the source of the values that are read at each scrape. Before this call those metrics have no
-   * values.
-   */
+  /** Sets the sources of the scrape-time metrics, which have no samples until this is called. */
   setSources(sources: MetricSources): void {
     this.#sources = sources;
   }
 
-  /** Sets the function that counts the problems of the minimum at each scrape. */
+  /** Sets the callback that counts the problems in the audit-policy-minimum ConfigMap at scrape time. */
   setMinimumProblems(count: () => number): void {
     this.#minimumProblems = count;
   }
@@ -130,9 +125,9 @@ export class Metrics {
     this.#droppedEvents.inc();
   }
 
-  /** Records the expiry of the webhook's certificate. Called again for each new certificate. */
+  /** Records when the webhook certificate expires. Call this again after each rotation. */
   recordCertificateExpiry(notAfter: Date): void {
-    // Created only now, because the initial value 0 would look like an expired certificate.
+    // Create the gauge lazily, because its initial value of 0 would look like an expired certificate.
     this.#certificate ??= new Gauge({
       name: 'audit_policy_webhook_certificate_expiry_timestamp_seconds',
       help: "Expiry of the webhook's certificate, as Unix time.",
@@ -145,7 +140,7 @@ export class Metrics {
     return this.#registry.contentType;
   }
 
-  /** Renders all metrics in the text format of Prometheus. */
+  /** Renders all metrics in the Prometheus text format. */
   render(): Promise<string> {
     return this.#registry.metrics();
   }

@@ -1,4 +1,4 @@
-/** Collects the conditions under which `/readyz` reports this process as ready. */
+/** The set of named checks behind the `/readyz` endpoint. */
 export class Readiness {
   readonly #checks = new Map<string, () => boolean>();
 
@@ -6,7 +6,7 @@ export class Readiness {
     this.#checks.set(name, isReady);
   }
 
-  /** Returns the names of the failed conditions, or `start` before the process has added any. */
+  /** Returns the names of the failing checks, or `start` if no checks have been registered yet. */
   missing(): string[] {
     if (this.#checks.size === 0) return ['start'];
     return [...this.#checks].filter(([, isReady]) => !isReady()).map(([name]) => name);

@@ -3,14 +3,13 @@ import type { Clock, Random } from './clock.ts';
 export interface BackoffOptions {
   readonly baseMs: number;
   readonly maxMs: number;
-  /** Restarts from `baseMs` after this long without a failure. */
+  /** The delay resets to `baseMs` after this long without a failure. */
   readonly resetAfterMs: number;
 }
 
 /**
- * Computes the growing delay of a retry loop that never gives up.
- * The n-th delay is random between `baseMs * 2^n` and twice that, so that loops that failed together retry
- * apart. The same holds at the longest delay.
+ * Computes exponential back-off for a loop that retries forever. The n-th delay is a random value between `baseMs * 2^n` and twice that, so
+ * loops that failed together do not retry together. Jitter also applies at the maximum delay.
  */
 export class Backoff {
   readonly #clock: Clock;
@@ -25,7 +24,7 @@ export class Backoff {
     this.#options = options;
   }
 
-  /** Counts a failure and returns the delay before the next attempt, in milliseconds. */
+  /** Records a failure and returns the delay before the next attempt, in milliseconds. */
   next(): number {
     const { baseMs, maxMs, resetAfterMs } = this.#options;
     const now = this.#clock.monotonic();

@@ -1,18 +1,10 @@
-/**
- * Provides time to everything in this folder. Tests pass a clock that they advance by hand, so that a
- * ten-minute back-off takes no ten minutes.
- */
+/** An injectable source of time. Tests use a fake clock, so they never have to wait for a real back-off. */
 export interface Clock {
-  /** Returns wall time in milliseconds since the Unix epoch. It may jump: use it for time stamps only. */
+  /** Returns wall-clock time in epoch milliseconds. It can jump, so use it only for timestamps. */
   now(): number;
-  /**
-   * Returns milliseconds since an arbitrary start. It never goes back: use it for durations and deadlines.
-   */
+  /** Returns milliseconds since an arbitrary origin. It never goes backwards, so use it for durations and deadlines. */
   monotonic(): number;
-  /**
-   * Calls `callback` once after `delayMs` milliseconds. A delay of 0 or less means the next turn of the event
-   * loop.
-   */
+  /** Calls `callback` once after `delayMs`. If the delay is 0 or less, the callback runs on the next turn of the event loop. */
   setTimeout(callback: () => void, delayMs: number): Timer;
   sleep(delayMs: number, signal?: AbortSignal): Promise<void>;
 }
@@ -22,7 +14,8 @@ export interface Timer {
   cancel(): void;
 }
 
-// Node.js turns a longer delay into 1 ms.
+// Node.js replaces any longer timer delay with 1 ms.
+// https://github.com/nodejs/node/blob/95c556f0f46be9b1301c18266952f27cf3916240/doc/api/timers.md#settimeoutcallback-delay-args
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 function setLongTimeout(callback: () => void, delayMs: number): Timer {
@@ -37,10 +30,7 @@ function setLongTimeout(callback: () => void, delayMs: number): Timer {
   return { cancel: () => clearTimeout(handle) };
 }
 
-/**
- * Implements `Clock.sleep` for the system clock and for test clocks.
- * @throws the signal's reason as soon as `signal` is aborted
- */
+/** Implements `Clock.sleep` on top of `setTimeout`. Rejects with the signal's reason as soon as `signal` is aborted. */
 export function sleepOn(
   clock: Pick<Clock, 'setTimeout'>,
   delayMs: number,
@@ -69,7 +59,7 @@ export function abortReason(signal: AbortSignal | undefined): Error {
   return reason instanceof Error ? reason : new DOMException('The operation was aborted', 'AbortError');
 }
 
-/** Reads the property through a call: TypeScript assumes that it does not change during an await. */
+/** Reads `signal.aborted` through a function, because TypeScript keeps the property narrowed across an await. */
 export function isAborted(signal: AbortSignal): boolean {
   return signal.aborted;
 }
@@ -81,35 +71,30 @@ export const systemClock: Clock = {
   sleep: (delayMs, signal) => sleepOn(systemClock, delayMs, signal),
 };
 
-// The Date header has whole seconds, and the answer takes time to arrive.
+// Tolerates the one-second resolution of the Date header, plus network latency.
 const MAX_SKEW_MS = 3_000;
 
 /**
- * Follows the wall time of the API server.
- * Deadlines count from times that the server wrote. A machine whose clock is ten minutes off must not end
- * them ten minutes early. Durations come from the machine's monotonic clock.
+ * A clock whose wall time follows the API server. Deadlines are measured from timestamps that the server wrote, so local clock skew must
+ * not make them expire early. Durations still use the local monotonic clock.
  */
 export class ServerClock implements Clock {
   readonly #base: Clock;
   readonly #onSkew: ((skewMs: number) => void) | undefined;
   #lastDate: string | undefined;
   #skewMs = 0;
-  /** Wall time minus monotonic time at the last synchronization. */
+  /** The difference between wall time and monotonic time at the last synchronization. */
   #offsetMs: number | undefined;
 
-  /**
-   * @param onSkew called when the skew of the machine's clock appears, changes or ends; positive if the
-   *   machine is ahead
-   */
+  /** @param onSkew called when clock skew appears, changes or disappears. The value is positive if the local clock is ahead. */
   constructor(base: Clock, onSkew?: (skewMs: number) => void) {
     this.#base = base;
     this.#onSkew = onSkew;
   }
 
   /**
-   * Reads the server's time from the `Date` header of an answer that has just arrived.
-   * @param elapsedMs time since the request was sent. A process that was stopped meanwhile reads an old date, so
-   *   a late answer counts for nothing.
+   * Synchronizes with the `Date` header of a response that has just arrived.
+   * @param elapsedMs the time since the request was sent. Slow responses are ignored, because a paused process would read a stale date.
    */
   synchronize(date: string, elapsedMs = 0): void {
     if (date === this.#lastDate || elapsedMs > MAX_SKEW_MS) return;
@@ -129,10 +114,7 @@ export class ServerClock implements Clock {
     return this.#base.now() - this.#skewMs - this.#measureJumpMs();
   }
 
-  /**
-   * Returns how far the machine's clock was set since the last synchronization. The next answer may be
-   * minutes away.
-   */
+  /** Returns how far the local clock has jumped since the last synchronization. The next response may be minutes away. */
   #measureJumpMs(): number {
     if (this.#offsetMs === undefined) return 0;
     const jumpMs = this.#base.now() - this.#base.monotonic() - this.#offsetMs;
@@ -152,5 +134,5 @@ export class ServerClock implements Clock {
   }
 }
 
-/** Returns a number in [0, 1). Production uses `Math.random`, tests use a seeded source. */
+/** Returns a number in [0, 1). Production code uses `Math.random`, and tests use a seeded generator. */
 export type Random = () => number;

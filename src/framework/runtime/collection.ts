@@ -1,10 +1,7 @@
 import { readIdentity } from './object-identity.ts';
 import type { StoreItem } from './store.ts';
 
-/**
- * Gathers a whole collection page by page. It projects each object at once, so that the raw objects can be
- * freed.
- */
+/** Accumulates the objects of a list. Each object is projected as it arrives, so that the raw JSON can be garbage-collected. */
 export class Collection<T extends StoreItem> {
   readonly #project: (raw: unknown) => T;
   readonly #hooks: ReflectorHooks | undefined;
@@ -48,17 +45,17 @@ export class Collection<T extends StoreItem> {
   }
 }
 
-/** Callbacks of a reflector, for logs and metrics. They must not throw. */
+/** Reflector callbacks for logging and metrics. They must not throw. */
 export interface ReflectorHooks {
-  /** Called after a complete collection has replaced the content of the store. */
+  /** Called after a full list has replaced the contents of the store. */
   readonly onSynced?: (info: SyncInfo) => void;
   /** Called when the server accepts a watch. */
   readonly onWatchOpen?: () => void;
-  /** Called when a list or watch failed. */
+  /** Called when a list or watch fails. */
   readonly onError?: (failure: ReflectorFailure) => void;
-  /** Called when an object was skipped: `project` threw, or the object has no usable metadata. */
+  /** Called when an object is skipped because `project` threw or the object has no usable metadata. */
   readonly onSkipped?: (skipped: SkippedObject) => void;
-  /** Called when a listener of the store threw. The store itself is consistent. */
+  /** Called when a store listener throws. The store itself remains consistent. */
   readonly onListenerError?: (error: unknown) => void;
 }
 
@@ -66,15 +63,14 @@ export interface SyncInfo {
   readonly items: number;
   readonly durationMs: number;
   readonly by: 'list' | 'watchList';
-  /** True after a restored backup: the list was accepted although it is older than the store. */
+  /** True if etcd was restored from a backup, so the list was accepted even though it is older than the store. */
   readonly isReset: boolean;
 }
 
 export interface ReflectorFailure {
   /**
-   * The error of the list or watch, or one of list-watch-errors.ts.
-   * Status 400 or 422 in phase `watchList` comes from an old server without WatchList. The reflector then
-   * continues with paged lists.
+   * The error from the list or watch request, or one of the errors in list-watch-errors.ts. A 400 or 422 in the `watchList` phase means
+   * that the server does not support WatchList, and the reflector falls back to paginated lists.
    */
   readonly error: unknown;
   readonly phase: 'list' | 'watch' | 'watchList';

@@ -2,43 +2,40 @@ import { abortReason, type Clock } from './clock.ts';
 import { type RetryClass, readRetryPolicy } from './retry.ts';
 import type { WorkQueue } from './workqueue.ts';
 
-/** Returned by a reconcile. Without a result, the key waits for the next change. */
+/** The result of a reconcile. If there is no result, the key is not requeued until the next change. */
 export interface ReconcileResult {
-  /** Reconciles the key again after this many milliseconds, although nothing failed. */
+  /** Requeues the key after this delay without counting a failure. */
   readonly requeueAfterMs?: number | undefined;
-  /** The key was not tried again, so its earlier failures still count for the back-off. */
+  /** Preserves the key's back-off, because this reconcile did not retry the failed operation. */
   readonly keepsFailures?: boolean;
 }
 
-/**
- * Brings the object of `key` to its desired state, from everything that is known now.
- * It must pass `signal` to everything it awaits.
- */
+/** Moves the object identified by `key` towards its desired state. Implementations must pass `signal` to everything they await. */
 export type Reconcile =
   | ((key: string, signal: AbortSignal) => Promise<ReconcileResult | undefined>)
   | ((key: string, signal: AbortSignal) => Promise<void>);
 
-/** Reports how a reconcile ended. `aborted` means that it failed because the controller was stopping. */
+/** Describes how a reconcile ended. `aborted` means that it failed because the controller was shutting down. */
 export interface ReconcileOutcome {
   readonly key: string;
   readonly durationMs: number;
   readonly outcome: 'done' | 'requeued' | 'failed' | 'aborted';
-  /** The reconcile's own request; undefined if it made none or failed. */
+  /** The delay that the reconcile requested. Undefined if it requested none or failed. */
   readonly requeueAfterMs: number | undefined;
 }
 
 export interface ReconcileFailure {
   readonly key: string;
-  /** The thrown value, unchanged: the stack of an Error shows its origin. */
+  /** The original thrown value, so that its stack trace is preserved. */
   readonly error: unknown;
   readonly retry: RetryClass;
-  /** Undefined if there is no retry. */
+  /** Undefined if the key will not be retried. */
   readonly retryInMs: number | undefined;
-  /** Consecutive failures of this key, including this one. */
+  /** The number of consecutive failures for this key, including this one. */
   readonly failures: number;
 }
 
-/** Aborts the signal of a reconcile that takes longer, so that it cannot block a worker forever. */
+/** A reconcile is aborted after this long, so that it cannot block a worker forever. */
 const RECONCILE_TIMEOUT_MS = 120_000;
 
 export interface ControllerOptions {
@@ -47,19 +44,20 @@ export interface ControllerOptions {
   readonly workers: number;
   readonly reconcile: Reconcile;
   readonly clock: Clock;
-  /**
-   * Gives running reconciles this long to end after the stop, before their signal is aborted. Default 10,000.
-   */
+  /** How long running reconciles may continue after shutdown begins, before they are aborted. Defaults to 10 seconds. */
   readonly drainTimeoutMs?: number;
-  /** Wraps each reconcile and its hooks, for context that they share. */
+  /** Wraps each reconcile together with its hooks, so that they can share context such as log fields. */
   readonly wrap?: (work: () => Promise<void>) => Promise<void>;
   readonly onFailure?: (failure: ReconcileFailure) => void;
   readonly onOutcome?: (outcome: ReconcileOutcome) => void;
 }
 
 /**
- * Takes keys from a work queue and reconciles several at a time.
- * An error never stops a worker. It is reported, and the key is retried as the error asks (see retry.ts).
+ * Runs a pool of workers that take keys from a work queue and reconcile them.
+ *
+ * A successful reconcile resets the key's back-off, and may request a delayed requeue. A failed reconcile is reported and then retried
+ * according to the error's retry policy (see retry.ts); it never stops a worker. On shutdown, the controller stops taking keys, gives
+ * running reconciles `drainTimeoutMs` to finish, and then aborts them.
  */
 export class Controller {
   readonly name: string;
@@ -74,15 +72,14 @@ export class Controller {
     this.#options = options;
   }
 
-  /** Counts the reconciles that are running. */
+  /** The number of reconciles in progress. */
   get active(): number {
     return this.#active.size;
   }
 
   /**
-   * Works until `signal` is aborted. Then it takes no new keys and resolves when all running reconciles have
-   * ended.
-   * @param abortNow aborts running reconciles at once, for a process that must not write any more
+   * Runs the workers until `signal` is aborted, and resolves once all running reconciles have finished.
+   * @param abortNow aborts running reconciles immediately, for when the process must stop writing
    */
   async run(signal: AbortSignal, abortNow?: AbortSignal): Promise<void> {
     const { clock, workers, drainTimeoutMs = 10_000 } = this.#options;
@@ -118,7 +115,7 @@ export class Controller {
     }
   }
 
-  /** Never throws: neither the reconcile nor a hook may cost a worker. */
+  /** Never throws, so that a failing reconcile or hook cannot kill the worker. */
   async #reconcileOne(key: string): Promise<void> {
     const { clock, reconcile } = this.#options;
     const startedAt = clock.monotonic();
@@ -179,6 +176,6 @@ function ignoreErrors(hook: () => void): void {
   try {
     hook();
   } catch {
-    // Hooks are where errors are reported, so there is nowhere left to report this one.
+    // Errors are reported through the hooks, so a failing hook cannot be reported anywhere.
   }
 }

@@ -21,14 +21,14 @@ export interface EventContent {
   readonly message: string;
 }
 
-/** Writes Events to the API. The recorder reads only the HTTP `status` of its errors. */
+/** Writes Events to the API server. The recorder inspects only the HTTP `status` of errors. */
 export interface EventWriter {
   create(namespace: string, event: CoreEvent, signal: AbortSignal): Promise<void>;
-  /** Raises the count of an existing Event. Rejects with status 404 if the Event has expired. */
+  /** Increments the count of an existing Event. Rejects with status 404 if the Event has expired. */
   update(namespace: string, name: string, patch: EventUpdate, signal: AbortSignal): Promise<void>;
 }
 
-/** Mirrors a core/v1 Event. Times are RFC 3339 with whole seconds. */
+/** A core/v1 Event. Timestamps are RFC 3339 with second precision. */
 export interface CoreEvent {
   readonly apiVersion: 'v1';
   readonly kind: 'Event';
@@ -45,7 +45,7 @@ export interface CoreEvent {
   readonly reportingInstance: string;
 }
 
-/** Merge patch for an Event that happened again. */
+/** The merge patch for an Event that has recurred. */
 export interface EventUpdate {
   readonly count: number;
   readonly lastTimestamp: string;
@@ -57,7 +57,8 @@ export interface CorrelatedEvent {
   readonly event: EventContent;
 }
 
-// Limits of client-go's correlator, which users know from kubectl.
+// These limits match the defaults of client-go's EventCorrelator.
+// https://github.com/kubernetes/client-go/blob/32ce75a7d6bc6960fd048d3d1e3b34185418d8c8/tools/record/events_cache.go#L36-L48
 const MAX_SIMILAR_EVENTS = 10;
 const SIMILAR_WINDOW_MS = 600_000;
 const EVENT_BURST = 25;
@@ -66,10 +67,12 @@ const MAX_TRACKED = 4096;
 const COMBINED_PREFIX = '(combined from similar events): ';
 
 /**
- * Limits repeated events.
- * - Equal events share one identity.
- * - More than ten events that differ only in their message are combined into one.
- * - An object with many events gets no more than one in five minutes.
+ * Deduplicates and rate-limits events in three steps.
+ *
+ * First, a token bucket per object drops spam: an object may have a burst of 25 events, and then one event every five minutes. Next, events
+ * with the same object, type and reason form a group. Once a group has ten different messages, further messages are combined into a single
+ * event, until the group has been quiet for ten minutes. Finally, each event is given an identity. Identical events share their identity,
+ * so the recorder increments a count instead of creating another Event.
  */
 export class EventCorrelator {
   readonly #clock: Clock;
@@ -80,9 +83,9 @@ export class EventCorrelator {
     this.#clock = clock;
   }
 
-  /** Returns the event to send; undefined if its object has exceeded the limit. */
+  /** Returns the event to send, or undefined if its object has exceeded the rate limit. */
   correlate(event: EventContent): CorrelatedEvent | undefined {
-    // The uid alone identifies the object. Thousands of these keys are kept, so they must be short.
+    // Identify the object by uid alone. Thousands of these keys are cached, so they must be short.
     const object = event.regarding.uid;
     if (this.#isSpam(object)) return undefined;
     const group = `${object}\n${event.type}\n${event.reason}`;

@@ -1,21 +1,20 @@
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
-/** Several times the memory of all running requests, so that their garbage dies young. */
+/** This is several times what all in-flight requests need, so their garbage never reaches the old generation. */
 export const YOUNG_GENERATION_BYTES = 16 * 2 ** 20;
 
-// Collects the old generation after it grew by a quarter. V8's default is fourfold.
+// Collect the old generation after it has grown by 25%. By default, V8 lets it grow up to fourfold.
 const OLD_GENERATION_GROWTH_PERCENT = 25;
 
 /**
- * Keeps V8's heap small, for a process that allocates much, keeps little and runs for long.
- * On a large machine V8 lets the young generation grow to 128 MiB, all of it resident, to save some
- * collections. Its own limit, `--max-semi-space-size`, works only on the command line, which the program does
- * not control. These flags work at run time.
+ * Keeps the V8 heap small in a long-running process that allocates a lot but retains little. On a large machine, V8 grows the young
+ * generation to 128 MiB of resident memory to save a few collections. `--max-semi-space-size` would cap it, but works only on the command
+ * line, which the program does not control. The flags used here work at run time.
  */
 export function limitHeap(): void {
   setFlagsFromString(`--heap-growing-percent=${OLD_GENERATION_GROWTH_PERCENT}`);
-  // The image sets a heap limit on the command line, which would override the lower limit of each worker. The main heap keeps its limit.
+  // The image sets a heap limit on the command line, which would override each worker's lower limit. The main heap is unaffected.
   // https://nodejs.org/api/worker_threads.html#new-workerfilename-options
   setFlagsFromString('--max-old-space-size=0');
   let growth = 2;
@@ -28,7 +27,7 @@ export function limitHeap(): void {
   }).observe({ entryTypes: ['gc'] });
 }
 
-/** Returns the size of V8's young generation, used or not. */
+/** Returns the reserved size of V8's young generation, including unused space. */
 export function youngGenerationBytes(): number {
   return getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space')?.space_size ?? 0;
 }

@@ -3,55 +3,53 @@ import type { LeaseClient, LeaseRecord, StoredLease } from './lease.ts';
 import { inspectError } from './list-watch-errors.ts';
 import { isOlder } from './resource-version.ts';
 
-/** Options of an elector. All durations are in milliseconds. */
 export interface LeaderElectorOptions {
   readonly leases: LeaseClient;
   readonly clock: Clock;
   readonly random: Random;
-  /** Must differ from the identity of every other process, including earlier ones of the same name. */
+  /** Must be unique across all processes, including earlier processes with the same name. */
   readonly identity: string;
-  /** Others may take the lease after they have seen no renewal for this long. */
+  /** Other replicas may take over the lease after observing no renewal for this long. */
   readonly leaseDurationMs: number;
-  /**
-   * The leader stops writing after this long without a renewal. It must be shorter than the lease by the
-   * duration of a write.
-   */
+  /** The leader stops writing after this long without a renewal. The margin to `leaseDurationMs` must be enough for one write. */
   readonly renewDeadlineMs: number;
-  /** Interval of renewals, and of attempts to take the lease. */
+  /** The interval between attempts to renew or acquire the lease. */
   readonly retryPeriodMs: number;
-  /** Called when a request for the lease failed. The elector retries. Must not throw. */
+  /** Called when a lease request fails and will be retried. Must not throw. */
   readonly onError?: ((error: unknown) => void) | undefined;
-  /** Called when another process is seen to hold the lease. Must not throw. */
+  /** Called when a new lease holder is observed. Must not throw. */
   readonly onHolder?: ((holder: string) => void) | undefined;
 }
 
 export interface Leadership {
-  /** Version of the write that took the lease. All writes of earlier leaders are older. */
+  /** The resourceVersion at which the lease was acquired. All writes by previous leaders are older. */
   readonly resourceVersion: string;
-  /** Aborted when the lease is lost. The process must not write any more. */
+  /** Aborted when the lease is lost, after which the process must stop writing. */
   readonly lost: AbortSignal;
 }
 
 /**
- * Elects one leader among several processes through a shared lease.
+ * Elects one leader among several replicas through a shared Lease.
  *
- * No decision depends on a time that another process wrote. A process takes the lease only after it has seen
- * no change for the lease's duration. The holder counts from when it sent its last renewal, which is earlier.
- * Therefore two leaders never overlap, whatever their wall clocks say and however late answers and timers
- * arrive. `isHeld` is checked before each write.
+ * A replica starts as a candidate, which polls and watches the Lease. When the Lease is missing, released or expired, the candidate writes
+ * its own identity with an optimistic lock. If that write succeeds, the replica is the leader, and renews the Lease every `retryPeriodMs`.
+ * If it cannot renew within `renewDeadlineMs`, or sees another holder, it aborts `Leadership.lost` and becomes a candidate again. On
+ * shutdown, the leader releases the Lease once its work has stopped, so that a successor can take over immediately.
+ *
+ * As in client-go, timestamps in the Lease are never trusted. A candidate waits until it has observed no change for the whole lease
+ * duration, whereas the leader measures from the earlier moment at which it sent its last renewal. Two leaders therefore never overlap,
+ * regardless of clock skew or late responses and timers, provided that `isHeld` is checked before each write.
+ * https://github.com/kubernetes/client-go/blob/32ce75a7d6bc6960fd048d3d1e3b34185418d8c8/tools/leaderelection/leaderelection.go#L22
  */
 export class LeaderElector {
   readonly #options: LeaderElectorOptions;
-  /**
-   * The last observed lease (undefined: it does not exist), and the monotonic time from which anyone may take
-   * it.
-   */
+  /** The last observed lease (undefined if it does not exist), and the monotonic time at which it becomes free. */
   #observed: { readonly lease: StoredLease | undefined; readonly freeAt: number } | undefined;
-  /** True if the observed lease may be outdated, for instance after a write without an answer. */
+  /** True if the observed lease may be stale, for example after a write that got no response. */
   #mustRead = true;
-  /** True while a write that takes or renews the lease has no answer. */
+  /** True while a write that acquires or renews the lease has had no response. */
   #isWritePending = false;
-  /** Monotonic time until which this process may write. */
+  /** The monotonic time until which this process is allowed to write. */
   #heldUntil = Number.NEGATIVE_INFINITY;
   #wake: (() => void) | undefined;
 
@@ -59,15 +57,14 @@ export class LeaderElector {
     this.#options = options;
   }
 
-  /** Reports whether this process leads. A write that is sent now arrives before another process can lead. */
+  /** Reports whether this process is the leader, so that a write sent now will arrive before another process can take over. */
   isHeld(): boolean {
     return this.#options.clock.monotonic() < this.#heldUntil;
   }
 
   /**
-   * Waits for the lease and calls `lead`, again after each loss, until `signal` is aborted.
-   * The lease is renewed until `lead` has ended, and then released.
-   * @throws what `lead` throws
+   * Acquires the lease and calls `lead`, and repeats this after each loss of the lease until `signal` is aborted. The lease is renewed
+   * while `lead` runs and released afterwards. Errors from `lead` are rethrown.
    */
   async run(lead: (leadership: Leadership) => Promise<void>, signal: AbortSignal): Promise<void> {
     for (;;) {
@@ -96,7 +93,7 @@ export class LeaderElector {
     }
   }
 
-  /** Resolves when this process holds the lease; undefined if `signal` was aborted first. */
+  /** Resolves with the lease once it is acquired, or with undefined if `signal` is aborted first. */
   async #acquire(signal: AbortSignal): Promise<StoredLease | undefined> {
     const watching = new AbortController();
     const onAbort = (): void => watching.abort(abortReason(signal));
@@ -117,14 +114,14 @@ export class LeaderElector {
     }
   }
 
-  /** Watches for a released lease, to take it at once. Polling continues, because a watch may fall silent. */
+  /** Watches the lease so that a release is noticed immediately. Polling continues as well, because a watch can stall. */
   async #watch(signal: AbortSignal): Promise<void> {
     const { clock, leases, onError } = this.#options;
     while (!signal.aborted) {
       try {
         await leases.watch((lease) => {
           const known = this.#observed?.lease;
-          // A watch may lag behind a read. A read may go back: etcd may have been restored from a backup.
+          // Ignore watch events that lag behind a read. Only reads may go backwards, which happens after an etcd restore.
           if (lease && known && isOlder(lease.resourceVersion, known.resourceVersion)) return;
           this.#observe(lease);
           if (this.#isFree()) this.#wake?.();
@@ -136,7 +133,7 @@ export class LeaderElector {
     }
   }
 
-  /** Waits for the next attempt, but no longer than until the other process' lease expires. */
+  /** Waits until the next attempt is due or the current holder's lease expires, whichever comes first. */
   #wait(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     const freeInMs = (this.#observed?.freeAt ?? 0) - clock.monotonic();
@@ -154,7 +151,7 @@ export class LeaderElector {
     });
   }
 
-  /** Adds jitter, so that waiting processes do not retry together. */
+  /** Adds jitter so that candidates do not all retry at the same time. */
   #retryDelayMs(): number {
     const { random, retryPeriodMs } = this.#options;
     return retryPeriodMs * (1 + random() / 5);
@@ -170,7 +167,7 @@ export class LeaderElector {
     }
   }
 
-  /** Timers may fire late, for instance after SIGSTOP. Until then `isHeld` gives the right answer. */
+  /** Ends the leadership at the renew deadline. `isHeld` stays correct even if the timer fires late, for example after SIGSTOP. */
   async #enforceDeadline(lost: AbortController, ended: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     while (this.isHeld() && !ended.aborted) {
@@ -184,9 +181,7 @@ export class LeaderElector {
     lost.abort(new Error(why));
   }
 
-  /**
-   * Tries once to take or renew the lease; undefined if another process holds it or the outcome is unknown.
-   */
+  /** Makes one attempt to acquire or renew the lease. Returns undefined if another process holds it or the outcome is unknown. */
   async #attempt(signal: AbortSignal): Promise<StoredLease | undefined> {
     const { onError } = this.#options;
     try {
@@ -194,7 +189,7 @@ export class LeaderElector {
         try {
           return await this.#acquireIfFree(inTime);
         } catch (error) {
-          // The lease was changed or deleted since, but not necessarily taken.
+          // A conflict means that the lease was modified or deleted, but it may still be available.
           if (!isConflict(error)) throw error;
           this.#mustRead = true;
           return await this.#acquireIfFree(inTime);
@@ -208,7 +203,7 @@ export class LeaderElector {
   }
 
   async #acquireIfFree(signal: AbortSignal): Promise<StoredLease | undefined> {
-    // A free or own lease needs no read: the API server refuses an update of an outdated version.
+    // Skip the read if the lease is free or ours, because the API server rejects an update with a stale resourceVersion.
     if (this.#mustRead || !(this.#isHolder() || this.#isFree())) {
       this.#observe(await this.#options.leases.read(signal));
       this.#mustRead = false;
@@ -221,7 +216,7 @@ export class LeaderElector {
     const before = this.#observed?.lease;
     const isMine = this.#isHolder();
     const now = clock.now();
-    // Counts from before the request: every other process sees its effect later.
+    // Measure from before the request is sent, because other processes can only observe the renewal later.
     const sentAt = clock.monotonic();
     this.#isWritePending = true;
     const lease = await this.#write(
@@ -239,7 +234,7 @@ export class LeaderElector {
     return lease;
   }
 
-  /** Releases the lease, so that the next leader need not wait until it expires. */
+  /** Releases the lease so that the next leader does not have to wait for it to expire. */
   async #release(): Promise<void> {
     const { clock, leases, onError } = this.#options;
     try {
@@ -270,7 +265,7 @@ export class LeaderElector {
     if (lease !== undefined && lease.resourceVersion === known?.resourceVersion) return;
     const now = this.#options.clock.monotonic();
     if (lease === undefined) {
-      // The lease was deleted. Its holder does not know yet, and will create it again.
+      // The lease was deleted, but its holder may not have noticed yet and will recreate it.
       this.#observed = { lease, freeAt: this.#isHolder() ? now : (this.#observed?.freeAt ?? now) };
       return;
     }
@@ -289,7 +284,7 @@ export class LeaderElector {
     return this.#options.clock.monotonic() >= (this.#observed?.freeAt ?? Number.POSITIVE_INFINITY);
   }
 
-  /** Limits an attempt to half of the deadline, so that there is time for another. */
+  /** Limits an attempt to half of the renew deadline, which leaves time for a retry. */
   async #withTimeout<T>(
     signal: AbortSignal | undefined,
     work: (signal: AbortSignal) => Promise<T>,
@@ -312,7 +307,7 @@ export class LeaderElector {
   }
 }
 
-/** Reports whether a write was refused because the lease has changed. */
+/** Reports whether a write was rejected because the lease was modified or deleted. */
 function isConflict(error: unknown): boolean {
   const { status } = inspectError(error);
   return status === 409 || status === 404;

@@ -1,32 +1,28 @@
-/** Mirrors the lease that all replicas share. */
+/** The contents of the Lease that all replicas share. */
 export interface LeaseRecord {
-  /** Empty after a release. */
+  /** Empty if the lease has been released. */
   readonly holder: string;
-  /** No other process may take the lease for this long after its last observed change. */
+  /** Other processes must wait this long after the last observed change before taking over the lease. */
   readonly durationMs: number;
-  /** Epoch milliseconds by the holder's clock. They inform people; no decision depends on them. */
+  /** These timestamps are epoch milliseconds on the holder's clock, and are for information only. */
   readonly acquiredAt: number;
   readonly renewedAt: number;
-  /** Counts the changes of holder. */
+  /** The number of times that the holder has changed. */
   readonly transitions: number;
 }
 
 export interface StoredLease extends LeaseRecord {
-  /** Changes with each write. */
   readonly resourceVersion: string;
 }
 
-/**
- * Reads and writes one lease. The elector reads only `status` of an error: 409 for a lost race, 404 for a
- * missing lease.
- */
+/** Reads and writes one Lease. The elector inspects only the `status` of errors: 409 for a lost race, and 404 for a missing Lease. */
 export interface LeaseClient {
   /** Returns undefined if the lease does not exist. */
   read(signal: AbortSignal): Promise<StoredLease | undefined>;
-  /** Rejects if the lease exists. */
+  /** Rejects if the lease already exists. */
   create(record: LeaseRecord, signal: AbortSignal): Promise<StoredLease>;
-  /** Rejects if the lease was written since `before`. */
+  /** Rejects if the lease has been modified since `before` was read. */
   update(record: LeaseRecord, before: StoredLease, signal: AbortSignal): Promise<StoredLease>;
-  /** Reports the current lease and each change until the server ends the watch; undefined means deleted. */
+  /** Calls `onChange` with the current lease and every update until the server closes the watch. A deletion is reported as undefined. */
   watch(onChange: (lease: StoredLease | undefined) => void, signal: AbortSignal): Promise<void>;
 }

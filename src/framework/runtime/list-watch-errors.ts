@@ -1,4 +1,4 @@
-/** Ends a watch on which nothing arrived for too long: the connection is probably dead. */
+/** Thrown when a watch has received no data for too long, which usually means that the connection is dead. */
 export class WatchStalledError extends Error {
   override readonly name = 'WatchStalledError';
 
@@ -7,12 +7,12 @@ export class WatchStalledError extends Error {
   }
 }
 
-/** Reports a watch that ended before it was of any use. */
+/** Thrown when a watch closes before it has delivered anything useful. */
 export class WatchEndedEarlyError extends Error {
   override readonly name = 'WatchEndedEarlyError';
 }
 
-/** Reports a list that is older than the store. */
+/** Thrown when a list has an older resourceVersion than the store. */
 export class StaleListError extends Error {
   override readonly name = 'StaleListError';
 
@@ -21,16 +21,15 @@ export class StaleListError extends Error {
   }
 }
 
-/** Holds the parts of an error that decide about retries. Each may be missing. */
+/** The properties of an error that determine how a request is retried. */
 export interface ErrorDetails {
   readonly status: number | undefined;
-  /** True if the server no longer knows the resource version to resume from. */
+  /** True if the resourceVersion is too old for the server to resume from. */
   readonly isExpired: boolean;
-  /** Delay that the server asked for; 0 if none. */
+  /** The delay that the server requested, or 0. */
   readonly retryAfterMs: number;
 }
 
-/** Reads the facts from any thrown value. */
 export function inspectError(error: unknown): ErrorDetails {
   const status = readNumber(error, 'status');
   const reason: unknown =
@@ -38,7 +37,7 @@ export function inspectError(error: unknown): ErrorDetails {
   return {
     status,
     isExpired: status === 410 || reason === 'Expired' || reason === 'Gone',
-    // Other errors may carry a retry delay of their own. Only that of an overloaded server counts here.
+    // Honour the delay only if the server is overloaded. On other errors, it is our own requeue delay.
     retryAfterMs: status === 429 || status === 503 ? Math.max(0, readNumber(error, 'retryAfterMs') ?? 0) : 0,
   };
 }

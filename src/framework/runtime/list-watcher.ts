@@ -1,42 +1,36 @@
 /**
- * Sends the two requests of a reflector, which therefore knows no transport.
- * The reflector reads three properties of an error: `status` (HTTP), `reason` (from the Status) and
- * `retryAfterMs`. Each may be missing.
+ * Abstracts the list and watch requests, so that the reflector does not depend on a transport. The reflector inspects three optional
+ * properties of errors: `status` (the HTTP status), `reason` (from the Status object) and `retryAfterMs`.
  */
 export interface ListWatcher {
   list(request: ListRequest): Promise<ListPage>;
   /**
-   * Opens one watch stream and calls back in its order. Resolves when the server ends the stream.
-   * Rejects on any other end: an ERROR event, with the status of its Status, or an error that a callback
-   * threw.
+   * Opens one watch stream and invokes the callbacks in order. Resolves when the server closes the stream. Rejects in all other cases, such
+   * as an ERROR event (with the code of its Status) or a callback that throws.
    */
   watch(request: WatchRequest): Promise<void>;
 }
 
 export interface ListRequest {
-  /** Objects per page. */
   readonly limit: number;
-  /**
-   * Token of the previous page. Undefined for the first page, which the server reads from its newest state.
-   */
+  /** The token from the previous page. Undefined for the first page, which the server reads from its latest state. */
   readonly continueToken: string | undefined;
   readonly signal: AbortSignal;
 }
 
 export interface ListPage {
-  /** Objects as parsed JSON. */
   readonly items: readonly unknown[];
   readonly resourceVersion: string;
-  /** Undefined on the last page. */
+  /** Undefined on the last page of the list. */
   readonly continueToken: string | undefined;
 }
 
 export interface WatchRequest {
-  /** Version to resume from; undefined together with `sendInitialEvents`. */
+  /** The resourceVersion to resume from. Undefined if `sendInitialEvents` is set. */
   readonly resourceVersion: string | undefined;
-  /** Requests the whole collection first: ADDED events, then an annotated bookmark (WatchList). */
+  /** Requests a WatchList: an ADDED event for each existing object, followed by an annotated bookmark. */
   readonly sendInitialEvents: boolean;
-  /** The server ends the stream after this time. */
+  /** The server closes the stream after this many seconds. */
   readonly timeoutSeconds: number;
   readonly signal: AbortSignal;
   /** Called when the server accepts the watch. */

@@ -1,4 +1,4 @@
-/** Evicts the least recently used entry once the map is full. */
+/** A map with a fixed capacity that evicts the least recently used entry. */
 export class LruMap<K, V> {
   readonly #entries = new Map<K, V>();
   readonly #capacity: number;

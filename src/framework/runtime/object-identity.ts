@@ -1,15 +1,12 @@
 export interface ObjectIdentity {
-  /** `namespace/name`, or `name` for cluster-scoped kinds: the key in stores and queues. */
+  /** The store and queue key: `namespace/name`, or `name` for cluster-scoped kinds. */
   readonly key: string;
   readonly namespace: string | undefined;
   readonly name: string;
   readonly resourceVersion: string;
 }
 
-/**
- * Reads the metadata of a parsed object.
- * @throws TypeError if it has no name or no resourceVersion
- */
+/** @throws TypeError if the object has no name or no resourceVersion */
 export function readIdentity(raw: unknown): ObjectIdentity {
   const metadata = getProperty(raw, 'metadata');
   const name = getProperty(metadata, 'name');
@@ -23,12 +20,11 @@ export function readIdentity(raw: unknown): ObjectIdentity {
   return { key: toObjectKey(space, name), namespace: space, name, resourceVersion };
 }
 
-/** Returns the key of an object in stores and queues. */
 export function toObjectKey(namespace: string | undefined, name: string): string {
   return namespace === undefined ? name : `${namespace}/${name}`;
 }
 
-/** Reads the resourceVersion of any object, including a bookmark's. */
+/** Reads the resourceVersion of any watch event object, including a bookmark, which has no name. */
 export function readResourceVersion(raw: unknown): string | undefined {
   const resourceVersion = getProperty(getProperty(raw, 'metadata'), 'resourceVersion');
   return typeof resourceVersion === 'string' && resourceVersion !== '' ? resourceVersion : undefined;

@@ -16,36 +16,33 @@ export interface EventRecorderOptions {
   readonly writer: EventWriter;
   readonly clock: Clock;
   readonly random: Random;
-  /** Reporting program. */
+  /** The name of the reporting controller. */
   readonly component: string;
-  /** Reporting instance, for example the Pod's name. */
+  /** The name of the reporting instance, such as the Pod name. */
   readonly instance: string;
-  /** Maximum of different events that wait. Beyond it the oldest is dropped. Default 1000. */
+  /** The maximum number of distinct queued events. The oldest event is dropped when the queue is full. Defaults to 1000. */
   readonly capacity?: number | undefined;
-  /**
-   * Returns whether more important work is waiting. Events are then delayed, by at most five minutes.
-   * Default: never.
-   */
+  /** While this returns true, events are deferred in favour of more important work, for at most five minutes. */
   readonly isBusy?: (() => boolean) | undefined;
-  /** Continues to send for this long after the stop. Default 2000. */
+  /** How long to keep sending queued events after shutdown begins. Defaults to two seconds. */
   readonly flushTimeoutMs?: number | undefined;
-  /** Must not throw. */
+  /** Called for each dropped event. Must not throw. */
   readonly onDropped?: ((dropped: DroppedEvent) => void) | undefined;
-  /** Called for each failed request, whether it is retried or not. Must not throw. */
+  /** Called for each failed request, whether or not it is retried. Must not throw. */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
 export interface DroppedEvent {
   readonly event: EventContent;
   /**
-   * Cause of the loss.
-   * - `spam`: the object has too many events.
-   * - `full`: too many events are waiting.
-   * - `failed`: the API refused the event.
-   * - `stopped`: the process ended first.
+   * The reason why the event was dropped.
+   * - `spam`: the object exceeded its rate limit.
+   * - `full`: the queue was full.
+   * - `failed`: the API request failed.
+   * - `stopped`: the process shut down first.
    */
   readonly why: 'spam' | 'full' | 'failed' | 'stopped';
-  /** Total of dropped events, including this one. */
+  /** The total number of dropped events, including this one. */
   readonly dropped: number;
 }
 
@@ -56,7 +53,7 @@ interface PendingEvent {
   count: number;
 }
 
-/** An Event that exists in the API. */
+/** An Event that has already been created on the API server. */
 interface SentEvent {
   readonly namespace: string;
   readonly name: string;
@@ -73,9 +70,12 @@ const MAX_MESSAGE_LENGTH = 1024;
 const MAX_NAME_LENGTH = 253;
 
 /**
- * Writes the Events that `kubectl describe` shows for an object.
- * Events are the least important writes of a controller. `event` only queues them, and they are sent one at a
- * time. Equal events raise a count, and excess events are dropped and counted.
+ * Records the Events that `kubectl describe` shows for an object.
+ *
+ * Events are a controller's least important writes, so `event` never blocks. It passes the event through the correlator and queues it,
+ * merging it with an identical queued event. `run` sends the queued events one at a time, and defers them while the process is busy. A new
+ * event is created, and a repeated event is patched with a higher count. Transient errors are retried with back-off. An event is dropped
+ * and counted if it is rate-limited, overflows the queue, cannot be written, or is still queued after the shutdown flush.
  */
 export class EventRecorder {
   readonly #options: EventRecorderOptions;
@@ -91,20 +91,20 @@ export class EventRecorder {
     this.#correlator = new EventCorrelator(options.clock);
   }
 
-  /** Counts the different events that wait to be sent. */
+  /** The number of distinct events waiting to be sent. */
   get pending(): number {
     return this.#pending.size;
   }
 
-  /** Whether the recorder has sent all events, and waits for the next one. */
+  /** True if all events have been sent and the recorder is waiting for more. */
   get isIdle(): boolean {
     return this.#wake !== undefined;
   }
 
   /**
-   * Queues an event. Never throws and never waits.
-   * @param reason one word in UpperCamelCase, for machines
-   * @param message for people; cut at 1024 characters, the limit of the API
+   * Queues an event without blocking or throwing.
+   * @param reason a machine-readable reason in UpperCamelCase
+   * @param message a human-readable message, truncated to the API limit of 1024 characters
    */
   event(regarding: EventRegarding, type: EventType, reason: string, message: string): void {
     const { capacity = 1000, clock } = this.#options;
@@ -118,13 +118,13 @@ export class EventRecorder {
     const waiting = this.#pending.get(correlated.identity);
     const count = (waiting?.count ?? 0) + 1;
     const firstAt = waiting?.firstAt ?? now;
-    // Combined events show the newest message.
+    // A combined event shows the most recent message.
     this.#pending.set(correlated.identity, { event: correlated.event, firstAt, lastAt: now, count });
     if (this.#pending.size > capacity) this.#dropOldest();
     this.#wake?.();
   }
 
-  /** Sends events until `signal` is aborted, and then the remaining ones for a short time. Never rejects. */
+  /** Sends events until `signal` is aborted, and then briefly flushes the queue. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, flushTimeoutMs = 2000 } = this.#options;
     const flushEnd = new AbortController();
@@ -199,7 +199,7 @@ export class EventRecorder {
         this.#sent.set(identity, { ...sent, count });
         return;
       } catch (error) {
-        // The API server deletes Events after an hour.
+        // The API server deletes Events after an hour by default, so recreate an Event that has expired.
         if (inspectError(error).status !== 404) throw error;
         this.#sent.delete(identity);
       }
@@ -209,11 +209,11 @@ export class EventRecorder {
     this.#sent.set(identity, { ...event.metadata, count: pending.count });
   }
 
-  /** Returns undefined if a retry is pointless. */
+  /** Returns the delay before the next attempt, or undefined if the event should not be retried. */
   #retryDelay(error: unknown, tries: number): number | undefined {
     const { status, retryAfterMs } = inspectError(error);
     if (tries >= MAX_ATTEMPTS) return undefined;
-    // The name exists already. The next attempt generates another.
+    // The generated name is already taken. The next attempt generates a new one.
     if (status === 409) return 0;
     const isTemporary = status === undefined || status === 429 || status >= 500;
     if (!isTemporary) return undefined;
@@ -247,7 +247,7 @@ export class EventRecorder {
     };
   }
 
-  /** Generates a unique name: time, a serial number, and a random part against other processes. */
+  /** Generates a unique name from the time, a counter and a random suffix that avoids collisions with other processes. */
   #generateName(object: string, at: number): string {
     this.#serial = (this.#serial + 1) % 0x1000;
     const random = Math.floor(this.#options.random() * 0x10000);

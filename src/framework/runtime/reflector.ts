@@ -8,21 +8,20 @@ import { isOlder, pickNewer } from './resource-version.ts';
 import type { Store, StoreItem } from './store.ts';
 import { runWatchStream } from './watch-stream.ts';
 
-/** The writing half of a store. */
+/** The subset of a store that a reflector writes to. */
 export type ReflectorSink<T extends StoreItem> = Pick<
   Store<T>,
   'upsert' | 'remove' | 'detectsRestore' | 'replaceAll' | 'observe' | 'resourceVersion'
 >;
 
 export interface ReflectorOptions<T extends StoreItem> {
-  /** Used in errors and metrics, for example `configmaps`. */
+  /** Identifies the reflector in errors and metrics, for example `configmaps`. */
   readonly name: string;
   readonly listWatcher: ListWatcher;
   readonly sink: ReflectorSink<T>;
   /**
-   * Projects a parsed object to what the store keeps. `key` and `resourceVersion` must be those of
-   * `metaOf(raw)`.
-   * If it throws, the object is reported and skipped, and the store keeps its previous version.
+   * Converts a raw object to the item that is stored. The item's `key` and `resourceVersion` must match `readIdentity(raw)`. If the
+   * function throws, the object is reported and skipped, and the store keeps its previous version.
    */
   readonly project: (raw: unknown) => T;
   readonly clock: Clock;
@@ -31,34 +30,42 @@ export interface ReflectorOptions<T extends StoreItem> {
 }
 
 /**
- * State of a reflector.
- * - `starting`: nothing is known yet.
- * - `synced`: the store was filled at least once.
- * - `notServed`: the server does not know the kind, because its CRD is missing. The reflector retries with a
- *   back-off of up to 30 seconds, and the store keeps its content.
+ * The externally visible state of a reflector.
+ * - `starting`: the first list has not completed yet.
+ * - `synced`: the store has been populated at least once.
+ * - `notServed`: the kind's CRD is not installed. The store keeps its contents, and the reflector retries with a back-off of up to 30 s.
  */
 export type ReflectorState = 'starting' | 'synced' | 'notServed';
 
-/** Objects per page of a paged list. */
 const PAGE_LIMIT = 500;
-/** Interval of complete reads, in case events got lost; up to a tenth shorter at random. */
+/** The reflector relists at this interval, minus up to 10% jitter, in case it has missed events. */
 const RELIST_INTERVAL_MS = 3_600_000;
-/** Ends a watch that is silent for this long. It must cover at least two bookmarks. */
+/**
+ * A watch that is silent for this long is restarted. The timeout must span two bookmarks, which the server sends once a minute.
+ * https://github.com/kubernetes/apiserver/blob/24a394e516bfda066d7e2221d7d92c052de27c54/pkg/storage/cacher/cacher.go#L78
+ */
 const STALL_TIMEOUT_MS = 150_000;
 const INITIAL_EVENTS_END = 'k8s.io/initial-events-end';
-// Silence before the initial events end means that the server ignored the request for them.
+// A WatchList that goes silent before its initial events have ended means that the server ignored `sendInitialEvents`.
 const INITIAL_STALL_TIMEOUT_MS = 30_000;
 const MAX_FAILED_WATCH_LISTS = 2;
-// A server that fails this often on one resource version may not know it.
+// Relist after this many server errors, because the server may not know the resourceVersion that the watch resumes from.
 const MAX_FAILED_RESUMES = 3;
-// A lagging replica catches up. This many stale answers over this time mean a restored backup.
+// A lagging API server replica eventually catches up. Lists that stay stale beyond both limits indicate an etcd restore.
 const MIN_STALE_LISTS = 3;
 const MIN_STALE_MS = 30_000;
 
 /**
- * Keeps a store equal to a collection of the API until its signal is aborted.
- * It reads the whole collection, then watches from there, and resumes each watch where the last one ended.
- * When the server has forgotten that resource version, it starts again with the whole collection.
+ * Keeps a store in sync with a collection on the API server, like client-go's Reflector.
+ * https://github.com/kubernetes/client-go/blob/32ce75a7d6bc6960fd048d3d1e3b34185418d8c8/tools/cache/reflector.go#L470
+ *
+ * The reflector alternates between listing and watching. Without a resourceVersion to resume from, it reads the whole collection and
+ * replaces the contents of the store. It uses a streaming WatchList for this, and falls back to a paginated list if the server rejects
+ * WatchList or two attempts fail. It then watches, and resumes each watch from the last event or bookmark. It lists again when that
+ * resourceVersion has expired, after repeated server errors, and about once an hour. Failed requests are retried with back-off.
+ *
+ * After a connection failure, the reflector checks the server's resourceVersion before it resumes. An older version means either a lagging
+ * replica or an etcd restore. The reflector retries in case the replica catches up, and otherwise resets the store from a new list.
  */
 export class Reflector<T extends StoreItem> {
   readonly name: string;
@@ -68,7 +75,7 @@ export class Reflector<T extends StoreItem> {
   #state: ReflectorState = 'starting';
   #lastContactAt: number | undefined;
   #phase: ReflectorFailure['phase'] = 'list';
-  /** Resource version of the next watch; undefined means to read the whole collection first. */
+  /** The resourceVersion for the next watch, or undefined if the reflector must relist first. */
   #resumeFrom: string | undefined;
   #relistAt = Number.POSITIVE_INFINITY;
   #isWatchListServed = true;
@@ -76,9 +83,9 @@ export class Reflector<T extends StoreItem> {
   #failedResumes = 0;
   #staleLists = 0;
   #staleSince = 0;
-  /** The connection has failed: etcd may have been restored from a backup meanwhile. */
+  /** Set after a connection failure, because etcd may have been restored from a backup in the meantime. */
   #mustCompareVersions = false;
-  /** The server's history is known to have started again, so the next list is accepted whatever its version is. */
+  /** Set once an etcd restore has been detected, so that the next list is accepted regardless of its resourceVersion. */
   #isRestored = false;
 
   constructor(options: ReflectorOptions<T>) {
@@ -97,7 +104,7 @@ export class Reflector<T extends StoreItem> {
     return this.#ready.promise;
   }
 
-  /** Monotonic time at which the server last sent anything; undefined before the first time. */
+  /** The monotonic time at which data was last received from the server, if ever. */
   get lastContactAt(): number | undefined {
     return this.#lastContactAt;
   }
@@ -119,7 +126,7 @@ export class Reflector<T extends StoreItem> {
     }
   }
 
-  /** Runs one list, or one watch stream to its end. */
+  /** Performs one list, or runs one watch until it closes. */
   async #listOrWatch(signal: AbortSignal): Promise<void> {
     if (this.#options.clock.monotonic() >= this.#relistAt) this.#resumeFrom = undefined;
     if (this.#mustCompareVersions && this.#resumeFrom !== undefined) await this.#compareVersions(signal);
@@ -131,7 +138,11 @@ export class Reflector<T extends StoreItem> {
     else await this.#watch(signal);
   }
 
-  /** Lists one object to learn the server's version. A watch that resumes beyond it is silent, and loses changes. */
+  /**
+   * Lists a single object to check whether the server's resourceVersion has gone backwards. A watch that resumes from a future
+   * resourceVersion silently misses events.
+   * https://github.com/kubernetes/kubernetes/issues/107457
+   */
   async #compareVersions(signal: AbortSignal): Promise<void> {
     this.#phase = 'list';
     const { listWatcher } = this.#options;
@@ -195,7 +206,7 @@ export class Reflector<T extends StoreItem> {
     }
   }
 
-  /** Ends the watch in time for the next complete read. */
+  /** Picks a random watch timeout that does not run past the next relist. */
   #watchTimeoutSeconds(): number {
     const { clock, random } = this.#options;
     const untilRelist = Math.ceil((this.#relistAt - clock.monotonic()) / 1000);
@@ -220,16 +231,16 @@ export class Reflector<T extends StoreItem> {
     this.#relistAt = now + RELIST_INTERVAL_MS * (1 - random() / 10);
     this.#state = 'synced';
     const by = this.#phase === 'watchList' ? 'watchList' : 'list';
-    // From here on the stream is an ordinary watch.
+    // After its initial events, a WatchList stream continues as an ordinary watch.
     this.#phase = 'watch';
     this.#ready.resolve(undefined);
     hooks?.onSynced?.({ items: items.size, durationMs: now - startedAt, by, isReset });
   }
 
   /**
-   * Detects a restored backup: the API server's history started again.
-   * @returns whether to accept a list although it is older than the store
-   * @throws StaleListError for an older version that may come from a lagging replica
+   * Detects an etcd restore from a resourceVersion that stays older than the store's.
+   * @returns true if the list must be accepted even though it is older than the store
+   * @throws StaleListError if the older version might still come from a lagging replica
    */
   #checkForReset(resourceVersion: string): boolean {
     const seen = this.#options.sink.resourceVersion;
@@ -247,7 +258,7 @@ export class Reflector<T extends StoreItem> {
     return true;
   }
 
-  /** Applies one event after the initial events. */
+  /** Applies an incremental watch event to the store. */
   #apply(type: string, object: unknown): void {
     const { hooks, project, sink } = this.#options;
     let key = '';
@@ -266,8 +277,7 @@ export class Reflector<T extends StoreItem> {
     }
     const resourceVersion = readResourceVersion(object);
     if (resourceVersion === undefined) return;
-    // This must follow the upsert: the store rejects new objects that are not newer than the observed
-    // version.
+    // This must come after the upsert, because the store ignores unknown objects that are not newer than the observed version.
     sink.observe(resourceVersion);
     this.#resumeFrom = pickNewer(this.#resumeFrom, resourceVersion);
   }
@@ -280,7 +290,7 @@ export class Reflector<T extends StoreItem> {
     }
   }
 
-  /** Decides how to continue, and returns the delay in milliseconds. */
+  /** Updates the reflector's state after a failure, and returns the retry delay in milliseconds. */
   #handleFailure(error: unknown): number {
     const { status, isExpired, retryAfterMs } = inspectError(error);
     if (this.#phase === 'watchList') {
@@ -295,7 +305,8 @@ export class Reflector<T extends StoreItem> {
       this.#state = 'notServed';
       this.#ready.resolve(undefined);
     }
-    // The server answers 504 to a resource version that it has not reached yet.
+    // The API server returns 504 for a resourceVersion that it has not reached yet.
+    // https://github.com/kubernetes/apiserver/blob/24a394e516bfda066d7e2221d7d92c052de27c54/pkg/storage/errors.go#L233
     if (status === 500 || status === 504) this.#failedResumes += 1;
     const isUnknown = isExpired || status === 400 || status === 404;
     if (isUnknown || this.#failedResumes >= MAX_FAILED_RESUMES) {

@@ -1,10 +1,10 @@
 const DECIMAL = /^(?:0|[1-9][0-9]*)$/;
 
 /**
- * Compares two resource versions of one kind: negative if `a` is older, 0 if equal, positive if newer.
- * Kubernetes 1.35 documents them as comparable decimal numbers. Earlier versions behave the same, since they
- * are etcd revisions. They may exceed 2^53, so they are not parsed as numbers.
- * @returns undefined if the order is unknown, because one of them is no decimal number
+ * Compares two resource versions of the same kind. The result is negative if `a` is older, or undefined if either is not a decimal number.
+ * Kubernetes guarantees this ordering since 1.35, and it also holds for earlier versions because resource versions are etcd revisions. They
+ * can exceed 2^53, so they are compared as strings.
+ * https://github.com/kubernetes/apimachinery/blob/eed236ceee2c19c2753a3d93ac0631dc20750454/pkg/util/resourceversion/resourceversion.go#L45
  */
 export function compareResourceVersions(a: string, b: string): number | undefined {
   if (a === b) return 0;

@@ -1,15 +1,14 @@
 /**
- * Decides what happens to a key whose reconcile threw.
- * - `backoff`: retry after the growing delay of the work queue.
+ * The retry policy for a key whose reconcile failed.
+ * - `backoff`: retry with the work queue's exponential back-off.
  * - `after`: retry after `retryAfterMs`.
- * - `terminal`: do not retry. An event on one of its objects adds the key anyway.
+ * - `terminal`: do not retry. A watch event can still enqueue the key.
  */
 export type RetryClass = 'backoff' | 'after' | 'terminal';
 
 /**
- * Reads `retry` and `retryAfterMs` of an error. The delay is required for `after`, and a lower bound for
- * `backoff`.
- * An error without them means `backoff`, since a bug may be temporary.
+ * Reads the retry policy from an error. `retryAfterMs` is required for `after`, and is a lower bound for `backoff`. Errors without a policy
+ * default to `backoff`, because even an unexpected failure may be transient.
  */
 export function readRetryPolicy(error: unknown): {
   readonly retry: RetryClass;

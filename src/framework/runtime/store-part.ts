@@ -1,8 +1,8 @@
 import { pickNewer } from './resource-version.ts';
 
-/** The fields that a store needs. The caller's projection adds the rest. Stored items are read-only. */
+/** The fields that every stored item must have. Stored items must not be mutated. */
 export interface StoreItem {
-  /** `namespace/name`, or `name` for cluster-scoped kinds. */
+  /** The key is `namespace/name`, or `name` for cluster-scoped kinds. */
   readonly key: string;
   readonly resourceVersion: string;
 }
@@ -10,9 +10,9 @@ export interface StoreItem {
 export interface ReplaceOptions<T extends StoreItem = StoreItem> {
   /** Keys of listed objects that could not be projected. The store keeps their previous versions. */
   readonly retain?: ReadonlySet<string>;
-  /** Accepts the list whatever its version is, because the server's history started again. */
+  /** Accepts the list regardless of its resourceVersion, because etcd was restored from a backup. */
   readonly reset?: boolean;
-  /** The namespace of the list. Items of other namespaces are unaffected. */
+  /** Restricts the replacement to one namespace. */
   readonly part?: StorePart<T>;
 }
 
@@ -23,7 +23,7 @@ interface ParentStore<T extends StoreItem> {
   replaceAll(items: Iterable<T>, resourceVersion: string, options: ReplaceOptions<T>): void;
 }
 
-/** Holds the items of one namespace in a shared store, for the reflector of that namespace. */
+/** A view of one namespace in a shared store, used by that namespace's reflector. The methods mirror those of `Store`. */
 export class StorePart<T extends StoreItem> {
   readonly namespace: string;
   readonly #store: ParentStore<T>;
@@ -34,27 +34,23 @@ export class StorePart<T extends StoreItem> {
     this.namespace = namespace;
   }
 
-  /** Newest observed resource version of this namespace's collection; undefined before the first list. */
+  /** The latest resourceVersion observed for this namespace, or undefined before the first list. */
   get resourceVersion(): string | undefined {
     return this.#resourceVersion;
   }
 
-  /** See `Store.upsert`. */
   upsert(item: T): boolean {
     return this.#store.upsert(item);
   }
 
-  /** See `Store.remove`. */
   remove(key: string, resourceVersion?: string): boolean {
     return this.#store.remove(key, resourceVersion);
   }
 
-  /** See `Store.isRestoredIn`. */
   detectsRestore(items: Iterable<T>, resourceVersion: string): boolean {
     return this.#store.detectsRestore(items, resourceVersion);
   }
 
-  /** See `Store.replaceAll`. Items of other namespaces are unaffected. */
   replaceAll(
     items: Iterable<T>,
     resourceVersion: string,
@@ -68,7 +64,6 @@ export class StorePart<T extends StoreItem> {
     }
   }
 
-  /** See `Store.observe`. */
   observe(resourceVersion: string): void {
     this.#resourceVersion = pickNewer(this.#resourceVersion, resourceVersion);
   }

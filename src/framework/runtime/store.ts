@@ -3,23 +3,23 @@ import { StorePart, type ReplaceOptions, type StoreItem } from './store-part.ts'
 
 export type { ReplaceOptions, StoreItem } from './store-part.ts';
 
-/** One difference: created (`before` is undefined), changed, or deleted (`after` is undefined). */
+/** A change to one item. `before` is undefined for a creation, and `after` is undefined for a deletion. */
 export interface StoreChange<T> {
   readonly key: string;
   readonly before: T | undefined;
   readonly after: T | undefined;
 }
 
-/** Maps an item to its values in one index. It must depend on nothing but the item. */
+/** Computes an item's index values. The result must depend only on the item. */
 export type Indexer<T> = (item: T) => readonly string[];
 
-/** The reading half of a store, for controllers. */
+/** The read-only view of a store that controllers use. */
 export interface ReadonlyStore<T extends StoreItem> {
   readonly size: number;
-  /** Newest observed resource version of the collection; undefined before the first list. */
+  /** The latest resourceVersion observed for the collection, or undefined before the first list. */
   readonly resourceVersion: string | undefined;
   get(key: string): T | undefined;
-  /** Returns all items in no particular order. The array is a copy, the items are not. */
+  /** Returns a shallow copy of all items, in no particular order. */
   list(): T[];
   keys(): string[];
   /**
@@ -28,27 +28,24 @@ export interface ReadonlyStore<T extends StoreItem> {
    */
   byIndex(index: string, value: string): T[];
   /**
-   * Calls `listener` synchronously after each difference. It should only add keys to a queue.
-   * @returns a function that ends the subscription
+   * Calls `listener` synchronously after each change. Listeners should do nothing but enqueue keys.
+   * @returns a function that unsubscribes the listener
    */
   subscribe(listener: (change: StoreChange<T>) => void): () => void;
-  /**
-   * Subscribes, and first reports every existing item as created.
-   * @param until ends the subscription when aborted
-   */
+  /** Replays all existing items as creations, and then subscribes `listener` until `until` is aborted. */
   follow(listener: (change: StoreChange<T>) => void, until?: AbortSignal): void;
 }
 
 /**
- * Holds the last known state of one collection of the API, by key.
+ * Caches the last known state of one API collection, by key.
  *
- * An item is never replaced by an older version of itself, and a known version triggers no notification. Therefore a
- * controller may store the response to its own write at once: `upsert(project(body))`. The next reconcile
- * reads that write. The watch event that echoes it has a known version and enqueues nothing.
+ * An item is never replaced by an older version of itself, and a version that is already stored triggers no notification. A controller can
+ * therefore store the response to its own write immediately with `upsert(project(body))`. The next reconcile sees that write, and the watch
+ * event that echoes it enqueues nothing.
  *
- * A response may arrive after the watch has reported the object's deletion. It does not restore the object,
- * because everything up to `resourceVersion` has been observed. The controller's own deletions are left to
- * the watch: their response has no resource version.
+ * A write response can arrive after the watch has reported the object's deletion. It does not resurrect the object, because the store has
+ * already observed a later resourceVersion. The controller's own deletions are left to the watch, since delete responses have no
+ * resourceVersion.
  */
 export class Store<T extends StoreItem> implements ReadonlyStore<T> {
   readonly #items = new Map<string, T>();
@@ -70,9 +67,8 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
   }
 
   /**
-   * Returns the part for a reflector that lists one namespace only.
-   * Its lists replace nothing in other namespaces, and its resource version applies to its own namespace. A
-   * store is filled either whole or in parts.
+   * Returns the view for a reflector that watches a single namespace. The view tracks its own resourceVersion, and its lists do not affect
+   * other namespaces. A store must be populated either as a whole or through parts, never both.
    */
   part(namespace: string): StorePart<T> {
     let part = this.#parts.get(namespace);
@@ -83,7 +79,7 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
     return part;
   }
 
-  /** Returns the part or store that receives the events for `key`. */
+  /** Returns the namespace part that owns `key`, or the store itself if it has no parts. */
   getSink(key: string): Store<T> | StorePart<T> {
     return this.#parts.size === 0 ? this : this.part(getNamespace(key));
   }
@@ -124,9 +120,9 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
   }
 
   /**
-   * Stores a newer version of an item, from a watch event or from the response to an own write.
+   * Stores an item from a watch event or a write response, unless the store already has that version or a newer one.
    * @returns whether the store changed
-   * @throws AggregateError if listeners threw; the item is stored, and all listeners were called
+   * @throws AggregateError if any listener throws; the item is still stored and all listeners are called
    */
   upsert(item: T): boolean {
     if (!this.#isNewer(item, this.getSink(item.key).resourceVersion)) return false;
@@ -134,16 +130,16 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
     return true;
   }
 
-  /** Stores an item although it may be older than the known one: etcd may have been restored from a backup. */
+  /** Stores an item even if it is older than the cached version, which is needed after an etcd restore. */
   restore(item: T): void {
     if (this.#items.get(item.key)?.resourceVersion !== item.resourceVersion) this.#notify([this.#put(item)]);
   }
 
   /**
-   * Removes an item, unless it is newer than the deletion.
-   * @param resourceVersion version of the deletion in its watch event; it counts as observed
+   * Removes an item, unless the cached version is newer than the deletion.
+   * @param resourceVersion the version from the DELETED event, which is marked as observed
    * @returns whether the store changed
-   * @throws AggregateError as `upsert`
+   * @throws AggregateError if any listener throws
    */
   remove(key: string, resourceVersion?: string): boolean {
     const before = this.#items.get(key);
@@ -158,8 +154,8 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
   }
 
   /**
-   * Reports whether a list made at `resourceVersion` proves that etcd was restored from a backup: it holds an object older than the known
-   * one, although it should contain that one.
+   * Reports whether a list proves that etcd was restored from a backup. It does if the list is recent enough to include a cached object's
+   * version, but contains an older version of that object.
    */
   detectsRestore(items: Iterable<T>, resourceVersion: string): boolean {
     for (const { key, resourceVersion: listed } of items) {
@@ -170,10 +166,9 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
   }
 
   /**
-   * Replaces the content with a complete list made at `resourceVersion`, and notifies of each difference.
-   * Items newer than the list stay: they are own writes. A stale list restores nothing that was deleted
-   * since.
-   * @throws AggregateError as `upsert`
+   * Replaces the contents of the store with a full list, and notifies listeners of each change. Items newer than the list come from our own
+   * writes and are kept. A stale list never resurrects deleted items.
+   * @throws AggregateError if any listener throws
    */
   replaceAll(items: Iterable<T>, resourceVersion: string, options: ReplaceOptions<T> = {}): void {
     const isReset = options.reset === true;
@@ -184,7 +179,7 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
     const changes: StoreChange<T>[] = [];
     for (const item of items) {
       listed.add(item.key);
-      // After a reset, the same version may be that of another content.
+      // After an etcd restore, the same resourceVersion can refer to different content.
       if (isReset || this.#isNewer(item, isStale ? seen : undefined)) changes.push(this.#put(item));
     }
     for (const [key, item] of this.#items) {
@@ -203,7 +198,7 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
     this.#resourceVersion = pickNewer(this.#resourceVersion, resourceVersion);
   }
 
-  /** @param seen observed version: an unknown item that is not newer was deleted since */
+  /** @param seen the latest observed resourceVersion. An uncached item that is not newer than this has been deleted. */
   #isNewer(item: T, seen: string | undefined): boolean {
     const known = this.#items.get(item.key);
     if (known !== undefined) {

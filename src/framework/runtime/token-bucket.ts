@@ -1,6 +1,6 @@
 import type { Clock } from './clock.ts';
 
-/** Limits a rate over time, and allows a burst after a quiet period. */
+/** A token bucket rate limiter, which allows a burst after an idle period. */
 export class TokenBucket {
   readonly #clock: Clock;
   readonly #perSecond: number;
@@ -8,7 +8,6 @@ export class TokenBucket {
   #tokens: number;
   #refilledAt: number;
 
-  /** @param burst maximum of tokens that may be taken at once */
   constructor(clock: Clock, perSecond: number, burst: number) {
     this.#clock = clock;
     this.#perSecond = perSecond;
@@ -17,7 +16,6 @@ export class TokenBucket {
     this.#refilledAt = clock.monotonic();
   }
 
-  /** Takes a token if one is available. */
   tryTake(): boolean {
     this.#refill();
     if (this.#tokens < 1) return false;
@@ -25,7 +23,7 @@ export class TokenBucket {
     return true;
   }
 
-  /** Takes a token in advance, and returns the delay in milliseconds until it is available. */
+  /** Reserves a token, and returns how many milliseconds the caller must wait before using it. */
   reserve(): number {
     this.#refill();
     this.#tokens -= 1;

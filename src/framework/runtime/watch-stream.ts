@@ -6,25 +6,26 @@ export interface WatchStreamOptions {
   readonly listWatcher: Pick<ListWatcher, 'watch'>;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Version to resume from; undefined requests the initial events. */
+  /** The resourceVersion to resume from, or undefined to start with the initial events. */
   readonly resourceVersion: string | undefined;
   readonly timeoutSeconds: number;
-  /** Returns how long the stream may currently be silent. */
+  /** Returns how long the stream may currently be silent before it is considered stalled. */
   readonly stallTimeoutMs: () => number;
   readonly onOpen: () => void;
   readonly onBytes: () => void;
-  /** An error that it throws ends the stream. */
+  /** If this callback throws, the stream fails with that error. */
   readonly onEvent: (type: string, object: unknown) => void;
 }
 
-// Without this limit, a server that closes each watch at once would be asked in a hot loop.
+// Treat a shorter watch without events as a failure, as client-go does, to avoid reconnecting in a hot loop.
+// https://github.com/kubernetes/client-go/blob/32ce75a7d6bc6960fd048d3d1e3b34185418d8c8/tools/cache/reflector.go#L1303
 const MIN_WATCH_MS = 1000;
 
 /**
- * Reads one watch stream until the server ends it. No callback runs after it has settled.
- * @throws WatchStalledError after a silence
- * @throws WatchEndedEarlyError if the stream ended immediately without an event
- * @throws the signal's reason, or the error of the watch or of `onEvent`
+ * Reads one watch stream until the server closes it. No callbacks run after the returned promise has settled.
+ * @throws WatchStalledError if the stream is silent for too long
+ * @throws WatchEndedEarlyError if the stream closes immediately without any event
+ * @throws the signal's reason, or any error from the watch or `onEvent`
  */
 export async function runWatchStream(options: WatchStreamOptions): Promise<void> {
   const { listWatcher, clock, signal, resourceVersion } = options;

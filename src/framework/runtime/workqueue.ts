@@ -1,28 +1,28 @@
 import type { Clock, Random, Timer } from './clock.ts';
 import { TokenBucket } from './token-bucket.ts';
 
-/** First back-off of a key, doubled after each failure. */
+/** The initial back-off for a key, which doubles after each failure. */
 const FIRST_DELAY_MS = 5;
-/** Longest back-off of a key. */
 const MAX_DELAY_MS = 300_000;
-/** Long-term limit for the retries of all keys together. */
+/** These two values limit the overall retry rate across all keys. */
 const RETRIES_PER_SECOND = 50;
-/** Retries that may happen at once before `RETRIES_PER_SECOND` applies. */
 const RETRY_BURST = 500;
 
 export interface WorkQueueOptions {
   readonly clock: Clock;
   readonly random: Random;
-  /** Called with the waiting time of each key that a worker takes. Must not throw. */
+  /** Called with the time that each key spent in the queue. Must not throw. */
   readonly onWaited?: (waitedMs: number) => void;
 }
 
 /**
- * Queues keys with the semantics of client-go:
- * - A key waits at most once.
- * - No two workers have the same key.
- * - A key that is added during its processing is queued again after `done`.
- * - Keys are first come, first served.
+ * A deduplicating FIFO work queue with the same semantics as client-go's.
+ * https://github.com/kubernetes/client-go/blob/32ce75a7d6bc6960fd048d3d1e3b34185418d8c8/util/workqueue/queue.go#L227
+ *
+ * `add` makes a key ready; adding it again has no effect while it waits. `get` hands the oldest ready key to a worker and marks it as
+ * processing, so no two workers ever hold the same key. A key that is added during processing is marked dirty, and becomes ready again when
+ * the worker calls `done`. Independently of this, a key can have one timer that adds it later: `addAfter` schedules a requeue, and
+ * `addRateLimited` schedules a retry with back-off. A scheduled retry is cancelled if the key is processed before the timer fires.
  */
 export class WorkQueue {
   readonly #clock: Clock;
@@ -31,7 +31,7 @@ export class WorkQueue {
   readonly #onWaited: ((waitedMs: number) => void) | undefined;
   readonly #ready = new ReadyKeys();
   readonly #processing = new Set<string>();
-  // Keys added during their processing.
+  // Keys that were added again while they were being processed.
   readonly #dirty = new Set<string>();
   readonly #delayed = new Map<string, DelayedKey>();
   readonly #getters: ((key: string | undefined) => void)[] = [];
@@ -44,12 +44,11 @@ export class WorkQueue {
     this.#bucket = new TokenBucket(options.clock, RETRIES_PER_SECOND, RETRY_BURST);
   }
 
-  /** Counts the keys that are ready; neither those in progress nor the delayed ones. */
+  /** The number of ready keys, excluding keys that are delayed or being processed. */
   get length(): number {
     return this.#ready.size;
   }
 
-  /** Adds a key, unless it already waits. */
   add(key: string): void {
     if (this.#isShutDown) return;
     if (this.#processing.has(key)) {
@@ -60,7 +59,7 @@ export class WorkQueue {
     this.#dispatch();
   }
 
-  /** Adds a key after `delayMs` milliseconds. If it already waits for a delay, the earlier one wins. */
+  /** Adds a key after a delay. If the key is already scheduled, the earlier time wins. */
   addAfter(key: string, delayMs: number): void {
     this.#addAfter(key, delayMs, false);
   }
@@ -85,9 +84,8 @@ export class WorkQueue {
   }
 
   /**
-   * Adds a key after its back-off, and counts a failure.
-   * @param minDelayMs lower bound of the delay, as requested by a server
-   * @returns the delay, in milliseconds
+   * Records a failure and adds the key after its back-off. Returns the delay in milliseconds.
+   * @param minDelayMs a lower bound for the delay, such as the server's Retry-After
    */
   addRateLimited(key: string, minDelayMs = 0): number {
     const delayMs = Math.max(this.#backoff.next(key), this.#bucket.reserve(), minDelayMs);
@@ -95,17 +93,17 @@ export class WorkQueue {
     return delayMs;
   }
 
-  /** Resets the back-off of a key after a success. */
+  /** Resets the key's back-off. */
   forget(key: string): void {
     this.#backoff.forget(key);
   }
 
-  /** Counts the consecutive failures of a key. */
+  /** Returns the number of consecutive failures for the key. */
   failures(key: string): number {
     return this.#backoff.failures(key);
   }
 
-  /** Resolves with the next key, or with undefined after the shutdown. Each key needs its `done`. */
+  /** Resolves with the next key, or with undefined after shutdown. The caller must call `done` for each key. */
   get(): Promise<string | undefined> {
     return new Promise((resolve) => {
       this.#getters.push(resolve);
@@ -113,14 +111,14 @@ export class WorkQueue {
     });
   }
 
-  /** Ends the processing of a key. */
+  /** Marks the key as processed, and requeues it if it was added again in the meantime. */
   done(key: string): void {
     if (this.#processing.delete(key) && this.#dirty.delete(key)) this.add(key);
   }
 
   /**
-   * Drops all waiting keys, and ends every `get` with undefined.
-   * Nothing is lost: reconciles are level-based, and the next start begins with every key.
+   * Drops all waiting keys and resolves every `get` with undefined. No work is lost, because reconciles are level-based and all keys are
+   * enqueued again at startup.
    */
   shutDown(): void {
     this.#isShutDown = true;
@@ -142,8 +140,8 @@ export class WorkQueue {
 
   #startProcessing(key: string): void {
     this.#processing.add(key);
-    // This run is the retry. If the pending one came due during the run, it would follow at once and bypass
-    // the new back-off.
+    // This run replaces any scheduled retry. Otherwise a retry that fired during the run would follow immediately, bypassing the new
+    // back-off.
     const waiting = this.#delayed.get(key);
     if (waiting?.isRetry !== true) return;
     waiting.timer.cancel();
@@ -166,10 +164,10 @@ interface DelayedKey {
   readonly isRetry: boolean;
 }
 
-/** A FIFO queue of unique keys, with the time at which each was added. */
+/** A FIFO queue of unique keys that remembers when each key was added. */
 class ReadyKeys {
   readonly #keys = new Map<string, number>();
-  // Reused across calls: a new iterator would step over the holes of all deleted keys.
+  // Reuse the iterator, because a new one would have to skip over the slots of all deleted keys.
   #cursor = this.#keys.entries();
 
   get size(): number {
@@ -197,9 +195,7 @@ class ReadyKeys {
   }
 }
 
-/**
- * Computes the exponential back-off of each key. Up to a tenth of jitter separates keys that failed together.
- */
+/** Computes per-key exponential back-off, with up to 10% jitter to spread out keys that failed together. */
 class KeyBackoff {
   readonly #failures = new Map<string, number>();
   readonly #random: Random;

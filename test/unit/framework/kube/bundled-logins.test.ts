@@ -13,7 +13,7 @@ import { sendJson, startServer, type TestServer } from '../../../support/http-se
 
 const SLOW_START = { timeoutMs: 100_000 };
 
-/** The bundle leaves out undici, with which client-node sends its own requests. Every login must work without it. */
+/** The bundle omits undici, which client-node uses for its own requests, so every authentication method must work without it. */
 describe('the bundled program', () => {
   const authority = createAuthority('authority');
   const home = mkdtempSync(join(tmpdir(), 'audit-policy-bundle-'));
@@ -43,7 +43,7 @@ describe('the bundled program', () => {
     rmSync(home, { recursive: true });
   });
 
-  /** Starts the operator with this user in the kubeconfig, and returns the `authorization` header that the API server receives. */
+  /** Starts the operator with this kubeconfig user, and returns the `authorization` header that the API server receives. */
   async function logIn(user: object, cluster: object = {}): Promise<string> {
     const config = join(home, 'config');
     const ca = { 'certificate-authority': caFile };
@@ -71,7 +71,7 @@ describe('the bundled program', () => {
     }, SLOW_START);
   }
 
-  test('loads only the HTTP client of Node.js, not undici', () => {
+  test('loads only the built-in Node.js HTTP client, not undici', () => {
     const script = `
       process.argv.splice(1, process.argv.length, 'audit-policy-operator', 'manager', '--kubeconfig', '/nowhere');
       process.on('exit', () => (process.exitCode = 0));
@@ -83,7 +83,7 @@ describe('the bundled program', () => {
     expect(loaded).toBe('NativeModule _http_client');
   });
 
-  test('logs in with an exec plugin', async () => {
+  test('authenticates with an exec plugin', async () => {
     const script = `console.log(JSON.stringify({ status: { token: 'of-the-plugin' } }))`;
     const exec = {
       apiVersion: 'client.authentication.k8s.io/v1',
@@ -93,7 +93,7 @@ describe('the bundled program', () => {
     expect(await logIn({ exec })).toBe('Bearer of-the-plugin');
   });
 
-  test('logs in with an OIDC token that is still valid', async () => {
+  test('authenticates with an unexpired OIDC token', async () => {
     const config = {
       'client-id': 'client',
       'id-token': idToken(600),
@@ -103,7 +103,7 @@ describe('the bundled program', () => {
     expect(login).toBe(`Bearer ${config['id-token']}`);
   });
 
-  test('goes through the proxy of the kubeconfig', async () => {
+  test('connects through the proxy configured in the kubeconfig', async () => {
     const tunnels: string[] = [];
     const proxy = await startProxy(tunnels);
     try {

@@ -13,7 +13,7 @@ const widgets: Resource = {
 const name = { namespace: 'n', name: 'w' };
 const path = '/apis/example.com/v1/namespaces/n/widgets/w';
 
-/** Records each request, and answers with `answer`. */
+/** Records each request and responds with `answer`. */
 class RecordingTransport implements Transport {
   readonly requests: KubeRequest[] = [];
   readonly streams: KubeStreamRequest[] = [];
@@ -37,7 +37,7 @@ class RecordingTransport implements Transport {
   }
 
   close(): void {
-    // Nothing is open.
+    // There are no connections to close.
   }
 }
 
@@ -86,12 +86,12 @@ describe('KubeClient', () => {
     ]);
   });
 
-  test('a write returns the object', async () => {
+  test('a write returns the object from the response', async () => {
     const { client } = setup();
     expect(await client.apply(widgets, name, {})).toEqual({ sent: true, object: { answered: true } });
   });
 
-  test('in a dry run reads are sent, and writes are only reported', async () => {
+  test('a client-side dry run sends reads but only reports writes', async () => {
     const { client, transport, writes } = setup('client');
     await client.get(widgets, name);
     expect(await client.apply(widgets, name, { spec: 1 }, { subresource: 'status' })).toEqual({
@@ -117,7 +117,7 @@ describe('KubeClient', () => {
     await expect(client.find(widgets, name)).rejects.toMatchObject({ code: 'Forbidden' });
   });
 
-  test('a signal, a time-out and a low priority are passed on', async () => {
+  test('passes the signal, timeout and priority to the transport', async () => {
     const { client, transport } = setup();
     const { signal } = new AbortController();
     await client.create(widgets, name, {}, { signal, timeoutMs: 5, lowPriority: true });
@@ -128,7 +128,7 @@ describe('KubeClient', () => {
 describe('listWatcher', () => {
   const scope = { namespace: 'n', labelSelector: 'a=b' };
 
-  test('asks for pages, without retries by the transport', async () => {
+  test('requests pages with transport retries disabled', async () => {
     const { client, transport } = setup();
     transport.answer = () => ({ metadata: { resourceVersion: '7', continue: 'next' }, items: [1] });
     const { signal } = new AbortController();
@@ -147,7 +147,7 @@ describe('listWatcher', () => {
     });
   });
 
-  test('refuses an answer that is no list', async () => {
+  test('rejects a response that is not a list', async () => {
     const { client, transport } = setup();
     for (const body of [
       undefined,
@@ -182,7 +182,7 @@ describe('listWatcher', () => {
     return { done, events, transport };
   }
 
-  test('asks for a watch or a WatchList, and passes events on', async () => {
+  test('requests a watch or WatchList, and forwards its events', async () => {
     const { done, events, transport } = watch(
       ['{"type":"ADDED","object":{"a":1}}', '{"type":"BOOKMARK","object":{}}'],
       false,
@@ -215,7 +215,7 @@ describe('listWatcher', () => {
     ['{"type":5}', { code: 'InvalidResponse' }],
     ['null', { code: 'InvalidResponse' }],
     ['{"type":"ADDED"', { code: 'InvalidResponse' }],
-  ])('ends with an error at %s', async (line, expected) => {
+  ])('fails the watch on %s', async (line, expected) => {
     await expect(watch([line], false).done).rejects.toMatchObject(expected);
   });
 });

@@ -31,20 +31,23 @@ describe('KubeError', () => {
     [500, 'InternalError', 'ServerError', 'transient', 'backoff'],
     [504, 'Timeout', 'ServerError', 'transient', 'backoff'],
     [418, 'Teapot', 'Unexpected', 'transient', 'backoff'],
-  ])('%i %s is %s: %s, %s', (httpStatus, reason, code, errorClass, retry) => {
-    const error = errorFromStatus(httpStatus, status(httpStatus, reason));
-    expect(error).toMatchObject({
-      status: httpStatus,
-      reason,
-      code,
-      errorClass,
-      message: `message of ${reason}`,
-    });
-    expect(readRetryPolicy(error).retry).toBe(retry);
-    expect(isKubeError(error)).toBe(true);
-    expect(isKubeError(error, error.code)).toBe(true);
-    expect(isKubeError(error, 'Aborted')).toBe(false);
-  });
+  ])(
+    'status %i with reason %s maps to code %s, class %s and retry policy %s',
+    (httpStatus, reason, code, errorClass, retry) => {
+      const error = errorFromStatus(httpStatus, status(httpStatus, reason));
+      expect(error).toMatchObject({
+        status: httpStatus,
+        reason,
+        code,
+        errorClass,
+        message: `message of ${reason}`,
+      });
+      expect(readRetryPolicy(error).retry).toBe(retry);
+      expect(isKubeError(error)).toBe(true);
+      expect(isKubeError(error, error.code)).toBe(true);
+      expect(isKubeError(error, 'Aborted')).toBe(false);
+    },
+  );
 
   test.each([
     'etcdserver: request is too large',
@@ -56,18 +59,18 @@ describe('KubeError', () => {
     expect(errorFromStatus(503, { kind: 'Status', message }).code).toBe('ServerError');
   });
 
-  test('an expired history is Gone, whatever the status code', () => {
-    // An ERROR event need not carry a code.
+  test('an expired resourceVersion maps to Gone regardless of the status code', () => {
+    // An ERROR watch event does not always include a status code.
     expect(errorFromStatus(500, status(500, 'Expired')).code).toBe('Gone');
   });
 
-  test('lists the causes of refused fields', () => {
+  test('exposes the causes of invalid fields', () => {
     const causes = [{ reason: 'FieldValueInvalid', field: 'spec.x', message: 'must not be 5' }];
     const error = errorFromStatus(422, status(422, 'Invalid', { causes }));
     expect([error.causes, error.conflicts]).toEqual([causes, []]);
   });
 
-  test('lists the owners of conflicting fields, and waits five minutes for the next try', () => {
+  test('exposes the managers of conflicting fields, and retries after five minutes', () => {
     const error = errorFromStatus(
       409,
       status(409, 'Conflict', {
@@ -93,14 +96,14 @@ describe('KubeError', () => {
     expect(readRetryPolicy(error)).toEqual({ retry: 'after', retryAfterMs: 300_000 });
   });
 
-  test("takes the server's retry delay from the header, else from the body", () => {
+  test('reads the retry delay from the Retry-After header, falling back to the body', () => {
     const body = status(429, 'TooManyRequests', { retryAfterSeconds: 7 });
     expect(errorFromStatus(429, body).retryAfterMs).toBe(7000);
     expect(errorFromStatus(429, body, 2000).retryAfterMs).toBe(2000);
     expect(errorFromStatus(500, status(500, 'InternalError')).retryAfterMs).toBeUndefined();
   });
 
-  test('an answer that is no Status gives a general message without its text', () => {
+  test('uses a generic message if the response body is not a Status', () => {
     for (const body of [undefined, '<html>secret</html>', { message: 'secret' }, [], null]) {
       expect(errorFromStatus(502, body)).toMatchObject({
         code: 'ServerError',
@@ -120,7 +123,7 @@ describe('KubeError', () => {
     ]);
   });
 
-  test('cuts a long message', () => {
+  test('truncates long error messages', () => {
     const error = new KubeError({ code: 'Invalid', message: 'x'.repeat(100_000) });
     expect(error.message.length).toBe(1024);
   });

@@ -42,7 +42,7 @@ describe('exchange', () => {
     });
   }
 
-  /** Sends a request whose answer ends 600 ms after its head. */
+  /** Sends a request whose response body ends 600 ms after the headers. */
   function sendSlowly(options: Partial<ExchangeRequest>): Promise<string> {
     const clock = new FakeClock();
     let end: () => unknown;
@@ -53,19 +53,19 @@ describe('exchange', () => {
     return send({ clock, ...options }, () => void clock.advance(600).then(() => end()));
   }
 
-  test('the connect time-out does not limit the time to answer', async () => {
+  test('the connect timeout does not apply to the response', async () => {
     const fresh = new Agent();
     expect(await sendSlowly({ agent: fresh, connectTimeoutMs: 400 })).toBe('slowly');
   });
 
-  test('a time-out for the head does not limit the body', async () => {
+  test('the header timeout does not apply to the response body', async () => {
     expect(await sendSlowly({ timeoutMs: 400, timeoutCovers: 'head' })).toBe('slowly');
     await expect(sendSlowly({ timeoutMs: 400, timeoutCovers: 'all' })).rejects.toMatchObject({
       code: 'Timeout',
     });
   });
 
-  test('leaves no timer and no listener behind after success, error, time-out or abort', async () => {
+  test('leaks no timers or listeners after success, error, timeout or abort', async () => {
     const clock = new FakeClock();
     const abort = new AbortController();
     const { signal } = abort;
@@ -84,7 +84,7 @@ describe('exchange', () => {
     expect(clock.timers).toBe(0);
   });
 
-  test('the caller gets the error that the reader throws', async () => {
+  test('propagates errors from the response reader to the caller', async () => {
     answer = (_, response) => response.end('ok');
     const request = {
       server: server.url,
@@ -108,7 +108,7 @@ describe('exchange', () => {
     }
   });
 
-  test('an invalid header is a network error that does not show the header', async () => {
+  test('an invalid header causes a network error that does not reveal the header', async () => {
     await expect(send({ headers: { authorization: 'Bearer a\nb' } })).rejects.toMatchObject({
       code: 'Network',
       message: expect.not.stringContaining('Bearer') as string,

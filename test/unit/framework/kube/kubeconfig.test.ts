@@ -49,7 +49,7 @@ describe('loadConnection', () => {
   }
   const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-  test('reads server, namespace, certificates and token', async () => {
+  test('reads the server, namespace, certificates and token from a kubeconfig', async () => {
     const path = await file(
       'config',
       kubeconfig({
@@ -74,7 +74,7 @@ describe('loadConnection', () => {
     expect(proxyAgent).toBeUndefined();
   });
 
-  test('logs in by password, by token with impersonation, or without credentials', async () => {
+  test('supports basic auth, tokens with impersonation, and anonymous access', async () => {
     const loadHeaders = async (user: object): Promise<unknown> => {
       const path = await file('config', kubeconfig({ user }));
       return (await loadConnection({ path, env: {} }).credentials(false)).headers;
@@ -89,7 +89,7 @@ describe('loadConnection', () => {
     expect(await loadHeaders({})).toEqual({});
   });
 
-  test('runs an exec plugin, and runs the plugin again when the server refuses its credentials', async () => {
+  test('runs the exec plugin again when the server rejects its credentials', async () => {
     const script = `
       const fs = require('node:fs');
       const count = fs.existsSync(process.argv[1]) ? Number(fs.readFileSync(process.argv[1], 'utf8')) + 1 : 1;
@@ -109,7 +109,7 @@ describe('loadConnection', () => {
     expect(tokens).toEqual(['Bearer token-1', 'Bearer token-1', 'Bearer token-2', 'Bearer token-2']);
   });
 
-  test('reads a changed authority file, and a changed token in the kubeconfig', async () => {
+  test('picks up changes to the CA file and to the token in the kubeconfig', async () => {
     const ca = await file('ca.crt', 'old CA');
     const path = await file(
       'config',
@@ -122,7 +122,7 @@ describe('loadConnection', () => {
     expect((await connection.credentials(false)).headers).toEqual({ authorization: 'Bearer new' });
   });
 
-  test('reads a token file without its line feed, and reads the file again after a refusal', async () => {
+  test('trims the newline from a token file, and rereads the file after a rejection', async () => {
     const token = await file('token', 'old\n');
     const path = await file('config', kubeconfig({ user: { tokenFile: token } }));
     const connection = loadConnection({ path, env: {} });
@@ -131,7 +131,7 @@ describe('loadConnection', () => {
     expect((await connection.credentials(true)).headers).toEqual({ authorization: 'Bearer new' });
   });
 
-  test('returns an agent for proxy-url', async () => {
+  test('returns a proxy agent if proxy-url is set', async () => {
     const path = await file('config', kubeconfig({ cluster: { 'proxy-url': 'http://proxy.example:3128' } }));
     expect((await loadConnection({ path, env: {} }).credentials(false)).proxyAgent).toBeDefined();
   });
@@ -153,7 +153,7 @@ describe('loadConnection', () => {
     expect(() => loadConnection({ env: { HOME: dir } })).toThrow('kubeconfig: not found. Set --kubeconfig');
   });
 
-  test('options replace parts of the kubeconfig', async () => {
+  test('overrides take precedence over the kubeconfig', async () => {
     const one = kubeconfig({ name: 'one', user: { 'client-certificate-data': base64('CERT') } });
     const two = kubeconfig({
       name: 'two',
@@ -175,7 +175,7 @@ describe('loadConnection', () => {
       ca: 'CA',
       servername: 'two',
     });
-    // The certificate of the user is left out, because it would win over the token.
+    // The client certificate is dropped, because it would take precedence over the token.
     expect(await loadWithOverrides({ token: 'mine' })).toEqual({ href, authorization: 'Bearer mine' });
     const server = 'https://other.example/';
     expect(await loadWithOverrides({ cluster: 'c-two', server, certificateAuthority: ca })).toEqual({
@@ -193,7 +193,7 @@ describe('loadConnection', () => {
 
   test.each([
     ['a missing file', undefined, /kubeconfig .*config: cannot be read \(ENOENT/],
-    ['a folder of nonsense', 'just text', /kubeconfig .*config: (cannot be read|current-context is missing)/],
+    ['invalid content', 'just text', /kubeconfig .*config: (cannot be read|current-context is missing)/],
     ['an empty file', '', /kubeconfig .*config: (cannot be read|current-context is missing)/],
     [
       'no current context',
@@ -201,32 +201,32 @@ describe('loadConnection', () => {
       /kubeconfig .*config: current-context is missing/,
     ],
     [
-      'another context',
+      'an unknown context',
       kubeconfig({ current: 'other' }),
       /kubeconfig .*config: context "other" does not exist. Available contexts: one/,
     ],
     [
-      'a server that is no URL',
+      'a server that is not a URL',
       kubeconfig({ server: 'nowhere' }),
       /server "nowhere" is not an http or https URL/,
     ],
     [
-      'a cluster that is not there',
+      'a missing cluster',
       kubeconfig({}).replace('- name: c-one', '- name: else'),
       /cluster "c-one" of context "one" does not exist/,
     ],
     [
-      'a user who is not there',
+      'a missing user',
       kubeconfig({}).replace('- name: u-one', '- name: else'),
       /user "u-one" of context "one" does not exist/,
     ],
-  ])('reports the problem with %s', async (_, content, message) => {
+  ])('reports a clear error for %s', async (_, content, message) => {
     const path = content === undefined ? join(dir, 'config') : await file('config', content);
     expect(() => loadConnection({ path, env: {} })).toThrow(KubeConfigError);
     expect(() => loadConnection({ path, env: {} })).toThrow(message);
   });
 
-  test('the error for a broken file does not show the content of the file', async () => {
+  test('the error for a malformed kubeconfig does not reveal its contents', async () => {
     const path = await file('config', 'token: SECRET\n  users: [SECRET');
     const message = (): string => {
       try {

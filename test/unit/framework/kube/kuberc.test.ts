@@ -52,35 +52,39 @@ const DENY_ALL = preferences({ credentialPluginPolicy: 'DenyAll' });
 const allow = (command: string): string =>
   preferences({ credentialPluginPolicy: 'Allowlist', credentialPluginAllowlist: [{ command }] });
 
-/** Logs in with the user of this context, and returns the `authorization` header for the API server. */
+/** Authenticates as this context's user, and returns the resulting `authorization` header. */
 async function login(env: Record<string, string> = {}, context?: string): Promise<unknown> {
   const connection = loadConnection({ path: kubeconfig, context, env: { HOME: home, ...env } });
   return (await connection.credentials(false)).headers.authorization;
 }
 
-describe('the credential program runs', () => {
+describe('the exec credential plugin runs', () => {
   test.each([
     ['without a kuberc', undefined],
     ['with an empty kuberc', '# nothing yet\n'],
     ['with preferences that do not restrict it', preferences({ aliases: [] })],
-    ['with preferences of the first version', preferences({ aliases: [] }, 'v1alpha1')],
-    ['when the list has it', allow(process.execPath)],
+    ['with v1alpha1 preferences', preferences({ aliases: [] }, 'v1alpha1')],
+    ['when it is on the allowlist', allow(process.execPath)],
   ])('%s', async (_, content) => {
     if (content !== undefined) writeFileSync(kuberc, content);
     expect(await login()).toBe('Bearer of-the-program');
     expect(existsSync(trace)).toBe(true);
   });
 
-  test('with KUBERC=off', async () => {
+  test('when kuberc is disabled with KUBERC=off', async () => {
     writeFileSync(kuberc, DENY_ALL);
     expect(await login({ KUBERC: 'off' })).toBe('Bearer of-the-program');
   });
 });
 
-describe('the credential program does not run', () => {
+describe('the exec credential plugin does not run', () => {
   test.each([
     ['for DenyAll', DENY_ALL, 'DenyAll'],
-    ['when the list lacks it', allow('/usr/bin/other'), 'not permitted by the credential plugin allowlist'],
+    [
+      'when it is not on the allowlist',
+      allow('/usr/bin/other'),
+      'not permitted by the credential plugin allowlist',
+    ],
     [
       'when a document for older versions comes first',
       `${preferences({}, 'v1alpha1')}---\n${DENY_ALL}`,
@@ -93,34 +97,30 @@ describe('the credential program does not run', () => {
     expect(existsSync(trace)).toBe(false);
   });
 
-  test('with KUBECTL_KUBERC=false, which kubectl 1.38 no longer knows', async () => {
+  test('when KUBECTL_KUBERC=false is set, which kubectl 1.38 no longer supports', async () => {
     writeFileSync(kuberc, DENY_ALL);
     await expect(login({ KUBECTL_KUBERC: 'false' })).rejects.toThrow('DenyAll');
     expect(existsSync(trace)).toBe(false);
   });
 
   test.each([
-    ['no YAML', 'a: b: c', 'invalid YAML: '],
+    ['invalid YAML', 'a: b: c', 'invalid YAML: '],
     [
-      'another kind',
+      'a different kind',
       'kind: Config',
       'no document has apiVersion kubectl.config.k8s.io/v1beta1 and kind Pref',
     ],
-    [
-      'a policy that does not exist',
-      preferences({ credentialPluginPolicy: 'Deny' }),
-      "unknown plugin policy: 'Deny'",
-    ],
-  ])('when the kuberc is broken: %s', async (_, content, message) => {
+    ['an unknown policy', preferences({ credentialPluginPolicy: 'Deny' }), "unknown plugin policy: 'Deny'"],
+  ])('when the kuberc is malformed: %s', async (_, content, message) => {
     writeFileSync(kuberc, content);
     await expect(login()).rejects.toThrow(`kuberc ${kuberc}: cannot be used (${message}`);
     expect(existsSync(trace)).toBe(false);
-    // A user without a credential program needs no kuberc, and can log in.
+    // A user without an exec plugin does not depend on the kuberc and can still authenticate.
     expect(await login({}, 'token')).toBe('Bearer own');
   });
 });
 
-test('commands end at once and name the reason; --kuberc and KUBERC name another file', async () => {
+test('commands fail immediately with the reason, and --kuberc or KUBERC selects another file', async () => {
   const other = join(home, 'other');
   writeFileSync(other, DENY_ALL);
   const args = ['get', 'policies', '--kubeconfig', kubeconfig];

@@ -2,7 +2,7 @@ import { Limiter } from '../../../../src/framework/kube/limiter.ts';
 import { settle } from '../../../support/fake-clock.ts';
 
 describe('Limiter', () => {
-  test('lets requests through up to the limit, then the waiting requests in order, low priority last', async () => {
+  test('admits requests up to the limit, then queues them in order with low priority last', async () => {
     const limiter = new Limiter(2);
     const order: string[] = [];
     const enter = async (name: string, isLow = false): Promise<() => void> => {
@@ -27,7 +27,7 @@ describe('Limiter', () => {
     expect([limiter.inFlight, limiter.waiting]).toEqual([0, 0]);
   });
 
-  test('a request that is aborted while waiting takes no turn', async () => {
+  test('a request that is aborted while queued does not take a slot', async () => {
     const limiter = new Limiter(1);
     const release = await limiter.acquire(false);
     const abort = new AbortController();

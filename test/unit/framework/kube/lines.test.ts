@@ -17,7 +17,7 @@ function split(bytes: Buffer, cuts: readonly number[]): string[] {
   return lines;
 }
 
-test('the chunks of a text do not change its lines', () => {
+test('chunk boundaries do not affect how lines are split', () => {
   fc.assert(
     fc.property(
       fc.array(fc.string({ unit: anyCharacter }).map((text) => text.replaceAll('\n', ''))),
@@ -35,12 +35,12 @@ test('the chunks of a text do not change its lines', () => {
   );
 });
 
-test('a character of four bytes in four chunks stays whole', () => {
+test('decodes a four-byte character that is split across four chunks', () => {
   const bytes = Buffer.from('a🛡b\n');
   expect(split(bytes, [1, 2, 3, 4, 5, 6])).toEqual(['a🛡b']);
 });
 
-test('the bytes of a line in many chunks are copied once', () => {
+test('copies the bytes of a multi-chunk line only once', () => {
   const copy = jest.spyOn(Buffer, 'concat');
   const lines: string[] = [];
   const splitter = new LineSplitter((line) => lines.push(line));
@@ -52,7 +52,7 @@ test('the bytes of a line in many chunks are copied once', () => {
   expect(copied).toEqual([6_400]);
 });
 
-test('a line over the length limit is refused', () => {
+test('rejects a line that exceeds the length limit', () => {
   const splitter = new LineSplitter(() => undefined);
   const mebibyte = Buffer.alloc(2 ** 20, 'x');
   for (let count = 0; count < 64; count += 1) splitter.push(mebibyte);

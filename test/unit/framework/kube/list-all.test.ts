@@ -40,7 +40,7 @@ const page = (items: number[], token = '') => ({
 });
 const query = (request: Received, name: string) => new URL(request.url, server.url).searchParams.get(name);
 
-test('reads page by page, with the scope in each request, and projects each item', async () => {
+test('lists page by page with the same scope, and projects each item', async () => {
   answer = (request, response) =>
     sendJson(response, 200, query(request, 'continue') === 'more' ? page([3]) : page([1, 2], 'more'));
   const scope = { namespace: 'n', labelSelector: 'a=b' };
@@ -67,7 +67,7 @@ test('an expired continue token restarts the list, but only once', async () => {
   await expect(listAll(client(), CONFIG_MAPS, {}, Number)).rejects.toMatchObject({ code: 'Gone' });
 });
 
-test('an answer without items is an empty list; invalid items are an error', async () => {
+test('treats a response without items as an empty list, and rejects invalid items', async () => {
   answer = (_, response) => sendJson(response, 200, { metadata: { resourceVersion: '1' } });
   expect(await listAll(client(), CONFIG_MAPS, {}, Number)).toEqual([]);
   answer = (_, response) => sendJson(response, 200, { items: 'many' });
@@ -87,7 +87,7 @@ test('impersonation sends one header for the user and one header for each group'
   expect(server.received.at(-1)!.headers).not.toHaveProperty('impersonate-group');
 });
 
-test('a page of large objects is read again in smaller pages', async () => {
+test('retries an oversized page with a smaller limit', async () => {
   const filled = 'x'.repeat(2 ** 20);
   const total = 20;
   answer = (request, response) => {
@@ -106,7 +106,7 @@ test('a page of large objects is read again in smaller pages', async () => {
   expect(limits).toEqual(['500', '63', '8', '8', '8']);
 });
 
-test('a list watcher that has read a single object still reads whole pages', async () => {
+test('a single-object list does not shrink the page size of later lists', async () => {
   answer = (_, response) => sendJson(response, 200, page([]));
   const listWatcher = client().listWatcher(CONFIG_MAPS);
   const { signal } = new AbortController();

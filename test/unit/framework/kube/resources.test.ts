@@ -40,7 +40,7 @@ test('a name or namespace cannot change the structure of the path', () => {
   );
 });
 
-test('an empty name, ".", ".." and a missing namespace are refused', () => {
+test('rejects an empty name, ".", ".." and a missing namespace', () => {
   for (const name of ['', '.', '..']) {
     expect(() => objectPath(gadgets, { name })).toThrow(RangeError);
     expect(() => objectPath(widgets, { namespace: name, name: 'w' })).toThrow(RangeError);

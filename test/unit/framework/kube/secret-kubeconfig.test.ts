@@ -25,7 +25,7 @@ function kubeconfig(cluster: object = {}, user: object = {}): string {
   });
 }
 
-test('logs in with client certificates, and requires a valid server certificate', async () => {
+test('authenticates with a client certificate, and verifies the server certificate', async () => {
   const user = { 'client-certificate-data': base64('cert'), 'client-key-data': base64('key') };
   const connection = loadSecretConnection(kubeconfig({}, user), SOURCE);
   expect(connection.server.href).toBe('https://edge-1:6443/');
@@ -44,7 +44,7 @@ test('logs in with client certificates, and requires a valid server certificate'
 test.each([
   [{ token: 'secret' }, 'Bearer secret'],
   [{ username: 'ann', password: 'secret' }, `Basic ${base64('ann:secret')}`],
-])('%j logs in with %s', async (user, authorization) => {
+])('user %j authenticates with %s', async (user, authorization) => {
   const { headers } = await loadSecretConnection(kubeconfig({}, user), SOURCE).credentials(false);
   expect(headers).toEqual({ authorization });
 });
@@ -60,7 +60,7 @@ test.each<[string, object, object]>([
   ['"proxy-url" is not allowed, since it would send', { 'proxy-url': 'http://proxy' }, {}],
   ['the server is not an https URL', { server: 'http://edge-1' }, {}],
   ['the server is not an https URL', { server: ['https://edge-1'] }, {}],
-])('refused: %s', (message, cluster, user) =>
+])('rejects the kubeconfig: %s', (message, cluster, user) =>
   expect(() => loadSecretConnection(kubeconfig(cluster, user), SOURCE)).toThrow(`${SOURCE}: ${message}`),
 );
 
@@ -71,7 +71,7 @@ test.each([
   ['[1]', 'context'],
   [kubeconfig().replace('"name":"edge-1"', '"name":"edge-2"'), 'cluster'],
   [kubeconfig().replace('"name":"admin"', '"name":"eve"'), 'user'],
-])('refused: the kubeconfig "%s" has no %s', (text, kind) =>
+])('rejects the kubeconfig "%s" because it has no %s', (text, kind) =>
   expect(() => loadSecretConnection(text, SOURCE)).toThrow(
     new Error(`${SOURCE}: its current context has no ${kind}. Use --child-kubeconfig`),
   ),

@@ -56,7 +56,7 @@ describe('TLS', () => {
     connection.current = { headers: {}, tls, proxyAgent: undefined };
   }
 
-  test('a server certificate of another authority is refused, and the error names the certificate', async () => {
+  test('rejects a server certificate from an untrusted CA with a certificate error', async () => {
     trust(second);
     await expect(transport.request(get)).rejects.toMatchObject({
       code: 'Network',
@@ -65,17 +65,17 @@ describe('TLS', () => {
     expect(server.received).toEqual([]);
   });
 
-  test('connections stay while the client certificate is the same, and are replaced when it changes', async () => {
+  test('reuses connections until the client certificate changes', async () => {
     trust(first, 'alice');
     for (let count = 0; count < 5; count += 1) await transport.request(get);
     expect(server.connections).toBe(1);
 
-    // The files have the same bytes when they are read again, so the connection stays.
+    // The reloaded files are unchanged, so the connection is reused.
     clock.skewMs += 11_000;
     await transport.request(get);
     expect(server.connections).toBe(1);
 
-    // A new client certificate.
+    // Rotate the client certificate.
     trust(first, 'bob');
     clock.skewMs += 11_000;
     await transport.request(get);
@@ -84,7 +84,7 @@ describe('TLS', () => {
       ['alice', 'alice', 'alice', 'alice', 'alice', 'alice', 'bob'],
     ]);
 
-    // A new authority on both sides.
+    // Rotate the CA on both sides.
     server.setCertificate(second.issue('server', ['127.0.0.1']));
     trust(second, 'bob');
     clock.skewMs += 11_000;
@@ -92,7 +92,7 @@ describe('TLS', () => {
     expect(server.connections).toBe(3);
   });
 
-  test('a request in progress ends on its connection, although the certificates change', async () => {
+  test('an in-flight request completes on its old connection when certificates rotate', async () => {
     trust(first);
     let answer: (() => void) | undefined;
     const slow = await startServer(
@@ -120,7 +120,7 @@ describe('TLS', () => {
     await eventually(() => expect(slow.openConnections).toBe(1));
   });
 
-  test('the server certificate can be checked for another name than the address', async () => {
+  test('verifies the server certificate against an overridden server name', async () => {
     server.setCertificate(first.issue('server', ['kubernetes.default']));
     trust(first);
     await expect(transport.request(get)).rejects.toMatchObject({ code: 'Network' });
@@ -133,7 +133,7 @@ describe('TLS', () => {
     await expect(transport.request(get)).resolves.toMatchObject({ status: 200 });
   });
 
-  test('a server that accepts the connection but never starts TLS runs into the connect time-out', async () => {
+  test('the connect timeout fires if the server never starts the TLS handshake', async () => {
     const sockets: Socket[] = [];
     const mute = createServer((socket) => sockets.push(socket));
     await new Promise<void>((resolve) => mute.listen(0, '127.0.0.1', resolve));

@@ -55,7 +55,7 @@ async function start(handler: Handler, options: Partial<HttpTransportOptions> = 
 
 const ok: Handler = (_, response) => sendJson(response, 200, { ok: true });
 
-/** Returns a handler that gives these answers in turn, and then repeats the last one. */
+/** Returns a handler that uses the given handlers in order, and then repeats the last one. */
 function inSequence(...answers: readonly Handler[]): Handler {
   let turn = 0;
   return (request, response) => {
@@ -94,7 +94,7 @@ describe('a request', () => {
     ]);
   });
 
-  test('reads answers that come in pieces, are empty, or are no JSON', async () => {
+  test('handles chunked, empty and non-JSON responses', async () => {
     const { transport } = await start(
       inSequence(
         (_, response) => {
@@ -114,7 +114,7 @@ describe('a request', () => {
     await expect(transport.request(get)).rejects.toMatchObject({ code: 'InvalidResponse' });
   });
 
-  test('reuses one connection for requests in sequence, and at most the limit for parallel requests', async () => {
+  test('reuses one connection for sequential requests, and caps connections for parallel ones', async () => {
     const { server, transport } = await start(
       (_, response) => setTimeout(() => sendJson(response, 200, {}), 2),
       {
@@ -128,7 +128,7 @@ describe('a request', () => {
     expect(server.received.length).toBe(230);
   });
 
-  test('waits for its turn at the limit of parallel requests, and low priority goes last', async () => {
+  test('queues at the concurrency limit, with low-priority requests last', async () => {
     const { server, transport } = await start(
       (_, response) => setTimeout(() => sendJson(response, 200, {}), 5),
       {
@@ -143,7 +143,7 @@ describe('a request', () => {
 });
 
 describe('a failed request', () => {
-  test('a refusal is an error with the message of the server', async () => {
+  test("a rejected request throws an error with the server's message", async () => {
     const { infos, transport } = await start((_, response) => sendStatus(response, 422, 'Invalid'));
     await expect(transport.request(post)).rejects.toMatchObject({
       code: 'Invalid',
@@ -154,7 +154,7 @@ describe('a failed request', () => {
     expect(infos).toMatchObject([{ status: 422, error: { code: 'Invalid' } }]);
   });
 
-  test('the HTML page of a proxy does not get into the message', async () => {
+  test("a proxy's HTML error page is not included in the message", async () => {
     const { transport } = await start((_, response) =>
       response.writeHead(502).end('<html>'.repeat(1_000_000)),
     );
@@ -164,7 +164,7 @@ describe('a failed request', () => {
     });
   });
 
-  test('no answer, or only half an answer, within the time-out is an error', async () => {
+  test('times out if the response is missing or incomplete', async () => {
     const clock = new FakeClock();
     const advanceClock = () => void clock.advance(60);
     const { server, transport } = await start(
@@ -183,7 +183,7 @@ describe('a failed request', () => {
     expect(server.received.length).toBe(2);
   });
 
-  test('an abort ends a request before sending, while waiting for a turn, and in progress', async () => {
+  test('can be aborted before sending, while queued, and in flight', async () => {
     const { server, transport } = await start(() => undefined, { maxInFlight: 1 });
     await expect(transport.request({ ...get, signal: AbortSignal.abort() })).rejects.toMatchObject({
       code: 'Aborted',
@@ -203,7 +203,7 @@ describe('a failed request', () => {
     expect(server.received.length).toBe(1);
   });
 
-  test('the error names an unreachable server', async () => {
+  test('the error identifies the unreachable server', async () => {
     const { server, transport } = await start(ok);
     await server.close();
     const { port } = server.url;
@@ -213,7 +213,7 @@ describe('a failed request', () => {
     });
   });
 
-  test('close ends a request in progress', async () => {
+  test('closing the transport fails in-flight requests', async () => {
     const { transport, server } = await start(() => undefined);
     const underWay = transport.request(post);
     while (server.received.length === 0) await new Promise((resolve) => setImmediate(resolve));
@@ -232,7 +232,7 @@ describe('retries', () => {
     ['GET', get],
     ['POST', post],
     ['JSON patch', jsonPatch],
-  ])('a 429 to a %s is retried after a wait', async (_, request) => {
+  ])('a %s that receives a 429 is retried after a delay', async (_, request) => {
     const { clock, server, transport } = await start(
       inSequence(rejectWith(429, { 'retry-after': '3' }), rejectWith(429), ok),
     );
@@ -247,7 +247,7 @@ describe('retries', () => {
     expect(clock.slept).toEqual([5000]);
   });
 
-  test('the fourth 429 and a long Retry-After are errors for the caller', async () => {
+  test('gives up after the fourth 429, or if Retry-After is too long', async () => {
     const { server, transport } = await start(rejectWith(429, { 'retry-after': '2' }));
     await expect(transport.request(get)).rejects.toMatchObject({
       code: 'TooManyRequests',
@@ -295,7 +295,7 @@ describe('retries', () => {
     },
   );
 
-  test('a 500 or a 503 without Retry-After is not retried here', async () => {
+  test('the transport does not retry a 500, or a 503 without Retry-After', async () => {
     for (const code of [500, 503]) {
       const { server, transport } = await start(rejectWith(code));
       await expect(transport.request(get)).rejects.toMatchObject({ status: code });
@@ -309,7 +309,7 @@ describe('retries', () => {
     ['GET', get, 2],
     ['apply', apply, 1],
     ['POST', post, 1],
-  ])('a new connection that breaks: only a GET is sent again: %s', async (_, request, times) => {
+  ])('only a GET is retried when a new connection breaks: %s', async (_, request, times) => {
     const { server, transport } = await start(hangUp);
     await expect(transport.request(request)).rejects.toMatchObject({ code: 'Network' });
     expect(server.received.length).toBe(times);
@@ -320,18 +320,15 @@ describe('retries', () => {
     ['apply', apply, 3],
     ['POST', post, 2],
     ['JSON patch', jsonPatch, 2],
-  ])(
-    'a kept connection that is already closed: only a GET or apply is sent again: %s',
-    async (_, request, times) => {
-      const { server, transport } = await start(inSequence(ok, hangUp, ok));
-      await transport.request(get);
-      const second = await transport.request(request).catch((error: unknown) => error);
-      expect(second).toMatchObject(times === 3 ? { status: 200 } : { code: 'Network' });
-      expect([server.received.length, server.connections]).toEqual([times, times - 1]);
-    },
-  );
+  ])('only a GET or apply is retried on a stale keep-alive connection: %s', async (_, request, times) => {
+    const { server, transport } = await start(inSequence(ok, hangUp, ok));
+    await transport.request(get);
+    const second = await transport.request(request).catch((error: unknown) => error);
+    expect(second).toMatchObject(times === 3 ? { status: 200 } : { code: 'Network' });
+    expect([server.received.length, server.connections]).toEqual([times, times - 1]);
+  });
 
-  test('a new connection that breaks within the answer: the request is not sent again', async () => {
+  test('does not retry if a new connection breaks during the response', async () => {
     const sendPartialBody = (_: Received, response: ServerResponse): void => {
       response.writeHead(200, { 'content-type': 'application/json', 'content-length': '100' });
       response.write('{');
@@ -345,7 +342,7 @@ describe('retries', () => {
     expect(server.received.length).toBe(1);
   });
 
-  test('a kept connection that breaks within the answer: the request is not sent again', async () => {
+  test('does not retry if a keep-alive connection breaks during the response', async () => {
     const sendPartialBody: Handler = (_, response) => {
       response.writeHead(200, { 'content-type': 'application/json', 'content-length': '100' });
       response.write('{');
@@ -357,7 +354,7 @@ describe('retries', () => {
     expect(server.received.length).toBe(2);
   });
 
-  test('no retry for a caller with its own back-off', async () => {
+  test('does not retry if the caller has disabled retries', async () => {
     const { server, transport } = await start(rejectWith(429));
     await expect(transport.request({ ...get, isRetried: false })).rejects.toMatchObject({ status: 429 });
     expect(server.received.length).toBe(1);
@@ -375,7 +372,7 @@ describe('credentials', () => {
       else sendStatus(response, 401, 'Unauthorized');
     };
 
-  test('are read again after ten seconds of use, not for each request', async () => {
+  test('credentials are reloaded after ten seconds, not on every request', async () => {
     const { clock, connection, server, transport } = await start(ok);
     token(connection, 'one');
     await Promise.all(Array.from({ length: 20 }, () => transport.request(get)));
@@ -392,7 +389,7 @@ describe('credentials', () => {
     expect(server.connections).toBeLessThanOrEqual(20);
   });
 
-  test('that the server refuses are renewed once for all requests, and each request is sent again', async () => {
+  test('rejected credentials are refreshed once for all requests, which are then retried', async () => {
     const { connection, server, transport } = await start(accept('new'));
     token(connection, 'old');
     connection.onRefused = () => token(connection, 'new');
@@ -401,7 +398,7 @@ describe('credentials', () => {
     expect(server.received.length).toBe(10);
   });
 
-  test('that are refused again are an error, not a loop', async () => {
+  test('a second rejection of the credentials fails the request instead of looping', async () => {
     const { server, transport } = await start(accept('never'));
     await expect(transport.request(get)).rejects.toMatchObject({
       code: 'Unauthorized',
@@ -410,7 +407,7 @@ describe('credentials', () => {
     expect(server.received.length).toBe(2);
   });
 
-  test('are renewed for streams too', async () => {
+  test('credentials are also refreshed for streams', async () => {
     const { connection, transport } = await start(accept('new'));
     token(connection, 'old');
     connection.onRefused = () => token(connection, 'new');
@@ -423,7 +420,7 @@ describe('credentials', () => {
     expect(lines).toEqual(['{}']);
   });
 
-  test('that cannot be read are an error; old credentials serve while the server accepts them', async () => {
+  test('unreadable credentials are an error, unless the server still accepts the old ones', async () => {
     const { clock, connection, transport } = await start(ok);
     connection.failure = new Error('the plugin is missing');
     await expect(transport.request(post)).rejects.toMatchObject({
@@ -441,7 +438,7 @@ describe('credentials', () => {
 describe('a stream', () => {
   const open = (handler: Handler, server?: TestServer) => ({ handler, server });
 
-  test('passes on its lines as they arrive, on its own connection outside the limit', async () => {
+  test('delivers lines as they arrive, on a dedicated connection outside the concurrency limit', async () => {
     let answer: ServerResponse | undefined;
     const { infos, server, transport } = await start(
       ({ url }, response) => {
@@ -475,7 +472,7 @@ describe('a stream', () => {
     expect(infos.at(-1)).toMatchObject({ isStream: true, status: 200, path: '/watch', error: undefined });
   });
 
-  test('ends with the error of a refusal, a broken connection, an abort or its line handler', async () => {
+  test('fails on an error response, a broken connection, an abort or a handler error', async () => {
     const broken = open((_, response) => {
       response.writeHead(200).write('{"n":1}\n{"half');
       setTimeout(() => response.destroy(), 10);
@@ -521,16 +518,16 @@ describe('a guard', () => {
     throw new Error('not now');
   };
 
-  test('is asked before each sending; what it throws ends the request, and nothing goes out', async () => {
+  test('the guard runs before each request, and nothing is sent if it throws', async () => {
     const { server, transport } = await start(ok);
     await expect(transport.request({ ...post, guard: rejectWith })).rejects.toThrow('not now');
-    // The guard also works on a kept-alive connection.
+    // The guard also runs on a keep-alive connection.
     await transport.request({ ...post, guard: () => undefined });
     await expect(transport.request({ ...post, guard: rejectWith })).rejects.toThrow('not now');
     expect(server.received).toHaveLength(1);
   });
 
-  test('is asked again for a retry', async () => {
+  test('the guard runs again for each retry', async () => {
     const { server, transport } = await start((_, response) => sendStatus(response, 429, 'TooManyRequests'));
     let calls = 0;
     const once = (): void => {
@@ -541,7 +538,7 @@ describe('a guard', () => {
     expect(server.received).toHaveLength(1);
   });
 
-  test('is asked after the wait for a turn, not before', async () => {
+  test('the guard runs after the request leaves the queue, not before', async () => {
     const held = Promise.withResolvers<undefined>();
     const { server, transport } = await start(
       inSequence((_, response) => void held.promise.then(() => sendJson(response, 200, {})), ok),
@@ -562,7 +559,7 @@ describe('a guard', () => {
     expect(server.received).toHaveLength(1);
   });
 
-  test('on a client is asked only before writes', async () => {
+  test("a client's guard runs only before writes", async () => {
     const { server, transport } = await start(ok);
     const things = { group: '', version: 'v1', plural: 'things', kind: 'Thing', namespaced: true };
     const name = { namespace: 'a', name: 'b' };

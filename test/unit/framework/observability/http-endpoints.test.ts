@@ -41,7 +41,7 @@ afterEach(async () => {
   await running;
 });
 
-test('the server is ready only when it listens', async () => {
+test('the server is ready only once it is listening', async () => {
   expect(readyBefore).toBe(false);
   await eventually(() => expect(endpoints.isReady()).toBe(true));
 });
@@ -64,12 +64,12 @@ test.each([
   expect(await request(path, init)).toMatchObject(answer);
 });
 
-test('the error of a broken route is logged, and not shown to the client', async () => {
+test('a handler error is logged but not exposed to the client', async () => {
   expect(await request('/broken')).toMatchObject({ status: 500, body: 'internal error\n' });
   expect(errors).toEqual([new Error('secret words')]);
 });
 
-test('invalid HTTP or too long a header is refused, and the server continues', async () => {
+test('the server rejects malformed requests and oversized headers, and keeps running', async () => {
   for (const text of ['nonsense\r\n\r\n', `GET /fine HTTP/1.1\r\nx: ${'y'.repeat(20_000)}\r\n\r\n`]) {
     const answer = await new Promise<string>((resolve) => {
       let heard = '';
@@ -83,14 +83,14 @@ test('invalid HTTP or too long a header is refused, and the server continues', a
   expect(await request('/fine')).toMatchObject({ status: 200 });
 });
 
-test('the server ends although a client keeps its connection', async () => {
+test('the server shuts down even if a client keeps its connection open', async () => {
   await request('/fine');
   stop.abort(new Error('over'));
   await running;
   await expect(request('/fine')).rejects.toThrow('fetch failed');
 });
 
-test('a port in use ends the server with an error', async () => {
+test('the server fails to start if the port is in use', async () => {
   const again = new HttpEndpoints({
     name: 'again',
     address: { host: '127.0.0.1', port: Number(new URL(base).port) },
@@ -100,7 +100,7 @@ test('a port in use ends the server with an error', async () => {
   await expect(again.run(stop.signal)).rejects.toMatchObject({ code: 'EADDRINUSE', syscall: 'listen' });
 });
 
-test('readiness: lists each part that is not ready, or the start while no part is added', () => {
+test('readiness lists the failing checks, or "start" if none is registered', () => {
   const readiness = new Readiness();
   expect(readiness.missing()).toEqual(['start']);
   let isSynced = false;

@@ -10,7 +10,7 @@ function setup() {
   return { clock, told: reported, tally: aggregator };
 }
 
-test('the first message is logged at once, further messages of an interval together', async () => {
+test('logs the first message immediately, and aggregates repeats within the interval', async () => {
   const { clock, told: reported, tally: aggregator } = setup();
   for (let time = 0; time < 5; time += 1) aggregator.add('a');
   aggregator.add('b');
@@ -19,7 +19,7 @@ test('the first message is logged at once, further messages of an interval toget
   expect(reported).toEqual(['a 1', 'b 1', 'a 4']);
 });
 
-test('after a quiet interval the next message is logged at once', async () => {
+test('logs a message immediately again after a quiet interval', async () => {
   const { clock, told: reported, tally: aggregator } = setup();
   aggregator.add('a');
   await clock.advance(60_000);
@@ -27,7 +27,7 @@ test('after a quiet interval the next message is logged at once', async () => {
   expect(reported).toEqual(['a 1', 'a 1']);
 });
 
-test('a flush logs the waiting messages, and nothing follows', async () => {
+test('flush logs the pending repeats and cancels the timer', async () => {
   const { clock, told: reported, tally: aggregator } = setup();
   aggregator.add('a');
   aggregator.add('a');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 const LOGGER = join(import.meta.dirname, '../../../../src/framework/observability/logger.ts');
 const ERRORS = join(import.meta.dirname, '../../../../src/framework/kube/errors.ts');
 
-/** Runs statements in a new process and returns its log, because pino writes directly to the standard output of its process. */
+/** Runs statements in a child process and returns its log, because pino writes directly to stdout. */
 function captureLog(statements: string, level = 'info'): string[] {
   const script = `import { createLogger } from ${JSON.stringify(LOGGER)}; import { KubeError } from ${JSON.stringify(ERRORS)};
     const logger = createLogger(${JSON.stringify(level)}); ${statements}`;
@@ -16,7 +16,7 @@ function captureLog(statements: string, level = 'info'): string[] {
 }
 
 describe('the log', () => {
-  test('is one JSON object a line, with level in words, time, and whole milliseconds', () => {
+  test('writes one JSON object per line, with a named level, a timestamp and rounded milliseconds', () => {
     const [line = ''] = captureLog(`logger.info({ cluster: 'ns/c', retryInMs: 4828.67 }, 'reconciled');`);
     expect(JSON.parse(line)).toEqual({
       level: 'info',
@@ -27,7 +27,7 @@ describe('the log', () => {
     });
   });
 
-  test('has the fields of a reconcile in all lines of that reconcile, and in no other line', () => {
+  test("adds a reconcile's fields to all of its own lines and to no others", () => {
     const scope = join(import.meta.dirname, '../../../../src/framework/observability/log-scope.ts');
     const lines = captureLog(`const { withLogFields } = await import(${JSON.stringify(scope)});
       const later = () => new Promise((resolve) => setTimeout(resolve, 1));
@@ -43,7 +43,7 @@ describe('the log', () => {
     ]);
   });
 
-  test('escapes control characters, and loses none', () => {
+  test('escapes control characters without losing any', () => {
     const nasty = 'a\u001b[2J\u009b31m\u202eb\u2028c\u{e0001}d\nforged';
     const [line = '', ...more] = captureLog(`logger.info({ name: ${JSON.stringify(nasty)} }, 'x');`);
     expect(more).toEqual([]);
@@ -51,7 +51,7 @@ describe('the log', () => {
     expect(JSON.parse(line)).toMatchObject({ name: nasty });
   });
 
-  test("shows an API server's answer without a stack, and a bug with its stack", () => {
+  test('logs API errors without a stack trace, and unexpected errors with one', () => {
     const [answer = '', bug = ''] = captureLog(
       `logger.warn({ err: new KubeError({ code: 'Forbidden', status: 403, message: 'no' }) }); logger.error({ err: new TypeError('oops') });`,
     );

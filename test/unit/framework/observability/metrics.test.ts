@@ -24,7 +24,7 @@ function exchange(name: string, status: number | undefined, error?: unknown): Ex
   return { method: 'PATCH', verb, path, isStream: false, status, error, durationMs: 1 };
 }
 
-/** Returns the metrics of an operator that has worked on each cluster of a fleet of this size. */
+/** Returns the metrics of an operator that has reconciled a fleet of this size. */
 async function scrape(clusters: number): Promise<string[]> {
   const metrics = new Metrics('1.2.3');
   const names = Array.from({ length: clusters }, (_, index) => `secret-${index}`);
@@ -59,7 +59,7 @@ async function scrape(clusters: number): Promise<string[]> {
 const listSeries = (lines: readonly string[]) =>
   lines.map((line) => line.slice(0, line.lastIndexOf(' '))).sort();
 
-test('five thousand clusters make no more series than three clusters, and no name is shown', async () => {
+test('the number of series does not grow with the fleet, and no cluster names are exposed', async () => {
   const few = await scrape(3);
   const many = await scrape(5_000);
   expect(listSeries(many)).toEqual(listSeries(few));
@@ -69,7 +69,7 @@ test('five thousand clusters make no more series than three clusters, and no nam
 });
 
 describe('clusters by state', () => {
-  test('each cluster counts in one state; an unknown reason counts as Other', () => {
+  test('each cluster is counted in exactly one state, and unknown reasons count as Other', () => {
     const counts = countByState([
       cluster('a', { auditPolicy: 'p' }, 'Succeeded'),
       cluster('b', { auditPolicy: 'p' }, 'PolicyNotFound'),
@@ -82,7 +82,7 @@ describe('clusters by state', () => {
     expect([...counts.keys()]).toEqual(CLUSTER_STATES);
   });
 
-  test('a managed control plane that takes no policy does not keep the alert about NotConsumed', () => {
+  test('a managed control plane does not keep the NotConsumed alert firing', () => {
     const capiCluster = readCapiCluster({
       spec: { controlPlaneRef: { kind: 'AWSManagedControlPlane', name: 'eks' } },
     });
@@ -105,21 +105,24 @@ describe('clusters by state', () => {
     ['False/PolicyUnfit', 'False/RolloutFailed', 'RolloutFailed'],
     ['False/NotWritten', 'Unknown/RollingOut', 'NotWritten'],
     ['False/ConfigMapDiffers', 'False/ConfigMapDiffers', 'ConfigMapDiffers'],
-  ])('beside KCM, a report with Agrees %s and RolledOut %s counts as %s', (agrees, rolledOut, state) => {
-    const conditions = Object.entries({ Agrees: agrees, RolledOut: rolledOut }).map(([type, text]) => {
-      const [status, reason] = text.split('/');
-      return { type, status, reason };
-    });
-    const report = readClusterAuditReport({ status: { conditions } });
-    const observed = { ...cluster('c', { auditPolicy: 'p' }, 'Succeeded'), kcmPresent: true };
-    const counts = countByState([observed, { ...observed, report }]);
-    expect(Object.fromEntries([...counts].filter(([, count]) => count > 0))).toEqual({
-      Pending: 1,
-      [state]: 1,
-    });
-  });
+  ])(
+    'alongside KCM, a report with Agrees %s and RolledOut %s is counted as %s',
+    (agrees, rolledOut, state) => {
+      const conditions = Object.entries({ Agrees: agrees, RolledOut: rolledOut }).map(([type, text]) => {
+        const [status, reason] = text.split('/');
+        return { type, status, reason };
+      });
+      const report = readClusterAuditReport({ status: { conditions } });
+      const observed = { ...cluster('c', { auditPolicy: 'p' }, 'Succeeded'), kcmPresent: true };
+      const counts = countByState([observed, { ...observed, report }]);
+      expect(Object.fromEntries([...counts].filter(([, count]) => count > 0))).toEqual({
+        Pending: 1,
+        [state]: 1,
+      });
+    },
+  );
 
-  test('beside KCM, a change that waits for the end of a dry run counts as DryRun', () => {
+  test('alongside KCM, a change that is held by a dry run is counted as DryRun', () => {
     const conditions = [
       { type: 'Agrees', status: 'False', reason: 'NotWritten' },
       { type: 'RolledOut', status: 'Unknown', reason: 'RollingOut' },
@@ -130,7 +133,7 @@ describe('clusters by state', () => {
   });
 });
 
-test('recorded counts are rendered, and a certificate expiry only if there is a certificate', async () => {
+test('renders recorded counters, and exposes certificate expiry only once there is a certificate', async () => {
   const metrics = new Metrics('1.2.3');
   expect(await metrics.render()).not.toContain('certificate_expiry');
   metrics.recordRepair();
@@ -155,7 +158,7 @@ test('recorded counts are rendered, and a certificate expiry only if there is a 
     'audit_policy_leader 0',
     'audit_policy_drift_repairs_total 1',
     'audit_policy_events_dropped_total 1',
-    // A 409 for an update of an outdated object is no conflict with another writer.
+    // A 409 caused by a stale resourceVersion does not count as a field conflict.
     'audit_policy_conflicts_total 2',
     'audit_policy_requests_total{verb="patch",code="none"} 1',
     'audit_policy_requests_total{verb="patch",code="409"} 2',
@@ -181,6 +184,6 @@ test.each([
   ['PATCH', '/api/v1/namespaces/a/configmaps/b', 'application/merge-patch+json', 'patch'],
   ['PATCH', '/api/v1/namespaces/a/configmaps/b', 'application/apply-patch+yaml', 'apply'],
   ['DELETE', '/api/v1/namespaces/a/configmaps/b', undefined, 'delete'],
-] as const)('%s %s as %s is the verb %s', (method, path, contentType, verb) => {
+] as const)('%s %s with content type %s maps to the verb %s', (method, path, contentType, verb) => {
   expect(getVerb({ method, path, contentType })).toBe(verb);
 });

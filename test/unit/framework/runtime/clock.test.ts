@@ -2,7 +2,7 @@ import { abortReason, systemClock } from '../../../../src/framework/runtime/cloc
 import { FakeClock } from '../../../support/fake-clock.ts';
 
 describe('systemClock', () => {
-  test('sleeps, and wakes up with the reason of an abort', async () => {
+  test('sleep resolves after the delay, or rejects with the abort reason', async () => {
     const startedAt = systemClock.monotonic();
     await systemClock.sleep(20);
     expect(systemClock.monotonic() - startedAt).toBeGreaterThanOrEqual(19);
@@ -13,7 +13,7 @@ describe('systemClock', () => {
     await expect(systemClock.sleep(60_000, abort.signal)).rejects.toThrow('enough');
   });
 
-  test('a cancelled timer does not run, and a timer with a delay of months does not run at once', async () => {
+  test('a cancelled timer never fires, and a delay of months does not overflow', async () => {
     let runs = 0;
     const timers = [0, 2 ** 33].map((delayMs) => systemClock.setTimeout(() => (runs += 1), delayMs));
     timers[0]!.cancel();
@@ -22,7 +22,7 @@ describe('systemClock', () => {
     timers[1]!.cancel();
   });
 
-  test('an abort reason that is no Error becomes an AbortError', () => {
+  test('an abort reason that is not an Error becomes an AbortError', () => {
     const abort = new AbortController();
     abort.abort('just so');
     expect(abortReason(abort.signal).name).toBe('AbortError');
@@ -30,7 +30,7 @@ describe('systemClock', () => {
 });
 
 describe('FakeClock', () => {
-  test('runs timers in their order, with the time that they were set for', async () => {
+  test('fires timers in order, each at its scheduled time', async () => {
     const clock = new FakeClock(0);
     const log: string[] = [];
     clock.setTimeout(() => log.push(`b@${clock.monotonic()}`), 20);

@@ -47,7 +47,7 @@ class RetryError extends Error {
 }
 
 describe('Controller', () => {
-  test('reconciles different keys in parallel, but one key never twice at a time', async () => {
+  test('reconciles different keys in parallel, but never the same key concurrently', async () => {
     const active = new Map<string, number>();
     const seen: string[] = [];
     let most = 0;
@@ -70,7 +70,7 @@ describe('Controller', () => {
     await end(run);
   });
 
-  test('repeats a reconcile after its requeueAfterMs, without counting a failure', async () => {
+  test('requeues a key after requeueAfterMs without counting a failure', async () => {
     const at: number[] = [];
     const run = start((): Promise<ReconcileResult | undefined> => {
       at.push(run.clock.monotonic());
@@ -88,7 +88,7 @@ describe('Controller', () => {
     await end(run);
   });
 
-  test('reports the error of a reconcile, and retries with growing delays until success', async () => {
+  test('reports reconcile errors, and retries with back-off until it succeeds', async () => {
     const at: number[] = [];
     const error = new Error('not yet');
     const run = start((): Promise<undefined> => {
@@ -109,7 +109,7 @@ describe('Controller', () => {
     await end(run);
   });
 
-  test('a reconcile with keepsFailures keeps the back-off of earlier failures', async () => {
+  test('keepsFailures preserves the back-off from earlier failures', async () => {
     const results: (ReconcileResult | Error)[] = [
       new Error('refused'),
       { keepsFailures: true },
@@ -129,7 +129,7 @@ describe('Controller', () => {
     await end(run);
   });
 
-  test('an error can set how and when its reconcile is retried', async () => {
+  test('an error can specify how and when the reconcile is retried', async () => {
     const at: number[] = [];
     const errors = [
       new RetryError('after', 60_000),
@@ -153,7 +153,7 @@ describe('Controller', () => {
     await end(run);
   });
 
-  test('an exception in a reconcile or in a callback ends no worker', async () => {
+  test('an exception in a reconcile or callback does not kill the worker', async () => {
     const seen: string[] = [];
     const run = start(
       (key) => {
@@ -172,7 +172,7 @@ describe('Controller', () => {
     await end(run);
   });
 
-  test('a reconcile that takes too long has its signal aborted and is retried', async () => {
+  test('a reconcile that times out is aborted and retried', async () => {
     const run = start((_, signal) => run.clock.sleep(1e9, signal));
     run.queue.add('a');
     await run.clock.advance(120_000);
@@ -183,7 +183,7 @@ describe('Controller', () => {
     await run.running;
   });
 
-  test('after a stop no new key is taken, and a running reconcile may finish', async () => {
+  test('on shutdown, takes no new keys and lets running reconciles finish', async () => {
     const seen: string[] = [];
     const run = start(
       async (key) => {
@@ -201,7 +201,7 @@ describe('Controller', () => {
     expect([seen, run.failures, run.clock.timers]).toEqual([['a'], [], 0]);
   });
 
-  test('a reconcile that does not finish in time after a stop is aborted', async () => {
+  test('aborts reconciles that exceed the drain timeout', async () => {
     const run = start((_, signal) => run.clock.sleep(1e9, signal), { drainTimeoutMs: 4000 });
     run.queue.add('a');
     await settle();
@@ -214,7 +214,7 @@ describe('Controller', () => {
     expect(run.failures).toEqual([]);
   });
 
-  test('the second signal aborts running reconciles at once', async () => {
+  test('abortNow aborts running reconciles immediately', async () => {
     const run = start((_, signal) => run.clock.sleep(1e9, signal));
     run.queue.add('a');
     run.queue.add('b');
@@ -225,7 +225,7 @@ describe('Controller', () => {
     expect(run.clock.timers).toBe(0);
   });
 
-  test('a key that was handed out at the second signal is not reconciled', async () => {
+  test('does not reconcile a key that was dequeued just as abortNow fired', async () => {
     const seen: string[] = [];
     const run = start((key) => {
       seen.push(key);
@@ -238,7 +238,7 @@ describe('Controller', () => {
     expect([seen, run.outcomes.map(({ outcome }) => outcome)]).toEqual([[], ['aborted']]);
   });
 
-  test('run ends at once if its signal is already aborted', async () => {
+  test('run returns immediately if its signal is already aborted', async () => {
     const run = start(() => Promise.resolve(undefined));
     run.stop.abort();
     await run.running;

@@ -7,7 +7,7 @@ import { readDockerfile, parseExecForm } from '../../../support/dockerfile.ts';
 
 const MODULE = pathToFileURL('src/framework/runtime/heap-limits.ts').href;
 
-/** Returns a program that allocates in many small steps, like requests, and never idles. It prints the size of its young generation. */
+/** Returns a program that allocates continuously in small steps, as requests do, and prints the size of its young generation. */
 const program = (isLimited: boolean): string => `
   import { limitHeap, youngGenerationBytes } from ${JSON.stringify(MODULE)};
   if (${String(isLimited)}) limitHeap();
@@ -21,13 +21,13 @@ const program = (isLimited: boolean): string => `
 
 async function measureYoungGeneration(isLimited: boolean): Promise<number> {
   const args = ['--input-type=module', '-e', program(isLimited)];
-  // The flag sets the limit of a machine with much memory, whatever memory this machine has.
+  // The flag simulates the default limit of a large machine, regardless of this machine's memory.
   const { stdout } = await promisify(execFile)(process.execPath, ['--max-semi-space-size=64', ...args]);
   return Number(stdout);
 }
 
 describe('limitHeap', () => {
-  test('stops the growth of the young generation, which would otherwise go on', async () => {
+  test('stops the young generation from growing further', async () => {
     const [lean, free] = await Promise.all([measureYoungGeneration(true), measureYoungGeneration(false)]);
     // The young generation may grow once more before `limitHeap` sees its size.
     expect(lean).toBeLessThanOrEqual(2 * YOUNG_GENERATION_BYTES);
@@ -36,7 +36,7 @@ describe('limitHeap', () => {
   });
 });
 
-describe('with the Node.js options of the image', () => {
+describe("with the container image's Node.js options", () => {
   const WORKER_HEAP_MIB = 128;
   const PRINT_LIMITS = `
     import { once } from 'node:events';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { LEASE_MS, LeaseWorld, RETRY_MS } from '../../../support/lease-world.ts';
 import { createRandom } from '../../../support/random.ts';
 
-/** Something that happens to one of the replicas. */
+/** A fault that is injected into one of the replicas. */
 interface Disruption {
   readonly afterMs: number;
   readonly replica: number;
@@ -22,7 +22,7 @@ const disruption: fc.Arbitrary<Disruption> = fc.record({
 
 const scenario = fc.record({
   seed: fc.integer(),
-  // The clocks differ in speed by more than those of real machines.
+  // The simulated clocks drift more than real clocks do.
   rates: fc.tuple(...([0, 1, 2] as const).map(() => fc.double({ min: 0.9, max: 1.1, noNaN: true }))),
   lossPercent: fc.constantFrom(0, 2, 20),
   longestDelayMs: fc.constantFrom(10, 1_000, 12_000),
@@ -31,7 +31,7 @@ const scenario = fc.record({
 
 const RUNS = 80;
 
-test('despite delays, losses and freezes at most one replica leads, and one leads afterwards', async () => {
+test('at most one replica leads despite delays, losses and freezes, and one leads in the end', async () => {
   let changes = 0;
   await fc.assert(
     fc.asyncProperty(scenario, async ({ seed, rates, lossPercent, longestDelayMs, mishaps }) => {
@@ -57,7 +57,7 @@ test('despite delays, losses and freezes at most one replica leads, and one lead
       }
       world.network = { delayMs: () => 1 };
       for (const replica of replicas) replica.frozenUntil = 0;
-      // Requests in progress may still arrive late, and a replica that lost the lease may have to wait until its own lease ends.
+      // In-flight requests may still arrive late, and a deposed leader may have to wait for its own lease to expire.
       await world.advance(2 * 12_000 + 3 * LEASE_MS, check);
       expect(world.leaders()).toHaveLength(1);
       changes += replicas.reduce(
@@ -67,6 +67,6 @@ test('despite delays, losses and freezes at most one replica leads, and one lead
     }),
     { numRuns: RUNS },
   );
-  // With only one win in each run, no leader would ever have been followed by another.
+  // Make sure that the runs include real handovers, not just one election each.
   expect(changes).toBeGreaterThan(RUNS);
 }, 60_000);

@@ -10,7 +10,7 @@ beforeEach(() => {
   b = world.addReplica('b');
 });
 
-/** Starts both replicas, so that `a` leads and `b` has seen the lease of `a`. */
+/** Starts both replicas, so that `a` is the leader and `b` has observed its lease. */
 async function startBoth(): Promise<void> {
   a.start();
   await world.advance(0);
@@ -20,7 +20,7 @@ async function startBoth(): Promise<void> {
 }
 
 describe('the lease', () => {
-  test('the first replica creates the lease, leads, and renews the lease', async () => {
+  test('the first replica creates the lease, becomes leader and keeps renewing it', async () => {
     await startBoth();
     const first = world.lease!;
     expect(first).toMatchObject({ holder: 'a', durationMs: LEASE_MS, transitions: 0 });
@@ -30,7 +30,7 @@ describe('the lease', () => {
     expect([a.history, b.history]).toEqual([['won'], []]);
   });
 
-  test('is taken over when its holder has been silent for its duration, and the change is counted', async () => {
+  test('an expired lease is taken over, and the transition is counted', async () => {
     await startBoth();
     const silentSince = world.now;
     a.frozenUntil = Number.POSITIVE_INFINITY;
@@ -42,7 +42,7 @@ describe('the lease', () => {
     expect(world.lease!.acquiredAt - Date.UTC(2026, 0, 1)).toBeLessThanOrEqual(silentSince + LEASE_MS);
   });
 
-  test('is released when the leader stops, and the other replica leads at once', async () => {
+  test('the leader releases the lease on shutdown, and the standby takes over immediately', async () => {
     await startBoth();
     a.stop();
     await world.advance(0);
@@ -53,7 +53,7 @@ describe('the lease', () => {
     expect(b.errors).toEqual([]);
   });
 
-  test('is kept after a stop until the running work has ended', async () => {
+  test('the leader holds the lease during shutdown until its work has finished', async () => {
     const work = Promise.withResolvers<undefined>();
     a.onLead = async () => {
       await work.promise;
@@ -67,7 +67,7 @@ describe('the lease', () => {
     expect(world.leaders()).toEqual(['b']);
   });
 
-  test('names no holder after the only replica has stopped', async () => {
+  test('the lease has no holder after the only replica stops', async () => {
     a.start();
     await world.advance(RETRY_MS);
     a.stop();
@@ -75,7 +75,7 @@ describe('the lease', () => {
     expect(world.lease).toMatchObject({ holder: '', transitions: 0 });
   });
 
-  test('is not changed when a standby stops', async () => {
+  test('stopping a standby does not modify the lease', async () => {
     await startBoth();
     const before = world.lease;
     b.stop();
@@ -96,7 +96,7 @@ describe('clocks', () => {
     ['an hour ahead', 3_600_000],
     ['an hour behind', -3_600_000],
   ])(
-    "the holder's wall clock is %s: the lease is taken over only when the holder is silent",
+    "the lease is taken over only when renewals stop, even if the holder's wall clock is %s",
     async (_, wallClockOffMs) => {
       a = world.addReplica('c', { wallClockOffMs });
       await startInOrder(a, b);
@@ -108,12 +108,12 @@ describe('clocks', () => {
     },
   );
 
-  test('a leader that was frozen past its lease does not hold the lease when it wakes up', async () => {
+  test('a leader that was frozen past its lease duration is no longer leader when it resumes', async () => {
     await startBoth();
     a.frozenUntil = world.now + 2 * LEASE_MS;
     await world.advance(LEASE_MS + RETRY_MS);
     expect(world.leaders()).toEqual(['b']);
-    // No timer of the replica has run yet, so it has not reported the loss. Even so, it must not hold the lease.
+    // The replica's timers have not fired yet, so it has not reported the loss. It must still not hold the lease.
     await world.advance(a.frozenUntil - world.now - 1);
     expect(a.history).toEqual(['won']);
     expect(a.elector.isHeld()).toBe(false);
@@ -123,7 +123,7 @@ describe('clocks', () => {
     expect(world.leaders()).toEqual(['b']);
   });
 
-  test('a leader that was frozen too shortly to be replaced stops, and wins the lease again', async () => {
+  test('a leader that was frozen too briefly to be replaced steps down and is re-elected', async () => {
     await startBoth();
     a.frozenUntil = world.now + RENEW_MS + 1000;
     await world.advance(RENEW_MS + 1000);
@@ -135,7 +135,7 @@ describe('clocks', () => {
 });
 
 describe('faults', () => {
-  test('a leader without answers of the API server stops at the deadline, before another can lead', async () => {
+  test('a leader that cannot reach the API server steps down before another replica can take over', async () => {
     await startBoth();
     world.network = { delayMs: () => undefined };
     await world.advance(RENEW_MS - RETRY_MS - 1);
@@ -145,7 +145,7 @@ describe('faults', () => {
     expect(a.history).toEqual(['won', 'lost: lease: not renewed in time']);
   });
 
-  test('when the API server is back, exactly one replica leads', async () => {
+  test('exactly one replica leads after the API server recovers', async () => {
     await startBoth();
     world.network = { delayMs: () => undefined };
     await world.advance(10 * LEASE_MS);
@@ -154,7 +154,7 @@ describe('faults', () => {
     expect(world.leaders()).toHaveLength(1);
   });
 
-  test('a user annotates the lease: the leader continues', async () => {
+  test('the leader continues if a user annotates the lease', async () => {
     await startBoth();
     world.edit({});
     await world.advance(LEASE_MS);
@@ -162,7 +162,7 @@ describe('faults', () => {
     expect(world.leaders()).toEqual(['a']);
   });
 
-  test('a user deletes the lease: exactly one replica leads', async () => {
+  test('exactly one replica leads after a user deletes the lease', async () => {
     await startBoth();
     world.edit(undefined);
     await world.advance(2 * LEASE_MS, () => expect(world.leaders().length).toBeLessThan(2));
@@ -170,7 +170,7 @@ describe('faults', () => {
     expect(world.lease).toMatchObject({ holder: world.leaders()[0] });
   });
 
-  test('a user gives the lease to another holder: the leader stops at its next renewal', async () => {
+  test('the leader steps down at its next renewal if a user changes the holder', async () => {
     a.start();
     await world.advance(RETRY_MS);
     world.edit({ holder: 'somebody' });
@@ -189,7 +189,7 @@ describe('faults', () => {
     expect(world.lease).toMatchObject({ holder: 'a', durationMs: LEASE_MS, transitions: 5 });
   });
 
-  test('an error of the work ends the leader, and the lease is released', async () => {
+  test('the leader releases the lease if its work throws', async () => {
     a.onLead = () => Promise.reject(new Error('a bug'));
     a.start();
     const ended = a.done.catch(String);

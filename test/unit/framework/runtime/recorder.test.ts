@@ -11,7 +11,7 @@ function regarding(name = 'c1', namespace: string | undefined = 'fleet') {
   return { apiVersion: 'example.com/v1', kind: 'Thing', namespace, name, uid: `uid-${name}` };
 }
 
-/** Keeps Events like an API server, and fails with the errors in `failures`. */
+/** Stores Events like an API server, and fails with the errors in `failures`. */
 class FakeEvents {
   readonly events = new Map<string, CoreEvent>();
   readonly calls: string[] = [];
@@ -112,7 +112,7 @@ describe('EventRecorder', () => {
     await end(run);
   });
 
-  test('equal events become one Event with a count, whether or not the first was sent already', async () => {
+  test('identical events are merged into one Event with a count, even if the first was already sent', async () => {
     const run = start();
     run.recorder.event(regarding(), 'Warning', 'Refused', 'rule 3');
     await run.idle();
@@ -130,7 +130,7 @@ describe('EventRecorder', () => {
     await end(run);
   });
 
-  test('each object, type, reason and message has its own Event, sent one at a time in order', async () => {
+  test('distinct events are sent as separate Events, one at a time and in order', async () => {
     const run = start();
     run.recorder.event(regarding('a'), 'Normal', 'R', 'm');
     run.recorder.event(regarding('b'), 'Normal', 'R', 'm');
@@ -149,7 +149,7 @@ describe('EventRecorder', () => {
     await end(run);
   });
 
-  test('similar events are combined from the eleventh on', async () => {
+  test('similar events are combined after the first ten', async () => {
     const run = start();
     for (let number = 1; number <= 14; number += 1) {
       run.recorder.event(regarding(), 'Normal', 'R', `try ${number}`);
@@ -164,7 +164,7 @@ describe('EventRecorder', () => {
     await end(run);
   });
 
-  test('an object in a fault loop gets 25 events and then one in five minutes', async () => {
+  test('an object is limited to a burst of 25 events, and then one every five minutes', async () => {
     const run = start();
     for (let second = 0; second < 3600; second += 1) {
       run.recorder.event(regarding(), 'Warning', 'Failed', 'again');
@@ -182,7 +182,7 @@ describe('EventRecorder', () => {
     await end(run);
   });
 
-  test('an Event that the API server has deleted is created again', async () => {
+  test('an Event that has expired on the API server is recreated', async () => {
     const run = start();
     run.recorder.event(regarding(), 'Normal', 'R', 'm');
     await run.idle();
@@ -193,7 +193,7 @@ describe('EventRecorder', () => {
     await end(run);
   });
 
-  test('a temporary failure is retried, a refusal is not', async () => {
+  test('retries transient failures but not rejections', async () => {
     const errors: unknown[] = [];
     const run = start({ onError: (error) => errors.push(error) });
     run.sink.failures.push(
@@ -219,7 +219,7 @@ describe('EventRecorder', () => {
     await end(run);
   });
 
-  test('when too many events wait, the oldest is dropped, and the caller does not wait', async () => {
+  test('drops the oldest event instead of blocking when the queue is full', async () => {
     const run = start({ capacity: 3 });
     run.sink.hangs = true;
     run.recorder.event(regarding('sending'), 'Normal', 'R', 'm');
@@ -235,7 +235,7 @@ describe('EventRecorder', () => {
     await run.running;
   });
 
-  test('events wait for more important work, but at most five minutes, and not after a stop', async () => {
+  test('defers events while busy, for at most five minutes and never during shutdown', async () => {
     let isBusy = true;
     const run = start({ isBusy: () => isBusy });
     run.recorder.event(regarding('a'), 'Normal', 'R', 'm');
@@ -259,7 +259,7 @@ describe('EventRecorder', () => {
     expect([run.sink.events.size, run.dropped, run.clock.timers]).toEqual([3, [], 0]);
   });
 
-  test('a stop sends the waiting events, and drops them after two seconds', async () => {
+  test('flushes queued events on shutdown, and drops the rest after two seconds', async () => {
     const run = start();
     for (const name of ['a', 'b', 'c']) run.recorder.event(regarding(name), 'Normal', 'R', 'm');
     await end(run);
@@ -276,7 +276,7 @@ describe('EventRecorder', () => {
     expect(slow.dropped.map(({ why }) => why)).toEqual(['stopped', 'stopped', 'stopped']);
   });
 
-  test('long names and messages are cut; Events of cluster-scoped objects are in namespace default', async () => {
+  test('truncates long names and messages, and uses the default namespace for cluster-scoped objects', async () => {
     const run = start();
     const name = `${'x'.repeat(232)}.-${'y'.repeat(19)}`;
     run.recorder.event({ ...regarding(name), namespace: undefined }, 'Normal', 'R', 'm'.repeat(2000));

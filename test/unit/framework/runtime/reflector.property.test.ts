@@ -128,7 +128,7 @@ async function run(
         server.isServed = true;
     }
   }
-  // The faults end. Bookmarks now come each minute and streams end after ten minutes, as on a real server.
+  // Stop injecting faults. As on a real server, bookmarks arrive every minute and watches close after ten minutes.
   server.isServed = true;
   server.faults.length = 0;
   for (let minute = 1; minute <= 74; minute += 1) {
@@ -148,7 +148,7 @@ async function run(
   expect(clock.timers).toBe(0);
 }
 
-/** Checks that no 30 seconds have more than about one request a second. The pages of a list and the requests before it may add a few. */
+/** Checks that the rate stays near one request per second in any 30-second window, with some slack for list pages. */
 function expectNoHotLoop(times: readonly number[]): void {
   let first = 0;
   for (const [index, at] of times.entries()) {
@@ -157,7 +157,7 @@ function expectNoHotLoop(times: readonly number[]): void {
   }
 }
 
-test('after any faults the store matches the server, without a hot loop of requests', async () => {
+test('the store converges after any sequence of faults, without hot-looping', async () => {
   await fc.assert(fc.asyncProperty(fc.array(step, { maxLength: 40 }), fc.boolean(), fc.nat(), run), {
     numRuns: 250,
   });

@@ -72,8 +72,8 @@ const writeTwoObjects = (server: FakeCollection): void => {
   server.write('b', 2);
 };
 
-describe('the first read', () => {
-  test('by WatchList: one stream gives all objects and then the changes', async () => {
+describe('the initial sync', () => {
+  test('uses a single WatchList stream for the initial objects and later changes', async () => {
     const { clock, server, store, synced, reflector, stop } = start({}, writeTwoObjects);
     expect(reflector.state).toBe('starting');
     await reflector.ready;
@@ -88,7 +88,7 @@ describe('the first read', () => {
     await stop();
   });
 
-  test('by paged lists where the server has no WatchList, without a pause', async () => {
+  test('falls back to paginated lists immediately if the server does not support WatchList', async () => {
     const { server, store, synced, failures, reflector, stop } = start({}, (fake) => {
       fake.servesWatchList = false;
       for (const name of ['a', 'b', 'c', 'd', 'e']) fake.write(name, name);
@@ -102,7 +102,7 @@ describe('the first read', () => {
     await stop();
   });
 
-  test('by list after two WatchList requests without an answer', async () => {
+  test('falls back to a list after two WatchList requests get no response', async () => {
     const { clock, server, store, reflector, stop } = start({}, (fake) => {
       writeTwoObjects(fake);
       fake.faults.push('silent', 'silent');
@@ -113,7 +113,7 @@ describe('the first read', () => {
     await stop();
   });
 
-  test('a list that expires between two pages starts again', async () => {
+  test('restarts a list whose continue token expires', async () => {
     const { clock, store, failures, stop } = start({}, (server) => {
       server.servesWatchList = false;
       server.maxPage = 1;
@@ -135,7 +135,7 @@ describe('the first read', () => {
     await stop();
   });
 
-  test('a kind that is not served does not delay the start, and is read once it is served', async () => {
+  test('a kind that is not served does not block startup, and syncs once it is served', async () => {
     const { clock, server, store, reflector, stop } = start({}, (fake) => {
       fake.isServed = false;
     });
@@ -153,7 +153,7 @@ describe('the first read', () => {
 });
 
 describe('the watch', () => {
-  test('resumes from the last event or bookmark, without a list', async () => {
+  test('resumes from the last event or bookmark without relisting', async () => {
     const { clock, server, store, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     server.write('a', 3);
@@ -173,7 +173,7 @@ describe('the watch', () => {
     await stop();
   });
 
-  test('that expired leads to a full read, which finds missed deletions', async () => {
+  test('an expired watch triggers a relist, which detects missed deletions', async () => {
     const { clock, server, store, changes, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     server.swallow(() => {
@@ -188,7 +188,7 @@ describe('the watch', () => {
     await stop();
   });
 
-  test('that is silent for 150 s is replaced; a bookmark gives the watch another 150 s', async () => {
+  test('restarts a watch after 150 s of silence, and bookmarks reset that timer', async () => {
     const { clock, server, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     await clock.advance(140_000);
@@ -204,7 +204,7 @@ describe('the watch', () => {
     await stop();
   });
 
-  test('a stream that closes at once without an event is not opened again in a hot loop', async () => {
+  test('does not hot-loop if the stream closes immediately without an event', async () => {
     const { clock, server, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     await clock.advance(2000);
@@ -212,12 +212,12 @@ describe('the watch', () => {
     server.breakStreams();
     await clock.advance(60_000);
     expect(failures.every(({ error }) => (error as Error).name === 'WatchEndedEarlyError')).toBe(true);
-    // Each attempt has two requests: one for the version of the server, and the watch.
+    // Each attempt makes two requests: the resourceVersion check and the watch itself.
     expect(server.requests.length).toBeLessThan(20);
     await stop();
   });
 
-  test('asks for a random duration of 300 to 600 s', async () => {
+  test('requests a random watch timeout between 300 and 600 s', async () => {
     const timeouts: number[] = [];
     for (const chance of [0, 0.5, 0.999]) {
       const { server, reflector, stop } = start({ random: () => chance }, (fake) => {
@@ -234,7 +234,7 @@ describe('the watch', () => {
     expect(timeouts).toEqual([300, 450, 600]);
   });
 
-  test('honours Retry-After of a 429', async () => {
+  test('honours the Retry-After of a 429 response', async () => {
     const { clock, server, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     server.faults.push({ status: 429, retryAfterMs: 7000 });
@@ -249,7 +249,7 @@ describe('the watch', () => {
     await stop();
   });
 
-  test('backs off from 0.8 to 15 s, and starts again at 0.8 s after two quiet minutes', async () => {
+  test('backs off from 0.8 s to 15 s, and resets after two minutes without failures', async () => {
     const { clock, server, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     await clock.advance(2000);
@@ -268,7 +268,7 @@ describe('the watch', () => {
     await stop();
   });
 
-  test('jitter doubles a delay at most', async () => {
+  test('jitter at most doubles the delay', async () => {
     const { clock, server, failures, stop } = start({ random: () => 0.9999 }, (fake) => {
       fake.faults.push(...Array.from({ length: 9 }, () => 'network' as const));
     });
@@ -279,7 +279,7 @@ describe('the watch', () => {
     await stop();
   });
 
-  test('ends with its signal in any state, and leaves no timer behind', async () => {
+  test('stops in any state when aborted, and leaks no timers', async () => {
     const states = [[], ['silent'], ['network']] as const;
     for (const faults of states) {
       const { clock, server, stop } = start({}, (fake) => fake.faults.push(...faults));
@@ -290,8 +290,8 @@ describe('the watch', () => {
   });
 });
 
-describe('faults that do not harm the store', () => {
-  test('an object that cannot be projected is skipped, and its last known state stays', async () => {
+describe('faults that must not corrupt the store', () => {
+  test('skips an object that cannot be projected, and keeps its last known state', async () => {
     const { clock, server, store, skipped, reflector, stop } = start({}, (fake) => {
       writeTwoObjects(fake);
       fake.write('c', 'unreadable');
@@ -311,7 +311,7 @@ describe('faults that do not harm the store', () => {
     await stop();
   });
 
-  test('an error of a listener is reported, and the stream continues', async () => {
+  test('reports a listener error and keeps watching', async () => {
     const errors: unknown[] = [];
     const { server, store, reflector, stop } = start({
       hooks: { onListenerError: (error) => errors.push(error) },
@@ -327,7 +327,7 @@ describe('faults that do not harm the store', () => {
     await stop();
   });
 
-  test('a missed event is corrected by the next list', async () => {
+  test('the next relist recovers a missed event', async () => {
     const { clock, server, store, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     server.swallow(() => {
@@ -342,14 +342,14 @@ describe('faults that do not harm the store', () => {
       server.bookmark();
     }
     expect(listValues(store)).toEqual({ 'ns/a': 1, 'ns/b': 2, 'ns/c': 3 });
-    // The server ends each watch after the duration that the request asked for.
+    // The server closes each watch after the requested timeout.
     server.breakStreams();
     await clock.advance(2000);
     expect(listValues(store)).toEqual({ 'ns/b': 7, 'ns/c': 3 });
     await stop();
   });
 
-  test('replayed events and an outdated list restore no old state', async () => {
+  test('replayed events and stale lists do not bring back old state', async () => {
     const { clock, server, store, changes, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     server.write('a', 3);
@@ -365,7 +365,7 @@ describe('faults that do not harm the store', () => {
     await stop();
   });
 
-  test('after replayed events the watch still resumes from the newest version', async () => {
+  test('resumes from the newest resourceVersion after replayed events', async () => {
     const { clock, server, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     server.write('a', 3);
@@ -377,7 +377,7 @@ describe('faults that do not harm the store', () => {
     await stop();
   });
 
-  test('a write response that arrives after the deletion does not restore the object', async () => {
+  test('a late write response does not resurrect a deleted object', async () => {
     const { server, store, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     const response = project(server.write('mine', 1));
@@ -388,7 +388,7 @@ describe('faults that do not harm the store', () => {
     await stop();
   });
 
-  test('a restored backup with bumped revisions is accepted, although its objects are older', async () => {
+  test('accepts older objects after an etcd restore with bumped revisions', async () => {
     const { clock, server, store, synced, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     const backup = new Map(server.objects);
@@ -405,7 +405,7 @@ describe('faults that do not harm the store', () => {
     await stop();
   });
 
-  test('a restored backup without bumped revisions is accepted within a minute', async () => {
+  test('recovers within a minute from an etcd restore without bumped revisions', async () => {
     const { clock, server, store, synced, stop } = start({}, (fake) => {
       for (let count = 0; count < 900; count += 1) fake.tick();
       writeTwoObjects(fake);

@@ -12,11 +12,11 @@ function setup() {
 
 const header = (ms: number): string => new Date(ms).toUTCString();
 
-test('the clock has the time of the machine until the first answer of the server', () =>
+test('uses local time until the first response from the server', () =>
   expect(setup().clock.now()).toBe(START));
 
 test.each([10 * MINUTE, -10 * MINUTE, 10_000])(
-  'a machine that is %d ms ahead: the clock follows the server, and the skew is reported',
+  'follows the server and reports the skew if the local clock is %d ms ahead',
   (skew) => {
     const { clock, told: reported } = setup();
     clock.synchronize(header(START - skew));
@@ -26,7 +26,7 @@ test.each([10 * MINUTE, -10 * MINUTE, 10_000])(
 );
 
 test.each([0, 900, -2_900])(
-  '%d ms are no skew: the header has whole seconds, and an answer takes a while',
+  'a difference of %d ms is within the tolerance for header precision and latency',
   (skew) => {
     const { clock, told: reported } = setup();
     clock.synchronize(header(START - skew));
@@ -35,7 +35,7 @@ test.each([0, 900, -2_900])(
   },
 );
 
-test('a lasting skew is reported once, and so is its end', async () => {
+test('reports persistent skew once, and again when it ends', async () => {
   const { base, clock, told: reported } = setup();
   for (let second = 0; second < 5; second += 1) {
     clock.synchronize(header(base.now() - 10 * MINUTE));
@@ -46,14 +46,14 @@ test('a lasting skew is reported once, and so is its end', async () => {
   expect(clock.now()).toBe(base.now());
 });
 
-test.each(['', 'yesterday', '2026-13-45'])('a header that is no date is ignored: %j', (date) => {
+test.each(['', 'yesterday', '2026-13-45'])('ignores an invalid Date header: %j', (date) => {
   const { clock, told: reported } = setup();
   clock.synchronize(date);
   expect(clock.now()).toBe(START);
   expect(reported).toEqual([]);
 });
 
-test('durations follow the clock of the machine', async () => {
+test('measures durations with the local clock', async () => {
   const { base, clock } = setup();
   clock.synchronize(header(START + 10 * MINUTE));
   let isDone = false;
@@ -66,7 +66,7 @@ test('durations follow the clock of the machine', async () => {
 });
 
 test.each([20 * MINUTE, -20 * MINUTE])(
-  'a machine clock that jumps by %d ms between two answers moves no deadline',
+  'deadlines are unaffected if the local clock jumps by %d ms between responses',
   async (jumpMs) => {
     let jumped = 0;
     const base = new FakeClock(START);
@@ -89,7 +89,7 @@ test.each([20 * MINUTE, -20 * MINUTE])(
   },
 );
 
-test('an answer that comes ten minutes late, because the process was frozen, is no skew', async () => {
+test('a response that is delayed by a frozen process is not mistaken for skew', async () => {
   const { base, clock, told: reported } = setup();
   clock.synchronize(header(START), 5);
   await base.advance(10 * MINUTE);

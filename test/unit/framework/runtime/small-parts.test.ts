@@ -14,7 +14,7 @@ import { TokenBucket } from '../../../../src/framework/runtime/token-bucket.ts';
 import { FakeClock } from '../../../support/fake-clock.ts';
 
 describe('resource versions', () => {
-  test('are ordered as numbers of any length', () => {
+  test('resource versions are ordered as arbitrarily large numbers', () => {
     const ordered = ['0', '9', '10', '99', '100', '18446744073709551615', '18446744073709551616'];
     for (const [i, a] of ordered.entries()) {
       for (const [j, b] of ordered.entries()) {
@@ -23,7 +23,7 @@ describe('resource versions', () => {
     }
   });
 
-  test('have no order when one is no plain number', () => {
+  test('non-numeric resource versions have no order', () => {
     for (const odd of ['', '01', '-1', '1.5', 'abc', ' 1']) {
       expect(compareResourceVersions(odd, '5')).toBeUndefined();
       expect([isOlder(odd, '5'), isOlder('5', odd)]).toEqual([false, false]);
@@ -39,13 +39,13 @@ describe('resource versions', () => {
 });
 
 describe('metadata', () => {
-  test('gives the key of namespaced and cluster-scoped objects', () => {
+  test('derives the key of namespaced and cluster-scoped objects', () => {
     const meta = readIdentity({ metadata: { name: 'n', namespace: 's', resourceVersion: '1' } });
     expect(meta).toEqual({ key: 's/n', namespace: 's', name: 'n', resourceVersion: '1' });
     expect(readIdentity({ metadata: { name: 'n', resourceVersion: '1' } }).key).toBe('n');
   });
 
-  test('that is missing is refused, and nothing is inherited from a prototype', () => {
+  test('rejects missing metadata, and ignores inherited properties', () => {
     for (const raw of [
       null,
       undefined,
@@ -66,7 +66,7 @@ describe('metadata', () => {
   });
 });
 
-test('retryOf ignores invalid retry settings', () => {
+test('readRetryPolicy ignores invalid retry settings', () => {
   expect(readRetryPolicy(undefined)).toEqual({ retry: 'backoff', retryAfterMs: 0 });
   expect(readRetryPolicy(new Error('x'))).toEqual({ retry: 'backoff', retryAfterMs: 0 });
   expect(readRetryPolicy({ retry: 'after', retryAfterMs: 50 })).toEqual({ retry: 'after', retryAfterMs: 50 });
@@ -80,7 +80,7 @@ test('retryOf ignores invalid retry settings', () => {
   });
 });
 
-test('LruMap forgets the least recently used entry', () => {
+test('LruMap evicts the least recently used entry', () => {
   const map = new LruMap<string, number>(2);
   map.set('a', 1);
   map.set('b', 2);
@@ -91,7 +91,7 @@ test('LruMap forgets the least recently used entry', () => {
   expect(map.size).toBe(1);
 });
 
-test('TokenBucket keeps its rate in the long run', async () => {
+test('TokenBucket enforces its long-term rate', async () => {
   const clock = new FakeClock();
   const bucket = new TokenBucket(clock, 2, 3);
   expect([1, 2, 3, 4, 5].map(() => bucket.reserve())).toEqual([0, 0, 0, 500, 1000]);

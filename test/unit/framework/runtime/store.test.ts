@@ -31,7 +31,7 @@ describe('Store', () => {
     expect(store.resourceVersion).toBe('20');
   });
 
-  test('a write of the operator is visible at once, and its watch event changes nothing', () => {
+  test("the operator's own write is visible immediately, and its watch event is a no-op", () => {
     const { store, changes } = setup();
     store.replaceAll([item('a', 1)], '10');
     expect(store.upsert(item('a', 11))).toBe(true);
@@ -39,7 +39,7 @@ describe('Store', () => {
     expect(changes).toEqual(['a:->1', 'a:1>11']);
   });
 
-  test('an older version never replaces a newer one, by event or by list', () => {
+  test('an older version from an event or list never replaces a newer one', () => {
     const { store } = setup();
     store.replaceAll([item('a', 1)], '10');
     store.upsert(item('a', 15));
@@ -48,14 +48,14 @@ describe('Store', () => {
     expect(store.get('a')?.resourceVersion).toBe('15');
   });
 
-  test('versions are compared as numbers beyond 2^53', () => {
+  test('compares resource versions above 2^53 correctly', () => {
     const { store } = setup();
     store.upsert({ key: 'a', resourceVersion: '9007199254740993', tags: [] });
     expect(store.upsert({ key: 'a', resourceVersion: '9007199254740992', tags: [] })).toBe(false);
     expect(store.upsert({ key: 'a', resourceVersion: '10000000000000000', tags: [] })).toBe(true);
   });
 
-  test('an object that was created after the list stays, although the list does not have it', () => {
+  test('keeps an object that was created after the list was taken', () => {
     const { store, changes } = setup();
     store.replaceAll([], '10');
     store.upsert(item('mine', 12));
@@ -66,7 +66,7 @@ describe('Store', () => {
     expect(changes).toEqual(['mine:->12', 'mine:12>-']);
   });
 
-  test('a write response that arrives after the deletion does not restore the object', () => {
+  test('a late write response does not resurrect a deleted object', () => {
     const { store } = setup();
     store.replaceAll([], '10');
     store.upsert(item('a', 11));
@@ -75,7 +75,7 @@ describe('Store', () => {
     expect(store.size).toBe(0);
   });
 
-  test('the deletion of an older object does not remove a newer object of the same name', () => {
+  test('deleting an old object does not remove a newer object with the same name', () => {
     const { store } = setup();
     store.replaceAll([item('a', 1)], '10');
     store.upsert(item('a', 13));
@@ -83,7 +83,7 @@ describe('Store', () => {
     expect(store.get('a')?.resourceVersion).toBe('13');
   });
 
-  test('a list that is newer than a missed event adds the object, however old the object is', () => {
+  test('a newer list adds an object whose event was missed, however old the object is', () => {
     const { store } = setup();
     store.replaceAll([], '10');
     store.observe('20');
@@ -91,7 +91,7 @@ describe('Store', () => {
     expect(store.get('missed')).toBeDefined();
   });
 
-  test('an outdated list does not restore a deleted object', () => {
+  test('a stale list does not resurrect a deleted object', () => {
     const { store } = setup();
     store.replaceAll([item('a', 1), item('b', 2)], '10');
     store.remove('a', '11');
@@ -100,7 +100,7 @@ describe('Store', () => {
     expect(store.resourceVersion).toBe('11');
   });
 
-  test('after a reset the list replaces the store, whatever the versions', () => {
+  test('a reset replaces the store regardless of resource versions', () => {
     const { store } = setup();
     store.replaceAll([item('a', 50), item('b', 51)], '60');
     store.replaceAll([item('a', 5)], '6', { reset: true });
@@ -108,16 +108,16 @@ describe('Store', () => {
     expect(store.upsert(item('a', 7))).toBe(true);
   });
 
-  test('an older object proves a restored backup only if the list should have the newer object', () => {
+  test('detects an etcd restore only if the list is recent enough to include the cached version', () => {
     const { store } = setup();
     store.replaceAll([item('a', 50)], '60');
     expect(store.detectsRestore([item('a', 40)], '60')).toBe(true);
     expect(store.detectsRestore([item('a', 50), item('b', 1)], '70')).toBe(false);
-    // The store has a write of the operator that is newer than the list.
+    // The store contains a write by the operator that is newer than the list.
     expect(store.detectsRestore([item('a', 40)], '49')).toBe(false);
   });
 
-  test('after a reset, an equal version may have another content', () => {
+  test('a reset replaces an object even if its resourceVersion is unchanged', () => {
     const { store, changes } = setup();
     store.replaceAll([item('a', 50)], '60');
     store.replaceAll([item('a', 50, 'new')], '55', { reset: true });
@@ -131,13 +131,13 @@ describe('Store', () => {
     expect(store.keys()).toEqual(['a']);
   });
 
-  test('versions that are no numbers have no order: the latest write counts', () => {
+  test('the latest write wins if resource versions are not numeric', () => {
     const { store } = setup();
     store.upsert({ key: 'a', resourceVersion: 'x9', tags: [] });
     expect(store.upsert({ key: 'a', resourceVersion: 'x1', tags: [] })).toBe(true);
   });
 
-  test('an index follows its items', () => {
+  test('indexes are updated when items change', () => {
     const { store } = setup();
     store.replaceAll([item('a', 1, 'red', 'big'), item('b', 1, 'red')], '10');
     store.upsert(item('a', 11, 'blue'));
@@ -182,11 +182,11 @@ const reading = fc.oneof(
 interface Server {
   version: number;
   objects: Map<string, Item>;
-  /** All writes and deletions, in order. */
+  /** The history of all writes and deletions, in order. */
   log: { readonly key: string; readonly version: number; readonly after: Item | undefined }[];
 }
 
-test('the store never returns to an older state, and ends in the state of the server', () => {
+test('the store never goes back to an older state, and converges with the server', () => {
   fc.assert(
     fc.property(fc.array(fc.oneof(action, reading), { maxLength: 60 }), (steps) => {
       const server: Server = { version: 10, objects: new Map(), log: [] };
@@ -223,7 +223,7 @@ test('the store never returns to an older state, and ends in the state of the se
             break;
           }
           case 'list': {
-            // The list may come from a replica that lags behind.
+            // The list may come from a lagging replica.
             const upTo = server.log.length - Math.min(step.back, server.log.length);
             const objects = replay(server.log.slice(0, upTo));
             store.replaceAll(objects.values(), String(server.log[upTo - 1]?.version ?? 10));
@@ -279,13 +279,13 @@ function follow(seen: Map<string, Item>, newest: Map<string, number>, change: St
   seen.set(change.key, change.after);
 }
 
-describe('a store in parts', () => {
+describe('a store with one part per namespace', () => {
   const setupParts = () => {
     const { store, changes } = setup();
     return { store, changes, a: store.part('a'), b: store.part('b') };
   };
 
-  test('a list of one namespace removes no object of another namespace', () => {
+  test('listing one namespace does not remove objects from another', () => {
     const { store, changes, a, b } = setupParts();
     a.replaceAll([item('a/x', 1), item('a/y', 2)], '10');
     b.replaceAll([item('b/x', 3)], '20');
@@ -294,20 +294,20 @@ describe('a store in parts', () => {
     expect(changes).toEqual(['a/x:->1', 'a/y:->2', 'b/x:->3', 'a/x:1>-']);
   });
 
-  test('a newer version in one namespace does not make objects of another namespace outdated', () => {
+  test('a newer resourceVersion in one namespace does not make objects in another stale', () => {
     const { store, a, b } = setupParts();
     b.replaceAll([], '90');
     b.observe('95');
     a.replaceAll([item('a/x', 1)], '10');
     expect(store.upsert(item('a/new', 20))).toBe(true);
-    // An object older than the version of its own namespace must have been deleted.
+    // An uncached object that is older than its namespace's resourceVersion must have been deleted.
     a.observe('50');
     expect(store.upsert(item('a/late', 40))).toBe(false);
     expect(a.resourceVersion).toBe('50');
     expect(b.resourceVersion).toBe('95');
   });
 
-  test('a deletion raises the version of its own namespace only', () => {
+  test('a deletion advances the resourceVersion of its own namespace only', () => {
     const { store, a, b } = setupParts();
     a.replaceAll([item('a/x', 1)], '10');
     b.replaceAll([], '10');
@@ -317,7 +317,7 @@ describe('a store in parts', () => {
     expect(store.upsert(item('b/x', 55))).toBe(true);
   });
 
-  test('an object that was written after the list stays', () => {
+  test('keeps an object that was written after the list was taken', () => {
     const { store, a } = setupParts();
     a.replaceAll([], '10');
     store.upsert(item('a/x', 15));
@@ -327,7 +327,7 @@ describe('a store in parts', () => {
     expect(store.get('a/x')).toBeUndefined();
   });
 
-  test('namespaces whose names begin with the same letters stay separate', () => {
+  test('namespaces with a common prefix are kept separate', () => {
     const { store } = setupParts();
     store.part('a').replaceAll([item('a/x', 1)], '10');
     store.part('ab').replaceAll([item('ab/x', 1)], '10');
@@ -336,8 +336,8 @@ describe('a store in parts', () => {
   });
 });
 
-describe('a listener that comes later', () => {
-  test('gets all existing objects as new, then changes, until its signal is aborted', () => {
+describe('a listener that subscribes late', () => {
+  test('receives existing objects as creations, and then changes until it is aborted', () => {
     const { store } = setup();
     store.replaceAll([item('a', 1), item('b', 2)], '10');
     const until = new AbortController();

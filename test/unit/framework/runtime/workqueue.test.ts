@@ -9,7 +9,7 @@ function setup(options: Partial<WorkQueueOptions> = {}): { clock: FakeClock; que
 }
 
 describe('WorkQueue', () => {
-  test('hands out keys in the order they came, each once', async () => {
+  test('returns keys in FIFO order without duplicates', async () => {
     const { queue } = setup();
     for (const key of ['a', 'b', 'a', 'c']) queue.add(key);
     expect(queue.length).toBe(3);
@@ -17,7 +17,7 @@ describe('WorkQueue', () => {
     expect(queue.length).toBe(0);
   });
 
-  test('reports how long each key has waited since it was due', async () => {
+  test('reports how long each key waited in the queue', async () => {
     const waited: number[] = [];
     const { clock, queue } = setup({ onWaited: (ms) => waited.push(ms) });
     queue.add('a');
@@ -30,7 +30,7 @@ describe('WorkQueue', () => {
     expect(waited).toEqual([20, 10]);
   });
 
-  test('a key that is added during its own work is handed out again after done, not before', async () => {
+  test('a key that is added during processing is requeued only after done', async () => {
     const { queue } = setup();
     queue.add('a');
     expect(await queue.get()).toBe('a');
@@ -45,7 +45,7 @@ describe('WorkQueue', () => {
     expect(queue.length).toBe(0);
   });
 
-  test('the earliest of several delays of a key counts', async () => {
+  test('the earliest delay wins if a key is scheduled several times', async () => {
     const { clock, queue } = setup();
     queue.addAfter('a', 1000);
     queue.addAfter('a', 200);
@@ -60,7 +60,7 @@ describe('WorkQueue', () => {
     expect(clock.timers).toBe(0);
   });
 
-  test('the back-off of a key doubles up to the longest, and is reset once forgotten', () => {
+  test('the back-off doubles up to its maximum, and forget resets it', () => {
     const { queue } = setup();
     const delays = Array.from({ length: 18 }, () => queue.addRateLimited('a'));
     expect(delays.slice(0, 3)).toEqual([5, 10, 20]);
@@ -71,17 +71,17 @@ describe('WorkQueue', () => {
     expect(queue.addRateLimited('a')).toBe(5);
   });
 
-  test('jitter adds up to a tenth', () => {
+  test('jitter increases the back-off by up to ten percent', () => {
     const { queue } = setup({ random: () => 0.999 });
     expect(queue.addRateLimited('a')).toBeCloseTo(5.4995);
   });
 
-  test("a server's retry delay is the minimum of the back-off", () => {
+  test("the server's retry delay is a lower bound for the back-off", () => {
     const { queue } = setup();
     expect(queue.addRateLimited('a', 3000)).toBe(3000);
   });
 
-  test('work that begins before its retry replaces the retry, and a new back-off is kept', async () => {
+  test('processing a key early cancels its scheduled retry, so the new back-off applies', async () => {
     const { clock, queue } = setup();
     queue.addRateLimited('a', 3000);
     queue.add('a');
@@ -94,7 +94,7 @@ describe('WorkQueue', () => {
     expect(queue.length).toBe(1);
   });
 
-  test('a delayed key is handed out on time, even if the key was handled in the meantime', async () => {
+  test('a delayed requeue still fires if the key was processed in the meantime', async () => {
     const { clock, queue } = setup();
     queue.addAfter('a', 4000);
     queue.addRateLimited('a', 3000);
@@ -105,13 +105,13 @@ describe('WorkQueue', () => {
     expect(await queue.get()).toBe('a');
   });
 
-  test('all keys together are retried at a bounded rate', () => {
+  test('limits the overall retry rate across all keys', () => {
     const { queue } = setup();
     const delays = Array.from({ length: 502 }, (_, key) => queue.addRateLimited(String(key)));
     expect(delays.slice(498)).toEqual([5, 5, 20, 40]);
   });
 
-  test('shutDown ends waiting and future gets, and accepts no more keys', async () => {
+  test('shutDown resolves pending and future gets, and ignores new keys', async () => {
     const { clock, queue } = setup();
     queue.add('worked-on');
     expect(await queue.get()).toBe('worked-on');
@@ -139,7 +139,7 @@ const commands = fc.array(
   { maxLength: 60 },
 );
 
-/** A slow and simple model of the queue, with which the test compares the real queue. */
+/** A naive reference model that the real queue is compared against. */
 class Model {
   now = 0;
   waiting: string[] = [];
