@@ -1,21 +1,21 @@
 import { cutString, MAX_MESSAGE_LENGTH } from '../text/escape.ts';
 import { isObject, getShortString, getList, getNumber, getString } from './json.ts';
 
-/** A condition of metav1. */
+/** A `metav1.Condition`. */
 export interface Condition {
   type: string;
   status: 'True' | 'False' | 'Unknown';
   reason: string;
   message: string;
-  /** RFC 3339; changes only when the status does. */
+  /** An RFC 3339 timestamp that changes only when the status changes. */
   lastTransitionTime: string;
   observedGeneration?: number;
 }
 
-/** A condition as a plan writes it; `transition` adds the time. */
+/** A condition without its timestamp, which `transition` adds. */
 export type ConditionContent = Omit<Condition, 'lastTransitionTime'>;
 
-/** Reports whether two conditions are the same, apart from their transition times. */
+/** Reports whether two conditions are equal, ignoring their transition times. */
 export function isSameCondition(a: ConditionContent, b: ConditionContent): boolean {
   return (
     a.type === b.type &&
@@ -26,7 +26,7 @@ export function isSameCondition(a: ConditionContent, b: ConditionContent): boole
   );
 }
 
-/** Returns the condition to write after `before`, at `nowMs` (epoch). The transition time changes only with the status. */
+/** Adds `lastTransitionTime` to a condition. The previous timestamp is kept unless the status has changed. */
 export function transition(before: Condition | undefined, next: ConditionContent, nowMs: number): Condition {
   const lastTransitionTime =
     before?.status === next.status
@@ -35,7 +35,6 @@ export function transition(before: Condition | undefined, next: ConditionContent
   return { ...next, lastTransitionTime };
 }
 
-/** Reads one entry of a `conditions` list; undefined when it is not an object. */
 export function readCondition(raw: unknown): Condition | undefined {
   if (!isObject(raw)) return undefined;
   const status = getString(raw, 'status');
@@ -44,14 +43,13 @@ export function readCondition(raw: unknown): Condition | undefined {
     type: getShortString(raw, 'type') ?? '',
     status: status === 'True' || status === 'False' ? status : 'Unknown',
     reason: getShortString(raw, 'reason') ?? '',
-    // One character more than our own messages have, so that a cut message differs from them.
+    // Keep one character more than our own messages can have, so that a truncated message never equals one of them.
     message: cutString(getString(raw, 'message') ?? '', MAX_MESSAGE_LENGTH + 1),
     lastTransitionTime: getShortString(raw, 'lastTransitionTime') ?? '',
     ...(observedGeneration !== undefined ? { observedGeneration } : {}),
   };
 }
 
-/** Reads the `status.conditions` of an object. */
 export function readConditions(object: unknown): Condition[] {
   return getList(object, 'status', 'conditions').flatMap((raw) => readCondition(raw) ?? []);
 }

@@ -1,6 +1,6 @@
 /**
- * The reasons of Events on ClusterDeployments and ClusterAuditPolicies. The first five are k0rdent's own.
- * `npm run generate` writes docs/reference/events.md from this table.
+ * The reasons of Events on ClusterDeployments and ClusterAuditPolicies. The first five are defined by k0rdent. `npm run generate` writes
+ * docs/reference/events.md from this table.
  */
 const table = {
   ClusterAuditPolicyError: {

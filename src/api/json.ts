@@ -1,6 +1,6 @@
 import { cutString } from '../text/escape.ts';
 
-/** Reads JSON of unknown shape. Every function returns `undefined` for a value of another type. */
+/** Accessors for untyped JSON. A value of an unexpected type is treated as missing. */
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -8,7 +8,7 @@ export function isObject(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Returns the value at a path of own keys, or undefined. */
+/** Returns the value at a path, following own properties only. */
 export function at(value: unknown, ...path: string[]): unknown {
   let current = value;
   for (const key of path) {
@@ -23,16 +23,16 @@ export function getString(value: unknown, ...path: string[]): string | undefined
   return typeof found === 'string' ? found : undefined;
 }
 
-/** Names, uids, digests and times are shorter. */
+/** Legitimate names, uids, digests and timestamps all fit within this length. */
 const MAX_SHORT_STRING = 256;
 
-/** Reads a text that stays in memory. Other writers can fill any field of an object, so a longer text is cut. */
+/** Reads a string that will be cached. Long strings are truncated, because other clients can put anything into an object's fields. */
 export function getShortString(value: unknown, ...path: string[]): string | undefined {
   const text = getString(value, ...path);
   return text && cutString(text, MAX_SHORT_STRING);
 }
 
-/** Returns a list or map that stays in memory, if it is small. A large one counts as absent, so the next write replaces it. */
+/** Returns undefined for a list or map that is too large to cache. The value then counts as missing, so the next write replaces it. */
 export function dropIfLarge<T>(value: T, maxLength = 2048): T | undefined {
   return JSON.stringify(value).length <= maxLength ? value : undefined;
 }

@@ -1,21 +1,17 @@
 import { REASONS } from './reasons.ts';
 
-/**
- * The reasons of condition `Agrees` on a ClusterAuditReport. `npm run generate` writes docs/reference/reports.md from this
- * table.
- */
 export const AUDIT_REPORT_GROUP = 'auditpolicy.dev';
 export const AUDIT_REPORT_VERSION = 'v1alpha1';
 export const REPORT_CONDITION = 'Agrees';
 
 export interface ReportReasonDoc {
   status: 'True' | 'False' | 'Unknown';
-  /** The problem. */
   meaning: string;
-  /** The action of the person who reads it; empty when there is none. */
+  /** The action that the user should take, or "" if none is needed. */
   remedy: string;
 }
 
+/** The reasons of the `Agrees` condition. `npm run generate` writes docs/reference/reports.md from this table. */
 const table = {
   Succeeded: {
     status: 'True',

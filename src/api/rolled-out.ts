@@ -1,6 +1,6 @@
 /**
- * The reasons of condition `RolledOut` on a ClusterAuditPolicy and a ClusterAuditReport. If the policy cannot be delivered at all, the
- * condition repeats the reason of `ClusterAuditPolicyReady` or `Agrees` instead. `npm run generate` writes the reference from this table.
+ * The condition on a ClusterAuditPolicy or ClusterAuditReport. If the policy cannot be delivered at all, the condition mirrors the reason
+ * from `ClusterAuditPolicyReady` or `Agrees`. `npm run generate` writes the reference docs from the reasons below.
  */
 export const ROLLED_OUT = 'RolledOut';
 

@@ -16,7 +16,7 @@ const READY: Condition = {
 };
 const { lastTransitionTime: since, ...content } = READY;
 
-describe('saysTheSame', () => {
+describe('isSameCondition', () => {
   test('ignores lastTransitionTime', () => {
     const later: Condition = { ...READY, lastTransitionTime: '2026-11-01T11:30:00Z' };
     expect(isSameCondition(READY, later)).toBe(true);
@@ -28,7 +28,7 @@ describe('saysTheSame', () => {
     ['reason', { reason: 'Refused' }],
     ['message', { message: 'all is bad' }],
     ['observedGeneration', { observedGeneration: 3 }],
-  ])('returns false for another %s', (_field, change) =>
+  ])('returns false if the %s differs', (_field, change) =>
     expect(isSameCondition(READY, { ...READY, ...change })).toBe(false),
   );
 });
@@ -36,32 +36,32 @@ describe('saysTheSame', () => {
 describe('transition', () => {
   const now = Date.parse('2026-11-01T12:00:00.789Z');
 
-  test('a new condition gets the current time, in whole seconds', () =>
+  test('a new condition gets the current time, truncated to seconds', () =>
     expect(transition(undefined, content, now)).toStrictEqual({
       ...content,
       lastTransitionTime: '2026-11-01T12:00:00Z',
     }));
-  test('the same status keeps its time, whatever else changes', () =>
+  test('lastTransitionTime is kept while the status is unchanged', () =>
     expect(transition(READY, { ...content, reason: 'Other', message: 'm' }, now).lastTransitionTime).toBe(
       since,
     ));
-  test('another status is a transition', () =>
+  test('lastTransitionTime is updated when the status changes', () =>
     expect(transition(READY, { ...content, status: 'False' }, now).lastTransitionTime).toBe(
       '2026-11-01T12:00:00Z',
     ));
 });
 
-describe('reading', () => {
+describe('parsing conditions', () => {
   test('a complete condition keeps all known fields', () =>
     expect(readCondition({ ...READY, extra: 1 })).toStrictEqual(READY));
-  test.each(['True', 'False', 'Unknown'])('status %s', (status) =>
+  test.each(['True', 'False', 'Unknown'])('parses status %s', (status) =>
     expect(readCondition({ ...READY, status })?.status).toBe(status),
   );
   test.each([
-    ['another word', 'Maybe'],
+    ['an unknown word', 'Maybe'],
     ['another type', true],
     ['nothing', undefined],
-  ])('a status of %s is Unknown', (_case, status) =>
+  ])('a status of %s is parsed as Unknown', (_case, status) =>
     expect(readCondition({ ...READY, status })?.status).toBe('Unknown'),
   );
   test('missing fields become empty, and observedGeneration stays absent', () =>
@@ -72,12 +72,12 @@ describe('reading', () => {
       message: '',
       lastTransitionTime: '',
     }));
-  test('a list keeps its order, and entries that are no objects are skipped', () =>
+  test('preserves the order of conditions, and skips entries that are not objects', () =>
     expect(
       readConditions({ status: { conditions: ['x', READY, null, { type: 'Stalled' }] } }).map(
         ({ type }) => type,
       ),
     ).toStrictEqual(['Ready', 'Stalled']));
-  test('a status without conditions gives an empty list', () =>
+  test('returns an empty list if the status has no conditions', () =>
     expect(readConditions({ status: {} })).toStrictEqual([]));
 });

@@ -12,19 +12,19 @@ test.each([
 
 describe('at', () => {
   test.each([
-    ['the whole', [], VALUE],
+    ['the root value', [], VALUE],
     ['a path', ['a', 'text'], 't'],
     ['null is a value', ['a', 'none'], null],
-    ['beyond null', ['a', 'none', 'x'], undefined],
-    ['beyond text', ['a', 'text', 'length'], undefined],
+    ['a path through null', ['a', 'none', 'x'], undefined],
+    ['a path through a string', ['a', 'text', 'length'], undefined],
     ['a list has no keys', ['list', '0'], undefined],
-    ['what is missing', ['b', 'c'], undefined],
-    ['what every object inherits', ['a', 'constructor'], undefined],
-    ['what __proto__ gives', ['__proto__', 'toString'], undefined],
+    ['a missing key', ['b', 'c'], undefined],
+    ['an inherited property', ['a', 'constructor'], undefined],
+    ['the __proto__ key', ['__proto__', 'toString'], undefined],
   ])('%s', (_case, path, expected) => expect(at(VALUE, ...path)).toEqual(expected));
 });
 
-test('stringAt, numberAt and listAt answer only for their own type', () => {
+test('getString, getNumber and getList ignore values of other types', () => {
   expect([getString(VALUE, 'a', 'text'), getString(VALUE, 'a', 'number')]).toEqual(['t', undefined]);
   expect([getNumber(VALUE, 'a', 'number'), getNumber(VALUE, 'a', 'text')]).toEqual([1, undefined]);
   expect([getList(VALUE, 'a', 'list'), getList(VALUE, 'a'), getList(VALUE, 'x')]).toEqual([[1], [], []]);

@@ -1,7 +1,7 @@
 import * as names from '../../../src/api/names.ts';
 import { configMapName, parseConfigMapName, isObjectName, revisionName } from '../../../src/api/names.ts';
 
-test('names that other programs and later versions rely on stay the same', () => {
+test('released labels, annotations and other names do not change', () => {
   expect(
     Object.values(names)
       .filter((value) => typeof value === 'string')
@@ -51,16 +51,16 @@ test('names that other programs and later versions rely on stay the same', () =>
   ]);
 });
 
-test('generated names of ConfigMaps and ControllerRevisions', () => {
+test('generates the names of ConfigMaps and ControllerRevisions', () => {
   expect(configMapName('edge-1')).toBe('edge-1-audit-policy');
   expect(parseConfigMapName('ns/edge-1-audit-policy')).toBe('ns/edge-1');
   expect(parseConfigMapName('ns/edge-1-audit-policy-2')).toBeUndefined();
   expect(revisionName('ab'.repeat(32))).toBe(`audit-policy-${'ab'.repeat(32)}`);
 });
 
-describe('isObjectName: an RFC 1123 subdomain, as the API server has it', () => {
+describe('isObjectName validates RFC 1123 subdomains like the API server', () => {
   test.each(['a', '0', 'a-b', 'a--b', 'a.b', 'a1.b2.c3', 'a.b-c', '1-2.3-4.5', 'a'.repeat(253)])(
-    '%s',
+    'accepts %s',
     (name) => expect(isObjectName(name)).toBe(true),
   );
   test.each([
@@ -80,5 +80,5 @@ describe('isObjectName: an RFC 1123 subdomain, as the API server has it', () => 
     'a\n',
     'é',
     'a'.repeat(254),
-  ])('not %j', (name) => expect(isObjectName(name)).toBe(false));
+  ])('rejects %j', (name) => expect(isObjectName(name)).toBe(false));
 });
