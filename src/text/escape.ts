@@ -1,11 +1,7 @@
-/**
- * Characters that can move the cursor, change colours or reverse text in a terminal. Text from users, files and API
- * servers may contain them. Line feeds and tabs are harmless.
- */
+/** Characters that can move the cursor, change colours or reverse text in a terminal. Any untrusted input may contain them. */
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 const HARMLESS = new Set(['\n', '\t']);
 
-/** Replaces each unsafe character by the result of `escape`. */
 export function escapeUnsafe(text: string, escape: (character: string) => string): string {
   return text.replace(UNSAFE, (character) => (HARMLESS.has(character) ? character : escape(character)));
 }
@@ -20,30 +16,27 @@ export function printableLine(text: string): string {
   return printable(text).replaceAll('\n', '\\n').replaceAll('\t', '\\t');
 }
 
-/** Copies a string that will be kept. A substring would keep its whole source in memory. */
+/** Copies a string before it is cached, because V8 keeps the whole source of a substring in memory. */
 export function copyString(text: string): string {
-  // UTF-8 cannot encode half of a surrogate pair.
+  // Use UTF-16, because UTF-8 cannot represent lone surrogates.
   return Buffer.from(text, 'utf16le').toString('utf16le');
 }
 
-/** Cuts a string that will be kept. */
+/** Truncates a string without retaining the original in memory. */
 export function cutString(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : copyString(text.slice(0, maxLength));
 }
 
-/** The API server accepts 32,768 characters in a condition. Nobody reads that much. */
+/** The API server accepts 32,768 characters in a condition message, but that is far more than is readable. */
 export const MAX_MESSAGE_LENGTH = 4096;
 
-/** Formats the message of a condition or an Event: one safe line of at most 4,096 characters. */
+/** Formats a condition or Event message as one escaped line of at most 4,096 characters. */
 export function formatMessage(text: string): string {
   const line = printableLine(text.slice(0, MAX_MESSAGE_LENGTH + 1));
   return line.length <= MAX_MESSAGE_LENGTH ? line : `${line.slice(0, MAX_MESSAGE_LENGTH - 1)}…`;
 }
 
-/**
- * Quotes the first 80 characters of external text. Non-ASCII characters are escaped, because some look like Latin
- * letters.
- */
+/** Quotes the first 80 characters of untrusted text. Non-ASCII characters are escaped, because some look like Latin letters. */
 export function quoted(text: string): string {
   return JSON.stringify(text.slice(0, 80)).replace(
     /[^\x20-\x7e]/g,

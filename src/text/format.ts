@@ -1,31 +1,31 @@
-/** Formats numbers for people, with their units. Numbers that are not finite print as unknown. */
+/** Human-readable formatting. Numbers that are not finite are printed as "unknown". */
 
 const UNKNOWN = 'unknown';
 
-/** Returns `4.21 MB`, for example. 1 MB is 1,000,000 bytes. */
+/** Formats a size in decimal units, such as `4.21 MB`. */
 export function formatBytes(bytes: number): string {
   return formatScaled(bytes, 'B') ?? UNKNOWN;
 }
 
-/** Returns `1,203`, for example. */
+/** Rounds a number and adds thousands separators, as in `1,203`. */
 export function formatNumber(number: number): string {
   if (!Number.isFinite(number)) return UNKNOWN;
   const rounded = Math.round(number);
-  // The first call of toLocaleString takes 10 ms, which slows down short commands.
+  // Avoid `toLocaleString` where possible, because its first call takes 10 ms.
   return Math.abs(rounded) < 1000 ? String(rounded) : rounded.toLocaleString('en-US');
 }
 
-/** Returns `1,203 clusters`, `1 cluster` or `0 clusters`. */
+/** Formats a count with its noun, as in `1,203 clusters`, `1 cluster` or `0 clusters`. */
 export function count(number: number, singular: string, plural = `${singular}s`): string {
   return `${formatNumber(number)} ${Math.round(number) === 1 ? singular : plural}`;
 }
 
-/** Returns `1,203 events`, `1 event` or `no events`. */
+/** Like `count`, but formats zero as `no events`. */
 export function formatCount(number: number, singular: string, plural = `${singular}s`): string {
   return Math.round(number) === 0 ? `no ${plural}` : count(number, singular, plural);
 }
 
-/** Returns `38 %`, for example; `–` if the whole is 0. */
+/** Formats a ratio as a percentage, such as `38 %`. Returns `–` if the total is 0. */
 export function formatShare(part: number, whole: number): string {
   if (!(whole > 0) || !Number.isFinite(part / whole)) return '–';
   const percent = (part / whole) * 100;
@@ -35,7 +35,7 @@ export function formatShare(part: number, whole: number): string {
   return `${percent < 10 ? percent.toFixed(1) : percent.toFixed(0)} %`;
 }
 
-/** Returns `0.12 events/s`, for example. Rates below 0.01 per second are given per day. */
+/** Formats an event rate, such as `0.12 events/s`. Rates below 0.01 per second are shown per day. */
 export function formatRate(perSecond: number): string {
   if (!Number.isFinite(perSecond)) return UNKNOWN;
   if (perSecond === 0) return 'none';
@@ -43,14 +43,14 @@ export function formatRate(perSecond: number): string {
   return `${toThreeDigits(perSecond)} events/s`;
 }
 
-/** Returns `12 days`, `5.2 days` or `7 hours`. */
+/** Formats a number of days, as in `12 days`, `5.2 days` or `7 hours`. */
 export function formatDays(days: number): string {
   if (!Number.isFinite(days)) return UNKNOWN;
   if (days >= 1) return `${toThreeDigits(days >= 10 ? Math.round(days) : Number(days.toFixed(1)))} days`;
   return `${toThreeDigits(Number((days * 24).toFixed(1)))} hours`;
 }
 
-/** Returns `2 days 4 h`, `3 h 20 min`, `4 min` or `12 s`. */
+/** Formats a duration with at most two units, as in `2 days 4 h`, `3 h 20 min` or `12 s`. */
 export function formatDuration(ms: number): string {
   if (!Number.isFinite(ms) || ms < 0) return UNKNOWN;
   const seconds = Math.round(ms / 1000);
@@ -69,18 +69,18 @@ export function formatDuration(ms: number): string {
     .join(' ');
 }
 
-/** Returns `2026-11-24 08:05 UTC`, or with seconds `2026-11-24 08:05:30 UTC`. */
+/** Formats a timestamp, as in `2026-11-24 08:05 UTC` or `2026-11-24 08:05:30 UTC`. */
 export function formatTime(ms: number, to: 'minutes' | 'seconds' = 'minutes'): string {
   const text = formatInstant(ms, to);
   return text === undefined ? UNKNOWN : `${text} UTC`;
 }
 
-/** Returns `11-24 08:05`, for an axis that is labelled UTC. */
+/** Formats a UTC timestamp for a chart axis, as in `11-24 08:05`. */
 export function formatShortTime(ms: number, to: 'minutes' | 'seconds' = 'minutes'): string {
   return formatInstant(ms, to)?.slice(5) ?? UNKNOWN;
 }
 
-/** Returns undefined for years without four digits: they come from a wrong clock. */
+/** Returns undefined unless the year has four digits, since any other year comes from a faulty clock. */
 function formatInstant(ms: number, to: 'minutes' | 'seconds'): string | undefined {
   if (!Number.isFinite(ms) || Math.abs(ms) > 8.64e15) return undefined;
   const text = new Date(ms).toISOString();
@@ -93,7 +93,7 @@ function formatScaled(number: number, unit: string): string | undefined {
   if (!Number.isFinite(number)) return undefined;
   let value = Math.max(0, number);
   let prefix = 0;
-  // 999.6 would print as 1000.
+  // Switch units at 999.5, because larger values would round to 1000.
   while (value >= 999.5 && prefix < PREFIXES.length - 1) {
     value /= 1000;
     prefix += 1;
@@ -111,14 +111,14 @@ const LISTS = {
   or: new Intl.ListFormat('en-GB', { type: 'disjunction' }),
 };
 
-/** `a, b and c`. Counts the rest of a long list. */
+/** Joins items as `a, b and c`. A long list is truncated, and ends with the number of omitted items. */
 export function formatList(items: readonly string[], last: keyof typeof LISTS = 'and'): string {
   const shown = items.slice(0, MAX_LISTED);
   const more = items.length - shown.length;
   return LISTS[last].format(more > 0 ? [...shown, `${more} more`] : shown);
 }
 
-/** `rule 2 (line 14)`. Programs count rules from 0, people from 1. */
+/** Formats a zero-based rule index for users, who count from 1, as in `rule 2 (line 14)`. */
 export function formatRule(index: number, line?: number): string {
   return `rule ${index + 1}${line === undefined ? '' : ` (line ${line})`}`;
 }
@@ -126,8 +126,8 @@ export function formatRule(index: number, line?: number): string {
 const MAX_SHOWN = 3;
 
 /**
- * Joins the first findings of a list into one sentence, and counts the rest: a condition is read on a terminal.
- * @param isTruncated the list itself is not complete, so that the rest cannot be counted
+ * Joins the first few findings into one sentence and counts the rest, to keep condition messages readable in a terminal.
+ * @param isTruncated true if the list is incomplete, so that the rest cannot be counted
  */
 export function summarize(findings: readonly string[], isTruncated = false): string {
   const shown = findings.slice(0, MAX_SHOWN).join('; ');
@@ -138,7 +138,7 @@ export function summarize(findings: readonly string[], isTruncated = false): str
 
 const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
-/** Parses Go's duration strings, as Flux writes them: `90s`, `1h30m`. @returns milliseconds; undefined when it is none */
+/** Parses a Go duration such as `90s` or `1h30m` into milliseconds. Returns undefined if the string is not a duration. */
 export function parseGoDuration(text: string): number | undefined {
   if (text === '0') return 0;
   const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/gy)];

@@ -19,7 +19,7 @@ test.each([
   [1.5e19, '15 EB'],
   [NaN, 'unknown'],
   [Infinity, 'unknown'],
-])('%d bytes are %s', (bytes, text) => {
+])('formats %d bytes as %s', (bytes, text) => {
   expect(formatBytes(bytes)).toBe(text);
 });
 
@@ -27,7 +27,7 @@ test.each([
   [0, 'no events'],
   [1, '1 event'],
   [1203, '1,203 events'],
-])('%d events: %s', (number, text) => {
+])('formats %d events as %s', (number, text) => {
   expect(formatCount(number, 'event')).toBe(text);
 });
 
@@ -39,7 +39,7 @@ test.each([
   [9_999, 10_000, '> 99.9 %'],
   [10, 10, '100 %'],
   [0, 0, '–'],
-])('%d of %d is %s', (part, whole, text) => {
+])('formats %d of %d as %s', (part, whole, text) => {
   expect(formatShare(part, whole)).toBe(text);
 });
 
@@ -58,7 +58,7 @@ test('rates, durations and times have units, and invalid numbers are unknown', (
   );
 });
 
-test('summarize: names three findings, and counts the others', () => {
+test('summarize lists three findings and counts the rest', () => {
   expect(summarize(['a'])).toBe('a.');
   expect(summarize(['a', 'b.'])).toBe('a; b.');
   expect(summarize(['a', 'b', 'c'])).toBe('a; b; c.');
