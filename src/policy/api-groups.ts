@@ -1,4 +1,4 @@
-/** The API groups of Kubernetes. Only these can be without a dot. */
+/** The built-in API groups. Any other group name must contain a dot. */
 export const API_GROUPS: readonly string[] = [
   ...['', 'apps', 'autoscaling', 'batch', 'extensions', 'policy'],
   ...[

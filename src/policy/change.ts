@@ -1,17 +1,13 @@
 type Path = readonly (string | number)[];
 
-/**
- * One step of a correction. Paths are relative to the policy, such as `['rules', 2, 'verbs', 0]`, and each step sees the result of
- * the step before it.
- */
+/** One step of a fix. Paths are relative to the policy, such as `['rules', 2, 'verbs', 0]`, and steps are applied in order. */
 export type Change =
-  /** Sets a field, or replaces an item of a list by any number of items. Without values, it removes the field or the item. */
+  /** Sets a field, or replaces a list item with any number of items. Empty `values` removes the field or item. */
   | { kind: 'replace'; at: Path; values: readonly unknown[]; comment?: string }
-  /** Inserts an item into a list, so that it gets this index. The comment stands above it. */
+  /** Inserts a list item at the given index, with an optional comment above it. */
   | { kind: 'insert'; at: Path; value: unknown; comment?: string }
-  /** Gives a field another name. */
   | { kind: 'rename'; at: Path; name: string }
-  /** Moves an item of a list with its comments, so that it gets the index `to`. */
+  /** Moves a list item, together with its comments, to index `to`. */
   | { kind: 'move'; at: Path; to: number };
 
 export function replaceAt(at: Path, ...values: readonly unknown[]): Change {
@@ -22,7 +18,7 @@ export function insertAt(at: Path, value: unknown, comment?: string): Change {
   return { kind: 'insert', at, value, ...(comment === undefined ? {} : { comment }) };
 }
 
-/** Returns a copy of a policy with the changes. */
+/** Returns a copy of the policy with the changes applied. */
 export function withChanges<T extends object>(policy: T, changes: readonly Change[]): T {
   const changed = clone(policy);
   for (const change of changes) {

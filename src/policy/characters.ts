@@ -1,4 +1,4 @@
-/** Characters that chats, web pages and word processors put in the place of others, and how to write them. */
+/** Characters that chat tools, web pages and word processors substitute for ASCII, each with its replacement. */
 const LOOKALIKES: readonly (readonly [name: string, pattern: RegExp, written: string])[] = [
   ['the typographic quote', /[[\p{Quotation_Mark}´′″]--["']]/v, '"'],
   ['the space', /[[\p{White_Space}\u2800\u3164]--[\t\n\r ]]/v, ' '],
@@ -10,15 +10,15 @@ const LOOKALIKES: readonly (readonly [name: string, pattern: RegExp, written: st
 ];
 const ANY_LOOKALIKE =
   /[[\p{Quotation_Mark}´′″\p{White_Space}\u2800\u3164\p{Cc}\p{Cf}\p{Dash}•‣◦●▪\uff01-\uff5e`]--["'\-\t\n\r \u{e0000}-\u{e007f}]]/gv;
-/** Nobody reads more of a text in a message. */
+/** Longer strings are never shown in full, so only this many characters are searched. */
 const MAX_SEARCH_LENGTH = 2000;
 
-/** Returns `U+201C`. */
+/** Formats a character as its code point, such as `U+201C`. */
 export function formatCodePoint(character: string): string {
   return `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
 }
 
-/** Returns `the typographic quote “ (U+201C)`. Blanks and invisible characters have only their code. */
+/** Describes a character, as in `the typographic quote “ (U+201C)`. Whitespace and invisible characters are shown by code point only. */
 export function describeCharacter(character: string): string {
   if (character === ' ') return 'the space';
   if (/\s/.test(character)) return `the space ${formatCodePoint(character)}`;
@@ -30,18 +30,18 @@ export function describeCharacter(character: string): string {
     : `${name} ${character} (${formatCodePoint(character)})`;
 }
 
-/** Returns the place of the first such character; -1 if there is none. */
+/** Returns the index of the first lookalike character, or -1. */
 export function findLookalike(text: string): number {
   return text.slice(0, MAX_SEARCH_LENGTH).search(ANY_LOOKALIKE);
 }
 
-/** Names the first such character; undefined if there is none. */
+/** Describes the first lookalike character, if there is one. */
 export function describeLookalike(text: string): string | undefined {
   const index = findLookalike(text);
   return index < 0 ? undefined : describeCharacter(text.charAt(index));
 }
 
-/** Returns what to write instead of the first such character; undefined if there is none. */
+/** Explains how to replace the first lookalike character, if there is one. */
 export function adviseOnLookalike(text: string): string | undefined {
   const character = text.charAt(findLookalike(text));
   if (character === '') return undefined;
@@ -51,7 +51,7 @@ export function adviseOnLookalike(text: string): string | undefined {
   return `write ${replacement === ' ' ? 'an ordinary space' : replacement} instead of ${what}`;
 }
 
-/** Replaces such characters, and removes typographic quotes. */
+/** Replaces lookalike characters with ASCII, and removes typographic quotes. */
 export function stripLookalikes(text: string): string {
   return text.replace(ANY_LOOKALIKE, (character) => toAscii(character).replace('"', '')).trim();
 }
@@ -61,7 +61,7 @@ function toAscii(character: string): string {
   return /[\uff01-\uff5e]/.test(character) ? character.normalize('NFKC') : replacement;
 }
 
-/** Whether no name begins or ends with the character. */
+/** Reports whether a character is whitespace, invisible or a typographic quote, none of which can start or end a name. */
 export function isBlankOrQuote(character: string): boolean {
   return /\s/.test(character) || LOOKALIKES.slice(0, 3).some(([, pattern]) => pattern.test(character));
 }

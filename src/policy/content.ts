@@ -22,28 +22,28 @@ import {
 } from './validate.ts';
 import type { PositionMapper } from './yaml/text-location.ts';
 
-/** The API server's limit for the data of a ConfigMap, in bytes. */
+/** The API server's size limit for ConfigMap data. */
 export const MAX_RENDERED_BYTES = 1024 * 1024;
 
 /**
- * The limit for a stored copy, in bytes. The copy is JSON, where quotation marks, backslashes and line feeds take two
- * bytes. etcd accepts 1.5 MiB per request (`--max-request-bytes`), including the rest of the object.
+ * The size limit for a stored revision, which is JSON, so quotes, backslashes and newlines take two bytes each. etcd accepts 1.5 MiB per
+ * request (`--max-request-bytes`), including the rest of the object.
  */
 export const MAX_STORED_BYTES = 1536 * 1024 - 16 * 1024;
 
-/** A policy that decodes, renders, and is valid for the newest Kubernetes version. */
+/** A policy that has been decoded and rendered, and is valid for the newest Kubernetes version. */
 export interface AcceptedPolicy {
   policy: AuditPolicy;
-  /** The content of the ConfigMap, byte for byte as KCM writes it. */
+  /** The ConfigMap content, byte for byte as KCM would write it. */
   yaml: string;
-  /** Hash of `yaml`: 64 hexadecimal digits. */
+  /** The hex-encoded SHA-256 of `yaml`. */
   sha256: string;
-  /** The first 8 digits of `sha256`, as in the contract's `policyRef.hash`. */
+  /** The first 8 digits of `sha256`, as used in `policyRef.hash`. */
   hash: string;
   rules: number;
-  /** Returns the same value for different spellings of one policy. */
+  /** Returns a digest that is the same for all equivalent spellings of the policy. */
   fingerprint(): string;
-  /** Returns the errors of an older kube-apiserver; empty if it accepts the policy. */
+  /** Returns the errors that the given kube-apiserver version would report, if any. */
   checkVersion(version: KubernetesVersion): readonly Problem[];
 }
 
@@ -51,11 +51,11 @@ export interface AcceptedPolicy {
 export interface PolicyContent {
   accepted?: AcceptedPolicy;
   problems: readonly Problem[];
-  /** The readable part of an invalid policy. Use it only to find more errors. */
+  /** The part of an invalid policy that could be decoded. Use it only to find more errors. */
   draft?: AuditPolicy;
   /**
-   * The policy that a kube-apiserver runs although we refuse the text: it ignores unknown fields, and older versions read older
-   * apiVersions. Absent if the policy is accepted, if no kube-apiserver starts with it, or if it was not read from a text.
+   * The policy that kube-apiserver would run even though we consider the file invalid, since it ignores unknown fields and older versions
+   * accept older apiVersions. Unset if the policy is valid, if no kube-apiserver would load it, or if there is no source text.
    */
   running?: AuditPolicy;
   /** Finds positions in the source text. Paths are relative to the policy. */
@@ -63,22 +63,22 @@ export interface PolicyContent {
 }
 
 /**
- * Reads the `spec` of a ClusterAuditPolicy.
- * @param locate positions in the source text, if there is one; paths are relative to `spec`
+ * Decodes and validates the `spec` of a ClusterAuditPolicy.
+ * @param locate finds positions in the source text, if there is one, for paths relative to `spec`
  */
 export function readPolicySpec(spec: unknown, locate?: Locate): PolicyContent {
   const decoded = decodePolicyManifestSpec(spec, locate);
   const inPolicy =
     locate && ((path: (string | number)[], part: 'key' | 'value') => locate(['policy', ...path], part));
   const content = validateDecoded(decoded, inPolicy);
-  // The operator reads no text, and has no use for `running`.
+  // The operator has no source text and does not need `running`.
   if (inPolicy === undefined) return content;
   return withRunning({ ...content, locate: inPolicy }, () => loadFieldLeniently(at(spec, 'policy')));
 }
 
 /**
- * Returns the exact error of upstream's validator for a `spec`; empty if the policy is valid. If the policy does not
- * decode, only misspelled values are checked.
+ * Returns the exact error from the upstream validator, or "" if the policy is valid. If decoding fails, only misspelled values are
+ * reported.
  */
 export function getUpstreamError(spec: unknown): string {
   const { policy, draft } = decodePolicyManifestSpec(spec);
@@ -86,8 +86,8 @@ export function getUpstreamError(spec: unknown): string {
 }
 
 /**
- * Reads a policy file, which contains an `audit.k8s.io/v1` Policy.
- * @param place of a policy file that is a text in another file
+ * Decodes and validates a file that contains an `audit.k8s.io/v1` Policy.
+ * @param place maps positions to the enclosing file if the policy is embedded in one
  */
 export function readPolicyFile(text: string, place?: PositionMapper): PolicyContent {
   const decoded = decodePolicyText(text, place);
@@ -95,14 +95,14 @@ export function readPolicyFile(text: string, place?: PositionMapper): PolicyCont
   return withRunning(content, () => loadLeniently(parseLeniently(text)));
 }
 
-/** Reads a policy that is a field of another object. It may lack apiVersion and kind if it has neither. */
+/** Decodes and validates a policy that is a field of another object. apiVersion and kind may be omitted, but only together. */
 export function readPolicyField(value: unknown, locate: Locate): PolicyContent {
   const embedded = at(value, 'apiVersion') === undefined && at(value, 'kind') === undefined;
   const decoded = decodePolicyObject(value, { basePath: '', embedded, findPosition: locate });
   return withRunning({ ...validateDecoded(decoded, locate), locate }, () => loadFieldLeniently(value));
 }
 
-/** Adds `running` to a refused policy, unless it is too large to be analysed. */
+/** Adds `running` to an invalid policy, unless the policy is too large to analyse. */
 function withRunning(content: PolicyContent, load: () => AuditPolicy | undefined): PolicyContent {
   if (content.accepted !== undefined || content.problems.some(({ code }) => code === 'TooLarge'))
     return content;
@@ -110,7 +110,7 @@ function withRunning(content: PolicyContent, load: () => AuditPolicy | undefined
   return running === undefined ? content : { ...content, running };
 }
 
-/** Refuses a policy for errors of the text around it. It can still run if these are only repeated keys: the last counts. */
+/** Marks a policy as invalid because of errors in the enclosing document. Duplicate keys alone do not stop it from running. */
 export function markInvalid(errors: readonly Problem[], content: PolicyContent): PolicyContent {
   if (errors.length === 0) return content;
   const { accepted, running = accepted?.policy, ...rest } = content;
@@ -118,7 +118,7 @@ export function markInvalid(errors: readonly Problem[], content: PolicyContent):
   return { ...rest, ...(accepted && { draft: accepted.policy }), ...(canRun && { running }) };
 }
 
-/** Returns the line on which each rule of an accepted or running policy begins; undefined if it is unknown. */
+/** Returns the line on which each rule of an accepted or running policy starts, where known. */
 export function locateRules({
   accepted,
   running,
@@ -131,7 +131,6 @@ export function locateRules({
   );
 }
 
-/** @param locate paths are relative to the policy */
 function validateDecoded(
   { policy, draft, problems: decoding }: DecodedPolicy,
   locate: Locate | undefined,
@@ -176,7 +175,7 @@ function validateDecoded(
   return { accepted: accept(policy, rendered.yaml, locate), problems: [...decoding, ...warnings] };
 }
 
-/** Warns about values that match nothing. A policy with errors has these warnings, too, so that all can be fixed at once. */
+/** Warns about values that match nothing. Invalid policies are checked too, so that users can fix everything in one pass. */
 function findWarnings(policy: AuditPolicy, locate: Locate | undefined): Problem[] {
   return [checkGroups, checkUrls, checkNames].flatMap((find) => find(policy, locate));
 }
@@ -200,7 +199,7 @@ function accept(policy: AuditPolicy, yaml: string, locate: Locate | undefined): 
   };
 }
 
-/** Also reports misspelled levels and stages of a policy with other errors, so that all can be fixed at once. */
+/** Reports misspelled levels and stages in a policy that failed to decode, so that users can fix everything in one pass. */
 function reportMisspellings(draft: AuditPolicy | undefined, locate: Locate | undefined): readonly Problem[] {
   if (draft?.rules === undefined || draft.rules.length === 0) return [];
   return toProblems(findMisspellings(draft), draft, locate);

@@ -1,38 +1,37 @@
 import type { AuditPolicy, GroupResources, PolicyRule } from './types.ts';
 
-/** The attributes that audit rules can see, as in kube-apiserver's authorizer attributes. */
+/** The request attributes that audit rules can match, modelled on kube-apiserver's authorizer attributes. */
 export interface RequestAttributes {
-  /** null if the request has no user, for example after a failed authentication. */
+  /** Null if the request has no user, for example because authentication failed. */
   user: string | null;
   groups: readonly string[];
   verb: string;
-  /** "" for cluster scope. */
+  /** Empty for cluster-scoped requests. */
   namespace: string;
-  /** "" is the core group. */
+  /** Empty for the core API group. */
   apiGroup: string;
   apiVersion: string;
   resource: string;
   subresource: string;
-  /** "" for a request to a collection. */
+  /** Empty for requests to a collection. */
   name: string;
   path: string;
-  /** False for a URL such as /healthz. The resource fields then have no meaning. */
+  /** False for non-resource URLs such as /healthz, in which case the resource fields are meaningless. */
   isResourceRequest: boolean;
 }
 
 export interface Decision {
-  /** Index of the first rule that matches; -1 if none does. */
+  /** The index of the first matching rule, or -1. */
   rule: number;
-  /** The level of the rule; `None` if no rule matches. */
+  /** The level of the matching rule, or `None` if no rule matches. */
   level: string;
-  /** The stages of the policy and of the rule, sorted and distinct. */
+  /** The union of the policy's and the rule's omitted stages, sorted. */
   omitStages: readonly string[];
   omitManagedFields: boolean;
 }
 
 export type Evaluator = (request: RequestAttributes) => Decision;
 
-/** The decision of each rule, and the decision if no rule matches. */
 export interface Decisions {
   byRule: readonly Decision[];
   noMatch: Decision;
@@ -48,8 +47,8 @@ export function listDecisions(policy: AuditPolicy): Decisions {
 }
 
 /**
- * Prepares a policy for many requests. Like `policy/checker.go` in k8s.io/apiserver v0.36, the first rule that
- * matches decides. Invalid policies get an answer too. Decisions are shared and frozen.
+ * Compiles a policy for evaluating many requests. The first matching rule wins, as in `policy/checker.go` of k8s.io/apiserver v0.36.
+ * Invalid policies can be evaluated too. The returned decisions are shared and frozen.
  */
 export function compilePolicy(policy: AuditPolicy): Evaluator {
   const matchers = (policy.rules ?? []).map(compileRule);
@@ -57,7 +56,7 @@ export function compilePolicy(policy: AuditPolicy): Evaluator {
   return (request) => byRule[matchers.findIndex((matches) => matches(request))] ?? noMatch;
 }
 
-/** Returns the decision about a single request. Use `compilePolicy` for many requests. */
+/** Evaluates a single request. Use `compilePolicy` to evaluate many requests. */
 export function evaluate(policy: AuditPolicy, request: RequestAttributes): Decision {
   return compilePolicy(policy)(request);
 }
@@ -77,9 +76,8 @@ export type RequestMatcher = (request: RequestAttributes) => boolean;
 /**
  * Compiles a rule into a predicate, like `ruleMatches` in k8s.io/apiserver, pkg/audit/policy/checker.go.
  *
- * Every list that is not empty is a condition. `*` is not a wildcard in users, groups, verbs, namespaces and names. A
- * rule with namespaces or resources matches only resource requests, and its URLs are ignored. Without namespaces,
- * resources and URLs, a rule matches both kinds of requests.
+ * Every non-empty list is a condition. `*` is not a wildcard in users, groups, verbs, namespaces or names. A rule with namespaces or
+ * resources matches only resource requests, and its URLs are ignored. A rule with none of the three matches both kinds of request.
  */
 export function compileRule(rule: PolicyRule): RequestMatcher {
   const conditions: RequestMatcher[] = [];
@@ -121,8 +119,8 @@ function compileResourceConditions({ namespaces, resources }: PolicyRule): Reque
 }
 
 /**
- * Supports the wildcards group `*`, resource `*` (includes subresources), `*` + `/sub`, and `res` + `/*` (includes
- * plain `res`). An entry without resources matches the whole group, and its resourceNames are ignored.
+ * A group or resource of `*` matches everything, including subresources. A resource can also have `*` on either side of the slash, and
+ * `pods/*` includes `pods` itself. An entry without resources matches the whole group, and its resourceNames are ignored.
  */
 function compileGroupResources(entry: GroupResources): RequestMatcher {
   const group = entry.group ?? '';
@@ -147,14 +145,14 @@ function compileResources(resources: string[]): RequestMatcher {
     (subresource !== '' && subresources.has(subresource));
 }
 
-/** `*` matches every path. Trailing `*` characters make the rest a prefix; elsewhere `*` is an ordinary character. */
+/** A trailing `*` turns the URL into a prefix match. Anywhere else, `*` is a literal character. */
 function compileUrl(spec: string): (path: string) => boolean {
   if (!spec.endsWith('*')) return (path) => path === spec;
   const prefix = trimWildcards(spec);
   return (path) => path.startsWith(prefix);
 }
 
-/** Removes all trailing `*`. */
+/** Removes all trailing `*` characters. */
 export function trimWildcards(spec: string): string {
   return spec.replace(/(?<!\*)\*+$/, '');
 }

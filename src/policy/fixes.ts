@@ -1,4 +1,4 @@
-/** Decides which suggestions for wrong values are certain enough to be written into a file. */
+/** Decides which suggestions for invalid values are safe to apply automatically. */
 import { API_GROUPS } from './api-groups.ts';
 import { replaceAt } from './change.ts';
 import { stripLookalikes } from './characters.ts';
@@ -18,7 +18,7 @@ import { isTypo, findClosest, normalise } from './suggest.ts';
 import type { GroupResources, PolicyRule } from './types.ts';
 import type { Path } from './yaml/tree.ts';
 
-/** Adds the change that writes the suggestion at this path, if the suggestion is certain. */
+/** Turns a suggestion into an automatic fix at the given path, if the suggestion is certain. */
 export function withFix(
   remedy: Remedy,
   at: Path,
@@ -30,13 +30,13 @@ export function withFix(
     : remedy;
 }
 
-/** Corrects a level or a stage. */
+/** Fixes a misspelled level or stage. */
 export function fixEnumValue(original: string, allowed: readonly string[], at: Path): Remedy {
   const suggestion = findClosest(original, allowed);
   return suggestion === undefined ? {} : withFix({ suggestion }, at, () => isTypo(original, suggestion));
 }
 
-/** Corrects the group of an entry of `resources`. An entry with resources of several groups is split. */
+/** Fixes the group of a `resources` entry. An entry whose resources belong to several groups is split. */
 export function fixGroup({ group = '', resources = [], resourceNames }: GroupResources, at: Path): Remedy {
   const isCertain = isUnambiguousGroup(group);
   if (isSwapped({ group, resources }))
@@ -52,14 +52,14 @@ export function fixGroup({ group = '', resources = [], resourceNames }: GroupRes
   return isCertain ? { advice, changes: [replaceAt(at.slice(0, -1), ...entries)] } : { advice };
 }
 
-/** Whether the group is a plural, and the only resource is a group. `certificates.cert-manager.io` begins with a plural, so it is not. */
+/** Reports whether the group and resource look swapped. `certificates.cert-manager.io` starts with a plural, so it is not a group. */
 export function isSwapped({ group = '', resources = [] }: GroupResources): boolean {
   const [name = '', ...others] = resources;
   const isGroup = API_GROUPS.includes(name) || /^[a-z0-9-]*[a-rt-z0-9](?:\.[a-z0-9-]+)+$/.test(name);
   return isGroup && others.length === 0 && /^[a-z0-9-]+s$/.test(group) && !isUnambiguousGroup(group);
 }
 
-/** Corrects an entry of `nonResourceURLs`. A star in the middle is left to the author: its correction matches more URLs. */
+/** Fixes a `nonResourceURLs` entry. A wildcard in the middle is left to the author, because the fix would match more URLs. */
 export function fixUrl(original: string, at: Path): Remedy {
   const isCertain = (url: string) =>
     /^\/[\w./-]+\*?$/.test(url) && !/\*(?!\$?$)/.test(original) && inferResource(original, '') === undefined;
@@ -68,7 +68,7 @@ export function fixUrl(original: string, at: Path): Remedy {
   return withFix(hasLookalike ? { suggestion: plain } : suggestUrl(original), at, isCertain);
 }
 
-/** Corrects a verb with capital letters. A word such as `Edit` has several meanings. */
+/** Fixes a verb that contains upper-case letters, unless it is ambiguous like `Edit`. */
 export function fixVerb(original: string, rule: PolicyRule, at: Path): Remedy {
   const word = normalise(original);
   return withFix(suggestVerb(original, rule), at, (verb) => verb === word || HTTP_METHODS.includes(word));

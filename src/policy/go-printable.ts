@@ -1,6 +1,6 @@
 /**
- * The characters that Go calls printable (`strconv.IsPrint` of Go 1.27), as lengths in base 36: so many that are not, so
- * many that are, and so on. The table is made by test/oracle/generate-printable.ts.
+ * The code points that are printable according to `strconv.IsPrint` in Go 1.27, encoded as alternating base-36 run lengths, starting with
+ * an unprintable run. test/oracle/generate-printable.ts generates the table.
  */
 // table begins
 const TABLE = [
@@ -41,13 +41,13 @@ const TABLE = [
 ];
 // table ends
 
-/** Where runs of printable and not printable characters begin, in turns. */
+/** The code points at which printable and unprintable runs alternately begin. */
 const BOUNDARIES = TABLE.flatMap((line) => line.split(' ')).reduce<number[]>((ends, length) => {
   ends.push((ends.at(-1) ?? 0) + Number.parseInt(length, 36));
   return ends;
 }, []);
 
-/** Whether Go's `%q` writes the code point as it is. */
+/** Reports whether Go's `%q` prints the code point without escaping it. */
 export function isGoPrintable(point: number): boolean {
   let low = 0;
   let high = BOUNDARIES.length;

@@ -29,7 +29,7 @@ function quoteCharacter(character: string): string {
   return point <= 0xffff ? `\\u${hex.padStart(4, '0')}` : `\\U${hex.padStart(8, '0')}`;
 }
 
-/** Encodes a value like Go's `json.Marshal`, which also escapes the special characters of HTML. */
+/** Encodes a value like Go's `json.Marshal`, which also escapes HTML special characters. */
 export function goJson(value: string | readonly string[]): string {
   const wellFormed =
     typeof value === 'string' ? value.toWellFormed() : value.map((text) => text.toWellFormed());

@@ -1,14 +1,14 @@
 const RFC3339 =
   /^([0-9]{4})-([0-9]{2})-([0-9]{2})T([0-9]{1,2}):([0-9]{2}):([0-9]{2})(?:[.,][0-9]+)?(?:Z|[-+]([0-9]{2}):([0-9]{2}))$/;
 
-/** Checks a timestamp like Go's time.Parse with the layout RFC3339, in which the hour may have one digit. */
+/** Validates a timestamp like Go's `time.Parse` with the RFC3339 layout, which allows a single-digit hour. */
 export function isRfc3339(text: string): boolean {
   return isTime(RFC3339.exec(text));
 }
 
 /**
- * Whether a date and a time exist for Go's time.Parse.
- * @param found year, month, day, hour, minute, second, and hour and minute of the zone, as the groups of a pattern
+ * Reports whether Go's `time.Parse` would accept a date and time.
+ * @param found a match whose groups are year, month, day, hour, minute, second, zone hour and zone minute
  */
 export function isTime(found: RegExpExecArray | null): boolean {
   if (!found) return false;

@@ -1,11 +1,11 @@
 import type { RequestAttributes } from './evaluate.ts';
 import type { KubernetesVersion } from './kubernetes-version.ts';
 
-/** A resource of kube-apiserver, or of an API server that most clusters add. */
+/** A resource that is served by kube-apiserver or by a commonly installed aggregated API server. */
 export interface ApiResource {
-  /** Plural, as in URLs and rules. */
+  /** The plural name, as used in URLs and rules. */
   resource: string;
-  /** "" is the core group. */
+  /** Empty for the core API group. */
   group: string;
   version: string;
   kind: string;
@@ -13,7 +13,7 @@ export interface ApiResource {
   shortNames: readonly string[];
 }
 
-/** `resource Kind short,names`. A star marks resources without a namespace. */
+/** Each row has the form `resource Kind short,names`. A leading `*` marks a cluster-scoped resource. */
 const TABLE: Readonly<Record<string, readonly string[]>> = {
   '/v1': [
     '*componentstatuses ComponentStatus cs',
@@ -100,7 +100,7 @@ const TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** The core group comes first, so `pods` and `events` mean its resources. */
+/** The core group comes first, so that `pods` and `events` resolve to the core resources. */
 export const API_RESOURCES: readonly ApiResource[] = Object.entries(TABLE).flatMap(([groupVersion, rows]) => {
   const [group = '', version = ''] = groupVersion.split('/');
   return rows.map((row) => {
@@ -116,7 +116,7 @@ export const API_RESOURCES: readonly ApiResource[] = Object.entries(TABLE).flatM
   });
 });
 
-/** The resources of `kubectl get all`. */
+/** The resources that `kubectl get all` lists. */
 export const CATEGORY_ALL = [
   'pods',
   'replicationcontrollers',
@@ -130,12 +130,12 @@ export const CATEGORY_ALL = [
   'jobs',
 ] as const;
 
-/** A resource or subresource that kube-apiserver serves itself. */
+/** A built-in resource or subresource. */
 export interface KnownResource {
-  /** "" is the core group. */
+  /** Empty for the core API group. */
   group: string;
   resource: string;
-  /** "" for the resource itself. */
+  /** Empty for the main resource. */
   subresource: string;
   isNamespaced: boolean;
   verbs: readonly string[];
@@ -152,8 +152,8 @@ const UPDATE = ['update'];
 const GET = ['get'];
 
 /**
- * The discovery of the tested versions with all APIs and features on, plus metrics.k8s.io, which metrics-server adds.
- * nodes/log exists only in the kubelet's authorization. test/long/resources.ts names what is missing.
+ * API discovery from the tested versions with all APIs and feature gates enabled, plus metrics.k8s.io from metrics-server. nodes/log exists
+ * only in kubelet authorization. test/long/resources.ts reports any missing resources.
  */
 const SERVED_RESOURCES: readonly (readonly [
   group: string,
@@ -262,7 +262,7 @@ const SERVED_RESOURCES: readonly (readonly [
   ['metrics.k8s.io', false, GET_LIST, 'nodes'],
 ];
 
-/** Sorted by popularity: searches for examples take the first match. */
+/** The most common resources come first, because searches for example requests use the first match. */
 export const KNOWN_RESOURCES: readonly KnownResource[] = SERVED_RESOURCES.flatMap(
   ([group, isNamespaced, verbs, names]) =>
     names.split(' ').map((name) => {
@@ -271,7 +271,7 @@ export const KNOWN_RESOURCES: readonly KnownResource[] = SERVED_RESOURCES.flatMa
     }),
 );
 
-/** Formats a resource as rules do: `pods`, `pods/log`. */
+/** Formats a resource as it appears in rules, such as `pods` or `pods/log`. */
 export function joinResource({
   resource,
   subresource,
@@ -285,10 +285,10 @@ for (const { group, resource, subresource, verbs } of KNOWN_RESOURCES) {
   byGroup.set(group, names.set(joinResource({ resource, subresource }), verbs));
 }
 
-/** All resources of this group moved to others, the last ones with Kubernetes 1.22. */
+/** The `extensions` group has been empty since Kubernetes 1.22, because all of its resources moved to other groups. */
 byGroup.set('extensions', new Map());
 
-/** Resources that have no successor, with the version that removed them. */
+/** Resources that were removed without a successor, and the version that removed each. */
 const REMOVED = new Map<string, KubernetesVersion>([
   ['policy/podsecuritypolicies', { major: 1, minor: 25 }],
   ['extensions/podsecuritypolicies', { major: 1, minor: 25 }],
@@ -296,31 +296,28 @@ const REMOVED = new Map<string, KubernetesVersion>([
   ['auditregistration.k8s.io/auditsinks', { major: 1, minor: 19 }],
 ]);
 
-/** Returns the Kubernetes version that removed a resource; undefined for other names. */
 export function findRemovalVersion(group: string, name: string): KubernetesVersion | undefined {
   return REMOVED.get(`${group}/${name}`);
 }
 
-/** Returns the resources of a group, with subresources as `pods/log`, and their verbs; undefined for an unknown group. */
+/** Maps each resource and subresource in a group to its verbs. Returns undefined for an unknown group. */
 export function getGroupResources(group: string): ReadonlyMap<string, readonly string[]> | undefined {
   return byGroup.get(group);
 }
 
-/** Returns the known groups that have this resource. */
+/** Returns the built-in groups that serve this resource. */
 export function findGroups(name: string): string[] {
   return [...byGroup].filter(([, names]) => names.has(name)).map(([group]) => group);
 }
 
-/** The verbs of requests for resources. */
 export const READS = ['get', 'list', 'watch'];
 export const WRITES = ['create', 'update', 'patch', 'delete', 'deletecollection'];
 export const RESOURCE_VERBS = [...READS, ...WRITES];
-/** The verbs of requests for URLs that are no resources. */
+/** Non-resource requests use the lower-case HTTP method as their verb. */
 export const HTTP_METHODS = ['get', 'head', 'post', 'put', 'patch', 'delete', 'options', 'connect', 'trace'];
-/** The verbs of all requests. */
 export const ALL_VERBS: readonly string[] = [...new Set([...ALL, ...HTTP_METHODS])];
 
-/** Whether the target of a request has its verb. Custom resources can have all verbs of resources. */
+/** Reports whether the request's target supports its verb. Custom resources are assumed to support all resource verbs. */
 export function hasVerb(
   request: Pick<RequestAttributes, 'isResourceRequest' | 'apiGroup' | 'resource' | 'subresource' | 'verb'>,
 ): boolean {

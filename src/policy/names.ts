@@ -8,7 +8,7 @@ import type { Remedy } from './problem.ts';
 import { isUrl, suggestResource } from './suggest-entries.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from './types.ts';
 
-/** The kinds of names in a rule, as messages call them. */
+/** The noun that messages use for the values in each field. */
 const FIELD_NOUNS = {
   users: 'user',
   userGroups: 'group',
@@ -20,19 +20,19 @@ const FIELD_NOUNS = {
 } as const;
 type Field = keyof typeof FIELD_NOUNS;
 
-/** A name in a policy that nothing can have. */
+/** A name in a policy that can never match, because it is not valid in Kubernetes. */
 export interface InvalidName extends Pick<Remedy, 'changes'> {
   at: readonly (string | number)[];
   message: string;
-  /** The names that were probably meant. */
+  /** The names that the author probably intended. */
   meant: readonly string[];
-  /** Tells the action if no other name is right. */
+  /** Explains what to do if there is no replacement name to suggest. */
   advice?: string;
 }
 
 const NAME_FIELDS = ['users', 'userGroups', 'verbs', 'namespaces', 'nonResourceURLs'] as const;
 
-/** Finds names that nothing can have, although kube-apiserver accepts them. */
+/** Finds names that kube-apiserver accepts in a policy, but that can never match a request. */
 export function* findInvalidNames({ rules = [] }: AuditPolicy): Generator<InvalidName> {
   for (const [i, rule] of rules.entries()) {
     for (const field of NAME_FIELDS) yield* checkNameList(rule[field], field, ['rules', i, field]);
@@ -66,7 +66,7 @@ function* checkNameList(
   }
 }
 
-/** Whether the names say all that the written one says, and each is complete. */
+/** Reports whether the suggested names are complete and preserve the full meaning of the original. */
 function isFixCertain(original: string, field: Field, meant: readonly string[]): boolean {
   // Without its namespace, `prod/db` would match in every namespace.
   if (meant.length === 0 || (field === 'resourceNames' && original.includes('/'))) return false;
@@ -75,14 +75,14 @@ function isFixCertain(original: string, field: Field, meant: readonly string[]):
   return !isSubjectField || meant.length === 1 || meant.every((name) => name.startsWith('system:'));
 }
 
-/** Says what to do about a name that is a wish or a placeholder. */
+/** Returns advice for a name that is a negation or a placeholder. */
 function adviseOnName(name: string): string | undefined {
   if (name.startsWith('!')) return EXCEPTION_ADVICE;
   const [placeholder] = PLACEHOLDER.exec(name) ?? [];
   return placeholder === undefined ? undefined : `write the real name instead of ${placeholder}`;
 }
 
-/** Finds verbs and resources with capital letters, which no request has, and says what to write. */
+/** Finds verbs and resources with upper-case letters, which never match, and suggests replacements. */
 export function* findUppercaseNames({
   rules = [],
 }: AuditPolicy): Generator<Pick<InvalidName, 'at' | 'message'> & Remedy> {
@@ -119,7 +119,7 @@ function describeInvalidName(name: string, field: Field, wrong: string): string 
   return `no ${FIELD_NOUNS[field]} is called ${quote(name)}, because of ${wrong}`;
 }
 
-/** Removes such names, which changes nothing for any request. Returns undefined if the rule matches none. */
+/** Removes invalid names from a rule, which does not change what it matches. Returns undefined if the rule can never match. */
 export function dropInvalidNames(rule: PolicyRule): PolicyRule | undefined {
   const lists = NAME_FIELDS.map((field) => [field, filterValid(rule[field], field)] as const);
   const entries = (rule.resources ?? []).flatMap((entry): GroupResources[] => {
@@ -131,17 +131,17 @@ export function dropInvalidNames(rule: PolicyRule): PolicyRule | undefined {
   return { ...rule, ...Object.fromEntries(lists), resources: entries };
 }
 
-/** Returns undefined if no name is left. An empty list allows any name. */
+/** Returns undefined if all names are invalid, because an empty list would match any name. */
 function filterValid(names: readonly string[] = [], field: Field, group?: string): string[] | undefined {
   const left = names.filter((name) => findNameError(name, field, group) === undefined);
   return left.length > 0 || names.length === 0 ? left : undefined;
 }
 
 const MAX_LABEL_LENGTH = 63;
-/** Kubernetes allows almost any character in the names of their objects. */
+/** Objects in these groups can have almost any character in their names. */
 const RBAC_GROUPS: readonly unknown[] = ['rbac.authorization.k8s.io', '*'];
 
-/** Returns why nothing has this name; undefined if something can have it. */
+/** Describes what makes a name invalid, or returns undefined if the name is valid. */
 function findNameError(name: string, field: Field, group?: string): string | undefined {
   if (field === 'namespaces' && name.length > MAX_LABEL_LENGTH) return `its ${name.length} characters`;
   const character = findInvalidCharacter(name, field, group);
@@ -149,11 +149,11 @@ function findNameError(name: string, field: Field, group?: string): string | und
 }
 
 function findInvalidCharacter(name: string, field: Field, group?: string): string | undefined {
-  // AP008 explains patterns with "*".
+  // Patterns with "*" are reported by lint rule AP008.
   if (field === 'namespaces') return (name.includes('*') ? /[^!-~]/u : /[^a-z0-9-]|^-|-$/u).exec(name)?.[0];
   if (name.startsWith('!')) return '!';
   const isRole = field === 'resourceNames' && RBAC_GROUPS.includes(group);
-  // AP015 explains "/" in the name of a ServiceAccount.
+  // A "/" in a ServiceAccount name is reported by lint rule AP015.
   const forbiddenInSubject = OBJECT_SUBJECT.test(name) ? /[^a-z0-9.:*/-]/u : PLACEHOLDER;
   const forbiddenInName = requiresLowerCase(field, group) ? /[/%A-Z]/ : /[/%]/;
   const [impossible] = (field === 'resourceNames' ? forbiddenInName : forbiddenInSubject).exec(name) ?? [];
@@ -165,30 +165,30 @@ function findInvalidCharacter(name: string, field: Field, group?: string): strin
   return [name.charAt(0), name.slice(-1), ...inner].find(isBlankOrQuote) ?? pair;
 }
 
-/** Resources whose names are as free as those of roles. A real kube-apiserver accepted them. */
+/** Resources whose names are as unrestricted as role names, as verified against a real kube-apiserver. */
 const FREE_FORM_RESOURCES: readonly string[] = [
   'certificatesigningrequests',
   'events',
   'poddisruptionbudgets',
 ];
 
-/** Returns the group whose rules for names count. */
+/** Returns the API group whose naming rules apply to the entry's `resourceNames`. */
 function getNamingGroup({ group, resources = [] }: GroupResources): string | undefined {
   return resources.some((name) => FREE_FORM_RESOURCES.includes(name)) ? '*' : group;
 }
 
-/** Whether Kubernetes allows no capital letters. Servers of other API groups have their own rules. */
+/** Reports whether a name must be lower case. This is known only for built-in groups, since other API servers have their own rules. */
 function requiresLowerCase(field: Field, group = ''): boolean {
   return field === 'resourceNames' && !RBAC_GROUPS.includes(group) && getGroupResources(group) !== undefined;
 }
 
 const QUOTED = /^(["'`]).*\1$/s;
-/** Accounts with the names of Kubernetes objects. */
+/** Matches users and groups that are derived from the names of ServiceAccounts or Nodes. */
 const OBJECT_SUBJECT = /^system:(?:serviceaccounts?|node):/;
-/** Stands in manuals for a name that the reader has to fill in. */
+/** Matches placeholders that documentation expects the reader to fill in. */
 const PLACEHOLDER = /<[\w .-]+>|\$[A-Z_]{2,}|\bNAMESPACE\b/;
 
-/** Whether the name is free text. Kubernetes chooses those with `system:`. */
+/** Reports whether a user or group name can be arbitrary text. Names that start with `system:` are assigned by Kubernetes. */
 function isFreeFormSubject(name: string, field: Field): boolean {
   return (field === 'users' || field === 'userGroups') && !/^\W*system *[:：]/.test(name);
 }
@@ -211,7 +211,7 @@ function suggestNames(name: string, field: Field, group?: string): readonly stri
   return meant.every((part) => part !== '' && findNameError(part, field, group) === undefined) ? meant : [];
 }
 
-/** Separate the names of several entries that were written as one. */
+/** The separators that authors use when they put several names into one list item. */
 const SEPARATORS: Partial<Record<Field, RegExp>> = { verbs: /[,;|/\s]/, resources: /[,;|\s]/ };
 
 function trimQuotes(name: string): string {

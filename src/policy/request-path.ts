@@ -1,10 +1,10 @@
 import type { RequestAttributes } from './evaluate.ts';
 
-/** The attributes that kube-apiserver derives from method and URL. */
+/** The attributes that kube-apiserver derives from a request's method and URL. */
 export type RequestTarget = Omit<RequestAttributes, 'user' | 'groups'>;
 
 const NO_RESOURCE = { namespace: '', apiGroup: '', apiVersion: '', resource: '', subresource: '', name: '' };
-/** Maps are safe for any verb, even `constructor`. */
+/** Use Maps instead of objects, so that a verb such as `constructor` cannot hit the prototype. */
 const VERBS: ReadonlyMap<string, string> = new Map([
   ['post', 'create'],
   ['get', 'get'],
@@ -22,20 +22,17 @@ const METHODS: ReadonlyMap<string, string> = new Map([
 ]);
 const NAMESPACE_SUBRESOURCES: readonly string[] = ['status', 'finalize'];
 
-/** Builds a request for a URL that is not an API resource. Its verb is the HTTP method in lower case. */
+/** Builds the target of a non-resource request, whose verb is the lower-case HTTP method. */
 export function urlTarget(verb: string, path: string): RequestTarget {
   return { ...NO_RESOURCE, verb: verb.toLowerCase(), path, isResourceRequest: false };
 }
 
-/** Accepts a verb or an HTTP method. */
+/** Converts an API verb to its HTTP method. An HTTP method is returned unchanged. */
 export function toHttpMethod(verb: string): string {
   return METHODS.get(verb) ?? verb;
 }
 
-/**
- * Parses a URI like `NewRequestInfo` in k8s.io/apiserver, pkg/endpoints/request. `/api/v1/pods` lists a resource,
- * `/apis/apps` is a plain URL.
- */
+/** Parses a request like `NewRequestInfo` in k8s.io/apiserver. `/api/v1/pods` is a resource request, but `/apis/apps` is not. */
 export function parseRequest(method: string, uri: string): RequestTarget {
   const { path, query } = splitUri(uri);
   const found = parseResourcePath(path);
@@ -46,8 +43,8 @@ export function parseRequest(method: string, uri: string): RequestTarget {
 }
 
 /**
- * Parses the URI of an audit event, whose verb is known. A list or watch can take its name from a field selector.
- * Fast for large logs: without a query or `%` it only splits the path.
+ * Parses the URI of an audit event, whose verb is already known. A list or watch can take its name from a field selector. This is a hot
+ * path for large logs, so a URI without a query or `%` is only split.
  */
 export function parseEventUri(verb: string, uri: string): RequestTarget {
   const { path, query } = splitUri(uri);
@@ -56,7 +53,7 @@ export function parseEventUri(verb: string, uri: string): RequestTarget {
   const { special, target } = found;
   target.verb = verb;
   const isCollection = target.name === '' && special === undefined && (verb === 'list' || verb === 'watch');
-  // Avoids parsing most queries. The key can also be percent-encoded.
+  // Skip parsing most queries. The check for `%` is needed because the key itself can be percent-encoded.
   if (isCollection && /fieldSelector|%/.test(query))
     target.name = getSelectedName(new URLSearchParams(query));
   return target;
@@ -70,11 +67,11 @@ function splitUri(uri: string): { path: string; query: string } {
 
 interface ParsedResource {
   target: RequestTarget;
-  /** The deprecated form `/api/v1/watch/pods`. */
+  /** The verb from a deprecated path such as `/api/v1/watch/pods`. */
   special: 'watch' | 'proxy' | undefined;
 }
 
-/** Returns undefined for a plain URL. The caller sets the verb. */
+/** Returns undefined for a non-resource URL. The caller fills in the verb. */
 function parseResourcePath(path: string): ParsedResource | undefined {
   const parts = trimSlashes(path).split('/');
   const isGrouped = parts[0] === 'apis';
@@ -121,10 +118,7 @@ function decodePath(path: string): string {
   }
 }
 
-/**
- * Converts requests without a name: GET becomes list or watch, DELETE becomes deletecollection. A field selector can
- * provide a name.
- */
+/** For requests without a name, converts GET to list or watch, and DELETE to deletecollection. A field selector can supply the name. */
 function asCollection(target: RequestTarget, query: string): RequestTarget {
   if (target.name !== '') return target;
   if (target.verb === 'delete') return { ...target, verb: 'deletecollection' };
@@ -140,8 +134,8 @@ function getSelectedName(parameters: URLSearchParams): string {
 }
 
 /**
- * Returns the name that a field selector asks for; "" if there is none or it cannot occur in a path. Follows
- * `fields.ParseSelector` in k8s.io/apimachinery: terms are sorted, so the alphabetically first of two names wins.
+ * Returns the name that a field selector requires, or "" if there is none or it is not a valid path segment. As in apimachinery's
+ * `fields.ParseSelector`, terms are sorted, so the alphabetically first name wins.
  */
 export function parseSelectedName(selector: string): string {
   let name: string | undefined;
@@ -165,7 +159,7 @@ function unescapeValue(value: string): string | undefined {
   return undefined;
 }
 
-/** These requests have no name in the URL. A create has its name in the body. */
+/** Requests with these verbs have no name in the URL. A create request has the name in its body. */
 const COLLECTION_VERBS: readonly string[] = ['list', 'watch', 'create', 'deletecollection'];
 
 export function isCollectionRequest(verb: string, subresource: string): boolean {

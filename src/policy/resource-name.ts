@@ -6,14 +6,13 @@ export interface NamedResource {
   group: string;
   version: string;
   isNamespaced: boolean;
-  /** Whether the built-in table has the resource. Otherwise its name is used as written. */
+  /** True if the resource is built in. Otherwise, its name is used as given. */
   isKnown: boolean;
 }
 
 /**
- * Resolves a resource name like kubectl: plural, singular, kind or short name, optionally with `.group` or
- * `.version.group`, and `/subresource`.
- * @param group takes precedence over the table
+ * Resolves a plural, singular, kind or short name as kubectl does, with an optional `.group` or `.version.group` and `/subresource`.
+ * @param group overrides the group from the built-in table
  */
 export function findResource(word: string, group?: string): NamedResource {
   const [named = '', ...subresources] = word.split('/');
@@ -40,7 +39,7 @@ function matchesName(entry: ApiResource, word: string, group: string | undefined
   return group === entry.group || suffix.join('.') === `${entry.version}.${entry.group}`;
 }
 
-/** Resolves the kind of an object. For an unknown kind, the plural is a guess. */
+/** Resolves an object's kind to its resource. The plural of an unknown kind is guessed. */
 export function resolveKind(apiVersion: string, kind: string): NamedResource {
   const slash = apiVersion.indexOf('/');
   const group = slash < 0 ? '' : apiVersion.slice(0, slash);
@@ -50,7 +49,7 @@ export function resolveKind(apiVersion: string, kind: string): NamedResource {
     : { ...found, resource: pluralize(kind), version: apiVersion.slice(slash + 1) };
 }
 
-/** Guesses as English does, which most custom resources follow: gateways, policies, meshes. */
+/** Applies the English plural rules that most custom resources follow, as in gateways, policies and meshes. */
 function pluralize(kind: string): string {
   const word = kind.toLowerCase();
   if (/(?:s|x|z|ch|sh)$/.test(word)) return `${word}es`;

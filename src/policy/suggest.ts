@@ -1,13 +1,12 @@
 import { distance } from 'fastest-levenshtein';
 import { stripLookalikes } from './characters.ts';
 
-/** Longer words are no typing errors, and comparing them takes time in proportion to both lengths. */
+/** Longer words are unlikely to be typos, and the cost of edit distance grows with the product of the lengths. */
 const MAX_WORD_LENGTH = 40;
 
 /**
- * Returns the candidate that the user probably meant. Differences in case, spaces, `-` and `_` do not count;
- * otherwise the closest candidate by Levenshtein distance wins, if at most 40 % of the longer word differ. Undefined
- * if nothing is close, or if the word is a candidate itself.
+ * Returns the candidate with the smallest Levenshtein distance, ignoring case, spaces, `-` and `_`. At most 40% of the longer word may
+ * differ. Returns undefined if no candidate is close enough, or if the word is itself a candidate.
  */
 export function findClosest(word: string, candidates: Iterable<string>): string | undefined {
   if (word.length > MAX_WORD_LENGTH) return undefined;
@@ -18,7 +17,7 @@ export function findClosest(word: string, candidates: Iterable<string>): string 
     const other = normalise(candidate);
     if (other === plain) return candidate;
     const allowed = Math.floor(Math.max(plain.length, other.length) * 0.4);
-    // The difference in length is the minimum number of edits.
+    // The difference in length is a lower bound for the edit distance.
     if (Math.abs(plain.length - other.length) > allowed) continue;
     const edits = distance(plain, other);
     if (edits <= allowed && edits < (best?.edits ?? Infinity)) best = { candidate, edits };
@@ -27,15 +26,14 @@ export function findClosest(word: string, candidates: Iterable<string>): string 
 }
 
 /**
- * Whether a word can only be a misspelling of another one. Near words can mean the opposite, as `emitStages` and `noNamespaces`
- * do, so the first letter must be right and at most one letter too many.
+ * Reports whether a word is certainly a typo. Similar words can mean the opposite, like `emitStages` or `noNamespaces`, so the first letter
+ * must match and at most one extra letter is allowed.
  */
 export function isTypo(word: string, intended: string): boolean {
   const [one, other] = [normalise(stripLookalikes(word)), normalise(intended)];
   return one.startsWith(other.charAt(0)) && one.length <= other.length + 1 && distance(one, other) <= 2;
 }
 
-/** Removes differences in case, spaces, `-` and `_`. */
 export function normalise(word: string): string {
   return word.toLowerCase().replaceAll(/[\s_-]/g, '');
 }

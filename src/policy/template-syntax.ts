@@ -5,7 +5,7 @@ import { describeField, withPosition, type Problem } from './problem.ts';
 import type { AuditPolicy } from './types.ts';
 import type { Path } from './yaml/tree.ts';
 
-/** The opening delimiters of Jinja's expressions, statements and comments. */
+/** Matches the opening delimiter of a Jinja expression, statement or comment. */
 const JINJA_DELIMITER = /\{[{%#]/;
 
 /**

@@ -1,9 +1,9 @@
 /**
- * An audit policy as in audit.k8s.io/v1, without apiVersion, kind and metadata. Levels and stages are plain strings,
- * because only validation checks their values. A list that is null in the source is missing here.
+ * An audit.k8s.io/v1 Policy without apiVersion, kind and metadata. Levels and stages are plain strings, because their values are checked
+ * only during validation. Lists that are null in the source are omitted.
  */
 export interface AuditPolicy {
-  /** Missing if the source has no rules or `rules: null`. kube-apiserver rejects both, and also `[]`. */
+  /** Unset if the source has no rules or `rules: null`. kube-apiserver rejects both cases, as well as an empty list. */
   rules?: PolicyRule[];
   omitStages?: string[];
   omitManagedFields?: boolean;
@@ -18,26 +18,25 @@ export interface PolicyRule {
   namespaces?: string[];
   nonResourceURLs?: string[];
   omitStages?: string[];
-  /** If missing, the policy's value applies. `false` overrides a `true` of the policy. */
+  /** Overrides the policy's setting if present, even when false. */
   omitManagedFields?: boolean;
 }
 
 export interface GroupResources {
-  /** Missing or "" means the core group. */
+  /** Unset or empty for the core API group. */
   group?: string;
   resources?: string[];
   resourceNames?: string[];
 }
 
-/** In upstream's order, which its messages also use. */
+/** Levels and stages are listed in the same order as in upstream's error messages. */
 export const LEVELS = ['None', 'Metadata', 'Request', 'RequestResponse'] as const;
 export type Level = (typeof LEVELS)[number];
 
-/** In upstream's order, which its messages also use. */
 export const STAGES = ['RequestReceived', 'ResponseStarted', 'ResponseComplete', 'Panic'] as const;
 export type Stage = (typeof STAGES)[number];
 
-/** Returns 0 for None, and 3 for RequestResponse. */
+/** Ranks levels by verbosity, from 0 for None to 3 for RequestResponse. */
 export function levelRank(level: string): number {
   return (LEVELS as readonly string[]).indexOf(level);
 }

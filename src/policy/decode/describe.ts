@@ -3,12 +3,12 @@ import { isGoPrintable } from '../go-printable.ts';
 import type { ProblemCode } from '../problem.ts';
 
 const MAX_QUOTED = 80;
-/** Stops at the next opening, so that thousands of them without an end are read once. */
+/** A match stops at the next opening delimiter, which keeps the scan linear for thousands of unclosed delimiters. */
 const PLACEHOLDER =
   /[$%]\{(?:(?![$%]\{)[^}]){0,200}\}|\{[{%#](?:(?!\{[{%#]).){0,200}?[}%#]\}|<%(?:(?!<%).){0,200}?%>/su;
-/** Unindented, so that it is no part of a text in a block, where both are right. */
+/** Only unindented lines match, because an indented line could be valid content of a block scalar. */
 const TEMPLATE_LINE = /^(?:\{[{%#]|<%)/m;
-/** The languages of templates, by the marks that begin a placeholder. The first match counts. */
+/** Identifies the template language from a placeholder's opening delimiter. The first match wins. */
 const TEMPLATE_LANGUAGES: readonly (readonly [RegExp, string])[] = [
   [/^<%-?\s*\||^<%.*\$\w/s, 'Puppet (EPP)'],
   [/^<%/, 'ERB'],
@@ -21,8 +21,8 @@ const TEMPLATE_LANGUAGES: readonly (readonly [RegExp, string])[] = [
 const HEREDOC = /^\w[^:\n]*<<-?[ \t]*["']?[A-Za-z_]+.*|^[A-Z][A-Z_]{2,}(?=[ \t\r]*$)/m;
 
 /**
- * A text from a user in quotes, fit for terminals and logs: what is not printable (control characters, line breaks, marks that
- * turn the direction of writing) is escaped as `\u{...}`, and more than 80 characters are cut.
+ * Quotes user input safely for terminals and logs. Unprintable characters, including line breaks and bidirectional marks, are escaped as
+ * `\u{...}`, and the result is truncated to 80 characters.
  */
 export function quote(text: string): string {
   if (text.length <= MAX_QUOTED && /^[ !#-[\]-~]*$/.test(text)) return `"${text}"`;
@@ -35,7 +35,7 @@ export function quote(text: string): string {
   return `"${quoted}"`;
 }
 
-/** As `quote`, without the quotes: for names within a path. */
+/** Like `quote`, but without the surrounding quotes, for use in field paths. */
 export function escapeText(text: string): string {
   return quote(text).slice(1, -1);
 }
@@ -46,7 +46,7 @@ function escapeCharacter(character: string): string {
   return isGoPrintable(point) ? character : `\\u{${point.toString(16)}}`;
 }
 
-/** Describes a JSON value, for "found ...": `the string "admin"`, `a list`. */
+/** Describes a JSON value for an error message, as in `the string "admin"` or `a list`. */
 export function describe(value: unknown): string {
   if (value === null) return 'null';
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';
@@ -61,12 +61,11 @@ export function describe(value: unknown): string {
   return typeof value === 'object' ? 'an object' : 'nothing';
 }
 
-/** The first `${...}`, `{{...}}`, `{%...%}` or `<%...%>` of a text: what a shell script or a template engine was to fill in. */
+/** Returns the first unexpanded shell or template placeholder: `${...}`, `{{...}}`, `{%...%}` or `<%...%>`. */
 export function findPlaceholder(text: string): string | undefined {
   return PLACEHOLDER.exec(text.slice(0, 4096))?.[0];
 }
 
-/** Returns the message about a placeholder. */
 export function describePlaceholder(placeholder: string): string {
   const [, language = ''] = TEMPLATE_LANGUAGES.find(([mark]) => mark.test(placeholder)) ?? [];
   return (
@@ -75,21 +74,21 @@ export function describePlaceholder(placeholder: string): string {
   );
 }
 
-/** `userGroups: system: nodes`, `- system: node: a`. */
+/** Matches a name with stray spaces after its colons, as in `userGroups: system: nodes` or `- system: node: a`. */
 const SPACED_NAME =
   /(?:\b(?:users|userGroups|resourceNames): +(?:\[ *)?(?!name:)|(?=\b(?:system|kubeadm): ))((?:[\w.-]+: +)+[\w.@/-]+)/;
 const CODE_BLOCK = /^(?:`{3,}|~{3,}).*/m;
-/** Texts in ordinary quotes, comments and apostrophes: there, any character is readable. */
+/** Matches quoted strings, comments and apostrophes, where lookalike characters cannot cause a syntax error. */
 const STRING_OR_COMMENT = /"[^"\n]*"|'[^'\n]*'|(?<=[ \t])#.*|^#.*|(?<=\p{L})’(?=\p{L})/gu;
 
-/** Text that is no YAML, but often stands around it. */
+/** Non-YAML text that is often copied along with a policy, such as template or shell syntax. */
 export interface ForeignText {
   code: ProblemCode;
   message: string;
   offset: number;
 }
 
-/** Finds the template or the shell script to which a text belongs that is not readable at `offset`. */
+/** Checks whether the syntax error at `offset` was caused by a surrounding template, Markdown block or shell script. */
 export function findForeignText(text: string, offset: number): ForeignText | undefined {
   const start = Math.max(text.lastIndexOf('\n', Math.max(0, offset - 1)) + 1, offset - 1000);
   const [line = ''] = text.slice(start, offset + 1000).split('\n', 1);
@@ -131,13 +130,13 @@ function blankOutStrings(line: string): string {
   return line.replaceAll(STRING_OR_COMMENT, (any) => ' '.repeat(any.length));
 }
 
-/** Whether a copied character stands for a mark of YAML, so that the line is part of a text that goes on in the next one. */
+/** Reports whether a lookalike character replaces a YAML indicator, which turns the line into the start of a multi-line scalar. */
 function isContinued(line: string): boolean {
   const index = findLookalike(line);
   return index >= 0 && (/^\s*$|[:-]$/.test(line.slice(0, index)) || line.charAt(index) === '：');
 }
 
-/** Finds characters of chats and web pages that made a line unreadable, or the line before it. */
+/** Finds a lookalike character on this line or the previous one that explains the syntax error. */
 function findLookalikeError(text: string, start: number, line: string): ForeignText | undefined {
   const before = text.lastIndexOf('\n', start - 2) + 1;
   const previous = blankOutStrings(start === 0 ? '' : text.slice(before, start - 1));

@@ -5,18 +5,17 @@ import { looksLikeJson } from '../yaml/read-json.ts';
 import { documentProblem, type Problem } from '../problem.ts';
 import type { PositionMapper } from '../yaml/text-location.ts';
 
-/** A policy itself needs six levels. */
+/** A valid policy is only six levels deep. */
 export const POLICY_FILE_LIMITS: DocumentLimits = { maxDepth: 32, maxBytes: 1024 * 1024 };
 
-/** A policy from text, and where each part of it stands. */
+/** A policy that was decoded from text, with the source positions of its fields. */
 export interface DecodedPolicyText extends DecodedPolicy {
   findPosition: Locate;
 }
 
 /**
- * Decodes a policy file: the text that `--audit-policy-file` names, one audit.k8s.io/v1 Policy in YAML or JSON. Beyond what upstream's
- * strict reader refuses: an empty document, a missing apiVersion or kind, aliases, and further documents, which kube-apiserver
- * does not look at. Never throws.
+ * Decodes an `--audit-policy-file`, which is one audit.k8s.io/v1 Policy in YAML or JSON. Never throws. This is stricter than upstream: it
+ * also rejects an empty document, a missing apiVersion or kind, aliases, and extra documents, which kube-apiserver would ignore.
  */
 export function decodePolicyText(text: string, place?: PositionMapper): DecodedPolicyText {
   const documents = parseAllDocuments(text, POLICY_FILE_LIMITS, place);
@@ -39,7 +38,7 @@ export function decodePolicyText(text: string, place?: PositionMapper): DecodedP
   };
 }
 
-/** Returns the value that kube-apiserver reads from a file: its first document. Undefined if it is unreadable or unknown. */
+/** Returns the file's first document as kube-apiserver would parse it, or undefined if parsing fails or the result is uncertain. */
 export function parseLeniently(text: string): unknown {
   const [first] = parseAllDocuments(text, { ...POLICY_FILE_LIMITS, expandsAliases: true });
   if (first === undefined || checkJsonSyntax(text, first).length > 0) return undefined;
@@ -47,8 +46,8 @@ export function parseLeniently(text: string): unknown {
 }
 
 /**
- * Whether kube-apiserver reads the same value as we do despite a problem. In JSON, Go decodes a repeated key into its first
- * value: the objects of a list are merged, and a null keeps what was there.
+ * Reports whether kube-apiserver parses the same value as we do despite a problem. In JSON, Go decodes a duplicate key into the existing
+ * value, so list items are merged and null leaves the earlier value in place.
  */
 function preservesValue(
   { code, severity, path }: Problem,
@@ -59,7 +58,7 @@ function preservesValue(
   return format === 'yaml' || !(/^rules(?:\[\d+\]\.resources)?$/.test(path) || /\bnull\b/.test(text));
 }
 
-/** kube-apiserver takes a file that begins with `{` for JSON and refuses YAML's flow style there. */
+/** kube-apiserver parses any file that starts with `{` as JSON, so it rejects flow-style YAML. */
 function checkJsonSyntax(text: string, first: ParsedDocument): Problem[] {
   if (first.format === 'json' || first.value === undefined || !looksLikeJson(text)) return [];
   const message =

@@ -7,20 +7,20 @@ import type { Path } from '../yaml/tree.ts';
 import { quote } from './describe.ts';
 import { GROUP_RESOURCES, POLICY_RULE, type Shape } from './schema.ts';
 
-/** The probable intention behind a value of the wrong type. */
+/** A guess at what the author intended with a value of the wrong type. */
 export interface InferredValue {
-  /** The value in the right shape. One item of a list can become several. */
+  /** The value converted to the expected type. A single list item can expand to several. */
   values?: readonly unknown[];
-  /** Whether the values are the only reading, and keep every condition. */
+  /** True if this is the only possible interpretation and it preserves all of the rule's conditions. */
   isSure?: boolean;
-  /** Says more than "write" and the values, or stands for them. */
+  /** Replaces the default advice, which is to write the inferred values. */
   advice?: string;
 }
 
 const BOOLEAN = /^(?:(true|yes|on|y|1)|false|no|off|n|0)$/i;
 const MAX_SPLIT_LENGTH = 200;
 
-/** Converts a value of the wrong type at this path into the shape that belongs there. */
+/** Tries to convert a value of the wrong type to the shape that is expected at this path. */
 export function inferValue(value: unknown, shape: Shape, path: Path): InferredValue {
   if (shape.type === 'string') return inferString(value, path);
   if (shape.type === 'list') return inferList(value, shape.of, path);
@@ -35,7 +35,7 @@ export function inferValue(value: unknown, shape: Shape, path: Path): InferredVa
 }
 
 function inferString(value: unknown, path: Path): InferredValue {
-  // YAML reads 010 as 8 and 1.10 as 1.1, so the digits of the text are unknown here.
+  // The fix is uncertain, because YAML reads 010 as 8 and 1.10 as 1.1, so the original digits are lost.
   if (typeof value === 'number') return { values: [String(value)], advice: `write "${value}", in quotes` };
   if (value === false && path.at(-1) === 'level') {
     const advice = 'YAML reads an unquoted no or off as false; the level that logs nothing is "None"';
@@ -52,7 +52,7 @@ function inferString(value: unknown, path: Path): InferredValue {
   return typeof values[0] === 'string' ? { values, isSure: true } : {};
 }
 
-/** Finds the name in a subject of RBAC, in `name: jane`, and in `system: kube-scheduler`, which YAML reads as an object. */
+/** Extracts a name from an RBAC subject, from `name: jane`, or from `system: kube-scheduler`, which YAML parses as a mapping. */
 function inferName(value: JsonObject, field: string): InferredValue {
   const { kind, name, namespace = 'NAMESPACE' } = value;
   const isAccount = kind === 'ServiceAccount' && typeof namespace === 'string';
@@ -71,7 +71,7 @@ function inferName(value: JsonObject, field: string): InferredValue {
   const [joined, lookalike] = [stripLookalikes(`${key}:${inner}`), describeLookalike(key + inner)];
   return {
     values: [joined],
-    // Another key may be a wish, as in `except: jane`.
+    // Any other key may express a different intent, as in `except: jane`.
     isSure: /^(?:system|kubeadm|eks|oidc):/.test(joined),
     advice: `remove the space after the colon${lookalike === undefined ? '' : `, and ${lookalike}`}`,
   };
@@ -96,16 +96,16 @@ function inferItems(value: unknown, item: Shape, path: Path): InferredValue {
   if (item === GROUP_RESOURCES) return inferResourceEntries(stripLookalikes(value).split(/[, ]+/));
   if (value.length > MAX_SPLIT_LENGTH) return { values: [value] };
   const values = value.split(',').map(stripLookalikes);
-  // A comma can be part of a name, as in `CN=jane,O=dev`. Brackets and dashes are the remains of a list.
+  // A comma can be part of a name, as in `CN=jane,O=dev`. Brackets and dashes suggest a malformed list.
   const doubtful = values[0] === value ? /^-|[[\]\n]/ : /^-|^$|[[\]\s=]/;
   return { values, isSure: !values.some((one) => doubtful.test(one)) };
 }
 
-/** Reads names of resources: `pods/log`, `apps/deployments` or `deployments.apps`. */
+/** Converts resource names such as `pods/log`, `apps/deployments` or `deployments.apps` to `resources` entries. */
 function inferResourceEntries(names: readonly string[]): InferredValue {
   if (!names.every((name) => /^[\w./*?=&%-]{1,200}$/.test(name))) return {};
   const [values, hasUrl] = [inferEntries(names, []), names.some(isUrl)];
-  // An entry has no place for the namespace in a URL.
+  // A URL can include a namespace, which a `resources` entry cannot express.
   if (values.length > 0) return { values, isSure: !hasUrl };
   return hasUrl ? { advice: adviseUrlRule(names) } : { values: [{ group: 'GROUP', resources: names }] };
 }

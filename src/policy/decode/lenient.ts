@@ -7,7 +7,7 @@ import { POLICY_API_VERSION, POLICY_KIND } from './policy.ts';
 import { POLICY_V1, type Shape } from './schema.ts';
 import { toAuditPolicy } from './to-policy.ts';
 
-/** The newest Kubernetes that reads each apiVersion. All three have the same fields. */
+/** The newest Kubernetes version that accepts each apiVersion. All three apiVersions have the same fields. */
 const LAST_SUPPORTED_IN = new Map<unknown, KubernetesVersion>([
   [POLICY_API_VERSION, NEWEST_TESTED],
   ['audit.k8s.io/v1beta1', { major: 1, minor: 23 }],
@@ -17,8 +17,8 @@ const LAST_SUPPORTED_IN = new Map<unknown, KubernetesVersion>([
 class WrongType extends Error {}
 
 /**
- * Returns the policy that kube-apiserver loads from a parsed file, or undefined if no version starts with it. It ignores
- * unknown fields, also those that differ only in case (`LoadPolicyFromBytes` in k8s.io/apiserver, pkg/audit/policy).
+ * Returns the policy that kube-apiserver would load from a parsed file, or undefined if no version accepts it. Unknown fields are ignored,
+ * including those that differ only in case (`LoadPolicyFromBytes` in k8s.io/apiserver, pkg/audit/policy).
  */
 export function loadLeniently(file: unknown): AuditPolicy | undefined {
   if (!isObject(file)) return undefined;
@@ -35,19 +35,19 @@ export function loadLeniently(file: unknown): AuditPolicy | undefined {
   }
 }
 
-/** As `loadLeniently`, for a policy in a field of another object. The program that writes the file adds the apiVersion. */
+/** Like `loadLeniently`, but for a policy embedded in another object, whose controller adds the apiVersion. */
 export function loadFieldLeniently(field: unknown): AuditPolicy | undefined {
   return isObject(field) ? loadLeniently({ apiVersion: POLICY_API_VERSION, ...field }) : undefined;
 }
 
-/** Returns apiVersion or kind, the only fields that upstream finds in any case. The last in sorted order counts. */
+/** Reads apiVersion or kind, the only fields that upstream matches case-insensitively. The last key in sorted order wins. */
 function readTypeMeta(file: JsonObject, lowerCase: string): unknown {
   const keys = Object.keys(file).filter((key) => key.toLowerCase() === lowerCase && file[key] !== null);
   const key = keys.sort().at(-1);
   return key === undefined ? undefined : file[key];
 }
 
-/** Decodes like Go, where null is the zero value of every type. */
+/** Decodes a value as Go does, where null becomes the zero value of any type. */
 function unmarshal(value: unknown, shape: Shape): unknown {
   if (value === null) return shape.type === 'string' ? '' : undefined;
   if (shape.type === 'list' && Array.isArray(value)) return value.map((item) => unmarshal(item, shape.of));

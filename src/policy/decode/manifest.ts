@@ -6,10 +6,7 @@ import { addProblem, MAX_VALUES, type DecodeContext, type Locate } from './value
 import { hasTooManyProblems, unknownFieldProblem } from '../problem.ts';
 import { findClosest, normalise } from '../suggest.ts';
 
-/**
- * Decodes the `spec` of a ClusterAuditPolicy, from the API or from text: its only field is `policy`. Problems' paths begin with
- * `spec`; `positionOf` takes paths relative to the spec.
- */
+/** Decodes the `spec` of a ClusterAuditPolicy. Problem paths start with `spec`, but `findPosition` takes paths relative to the spec. */
 export function decodePolicyManifestSpec(
   spec: unknown,
   findPosition: Locate = () => undefined,

@@ -1,7 +1,7 @@
 import { escapeText } from './describe.ts';
 import type { Path } from '../yaml/tree.ts';
 
-/** A path as upstream writes it, `rules[0].user`, below `base`, which may be empty. Keys are escaped and cut: they may be anything. */
+/** Appends a path to `base` in upstream's notation, such as `rules[0].user`. Keys are untrusted, so they are escaped and truncated. */
 export function formatPath(base: string, path: Path): string {
   return path.reduce<string>((text, step) => {
     if (typeof step === 'number') return `${text}[${step}]`;

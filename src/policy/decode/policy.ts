@@ -1,6 +1,6 @@
 import { at, isObject, type JsonObject } from '../../api/json.ts';
 import { replaceAt } from '../change.ts';
-import { describe, findPlaceholder, quote, describePlaceholder } from './describe.ts';
+import { describe, quote } from './describe.ts';
 import { METADATA, POLICY_SPEC, POLICY_V1 } from './schema.ts';
 import { toAuditPolicy } from './to-policy.ts';
 import {
@@ -8,6 +8,7 @@ import {
   decodeStruct,
   decodeValue,
   MAX_VALUES,
+  reportPlaceholder,
   TooManyValues,
   type DecodeContext,
   type Locate,
@@ -17,32 +18,28 @@ import { describeField, type Problem } from '../problem.ts';
 import { normalise } from '../suggest.ts';
 import type { AuditPolicy } from '../types.ts';
 
-/** The one version that kube-apiserver reads, since 1.24. */
+/** The only apiVersion that kube-apiserver has accepted since 1.24. */
 export const POLICY_API_VERSION = 'audit.k8s.io/v1';
 export const POLICY_KIND = 'Policy';
 
 export interface DecodedPolicy {
-  /** Given when there is no problem of severity error. */
+  /** Set only if there are no errors. */
   policy?: AuditPolicy;
-  /** The readable part of a policy with errors. It serves only to find more of them. */
+  /** The part of an invalid policy that could be decoded. Use it only to find more errors. */
   draft?: AuditPolicy;
-  /** Everything that is wrong, in the order of the text when positions are known, else of the fields. */
+  /** Problems are sorted by source position if it is known, and otherwise by field order. */
   problems: Problem[];
 }
 
 export interface DecodeOptions {
-  /** The start of the problems' paths: `spec.policy`, or empty. */
+  /** The prefix for problem paths, either `spec.policy` or "". */
   basePath: string;
-  /** Inside a ClusterAuditPolicy, where apiVersion, kind and metadata have no place but are often pasted along. */
+  /** True inside a ClusterAuditPolicy, where apiVersion, kind and metadata do not belong but are often pasted in. */
   embedded: boolean;
   findPosition?: Locate;
 }
 
-/**
- * Decodes a policy from a value that was parsed already. Strict: unknown fields and values of a wrong type are errors, each
- * with its path and what would be right. Never throws, whatever JSON it is given. Whether the values are allowed is for
- * `validatePolicy`.
- */
+/** Strictly decodes parsed JSON, reporting unknown fields and wrong types. Never throws. `validatePolicy` checks the values. */
 export function decodePolicyObject(value: unknown, options: DecodeOptions): DecodedPolicy {
   const { basePath, findPosition = () => undefined } = options;
   const context: DecodeContext = { basePath, findPosition, problems: [], valuesLeft: MAX_VALUES };
@@ -57,7 +54,7 @@ export function decodePolicyObject(value: unknown, options: DecodeOptions): Deco
   }
 }
 
-/** Sorts the problems, and withholds the policy when one of them is an error. */
+/** Sorts the problems, and returns the policy only as a draft if there are errors. */
 export function toDecodedPolicy(policy: AuditPolicy | undefined, problems: Problem[]): DecodedPolicy {
   const sorted = problems.toSorted(byPosition);
   const isInvalid = policy === undefined || problems.some(({ severity }) => severity === 'error');
@@ -65,7 +62,6 @@ export function toDecodedPolicy(policy: AuditPolicy | undefined, problems: Probl
   return policy === undefined ? { problems: sorted } : { draft: policy, problems: sorted };
 }
 
-/** The policy inside a ClusterAuditPolicy. */
 function decodeEmbedded(context: DecodeContext, value: unknown): AuditPolicy | undefined {
   if (!isObject(value)) return reportNonObject(context, value);
   if ('apiVersion' in value) checkTypeMeta(context, 'apiVersion', value, POLICY_API_VERSION, true);
@@ -74,12 +70,11 @@ function decodeEmbedded(context: DecodeContext, value: unknown): AuditPolicy | u
   return toAuditPolicy(decodeStruct(context, withoutMeta(value), POLICY_SPEC, []));
 }
 
-/** A Policy of its own, as in a policy file. */
 function decodeStandalone(context: DecodeContext, value: unknown): AuditPolicy | undefined {
   if (!isObject(value)) return reportNonObject(context, value);
   const isVersion = checkTypeMeta(context, 'apiVersion', value, POLICY_API_VERSION, false);
   const isKind = checkTypeMeta(context, 'kind', value, POLICY_KIND, false);
-  // In another kind every field would be unknown, and such a list helps nobody.
+  // If the object is of a different kind, reporting every field as unknown would only be noise.
   if (!isKind && !isVersion && typeof value.kind === 'string' && value.kind !== '') return undefined;
   decodeValue(context, value.metadata, METADATA, ['metadata']);
   return toAuditPolicy(decodeStruct(context, withoutMeta(value), POLICY_V1, []));
@@ -91,23 +86,14 @@ function withoutMeta(value: JsonObject): JsonObject {
 }
 
 function reportNonObject(context: DecodeContext, value: unknown): AuditPolicy | undefined {
-  const placeholder = typeof value === 'string' ? findPlaceholder(value) : undefined;
+  if (reportPlaceholder(context, [], 'value', value)) return undefined;
   const isText = typeof value === 'string' && value.includes('\n');
-  addProblem(
-    context,
-    [],
-    'value',
-    placeholder === undefined
-      ? {
-          code: 'WrongType',
-          message: `expected a policy as an object with "rules", found ${describe(value)}${isText ? ': remove the "|" before it' : ''}`,
-        }
-      : { code: 'UnsubstitutedPlaceholder', message: describePlaceholder(placeholder) },
-  );
+  const message = `expected a policy as an object with "rules", found ${describe(value)}${isText ? ': remove the "|" before it' : ''}`;
+  addProblem(context, [], 'value', { code: 'WrongType', message });
   return undefined;
 }
 
-/** Checks apiVersion or kind; answers whether it is the right one. Inside a ClusterAuditPolicy the right one is superfluous. */
+/** Reports whether apiVersion or kind has the expected value. Inside a ClusterAuditPolicy, even that value gets a warning. */
 function checkTypeMeta(
   context: DecodeContext,
   field: 'apiVersion' | 'kind',
@@ -121,17 +107,10 @@ function checkTypeMeta(
     return true;
   }
   const code = field === 'apiVersion' ? 'WrongApiVersion' : 'WrongKind';
-  const placeholder = typeof found === 'string' ? findPlaceholder(found) : undefined;
-  if (placeholder !== undefined) {
-    addProblem(context, [field], 'value', {
-      code: 'UnsubstitutedPlaceholder',
-      message: describePlaceholder(placeholder),
-    });
-    return false;
-  }
+  if (reportPlaceholder(context, [field], 'value', found)) return false;
   const state = found === undefined ? 'is missing' : found === null || found === '' ? 'is empty' : undefined;
   const advice = isEmbedded ? 'remove the field, it has no place here' : `write ${field}: ${expected}`;
-  // A ClusterRole has rules, too, but they have no levels.
+  // Distinguish a policy from a ClusterRole, which also has rules but no levels.
   const isPolicy =
     Array.isArray(policy.rules) && policy.rules.some((rule) => at(rule, 'level') !== undefined);
   addProblem(context, [field], found === undefined ? 'key' : 'value', {

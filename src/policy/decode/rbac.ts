@@ -4,18 +4,18 @@ import type { GroupResources } from '../types.ts';
 import type { Path } from '../yaml/tree.ts';
 import { GROUP_RESOURCES, POLICY_RULE, type StructShape } from './schema.ts';
 
-/** Resources in the form of an RBAC rule. */
+/** Resources that were written in RBAC syntax instead of audit policy syntax. */
 interface RbacResources {
-  /** The field that a policy does not have: `apiGroups`. */
+  /** The offending field, such as `apiGroups`. */
   key: string;
-  /** The right entries, if the fields are those of a rule. */
+  /** The equivalent `resources` entries, if the RBAC fields appear directly in a rule. */
   entries?: readonly GroupResources[];
-  /** The whole entry: `write {group: apps, resources: [deployments]}`. */
+  /** Spells out the whole entry, as in `write {group: apps, resources: [deployments]}`. */
   advice: string;
   changes?: readonly Change[];
 }
 
-/** Finds resources that are written as in RBAC: `apiGroups` beside a list of names. */
+/** Detects RBAC-style resources, where `apiGroups` appears next to a list of resource names. */
 export function findRbacResources(
   value: Readonly<Record<string, unknown>>,
   shape: StructShape,
@@ -45,7 +45,7 @@ export function findRbacResources(
   return { key, entries, advice: `write resources: [${texts.join(', ')}]`, ...(isSure && { changes }) };
 }
 
-/** Changes only the group if that is enough. Never drops another field of the entry, which may be a condition. */
+/** Changes only the group where possible. Other fields of the entry are never dropped, because they may be conditions. */
 function fixEntry(
   value: Readonly<Record<string, unknown>>,
   key: string,

@@ -1,4 +1,4 @@
-/** The shape of a JSON value, as in Go's types. */
+/** The expected shape of a JSON value, modelled on the Go types. */
 export type Shape =
   | { type: 'string' | 'bool' | 'int64' | 'time' | 'any' }
   | { type: 'list'; of: Shape }
@@ -7,7 +7,7 @@ export type Shape =
 
 export interface StructShape {
   type: 'struct';
-  /** How a message calls one: `a rule`. */
+  /** The name of the struct in messages, such as `a rule`. */
   name: string;
   fields: ReadonlyMap<string, Shape>;
 }
@@ -27,7 +27,7 @@ export function struct(name: string, fields: Record<string, Shape>): StructShape
   return { type: 'struct', name, fields: new Map(Object.entries(fields)) };
 }
 
-/** `meta/v1.ObjectMeta` of k8s.io/apimachinery v0.36.3. */
+/** Mirrors `meta/v1.ObjectMeta` in k8s.io/apimachinery v0.36.3. */
 export const METADATA = struct('metadata', {
   name: string,
   generateName: string,
@@ -65,14 +65,12 @@ export const METADATA = struct('metadata', {
   ),
 });
 
-/** `GroupResources` of audit.k8s.io/v1: an entry of a rule's `resources`. */
 export const GROUP_RESOURCES = struct('an entry of resources', {
   group: string,
   resources: strings,
   resourceNames: strings,
 });
 
-/** `PolicyRule` of audit.k8s.io/v1. */
 export const POLICY_RULE = struct('a rule', {
   level: string,
   users: strings,
@@ -85,14 +83,14 @@ export const POLICY_RULE = struct('a rule', {
   omitManagedFields: bool,
 });
 
-/** The shape of `spec.policy` of a ClusterAuditPolicy: a Policy without type and object meta. */
+/** The shape of a ClusterAuditPolicy's `spec.policy`, which is a Policy without TypeMeta and ObjectMeta. */
 export const POLICY_SPEC = struct('the policy', {
   rules: listShape(POLICY_RULE),
   omitStages: strings,
   omitManagedFields: bool,
 });
 
-/** `Policy` of audit.k8s.io/v1 in k8s.io/apiserver v0.36.3. */
+/** Mirrors the audit.k8s.io/v1 `Policy` in k8s.io/apiserver v0.36.3. */
 export const POLICY_V1 = struct('the policy', {
   apiVersion: string,
   kind: string,

@@ -2,8 +2,7 @@ import { isObject } from '../../api/json.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from '../types.ts';
 
 /**
- * The policy in what was decoded by a schema. It leaves out what is empty and carries no
- * meaning: lists other than `rules`, the core group, and the policy's `omitManagedFields: false`.
+ * Converts a decoded value to a policy. Omits empty lists other than `rules`, the core group, and a top-level `omitManagedFields: false`.
  */
 export function toAuditPolicy(decoded: unknown): AuditPolicy {
   const { list, flag, strings } = createReader(decoded);

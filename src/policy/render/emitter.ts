@@ -21,20 +21,20 @@ const ESCAPES = new Map<number, string>([
 ]);
 
 /**
- * Writes block YAML exactly like go.yaml.in/yaml/v2 v2.4.4, with the same three state variables for line breaks.
+ * Writes block-style YAML exactly like go.yaml.in/yaml/v2 v2.4.4, using the same three state variables to place line breaks.
  *
- * Supports mappings, sequences, scalars, `{}` and `[]`, but no tags, anchors or other flow style. Indents are
- * columns. Strings must have passed `roundTripJson`.
+ * Mappings, sequences, scalars, `{}` and `[]` are supported; tags, anchors and other flow styles are not. Indents are measured in columns.
+ * Strings must have been through `roundTripJson` first.
  */
 export class YamlEmitter {
   #pieces: string[] = [];
   #column = 0;
-  /** The last token counts as white space, so the next one needs no space before it. */
+  /** True if the last token counts as whitespace, so the next token needs no leading space. */
   #afterSpace = true;
-  /** The line contains only indentation and `-` so far. */
+  /** True while the current line contains only indentation and `-`. */
   #inIndentation = true;
 
-  /** Writes the key of a mapping. The caller writes the value next. The key must not need quotes. */
+  /** Writes a mapping key, which must not require quoting. The caller writes the value next. */
   key(name: string, indent: number): void {
     this.#startLine(indent);
     this.#token(name);
@@ -49,7 +49,7 @@ export class YamlEmitter {
     this.#inIndentation = wasInIndentation;
   }
 
-  /** Writes a token without quotes: `true`, `null`, `{}` or `[]`. */
+  /** Writes an unquoted token: `true`, `null`, `{}` or `[]`. */
   word(text: string): void {
     this.#token(text);
   }
@@ -63,7 +63,6 @@ export class YamlEmitter {
     else this.#literal(text, indent);
   }
 
-  /** Ends the document and returns its text. */
   finish(): string {
     this.#startLine(0);
     return this.#pieces.join('');
@@ -138,7 +137,7 @@ export class YamlEmitter {
 
   #doubleQuoted(text: string, indent: number): void {
     this.#token('"');
-    // yaml.v2 checks the start of the string for a byte order mark at every character.
+    // Reproduce a yaml.v2 quirk: if a string starts with a byte order mark, every character in it is escaped.
     const escapesAll = text.startsWith('\ufeff');
     let afterSpace = false;
     for (let i = 0; i < text.length; i++) {
@@ -201,7 +200,7 @@ function isUnicodeBreak(character: string): boolean {
   return character === '\u2028' || character === '\u2029';
 }
 
-/** `-`: no line break at the end. Empty: one. `+`: several, or the text is a single line break. */
+/** Returns `-` if the text has no trailing line break, `+` if it has several or is only a line break, and "" otherwise. */
 function getChompingIndicator(text: string): '' | '-' | '+' {
   if (!/[\n\u2028\u2029]$/.test(text)) return '-';
   return text.length === 1 || /[\n\u2028\u2029]{2}$/.test(text) ? '+' : '';

@@ -1,11 +1,11 @@
 import type { AuditPolicy, GroupResources, PolicyRule } from '../types.ts';
 
 /**
- * Returns the same form for all spellings of a policy. It sorts lists whose order has no effect, removes duplicates,
- * and drops empty lists, `group: ""` and the policy's `omitManagedFields: false`.
+ * Returns a canonical form that is the same for all equivalent spellings of a policy. Order-independent lists are sorted and deduplicated,
+ * and empty lists, `group: ""` and a top-level `omitManagedFields: false` are dropped.
  *
- * It keeps the order of rules, and a rule's `omitManagedFields: false`, which overrides the policy. Policies that
- * only happen to decide the same stay different, for example if one has an unreachable rule.
+ * Rule order is preserved, and so is a rule's `omitManagedFields: false`, which overrides the policy. Policies that merely behave the same,
+ * for example because one has an unreachable rule, remain different.
  */
 export function normalizePolicy(policy: AuditPolicy): AuditPolicy {
   return {
@@ -17,7 +17,6 @@ export function normalizePolicy(policy: AuditPolicy): AuditPolicy {
   };
 }
 
-/** Normalizes one rule, see `normalizePolicy`. */
 export function normalizeRule(rule: PolicyRule): PolicyRule {
   const {
     level,

@@ -4,15 +4,15 @@ import { YamlEmitter } from './emitter.ts';
 
 type Rendered = { ok: true; yaml: string } | { ok: false; error: string };
 
-/** The YAML content. Keys are written in the given order; undefined values are omitted. */
+/** A value to be rendered as YAML. Keys are written in insertion order, and undefined values are omitted. */
 type Node = string | boolean | null | Node[] | { [key: string]: Node | undefined };
 
 /**
- * Renders a policy for kube-apiserver, byte for byte like KCM with sigs.k8s.io/yaml v1.6.0 and go.yaml.in/yaml/v2
- * v2.4.4. Returns an error for strings that this code cannot write either, because of raw control characters.
+ * Renders a policy for kube-apiserver, byte for byte as KCM does with sigs.k8s.io/yaml v1.6.0 and go.yaml.in/yaml/v2 v2.4.4. Like those
+ * libraries, it returns an error for strings that contain raw control characters.
  *
- * Omitted: empty lists, an empty `group`, and the policy's `omitManagedFields: false`. Kept: a rule's
- * `omitManagedFields: false`, every `level`, and `rules`, which is `null` if missing.
+ * Empty lists, an empty `group` and a top-level `omitManagedFields: false` are omitted. A rule's `omitManagedFields: false` and `level` are
+ * always written, and so is `rules`, as `null` if it is missing.
  */
 export function renderPolicy(policy: AuditPolicy): Rendered {
   const read = roundTripPolicy(policy);
@@ -22,10 +22,7 @@ export function renderPolicy(policy: AuditPolicy): Rendered {
   return { ok: true, yaml: emitter.finish() };
 }
 
-/**
- * Returns the policy as kube-apiserver reads it from the rendered file. It differs only in strings with U+0085, which
- * becomes spaces and newlines, or with lone surrogates.
- */
+/** Returns the policy as kube-apiserver would read it back after rendering. Only strings with U+0085 or lone surrogates change. */
 export function roundTripPolicy(
   policy: AuditPolicy,
 ): { ok: true; policy: AuditPolicy } | { ok: false; error: string } {
@@ -84,7 +81,7 @@ function writeMapping(emitter: YamlEmitter, object: Record<string, Node | undefi
   }
 }
 
-/** A list has the same indent as its key. Everything else on a new line is indented by two more columns. */
+/** A list is indented to the same column as its key. Any other nested value is indented by two more columns. */
 function writeValue(emitter: YamlEmitter, value: Node, indent: number): void {
   if (typeof value === 'string') {
     emitter.string(value, indent + 2);
@@ -107,16 +104,16 @@ type JsonRoundTrip = { ok: true; text: string } | { ok: false; error: string };
 
 const SPECIAL_CHARACTER = /[\x7f-\x9f\ufffe\uffff\ud800-\udfff]/;
 const CONTROL_CHARACTER = /[\x7f-\x84\x86-\x9f\ufffe\uffff]/;
-/** The lookbehind starts matches only at the first space. Otherwise a long run of spaces takes quadratic time. */
+/** The lookbehind anchors a match at the first space. Without it, a long run of spaces would take quadratic time. */
 const NEL_RUN = /(?<! ) *\x85[ \x85]*/g;
 const INDICATOR_AFTER_NEL = /\x85(?:---|\.\.\.)[ \x85]/;
 
 /**
- * Returns a string as it arrives in the rendered file. sigs.k8s.io/yaml writes JSON and reads it again with a YAML
- * 1.1 parser, which rejects raw control characters.
+ * Returns a string as it will appear in the rendered file. sigs.k8s.io/yaml marshals to JSON and parses the result as YAML 1.1, which
+ * rejects raw control characters.
  *
- * The parser treats U+0085 as a line break and folds it: one becomes a space, n become n-1 newlines, and spaces
- * around them disappear. Lone surrogates become U+FFFD as in Go, because JSON cannot carry them to the API server.
+ * The parser folds U+0085 like a line break: one becomes a space, n become n-1 newlines, and surrounding spaces are dropped. Lone
+ * surrogates become U+FFFD as in Go, because JSON cannot carry them to the API server.
  */
 function roundTripJson(text: string): JsonRoundTrip {
   if (!SPECIAL_CHARACTER.test(text)) return { ok: true, text };
@@ -141,10 +138,10 @@ function foldBreaks(run: string): string {
   return breaks === 1 ? ' ' : '\n'.repeat(breaks - 1);
 }
 
-/** Receives a string and its path: `rules[0].users[1]`. */
+/** Maps a string, given its path such as `rules[0].users[1]`. */
 type StringMapper = (text: string, path: string) => string;
 
-/** Replaces every string of a policy, in the order of the fields. Missing fields stay missing. */
+/** Maps every string in a policy, in field order. Missing fields remain missing. */
 function mapStrings(policy: AuditPolicy, map: StringMapper): AuditPolicy {
   return {
     ...policy,

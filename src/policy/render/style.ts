@@ -18,7 +18,7 @@ const INDICATOR = /^(?:---|\.\.\.|[#,[\]{}&*!|>'"%@`]|[?-](?: |$))|:(?: |$)| #/;
  * literal fall back to double quotes.
  */
 export function scalarStyle(text: string): ScalarStyle {
-  // Fast path: no such word has another type in YAML 1.1.
+  // Fast path: YAML 1.1 always parses such a word as a string.
   if (SIMPLE_WORD.test(text)) return 'plain';
   const isSpecial = SPECIAL.test(text) || SPACE_THEN_BREAK.test(text);
   if (isSpecial) return 'double';

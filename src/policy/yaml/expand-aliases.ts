@@ -1,12 +1,12 @@
 import { syntaxError, tooDeep, ParseError } from './tree.ts';
 import type { Node } from './yaml11-parser.ts';
 
-/** The characters that aliases may add to a document. Each value counts as one more. */
+/** The maximum number of characters that alias expansion may add. Each node counts as one extra character. */
 const MAX_ADDED_CHARACTERS = 100_000;
 
 /**
- * Replaces each alias by the value of its anchor.
- * @throws UnreadableText if an anchor is missing, or the result is too large
+ * Replaces each alias with the value of its anchor.
+ * @throws ParseError if an anchor is missing or the result is too large
  */
 export function expandAliases(root: Node, maxDepth: number): Node {
   let added = 0;

@@ -2,10 +2,7 @@ import { toListTree, toObjectTree, tooDeep, type Reporter, type Path, type Tree 
 
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[^\s",:[\]{}]+|[[\]{}]/g;
 
-/**
- * Whether kube-apiserver takes a text for JSON rather than YAML: its first character that is no white space is `{`
- * (`IsJSONBuffer` in apimachinery's pkg/util/yaml).
- */
+/** Reports whether kube-apiserver treats the text as JSON: it starts with `{` after any whitespace (apimachinery's `IsJSONBuffer`). */
 export function looksLikeJson(text: string): boolean {
   return /^[\t-\r \u0085\u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]*\{/.test(text);
 }
@@ -20,9 +17,8 @@ export function isJson(text: string): boolean {
 }
 
 /**
- * Reads a text that `isJson`. JSON.parse alone would drop positions and repeated keys.
- *
- * @throws UnreadableText when it is nested deeper than `maxDepth`
+ * Parses valid JSON while tracking positions and duplicate keys, which `JSON.parse` would lose.
+ * @throws ParseError if the nesting exceeds `maxDepth`
  */
 export function readJson(text: string, maxDepth: number, reporter: Reporter): Tree {
   const tokens = text.matchAll(TOKEN);
@@ -49,7 +45,7 @@ export function readJson(text: string, maxDepth: number, reporter: Reporter): Tr
   return read(next(), []);
 }
 
-/** Half a surrogate pair becomes U+FFFD, as in Go. */
+/** Lone surrogates become U+FFFD, as in Go. */
 function parseScalar(token: string): unknown {
   const value: unknown = JSON.parse(token);
   return typeof value === 'string' ? value.toWellFormed() : value;

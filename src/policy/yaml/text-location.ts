@@ -1,11 +1,11 @@
 import type { Position } from '../problem.ts';
 
-/** Turns a position in a text into that in the file around it. */
+/** Maps a position in embedded text to the position in the enclosing file. */
 export type PositionMapper = (position: Position) => Position;
 
 /**
- * Turns offsets (UTF-16 units) of a text into lines and columns, both from 1, columns in code points. It looks at the text when it
- * is first asked, and remembers its last answer, so that neighbouring problems on one huge line cost little.
+ * Converts UTF-16 offsets to 1-based lines and columns, with columns counted in code points. Line starts are computed lazily, and the last
+ * result is cached so that nearby lookups on one huge line stay cheap.
  */
 export class TextLocation {
   readonly #text: string;
@@ -18,7 +18,7 @@ export class TextLocation {
     this.#mapPosition = mapPosition;
   }
 
-  /** The line of an offset, from 1. Offsets beyond the text answer its last line. */
+  /** Returns the 1-based line of an offset. Offsets past the end map to the last line. */
   getLine(offset: number): number {
     return this.#mapPosition({ line: this.#findLine(offset), column: 1 }).line;
   }

@@ -2,25 +2,25 @@ import type { ProblemCode } from '../problem.ts';
 
 export type Path = readonly (string | number)[];
 
-/** A value of a document, and where it stands. Offsets count UTF-16 units from the start of the document. */
+/** A parsed value with its source position. Offsets are UTF-16 code units from the start of the document. */
 export interface Tree {
   value: unknown;
   start: number;
-  /** An item of a list has no key: then as `start`. */
+  /** Equal to `start` for list items, which have no key. */
   keyStart: number;
-  /** The fields of an object by key, the items of a list by index. */
+  /** The children of the value, by key for objects and by index for lists. */
   parts?: ReadonlyMap<string | number, Tree>;
 }
 
-/** Takes the problems that leave a document readable. */
+/** Collects problems that do not prevent parsing. */
 export interface Reporter {
   error(code: ProblemCode, message: string, offset: number): void;
-  /** Reports what current YAML does not allow, or reads otherwise than Kubernetes. */
+  /** Reports syntax that YAML 1.2 forbids or interprets differently from Kubernetes. */
   warn(message: string, offset: number): void;
   repeatedKey(path: Path, keyStart: number, firstKeyStart: number): void;
 }
 
-/** A document that cannot be read. `offset` is where reading stopped. */
+/** Thrown when a document cannot be parsed. `offset` is where parsing stopped. */
 export class ParseError extends Error {
   readonly code: ProblemCode;
   readonly offset: number;
@@ -45,7 +45,7 @@ export function toListTree(items: readonly Tree[], start: number): Tree {
   return { value: items.map(({ value }) => value), start, keyStart: start, parts: new Map(items.entries()) };
 }
 
-/** Builds an object. The last value of a repeated key wins, as in Go. */
+/** Builds an object node. For duplicate keys, the last value wins, as in Go. */
 export function toObjectTree(
   fields: readonly (readonly [string, Tree])[],
   start: number,
@@ -68,14 +68,14 @@ export function toObjectTree(
   return { value, start, keyStart: start, parts };
 }
 
-/** Sets an own property whatever its name: a plain assignment to `__proto__` would change the prototype. */
+/** Sets an own property safely. A plain assignment to `__proto__` would change the prototype. */
 export function setOwn(object: Record<string, unknown>, key: string, value: unknown): void {
   if (key === '__proto__')
     Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
   else object[key] = value;
 }
 
-/** Returns where the key or the value at a path begins. If the path leads nowhere, the last object or list on it counts. */
+/** Returns the offset of the key or value at a path, or of the nearest ancestor if the path does not exist. */
 export function findOffset(root: Tree, path: Path, part: 'key' | 'value'): number {
   let found = root;
   for (const step of path) {

@@ -1,12 +1,12 @@
 import { syntaxError, tooDeep, type Reporter } from './tree.ts';
 import { Scanner, type Token } from './yaml11-scanner.ts';
 
-/** A value as it is written. `tag` is empty without one. */
+/** A YAML syntax node. `tag` is empty for untagged scalars. */
 export type Node =
   | { kind: 'scalar'; text: string; isPlain: boolean; tag: string; start: number }
   | { kind: 'list'; items: Node[]; start: number }
   | { kind: 'map'; fields: (readonly [key: Node, value: Node])[]; start: number }
-  /** `target` is the value of its anchor, if that ends before it. */
+  /** `target` is the anchored node, provided that it ends before the alias. */
   | { kind: 'alias'; start: number; target: Node | undefined };
 
 const CORE = 'tag:yaml.org,2002:';
@@ -14,8 +14,8 @@ const VERSION = /^%YAML[ \t]+0?1\.0?1[ \t]*(?:#.*)?$/;
 const TAG_PREFIX = /^%TAG[ \t]+(!(?:[\w-]*!)?)[ \t]+([\w;/?:@&=+$,.!~*'()[\]-]+)(?:[ \t]+(?:#.*)?)?$/;
 
 /**
- * Parses one document like yaml.v2.
- * @throws UnreadableText also for what follows the value, which yaml.v2 does not look at
+ * Parses one document as yaml.v2 does.
+ * @throws ParseError on invalid syntax, including trailing content that yaml.v2 would ignore
  */
 export function parseYaml11(text: string, maxDepth: number, reporter: Reporter): Node {
   return new Parser(text, maxDepth, reporter).document();
@@ -72,7 +72,7 @@ class Parser {
     return { kind: 'scalar', text: '', isPlain: true, tag, start };
   }
 
-  /** @param isBlock whether a list or an object without brackets may begin, and where a key is, a list at its column */
+  /** @param isBlock whether a block collection may start here. After a key, a sequence may also start at the key's own column. */
   #node(depth: number, isBlock: boolean, isAfterKey = false): Node {
     if (this.#is('alias')) {
       const { start, text } = this.#scanner.take();
@@ -83,7 +83,7 @@ class Parser {
     return anchored.node;
   }
 
-  /** @param anchored is stored under the anchor of the value, if it has one */
+  /** @param anchored the slot that is registered under the value's anchor, if it has one */
   #value(depth: number, isBlock: boolean, isAfterKey: boolean, anchored: { node?: Node }): Node {
     let tag = '';
     const { start: propertyStart } = this.#scanner.peek();

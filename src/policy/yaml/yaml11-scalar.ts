@@ -1,6 +1,6 @@
 import { isTime } from '../go-time.ts';
 
-/** The meaning of an untagged plain scalar in YAML 1.1. `merge` is the key `<<`, an ordinary string as a value. */
+/** The resolved value of an untagged plain scalar in YAML 1.1. `merge` is the key `<<`, which is an ordinary string as a value. */
 export type PlainScalar =
   | { kind: 'null'; value: null }
   | { kind: 'bool'; value: boolean }
@@ -20,7 +20,7 @@ const FLOAT_WORDS = new Map<string, number>([
 const DECIMAL_FLOAT = /^[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?$/;
 const GO_LEADING_DOT_FLOAT = /^\.[0-9](?:_?[0-9])*(?:[eE][-+]?[0-9](?:_?[0-9])*)?$/;
 const BASE_60 = /^[-+]?[0-9][0-9_]*(?::[0-5]?[0-9])+(?:\.[0-9_]*)?$/;
-/** The four layouts that yaml.v2 hands to Go's time.Parse. A zone follows a time after T, and no other. */
+/** Matches the four layouts that yaml.v2 passes to Go's `time.Parse`. Only times that follow a `T` have a zone. */
 const TIMESTAMP =
   /^([0-9]{4})-([0-9]{1,2})-([0-9]{1,2})(?:(?:[Tt](?=[0-9:.,]*[-+Z])| +(?=[0-9:.,]*$))([0-9]{1,2}):([0-9]{1,2}):([0-9]{1,2})(?:[.,][0-9]+)?(?:Z|[-+]([0-9]{2}):([0-9]{2}))?)?$/;
 
@@ -29,9 +29,9 @@ export const MAX_INT64 = 2n ** 63n - 1n;
 const MAX_UINT64 = 2n ** 64n - 1n;
 
 /**
- * Resolves a plain scalar without tag as go.yaml.in/yaml/v2 v2.4.4 does (`resolve` in its resolve.go), which is what
- * both kube-apiserver and sigs.k8s.io/yaml read with. Integers beyond 2^53 come as bigint. Base-60 numbers are
- * strings, as there; a timestamp keeps its text, since it is one only for the emitter.
+ * Resolves an untagged plain scalar like `resolve` in go.yaml.in/yaml/v2 v2.4.4, which both kube-apiserver and sigs.k8s.io/yaml use.
+ * Integers above 2^53 become bigints, and base-60 numbers remain strings. Timestamps keep their text, because only the emitter cares about
+ * that type.
  */
 export function resolvePlainScalar(text: string): PlainScalar {
   if (NULLS.has(text)) return { kind: 'null', value: null };
@@ -50,7 +50,7 @@ export function resolvePlainScalar(text: string): PlainScalar {
   return { kind: 'str', value: text };
 }
 
-/** As `resolvePlainScalar`, for a text with a tag. Undefined if it does not fit. Tags that yaml.v2 does not know stand for strings. */
+/** Resolves a tagged scalar, or returns undefined if the value does not match the tag. As in yaml.v2, unknown tags yield strings. */
 export function resolveTagged(tag: string, text: string): PlainScalar | undefined {
   const [, type] = /^tag:yaml\.org,2002:(null|bool|int|float|timestamp|binary)$/.exec(tag) ?? [];
   if (type === undefined) return { kind: 'str', value: text };
@@ -61,16 +61,13 @@ export function resolveTagged(tag: string, text: string): PlainScalar | undefine
   return scalar.kind === type ? scalar : undefined;
 }
 
-/** Other bytes than UTF-8 would be damaged. */
+/** Decodes base64, and rejects data that is not valid UTF-8 because it would be corrupted. */
 function decodeBinary(base64: string): PlainScalar | undefined {
   const value = Buffer.from(base64, 'base64').toString();
   return Buffer.from(value).toString('base64') === base64 ? { kind: 'str', value } : undefined;
 }
 
-/**
- * Whether other YAML 1.1 readers would take the text for a base-60 number (`12:30:45`): yaml.v2 reads it as a string but
- * quotes it on the way out.
- */
+/** Reports whether text looks like a base-60 number, such as `12:30:45`. yaml.v2 reads these as strings but quotes them on output. */
 export function isBase60Float(text: string): boolean {
   return BASE_60.test(text);
 }
@@ -83,13 +80,13 @@ function parseDecimalFloat(plain: string): PlainScalar | undefined {
   return DECIMAL_FLOAT.test(plain) ? parseFiniteFloat(plain) : undefined;
 }
 
-/** Go's ParseFloat refuses what overflows, and the scalar stays a string. */
+/** Go's `ParseFloat` fails on overflow, in which case the scalar remains a string. */
 function parseFiniteFloat(digits: string): PlainScalar | undefined {
   const value = Number(digits);
   return Number.isFinite(value) ? { kind: 'float', value } : undefined;
 }
 
-/** Go's ParseInt, then ParseUint, with base 0; then yaml.v2's own `0b`, where a sign may follow the prefix. */
+/** Mirrors Go's `ParseInt` and `ParseUint` with base 0, plus yaml.v2's own `0b` handling, which allows a sign after the prefix. */
 function parseInteger(plain: string): PlainScalar | undefined {
   const signedBinary = /^0b([-+])([01]+)$/.exec(plain);
   if (signedBinary) return toInt64(signedBinary[1] ?? '', parseMagnitude('0b', signedBinary[2] ?? ''));
@@ -101,7 +98,7 @@ function parseInteger(plain: string): PlainScalar | undefined {
   return toInt64(sign, octal === undefined ? parseMagnitude('', decimal) : parseMagnitude('0o', octal));
 }
 
-/** Cut off at 66 significant digits, all of which are beyond 64 bits: a megabyte of digits costs no bigint. */
+/** Truncates to 66 significant digits, which already overflow 64 bits, so that huge inputs do not create huge bigints. */
 function parseMagnitude(prefix: string, digits: string): bigint {
   const significant = digits.replace(/^0+/, '').slice(0, 66);
   return significant === '' ? 0n : BigInt(prefix + significant);

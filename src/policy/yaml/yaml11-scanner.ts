@@ -1,6 +1,6 @@
 import { syntaxError, tooDeep, type Reporter } from './tree.ts';
 
-/** Objects and lists without brackets go from `map` or `list` to `end`. `key`, `value` and `item` begin their parts. */
+/** A block collection starts with `map` or `list` and finishes with `end`. `key`, `value` and `item` introduce its entries. */
 export interface Token {
   type:
     | ('directive' | 'document' | 'eof' | 'alias' | 'anchor' | 'tag' | 'plain' | 'quoted')
@@ -9,12 +9,12 @@ export interface Token {
   text: string;
 }
 
-/** A text that is a key if a colon follows on the same line. */
+/** A token that turns out to be a mapping key if a colon follows on the same line. */
 interface PossibleKey {
   isPossible: boolean;
-  /** In this column, nothing but a key may stand. */
+  /** True if only a key is valid in this column. */
   isRequired: boolean;
-  /** Counts all tokens of the document. */
+  /** The index of the token within the document. */
   token: number;
   start: number;
   lineStart: number;
@@ -42,8 +42,8 @@ const ESCAPES: Partial<Record<string, string>> = {
 };
 
 /**
- * Splits one document into the tokens that yaml.v2 finds, which knows YAML 1.1 only. No library for JavaScript does: they refuse or misread
- * files with which kube-apiserver starts. Texts for which current YAML has other rules get a warning.
+ * Tokenizes one document exactly as yaml.v2 does, which supports only YAML 1.1. JavaScript YAML libraries reject or misread some files that
+ * kube-apiserver accepts, so none of them can be used. Syntax that YAML 1.2 treats differently produces a warning.
  */
 export class Scanner {
   readonly #text: string;
@@ -53,11 +53,11 @@ export class Scanner {
   #taken = 0;
   #at = 0;
   #lineStart = 0;
-  /** The column of the innermost object or list without brackets, and of those around it. */
+  /** The indentation of the innermost block collection, followed by the stack of enclosing indentations. */
   #indent = -1;
   readonly #indents: number[] = [];
   #key: PossibleKey = { isPossible: false, isRequired: false, token: 0, start: 0, lineStart: 0 };
-  /** The possible keys outside each open bracket. */
+  /** The saved key candidate for each enclosing flow collection. */
   readonly #outerKeys: PossibleKey[] = [];
   readonly #keysByToken = new Map<number, PossibleKey>();
   #isKeyAllowed = true;
@@ -69,7 +69,7 @@ export class Scanner {
     this.#reporter = reporter;
   }
 
-  /** Returns the next token without taking it. A possible key is looked at until it is known to be one. */
+  /** Returns the next token without consuming it, scanning ahead until it is clear whether the token is a key. */
   peek(): Token {
     for (;;) {
       const [head] = this.#queue;
@@ -101,7 +101,7 @@ export class Scanner {
     const character = this.#text.charAt(this.#at);
     const isBeforeWhite = this.#isWhite(1);
     if (isEnd) {
-      // No key can go on.
+      // Invalidate any pending key at the end of the input.
       this.#lineStart = this.#at + 1;
       this.#marker('eof', /$/y);
     } else if (this.#column === 0 && character === '%') this.#marker('directive', LINE);
@@ -141,7 +141,7 @@ export class Scanner {
       if (this.#lineBreak() === '') break;
       if (!this.#isFlow) this.#isKeyAllowed = true;
     }
-    // The last bracket may stand below the key.
+    // The outermost closing bracket may be aligned with its key.
     const isLast = this.#outerKeys.length === 1 && /[\]}]/.test(this.#text.charAt(this.#at));
     if (this.#isFlow) this.#checkIndent(this.#at, isLast ? this.#indent : undefined);
   }
@@ -156,7 +156,7 @@ export class Scanner {
     return WHITESPACE.includes(this.#text.charAt(this.#at + distance));
   }
 
-  /** @returns the text, and moves behind it */
+  /** Consumes and returns the text that matches at the current position. */
   #match(pattern: RegExp): string {
     const start = this.#at;
     pattern.lastIndex = start;
@@ -164,7 +164,7 @@ export class Scanner {
     return this.#text.slice(start, this.#at);
   }
 
-  /** @returns what the line break is in a value; empty where there is none */
+  /** Consumes a line break and returns its normalised form, or "" if there is none. */
   #lineBreak(): string {
     const found = this.#match(LINE_BREAK);
     if (found !== '') this.#lineStart = this.#at;
@@ -175,7 +175,7 @@ export class Scanner {
     return syntaxError(message, offset);
   }
 
-  /** Warns about a line with too little indentation, at any of its words within brackets or quotes. */
+  /** Warns if a continuation line inside brackets or quotes is not indented enough. */
   #checkIndent(offset: number, least = this.#indent + 1): void {
     if (offset - this.#lineStart < least && offset < this.#text.length)
       this.#reporter.warn('indent the line more than the key before it', offset);
@@ -186,8 +186,8 @@ export class Scanner {
   }
 
   /**
-   * Adds a token that no character stands for.
-   * @param number its place among all tokens. If that token was taken, the new one comes last
+   * Inserts a synthetic token that has no source text.
+   * @param number the token's index in the document. If that index has already been consumed, the token is appended.
    */
   #insert(type: Token['type'], start: number, number = -1): void {
     const index = number - this.#taken;
@@ -210,7 +210,7 @@ export class Scanner {
     return false;
   }
 
-  /** In characters, cut where it is surely too long for a key. */
+  /** Counts the code points since `start`, stopping once the text is certainly too long for a key. */
   #length(start: number): number {
     return Array.from(this.#text.slice(start, Math.min(this.#at, start + 3000))).length;
   }
@@ -433,7 +433,7 @@ export class Scanner {
     this.#queue.push({ type: 'plain', start, text });
   }
 
-  /** Goes over blanks and line breaks within a text, and returns what they are in its value. */
+  /** Consumes whitespace and line breaks inside a scalar, and returns their folded value. */
   #fold(isAfterBreak = false, tabsFrom = 0): string {
     let first = '';
     let breaks = '';

@@ -1,7 +1,7 @@
 import { API_GROUPS } from '../../../src/policy/api-groups.ts';
 import { API_RESOURCES, CATEGORY_ALL, KNOWN_RESOURCES } from '../../../src/policy/kubernetes-api.ts';
 
-test('each resource in the table of names is in the discovery of a real kube-apiserver', () => {
+test('every resource in the built-in table appears in the discovery of a real kube-apiserver', () => {
   const known = KNOWN_RESOURCES.map(
     ({ group, resource, subresource, isNamespaced }) => `${group}/${resource}/${subresource} ${isNamespaced}`,
   );
@@ -20,7 +20,7 @@ test('each name and short name is unique within its API group', () => {
     expect(API_RESOURCES.filter(({ resource }) => resource === word)).not.toEqual([]);
 });
 
-test('validation knows the groups of the discovery, and the empty group extensions', () => {
+test('the known API groups match discovery, plus the empty extensions group', () => {
   const groups = new Set(KNOWN_RESOURCES.map(({ group }) => group));
   expect([...API_GROUPS].sort()).toEqual([...groups, 'extensions'].sort());
 });

@@ -10,7 +10,7 @@ import { buildRulesWithJsonSize, buildRulesWithSize } from '../../support/sized-
 const formatProblems = (content: ReturnType<typeof readPolicySpec>) =>
   content.problems.map(formatProblemLine);
 
-describe('the content of a policy', () => {
+describe('reading a policy', () => {
   test('a misspelt level and a misspelt field are reported together', () => {
     const found = formatProblems(
       readPolicySpec({ policy: { rules: [{ level: 'Metdt', verb: ['get'] }, { level: 'None' }] } }),
@@ -20,14 +20,14 @@ describe('the content of a policy', () => {
     expect(found[1]).toContain('"Metadata"');
   });
 
-  test('each problem of a file has its line', () => {
+  test('every problem in a file has a line number', () => {
     const { problems } = readPolicyFile(
       'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Metdt\n  verb: [get]\n',
     );
     expect(problems.map(({ position }) => position?.line)).toEqual([5, 4]);
   });
 
-  test('misspelt stages and values that match nothing are reported beside a misspelt field', () => {
+  test('misspelt stages and unmatched values are reported together with a misspelt field', () => {
     const rules = [
       { level: 'None', user: ['a'], omitStages: ['Panick'] },
       { level: 'None', nonResourceURLs: ['/readyz?verbose'] },
@@ -52,17 +52,14 @@ describe('the content of a policy', () => {
     ['unknown fields', { ...Object.fromEntries(Array.from({ length: 5_000 }, (_, i) => [`k${i}`, 1])) }],
     ['values', { rules: Array(5_000).fill({ level: 'Metdata' }) }],
     ['types', { rules: [{ level: 'None', users: Array(5_000).fill(1) }] }],
-  ])(
-    'for thousands of wrong %s only the first are reported, with a note that there are more',
-    (_, policy) => {
-      const { problems } = readPolicySpec({ policy });
-      expect(problems).toHaveLength(100);
-      expect(problems.at(-1)).toMatchObject({ code: 'MoreProblems', severity: 'error' });
-      expect(formatErrors(problems)).toMatch(/; and more\.$/);
-    },
-  );
+  ])('reports only the first of thousands of invalid %s, and notes that there are more', (_, policy) => {
+    const { problems } = readPolicySpec({ policy });
+    expect(problems).toHaveLength(100);
+    expect(problems.at(-1)).toMatchObject({ code: 'MoreProblems', severity: 'error' });
+    expect(formatErrors(problems)).toMatch(/; and more\.$/);
+  });
 
-  test('a file with too many rules is refused with one problem', () => {
+  test('a file with too many rules is rejected with a single problem', () => {
     const rules = Array(20_000).fill({ level: 'None' });
     const text = JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules });
     const [problem, ...more] = readPolicyFile(text).problems;
@@ -70,14 +67,14 @@ describe('the content of a policy', () => {
     expect(more).toEqual([]);
   });
 
-  test('a rendered policy over the limit of a ConfigMap is refused with both numbers', () => {
+  test('a policy that exceeds the ConfigMap limit is rejected with its size and the limit', () => {
     const users = Array.from({ length: 10_000 }, (_, i) => `user-${String(i).padStart(100, '0')}`);
     const { accepted, problems } = readPolicySpec({ policy: { rules: [{ level: 'None', users }] } });
     expect(accepted).toBeUndefined();
     expect(problems[0]?.message).toMatch(/has \d{7} bytes; a ConfigMap holds at most 1048576/);
   });
 
-  test('a string that the rendered YAML cannot keep unchanged is refused', () => {
+  test('rejects a string that would not survive rendering unchanged', () => {
     const { accepted, problems } = readPolicySpec({
       policy: { rules: [{ level: 'None', users: ['a\u0085b'] }] },
     });
@@ -85,7 +82,7 @@ describe('the content of a policy', () => {
     expect(problems[0]).toMatchObject({ code: 'CannotRender' });
   });
 
-  test('an accepted policy has its digests, and the problems of older Kubernetes versions', () => {
+  test('an accepted policy exposes its digests and its errors for older Kubernetes versions', () => {
     const { accepted } = readPolicySpec({
       policy: { rules: [{ level: 'Metadata', resources: [{ group: '*' }] }] },
     });
@@ -96,7 +93,7 @@ describe('the content of a policy', () => {
   });
 });
 
-test('the size limits of the ConfigMap and the kept copy hold to the byte', () => {
+test('the size limits for the ConfigMap and the stored revision are exact to the byte', () => {
   const checkRules = (rules: unknown) => {
     const { accepted, problems } = readPolicySpec({ policy: { rules } });
     return accepted

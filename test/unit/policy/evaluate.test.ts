@@ -26,12 +26,12 @@ const matches = (rule: Partial<PolicyRule>, attributes: RequestAttributes): bool
 const entryMatches = (entry: GroupResources, attributes: RequestAttributes): boolean =>
   matches({ resources: [entry] }, attributes);
 
-describe('conditions of a rule', () => {
+describe('rule conditions', () => {
   test.each<[string, Partial<PolicyRule>, RequestAttributes, boolean]>([
-    ['nothing asked matches a resource', {}, POD, true],
-    ['nothing asked matches a URL', {}, HEALTH, true],
+    ['a rule without conditions matches a resource', {}, POD, true],
+    ['a rule without conditions matches a URL', {}, HEALTH, true],
     [
-      'empty lists ask nothing',
+      'empty lists are not conditions',
       { users: [], userGroups: [], verbs: [], namespaces: [], resources: [], nonResourceURLs: [] },
       HEALTH,
       true,
@@ -52,12 +52,12 @@ describe('conditions of a rule', () => {
     ['namespaces never match URLs', { namespaces: [''] }, HEALTH, false],
     ['resources never match URLs', { resources: [{ group: '*' }] }, HEALTH, false],
     [
-      'URLs are ignored beside namespaces',
+      'URLs are ignored if namespaces are set',
       { namespaces: ['default'], nonResourceURLs: ['/none'] },
       POD,
       true,
     ],
-    ['URLs are ignored beside resources', { resources: [{}], nonResourceURLs: ['*'] }, HEALTH, false],
+    ['URLs are ignored if resources are set', { resources: [{}], nonResourceURLs: ['*'] }, HEALTH, false],
     ['URLs never match resources', { nonResourceURLs: ['*', POD.path] }, POD, false],
     ['namespace and resource', { namespaces: ['default'], resources: [{ resources: ['pods'] }] }, POD, true],
     [
@@ -73,17 +73,22 @@ describe('conditions of a rule', () => {
 
   test.each<[string, GroupResources, RequestAttributes, boolean]>([
     ['core', {}, POD, true],
-    ['core is no other group', {}, DEPLOYMENT, false],
+    ['the core group does not match other groups', {}, DEPLOYMENT, false],
     ['a whole group', { group: 'apps' }, DEPLOYMENT, true],
     ['every group', { group: '*' }, DEPLOYMENT, true],
-    ['no prefix of groups', { group: 'app*' }, DEPLOYMENT, false],
+    ['groups do not match by prefix', { group: 'app*' }, DEPLOYMENT, false],
     ['pods', { resources: ['pods'] }, POD, true],
     ['pods is not pods/log', { resources: ['pods'] }, LOG, false],
     ['pods/log', { resources: ['pods/log'] }, LOG, true],
     ['pods/log is not pods', { resources: ['pods/log'] }, POD, false],
-    ['pods/* takes subresources', { resources: ['pods/*'] }, LOG, true],
-    ['pods/* takes pods', { resources: ['pods/*'] }, POD, true],
-    ['pods/* takes no other', { resources: ['pods/*'] }, { ...LOG, resource: 'nodes' }, false],
+    ['pods/* matches subresources', { resources: ['pods/*'] }, LOG, true],
+    ['pods/* matches pods', { resources: ['pods/*'] }, POD, true],
+    [
+      'pods/* does not match other resources',
+      { resources: ['pods/*'] },
+      { ...LOG, resource: 'nodes' },
+      false,
+    ],
     ['*/log', { resources: ['*/log'] }, LOG, true],
     ['*/log takes no other', { resources: ['*/log'] }, { ...LOG, subresource: 'exec' }, false],
     ['*/log does not take pods', { resources: ['*/log'] }, POD, false],
@@ -91,7 +96,7 @@ describe('conditions of a rule', () => {
     ['* takes all', { resources: ['*'] }, POD, true],
     ['* takes subresources', { resources: ['*'] }, LOG, true],
     ['*/* is literal', { resources: ['*/*'] }, LOG, false],
-    ['pod* is no wildcard', { resources: ['pod*'] }, POD, false],
+    ['pod* is not a wildcard', { resources: ['pod*'] }, POD, false],
     ['name', { resources: ['pods'], resourceNames: ['db', 'web'] }, POD, true],
     ['another name', { resources: ['pods'], resourceNames: ['*'] }, POD, false],
     ['another name of any resource', { resources: ['*'], resourceNames: ['db'] }, POD, false],
@@ -118,7 +123,7 @@ describe('conditions of a rule', () => {
     ['/a*b', '/a*b', true],
     ['/a*b*', '/a*bc', true],
     ['', '', true],
-  ])('URL %j and path %j: %s', (spec, path, expected) => {
+  ])('URL pattern %j matches path %j: %s', (spec, path, expected) => {
     expect(matches({ nonResourceURLs: ['/other', spec] }, { ...HEALTH, path })).toBe(expected);
   });
 });
@@ -139,7 +144,7 @@ describe('the decision', () => {
     ],
   };
 
-  test('comes from the first matching rule, with the omitted stages of rule and policy', () => {
+  test('uses the first matching rule, and merges the omitted stages of the rule and policy', () => {
     expect(evaluate(policy, POD)).toEqual({
       rule: 1,
       level: 'Metadata',
@@ -148,7 +153,7 @@ describe('the decision', () => {
     });
   });
 
-  test('inherits omitManagedFields of the policy', () => {
+  test('inherits omitManagedFields from the policy', () => {
     expect(evaluate(policy, { ...POD, verb: 'list' })).toMatchObject({ rule: 0, omitManagedFields: true });
     expect(evaluate({ rules: [{ level: 'None' }] }, POD).omitManagedFields).toBe(false);
     expect(evaluate({ rules: [{ level: 'None', omitManagedFields: true }] }, POD).omitManagedFields).toBe(
@@ -156,7 +161,7 @@ describe('the decision', () => {
     );
   });
 
-  test('without a matching rule has level None, and the other settings of the policy', () => {
+  test("falls back to level None and the policy's settings if no rule matches", () => {
     const none = {
       rule: -1,
       level: 'None',
@@ -167,7 +172,7 @@ describe('the decision', () => {
     expect(evaluate({}, POD)).toEqual({ rule: -1, level: 'None', omitStages: [], omitManagedFields: false });
   });
 
-  test('a compiled policy is not changed by later edits of it', () => {
+  test('a compiled policy is unaffected by later changes to its source', () => {
     const rules = [{ level: 'None', users: ['alice'] }];
     const evaluator = compilePolicy({ rules });
     rules[0]?.users.pop();
@@ -177,10 +182,7 @@ describe('the decision', () => {
   });
 });
 
-/**
- * Returns the index of the first rule that matches a request. This reference implementation follows the description of the
- * rules and prepares nothing.
- */
+/** Returns the index of the first matching rule. This reference implementation follows the documented semantics without optimizations. */
 function findRuleNaively({ rules = [] }: AuditPolicy, attributes: RequestAttributes): number {
   const isIn = (list: string[] | undefined, value: string) => !list?.length || list.includes(value);
   const matchesEntry = ({ group = '', resources = [], resourceNames }: GroupResources) => {
@@ -225,7 +227,7 @@ describe('properties', () => {
     );
   });
 
-  test('evaluation gives a decision for any strings', () => {
+  test('evaluation returns a decision for arbitrary strings', () => {
     fc.assert(
       fc.property(
         arbitraryPolicy(buildVocabulary(hostileString)),

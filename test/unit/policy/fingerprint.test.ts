@@ -12,7 +12,7 @@ const rule = {
 };
 const base: AuditPolicy = { rules: [rule, { level: 'Metadata' }], omitStages: ['Panic'] };
 
-test('the fingerprint is 64 hex digits, the same in every process and release', () => {
+test('the fingerprint is 64 hex digits, and is stable across processes and releases', () => {
   expect(fingerprint({ rules: [{ level: 'Metadata' }] })).toBe(
     'cbc3b03c6174e366d965d049d97254e56e4279a603bcbb68a6b7e78db8c4b406',
   );
@@ -21,7 +21,7 @@ test('the fingerprint is 64 hex digits, the same in every process and release', 
 describe('equivalent policies have the same fingerprint', () => {
   test.each<[string, AuditPolicy]>([
     [
-      'order of keys',
+      'key order',
       {
         omitStages: ['Panic'],
         rules: [{ resources: rule.resources, users: rule.users, level: 'None' }, { level: 'Metadata' }],
@@ -76,21 +76,24 @@ describe('equivalent policies have the same fingerprint', () => {
     expect(fingerprint(policy)).toBe(fingerprint(base));
   });
 
-  test('an empty list of rules, and no list', () => {
+  test('an empty list of rules is equivalent to a missing list', () => {
     expect(fingerprint({ rules: [], omitStages: [] })).toBe(fingerprint({}));
   });
 });
 
-describe('policies that decide differently have different fingerprints', () => {
+describe('policies that behave differently have different fingerprints', () => {
   test.each<[string, AuditPolicy]>([
-    ['order of rules', { ...base, rules: [{ level: 'Metadata' }, rule] }],
+    ['rule order', { ...base, rules: [{ level: 'Metadata' }, rule] }],
     ['a repeated rule', { ...base, rules: [rule, rule, { level: 'Metadata' }] }],
     [
-      'a rule’s own false',
+      'omitManagedFields: false on a rule',
       { ...base, rules: [{ ...rule, omitManagedFields: false }, { level: 'Metadata' }] },
     ],
-    ['a rule’s own true', { ...base, rules: [{ ...rule, omitManagedFields: true }, { level: 'Metadata' }] }],
-    ['the policy’s true', { ...base, omitManagedFields: true }],
+    [
+      'omitManagedFields: true on a rule',
+      { ...base, rules: [{ ...rule, omitManagedFields: true }, { level: 'Metadata' }] },
+    ],
+    ['omitManagedFields: true on the policy', { ...base, omitManagedFields: true }],
     ['another level', { ...base, rules: [{ ...rule, level: 'Request' }, { level: 'Metadata' }] }],
     [
       'users as groups',
@@ -100,7 +103,7 @@ describe('policies that decide differently have different fingerprints', () => {
       },
     ],
     [
-      'entries merged',
+      'merged entries',
       {
         ...base,
         rules: [
@@ -110,10 +113,13 @@ describe('policies that decide differently have different fingerprints', () => {
       },
     ],
     [
-      'the whole core group besides',
+      'an extra entry for the whole core group',
       { ...base, rules: [{ ...rule, resources: [...rule.resources, {}] }, { level: 'Metadata' }] },
     ],
-    ['names split otherwise', { ...base, rules: [{ ...rule, users: ['a,b'] }, { level: 'Metadata' }] }],
+    [
+      'names that are split differently',
+      { ...base, rules: [{ ...rule, users: ['a,b'] }, { level: 'Metadata' }] },
+    ],
     ['the empty user', { ...base, rules: [{ ...rule, users: ['a', 'b', ''] }, { level: 'Metadata' }] }],
     [
       'the stages of a rule',
@@ -123,7 +129,7 @@ describe('policies that decide differently have different fingerprints', () => {
     expect(fingerprint(policy)).not.toBe(fingerprint(base));
   });
 
-  test('other resourceNames, but not their order', () => {
+  test('the fingerprint depends on resourceNames, but not on their order', () => {
     const withNames = (resourceNames: string[]) => ({
       rules: [{ level: 'None', resources: [{ resources: ['pods'], resourceNames }] }],
     });
@@ -132,7 +138,7 @@ describe('policies that decide differently have different fingerprints', () => {
   });
 });
 
-/** Returns the same policy in another spelling: keys and lists are reversed, and lists repeat an item. Only the rules keep their order. */
+/** Returns an equivalent policy with reversed keys, and with reversed lists that repeat an item. The order of rules is preserved. */
 function respell(value: unknown, key = ''): unknown {
   if (Array.isArray(value)) {
     const items = value.map((item: unknown) => respell(item));
@@ -146,7 +152,7 @@ function respell(value: unknown, key = ''): unknown {
   return Object.fromEntries(fields.reverse());
 }
 
-/** Returns every policy with one small edit: an item or field removed, two neighbours of a list exchanged, or a boolean inverted. */
+/** Returns all variants of a policy with one small edit: a removed item or field, two swapped neighbours, or a flipped boolean. */
 function edits<T>(value: T): T[] {
   if (typeof value === 'boolean') return [!value as T];
   if (Array.isArray(value)) {
@@ -175,7 +181,7 @@ describe('properties', () => {
     );
   });
 
-  test('reordering keeps all decisions, and an edit that changes a decision changes the fingerprint', () => {
+  test('reordering preserves all decisions, and any edit that changes a decision changes the fingerprint', () => {
     fc.assert(
       fc.property(plainPolicy, fc.array(request, { minLength: 5, maxLength: 20 }), (policy, requests) => {
         const decisions = (of: AuditPolicy) => requests.map((attributes) => evaluate(of, attributes));

@@ -11,7 +11,7 @@ const withResources = (...resources: unknown[]) => ({ resources });
 const readFile = (policy: object) => readPolicyFile(JSON.stringify(policy));
 const readSpec = (policy: object) => readPolicySpec({ policy }, () => ({ line: 1, column: 1 }));
 
-/** Applies one correction after the other. Each must remove its problem, and add no error. */
+/** Applies fixes one at a time. Each fix must resolve its problem without introducing an error. */
 function applyFixes(policy: object, read: (policy: object) => PolicyContent = readFile): object {
   const { problems } = read(policy);
   const problem = problems.find(({ changes }) => changes !== undefined);
@@ -79,7 +79,7 @@ const FIXABLE: [written: object, meant: object][] = [
   ],
 ];
 
-test.each(FIXABLE)('%j becomes %j', (written, meant) => {
+test.each(FIXABLE)('fixes %j to %j', (written, meant) => {
   expect(applyFixes(withRule(written))).toEqual(withRule(meant));
   expect(readFile(withRule(meant)).problems).toEqual([]);
 });
@@ -116,7 +116,7 @@ const AMBIGUOUS: object[] = [
   { nonResourceURLs: ['/debug/*/heap', 'pods', '', '/api/v1/nodes'] },
 ];
 
-test.each(AMBIGUOUS)('%j is left to the author', (written) => {
+test.each(AMBIGUOUS)('%j is not fixed automatically', (written) => {
   const { problems } = readFile(withRule(written));
   expect(problems).not.toEqual([]);
   expect(problems.flatMap(({ changes }) => changes ?? [])).toEqual([]);
@@ -128,9 +128,9 @@ test.each([
   { ...withRule({}), kind: 'AuditPolicy' },
   { ...HEAD, rules: ['none'] },
   { ...HEAD, rules: { level: 'None' } },
-])('%j becomes a policy', (written) => expect(applyFixes(written)).toEqual(withRule({})));
+])('%j is fixed to a valid policy', (written) => expect(applyFixes(written)).toEqual(withRule({})));
 
-test('a ClusterRole does not become a policy', () => {
+test('a ClusterRole is not converted to a policy', () => {
   const role = {
     apiVersion: 'rbac.authorization.k8s.io/v1',
     kind: 'ClusterRole',
@@ -139,12 +139,12 @@ test('a ClusterRole does not become a policy', () => {
   expect(applyFixes(role)).toBe(role);
 });
 
-test('fields that spec.policy ignores or refuses are removed', () => {
+test('removes fields that spec.policy ignores or rejects', () => {
   const written = { ...withRule({}), apiVersion: 'audit.k8s.io/v1beta1', metadata: { name: 'a' } };
   expect(applyFixes(written, readSpec)).toEqual({ rules: [{ level: 'None' }] });
 });
 
-test('the table of typos: each correction leaves a valid policy', () => {
+test('fixing each typo in the table results in a valid policy', () => {
   const results = TYPOS.flatMap(({ id, spec }) => {
     const { policy } = JSON.parse(spec) as { policy: object };
     const result = applyFixes(policy, readSpec);
@@ -161,7 +161,7 @@ test('the table of typos: each correction leaves a valid policy', () => {
   ]);
 });
 
-test('with several mistakes in a rule, each correction still removes its problem', () => {
+test('each fix resolves its problem even if the rule has several mistakes', () => {
   const mistake = fc.constantFrom(...FIXABLE.map(([written]) => written), ...AMBIGUOUS);
   fc.assert(
     fc.property(fc.array(mistake, { minLength: 2, maxLength: 3 }), (mistakes) => {
@@ -176,7 +176,7 @@ test('with several mistakes in a rule, each correction still removes its problem
   );
 });
 
-test('changes are in no JSON, and an object from the API has none', () => {
+test('fixes are left out of JSON output, and are not computed for objects from the API', () => {
   const policy = withRule({ namespaces: ['Prod'] });
   const { problems } = readFile(policy);
   expect(problems[0]?.changes).toHaveLength(1);
@@ -191,6 +191,6 @@ test.each<[object, string]>([
   [{ namespaces: ['a,b'] }, 'write a, b'],
   [withResources('secrets'), 'write {group: "", resources: [secrets]}'],
   [withResources({ apiGroups: ['apps'] }), 'rename apiGroups to group, and write group: apps'],
-])('the hint for %j says what the changes do', (written, hint) =>
+])('the hint for %j matches the fix that is applied', (written, hint) =>
   expect(lintText(JSON.stringify(withRule(written))).findings.map((one) => one.hint)).toContain(hint),
 );

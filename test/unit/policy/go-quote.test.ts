@@ -10,11 +10,11 @@ test.each([
   ['\u0080\u00a0\u00ad\u2028\ufeff\uffff', '"\\u0080\\u00a0\\u00ad\\u2028\\ufeff\\uffff"'],
   ['é日本\u0300\ufffd', '"é日本\u0300\ufffd"'],
   ['😀\u{10ffff}\u{2fffe}', '"😀\\U0010ffff\\U0002fffe"'],
-  // Only the first character is assigned, in Unicode 16.
+  // Only the first of these code points is assigned in Unicode 16.
   ['\u{1c89}\u{1c8b}', '"\u{1c89}\\u1c8b"'],
   ['<&>', '"<&>"'],
   ['\ud83d', '"\ufffd"'],
-])('%%q of %j', (text, expected) => {
+])("matches Go's %%q for %j", (text, expected) => {
   expect(goQuote(text)).toBe(expected);
 });
 
@@ -25,11 +25,11 @@ test.each([
   ['\ud83d', '"\ufffd"'],
   [['a', '<', '\ud83d'], '["a","\\u003c","\ufffd"]'],
   [[], '[]'],
-])('JSON of %j', (value, expected) => {
+])("encodes %j like Go's json.Marshal", (value, expected) => {
   expect(goJson(value)).toBe(expected);
 });
 
-test('isGoPrintable agrees with Go at the limits of its ranges', () => {
+test('isGoPrintable agrees with Go at the range boundaries', () => {
   const points = [
     0x1f, 0x20, 0x7e, 0x7f, 0xa0, 0xa1, 0xac, 0xad, 0xae, 0x377, 0x378, 0x379, 0x37a, 0xe0100, 0xe01ef,
     0xe01f0,

@@ -1,12 +1,17 @@
 import { readPolicySpec } from '../../../src/policy/content.ts';
 
-/** Returns deeply nested JSON. Where a CRD keeps unknown fields, the API server may pass on any JSON of a client. */
+/** Returns deeply nested JSON. If a CRD preserves unknown fields, the API server can pass on arbitrary JSON from a client. */
 const deep = (depth: number, open: string, close: string) => `${open.repeat(depth)}1${close.repeat(depth)}`;
 const rule = (json: string) => `{"policy":{"rules":[${json}]}}`;
 
 const ROWS: [string, string, string, string][] = [
-  ['deep lists', rule(deep(5_000, '[', ']')), 'WrongType', 'rules[0]'],
-  ['deep objects', rule(`{"level":"None","x":${deep(5_000, '{"a":', '}')}}`), 'UnknownField', 'rules[0].x'],
+  ['deeply nested lists', rule(deep(5_000, '[', ']')), 'WrongType', 'rules[0]'],
+  [
+    'deeply nested objects',
+    rule(`{"level":"None","x":${deep(5_000, '{"a":', '}')}}`),
+    'UnknownField',
+    'rules[0].x',
+  ],
   ['__proto__', rule('{"level":"None","__proto__":{"users":["a"]}}'), 'UnknownField', 'rules[0].__proto__'],
   ['__proto__ alone', rule('{"__proto__":{"level":"None"}}'), 'UnknownField', 'rules[0].__proto__'],
   [
@@ -15,7 +20,7 @@ const ROWS: [string, string, string, string][] = [
     'UnknownField',
     'constructor',
   ],
-  ['toString for a level', rule('{"level":"toString"}'), 'InvalidValue', 'rules[0].level'],
+  ['toString as a level', rule('{"level":"toString"}'), 'InvalidValue', 'rules[0].level'],
   [
     'hasOwnProperty as a field',
     rule('{"level":"None","hasOwnProperty":[]}'),
@@ -23,14 +28,14 @@ const ROWS: [string, string, string, string][] = [
     'rules[0].hasOwnProperty',
   ],
   [
-    'a list that says it is long',
+    'a fake length property',
     rule('{"level":"None","users":{"length":1000000000}}'),
     'WrongType',
     'rules[0].users',
   ],
 ];
 
-/** Returns the same value, but calls `onRead` each time that something in it is read. */
+/** Wraps a value so that `onRead` is called on every property access. */
 function countReads<T>(value: T, onRead: () => void): T {
   if (typeof value !== 'object' || value === null) return value;
   return new Proxy(value, {
@@ -41,7 +46,7 @@ function countReads<T>(value: T, onRead: () => void): T {
   });
 }
 
-test.each(ROWS)('an object with %s is refused where it stands, soon', (_, json, code, path) => {
+test.each(ROWS)('an object with %s is rejected early, at the right path', (_, json, code, path) => {
   let reads = 0;
   const { accepted, problems } = readPolicySpec(countReads<unknown>(JSON.parse(json), () => (reads += 1)));
   expect(reads).toBeGreaterThan(0);

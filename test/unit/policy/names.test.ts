@@ -30,7 +30,7 @@ test.each([
   ['prod_eu', 'the character "_"'],
   ['!prod', 'the character "!"'],
   ['$NAMESPACE', 'the character "$"'],
-])('no namespace is called %j', (name, wrong, ...meant) => {
+])('%j is not a valid namespace name', (name, wrong, ...meant) => {
   const message = `no namespace is called ${quote(name)}, because of ${wrong}`;
   expect(findInvalid({ namespaces: [name] })).toEqual([[message, ...meant]]);
 });
@@ -62,7 +62,7 @@ test.each<Omit<PolicyRule, 'level'>>([
   {
     resources: [{ group: 'user.openshift.io', resources: ['users'], resourceNames: ['Jane', 'kube:admin'] }],
   },
-])('possible names are no problem: %j', (rule) => expect(findInvalid(rule)).toEqual([]));
+])('valid names are not reported: %j', (rule) => expect(findInvalid(rule)).toEqual([]));
 
 test.each<[Omit<PolicyRule, 'level'>, ...string[]]>([
   [{ users: ['“alice”'] }, 'alice'],
@@ -85,7 +85,7 @@ test.each<[Omit<PolicyRule, 'level'>, ...string[]]>([
   [{ resources: [{ resources: ['‘pods’'] }] }, 'pods'],
   [{ resources: [{ resources: ['secrets'], resourceNames: ['a\u200bb'] }] }, 'ab'],
   [{ resources: [{ group: 'rbac.authorization.k8s.io', resourceNames: ['“a b”'] }] }, 'a b'],
-])('%j has a suggestion', (rule, ...meant) =>
+])('suggests a replacement for %j', (rule, ...meant) =>
   expect(findInvalid(rule).map(([, ...one]) => one)).toEqual([meant]),
 );
 
@@ -94,7 +94,7 @@ test.each<[Omit<PolicyRule, 'level'>, advice: string]>([
   [{ users: ['system:serviceaccount:NAMESPACE:web'] }, 'write the real name instead of NAMESPACE'],
   [{ namespaces: ['$CI_NAMESPACE'] }, 'write the real name instead of $CI_NAMESPACE'],
   [{ users: ['!jane'] }, expect.stringContaining('Put a rule for them before this one') as string],
-])('%j is no misspelt name, so there is advice', (rule, advice) => {
+])('%j gets advice instead of a suggestion, because it is not a typo', (rule, advice) => {
   const found = Array.from(findInvalidNames({ rules: [{ level: 'None', ...rule }] }));
   expect(found).toMatchObject([{ meant: [], advice }]);
 });
@@ -118,7 +118,7 @@ test.each<[Omit<PolicyRule, 'level'>, id: string, name: string, capital: string,
     'C',
     { advice: 'write the lower-case plural, as kubectl api-resources does' },
   ],
-])('capital letters in %j: a warning, and %s in lint', (rule, id, name, capital, remedy) => {
+])('upper-case letters in %j cause a warning, and %s in lint', (rule, id, name, capital, remedy) => {
   const policy = { ...POLICY, rules: [{ level: 'None', ...rule }, { level: 'Metadata' }] };
   const { accepted, problems } = readPolicyFile(JSON.stringify(policy));
   expect(accepted).toBeDefined();
@@ -161,7 +161,7 @@ const LOOKALIKES = ['“', '”', '„', '‘', '’', '«', '\u00a0', '\u202f',
 
 type Edit = (text: string) => string;
 
-/** Returns a copy for each value in the policy, with that value changed. */
+/** Returns one copy of the policy per value, with that value edited. */
 function mutateStrings(value: unknown, edit: Edit): unknown[] {
   if (Array.isArray(value))
     return value.flatMap((item, i) =>
@@ -174,7 +174,7 @@ function mutateStrings(value: unknown, edit: Edit): unknown[] {
   return [edit(String(value))];
 }
 
-/** Returns the line with this character, unless both lint (as an error) and validate name it. */
+/** Returns the line that contains this character, unless both lint (as an error) and validate report it. */
 function findUnreported(policy: unknown, character: string): string[] {
   const text = JSON.stringify(policy, null, 1);
   const line = text.split('\n').findIndex((one) => one.includes(character)) + 1;
@@ -191,14 +191,14 @@ test('an invalid value is reported once', () => {
   expect(problems.map(({ code }) => code)).toEqual(['InvalidValue']);
 });
 
-describe('typographic and invisible characters of copied text are named', () => {
-  test.each(LOOKALIKES)('%j in each field', (character) => {
+describe('typographic and invisible characters from copied text are identified', () => {
+  test.each(LOOKALIKES)('reports %j in every field', (character) => {
     const policies = mutateStrings(POLICY, (text) => text + character);
     expect(policies).toHaveLength(16);
     expect(policies.flatMap((policy) => findUnreported(policy, character))).toEqual([]);
   });
 
-  test('in any policy, at both ends of a value', () => {
+  test('reports them at either end of a value in any policy', () => {
     const edits = fc.constantFrom<(character: string) => Edit>(
       (character) => (text) => character + text,
       (character) => (text) => text + character,

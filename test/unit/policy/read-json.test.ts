@@ -12,7 +12,7 @@ function read(text: string, maxDepth = 100) {
   return { value, repeated };
 }
 
-test('any JSON value is read as JSON.parse reads it, in every layout', () => {
+test('parses any JSON value like JSON.parse, regardless of formatting', () => {
   const value = fc.jsonValue({ noUnicodeString: false });
   fc.assert(
     fc.property(value, fc.constantFrom(undefined, 1, '\t'), (json, space) => {
@@ -22,16 +22,16 @@ test('any JSON value is read as JSON.parse reads it, in every layout', () => {
   );
 });
 
-test('a key __proto__ is an ordinary key', () => {
+test('__proto__ is treated as an ordinary key', () => {
   const { value } = read('{"__proto__":{"polluted":true}}');
   expect(Object.keys(value as object)).toEqual(['__proto__']);
   expect((value as { polluted?: unknown }).polluted).toBeUndefined();
   expect({}).not.toHaveProperty('polluted');
 });
 
-test('half a surrogate pair becomes U+FFFD', () => expect(read('["\\ud800"]').value).toEqual(['\ufffd']));
+test('a lone surrogate becomes U+FFFD', () => expect(read('["\\ud800"]').value).toEqual(['\ufffd']));
 
-test('repeated keys are reported with their positions, and the last value counts', () => {
+test('duplicate keys are reported with their positions, and the last value wins', () => {
   expect(read('{"a":1,"b":[{"c":1,"c":2}],"a":3}')).toEqual({
     value: { a: 3, b: [{ c: 2 }] },
     repeated: [
@@ -41,7 +41,7 @@ test('repeated keys are reported with their positions, and the last value counts
   });
 });
 
-test('too deep nesting is refused, with the position of the limit', () => {
+test('rejects excessive nesting at the position where the limit is exceeded', () => {
   const nested = (depth: number) => '['.repeat(depth) + ']'.repeat(depth);
   expect(isJson(nested(1_000_000))).toBe(true);
   expect(() => read(nested(1_000_000), 32)).toThrow(

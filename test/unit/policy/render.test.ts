@@ -23,7 +23,7 @@ describe('the rendered policy', () => {
     expect(sha256Hex(yaml)).toMatch(/^da099788[0-9a-f]{56}$/);
   });
 
-  test('every field: keys are sorted, and lists are indented like their key', () => {
+  test('sorts keys, and indents lists to the same column as their key', () => {
     const policy: AuditPolicy = {
       rules: [
         {
@@ -49,7 +49,7 @@ describe('the rendered policy', () => {
     );
   });
 
-  test('empty lists, an empty group and the policy-level false are left out', () => {
+  test('omits empty lists, an empty group and a top-level omitManagedFields: false', () => {
     const rule = {
       level: 'None',
       users: [],
@@ -64,13 +64,13 @@ describe('the rendered policy', () => {
     expect(yaml).toBe(`${HEAD}rules:\n- level: None\n  resources:\n  - {}\n- level: ""\n`);
   });
 
-  test('no rules', () => {
+  test('renders a policy without rules', () => {
     expect(renderYaml({})).toBe(`${HEAD}rules: null\n`);
     expect(renderYaml({ rules: [] })).toBe(`${HEAD}rules: []\n`);
   });
 });
 
-/** Returns the YAML of a string that is the level of a rule, without the `- level: ` before it. */
+/** Renders a string as a rule's level, and returns the YAML without the `- level: ` prefix. */
 function renderScalar(text: string): string {
   const yaml = renderYaml({ rules: [{ level: text }] });
   expect(yaml.startsWith(`${HEAD}rules:\n- level: `)).toBe(true);
@@ -79,7 +79,7 @@ function renderScalar(text: string): string {
 
 const word = 'x'.repeat(75);
 
-describe('how strings are written', () => {
+describe('rendering strings', () => {
   test.each([
     ['a word', 'Metadata', 'Metadata\n'],
     ['an empty string', '', '""\n'],
@@ -89,29 +89,29 @@ describe('how strings are written', () => {
     ['base 60', '12:30:45', '"12:30:45"\n'],
     ['a merge key', '<<', '<<\n'],
     ['an equals sign', '=', '=\n'],
-    ['an indicator first', '*', "'*'\n"],
-    ['a document marker first', '---a', "'---a'\n"],
+    ['a leading indicator', '*', "'*'\n"],
+    ['a leading document marker', '---a', "'---a'\n"],
     ['a dash before a space', '- a', "'- a'\n"],
-    ['a dash alone', '-', "'-'\n"],
+    ['a lone dash', '-', "'-'\n"],
     ['a dash before a letter', '-a', '-a\n'],
-    ['a colon last', 'a:', "'a:'\n"],
+    ['a trailing colon', 'a:', "'a:'\n"],
     ['a colon inside', 'a:b', 'a:b\n'],
     ['a comment', 'a #b', "'a #b'\n"],
     ['a hash inside', 'a#b', 'a#b\n'],
     ['brackets inside', 'a[b]{c},d?', 'a[b]{c},d?\n'],
-    ['quotes doubled', "'a' #", "'''a'' #'\n"],
+    ['single quotes are doubled', "'a' #", "'''a'' #'\n"],
     ['a leading space', ' a', "' a'\n"],
     ['a tab', 'a\tb', '"a\\tb"\n'],
     ['escapes', '\0\x07\b\v\f\r\x1b"\\\x01', '"\\0\\a\\b\\v\\f\\r\\e\\"\\\\\\x01"\n'],
-    ['beyond the basic plane', '😀', '"\\U0001F600"\n'],
+    ['a character outside the BMP', '😀', '"\\U0001F600"\n'],
     ['a byte order mark inside', 'a\ufeff é', '"a\\uFEFF é"\n'],
-    ['a byte order mark first: all is escaped', '\ufeffa\u00a0é', '"\\uFEFF\\x61\\_\\xE9"\n'],
-    ['letters of other scripts', '日本語 é', '日本語 é\n'],
-    ['half a surrogate pair', 'a\ud83d', 'a\ufffd\n'],
+    ['a leading byte order mark escapes everything', '\ufeffa\u00a0é', '"\\uFEFF\\x61\\_\\xE9"\n'],
+    ['non-Latin letters', '日本語 é', '日本語 é\n'],
+    ['a lone surrogate', 'a\ud83d', 'a\ufffd\n'],
     ['lines', 'a\nb', '|-\n    a\n    b\n'],
     ['lines with a final break', 'a\nb\n', '|\n    a\n    b\n'],
     ['lines with two final breaks', 'a\n\n', '|+\n    a\n\n'],
-    ['nothing but a break', '\n', '|2+\n\n'],
+    ['only a line break', '\n', '|2+\n\n'],
     ['lines that start with a space', ' a\nb', '|2-\n     a\n    b\n'],
     ['lines with a trailing space', 'a\nb ', '"a\\nb "\n'],
     ['a space before a break', 'a \nb', '"a \\nb"\n'],
@@ -121,19 +121,19 @@ describe('how strings are written', () => {
     ['one NEL', 'a \u0085 b', 'a b\n'],
     ['three NELs', 'a\u0085\u0085\u0085b', '|-\n    a\n\n    b\n'],
     ['folds plain text beyond column 80', `${word} b`, `${word}\n    b\n`],
-    ['not up to column 80', `${word.slice(5)} b`, `${word.slice(5)} b\n`],
-    ['not at two spaces', `${word}  b`, `${word}  b\n`],
+    ['does not fold up to column 80', `${word.slice(5)} b`, `${word.slice(5)} b\n`],
+    ['does not fold at a double space', `${word}  b`, `${word}  b\n`],
     ['folds single quotes', `# ${word} b`, `'# ${word}\n    b'\n`],
-    ['not at the last space', `# ${word} `, `'# ${word} '\n`],
+    ['does not fold at the last space', `# ${word} `, `'# ${word} '\n`],
     ['folds double quotes', `\t ${word} b`, `"\\t ${word}\n    b"\n`],
     ['folds double quotes before a second space', `\t ${word}  b`, `"\\t ${word}\n    \\ b"\n`],
-    ['never folds lines', `a\n${word} b c`, `|-\n    a\n    ${word} b c\n`],
+    ['never folds a literal block', `a\n${word} b c`, `|-\n    a\n    ${word} b c\n`],
   ])('%s', (_, text, expected) => {
     expect(renderScalar(text)).toBe(expected);
   });
 
   test.each(['\x7f', '\u0080', '\u009f', '\ufffe', '\uffff', 'a\u0085--- b', '\u0085...\u0085'])(
-    '%j cannot be written',
+    '%j cannot be rendered',
     (text) => {
       const policy = { rules: [{ level: 'None', users: ['a', text] }] };
       const rendered = renderPolicy(policy);
@@ -143,7 +143,7 @@ describe('how strings are written', () => {
     },
   );
 
-  test('the error names each string that cannot be written', () => {
+  test('the error lists every string that cannot be rendered', () => {
     const bad = '\x7f';
     const policy = {
       omitStages: [bad],
@@ -161,11 +161,11 @@ describe('how strings are written', () => {
   });
 });
 
-/** Strings without U+2028 and U+2029, which the reader refuses. */
+/** These strings exclude U+2028 and U+2029, which the parser rejects. */
 const withoutUnicodeBreaks = nastyString.map((text) => text.toWellFormed().replace(/[\u2028\u2029]/g, ' '));
 
 describe('properties', () => {
-  test('a rendered policy reads as the same policy', () => {
+  test('a rendered policy parses back to the same policy', () => {
     fc.assert(
       fc.property(arbitraryPolicy(buildVocabulary(withoutUnicodeBreaks)), (policy) => {
         const [read] = parseDocuments(renderYaml(policy));
@@ -176,12 +176,12 @@ describe('properties', () => {
     );
   });
 
-  test('a line of U+00A0 alone is text, not a blank line', () => {
+  test('a line with only U+00A0 is not treated as blank', () => {
     const policy = { rules: [{ level: 'None', users: ['\n\u00a0'] }] };
     expect(parseDocuments(renderYaml(policy))[0]?.problems).toEqual([]);
   });
 
-  test('policyAsRead reports which strings are refused or changed by rendering', () => {
+  test('roundTripPolicy reports strings that rendering rejects or changes', () => {
     fc.assert(
       fc.property(hostileString, (text) => {
         const policy = { rules: [{ level: 'None', users: [text] }] };

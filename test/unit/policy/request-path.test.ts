@@ -12,10 +12,10 @@ const NONE = { namespace: '', apiGroup: '', apiVersion: '', resource: '', subres
 const POD = { apiVersion: 'v1', resource: 'pods' };
 
 test.each(SAMPLES.map((sample) => [`${sample.method} ${sample.path}`, sample] as const))(
-  '%s is read as a real kube-apiserver reads it',
+  'parses %s like a real kube-apiserver',
   (_, { method, path, attributes }) => {
     const { path: read, ...found } = parseRequest(method, path);
-    // Real API servers audited these requests. The version of the API is not compared, since rules do not use it.
+    // These requests were audited by real API servers. The API version is ignored, because rules do not match on it.
     expect({ ...found, apiVersion: '' }).toEqual({ ...attributes, apiVersion: '' });
     expect(read).toBe(path.replace(/\?.*/, ''));
   },
@@ -70,8 +70,8 @@ test.each<[string, string, object]>([
   expect(path).toBe(uri.replace(/\?.*/, ''));
 });
 
-// The expected names are those of ParseSelector and RequiresExactMatch in k8s.io/apimachinery. A real API server confirms the
-// first one (simulate-real-log.test.ts).
+// The expected names come from ParseSelector and RequiresExactMatch in k8s.io/apimachinery. simulate-real-log.test.ts confirms the first
+// case against a real API server.
 test.each([
   ['metadata.name=named,metadata.name=long', 'long'],
   ['metadata.name==b,metadata.name=a', 'b'],
@@ -91,7 +91,7 @@ test.each([
   expect(parseSelectedName(selector)).toBe(name);
 });
 
-test('the path of a request is read as the same request', () => {
+test('formatting and parsing a request path round-trips', () => {
   for (const { attributes } of SAMPLES.filter((sample) => sample.attributes.isResourceRequest)) {
     const path = toRequestPath(attributes);
     const uri = attributes.verb === 'watch' ? `${path}?watch=1` : path;
@@ -101,7 +101,7 @@ test('the path of a request is read as the same request', () => {
 });
 
 test.each(SAMPLES.map((sample) => [`${sample.method} ${sample.path}`, sample] as const))(
-  '%s with the verb that was audited',
+  'parses %s with the audited verb',
   (_, { method, path, attributes }) => {
     expect(parseEventUri(attributes.verb, path)).toEqual({
       ...parseRequest(method, path),
@@ -110,7 +110,7 @@ test.each(SAMPLES.map((sample) => [`${sample.method} ${sample.path}`, sample] as
   },
 );
 
-test('a URI is read in the same way by verb and by method', () => {
+test('parsing a URI by verb or by method gives the same result', () => {
   const segment = fc.constantFrom(
     'api',
     'apis',

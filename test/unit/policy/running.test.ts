@@ -7,12 +7,12 @@ import { readLines } from '../../../tools/vectors/read.ts';
 
 const RULES = 'rules:\n- level: Metadata\n';
 
-test('a refused file runs as upstream loads it, or not at all', () => {
+test('the running policy of an invalid file matches what upstream loads', () => {
   const documents = readLines(join(import.meta.dirname, '../../vectors/validate.jsonl.gz'))
     .map((line) => JSON.parse(line) as Vector)
     .filter(({ kind }) => kind === 'decode')
     .map(({ id, document, expect: answer }) => ({ id, text: String(document), load: object(answer.load) }))
-    // The vectors are from a version that has only v1.
+    // The vectors come from a Kubernetes version that supports only v1.
     .filter(({ text }) => !/v1(?:alpha|beta)1/.test(text));
   let runs = 0;
   const unknown: string[] = [];
@@ -25,15 +25,18 @@ test('a refused file runs as upstream loads it, or not at all', () => {
     if (running) runs++;
   }
   expect(runs).toBeGreaterThan(40);
-  // JSON with a repeated list.
+  // The only undecidable case is JSON with a duplicate list key.
   expect(unknown).toEqual([expect.stringMatching(/^\{/)]);
 });
 
-test.each(['v1beta1', 'v1alpha1'])('%s runs, but without the group "*" of later versions', (version) => {
-  const text = `apiVersion: audit.k8s.io/${version}\nkind: Policy\n${RULES}`;
-  expect(readPolicyFile(text).running).toEqual({ rules: [{ level: 'Metadata' }] });
-  expect(readPolicyFile(`${text}  resources: [{group: "*"}]\n`).running).toBeUndefined();
-});
+test.each(['v1beta1', 'v1alpha1'])(
+  '%s is loaded, unless it uses the group "*" from later versions',
+  (version) => {
+    const text = `apiVersion: audit.k8s.io/${version}\nkind: Policy\n${RULES}`;
+    expect(readPolicyFile(text).running).toEqual({ rules: [{ level: 'Metadata' }] });
+    expect(readPolicyFile(`${text}  resources: [{group: "*"}]\n`).running).toBeUndefined();
+  },
+);
 
 test.each([
   ['without an anchor', 'a: *b\n'],
@@ -42,13 +45,13 @@ test.each([
     'that doubles 40 times',
     `a0: &a0 []\n${Array.from({ length: 40 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]\n`).join('')}`,
   ],
-])('a file with an alias %s does not run', (_, fields) => {
+])('a file with an alias %s is not loaded', (_, fields) => {
   const head = `apiVersion: audit.k8s.io/v1\nkind: Policy\n${RULES}`;
   expect(readPolicyFile(`${head}a: &a []\nb: *a\n`).running).toBeDefined();
   expect(readPolicyFile(head + fields).running).toBeUndefined();
 });
 
-test('the operator keeps no running policy of a spec that it refuses', () => {
+test('the operator does not compute a running policy for an invalid spec', () => {
   const spec = { policy: { rules: [{ level: 'None', user: ['jane'] }] } };
   expect(readPolicySpec(spec).running).toBeUndefined();
   expect(readPolicySpec(spec, () => undefined).running).toEqual({ rules: [{ level: 'None' }] });

@@ -14,7 +14,7 @@ test.each([
   ['Requests', 'Request'],
   ['request-response', 'RequestResponse'],
   ['RequestRespons', 'RequestResponse'],
-])('the level %s was meant as %s', (word, level) => expect(suggestLevel(word)).toBe(level));
+])('for the level %s, suggests %s', (word, level) => expect(suggestLevel(word)).toBe(level));
 
 test.each([
   ['requestReceived', 'RequestReceived'],
@@ -22,14 +22,14 @@ test.each([
   ['RequestRecieved', 'RequestReceived'],
   ['ResponseCompleted', 'ResponseComplete'],
   ['panic', 'Panic'],
-])('the stage %s was meant as %s', (word, stage) => expect(findClosest(word, STAGES)).toBe(stage));
+])('for the stage %s, suggests %s', (word, stage) => expect(findClosest(word, STAGES)).toBe(stage));
 
 test.each(['', 'x', 'Everything', 'Debug', 'Audit', 'a'.repeat(41), 'Metadata'])(
-  'for %s there is no suggestion',
+  'suggests nothing for %s',
   (word) => expect(suggestLevel(word)).toBeUndefined(),
 );
 
-test('the nearest word is suggested, and the first of equally near words', () => {
+test('suggests the closest word, and the first one in a tie', () => {
   expect(findClosest('verbss', ['verb', 'verbs'])).toBe('verbs');
   expect(findClosest('abcdx', ['abcd1', 'abcd2'])).toBe('abcd1');
 });

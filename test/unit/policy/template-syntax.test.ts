@@ -56,7 +56,7 @@ test('a policy is accepted only if its rendered bytes contain no Jinja delimiter
   );
 });
 
-test.each(['validate', 'lint'])('%s gives the reason, and fails', async (command) => {
+test.each(['validate', 'lint'])('%s fails and explains why', async (command) => {
   const folder = new TestFolder();
   const { code, out, err } = await run([command, folder.write('policy.yaml', policyFile('team{#1'))]);
   folder.remove();

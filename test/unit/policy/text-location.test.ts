@@ -11,7 +11,7 @@ test.each([
   ['a\n', 2, 2, 1],
   ['ab', 99, 1, 3],
   ['ab', -1, 1, 1],
-])('in %j offset %i is at %i:%i', (text, offset, line, column) =>
+])('in %j, offset %i is at %i:%i', (text, offset, line, column) =>
   expect(new TextLocation(text).getPosition(offset)).toEqual({ line, column }),
 );
 

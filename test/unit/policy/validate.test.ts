@@ -22,7 +22,7 @@ const MIXED = 'rules cannot apply to both regular resources and non-resource URL
 const validateRule = (rule: Partial<PolicyRule>, version = NEWEST_TESTED): string[] =>
   validatePolicy({ rules: [{ level: 'None', ...rule }] }, version).map(({ message }) => message);
 
-describe('upstream’s messages', () => {
+describe('upstream error messages', () => {
   test.each<[string, Partial<PolicyRule>, string[]]>([
     ['a missing level', { level: '' }, ['level: Required value']],
     ['a level', { level: 'metadata' }, [`level: Unsupported value: "metadata": ${SUPPORTED}`]],
@@ -37,24 +37,24 @@ describe('upstream’s messages', () => {
       [`omitStages[1]: Invalid value: "<\\x7f>": ${STAGES}`],
     ],
     ['an empty stage', { omitStages: [''] }, [`omitStages[0]: Invalid value: "": ${STAGES}`]],
-    ['good URLs', { nonResourceURLs: ['*', '/', '/a*', '/*'] }, []],
+    ['valid URLs', { nonResourceURLs: ['*', '/', '/a*', '/*'] }, []],
     ['an empty URL', { nonResourceURLs: [''] }, [`nonResourceURLs[0]: Invalid value: "": ${SLASH}`]],
     [
-      'two stars',
+      'two wildcards',
       { nonResourceURLs: ['**'] },
       [SLASH, STAR].map((text) => `nonResourceURLs[0]: Invalid value: "**": ${text}`),
     ],
     [
-      'a star inside',
+      'a wildcard in the middle',
       { nonResourceURLs: ['/', '/a*b'] },
       [`nonResourceURLs[1]: Invalid value: "/a*b": ${STAR}`],
     ],
     [
-      'a star before a long character',
+      'a wildcard before a multi-byte character',
       { nonResourceURLs: ['/*😀'] },
       [`nonResourceURLs[0]: Invalid value: "/*😀": ${STAR}`],
     ],
-    ['good groups', { resources: [{ group: '' }, { group: '*' }, { group: 'a.b-c.d0' }, {}] }, []],
+    ['valid groups', { resources: [{ group: '' }, { group: '*' }, { group: 'a.b-c.d0' }, {}] }, []],
     [
       'a group with a version',
       { resources: [{}, { group: 'apps/v1' }] },
@@ -111,7 +111,7 @@ describe('upstream’s messages', () => {
     ],
     ['URLs and empty lists', { nonResourceURLs: ['/'], namespaces: [], resources: [] }, []],
     [
-      'what upstream does not check',
+      'values that upstream does not check',
       { verbs: ['GET'], users: [''], namespaces: ['A b'], omitStages: ['Panic', 'Panic'] },
       [],
     ],
@@ -119,7 +119,7 @@ describe('upstream’s messages', () => {
     expect(validateRule(rule)).toEqual(expected.map((message) => `rules[0].${message}`));
   });
 
-  test('order: the policy’s stages, then rule by rule level, URLs, resources, stages, mixing', () => {
+  test('reports errors in the same order as upstream', () => {
     const rule = { level: 'x', nonResourceURLs: ['y'], resources: [{ group: 'Z' }], omitStages: ['s'] };
     const errors = validatePolicy({ rules: [rule, { level: '' }], omitStages: ['t'] }, NEWEST_TESTED);
     expect(errors.map(({ field }) => field)).toEqual([
@@ -133,7 +133,7 @@ describe('upstream’s messages', () => {
     ]);
   });
 
-  test('an error has separate parts, and the exact path that upstream leaves out', () => {
+  test('an error exposes its parts, and the exact path that upstream omits', () => {
     const policy = { rules: [{ level: 'None', resources: [{}, { group: 'A' }] }] };
     expect(validatePolicy(policy, NEWEST_TESTED)).toEqual([
       {
@@ -147,15 +147,15 @@ describe('upstream’s messages', () => {
     ]);
   });
 
-  test('the wildcard group is refused before Kubernetes 1.36', () => {
+  test('the wildcard group is rejected before Kubernetes 1.36', () => {
     const rule = { resources: [{ group: '*' }] };
     expect(validateRule(rule, V135)).toEqual([`rules[0].resources.group: Invalid value: "*": ${DNS}`]);
     expect(validateRule(rule, { major: 1, minor: 37 })).toEqual([]);
   });
 });
 
-describe('the aggregate', () => {
-  test('has equal messages once', () => {
+describe('aggregate', () => {
+  test('removes duplicate messages', () => {
     const errors = validatePolicy(
       { rules: [{ level: '', resources: [{ group: 'A' }, { group: 'A' }] }] },
       NEWEST_TESTED,
@@ -169,14 +169,14 @@ describe('the aggregate', () => {
   });
 });
 
-describe('errors of kube-apiserver at its start', () => {
+describe('kube-apiserver startup errors', () => {
   test.each<[string, AuditPolicy, string | undefined]>([
-    ['a good policy', { rules: [{ level: 'None' }] }, undefined],
+    ['a valid policy', { rules: [{ level: 'None' }] }, undefined],
     ['no rules', {}, 'loaded illegal policy with 0 rules'],
     ['an empty list of rules', { rules: [] }, 'loaded illegal policy with 0 rules'],
     ['no rules and a bad stage', { omitStages: ['x'] }, `omitStages[0]: Invalid value: "x": ${STAGES}`],
     [
-      'what rendering changed',
+      'a value that rendering changed',
       { rules: [{ level: 'a\u0085b' }] },
       `rules[0].level: Unsupported value: "a b": ${SUPPORTED}`,
     ],
@@ -184,20 +184,20 @@ describe('errors of kube-apiserver at its start', () => {
     expect(predictLoadError(policy, NEWEST_TESTED)).toBe(expected);
   });
 
-  test('a policy that cannot be rendered is refused', () => {
+  test('a policy that cannot be rendered is rejected', () => {
     expect(predictLoadError({ rules: [{ level: 'None', users: ['\x7f'] }] }, NEWEST_TESTED)).toContain(
       'U+007F',
     );
   });
 
-  test('the wildcard group is refused only by an older version', () => {
+  test('only older versions reject the wildcard group', () => {
     const policy = { rules: [{ level: 'None', resources: [{ group: '*' }] }] };
     expect(predictLoadError(policy, NEWEST_TESTED)).toBeUndefined();
     expect(predictLoadError(policy, V135)).toContain('rules[0].resources.group');
   });
 });
 
-describe('problems for the author of the policy', () => {
+describe('problems reported to the policy author', () => {
   const findProblems = (policy: AuditPolicy, version = NEWEST_TESTED) =>
     toProblems(validatePolicy(policy, version), policy);
 
@@ -215,7 +215,7 @@ describe('problems for the author of the policy', () => {
     ]);
   });
 
-  test('a misspelt stage gets a suggestion, and an unknown stage none', () => {
+  test('a misspelt stage gets a suggestion, but an unknown stage does not', () => {
     const policy = {
       rules: [{ level: 'None', omitStages: ['requestReceived', 'xyz'] }],
       omitStages: ['panic'],
@@ -227,7 +227,7 @@ describe('problems for the author of the policy', () => {
     ]);
   });
 
-  test('a level among the stages, and a stage as the level, are named as such', () => {
+  test('explains when a level is used as a stage, or a stage as a level', () => {
     const problems = findProblems({ rules: [{ level: 'ResponseComplete', omitStages: ['Metadata'] }] });
     expect(problems.map(({ message }) => message)).toEqual([
       expect.stringMatching(/"ResponseComplete" is a stage, not a level\.$/),
@@ -236,7 +236,7 @@ describe('problems for the author of the policy', () => {
     expect(problems.flatMap(({ suggestion }) => suggestion ?? [])).toEqual([]);
   });
 
-  test('a group with its version gets the group as a suggestion', () => {
+  test('suggests dropping the version from a group', () => {
     const groups = ['apps/v1', 'core/v1', 'a/b', 'A/v1'];
     const problems = findProblems({
       rules: [{ level: 'None', resources: groups.map((group) => ({ group })) }],
@@ -244,7 +244,7 @@ describe('problems for the author of the policy', () => {
     expect(problems.map(({ suggestion }) => suggestion)).toEqual(['apps', '', undefined, undefined]);
   });
 
-  test('a group that no resource can have is accepted with a warning', () => {
+  test('a group that cannot exist is accepted with a warning', () => {
     const groups = ['core', 'v1', 'rbac', 'app', 'zzz', 'apps', 'extensions', 'x.io', '*', ''];
     const content = readPolicySpec({
       policy: { rules: [{ level: 'None', resources: groups.map((group) => ({ group })) }] },
@@ -262,7 +262,7 @@ describe('problems for the author of the policy', () => {
     );
   });
 
-  test('a missing level', () => {
+  test('reports a missing level', () => {
     const [problem] = findProblems({ rules: [{ level: '' }] });
     expect(problem?.message).toBe(
       'rules[0].level: Required value: every rule needs one of None, Metadata, Request, RequestResponse',
@@ -270,20 +270,20 @@ describe('problems for the author of the policy', () => {
     expect(problem).not.toHaveProperty('suggestion');
   });
 
-  test('the wildcard group: the path names the entry with the group', () => {
+  test('the wildcard group error points to the offending entry', () => {
     const [problem] = findProblems({ rules: [{ level: 'None', resources: [{}, { group: '*' }] }] }, V135);
     expect(problem?.path).toBe('rules[0].resources[1].group');
     expect(problem?.message).toMatch(/^rules\[0\]\.resources\.group: Invalid value: "\*": .*from 1\.36 on/);
   });
 
-  test('no rules', () => {
+  test('reports a policy without rules', () => {
     const [problem, ...others] = findProblems({ rules: [] });
     expect(others).toEqual([]);
     expect(problem).toMatchObject({ code: 'NoRules', severity: 'error', path: 'rules' });
     expect(problem?.message).toMatch(/^loaded illegal policy with 0 rules: /);
   });
 
-  test('positions are asked for by exact path', () => {
+  test('looks up positions by exact path', () => {
     const policy = { rules: [{ level: 'None', resources: [{}, { group: 'A' }] }] };
     const asked: unknown[] = [];
     const problems = toProblems(validatePolicy(policy, NEWEST_TESTED), policy, (path, part) => {
@@ -297,7 +297,7 @@ describe('problems for the author of the policy', () => {
 });
 
 describe('properties', () => {
-  test('any policy can be validated, and the loader refuses each policy that the validator refuses', () => {
+  test('validation never throws, and the loader rejects every policy that the validator rejects', () => {
     fc.assert(
       fc.property(
         arbitraryPolicy(buildVocabulary(hostileString)),

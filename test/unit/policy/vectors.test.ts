@@ -28,7 +28,7 @@ test.each([
   expect(outcome).toEqual({ passed: count, failures: [] });
 });
 
-test('the operator refuses only known documents that kube-apiserver accepts', () => {
+test('only known documents are accepted by kube-apiserver but rejected by the operator', () => {
   const vectors = readLines(join(ROOT, 'test/vectors/validate.jsonl.gz')).map(
     (line) => JSON.parse(line) as Vector,
   );
@@ -70,7 +70,7 @@ describe('the runner', () => {
   );
 
   test.each(['renders.jsonl', 'other.jsonl', '2-render.jsonl'])(
-    'a file of unknown kind fails: %s',
+    'fails on a file of unknown kind: %s',
     (name) => {
       expect(runFile(file(name, toJsonLines(RENDER)))).toMatchObject({
         passed: 0,
@@ -85,7 +85,7 @@ describe('the runner', () => {
     ['no expectation', 'render.jsonl', { id: 'x', policy: {} }, 'expected an object'],
     ['no policy', 'render.jsonl', { id: 'x', policy: 1, expect: {} }, 'expected an object'],
     [
-      'a policy of wrong types',
+      'a policy with wrong types',
       'render.jsonl',
       { id: 'x', policy: { rules: 'a' }, expect: {} },
       'expected a list',
@@ -97,18 +97,18 @@ describe('the runner', () => {
       'needs a document',
     ],
     ['no request', 'evaluate.jsonl', { id: 'x', policy: {}, expect: {} }, 'expected an object'],
-  ])('a line with %s fails', (_, name, vector, error) => {
+  ])('fails on a line with %s', (_, name, vector, error) => {
     const { passed, failures } = runFile(file(name, toJsonLines(vector)));
     expect({ passed, ids: failures.map(({ id }) => id) }).toEqual({ passed: 0, ids: ['x'] });
     expect(failures[0]?.error).toContain(error);
   });
 
-  test('a line that is no JSON fails', () => {
+  test('fails on a line that is not JSON', () => {
     const path = file('render.jsonl', `${toJsonLines(RENDER)}{"id":\n`);
     expect(runFile(path)).toMatchObject({ passed: 1, failures: [{ id: `${path}:2` }] });
   });
 
-  test('a difference in any expected part is a failure', () => {
+  test('fails if any expected field differs', () => {
     const bad = { id: 'b', note: 'why', policy: { rules: [{ level: 'x' }] } };
     const request = { user: null, groups: [], verb: 'get', isResourceRequest: false };
     const decision = { rule: 0, level: 'x', omitStages: [], omitManagedFields: false };
@@ -166,7 +166,7 @@ describe('the runner', () => {
       );
     });
 
-  test('the command prints the counts, and its exit status shows failures and unreadable files', async () => {
+  test('the command prints totals, and its exit code reflects failures and unreadable files', async () => {
     const good = file('render-good.jsonl', toJsonLines(RENDER));
     const bad = file(
       'render-bad.jsonl',

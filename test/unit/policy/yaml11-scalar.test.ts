@@ -1,6 +1,6 @@
 import { isBase60Float, resolvePlainScalar } from '../../../src/policy/yaml/yaml11-scalar.ts';
 
-describe('plain scalars as yaml.v2 resolves them', () => {
+describe('plain scalars are resolved like yaml.v2', () => {
   test.each([
     ...['', '~', 'null', 'Null', 'NULL'].map((text) => [text, 'null', null] as const),
     ...['y', 'Y', 'yes', 'Yes', 'YES', 'true', 'True', 'TRUE', 'on', 'On', 'ON'].map(
@@ -127,7 +127,7 @@ describe('plain scalars as yaml.v2 resolves them', () => {
     '2001-12-14\t21:59:43',
     '2001-12-14 ',
     '2001-12-14T',
-  ])('%j is no timestamp', (text) => {
+  ])('%j is not a timestamp', (text) => {
     expect(resolvePlainScalar(text)).toEqual({ kind: 'str', value: text });
   });
 
