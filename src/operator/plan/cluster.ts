@@ -1,27 +1,25 @@
 import { MAX_NAME_LENGTH, configMapName, isObjectName } from '../../api/names.ts';
 import { REASONS, type Reason } from '../../api/reasons.ts';
+import { formatInvalidPolicy, type Problem } from '../../policy/problem.ts';
 import { assessCluster, type Assessment } from './assess.ts';
 import { planClear } from './delivery/clear.ts';
 import { planDelivery } from './delivery/deliver.ts';
-import { appliesPolicyRef } from './state/deployed-state.ts';
 import {
   findFailedCheck,
   describeRejectedValues,
   type DeliverableCluster,
 } from './delivery/delivery-checks.ts';
-import { checkPolicyMounted } from './state/control-plane.ts';
+import { reapplyReverted, repairInPlace } from './delivery/repair.ts';
+import { planRevert } from './delivery/revert.ts';
 import {
   buildClusterCondition,
   planEventOnChange,
   describeInvalidReference,
   joinSentences,
-  describeRetainedHash,
 } from './messages.ts';
-import { formatInvalidPolicy, type Problem } from '../../policy/problem.ts';
-import { reapplyReverted, repairInPlace } from './delivery/repair.ts';
-import { planRecordWrites } from './rollout/record-writes.ts';
-import { planRevert } from './delivery/revert.ts';
 import { planHaltWrites, releaseCanary } from './rollout/halt-and-canary.ts';
+import { planRecordWrites } from './rollout/record-writes.ts';
+import { checkPolicyMounted } from './state/control-plane.ts';
 import {
   changesValues,
   type Action,
@@ -31,11 +29,21 @@ import {
   type PlanSettings,
 } from './types.ts';
 
+type SchemaError = NonNullable<DeliverableCluster['helmRelease']['schemaError']>;
+
 const NO_OP: Plan = { actions: [], condition: 'keep', events: [] };
 
-/** Plans one cluster. Pure: the same observation gives the same plan. */
+/**
+ * Plans the writes, the condition and the Events for one cluster. The same input always produces the same plan.
+ *
+ * Planning has three steps. state/facts.ts derives the facts from the observed objects, rollout/phase.ts selects the phase of the latest
+ * rollout from one table, and `chooseActions` selects the writes. Each step only reads the results of the previous steps.
+ */
 export function planCluster(observed: Observed, settings: PlanSettings): Plan {
-  const cluster = assessCluster(observed, settings);
+  return planAssessedCluster(assessCluster(observed, settings));
+}
+
+export function planAssessedCluster(cluster: Assessment): Plan {
   if (cluster.isObserver || cluster.deployment.deleting) return NO_OP;
   const plan = chooseActions(cluster);
   const records = [
@@ -44,13 +52,13 @@ export function planCluster(observed: Observed, settings: PlanSettings): Plan {
     ...releaseCanary(cluster),
   ];
   const actions = [...records, ...plan.actions];
-  // A write of the values triggers the next reconcile through the watch.
+  // Writing the values triggers the next reconcile through the HelmRelease watch, so no polling is needed.
   const pollMs = plan.actions.some(changesValues) ? Infinity : cluster.rollout.requeueAfterMs;
   const requeueAfterMs = Math.min(plan.requeueAfterMs ?? Infinity, pollMs);
   return { ...plan, actions, ...(requeueAfterMs === Infinity ? {} : { requeueAfterMs }) };
 }
 
-/** A table of questions, read from the top. The first that applies decides; when none does, the policy is delivered. */
+/** Chooses what to do with a cluster. The first matching case wins, and the policy is delivered if no case matches. */
 function chooseActions(cluster: Assessment): Plan {
   const { deployment, policy, desired, helmRelease } = cluster;
   const { auditPolicy, name, namespace } = deployment;
@@ -59,7 +67,8 @@ function chooseActions(cluster: Assessment): Plan {
   const revert = planRevert(cluster);
   if (revert !== undefined) return revert;
   if (auditPolicy === undefined) return planClear(cluster);
-  if (deployment.dryRun) return planDryRun(cluster);
+  if (deployment.dryRun)
+    return planReportOnly(cluster, 'DryRun', `ClusterDeployment "${name}": spec.dryRun is true.`);
 
   if (!isObjectName(auditPolicy)) return planHold(cluster, describeInvalidName(name, auditPolicy));
   if (configMapName(name).length > MAX_NAME_LENGTH) return planHold(cluster, describeLongName(name));
@@ -72,11 +81,11 @@ function chooseActions(cluster: Assessment): Plan {
     return planHold(cluster, describeMissingRelease(name, auditPolicy, desired.hash));
   if (helmRelease.deleting) return planStop(cluster, describeDeletingRelease(name));
 
-  const delivery = { ...cluster, policy, desired, helmRelease };
-  if (helmRelease.refusal !== undefined && cluster.deployed !== undefined)
-    return planRejectedValues(delivery, helmRelease.refusal);
-  const failed = findFailedCheck(delivery);
-  return failed === undefined ? planDelivery(delivery) : planHold(delivery, failed);
+  const deliverable = { ...cluster, policy, desired, helmRelease };
+  if (helmRelease.schemaError !== undefined && cluster.deployed !== undefined)
+    return planRejectedValues(deliverable, helmRelease.schemaError);
+  const failed = findFailedCheck(deliverable);
+  return failed === undefined ? planDelivery(deliverable) : planHold(cluster, failed);
 }
 
 function planPaused(cluster: Assessment): Plan {
@@ -89,12 +98,7 @@ function planPaused(cluster: Assessment): Plan {
   return planReportOnly(cluster, 'Paused', `${object}: paused by annotation auditpolicy.dev/paused.`);
 }
 
-function planDryRun(cluster: Assessment): Plan {
-  const { name } = cluster.deployment;
-  return planReportOnly(cluster, 'DryRun', `ClusterDeployment "${name}": spec.dryRun is true.`);
-}
-
-/** Reports only what is deployed, and what would be. */
+/** Reports the deployed and the desired hash without changing either. */
 function planReportOnly(cluster: Assessment, reason: Reason, why: string): Plan {
   const deployed = cluster.deployed?.hash;
   const desired = cluster.desired?.hash;
@@ -142,7 +146,7 @@ function describeDeletingRelease(name: string): FailedCheck {
   return { reason: 'HelmReleaseDeleting', message: `HelmRelease "${name}": being deleted.` };
 }
 
-/** Delivers nothing new, but repairs what is deployed. */
+/** Withholds the desired policy, but still repairs the revision that is already deployed. */
 function planHold(cluster: Assessment, failed: FailedCheck): Plan {
   const { actions, events, loss } = repairInPlace(cluster);
   const plan = planStop(cluster, { ...failed, message: joinSentences(failed.message, loss) });
@@ -155,21 +159,16 @@ function planHold(cluster: Assessment, failed: FailedCheck): Plan {
 }
 
 /**
- * Removes the reference from values that the chart refuses, because every later upgrade of the cluster would fail with it. The annotation comes
- * first, so that nobody writes the values again. A control plane that runs a policy already keeps it.
+ * Removes a policy reference that the chart's values schema rejects, because it would make every later upgrade of the cluster fail. The
+ * ConfigMap is annotated first, so that the reference is not written again. A policy that the control plane already runs is left in place.
  */
-function planRejectedValues(
-  delivery: DeliverableCluster,
-  { chart, words }: { chart: string; words: string },
-): Plan {
-  const { configMap, deployed, helmRelease, otherManagers, ownership, rollout } = delivery;
-  const isInUse = rollout.phase === 'done' || checkPolicyMounted(delivery, deployed?.hash ?? '') === 'reads';
-  const plan = planStop(
-    { ...delivery, deployed: isInUse ? deployed : undefined },
-    describeRejectedValues(chart, words),
-  );
-  const isOnlyOurs = appliesPolicyRef(helmRelease) && otherManagers.length === 0;
-  if (isInUse || !isOnlyOurs || configMap === undefined || ownership !== 'ours') return plan;
+function planRejectedValues(cluster: DeliverableCluster, { chart, message }: SchemaError): Plan {
+  const { configMap, controlPlane, deployed, helmRelease, isSoleManager, ownership, rollout } = cluster;
+  const isInUse =
+    rollout.phase === 'done' || checkPolicyMounted(controlPlane, deployed?.hash ?? '') === 'reads';
+  const failed = describeRejectedValues(chart, message);
+  const plan = planStop(isInUse ? cluster : { ...cluster, deployed: undefined }, failed);
+  if (isInUse || !isSoleManager || configMap === undefined || ownership !== 'ours') return plan;
   const actions: Action[] = [
     { type: 'MarkRefused', configMap, chart },
     { type: 'ReleasePolicyRef', helmRelease },
@@ -177,12 +176,12 @@ function planRejectedValues(
   return { ...plan, actions };
 }
 
-/** Writes nothing but the condition. */
+/** Reports a failed check in the condition and writes nothing else. */
 function planStop(cluster: Assessment, failed: FailedCheck): Plan {
   const { event, keepsReport, message, reason, requeueAfterMs } = failed;
   const { deployed } = cluster;
-  const stays = deployed && describeRetainedHash(deployed.hash);
-  const condition = buildClusterCondition(cluster, 'False', reason, joinSentences(message, stays));
+  const retained = deployed && `Hash ${deployed.hash} stays deployed.`;
+  const condition = buildClusterCondition(cluster, 'False', reason, joinSentences(message, retained));
   return {
     actions: [],
     ...(keepsReport && cluster.deployment.condition !== undefined

@@ -22,25 +22,23 @@ import {
   configMapName,
   revisionName,
 } from '../../api/names.ts';
-import type { ClusterDeployment } from './objects/cluster-deployment.ts';
-import { listForeignOwners, buildSecondOwner } from './state/deployed-state.ts';
 import { formatRolloutEntries } from './objects/changes.ts';
+import type { ClusterDeployment } from './objects/cluster-deployment.ts';
 import { HEALTH_VALUES, type ObservedOwner, type Owner, type PolicyConfigMap } from './objects/config-map.ts';
 import type { HelmRelease } from './objects/helm-release.ts';
 import type { ObjectMeta } from './objects/object-meta.ts';
 import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
+import { listForeignOwners, buildSecondOwner } from './state/deployed-state.ts';
 import type { ConfigMapWrite, RecordWrite } from './types.ts';
 
-/** The bodies of all writes, as plain JSON. Objects from files have no uid, and the fields that need one are left out. */
+/** Builds the request bodies for all writes. Objects read from files have no uid, so fields that require a uid are omitted for them. */
 
-/** The desired state of our ConfigMap, with its bytes. */
 export interface DesiredConfigMap extends Omit<ConfigMapWrite, 'content'> {
   yaml: string;
-  /** The digest of `yaml`. */
   sha256: string;
 }
 
-/** Makes the ConfigMap of a deployment. `data.policy` has exactly the bytes that KCM writes. */
+/** Builds the policy ConfigMap. `data.policy` is byte-for-byte identical to what KCM writes. */
 export function buildConfigMap(deployment: ClusterDeployment, desired: DesiredConfigMap): object {
   return {
     apiVersion: 'v1',
@@ -55,8 +53,8 @@ export function buildConfigMap(deployment: ClusterDeployment, desired: DesiredCo
 }
 
 /**
- * Makes a merge patch that corrects our ConfigMap, for exactly the version that was read. Labels and annotations of others stay. Other keys
- * of the data are removed, since the control plane may mount them all.
+ * Builds a merge patch that brings the ConfigMap to its desired state, with a resourceVersion precondition. Labels and annotations from
+ * other writers are preserved. Extra data keys are removed, because the control plane may mount all of them.
  */
 export function buildConfigMapPatch(
   configMap: PolicyConfigMap,
@@ -72,7 +70,7 @@ export function buildConfigMapPatch(
       annotations: {
         [ANNOTATION_RELEASED_AT]: null,
         [ANNOTATION_REVERTED]: null,
-        // A new change begins.
+        // A new rollout starts, so an earlier schema rejection no longer applies.
         ...(desired.stateBefore === undefined ? {} : { [ANNOTATION_REFUSED_BY]: null }),
         ...clearOldRecord(configMap, desired),
         ...annotations,
@@ -87,8 +85,8 @@ export function buildConfigMapPatch(
 }
 
 /**
- * Makes a JSON patch that removes everything of others as well, for a ConfigMap that they have made too large. Only KCM's owner
- * reference to the ClusterDeployment stays.
+ * Builds a JSON patch that also drops everything that other writers have added, for use when they have made the ConfigMap too large. Only
+ * KCM's owner reference to the ClusterDeployment is preserved.
  */
 export function buildConfigMapReset(
   configMap: PolicyConfigMap,
@@ -109,12 +107,11 @@ export function buildConfigMapReset(
   ];
 }
 
-/** Restores our label on the version that was read, and changes nothing else. */
 export function buildLabelPatch({ uid, resourceVersion }: PolicyConfigMap): object {
   return { metadata: { uid, resourceVersion, labels: { [LABEL_MANAGED_BY]: FIELD_MANAGER } } };
 }
 
-/** Removes all finalizers of a ConfigMap that is being replaced. The uid protects the new one. */
+/** Removes all finalizers from a ConfigMap that is being replaced. The uid precondition protects the replacement. */
 export function buildFinalizerRemoval({ uid }: PolicyConfigMap): object {
   return { metadata: { uid, finalizers: null } };
 }
@@ -138,7 +135,11 @@ function buildMetadata(
   };
 }
 
-/** A Cluster gets no second owner beside it, because `clusterctl move` follows owner references and does not move ClusterDeployments. */
+/**
+ * The ClusterDeployment is not added as a second owner next to a Cluster, because `clusterctl move` follows owner references but does not
+ * move ClusterDeployments.
+ * https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/cmd/clusterctl/client/cluster/objectgraph.go#L345
+ */
 function buildOwnerReferences(
   deployment: ClusterDeployment,
   owner: Owner,
@@ -148,11 +149,8 @@ function buildOwnerReferences(
     owner.kind === 'HelmRelease' &&
     deployment.uid !== '' &&
     foreign.every(({ uid }) => uid !== deployment.uid);
-  return [
-    ...foreign.map(({ raw }) => raw),
-    owner,
-    ...(needsSecondOwner ? [buildSecondOwner(deployment)] : []),
-  ];
+  const references = [...foreign.map(({ raw }) => raw), owner];
+  return needsSecondOwner ? [...references, buildSecondOwner(deployment)] : references;
 }
 
 function formatReverts({ reverts }: RecordWrite): Record<string, string> {
@@ -163,7 +161,7 @@ function toNullEntries(keys: readonly string[]): Record<string, null> {
   return Object.fromEntries(keys.map((key) => [key, null]));
 }
 
-/** Returns the annotations of a rollout record. A finished rollout is also written as version 0.1.0 reads it. */
+/** Formats a rollout record as annotations. A finished rollout is also written in the format that version 0.1.0 reads. */
 function formatRecord(record: RecordWrite): Record<string, string> {
   const { before, changes, isVerified, release, stateBefore } = record;
   const [last] = changes;
@@ -184,8 +182,8 @@ function formatRecord(record: RecordWrite): Record<string, string> {
 }
 
 /**
- * Removes the annotations of an earlier record, unless the new record writes them again. A rollout that an older operator began has no
- * release. Its verification is tied to the generation alone, so that it expires when that operator writes the values again.
+ * Removes the annotations of the previous record, unless the new record overwrites them. A rollout started by an older operator has no
+ * release snapshot, so its verification is tied to the generation and expires if that operator writes the values again.
  */
 function clearOldRecord(
   { before, release }: PolicyConfigMap,
@@ -198,7 +196,7 @@ function clearOldRecord(
   };
 }
 
-/** Writes the rollout record into exactly the version of the ConfigMap that was read. */
+/** Updates the rollout record, with a resourceVersion precondition. */
 export function buildRecordPatch(configMap: PolicyConfigMap, record: RecordWrite): object {
   return buildAnnotationPatch(configMap, {
     ...clearOldRecord(configMap, record),
@@ -208,8 +206,8 @@ export function buildRecordPatch(configMap: PolicyConfigMap, record: RecordWrite
 }
 
 /**
- * Marks a ConfigMap that the values no longer name, in exactly the version that was read. From now on only our label and the uid of the
- * deployment show that it is ours, so they are written again.
+ * Annotates a ConfigMap that the values no longer reference. From now on, only the label and the ClusterDeployment uid identify the
+ * ConfigMap as ours, so both are rewritten.
  */
 export function buildReleasedPatch(
   configMap: PolicyConfigMap,
@@ -230,7 +228,7 @@ export function buildReleasedPatch(
   };
 }
 
-/** Changes annotations of exactly the version that was read. */
+/** Builds a merge patch for annotations, with uid and resourceVersion preconditions. */
 export function buildAnnotationPatch(
   { resourceVersion, uid }: ObjectMeta,
   annotations: Record<string, string | null>,
@@ -238,10 +236,10 @@ export function buildAnnotationPatch(
   return { metadata: { uid, resourceVersion, annotations } };
 }
 
-/** Version 0.1.0 ignores a longer annotation, so a downgrade would end the halt. */
+/** Version 0.1.0 ignores longer halt annotations, so exceeding this limit would end the halt after a downgrade. */
 const MAX_HALT_LENGTH = 256;
 
-/** Records on a kept revision that it has broken a cluster or, without a halt, when the halt ended. */
+/** Records a halt on a stored revision. Without `halt`, it records when the previous halt ended. */
 export function buildHaltPatch(revision: StoredRevision, halt?: Required<Halt>, endedMs?: number): object {
   const text = ({ cluster, error }: Halt) => JSON.stringify({ [cluster]: error });
   const truncated = halt && {
@@ -255,22 +253,21 @@ export function buildHaltPatch(revision: StoredRevision, halt?: Required<Halt>, 
   });
 }
 
-/** Names the canary on a kept revision, or removes the name. */
 export function buildCanaryPatch(revision: StoredRevision, canary?: Canary): object {
   const text = canary && [canary.key, canary.uid, canary.kind].filter(Boolean).join('/');
   return buildAnnotationPatch(revision, { [ANNOTATION_CANARY]: text ?? null });
 }
 
 /**
- * Makes the server-side apply of the reference, with our three keys only. Because of the uid, the API server answers 409 instead of
- * creating a deleted release. A resourceVersion limits the apply to the version that was read.
+ * Builds the server-side apply body for the three keys of the policy reference. The uid makes the API server return 409 instead of
+ * recreating a deleted HelmRelease. An optional resourceVersion acts as a precondition.
  */
 export function buildPolicyRefApply(
   helmRelease: HelmRelease,
   hash: string,
   resourceVersion?: string,
 ): object {
-  const { metadata, ...identity } = identifyHelmRelease(helmRelease);
+  const { metadata, ...identity } = buildEmptyApply(helmRelease);
   return {
     ...identity,
     metadata: { ...metadata, ...(resourceVersion === undefined ? {} : { resourceVersion }) },
@@ -280,12 +277,8 @@ export function buildPolicyRefApply(
   };
 }
 
-/** Makes the server-side apply that gives up our keys: it names none. */
-export function buildEmptyApply(helmRelease: HelmRelease): object {
-  return identifyHelmRelease(helmRelease);
-}
-
-function identifyHelmRelease({ name, namespace, uid }: HelmRelease) {
+/** Builds a server-side apply body with no fields, which removes the keys that only the operator owns. */
+export function buildEmptyApply({ name, namespace, uid }: HelmRelease) {
   return {
     apiVersion: HELM_RELEASE_API_VERSION,
     kind: 'HelmRelease',
@@ -293,7 +286,7 @@ function identifyHelmRelease({ name, namespace, uid }: HelmRelease) {
   };
 }
 
-/** Makes the JSON patch that removes a reference of another manager, from exactly the version that was read. */
+/** Builds a JSON patch that removes another manager's policy reference, with uid and resourceVersion preconditions. */
 export function buildPolicyRefRemoval({ uid, resourceVersion }: HelmRelease): object[] {
   return [
     { op: 'test', path: '/metadata/uid', value: uid },
@@ -302,7 +295,7 @@ export function buildPolicyRefRemoval({ uid, resourceVersion }: HelmRelease): ob
   ];
 }
 
-/** Makes the second copy of a policy. It has no owner, so it outlives every ConfigMap that uses it. */
+/** Builds the ControllerRevision that stores a copy of a policy. It has no owner, so it outlives every ConfigMap that uses it. */
 export function buildRevision(namespace: string, sha256: string, yaml: string): object {
   return {
     apiVersion: 'apps/v1',

@@ -1,198 +1,191 @@
 import type { ConditionContent } from '../../api/condition.ts';
 import type { EventReason } from '../../api/events.ts';
-import type { KubernetesVersion } from '../../policy/kubernetes-version.ts';
 import type { Reason } from '../../api/reasons.ts';
+import type { KubernetesVersion } from '../../policy/kubernetes-version.ts';
 import type { ClusterAuditPolicy } from './objects/audit-policy.ts';
 import type { ClusterAuditReport } from './objects/audit-report.ts';
 import type { CapiCluster } from './objects/capi-cluster.ts';
-import type { ClusterDeployment } from './objects/cluster-deployment.ts';
 import type { RolloutEntry } from './objects/changes.ts';
+import type { ClusterDeployment } from './objects/cluster-deployment.ts';
 import type { HelmReleaseVersion, Owner, PolicyConfigMap, Reverts } from './objects/config-map.ts';
 import type { ControlPlane } from './objects/control-plane.ts';
 import type { HelmRelease, PolicyRef, Release } from './objects/helm-release.ts';
 import type { NodeReport } from './objects/nodes.ts';
 import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
 
-/** Everything that decides about one cluster, as one value. */
+/** The objects and measurements that the planner receives for one cluster. state/facts.ts derives everything else from them. */
 export interface Observed {
-  /** Epoch milliseconds. */
+  /** The current time in epoch milliseconds. */
   now: number;
-  /**
-   * End of the last outage of the API server, epoch milliseconds; `now` while it lasts. No rollout could finish in that time, so it
-   * does not count for deadlines.
-   */
-  unreachableUntil?: number;
-  /** KCM >= 1.10 runs here and knows `spec.auditPolicy`. */
+  /** When the last API server outage ended (epoch milliseconds), or `now` during one. Outages do not count towards deadlines. */
+  unreachableUntil?: number | undefined;
+  /** KCM 1.10 or newer, which implements `spec.auditPolicy` itself, is installed. */
   kcmPresent: boolean;
   deployment: ClusterDeployment;
-  /** The CRD forbids edits of a policy's spec, as KCM's does. */
-  arePoliciesImmutable?: boolean;
-  /** The policy that the deployment names, when it exists. */
-  policy?: ClusterAuditPolicy;
-  helmRelease?: HelmRelease;
-  /** The ConfigMap of our name, of any writer. */
-  configMap?: PolicyConfigMap;
-  capiCluster?: CapiCluster;
-  /** Beside KCM, the report holds the rollout record. */
-  report?: ClusterAuditReport;
-  /** Its control plane, when it was read. */
-  controlPlaneStatus?: ControlPlaneStatus;
-  /** Absent when no time was measured: then no deadline is exceeded. */
-  elapsed?: Elapsed;
-  /** The other clusters; absent when they do not matter. */
-  fleet?: OtherClusters;
-  /** This process has sent values of this cluster without a confirmation that they were written. */
-  isValuesWriteUnfinished?: boolean;
-  /** The sha256 of each revision that is kept in the namespace. */
+  /** The CRD makes the policy spec immutable, as KCM's CRD does. */
+  arePoliciesImmutable?: boolean | undefined;
+  policy?: ClusterAuditPolicy | undefined;
+  helmRelease?: HelmRelease | undefined;
+  /** The ConfigMap with the expected name, regardless of which controller wrote it. */
+  configMap?: PolicyConfigMap | undefined;
+  capiCluster?: CapiCluster | undefined;
+  /** In observer mode, the report holds the rollout record. */
+  report?: ClusterAuditReport | undefined;
+  /** Undefined if the control plane was not read. */
+  controlPlaneStatus?: ControlPlaneStatus | undefined;
+  /** Undefined if no time was measured, in which case no deadline is ever exceeded. */
+  elapsed?: Elapsed | undefined;
+  /** The rest of the fleet. If undefined, the cluster is planned in isolation. */
+  fleet?: OtherClusters | undefined;
+  /** This process has sent a write to the values and has not received a confirmation. */
+  isValuesWriteUnfinished?: boolean | undefined;
+  /** The sha256 of each revision that is stored in the namespace. */
   storedRevisions: readonly string[];
-  /** Those of them that have a halt or a canary. */
-  annotatedRevisions?: readonly StoredRevision[];
+  /** The stored revisions that have a halt or a canary. */
+  annotatedRevisions?: readonly StoredRevision[] | undefined;
   /**
-   * The parts that a command could not read. They may exist although their fields are absent, so their absence proves no success. The
-   * operator does not set this: it waits until it can list every kind, and `evidence` has its other failures.
+   * The parts that a CLI command could not read. They may exist even though their fields are undefined. The operator never sets this field,
+   * because it waits until it can list every kind, and reports control-plane read errors in `controlPlaneStatus`.
    */
-  unread?: readonly OptionalPart[];
+  unread?: readonly OptionalPart[] | undefined;
 }
 
-/** A part of a cluster that a command can do without. `cluster` is the Cluster API Cluster, and `controlPlane` includes its nodes. */
+/** The parts that CLI commands can do without. `cluster` is the Cluster API Cluster, and `controlPlane` includes the nodes. */
 export type OptionalPart = 'cluster' | 'controlPlane' | 'report' | 'revisions';
 
-/** The control plane of a cluster as it was last read. */
+/** The result of the last attempt to read a cluster's control plane. */
 export interface ControlPlaneStatus {
-  /** Absent when the object does not exist or cannot be read. */
+  /** Undefined if the object does not exist or cannot be read. */
   controlPlane?: ControlPlane;
-  /** Absent when the nodes were not read. */
+  /** Undefined if the nodes were not read. */
   nodes?: NodeReport;
-  /** The API server did not answer. */
+  /** The request to the management cluster's API server failed. */
   isUnanswered?: true;
-  /** The permission that a read lacked, such as `list machines.cluster.x-k8s.io`. */
+  /** The permission that was missing, such as `list machines.cluster.x-k8s.io`. */
   missingPermission?: string;
-  /** The API server serves the kind only in versions that the operator does not know. */
+  /** The kind is only served in API versions that the operator does not support. */
   isVersionUnknown?: true;
 }
 
-/** Durations by the monotonic clock of this process. They begin again after a restart. */
+/** Durations measured on this process's monotonic clock. They reset when the process restarts. */
 export interface Elapsed {
-  /** Since the current values were seen, or since the control plane began to act on them. */
+  /** Time since the current values were first seen, or since the control plane started acting on them. */
   rolloutMs: number;
-  /** Since a problem of the cluster itself has stopped the rollout; 0 without one. */
+  /** Time for which an unrelated problem has been blocking the rollout, or 0. */
   obstructedMs: number;
-  /** Since Cluster API lost the API server; 0 while it answers. */
+  /** Time since Cluster API lost contact with the cluster's API server, or 0. */
   apiServerLostMs: number;
-  /** Since Flux reported success; 0 until then. */
+  /** Time since Flux reported success, or 0. */
   settledMs: number;
-  /** The most nodes that were ready with the revision at one time. Each of them extends the deadline. */
+  /** The highest number of nodes that have been ready with the revision at once. Each of these nodes extends the deadline. */
   updatedNodes: number;
-  /** When the node that the rollout waits for was first seen, epoch milliseconds. */
+  /** When the node that the rollout is waiting for was first seen, in epoch milliseconds. */
   waitingSinceMs?: number;
 }
 
-/** The other clusters, as far as they decide whether a cluster may change now. */
+/** The facts about the rest of the fleet that determine whether a cluster can change now. */
 export interface OtherClusters {
-  /** ClusterDeployments that the operator knows. */
+  /** The total number of ClusterDeployments. */
   clusters: number;
-  /** Those of the others that are changing. */
+  /** The number of other clusters that are changing. */
   changing: number;
   gate?: Gate | undefined;
-  /** The revision that the cluster should run, and the one in its record. */
+  /** The state of the revision that the cluster should run. `recorded` is the state of the revision in its rollout record. */
   desired?: RevisionState;
   recorded?: RevisionState;
 }
 
 /**
- * The clusters that must go first with the desired revision.
- * - `wave`: those of a lower wave
- * - `canary`: the one that has to promote it
- * - `stuckCanary`: the canary has missed its deadline without a result
- * - `lostCanary`: the canary was deleted, so a user must choose another
+ * What a cluster must wait for before it gets the desired revision.
+ * - `wave`: clusters in a lower wave
+ * - `canary`: the canary that has to promote the revision
+ * - `stuckCanary`: a canary that has missed its deadline without a result
+ * - `lostCanary`: a user choosing a replacement for a deleted canary
  */
 export type Gate = 'wave' | 'canary' | 'stuckCanary' | 'lostCanary';
 
-/** A policy revision in the whole fleet. */
+/** The fleet-wide state of a policy revision. */
 export interface RevisionState {
-  /** A canary has finished it. In the plan of a cluster, that canary also has the same control-plane kind. */
+  /** A canary has finished the revision. When planning a cluster, the canary must also have the same control-plane kind. */
   isPromoted: boolean;
-  /** A cluster of the same control-plane kind waits for it, or is changing to it. */
+  /** A cluster with the same control-plane kind is waiting for the revision or rolling it out. */
   hasCandidate?: boolean;
-  /** The halt that is in effect. */
   halt?: Halt | undefined;
-  /** When the last halt ended, epoch milliseconds. */
+  /** When the last halt ended, in epoch milliseconds. */
   haltEndedMs?: number | undefined;
 }
 
-/** The settings of the administrator. */
+/** The operator settings that affect planning. */
 export interface PlanSettings {
   assumedVersion: KubernetesVersion;
   rollDeadlineMs: number;
   configMapRetentionMs: number;
-  /** Limits the clusters that change at the same time; 0 means no limit. By default 10, or 1 % of the clusters if that is more. */
+  /** How many clusters can change at once, or 0 for no limit. The default is 10 or 1% of the fleet, whichever is greater. */
   maxConcurrentChanges?: number;
-  /** One cluster must finish a new revision before others get it. */
+  /** One cluster must finish a new revision before the others get it. */
   canary: boolean;
-  /** The clusters that share a canary, waves and halts: all that want a revision, or those of one namespace. */
+  /** Whether canaries, waves and halts apply across the whole fleet or within each namespace. */
   rolloutScope: 'fleet' | 'namespace';
-  /** `consent`: a k0s control plane of one node or an even number changes only when a user says so. */
+  /** With `consent`, a k0s control plane with one node or an even number of nodes only changes after a user approves it. */
   singleControlPlane: 'consent' | 'warn';
   /** How often to poll for changes that no watch reports. */
   pollIntervalMs: number;
 }
 
-/** Condition `ClusterAuditPolicyReady`. */
+/** The `ClusterAuditPolicyReady` condition. */
 export type ClusterCondition = ConditionContent & { reason: Reason };
 
-/** One write. The writes of a plan are sent in order, up to the first that fails. */
+/** A single write. A plan's writes are sent in order and stop at the first failure. */
 export type Action =
   | { type: 'KeepRevision'; sha256: string; yaml: string }
   | ({ type: 'CreateConfigMap' } & ConfigMapWrite)
   | ({ type: 'PatchConfigMap'; configMap: PolicyConfigMap } & ConfigMapWrite)
   | ({ type: 'MarkReleased'; configMap: PolicyConfigMap; releasedAt: string } & RecordWrite)
-  /** Records the phase of the last rollout. */
   | ({ type: 'MarkChange'; configMap: PolicyConfigMap } & RecordWrite)
-  /** Records the chart whose schema refuses the reference. */
+  /** Records the chart whose values schema rejects the reference. */
   | { type: 'MarkRefused'; configMap: PolicyConfigMap; chart: string }
-  /** Records a halt on a kept revision, or its end. With `yaml`, the revision is kept first. */
+  /** Records the start or the end of a halt on a stored revision. If `yaml` is set, the revision is stored first. */
   | { type: 'MarkBroken'; sha256: string; yaml?: string; halt?: Required<Halt>; endedMs?: number }
-  /** Names the canary on a kept revision, or removes the name. */
+  /** Sets or removes the canary annotation on a stored revision. */
   | { type: 'MarkCanary'; sha256: string; canary?: Canary }
-  /** `toMakeRoom`: a new one replaces it at once, so its finalizers are removed. */
+  /** With `toMakeRoom`, the ConfigMap is recreated immediately, so its finalizers are removed. */
   | { type: 'DeleteConfigMap'; configMap: PolicyConfigMap; toMakeRoom?: true }
-  /** `overLeftBehind`: overwrites keys that another manager has left behind, if they are unchanged since they were read. */
+  /** With `overLeftBehind`, overwrites keys left behind by another field manager, unless they have changed since they were read. */
   | { type: 'SetPolicyRef'; helmRelease: HelmRelease; hash: string; overLeftBehind: boolean }
-  /** Gives up our own keys, so that only these are removed. */
+  /** Removes only the keys that the operator owns. */
   | { type: 'ReleasePolicyRef'; helmRelease: HelmRelease }
-  /** Removes keys that another manager has left behind, if they are unchanged since they were read. */
+  /** Removes keys left behind by another field manager, provided that they have not changed since they were read. */
   | { type: 'RemovePolicyRef'; helmRelease: HelmRelease; policyRef: PolicyRef };
 
-/** Reports whether a write rolls the control plane. */
+/** Reports whether a write changes the Helm values, and therefore rolls the control plane. */
 export function changesValues({ type }: Action): boolean {
   return type === 'SetPolicyRef' || type === 'ReleasePolicyRef' || type === 'RemovePolicyRef';
 }
 
-/** The desired state of a ConfigMap. */
 export interface ConfigMapWrite extends RecordWrite {
   content: ConfigMapContent;
   owner: Owner;
   /** The ClusterAuditPolicy that the content comes from, if it is known. */
   policy?: string;
-  /** The sha256 of the delivered revision, if another writer has replaced it: it stays known, so that replacements are counted. */
+  /** The sha256 of the delivered revision if another writer has replaced it. It is preserved so that replacements can be counted. */
   delivered?: string;
 }
 
-/** The rollout record in a write of the ConfigMap. Without `stateBefore` or `before`, the stored ones stay. */
+/** The rollout record to write to the ConfigMap. If `stateBefore` or `before` is omitted, the stored value is preserved. */
 export interface RecordWrite {
-  /** The rollouts of the cluster, the newest first. */
+  /** The cluster's rollouts, newest first. */
   changes: readonly RolloutEntry[];
-  /** The provider has confirmed the newest one. */
+  /** The provider has confirmed the newest rollout. */
   isVerified?: boolean;
   stateBefore?: NonNullable<PolicyConfigMap['stateBefore']>;
-  /** The HelmRelease and its release, if its values are written next. */
+  /** A snapshot of the HelmRelease and its Helm release. Only set if the values are about to be written. */
   before?: HelmReleaseVersion;
   release?: Release;
-  /** How often another writer has replaced the revision. */
+  /** How many times another writer has replaced the revision. */
   reverts?: Reverts;
 }
 
-/** The bytes of a policy: known already, or to be read from the kept revision. */
+/** The content of a policy, either inline or to be read from the stored revision. */
 export type ConfigMapContent = { sha256: string; yaml: string } | { sha256: string; fromRevision: true };
 
 export interface PlannedEvent {
@@ -200,26 +193,26 @@ export interface PlannedEvent {
   message: string;
 }
 
-/** Why a policy is not delivered now. */
+/** The reason why a policy cannot be delivered right now. */
 export interface FailedCheck {
   reason: Reason;
   message: string;
   event?: EventReason;
-  /** The present condition stays: it says more, or the observation is inconclusive. */
+  /** Preserves the existing condition, because it is more informative or the observation is inconclusive. */
   keepsReport?: true;
-  /** When to requeue the cluster, if no watch reports the end of the cause. */
+  /** When to requeue the cluster if no watch event will signal that the cause has cleared. */
   requeueAfterMs?: number;
 }
 
-/** The writes for one cluster, and its report. */
+/** The writes, the condition and the Events for one cluster. */
 export interface Plan {
   actions: readonly Action[];
-  /** `keep` leaves the present condition. `remove` is for a cluster that references no policy. */
+  /** `keep` leaves the existing condition unchanged. `remove` is for a cluster that references no policy. */
   condition: ClusterCondition | 'keep' | 'remove';
-  /** Why a change waits while the condition stays. */
+  /** The reason why a change is waiting when `condition` is `keep`. */
   heldBy?: Reason;
-  /** Sent after the actions. */
+  /** The Events are emitted after the actions have run. */
   events: readonly PlannedEvent[];
-  /** Plan again after this time even if nothing changes. */
+  /** Reconcile again after this delay, even if nothing changes. */
   requeueAfterMs?: number;
 }

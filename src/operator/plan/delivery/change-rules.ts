@@ -1,25 +1,17 @@
-import type { Assessment } from '../assess.ts';
-import {
-  isObservable,
-  describeHealthProblem,
-  isInstalled,
-  isManaged,
-  mayHaveFailedNode,
-  getReportedNodes,
-  checkPolicyMounted,
-} from '../state/control-plane.ts';
-import { getControlPlaneSize, joinSentences, describeInvalidWave } from '../messages.ts';
 import { formatDuration } from '../../../text/format.ts';
+import type { Assessment } from '../assess.ts';
+import { joinSentences, describeInvalidWave } from '../messages.ts';
 import { isInProgress, NO_POLICY } from '../objects/changes.ts';
 import { OTHER_NAMESPACE, HIDDEN_CLUSTER } from '../objects/revision.ts';
-import { getPropagation } from '../status/policy-status.ts';
 import { formatChangeNowCommand, formatRollbackCommand } from '../rollout/commands.ts';
-import { isReplacing } from '../rollout/signals.ts';
-import { isBrokenBy } from '../state/record.ts';
 import { suggestPolicyFix } from '../rollout/condition.ts';
+import { isReplacing } from '../rollout/signals.ts';
 import { isSuspect } from '../rollout/summary.ts';
-import { findHashAtRisk } from '../state/recreated-release.ts';
+import { checkPolicyMounted } from '../state/control-plane.ts';
+import { isBrokenBy } from '../state/record.ts';
+import { getPropagation } from '../status/policy-status.ts';
 import type { FailedCheck, PlanSettings } from '../types.ts';
+import { type Change, isForced as changeNowRequested, describeChange, suggestChangeNow } from './change.ts';
 import {
   rolloutIsInProgress,
   controlPlaneUnreadable,
@@ -29,36 +21,37 @@ import {
   helmReleaseIsNotReady,
   quorumRiskNeedsConsent,
 } from './readiness-rules.ts';
-import { type Change, isForced, describeChange, suggestChangeNow } from './change.ts';
 
 type Rule = (cluster: Assessment, change: Change) => FailedCheck | 'passes' | undefined;
 
 /**
- * Read from the top (ADR 7): the first rule that gives an answer decides. `passes` means that the change starts now.
+ * The rules that decide whether a change may start (ADR 7). Each rule is named after the statement that it tests, and the first true
+ * statement ends the evaluation. A `passIf` rule then starts the change immediately. Any other rule returns the reason why the change must
+ * wait, unless it makes an exception for the removal of a policy.
  */
 const RULES: readonly Rule[] = [
-  changeNowRequested, // A user has set annotation change-now.
-  controlPlaneIsManaged, // The provider of a managed control plane ignores the values.
-  clusterWouldBeUnaudited, // A proven revision is better than no policy, even if it is halted.
+  passIf(changeNowRequested), // A user has set the change-now annotation.
+  controlPlaneIsManaged, // A managed control plane ignores the values.
+  passIf(clusterWouldBeUnaudited), // A promoted revision is better than no policy, even if it is halted.
   revisionIsHalted, // The revision is known to break clusters.
-  clusterIsNotInstalled, // No control plane could roll yet.
-  clusterIsBroken, // A broken cluster needs the correction.
-  stuckClusterMayNeedFix, // An obstacle may hide that the last revision broke it.
-  revisionWasRemoved, // Another writer has removed this very revision.
-  newNodeIsNotReady, // A node that does not start must not delay the correction.
-  rolloutIsInProgress, // Two changes at once cannot be told apart.
-  controlPlaneUnreadable, // Nothing is known about its health.
-  policyIsNotConsumed, // New machines would not read it.
-  controlPlaneIsUnhealthy, // A rollout could break the rest.
+  passIf(clusterIsNotInstalled), // There is no control plane to roll yet.
+  passIf(clusterIsBroken), // The change may be the fix.
+  passIf(stuckClusterMayNeedFix), // An unrelated problem may hide that the last revision broke the cluster.
+  passIf(revisionWasRemoved), // The change only restores what another writer removed.
+  passIf(newNodeIsNotReady), // A node that never starts must not delay the fix.
+  rolloutIsInProgress, // The effects of two overlapping changes cannot be told apart.
+  controlPlaneUnreadable, // The health of the control plane is unknown.
+  policyIsNotConsumed, // The new nodes would not read the policy.
+  controlPlaneIsUnhealthy, // A rollout could break the remaining nodes.
   quorumRiskNeedsConsent, // A rollout can destroy etcd.
-  pausedOrPending, // The values would wait there, and start at a time that nobody chose.
-  helmReleaseIsNotReady, // Flux' result would say nothing about the revision.
-  propagationIsImmediate, // The policy has propagation Immediate.
-  waitingForWaveOrCanary, // Lower waves and the canary are there to find faults.
-  concurrencyLimitReached, // A fault that shows only after a while must not reach the whole fleet.
+  pausedOrPending, // The rollout would start later, at an unpredictable time.
+  helmReleaseIsNotReady, // A Flux failure could not be attributed to the revision.
+  passIf(propagationIsImmediate), // The policy opts out of waves, canaries and the concurrency limit.
+  waitingForWaveOrCanary, // Lower waves and the canary exist to catch faults first.
+  concurrencyLimitReached, // A fault that takes time to appear must not reach the whole fleet.
 ];
 
-/** Explains why a change must wait; undefined if it may start. */
+/** Returns the reason why a change must wait, or undefined if it can start. */
 export function evaluateChangeRules(cluster: Assessment, change: Change): FailedCheck | undefined {
   for (const rule of RULES) {
     const result = rule(cluster, change);
@@ -67,42 +60,38 @@ export function evaluateChangeRules(cluster: Assessment, change: Change): Failed
   return undefined;
 }
 
-function changeNowRequested(cluster: Assessment, change: Change): 'passes' | undefined {
-  return isForced(cluster, change) ? 'passes' : undefined;
+function passIf(statement: (cluster: Assessment, change: Change) => boolean): Rule {
+  return (cluster, change) => (statement(cluster, change) ? 'passes' : undefined);
 }
 
 /** The message does not suggest change-now, which would only write values that the control plane ignores. */
 function controlPlaneIsManaged(cluster: Assessment, { hash }: Change): FailedCheck | 'passes' | undefined {
-  const reading = isManaged(cluster) ? checkPolicyMounted(cluster, hash) : undefined;
-  if (typeof reading !== 'object') return undefined;
-  return hash === NO_POLICY ? 'passes' : { reason: 'NotConsumed', message: reading.missing };
+  const mount = cluster.controlPlane.isManaged ? checkPolicyMounted(cluster.controlPlane, hash) : undefined;
+  if (typeof mount !== 'object') return undefined;
+  return hash === NO_POLICY ? 'passes' : { reason: 'NotConsumed', message: mount.missing };
 }
 
-/** A HelmRelease that was created again has lost the recorded revision, so that is not being installed. */
-function clusterIsNotInstalled(cluster: Assessment): 'passes' | undefined {
-  const { phase, record } = cluster.rollout;
-  return !isInstalled(cluster) && (phase !== 'rolling' || record?.isDisplaced) ? 'passes' : undefined;
+/** A recreated HelmRelease no longer has the recorded revision, so no installation of that revision is in progress. */
+function clusterIsNotInstalled({ isInstalled, record, rollout }: Assessment): boolean {
+  return !isInstalled && (rollout.phase !== 'rolling' || record?.isDisplaced === true);
 }
 
-/** The cluster is being installed, or Flux is about to replace its nodes with ones that have no policy. */
-function clusterWouldBeUnaudited(cluster: Assessment): 'passes' | undefined {
-  const { fleet, reverted, rollout } = cluster;
-  const isNew = !isInstalled(cluster) && rollout.record === undefined;
-  const hasNoFallback = reverted === undefined && (isNew || findHashAtRisk(cluster) !== undefined);
-  return hasNoFallback && fleet?.desired?.isPromoted ? 'passes' : undefined;
+/** The cluster is being installed, or Flux is about to replace its nodes with nodes that have no policy. */
+function clusterWouldBeUnaudited({ fleet, hashAtRisk, isInstalled, record, reverted }: Assessment): boolean {
+  const isNew = !isInstalled && record === undefined;
+  const hasNoFallback = reverted === undefined && (isNew || hashAtRisk !== undefined);
+  return hasNoFallback && fleet?.desired?.isPromoted === true;
 }
 
-/** A halt outlives the broken cluster, which may have another revision by now, and then try this one again. */
+/** A halt blocks every cluster except the one that it broke, which may retry the revision even after switching to another. */
 function revisionIsHalted(cluster: Assessment, change: Change): FailedCheck | undefined {
-  const { deployment, fleet, rollout } = cluster;
+  const { controlPlane, deployment, fleet, rollout } = cluster;
   const { halt } = fleet?.desired ?? {};
   if (halt === undefined) return undefined;
   if (isBrokenBy(cluster, halt) && rollout.changes.some(({ hash }) => hash === change.hash)) return undefined;
-  // Tenants must not learn names or texts of other namespaces.
+  // Names and error messages from other namespaces must not leak to tenants.
   const isOwn = halt.namespace === deployment.namespace && halt.cluster !== OTHER_NAMESPACE;
-  const isUnaudited =
-    (cluster.deployed ?? cluster.reverted ?? cluster.controlPlaneStatus?.controlPlane?.policyFile) ===
-    undefined;
+  const isUnaudited = (cluster.deployed ?? cluster.reverted ?? controlPlane.object?.policyFile) === undefined;
   // Flux may install a new cluster before the operator has seen it.
   const isNew = isUnaudited && (cluster.capiCluster?.createdMs ?? 0) > (halt.sinceMs ?? Infinity);
   if (isNew && fleet?.desired?.isPromoted) return undefined;
@@ -118,18 +107,12 @@ function revisionIsHalted(cluster: Assessment, change: Change): FailedCheck | un
   };
 }
 
-/** Says how to restore the revision that this cluster runs. Undefined unless it is a stored, working revision of the same, editable policy. */
+/** Explains how to return to the current revision, if it is stored, works and belongs to the same editable policy. */
 function describeRollback(cluster: Assessment, { policy }: Change): string | undefined {
-  const { arePoliciesImmutable, configMap, fleet, storedRevisions, rollout } = cluster;
-  const { record, phase } = rollout;
+  const { arePoliciesImmutable, configMap, fleet, record, rollout, storedRevisions } = cluster;
   if (policy === undefined || arePoliciesImmutable || configMap?.policy !== policy.name) return undefined;
-  if (
-    record === undefined ||
-    isInProgress(phase) ||
-    phase === 'failed' ||
-    fleet?.recorded?.halt !== undefined
-  )
-    return undefined;
+  const isWorking = !isInProgress(rollout.phase) && rollout.phase !== 'failed' && !fleet?.recorded?.halt;
+  if (record === undefined || !isWorking) return undefined;
   const sha256 = storedRevisions.find((stored) => stored.startsWith(record.hash));
   return (
     sha256 &&
@@ -137,75 +120,66 @@ function describeRollback(cluster: Assessment, { policy }: Change): string | und
   );
 }
 
-/** A broken cluster takes any revision that has not broken another one. Once it is healthy again, the other rules apply. */
-function clusterIsBroken(cluster: Assessment): 'passes' | undefined {
-  const { fleet, helmRelease, rollout } = cluster;
-  const { nodes, phase, record } = rollout;
-  const isUnhealthy = describeHealthProblem(cluster) !== undefined || nodes === 'down';
-  const isBroken =
-    (phase === 'failed' && (isUnhealthy || nodes === 'unreported' || !isObservable(cluster))) ||
-    (isUnhealthy && fleet?.recorded?.halt !== undefined && !isInProgress(phase)) ||
-    nodes === 'blocked' ||
-    // The policy itself may keep a new cluster from starting.
-    (phase === 'stuck' && record?.stateBefore === 'new') ||
-    // Without Cluster API, a failure in Flux is the only evidence of a broken cluster.
-    (isInProgress(phase) && helmRelease?.failure !== undefined && !isObservable(cluster));
-  return isBroken ? 'passes' : undefined;
+/** Lets a fix through to a broken cluster, even though the cluster is unhealthy and its rollout is unfinished. */
+function clusterIsBroken({ controlPlane, fleet, helmRelease, record, rollout }: Assessment): boolean {
+  const { nodes, phase } = rollout;
+  if (nodes === 'blocked') return true;
+  if (isInProgress(phase)) {
+    // The policy itself may be what prevents a new cluster from starting.
+    const hasNeverStarted = phase === 'stuck' && record?.stateBefore === 'new';
+    // Without Cluster API, a Flux failure is the only sign of a broken cluster.
+    return hasNeverStarted || (helmRelease?.failure !== undefined && !controlPlane.isObservable);
+  }
+  const isUnhealthy = controlPlane.healthProblem !== undefined || nodes === 'down';
+  // A failed cluster counts as broken until it is seen to be healthy again.
+  if (phase === 'failed') return isUnhealthy || nodes === 'unreported' || !controlPlane.isObservable;
+  return isUnhealthy && fleet?.recorded?.halt !== undefined;
 }
 
-/** A stuck cluster would be a poor canary, so it gets a possible fix once that is promoted, or if no other cluster could promote it. */
-function stuckClusterMayNeedFix(cluster: Assessment): 'passes' | undefined {
-  const { fleet, rollout } = cluster;
-  if (rollout.phase !== 'stuck' || rollout.nodes !== 'obstructed') return undefined;
-  const mayNeedFix = isSuspect(fleet?.recorded) || mayHaveFailedNode(cluster);
-  return mayNeedFix && (fleet?.desired?.isPromoted || fleet?.desired?.hasCandidate === false)
-    ? 'passes'
-    : undefined;
+/** A stuck cluster makes a poor canary, so it only gets a possible fix once the fix is promoted or no other cluster could promote it. */
+function stuckClusterMayNeedFix({ controlPlane, fleet, rollout }: Assessment): boolean {
+  if (rollout.phase !== 'stuck' || rollout.nodes !== 'obstructed') return false;
+  const mayNeedFix = isSuspect(fleet?.recorded) || controlPlane.mayHaveFailedNode;
+  return mayNeedFix && (fleet?.desired?.isPromoted === true || fleet?.desired?.hasCandidate === false);
 }
 
-function revisionWasRemoved({ reverted, rollout }: Assessment, { hash }: Change): 'passes' | undefined {
+function revisionWasRemoved({ record, reverted, rollout }: Assessment, { hash }: Change): boolean {
   const last = rollout.changes.find((entry) => entry.hash === hash);
-  const isFree = rollout.record?.hash === hash || !isInProgress(rollout.phase);
-  return reverted?.sha256.startsWith(hash) && last && last.state !== 'failed' && isFree
-    ? 'passes'
-    : undefined;
+  const isFree = record?.hash === hash || !isInProgress(rollout.phase);
+  return (
+    reverted?.sha256.startsWith(hash) === true && last !== undefined && last.state !== 'failed' && isFree
+  );
 }
 
-/** A single node is never ready while it is replaced, so there the rollout in progress ends first. */
-function newNodeIsNotReady(cluster: Assessment): 'passes' | undefined {
-  const { capiCluster, fleet, rollout } = cluster;
-  if (rollout.phase !== 'rolling' || !isReplacing(rollout) || getControlPlaneSize(cluster) === 1)
-    return undefined;
-  if (rollout.spec === 'other' || !isSuspect(fleet?.recorded)) return undefined;
-  const nodes = getReportedNodes(cluster);
-  const isUnready = nodes
+/** Does not apply to a single-node control plane, which is never ready while its node is being replaced. */
+function newNodeIsNotReady({ capiCluster, controlPlane, fleet, rollout }: Assessment): boolean {
+  if (rollout.phase !== 'rolling' || !isReplacing(rollout) || controlPlane.size === 1) return false;
+  if (rollout.spec === 'other' || !isSuspect(fleet?.recorded)) return false;
+  const { nodes } = controlPlane;
+  return nodes
     ? nodes.waitsFor?.state === 'new' || nodes.waitsFor?.state === 'provisioning'
     : capiCluster?.conditions.ControlPlaneMachinesReady === false;
-  return isUnready ? 'passes' : undefined;
 }
 
-function propagationIsImmediate(_: Assessment, { policy }: Change): 'passes' | undefined {
-  return policy !== undefined && getPropagation(policy) === 'Immediate' ? 'passes' : undefined;
+function propagationIsImmediate(_: Assessment, { policy }: Change): boolean {
+  return policy !== undefined && getPropagation(policy) === 'Immediate';
 }
 
-/** Names no cluster: it may be in another namespace, and the message is not updated when another one takes its place. */
+/** The message omits the blocking cluster, which may be in another namespace or be replaced without the message being updated. */
 function waitingForWaveOrCanary(cluster: Assessment, change: Change): FailedCheck | undefined {
   const { deployment, fleet } = cluster;
   const soakMs = change.policy?.soakMs ?? 0;
   const done = soakMs === 0 ? 'are done' : `have run this policy for ${formatDuration(soakMs)}`;
   switch (fleet?.gate) {
     case 'wave':
-      return describeQueuedChange(
+      return queueChange(
         change,
         describeInvalidWave(deployment) ?? `Wave ${deployment.wave} waits until all lower waves ${done}.`,
       );
     case 'canary':
-      return describeQueuedChange(
-        change,
-        'Another cluster gets this policy first, as the canary (--canary).',
-      );
+      return queueChange(change, 'Another cluster gets this policy first, as the canary (--canary).');
     case 'stuckCanary':
-      return describeQueuedChange(
+      return queueChange(
         change,
         'Its canary is stuck, so the result is unknown. Repair that cluster, which "kubectl audit-policy status -A" names.',
         `To try the policy here instead, run ${formatChangeNowCommand(deployment, change.hash)}.`,
@@ -220,7 +194,7 @@ function waitingForWaveOrCanary(cluster: Assessment, change: Change): FailedChec
   }
 }
 
-function describeQueuedChange(change: Change, ...why: string[]): FailedCheck {
+function queueChange(change: Change, ...why: string[]): FailedCheck {
   return {
     reason: 'ChangeQueued',
     message: joinSentences(`${describeChange(change)} waits for its turn.`, ...why),
@@ -233,10 +207,10 @@ function concurrencyLimitReached(cluster: Assessment, change: Change): FailedChe
   const maxChanges = getConcurrencyLimit(settings, fleet.clusters);
   if (fleet.changing < maxChanges) return undefined;
   const limit = `At most ${maxChanges} ${maxChanges === 1 ? 'cluster changes' : 'clusters change'} at a time (--max-concurrent-changes).`;
-  return describeQueuedChange(change, limit, suggestChangeNow(cluster, change));
+  return queueChange(change, limit, suggestChangeNow(cluster, change));
 }
 
-/** Returns how many clusters may change at a time: by default 10, or 1 % of them if that is more. */
+/** Returns how many clusters can change at a time. The default is 10 or 1% of the fleet, whichever is greater. */
 export function getConcurrencyLimit(
   { maxConcurrentChanges }: Pick<PlanSettings, 'maxConcurrentChanges'>,
   clusters: number,

@@ -1,17 +1,17 @@
 import type { Assessment } from '../assess.ts';
 import type { ClusterAuditPolicy } from '../objects/audit-policy.ts';
-import { formatChangeNowCommand, formatResumeCommand } from '../rollout/commands.ts';
 import { describeResumeRisk } from '../rollout/blocker.ts';
+import { formatChangeNowCommand, formatResumeCommand } from '../rollout/commands.ts';
 
-/** A write of the values that rolls a running control plane: an edit, another reference, a first delivery or a clearing. */
+/** A write to the values that rolls a running control plane: a first delivery, a policy edit, a changed reference or a removal. */
 export interface Change {
-  /** The hash that the values get; `none` for a clearing. */
+  /** The hash to write to the values, or `none` for a removal. */
   hash: string;
-  /** The policy with that revision. */
+  /** Undefined for a removal. */
   policy?: ClusterAuditPolicy;
 }
 
-/** Reports whether a user wants exactly this change now. */
+/** Reports whether a change-now annotation requests exactly this change. */
 export function isForced({ deployment, policy }: Assessment, { hash }: Change): boolean {
   return deployment.changeNow === hash || policy?.changeNow === hash;
 }
@@ -27,8 +27,8 @@ export function suggestChangeNow({ deployment }: Assessment, { hash }: Change): 
 }
 
 /**
- * Says how a change gets past a suspended HelmRelease; undefined if it may be written there. That is only the case if a resume would do
- * harm, and the user has forced the change to prevent that.
+ * Explains how to get a change past a suspended HelmRelease. Returns undefined if the change can be written despite the suspension, which
+ * requires that resuming would cause harm and that the user has forced the change to prevent it.
  */
 export function suggestResume(cluster: Assessment, change: Change): string | undefined {
   const warning = describeResumeRisk(cluster);

@@ -1,25 +1,25 @@
 import { configMapName } from '../../../api/names.ts';
 import type { Reason } from '../../../api/reasons.ts';
-import { areKcmLeftovers, type Assessment } from '../assess.ts';
-import { evaluateChangeRules } from './change-rules.ts';
-import { suggestResume } from './change.ts';
-import { appliesPolicyRef, isValuesWritePending } from '../state/deployed-state.ts';
-import { isObservable } from '../state/control-plane.ts';
+import type { Assessment } from '../assess.ts';
 import { buildClusterCondition, formatManagers, planProblemEvents, joinSentences } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
 import type { HelmRelease, PolicyRef } from '../objects/helm-release.ts';
-import { repairInPlace } from './repair.ts';
-import { withReleaseSnapshot, startRecord, continueRecord } from '../rollout/record-writes.ts';
-import { parseReleasedAt } from '../state/record.ts';
 import { REMOVAL_IN_PROGRESS, describeRollout } from '../rollout/condition.ts';
+import { withReleaseSnapshot, startRecord, continueRecord } from '../rollout/record-writes.ts';
+import { appliesPolicyRef } from '../state/deployed-state.ts';
+import { areKcmLeftovers } from '../state/facts.ts';
+import { parseReleasedAt } from '../state/record.ts';
 import type { Action, Plan, RecordWrite } from '../types.ts';
+import { evaluateChangeRules } from './change-rules.ts';
+import { suggestResume } from './change.ts';
+import { repairInPlace } from './repair.ts';
 
 const NO_OP: Plan = { actions: [], condition: 'remove', events: [] };
 
 /**
- * Plans a cluster whose deployment references no policy. The values are cleared first. The ConfigMap is deleted once that rollout has
- * succeeded and the retention has passed, so nothing is removed that may still be in use.
+ * Plans a cluster that no longer references a policy. Removal has three steps: the reference is cleared from the values, the control plane
+ * rolls, and the ConfigMap is deleted after the retention period. This order ensures that nothing is deleted while it may still be in use.
  */
 export function planClear(cluster: Assessment): Plan {
   const { configMap, deployment, helmRelease, otherManagers, ownership } = cluster;
@@ -28,42 +28,35 @@ export function planClear(cluster: Assessment): Plan {
   if (policyRef?.name === configMapName(deployment.name)) {
     const isKnown =
       ownership === 'ours' || appliesPolicyRef(helmRelease) || areKcmLeftovers(cluster, otherManagers);
-    // Otherwise someone wrote the reference by hand, without ever naming a policy: that is intended.
+    // Any other reference was written by hand, without using spec.auditPolicy, and is left alone.
     return isKnown ? clearValues(cluster, helmRelease, policyRef) : NO_OP;
   }
   if (configMap === undefined || ownership !== 'ours') return NO_OP;
   const plan = retireConfigMap(cluster, helmRelease, configMap);
-  const problem = cluster.rollout.record?.hash === NO_POLICY ? describeRollout(cluster) : undefined;
+  const problem = cluster.record?.hash === NO_POLICY ? describeRollout(cluster) : undefined;
   if (problem === undefined) return plan;
   const condition = buildClusterCondition(cluster, problem.status, problem.reason, problem.message);
   return { ...plan, condition, events: planProblemEvents(cluster, condition) };
 }
 
 function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: PolicyRef): Plan {
-  const { configMap, now, otherManagers, ownership, quorumWarning, remoteTarget } = cluster;
+  const { configMap, isSoleManager, now, otherManagers, ownership, quorumWarning, remoteTarget } = cluster;
   const hash = policyRef.hash ?? '(none)';
   const subject = `HelmRelease "${helmRelease.name}": hash ${hash} stays in the values, although spec.auditPolicy is cleared.`;
   if (remoteTarget !== undefined) {
     const message = `${subject} The release goes to ${remoteTarget}. Remote targets are not supported.`;
-    return {
-      ...NO_OP,
-      condition: buildClusterCondition(cluster, 'False', 'RemoteTargetUnsupported', message),
-    };
+    const condition = buildClusterCondition(cluster, 'False', 'RemoteTargetUnsupported', message);
+    return { ...NO_OP, condition };
   }
   const advice = helmRelease.suspended ? suggestResume(cluster, { hash: NO_POLICY }) : undefined;
   if (advice !== undefined) {
     const message = joinSentences(subject, 'The HelmRelease is suspended.', advice, quorumWarning);
     return planWait(cluster, 'HelmReleaseSuspended', message);
   }
-  const isOnlyOurs = appliesPolicyRef(helmRelease) && otherManagers.length === 0;
-  if (!isOnlyOurs && !areKcmLeftovers(cluster, otherManagers)) {
+  if (!isSoleManager && !areKcmLeftovers(cluster, otherManagers)) {
     const owners = otherManagers.length > 0 ? formatManagers(otherManagers) : 'another writer';
     const action = 'Remove spec.values.audit.policyRef from its source, such as a manifest in Git.';
-    return planWait(
-      cluster,
-      'FieldConflict',
-      joinSentences(subject, `The reference is owned by ${owners}.`, action),
-    );
+    return planWait(cluster, 'FieldConflict', `${subject} The reference is owned by ${owners}. ${action}`);
   }
   const failed = evaluateChangeRules(cluster, { hash: NO_POLICY });
   if (failed !== undefined) {
@@ -76,20 +69,21 @@ function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: P
     };
   }
   const actions: Action[] = [];
-  // Written first, so that the next plan knows of the rollout even if this process ends here. An old released-at annotation would count as expired.
+  // The ConfigMap is annotated first, so that the rollout is on record even if the process dies here. An old released-at annotation is
+  // renewed, because it would count as expired.
   const releasedAtMs = (configMap && parseReleasedAt(configMap, now)) ?? 0;
-  const isRecorded = isValuesWritePending(cluster) && now - releasedAtMs < cluster.settings.pollIntervalMs;
+  const isRecorded = cluster.isValuesWritePending && now - releasedAtMs < cluster.settings.pollIntervalMs;
   if (configMap !== undefined && ownership === 'ours' && !isRecorded)
     actions.push(markReleased(cluster, configMap, startRecord(cluster, NO_POLICY)));
   actions.push(
-    isOnlyOurs
+    isSoleManager
       ? { type: 'ReleasePolicyRef', helmRelease }
       : { type: 'RemovePolicyRef', helmRelease, policyRef },
   );
   const cleared = `HelmRelease "${helmRelease.name}": hash ${hash} removed from the values. The ConfigMap is deleted later.`;
   return {
     actions,
-    condition: isObservable(cluster)
+    condition: cluster.controlPlane.isObservable
       ? buildClusterCondition(cluster, 'Unknown', 'RollingOut', REMOVAL_IN_PROGRESS)
       : 'remove',
     events: [
@@ -102,35 +96,30 @@ function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: P
   };
 }
 
-/** Leaves the values as they are for now, and repairs the ConfigMap that they name. */
+/** Leaves the values unchanged for now, and repairs the ConfigMap that they reference. */
 function planWait(cluster: Assessment, reason: Reason, message: string): Plan {
   const { actions, events } = repairInPlace(cluster);
   return { actions, condition: buildClusterCondition(cluster, 'False', reason, message), events };
 }
 
 function retireConfigMap(cluster: Assessment, helmRelease: HelmRelease, configMap: PolicyConfigMap): Plan {
-  const { now, rollout, settings } = cluster;
+  const { controlPlane, now, rollout, settings } = cluster;
   if (configMap.deleting) return NO_OP;
   const releasedAt = parseReleasedAt(configMap, now);
   if (releasedAt === undefined) {
-    // Another writer has removed the reference, so the rollout has begun already.
+    // Another writer has removed the reference, so the rollout has already started.
     const isRecorded = rollout.changes[0]?.hash === NO_POLICY;
     const changes = [{ hash: NO_POLICY, state: 'rolling', sinceMs: now } as const, ...rollout.changes];
-    const actions = [
-      markReleased(
-        cluster,
-        configMap,
-        isRecorded ? continueRecord(cluster) : withReleaseSnapshot(cluster, changes),
-      ),
-    ];
+    const record = isRecorded ? continueRecord(cluster) : withReleaseSnapshot(cluster, changes);
+    const actions = [markReleased(cluster, configMap, record)];
     return { ...NO_OP, actions, requeueAfterMs: settings.configMapRetentionMs };
   }
-  // No rollout can finish during an outage of the API server, so the retention begins again after it.
+  // No rollout can finish during an API server outage, so the retention period restarts afterwards.
   const due = Math.max(releasedAt, cluster.unreachableUntil ?? 0) + settings.configMapRetentionMs;
   if (now < due) return { ...NO_OP, requeueAfterMs: due - now };
-  // Until then a node may still start with values that name it.
+  // Until the rollout has finished, a node can still start with values that reference the ConfigMap.
   if (!helmRelease.settled || !isFinished(rollout.phase)) return NO_OP;
-  if (isObservable(cluster) && (rollout.spec === 'other' || rollout.isInconclusive)) return NO_OP;
+  if (controlPlane.isObservable && (rollout.spec === 'other' || rollout.isInconclusive)) return NO_OP;
   const message = `ConfigMap "${configMap.name}": deleted. The cluster no longer uses it, and its retention has passed.`;
   return {
     actions: [{ type: 'DeleteConfigMap', configMap }],

@@ -1,27 +1,19 @@
 import type { Condition } from '../../../api/condition.ts';
 import { configMapName } from '../../../api/names.ts';
 import { REASONS, type Reason } from '../../../api/reasons.ts';
-import type { DeliverableCluster } from './delivery-checks.ts';
-import { isValuesWritePending, hasDesiredMetadata, holdsExactly } from '../state/deployed-state.ts';
-import {
-  isObservable,
-  describeMissingBackend,
-  checkPolicyMounted,
-  describeReadProblem,
-} from '../state/control-plane.ts';
 import { buildClusterCondition, planProblemEvents, joinSentences } from '../messages.ts';
 import { isFinished, isInProgress } from '../objects/changes.ts';
-import { writeConfigMap } from './repair.ts';
-import { startRecord, continueRecord } from '../rollout/record-writes.ts';
 import { describeInProgress, describeRollout, type RolloutCondition } from '../rollout/condition.ts';
 import { claimCanary } from '../rollout/halt-and-canary.ts';
-import type { Action, ClusterCondition, Plan, PlannedEvent } from '../types.ts';
+import { startRecord, continueRecord } from '../rollout/record-writes.ts';
+import { checkPolicyMounted } from '../state/control-plane.ts';
+import { hasDesiredMetadata, holdsExactly } from '../state/deployed-state.ts';
 import { describeTargetVersion } from '../state/version.ts';
+import type { Action, ClusterCondition, Plan, PlannedEvent } from '../types.ts';
+import type { DeliverableCluster } from './delivery-checks.ts';
+import { writeConfigMap } from './repair.ts';
 
-/**
- * Delivers the desired policy: a kept revision before its first use in the namespace, then the ConfigMap, then the values. Nothing that
- * is up to date is written.
- */
+/** Writes the ControllerRevision, then the ConfigMap, then the HelmRelease values, skipping whatever is already up to date. */
 export function planDelivery(cluster: DeliverableCluster): Plan {
   const { areValuesCurrent, desired, helmRelease, storedRevisions, conflictingManagers } = cluster;
   const { sha256, yaml, hash } = desired;
@@ -41,9 +33,9 @@ export function planDelivery(cluster: DeliverableCluster): Plan {
   };
 }
 
-/** Reports what the control plane itself shows. Without such evidence the delivery is all that can be reported. */
+/** Reports the state of the rollout. If the control plane cannot be observed, only the delivery itself is reported. */
 function buildDeliveryCondition(cluster: DeliverableCluster): ClusterCondition | 'keep' {
-  const { areValuesCurrent, deployment, desired, policy, rollout } = cluster;
+  const { areValuesCurrent, controlPlane, deployment, desired, policy, rollout } = cluster;
   const subject = `Policy "${policy.name}" (hash ${desired.hash})`;
   const toCondition = ({ isRepeated, message, reason, status }: RolloutCondition) =>
     buildClusterCondition(
@@ -53,19 +45,14 @@ function buildDeliveryCondition(cluster: DeliverableCluster): ClusterCondition |
       isRepeated ? message : joinSentences(message, cluster.quorumWarning),
     );
   if (!areValuesCurrent)
-    return isObservable(cluster)
-      ? toCondition({ status: 'Unknown', reason: 'RollingOut', message: describeInProgress(subject) })
+    return controlPlane.isObservable
+      ? toCondition(describeInProgress(subject))
       : buildSuccessCondition(cluster);
-  if (
-    rollout.isInconclusive &&
-    !isInProgress(rollout.phase) &&
-    isDeliveryCondition(deployment.condition) &&
-    !rollout.isRecordOutdated
-  )
-    return 'keep';
+  const isUnchanged = !isInProgress(rollout.phase) && !rollout.isRecordOutdated;
+  if (rollout.isInconclusive && isUnchanged && isDeliveryCondition(deployment.condition)) return 'keep';
   const problem = describeRollout(cluster);
   if (problem !== undefined) return toCondition(problem);
-  const backendProblem = isFinished(rollout.phase) ? describeMissingBackend(cluster) : undefined;
+  const backendProblem = isFinished(rollout.phase) ? controlPlane.backendProblem : undefined;
   if (backendProblem === undefined) return buildSuccessCondition(cluster);
   return toCondition({
     status: 'False',
@@ -79,15 +66,15 @@ function isDeliveryCondition(condition: Condition | undefined): boolean {
   return Object.hasOwn(REASONS, reason) && REASONS[reason as Reason].stage === 'delivered';
 }
 
-/** The checks have made sure that the ConfigMap is not foreign. */
+/** The delivery checks have already ruled out a foreign ConfigMap. */
 function planConfigMapWrites(cluster: DeliverableCluster): Action[] {
   const { areValuesCurrent, configMap, desired, desiredReverts, owner, policy } = cluster;
   const { sha256, yaml } = desired;
   const isSameData = configMap !== undefined && holdsExactly(configMap, sha256);
-  const isRecorded = areValuesCurrent || isValuesWritePending(cluster);
+  const isRecorded = areValuesCurrent || cluster.isValuesWritePending;
   if (isSameData && isRecorded && hasDesiredMetadata(cluster, sha256) && desiredReverts === undefined)
     return [];
-  // Another writer may put other bytes there before it writes the values: the count belongs to the revision that was delivered.
+  // The revert count belongs to the delivered revision, so it survives when another writer changes the data before the values.
   const counted = configMap?.annotatedSha256 === sha256 ? configMap.reverts : undefined;
   const reverts = desiredReverts ?? counted;
   return writeConfigMap(configMap, isSameData, {
@@ -124,18 +111,18 @@ function planDeliveryEvents(cluster: DeliverableCluster): PlannedEvent[] {
 }
 
 function buildSuccessCondition(cluster: DeliverableCluster): ClusterCondition {
-  const { deployment, desired, helmRelease, policy, rollout } = cluster;
-  const reading = checkPolicyMounted(cluster, desired.hash);
+  const { controlPlane, deployment, desired, helmRelease, policy, rollout } = cluster;
+  const mount = checkPolicyMounted(controlPlane, desired.hash);
   const message = joinSentences(
     `Policy "${policy.name}" (hash ${desired.hash}) is delivered by ConfigMap "${configMapName(deployment.name)}" and the values of HelmRelease "${deployment.name}".`,
     helmRelease.suspended ? 'The HelmRelease is suspended, so Flux does not roll changes out.' : undefined,
-    reading === 'reads'
+    mount === 'reads'
       ? 'The control plane reads it.'
       : 'The operator cannot see whether the control plane reads it.',
-    reading === 'reads' && rollout.phase === 'applied'
+    mount === 'reads' && rollout.phase === 'applied'
       ? 'The operator cannot see whether all nodes run it.'
       : undefined,
-    reading === 'reads' ? undefined : describeReadProblem(cluster),
+    mount === 'reads' ? undefined : controlPlane.readProblem,
     describeTargetVersion(cluster.settledTarget),
     cluster.quorumWarning,
   );

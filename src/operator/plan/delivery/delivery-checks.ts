@@ -1,51 +1,51 @@
 import { FIELD_MANAGER, LABEL_MANAGED_BY, configMapName } from '../../../api/names.ts';
 import type { Reason } from '../../../api/reasons.ts';
 import type { AcceptedPolicy } from '../../../policy/content.ts';
-import { areKcmLeftovers, type Assessment } from '../assess.ts';
-import { evaluateChangeRules } from './change-rules.ts';
-import { isForced, suggestResume, type Change } from './change.ts';
-import { MAX_REWRITES } from '../defaults.ts';
 import { quoted } from '../../../text/escape.ts';
+import type { Assessment } from '../assess.ts';
+import { MAX_REWRITES } from '../defaults.ts';
 import { formatManagers, joinSentences } from '../messages.ts';
 import type { ClusterAuditPolicy } from '../objects/audit-policy.ts';
 import type { HelmRelease } from '../objects/helm-release.ts';
-import { describeHold, getPropagation } from '../status/policy-status.ts';
-import { controlPlaneUnreadable } from './readiness-rules.ts';
-import { findHashAtRisk, isRunning } from '../state/recreated-release.ts';
-import type { FailedCheck } from '../types.ts';
+import { areKcmLeftovers, isRunning } from '../state/facts.ts';
 import { describeUnsupportedPolicy } from '../state/version.ts';
+import { describeHold, getPropagation } from '../status/policy-status.ts';
+import type { FailedCheck } from '../types.ts';
+import { evaluateChangeRules } from './change-rules.ts';
+import { isForced, suggestResume, type Change } from './change.ts';
+import { controlPlaneUnreadable } from './readiness-rules.ts';
 
-/** A good policy, and a cluster with a HelmRelease: the checks find what still prevents the delivery. */
+/** A cluster that has a valid policy and a HelmRelease, so that only the delivery checks remain. */
 export interface DeliverableCluster extends Assessment {
   policy: ClusterAuditPolicy;
   desired: AcceptedPolicy;
   helmRelease: HelmRelease;
 }
 
-type Check = (cluster: DeliverableCluster) => FailedCheck | undefined;
+type CheckResult = FailedCheck | undefined;
+type Check = (cluster: DeliverableCluster) => CheckResult;
 
-/** In this order; the first that fails decides. */
+/** The checks run in order, and the first failure is reported. Each check is named after the problem that it detects. */
 const CHECKS: readonly Check[] = [
-  versionUnsupported, // kube-apiserver would not start with it.
-  configMapIsForeign, // Only its owner may change it.
-  shortHashCollides, // The name of the file could not tell two policies apart.
+  versionUnsupported, // kube-apiserver would not start with the policy.
+  configMapIsForeign, // Only the owner of a ConfigMap may change it.
+  shortHashCollides, // Two policies would share one file name.
 ];
-/** Only when the values must be written. */
+/** These checks only run when the values have to be written. */
 const VALUES_CHECKS: readonly Check[] = [
-  policyRefHasOtherManager, // Both writers would rewrite each other for ever.
-  rewriteLimitReached, // The same, with a writer that owns nothing.
-  chartRejectsValues, // Every later upgrade would fail.
+  policyRefHasOtherManager, // The two writers would overwrite each other forever.
+  rewriteLimitReached, // A writer that owns no fields keeps undoing our write.
+  chartRejectsValues, // Every later Helm upgrade would fail.
 ];
-/** Only when the control plane does not run the revision yet, so that the write rolls it. */
+/** These checks only run when writing the values would roll the control plane. */
 const CHANGE_CHECKS: readonly Check[] = [
-  runningRevisionIsUnknown, // The control plane may run the revision already, so this comes before any advice to resume.
-  helmReleaseIsSuspended, // Flux would not roll it out.
-  propagationIsHold, // The policy has propagation Hold.
-  changeMustWait, // Other clusters change, or this one is not ready (change-rules.ts).
+  runningRevisionIsUnknown, // Comes before any advice to resume, because the revision may already be running.
+  helmReleaseIsSuspended, // Flux would not roll out the change.
+  propagationIsHold, // The policy's author is holding edits back.
+  changeMustWait, // The cluster is not ready, or it is not its turn (change-rules.ts).
 ];
 
-/** Returns the first check that fails; undefined when the policy can be delivered. */
-export function findFailedCheck(cluster: DeliverableCluster): FailedCheck | undefined {
+export function findFailedCheck(cluster: DeliverableCluster): CheckResult {
   const { areValuesCurrent, desired } = cluster;
   const changeChecks = isRunning(cluster, desired.hash) ? [] : CHANGE_CHECKS;
   for (const check of areValuesCurrent ? CHECKS : [...CHECKS, ...VALUES_CHECKS, ...changeChecks]) {
@@ -55,19 +55,14 @@ export function findFailedCheck(cluster: DeliverableCluster): FailedCheck | unde
   return undefined;
 }
 
-/** A policy that is deployed already is validated again only once the version is certain. */
-function versionUnsupported({
-  areValuesCurrent,
-  desired,
-  policy,
-  target,
-}: DeliverableCluster): FailedCheck | undefined {
+/** An already deployed policy is only revalidated once the Kubernetes version is certain. */
+function versionUnsupported({ areValuesCurrent, desired, policy, target }: DeliverableCluster): CheckResult {
   const message = describeUnsupportedPolicy(policy.name, desired, target);
   if (message === undefined || (areValuesCurrent && target.assumed)) return undefined;
   return { reason: 'PolicyUnfit', message, event: 'ClusterAuditPolicyError' };
 }
 
-function configMapIsForeign({ configMap, ownership, settings }: DeliverableCluster): FailedCheck | undefined {
+function configMapIsForeign({ configMap, ownership, settings }: DeliverableCluster): CheckResult {
   if (configMap === undefined || ownership !== 'foreign') return undefined;
   return {
     reason: 'NameConflict',
@@ -77,12 +72,7 @@ function configMapIsForeign({ configMap, ownership, settings }: DeliverableClust
   };
 }
 
-function shortHashCollides({
-  desired,
-  storedRevisions,
-  policy,
-  settings,
-}: DeliverableCluster): FailedCheck | undefined {
+function shortHashCollides({ desired, storedRevisions, policy, settings }: DeliverableCluster): CheckResult {
   const collision = storedRevisions.find(
     (stored) => stored.startsWith(desired.hash) && stored !== desired.sha256,
   );
@@ -95,7 +85,7 @@ function shortHashCollides({
   };
 }
 
-function policyRefHasOtherManager(cluster: DeliverableCluster): FailedCheck | undefined {
+function policyRefHasOtherManager(cluster: DeliverableCluster): CheckResult {
   const { helmRelease, conflictingManagers } = cluster;
   if (conflictingManagers.length === 0 || areKcmLeftovers(cluster, conflictingManagers)) return undefined;
   return {
@@ -109,9 +99,9 @@ function rewriteLimitReached({
   desiredReverts,
   helmRelease,
   otherManagers,
-}: DeliverableCluster): FailedCheck | undefined {
+}: DeliverableCluster): CheckResult {
   if (desiredReverts === undefined || desiredReverts.count <= MAX_REWRITES) return undefined;
-  // The owner of the present keys wrote them. A writer that only removed keys owns nothing.
+  // The manager that owns the current keys wrote them. A writer that only removed keys owns nothing.
   const known = otherManagers[0]?.manager ?? helmRelease.valuesWriter;
   const what = helmRelease.policyRef === undefined ? 'removed' : 'changed';
   return {
@@ -127,18 +117,18 @@ function rewriteLimitReached({
   };
 }
 
-/** Keeps reading the control plane of a recreated HelmRelease, until it is known whether the reference must be restored. */
-function runningRevisionIsUnknown(cluster: DeliverableCluster): FailedCheck | undefined {
-  const { controlPlaneStatus, helmRelease } = cluster;
+/** Waits for the control plane of a recreated HelmRelease to be read, which shows whether the reference must be restored. */
+function runningRevisionIsUnknown(cluster: DeliverableCluster): CheckResult {
+  const { controlPlane, helmRelease } = cluster;
   const isRecreated = helmRelease.attemptedGeneration === 0 && helmRelease.policyRef === undefined;
   const change = toChange(cluster);
-  if (!isRecreated || controlPlaneStatus?.controlPlane !== undefined) return undefined;
+  if (!isRecreated || controlPlane.object !== undefined) return undefined;
   return isForced(cluster, change) && !helmRelease.suspended
     ? undefined
     : controlPlaneUnreadable(cluster, change);
 }
 
-function helmReleaseIsSuspended(cluster: DeliverableCluster): FailedCheck | undefined {
+function helmReleaseIsSuspended(cluster: DeliverableCluster): CheckResult {
   if (!cluster.helmRelease.suspended) return undefined;
   const { helmRelease, quorumWarning } = cluster;
   const problem = `HelmRelease "${helmRelease.name}": suspended.`;
@@ -147,7 +137,7 @@ function helmReleaseIsSuspended(cluster: DeliverableCluster): FailedCheck | unde
   return { reason: 'HelmReleaseSuspended', message: joinSentences(problem, action, quorumWarning) };
 }
 
-function propagationIsHold(cluster: DeliverableCluster): FailedCheck | undefined {
+function propagationIsHold(cluster: DeliverableCluster): CheckResult {
   const { desired, policy } = cluster;
   if (!isEdit(cluster) || getPropagation(policy) !== 'Hold' || isForced(cluster, toChange(cluster)))
     return undefined;
@@ -155,7 +145,7 @@ function propagationIsHold(cluster: DeliverableCluster): FailedCheck | undefined
   return { reason: 'ChangeHeld', message };
 }
 
-function changeMustWait(cluster: DeliverableCluster): FailedCheck | undefined {
+function changeMustWait(cluster: DeliverableCluster): CheckResult {
   return evaluateChangeRules(cluster, toChange(cluster));
 }
 
@@ -163,22 +153,17 @@ function toChange({ desired, policy }: DeliverableCluster): Change {
   return { hash: desired.hash, policy };
 }
 
-/** Detects that the operator has removed the reference, because the schema of this chart version refuses it. */
-function chartRejectsValues({
-  configMap,
-  deployment,
-  helmRelease,
-}: DeliverableCluster): FailedCheck | undefined {
+/** Detects that the operator has removed the reference because this chart version's schema rejects it. */
+function chartRejectsValues({ configMap, deployment, helmRelease }: DeliverableCluster): CheckResult {
   const { refusedBy } = configMap ?? {};
   if (!refusedBy?.endsWith(`@${helmRelease.chartVersion ?? ''}`)) return undefined;
-  // The error of the schema is known only as long as the values are there.
+  // Flux only reports the schema error while the values contain the reference, so the existing message is preserved.
   const isReported = deployment.condition?.reason === ('ValuesRefused' satisfies Reason);
   return { ...describeRejectedValues(refusedBy), ...(isReported ? { keepsReport: true } : {}) };
 }
 
-/** Explains a chart whose values schema does not know `audit.policyRef`. */
-export function describeRejectedValues(chart: string, words?: string): FailedCheck {
-  const quote = words === undefined ? undefined : `It says: ${words}.`;
+export function describeRejectedValues(chart: string, schemaError?: string): FailedCheck {
+  const quote = schemaError === undefined ? undefined : `It says: ${schemaError}.`;
   return {
     reason: 'ValuesRefused',
     message: joinSentences(
@@ -191,13 +176,13 @@ export function describeRejectedValues(chart: string, words?: string): FailedChe
 }
 
 /**
- * Reports whether the cluster must change because its policy was edited, which is all that `Hold` holds back. A first delivery and a
- * changed reference are no edits. Without knowledge of where the deployed revision came from, it is an edit, which is the careful answer.
- * It remains one when the values have lost the older revision, through another writer or a recreated HelmRelease.
+ * Reports whether the change comes from a policy edit, which is the only kind of change that `Hold` applies to. A first delivery and a
+ * changed reference are not edits. If the origin of the deployed revision is unknown, the change counts as an edit to be safe. It also
+ * still counts as an edit if another writer or a recreated HelmRelease has dropped the old revision from the values.
  */
 function isEdit(cluster: DeliverableCluster): boolean {
   const { configMap, deployed, deployment, desired, reverted } = cluster;
   if (reverted?.sha256 === desired.sha256) return false;
-  if ((reverted ?? deployed ?? findHashAtRisk(cluster)) === undefined) return false;
+  if ((reverted ?? deployed ?? cluster.hashAtRisk) === undefined) return false;
   return configMap?.policy === undefined || configMap.policy === deployment.auditPolicy;
 }

@@ -1,28 +1,28 @@
-import type { Assessment } from '../assess.ts';
 import { formatMessage } from '../../../text/escape.ts';
+import type { Assessment } from '../assess.ts';
 import { buildClusterCondition, planEventOnChange, joinSentences } from '../messages.ts';
-import { repairInPlace } from './repair.ts';
 import type { Action, Observed, Plan } from '../types.ts';
+import { repairInPlace } from './repair.ts';
 
-/** A refused write that a user must know of. */
+/** A write that the API server rejected and that must be reported to the user. */
 export interface WriteFailure {
   kind: 'FieldConflict' | 'Forbidden' | 'WriteRefused';
   target: 'revision' | 'config-map' | 'values';
-  /** The object in words: `HelmRelease "x"`. */
+  /** The object's kind and name, such as `HelmRelease "x"`. */
   name: string;
-  /** The server's words. */
+  /** The API server's error message. */
   message: string;
-  /** For a field conflict: the fields as the server spells them, and their owners. */
+  /** For a field conflict, the field paths as the API server reports them. `owners` lists their field managers. */
   fields: readonly string[];
   owners: readonly string[];
 }
 
-/** When a refused write is tried again although nothing has changed. */
+/** The interval at which a rejected write is retried when nothing has changed. */
 export const REJECTED_RETRY_MS = 5 * 60_000;
 
 /**
- * Reports a refused write. If the values were refused, the ConfigMap that was made ready for them is reverted to the revision that they name.
- * @param cluster as it is after the writes that succeeded
+ * Reports a rejected write. If the values were rejected, the ConfigMap is reverted to the revision that the values still reference.
+ * @param cluster the state after the writes that succeeded
  */
 export function planFailure(cluster: Assessment, failure: WriteFailure): Plan {
   const condition = buildClusterCondition(cluster, 'False', failure.kind, describeFailure(failure));
@@ -34,7 +34,7 @@ export function planFailure(cluster: Assessment, failure: WriteFailure): Plan {
   };
 }
 
-/** Whether a write only records a result. It says nothing about the cluster, and no other write depends on it. */
+/** Reports whether a write only records a result. No other write depends on it, and its failure does not reflect on the cluster. */
 export function isRecordWrite(action: Action): boolean {
   const { type } = action;
   return (
@@ -42,7 +42,7 @@ export function isRecordWrite(action: Action): boolean {
   );
 }
 
-/** Adds a refused record to the report of a cluster, whose own state stays the reason. */
+/** Appends a rejected record write to the condition message, leaving the reason unchanged. */
 export function withRejectedRecord(observed: Observed, plan: Plan, failure: WriteFailure): Plan {
   const requeueAfterMs = Math.min(plan.requeueAfterMs ?? Infinity, REJECTED_RETRY_MS);
   if (typeof plan.condition === 'string') return { ...plan, requeueAfterMs };

@@ -1,30 +1,22 @@
 import type { Reason } from '../../../api/reasons.ts';
 import type { Assessment } from '../assess.ts';
-import {
-  describeHealthProblem,
-  isUpgrading,
-  getControlPlaneKind,
-  getReportedNodes,
-  findPausedObject,
-  describeReadProblem,
-} from '../state/control-plane.ts';
 import { joinSentences } from '../messages.ts';
 import { isFinished, isInProgress, NO_POLICY } from '../objects/changes.ts';
-import { formatRetryCommand } from '../rollout/commands.ts';
-import { isUntouched } from '../rollout/signals.ts';
-import { describeNotConsumed } from '../rollout/condition.ts';
 import { describePendingNode, describeBlocker, describeUpgrade } from '../rollout/blocker.ts';
+import { formatRetryCommand } from '../rollout/commands.ts';
+import { describeNotConsumed } from '../rollout/condition.ts';
+import { isUntouched } from '../rollout/signals.ts';
 import { isSuspect } from '../rollout/summary.ts';
 import type { FailedCheck } from '../types.ts';
 import { type Change, describeChange, suggestChangeNow } from './change.ts';
 
-/** The rules of change-rules.ts that ask whether the cluster itself is ready for a change. */
+/** The change rules that test whether the cluster itself is ready. change-rules.ts defines their order. */
 
 export function rolloutIsInProgress(cluster: Assessment, change: Change): FailedCheck | undefined {
-  const { helmRelease, rollout } = cluster;
-  const { nodes, phase, record } = rollout;
+  const { helmRelease, record, rollout } = cluster;
+  const { nodes, phase } = rollout;
   if (record === undefined || !isInProgress(phase)) return undefined;
-  // A rollout that replaces no node, and will not end by itself, gives way to the next one.
+  // A rollout that is not replacing any node and will not finish by itself can be superseded.
   const isAbandoned = phase === 'stuck' || helmRelease?.failure !== undefined;
   if (isAbandoned && (nodes === 'unchanged' || nodes === 'unknown' || isUntouched(cluster, rollout)))
     return undefined;
@@ -46,16 +38,17 @@ export function controlPlaneUnreadable(cluster: Assessment, change: Change): Fai
     reason: 'RollInProgress',
     message: joinSentences(
       `${describeChange(change)} waits until the control plane can be read.`,
-      describeReadProblem(cluster),
+      cluster.controlPlane.readProblem,
     ),
     ...(isUnanswered ? { keepsReport: true } : {}),
     requeueAfterMs: cluster.settings.pollIntervalMs,
   };
 }
 
-/** A control plane that does not read the policy would get new machines for a file that nobody opens. */
+/** Prevents replacing the nodes of a control plane that would ignore the policy file anyway. */
 export function policyIsNotConsumed(cluster: Assessment, change: Change): FailedCheck | 'passes' | undefined {
-  const { flux, phase, record } = cluster.rollout;
+  const { record } = cluster;
+  const { flux, phase } = cluster.rollout;
   if (phase !== 'notConsumed' || flux === 'rolledBack' || record?.hash === NO_POLICY) return undefined;
   if (change.hash === NO_POLICY) return 'passes';
   return {
@@ -69,10 +62,11 @@ export function policyIsNotConsumed(cluster: Assessment, change: Change): Failed
 }
 
 export function controlPlaneIsUnhealthy(cluster: Assessment, change: Change): FailedCheck | undefined {
-  const isSilent = cluster.controlPlaneStatus?.nodes === 'silent';
+  const { controlPlane, controlPlaneStatus } = cluster;
+  const isSilent = controlPlaneStatus?.nodes === 'silent';
   const problem =
-    (isUpgrading(cluster) && getReportedNodes(cluster)?.hasOutdated ? describeUpgrade(cluster) : undefined) ??
-    describeHealthProblem(cluster) ??
+    (controlPlane.isUpgrading && controlPlane.nodes?.hasOutdated ? describeUpgrade(cluster) : undefined) ??
+    controlPlane.healthProblem ??
     (isSilent
       ? `Cluster "${cluster.capiCluster?.name ?? ''}": its provider reports no nodes, so its health is unknown.`
       : undefined);
@@ -90,8 +84,8 @@ export function controlPlaneIsUnhealthy(cluster: Assessment, change: Change): Fa
 }
 
 export function pausedOrPending(cluster: Assessment, change: Change): FailedCheck | undefined {
-  const { helmRelease, settings } = cluster;
-  const paused = findPausedObject(cluster);
+  const { controlPlane, helmRelease, settings } = cluster;
+  const paused = controlPlane.pausedObject;
   if (paused !== undefined)
     return {
       reason: 'ControlPlanePaused',
@@ -107,16 +101,16 @@ export function pausedOrPending(cluster: Assessment, change: Change): FailedChec
 }
 
 /**
- * Keeps a HelmRelease that is busy or already failing from being the canary. It gets the revision once that is promoted: new values make
- * Flux try again, and a rollback then halts nothing.
+ * Prevents a busy or already failing HelmRelease from becoming the canary. It receives the revision after promotion, when the new values
+ * make Flux retry and a rollback no longer halts the revision.
  */
 export function helmReleaseIsNotReady(cluster: Assessment, change: Change): FailedCheck | undefined {
   const { configMap, fleet, helmRelease, rollout, settings } = cluster;
   if (helmRelease === undefined || helmRelease.settled || change.hash === NO_POLICY) return undefined;
   const { failure, generation, isRemediated, isRetried, isTimeout, name } = helmRelease;
-  // The last revision may be why Flux fails, and then this one is the fix.
+  // If the previous revision is why Flux fails, this change may be the fix.
   const needsFix = !isFinished(rollout.phase) && isSuspect(fleet?.recorded);
-  // Helm only stopped waiting for the nodes of the last rollout, which have started since.
+  // Helm only timed out waiting for the nodes of the previous rollout, and those nodes have since started.
   const wasSlow = isTimeout && !isRemediated && configMap?.before?.generation === generation - 1;
   if (needsFix || wasSlow || fleet?.desired?.isPromoted) return undefined;
   const isReported = cluster.deployment.condition?.reason === ('HelmReleasePending' satisfies Reason);
@@ -129,7 +123,8 @@ export function helmReleaseIsNotReady(cluster: Assessment, change: Change): Fail
         ? suggestChangeNow(cluster, change)
         : `Remove the cause, then let Flux try again with ${formatRetryCommand(helmRelease)}.`,
     ),
-    // Flux forgets its error during each retry, and each new message is a write.
+    // Flux clears its error during each retry. Keeping the existing message avoids a status write per attempt.
+    // https://github.com/fluxcd/helm-controller/blob/0f61a8607a62be64638f2f912d9487e653960a6e/internal/reconcile/atomic_release.go#L260
     ...(failure === undefined && isReported && helmRelease.hasFailedBefore && { keepsReport: true }),
     requeueAfterMs: settings.pollIntervalMs,
   };
@@ -140,9 +135,9 @@ function hasFluxTried({ helmRelease }: Assessment): boolean {
 }
 
 export function quorumRiskNeedsConsent(cluster: Assessment, change: Change): FailedCheck | undefined {
-  const { quorumWarning, settings } = cluster;
+  const { controlPlane, quorumWarning, settings } = cluster;
   if (
-    getControlPlaneKind(cluster)?.canLoseEtcd !== true ||
+    controlPlane.kind?.canLoseEtcd !== true ||
     quorumWarning === undefined ||
     settings.singleControlPlane === 'warn'
   )

@@ -1,29 +1,29 @@
 import { configMapName } from '../../../api/names.ts';
-import type { Assessment, Reverted } from '../assess.ts';
+import type { Assessment } from '../assess.ts';
 import { MAX_REWRITES } from '../defaults.ts';
-import { hasOwnHash, holdsExactly } from '../state/deployed-state.ts';
-import { checkPolicyMounted } from '../state/control-plane.ts';
 import { isFinished } from '../objects/changes.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
 import type { HelmRelease } from '../objects/helm-release.ts';
 import { startRecord, continueRecord } from '../rollout/record-writes.ts';
+import { checkPolicyMounted } from '../state/control-plane.ts';
+import { hasOwnHash, holdsExactly } from '../state/deployed-state.ts';
+import { isRunning, type Reverted } from '../state/facts.ts';
 import { findAnnotatedRevision } from '../state/record.ts';
-import { findLostRevision, isRunning } from '../state/recreated-release.ts';
 import type { Action, ConfigMapContent, ConfigMapWrite, PlannedEvent } from '../types.ts';
 
-/** How to restore the revision that the values name. */
+/** The writes that restore the revision referenced by the values. */
 export interface Repair {
   actions: Action[];
   events: PlannedEvent[];
-  /** The revision that cannot be restored, as a sentence. */
+  /** A sentence that describes the revision if it cannot be restored. */
   loss?: string;
 }
 
 const NO_OP: Repair = { actions: [], events: [] };
 
 /**
- * Restores the *deployed* revision, never the desired one. A change may be held back, or its policy be refused or deleted, but a
- * control-plane node that starts now must read the same policy as the others.
+ * Restores the deployed revision, never the desired one. Even if a change is on hold or the policy is invalid or deleted, a control-plane
+ * node that starts now must read the same policy as the other nodes.
  */
 export function repairInPlace(cluster: Assessment): Repair {
   const { configMap, deployed, deployment, helmRelease, owner, ownership, replaced } = cluster;
@@ -42,7 +42,7 @@ export function repairInPlace(cluster: Assessment): Repair {
     return { ...NO_OP, loss };
   }
   const message = `${problem} Restored hash ${hash}, which the HelmRelease values name.`;
-  // Without the revision that another writer keeps replacing, the count of replacements would begin again.
+  // The annotation must keep the revision that another writer keeps replacing, or the revert count would reset.
   const isCounted = configMap?.reverts?.helmReleaseUid === helmRelease.uid;
   const delivered = replaced ?? (isCounted ? configMap.annotatedSha256 : undefined);
   return {
@@ -67,7 +67,7 @@ function describeDrift({ configMap, helmRelease }: Assessment): string {
     : 'changed by another writer';
 }
 
-/** Creates or patches a ConfigMap. An immutable one can only be replaced, unless its data stays. */
+/** Creates or patches the ConfigMap. An immutable ConfigMap has to be recreated if its data changes. */
 export function writeConfigMap(
   configMap: PolicyConfigMap | undefined,
   isSameData: boolean,
@@ -82,18 +82,18 @@ export function writeConfigMap(
 }
 
 /**
- * Restores a reference that another writer has replaced, or that a recreated HelmRelease does not have, while the cluster must not get the
- * desired policy yet. The number of rewrites is limited.
- * @param mayRoll whether the control plane may roll for it. A revision that it still runs is always restored.
+ * Restores a reference that another writer replaced or that a recreated HelmRelease is missing, while the desired policy is withheld. The
+ * number of rewrites is limited.
+ * @param mayRoll whether restoring is allowed to roll the control plane. A revision that is still running is always restored.
  */
 export function reapplyReverted(cluster: Assessment, mayRoll: boolean): Action[] {
   const { configMap, helmRelease, ownership, reverted } = cluster;
   if (helmRelease === undefined || helmRelease.deleting || reverted === undefined) return [];
   if (reverted.reverts.count > MAX_REWRITES || (configMap !== undefined && ownership !== 'ours')) return [];
-  // Nobody has replaced anything: the operator was killed before it wrote these values, so they must wait for their turn.
+  // Nothing was replaced. The operator was killed before writing the new values, so that change must wait for its turn.
   if (hasOwnHash(helmRelease)) return [];
-  // The delivered revision may not have reached the control plane, which then runs an earlier one.
-  for (const sha256 of new Set([reverted.sha256, findLostRevision(cluster)])) {
+  // If the delivered revision never reached the control plane, an earlier revision is still running.
+  for (const sha256 of new Set([reverted.sha256, cluster.lostRevision])) {
     const actions =
       sha256 === undefined ? [] : reapply(cluster, helmRelease, { ...reverted, sha256 }, mayRoll);
     if (actions.length > 0) return actions;
@@ -107,11 +107,11 @@ function reapply(
   { reverts, sha256 }: Reverted,
   mayRoll: boolean,
 ): Action[] {
-  const { configMap, owner } = cluster;
+  const { configMap, controlPlane, owner } = cluster;
   const hash = sha256.slice(0, 8);
-  const reading = checkPolicyMounted(cluster, hash);
-  // Where the control plane cannot be read, it has not changed as long as Flux has done nothing.
-  const isInUse = reading === 'reads' || (reading === 'unknown' && helmRelease.attemptedGeneration === 0);
+  const mount = checkPolicyMounted(controlPlane, hash);
+  // An unreadable control plane is assumed to be unchanged until Flux makes its first attempt.
+  const isInUse = mount === 'reads' || (mount === 'unknown' && helmRelease.attemptedGeneration === 0);
   const isHarmless = helmRelease.policyRef === undefined && isInUse;
   if (!isHarmless && (!mayRoll || helmRelease.suspended)) return [];
   const isRecreated = isHarmless && helmRelease.attemptedGeneration === 0;
@@ -120,26 +120,26 @@ function reapply(
   const values: Action = { type: 'SetPolicyRef', helmRelease, hash, overLeftBehind: false };
   const content = findContent(hash, cluster);
   const hasBytes = configMap !== undefined && holdsExactly(configMap, sha256);
-  // `clusterctl move` takes the ConfigMap along, but no ControllerRevision. Anyone who may write ConfigMaps could have put those bytes
-  // there, so only the control plane can vouch for them.
+  // `clusterctl move` copies the ConfigMap but not the ControllerRevision. Anyone who can write ConfigMaps could have changed the data, so
+  // it is only trusted if the control plane references its hash.
+  // https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/cmd/clusterctl/client/cluster/objectgraph.go#L345
   if (content?.sha256 !== sha256)
-    return hasBytes && reading === 'reads' ? [{ type: 'MarkChange', configMap, ...write }, values] : [];
+    return hasBytes && mount === 'reads' ? [{ type: 'MarkChange', configMap, ...write }, values] : [];
   const policy = configMap?.policy === undefined ? {} : { policy: configMap.policy };
   return [...writeConfigMap(configMap, hasBytes, { content, owner, ...policy, ...write }), values];
 }
 
-/** Whether the last rollout of a revision has failed here, or was halted before it had finished. */
+/** Reports whether the revision's last rollout on this cluster failed, or was halted before it finished. */
 function hasFailed(cluster: Assessment, hash: string): boolean {
-  const { changes, record } = cluster.rollout;
+  const { fleet, record, rollout } = cluster;
   const isLatest = record?.hash === hash;
-  const { state } = changes.find((entry) => entry.hash === hash) ?? {};
+  const { state } = rollout.changes.find((entry) => entry.hash === hash) ?? {};
   if (state === 'failed' || (isLatest && record.state === 'failed')) return true;
-  const halt =
-    (isLatest ? cluster.fleet?.recorded?.halt : undefined) ?? findAnnotatedRevision(cluster, hash)?.halt;
+  const halt = (isLatest ? fleet?.recorded?.halt : undefined) ?? findAnnotatedRevision(cluster, hash)?.halt;
   return halt !== undefined && state !== undefined && !isFinished(state);
 }
 
-/** Finds the revision behind a deployed hash: in the desired policy, or in a kept revision. */
+/** Resolves a short hash to its content, using the desired policy or a stored revision. */
 export function findContent(
   hash: string,
   { desired, storedRevisions }: Pick<Assessment, 'desired' | 'storedRevisions'>,

@@ -2,15 +2,15 @@ import type { ConditionContent } from '../../../api/condition.ts';
 import { configMapName, isObjectName } from '../../../api/names.ts';
 import { REPORT_CONDITION, REPORT_REASONS, type ReportReason } from '../../../api/report-reasons.ts';
 import type { AcceptedPolicy } from '../../../policy/content.ts';
+import { formatErrors } from '../../../policy/problem.ts';
 import { formatMessage, quoted } from '../../../text/escape.ts';
 import type { Assessment } from '../assess.ts';
-import { describeMissingBackend, checkPolicyMounted, describeReadProblem } from '../state/control-plane.ts';
 import { describeInvalidReference, joinSentences } from '../messages.ts';
-import { formatErrors } from '../../../policy/problem.ts';
 import { describeNotConsumed } from '../rollout/condition.ts';
+import { checkPolicyMounted } from '../state/control-plane.ts';
 import { describeUnsupportedPolicy, describeTargetVersion } from '../state/version.ts';
 
-/** The condition of a report, and whether KCM should deploy the named policy at all. */
+/** The `Agrees` condition of a report, and whether KCM should deploy the referenced policy at all. */
 export interface Verdict {
   condition: ConditionContent;
   isDesired: boolean;
@@ -21,10 +21,7 @@ interface Finding {
   message: string;
 }
 
-/**
- * Compares what KCM has written with what the deployment asks for.
- * @param unreadable why the ConfigMap could not be read, in the server's words
- */
+/** Compares what KCM has written with the desired state. `unreadable` is the error message if the ConfigMap could not be read. */
 export function evaluateReport(cluster: Assessment, unreadable?: string): Verdict {
   const { deployment, desired } = cluster;
   const { auditPolicy } = deployment;
@@ -38,10 +35,8 @@ export function evaluateReport(cluster: Assessment, unreadable?: string): Verdic
 
 function toVerdict({ reason, message }: Finding, isDesired: boolean): Verdict {
   const { status } = REPORT_REASONS[reason];
-  return {
-    condition: { type: REPORT_CONDITION, status, reason, message: formatMessage(message) },
-    isDesired,
-  };
+  const condition = { type: REPORT_CONDITION, status, reason, message: formatMessage(message) };
+  return { condition, isDesired };
 }
 
 const KCM_PERMISSION_BUG =
@@ -60,12 +55,12 @@ function checkRemoval({ configMap, deployment, helmRelease }: Assessment): Findi
       message: 'KCM has removed the policy from the values, and deleted its ConfigMap.',
     };
   const found = `ClusterDeployment "${deployment.name}": references no policy, but KCM has left ${left.join(' and ')}.`;
-  // KCM deletes the ConfigMap before it writes the values.
+  // KCM deletes the ConfigMap before it writes the values, so a failed delete leaves both behind.
+  // https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/controller/clusterdeployment_controller.go#L501
   const fault = helmRelease?.policyRef && configMap ? KCM_PERMISSION_BUG : undefined;
   return { reason: 'LeftBehind', message: joinSentences(found, fault) };
 }
 
-/** Explains a wrong reference, or a missing or invalid policy. */
 function describePolicyProblem(cluster: Assessment, auditPolicy: string): Finding {
   const { deployment, policy } = cluster;
   const kcmWrite = describeKcmWrite(cluster);
@@ -92,16 +87,16 @@ function describeUnsupported(cluster: Assessment, unsupported: string): Finding 
   return { reason: 'PolicyUnfit', message: `${unsupported} ${kcmWrite}` };
 }
 
-/** A table of questions, read from the top: first the values, then the ConfigMap that they name. */
+/** Checks the values, then the ConfigMap, then the control plane, and returns the first mismatch. */
 function compareWithDesired(
   cluster: Assessment,
   { hash, sha256 }: AcceptedPolicy,
   unreadable?: string,
 ): Finding {
-  const { areValuesCurrent, configMap, deployment, helmRelease, remoteTarget } = cluster;
+  const { areValuesCurrent, configMap, controlPlane, deployment, helmRelease, remoteTarget } = cluster;
   const release = `HelmRelease "${deployment.name}"`;
   const name = configMapName(deployment.name);
-  const configMapLabel = `ConfigMap "${name}"`;
+  const subject = `ConfigMap "${name}"`;
   const valuesMatch = `The values of ${release} contain the expected hash ${hash}.`;
 
   if (helmRelease?.policyRef === undefined) {
@@ -117,33 +112,33 @@ function compareWithDesired(
     return { reason: 'OtherContent', message };
   }
   if (remoteTarget !== undefined) {
-    const message = `${configMapLabel}: not checked, because the release goes to ${remoteTarget}. ${valuesMatch}`;
+    const message = `${subject}: not checked, because the release goes to ${remoteTarget}. ${valuesMatch}`;
     return { reason: 'RemoteTarget', message };
   }
   if (unreadable !== undefined) {
     return {
       reason: 'Forbidden',
-      message: `${configMapLabel}: the operator is not allowed to read it. ${unreadable}`,
+      message: `${subject}: the operator is not allowed to read it. ${unreadable}`,
     };
   }
   if (configMap === undefined) {
-    return { reason: 'ConfigMapNotFound', message: `${configMapLabel}: not found. ${valuesMatch}` };
+    return { reason: 'ConfigMapNotFound', message: `${subject}: not found. ${valuesMatch}` };
   }
   if (configMap.sha256 !== sha256) {
     const problem =
       configMap.sha256 === undefined ? 'has no key "policy"' : `has other bytes (sha256 ${configMap.sha256})`;
-    return { reason: 'ConfigMapDiffers', message: `${configMapLabel}: ${problem}. ${valuesMatch}` };
+    return { reason: 'ConfigMapDiffers', message: `${subject}: ${problem}. ${valuesMatch}` };
   }
   if (cluster.rollout.phase === 'notConsumed')
     return { reason: 'NotConsumed', message: `${describeNotConsumed(cluster)} ${valuesMatch}` };
-  // Until Flux has changed the control plane, it may have no flags at all.
+  // The control plane may have no audit flags at all until Flux has applied the values.
   const backendProblem =
-    checkPolicyMounted(cluster, hash) === 'reads' ? describeMissingBackend(cluster) : undefined;
+    checkPolicyMounted(controlPlane, hash) === 'reads' ? controlPlane.backendProblem : undefined;
   if (backendProblem !== undefined)
     return { reason: 'NothingRecorded', message: `${backendProblem} ${valuesMatch}` };
-  const delivered = `KCM has delivered policy "${deployment.auditPolicy ?? ''}" (hash ${hash}) by ${configMapLabel} and the values of ${release}.`;
+  const delivered = `KCM has delivered policy "${deployment.auditPolicy ?? ''}" (hash ${hash}) by ${subject} and the values of ${release}.`;
   const version = describeTargetVersion(cluster.settledTarget);
-  return { reason: 'Succeeded', message: joinSentences(delivered, describeReadProblem(cluster), version) };
+  return { reason: 'Succeeded', message: joinSentences(delivered, controlPlane.readProblem, version) };
 }
 
 function describeKcmWrite({ helmRelease }: Assessment): string {
@@ -151,7 +146,7 @@ function describeKcmWrite({ helmRelease }: Assessment): string {
   return hash === undefined ? 'KCM has written nothing.' : `KCM has written hash ${quoteValue(hash)}.`;
 }
 
-/** Quotes a field of the values: anybody may write anything there. */
+/** Quotes a field from the Helm values, which can contain arbitrary text. */
 function quoteValue(text: string | undefined): string {
   return text === undefined ? '(none)' : quoted(text);
 }

@@ -5,6 +5,7 @@ import {
   type Condition,
   type ConditionContent,
 } from '../../../api/condition.ts';
+import { isObject, getList, getString, type JsonObject } from '../../../api/json.ts';
 import {
   ANNOTATION_CHANGES,
   ANNOTATION_VERIFIED_HELM_RELEASE,
@@ -18,18 +19,17 @@ import {
   type ReportReason,
 } from '../../../api/report-reasons.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
-import { isObject, getList, getString, type JsonObject } from '../../../api/json.ts';
 import { formatVersion } from '../../../policy/kubernetes-version.ts';
 import { assessCluster, type Assessment } from '../assess.ts';
-import { evaluateReport } from './audit-report-verdict.ts';
-import { isObserver, findRemoteTarget } from '../state/deployed-state.ts';
 import type { ClusterAuditReport } from '../objects/audit-report.ts';
 import { formatRolloutEntries } from '../objects/changes.ts';
 import type { ClusterDeployment } from '../objects/cluster-deployment.ts';
+import { isObserver, findRemoteTarget } from '../state/deployed-state.ts';
 import { evaluateObservedRollout } from '../status/rolled-out.ts';
 import type { Observed, PlanSettings } from '../types.ts';
+import { evaluateReport } from './audit-report-verdict.ts';
 
-/** The plan for a report: one write, or none. */
+/** A report needs at most one write per reconcile. */
 export type ReportPlan =
   | { type: 'keep' }
   | { type: 'delete'; report: ClusterAuditReport }
@@ -39,10 +39,10 @@ const DEPLOYMENT = 'ClusterDeployment';
 const KEEP: ReportPlan = { type: 'keep' };
 
 /**
- * Plans the report of one cluster: whether KCM has written the right objects, and whether the nodes run them. Only a cluster that KCM
- * manages has a report, from the first reference to a policy until some time after its removal.
- * @param observed its `configMap` is the one of our name, of any writer, if it was read
- * @param unreadable why the ConfigMap could not be read, in the server's words
+ * Plans the ClusterAuditReport of a KCM-managed cluster, which shows whether KCM wrote the right objects and whether the nodes run them.
+ * The report exists from the first policy reference until some time after the policy is removed.
+ * @param observed includes the policy ConfigMap if it was read, regardless of which controller wrote it
+ * @param unreadable the API server's error message if the ConfigMap could not be read
  */
 export function planReport(observed: Observed, settings: PlanSettings, unreadable?: string): ReportPlan {
   const cluster = assessCluster(observed, settings);
@@ -59,7 +59,7 @@ export function planReport(observed: Observed, settings: PlanSettings, unreadabl
   const rolledOut = toNext(evaluateObservedRollout(cluster, condition));
   const conditions = [agrees, rolledOut];
   if (before !== undefined && isUpToDate(before, cluster, facts, conditions)) return KEEP;
-  // Every write makes a new generation, so the one of this write is known in advance.
+  // Every write increments the generation, so the next generation is known in advance.
   const status = { observedGeneration: (before?.generation ?? 0) + 1, ...facts, conditions };
   const annotations = formatRecord(findRecord(cluster));
   return before === undefined
@@ -78,7 +78,7 @@ function needsReport(cluster: Assessment): boolean {
   );
 }
 
-/** A confirmed removal is reported for the retention of a ConfigMap, so that `kubectl wait` can see its result. */
+/** A confirmed removal stays in the report for the ConfigMap retention period, so that `kubectl wait` can see the result. */
 function isRemovalRecent({ helmRelease, now, rollout, settings }: Assessment): boolean {
   const [last] = rollout.changes;
   if (last === undefined || helmRelease === undefined || last.state === 'applied') return false;
@@ -91,7 +91,7 @@ function findRecord({ helmRelease, rollout }: Assessment): RolloutHistory {
   return { changes: rollout.changes, verified: rollout.isVerified ? helmRelease : undefined };
 }
 
-/** Returns the annotations of a rollout record. Null removes one in a merge patch. */
+/** Formats a rollout record as annotations. In a merge patch, null removes the annotation. */
 function formatRecord({ changes, verified }: RolloutHistory): JsonObject {
   return {
     [ANNOTATION_CHANGES]: formatRolloutEntries(changes) || null,
@@ -104,8 +104,8 @@ function referencesOurConfigMap(helmRelease: Observed['helmRelease'], { name }: 
 }
 
 /**
- * Reports whether the verdict depends on the ConfigMap. KCM puts no label on it, so no watch shows it, and it must be read by name. After a
- * reference is cleared, this is necessary as long as there is a report.
+ * Reports whether the verdict depends on the ConfigMap. KCM's ConfigMap does not have our label, so it is not watched and must be fetched
+ * by name. After the reference is cleared, it is fetched for as long as the report exists.
  */
 export function needsConfigMapRead(observed: Observed): boolean {
   const { deployment, helmRelease, report } = observed;
@@ -114,7 +114,7 @@ export function needsConfigMapRead(observed: Observed): boolean {
   return deployment.auditPolicy === undefined && report !== undefined;
 }
 
-/** Returns a text that changes whenever the ConfigMap should be read again. KCM's frequent status updates do not change it. */
+/** Returns a key that changes whenever the ConfigMap should be fetched again. KCM's frequent status updates do not affect it. */
 export function buildRefreshKey({ deployment, policy, helmRelease }: Observed): string {
   return JSON.stringify([
     deployment.uid,
@@ -129,7 +129,7 @@ export function buildRefreshKey({ deployment, policy, helmRelease }: Observed): 
   ]);
 }
 
-/** Describes the findings in the shape of the status. Null is for what does not exist, so that a merge patch removes it. */
+/** Builds the status fields of the report. Missing values are null, so that a merge patch removes them. */
 function buildStatusFields(cluster: Assessment, isDesired: boolean): JsonObject {
   const { configMap, deployment, desired, helmRelease, policy, settledTarget } = cluster;
   const hash = helmRelease?.policyRef?.hash?.slice(0, 80) ?? null;
@@ -152,7 +152,7 @@ function buildStatusFields(cluster: Assessment, isDesired: boolean): JsonObject 
   };
 }
 
-/** Reports whether the present report has all this already. Fields of other writers are ignored. */
+/** Reports whether the existing report already matches. Fields from other writers are ignored. */
 function isUpToDate(
   before: ClusterAuditReport,
   cluster: Assessment,
@@ -173,7 +173,7 @@ function findCondition(report: ClusterAuditReport | undefined, type: string): Co
   return readConditions(report).find((condition) => condition.type === type);
 }
 
-/** Reports whether a value has everything of `part`; null stands for a missing field. */
+/** Reports whether `value` contains every field of `part`. A null in `part` matches a missing field. */
 function containsFields(value: unknown, part: unknown): boolean {
   if (!isObject(part)) return (value ?? null) === part;
   return isObject(value) && Object.entries(part).every(([key, inner]) => containsFields(value[key], inner));
@@ -195,8 +195,8 @@ function buildReport(deployment: ClusterDeployment, annotations: JsonObject, sta
 }
 
 /**
- * Makes a merge patch for exactly the version that was read. A server-side apply would leave fields that someone else has written as well.
- * Conditions and owners of others stay.
+ * Builds a merge patch with a resourceVersion precondition, preserving the conditions and owners of other writers. Server-side apply is not
+ * used because it would not remove fields that another manager also owns.
  */
 function buildReportPatch(
   deployment: ClusterDeployment,

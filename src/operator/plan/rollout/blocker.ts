@@ -1,38 +1,25 @@
 import { isObjectName } from '../../../api/names.ts';
 import { formatTime } from '../../../text/format.ts';
 import type { Assessment } from '../assess.ts';
-import {
-  formatControlPlaneName,
-  describeHealthProblem,
-  isApiServerLost,
-  isHosted,
-  isUpgrading,
-  getControlPlaneKind,
-  getReportedNodes,
-  findPausedObject,
-  describeReadProblem,
-} from '../state/control-plane.ts';
 import { joinSentences } from '../messages.ts';
 import { NO_POLICY } from '../objects/changes.ts';
-import { findHashAtRisk } from '../state/recreated-release.ts';
-import type { Observed } from '../types.ts';
+import { findAnnotatedRevision } from '../state/record.ts';
 import { formatResumeCommand } from './commands.ts';
 import { isReplacing } from './signals.ts';
-import { hasFluxApplied, findAnnotatedRevision, getValuesHash } from '../state/record.ts';
 
-/** The sentences that say what a rollout waits for, and what a user can do about it. */
+/** Builds the messages that explain what a rollout is waiting for and how to unblock it. */
 
-export function describeOutage(cluster: Assessment): string | undefined {
-  const lost = cluster.capiCluster?.apiServerLost;
-  if (lost === undefined || !isApiServerLost(cluster)) return undefined;
+export function describeOutage({ capiCluster, controlPlane }: Assessment): string | undefined {
+  const lost = capiCluster?.apiServerLost;
+  if (lost === undefined || !controlPlane.isApiServerLost) return undefined;
   return lost.sinceMs === undefined
     ? 'API server does not answer'
     : `API server has not answered since ${formatTime(lost.sinceMs)}`;
 }
 
-/** Names what an open rollout waits for, and what a user can do. Short waits are not named: each new message is a write. */
+/** Describes what blocks an unfinished rollout. Short waits are not reported, because each new message costs a status write. */
 export function describeBlocker(cluster: Assessment): string | undefined {
-  const { capiCluster, elapsed, helmRelease, rollout, settings } = cluster;
+  const { capiCluster, controlPlane, elapsed, helmRelease, rollout, settings } = cluster;
   const { nodes, phase, spec } = rollout;
   if (helmRelease?.suspended && spec !== 'revision') return describeSuspension(cluster);
   if (helmRelease?.waitsFor !== undefined && spec !== 'revision')
@@ -42,13 +29,12 @@ export function describeBlocker(cluster: Assessment): string | undefined {
   if (phase === 'rolling' && (elapsed?.rolloutMs ?? 0) < settings.pollIntervalMs) return undefined;
   if ((isReplacing(rollout) && spec !== 'other') || nodes === 'changing' || nodes === 'blocked') {
     const lost = describeOutage(cluster);
-    const isIdle =
-      getReportedNodes(cluster)?.newNodes === 'none' && getReportedNodes(cluster)?.waitsFor === undefined;
+    const isIdle = controlPlane.nodes?.newNodes === 'none' && controlPlane.nodes.waitsFor === undefined;
     return (
       joinSentences(
-        isUpgrading(cluster) ? describeUpgrade(cluster) : undefined,
+        controlPlane.isUpgrading ? describeUpgrade(cluster) : undefined,
         lost && `Its ${lost}.`,
-        describePendingNode(cluster) ?? (lost ? undefined : describeHealthProblem(cluster)),
+        describePendingNode(cluster) ?? (lost ? undefined : controlPlane.healthProblem),
         isIdle ? suggestWakeUp(cluster) : undefined,
       ) || undefined
     );
@@ -65,7 +51,7 @@ export function describeBlocker(cluster: Assessment): string | undefined {
   );
 }
 
-/** For a HelmRelease whose values already reference the revision. */
+/** Describes a suspended HelmRelease whose values already reference the revision. */
 export function describeSuspension(cluster: Assessment): string {
   const { deployment } = cluster;
   const warning = describeResumeRisk(cluster);
@@ -75,68 +61,66 @@ export function describeSuspension(cluster: Assessment): string {
 }
 
 export function describeUpgrade(cluster: Assessment): string {
-  return `${formatControlPlaneName(cluster)}: a Kubernetes upgrade is in progress.`;
+  return `${cluster.controlPlane.label}: a Kubernetes upgrade is in progress.`;
 }
 
-/** Warns against resuming a HelmRelease if Flux would then remove the policy or apply a halted revision; undefined if it would not. */
-export function describeResumeRisk(observed: Observed): string | undefined {
-  const hashAtRisk = findHashAtRisk(observed);
+/** Returns a warning if resuming the HelmRelease would make Flux remove the policy or apply a halted revision. */
+export function describeResumeRisk(cluster: Assessment): string | undefined {
+  const { hashAtRisk, valuesHash: hash } = cluster;
   if (hashAtRisk !== undefined)
     return `Do not resume it yet: Flux would remove hash ${hashAtRisk} from the control plane, which would then record nothing.`;
-  const hash = getValuesHash(observed);
-  const halt = observed.fleet?.recorded?.halt ?? findAnnotatedRevision(observed, hash)?.halt;
-  if (halt === undefined || hash === NO_POLICY || hasFluxApplied(observed)) return undefined;
+  const halt = cluster.fleet?.recorded?.halt ?? findAnnotatedRevision(cluster, hash)?.halt;
+  if (halt === undefined || hash === NO_POLICY || cluster.hasFluxApplied) return undefined;
   return `Do not resume it yet: Flux would apply hash ${hash}, which has broken a cluster.`;
 }
 
 export function describePause(cluster: Assessment): string | undefined {
-  const paused = findPausedObject(cluster);
+  const paused = cluster.controlPlane.pausedObject;
   return paused && `${paused} is paused in Cluster API.`;
 }
 
-export function describeUnknownNodes(cluster: Assessment): string {
-  const name = formatControlPlaneName(cluster);
-  if (cluster.controlPlaneStatus?.isUnanswered)
-    return `${name} cannot be read. Check the webhooks of its provider.`;
-  return (
-    describeReadProblem(cluster) ??
-    `${name} reports no nodes. Check its conditions, and that its provider runs.`
-  );
+export function describeUnknownNodes({ controlPlane, controlPlaneStatus }: Assessment): string {
+  const { label, readProblem } = controlPlane;
+  if (controlPlaneStatus?.isUnanswered) return `${label} cannot be read. Check the webhooks of its provider.`;
+  return readProblem ?? `${label} reports no nodes. Check its conditions, and that its provider runs.`;
 }
 
 export function describeIdleProvider(cluster: Assessment): string {
-  const idle = `${formatControlPlaneName(cluster)} references it, but its provider has not begun. Check that the provider runs.`;
+  const idle = `${cluster.controlPlane.label} references it, but its provider has not begun. Check that the provider runs.`;
   return joinSentences(idle, suggestWakeUp(cluster));
 }
 
-/** k0smotron does not notice the end of a pause. Any new annotation makes it reconcile. */
+/**
+ * k0smotron does not watch the Cluster API Cluster, so it misses the end of a pause. Changing any annotation triggers a reconcile.
+ * https://github.com/k0sproject/k0smotron/blob/3897bbe645698acbe9974449bb771e949dedb77e/internal/controller/controlplane/k0smotron_controlplane_controller.go#L877
+ */
 function suggestWakeUp(cluster: Assessment): string | undefined {
-  const { capiCluster, deployment, fleet, helmRelease } = cluster;
+  const { capiCluster, controlPlane, deployment, fleet, helmRelease } = cluster;
   const { kind = '', name = '' } = capiCluster?.controlPlane ?? {};
-  if (!isHosted(cluster) || !isObjectName(name) || findPausedObject(cluster) || fleet?.recorded?.halt)
+  if (!controlPlane.isHosted || !isObjectName(name) || controlPlane.pausedObject || fleet?.recorded?.halt)
     return undefined;
   const command = `kubectl annotate --overwrite ${kind.toLowerCase()} -n ${deployment.namespace} ${name} auditpolicy.dev/wake=${helmRelease?.generation ?? 0}`;
   return `After a pause, wake it with "${command}".`;
 }
 
 /**
- * Names the Machine or pod that the provider waits for.
- * @param isSpecGood whether a replacement would start. Only then does the sentence have the command to delete a broken one.
+ * Describes the Machine or pod that the provider is waiting for.
+ * @param isSpecGood whether a replacement node would start. Deleting the broken node is only suggested in that case.
  */
 export function describePendingNode(
   cluster: Assessment,
   isSpecGood = cluster.rollout.nodes === 'blocked',
 ): string | undefined {
-  const { deployment, elapsed } = cluster;
-  const { waitsFor } = getReportedNodes(cluster) ?? {};
+  const { controlPlane, deployment, elapsed } = cluster;
+  const { waitsFor } = controlPlane.nodes ?? {};
   if (waitsFor === undefined)
-    return cluster.controlPlaneStatus?.missingPermission && describeReadProblem(cluster);
+    return cluster.controlPlaneStatus?.missingPermission && controlPlane.readProblem;
   const { createdMs = elapsed?.waitingSinceMs, error, kind, lastName, name, state } = waitsFor;
   const node = lastName === undefined ? `${kind} "${name}"` : `one of the pods "${name}" to "${lastName}"`;
-  // Deleting a pod that is not ready does no harm, so the user can decide what the counts leave open.
+  // The replica counts do not identify the pod. Deleting an unready pod is harmless, so the user is asked to find it.
   if (lastName !== undefined && state !== 'old')
     return `The provider waits for ${node}. Find it with "kubectl get pods -n ${deployment.namespace}", and delete it if it does not become ready.`;
-  if (!isSpecGood || state !== 'leftover' || findPausedObject(cluster) !== undefined)
+  if (!isSpecGood || state !== 'leftover' || controlPlane.pausedObject !== undefined)
     return joinSentences(
       `The provider waits for ${node}${createdMs === undefined ? '' : ` since ${formatTime(createdMs)}`}${error === undefined ? '' : ` (${error})`}.`,
       state === 'old' ? suggestWakeUp(cluster) : undefined,
@@ -153,10 +137,11 @@ const REMOVE_ETCD_MEMBER =
   'First remove its etcd member, or etcd can lose its quorum: follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs rollouts".';
 
 /**
- * A node joins etcd before its API server starts, and the providers delete a Machine without a Node without removing its member first.
- * Beside a single node, that member is one of two, and etcd needs both for a quorum.
+ * A node joins etcd before its API server starts, but providers delete a Machine without a Node without removing its etcd member first. On
+ * a single-node control plane, that member is one of two, and etcd needs both for quorum.
+ * https://github.com/rancher/cluster-api-provider-rke2/blob/c8a3286ad22366f17faaab9c8fefb7eb80c52221/pkg/rke2/workload_cluster_etcd.go#L40
  */
-function needsEtcdMemberRemoval(cluster: Assessment): boolean {
-  const replicas = cluster.controlPlaneStatus?.controlPlane?.nodes ?? 1;
-  return replicas === 1 || getControlPlaneKind(cluster)?.leavesEtcdMember === true;
+function needsEtcdMemberRemoval({ controlPlane }: Assessment): boolean {
+  const replicas = controlPlane.object?.nodes ?? 1;
+  return replicas === 1 || controlPlane.kind?.leavesEtcdMember === true;
 }

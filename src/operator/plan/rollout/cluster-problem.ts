@@ -1,38 +1,35 @@
-import {
-  isApiServerLost,
-  isHosted,
-  isProviderPaused,
-  isUpgrading,
-  mayHaveFailedNode,
-  getReportedNodes,
-  checkPolicyMounted,
-} from '../state/control-plane.ts';
-import type { Observed } from '../types.ts';
-import { isRolledBack, type RolloutRecord } from '../state/record.ts';
+import { checkPolicyMounted } from '../state/control-plane.ts';
+import type { ClusterFacts } from '../state/facts.ts';
+import type { RolloutRecord } from '../state/record.ts';
 
 /**
- * Decides whether an unhealthy control plane has a problem of its own, or may have been broken by the revision that is rolling out. A
- * revision can only do harm on a node that has booted with it: either that node does not start, or the API server goes down.
+ * Reports whether an unhealthy control plane has a problem that is unrelated to the revision being rolled out. A revision can only cause
+ * harm on a node that has booted with it: either that node fails to start, or the API server goes down.
  */
 export function hasUnrelatedProblem(
-  observed: Observed,
+  facts: ClusterFacts,
   record: RolloutRecord,
   spec: 'revision' | 'other' | 'unknown',
 ): boolean {
-  if (spec === 'other' && !mayHaveHadRevision(observed, record)) return true;
-  // The new nodes also have a new Kubernetes version, so their failure proves nothing about the policy.
-  if (isUpgrading(observed)) return true;
-  // Cluster API stops updating the status of paused Machines. The pods of a hosted control plane keep reporting.
-  if (isProviderPaused(observed) && !isHosted(observed)) return true;
-  if (mayHaveFailedNode(observed)) return false;
-  return getReportedNodes(observed)?.newNodes === 'none' || !isApiServerLost(observed);
+  const { controlPlane } = facts;
+  if (spec === 'other' && !mayHaveHadRevision(facts, record)) return true;
+  // The new nodes also run a new Kubernetes version, so their failure cannot be blamed on the policy.
+  if (controlPlane.isUpgrading) return true;
+  // Cluster API stops updating the status of paused Machines, whereas the pods of a hosted control plane keep reporting.
+  // https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/core/reconcilers/machine/machine_controller.go#L231
+  if (controlPlane.isProviderPaused && !controlPlane.isHosted) return true;
+  if (controlPlane.mayHaveFailedNode) return false;
+  return controlPlane.nodes?.newNodes === 'none' || !controlPlane.isApiServerLost;
 }
 
-/** Whether nodes may have the revision although Flux has rolled it back, or another writer has replaced it in the values. */
-function mayHaveHadRevision(observed: Observed, { hash, isDisplaced }: RolloutRecord): boolean {
-  if (!isDisplaced) return isRolledBack(observed);
+/** Reports whether nodes may still have a revision that Flux has rolled back or another writer has replaced in the values. */
+function mayHaveHadRevision(
+  { controlPlane, isRolledBack }: ClusterFacts,
+  { hash, isDisplaced }: RolloutRecord,
+): boolean {
+  if (!isDisplaced) return isRolledBack;
   return (
-    typeof checkPolicyMounted(observed, hash) !== 'object' ||
-    getReportedNodes(observed)?.waitsFor?.state === 'leftover'
+    typeof checkPolicyMounted(controlPlane, hash) !== 'object' ||
+    controlPlane.nodes?.waitsFor?.state === 'leftover'
   );
 }

@@ -7,7 +7,7 @@ import {
 import type { HelmRelease } from '../objects/helm-release.ts';
 import type { ObjectMeta } from '../objects/object-meta.ts';
 
-/** The commands that messages give. Each is returned in the double quotes that set it off from the sentence. */
+/** The commands that messages suggest. Each command is wrapped in double quotes to separate it from the surrounding sentence. */
 
 export function formatChangeNowCommand({ name, namespace }: ObjectMeta, hash: string): string {
   return `"kubectl annotate --overwrite clusterdeployment -n ${namespace} ${name} ${ANNOTATION_CHANGE_NOW}=${hash}"`;
@@ -27,7 +27,10 @@ export function formatResumeCommand({ name, namespace }: ObjectMeta): string {
   return `"kubectl patch helmrelease -n ${namespace} ${name} --type=merge -p 'spec: {suspend: false}'"`;
 }
 
-/** Flux acts only if both annotations have the same value, and one that it has not seen last. */
+/**
+ * Flux only resets its failure counts if both annotations have the same value and that value differs from the last one it handled.
+ * https://github.com/fluxcd/helm-controller/blob/0f61a8607a62be64638f2f912d9487e653960a6e/api/v2/annotations.go#L43
+ */
 export function formatRetryCommand({ lastReset = '', name, namespace }: HelmRelease): string {
   const value = `retry-${Number(/^retry-(\d{1,9})$/.exec(lastReset)?.[1] ?? 0) + 1}`;
   return `"kubectl annotate --overwrite helmrelease -n ${namespace} ${name} ${ANNOTATION_REQUESTED_AT}=${value} reconcile.fluxcd.io/resetAt=${value}"`;

@@ -1,22 +1,9 @@
 import type { Reason } from '../../../api/reasons.ts';
 import { count } from '../../../text/format.ts';
 import type { Assessment } from '../assess.ts';
-import {
-  isObservable,
-  formatControlPlaneName,
-  describeHealthProblem,
-  isInstalled,
-  mayHaveFailedNode,
-  findPausedObject,
-  checkPolicyMounted,
-  VISIBILITY,
-  determineVisibility,
-} from '../state/control-plane.ts';
 import { joinSentences } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
-import { formatRetryCommand } from './commands.ts';
-import { hasFluxApplied } from '../state/record.ts';
-import { isSuspect } from './summary.ts';
+import { checkPolicyMounted } from '../state/control-plane.ts';
 import {
   describeOutage,
   describeBlocker,
@@ -26,47 +13,41 @@ import {
   describeIdleProvider,
   describePendingNode,
 } from './blocker.ts';
+import { formatRetryCommand } from './commands.ts';
+import { isSuspect } from './summary.ts';
 
 /** The condition of a rollout that has not succeeded. */
 export interface RolloutCondition {
   status: 'False' | 'Unknown';
   reason: Reason;
   message: string;
-  /** The message is that of the present condition, so nothing is added to it. */
+  /** The message is copied from the existing condition, so nothing must be appended to it. */
   isRepeated?: true;
 }
 
-/** Describes the rollout of the current values; undefined if it has succeeded, or if there is nothing to see of it. */
+/** Describes the rollout of the current values. Returns undefined if the rollout has succeeded or cannot be observed. */
 export function describeRollout(cluster: Assessment): RolloutCondition | undefined {
-  const { deployment, helmRelease, rollout } = cluster;
-  const { nodes, phase, record, spec } = rollout;
+  const { controlPlane, deployment, helmRelease, record, rollout } = cluster;
+  const { nodes, phase, spec } = rollout;
   if (record === undefined || helmRelease === undefined) return undefined;
   if (isFinished(phase)) return describeUnconfirmed(cluster);
   const isRemoval = record.hash === NO_POLICY;
   const subject = isRemoval
     ? 'The removal of the policy'
     : `Policy "${deployment.auditPolicy ?? ''}" (hash ${record.hash})`;
-  const failed = (...parts: (string | undefined)[]): RolloutCondition => ({
-    status: 'False',
-    reason: 'RolloutFailed',
-    message: joinSentences(...parts),
-  });
+
   const isObstructed = nodes === 'obstructed' && spec !== 'other' && record.stateBefore !== 'new';
-  if (
-    isObstructed &&
-    (phase === 'failed'
-      ? !mayHaveFailedNode(cluster)
-      : phase === 'stuck' && findPausedObject(cluster) === undefined)
-  )
-    return failed(
-      mayHaveFailedNode(cluster)
+  const isStuck = phase === 'stuck' && controlPlane.pausedObject === undefined;
+  if (isObstructed && (isStuck || (phase === 'failed' && !controlPlane.mayHaveFailedNode)))
+    return toFailure(
+      controlPlane.mayHaveFailedNode
         ? `${subject}: the rollout is stuck, and nothing shows that the policy is the cause.`
         : `${subject}: the rollout is stuck because of a problem of the cluster itself.`,
       describeBlocker(cluster),
       'It continues when that problem is solved.',
     );
   if (phase === 'failed')
-    return failed(
+    return toFailure(
       `${subject}: the rollout has failed (${describeFailureCause(cluster)}).`,
       ...suggestRecovery(cluster),
     );
@@ -74,69 +55,61 @@ export function describeRollout(cluster: Assessment): RolloutCondition | undefin
     const what = isRemoval
       ? `${subject} has not reached the control plane.`
       : `${subject} is delivered but not in use.`;
-    return {
-      status: 'False',
-      reason: 'NotConsumed',
-      message: joinSentences(what, describeNotConsumed(cluster)),
-    };
+    return { status: 'False', reason: 'NotConsumed', message: `${what} ${describeNotConsumed(cluster)}` };
   }
-  // Flux can time out while the provider replaces the nodes. The provider goes on.
+  // Flux can time out while the provider is still replacing nodes. The provider continues regardless.
   const isProgressing = spec === 'revision' && (helmRelease.isRetried === true || nodes === 'blocked');
   if (helmRelease.failure !== undefined && !isProgressing)
-    return failed(
+    return toFailure(
       `${subject}: Flux could not roll it out (${helmRelease.failure}).`,
       describePause(cluster) ??
         (spec === 'revision' && nodes === 'unchanged' ? describeIdleProvider(cluster) : undefined),
       describePendingNode(cluster),
       ...suggestFluxFix(cluster),
     );
-  // Flux can repeat a failed attempt for ever, and forgets the failure during each attempt. Only its success is news.
+  // Flux can retry indefinitely and clears its error during each attempt, so the failure is reported until Flux succeeds.
+  // https://github.com/fluxcd/helm-controller/blob/0f61a8607a62be64638f2f912d9487e653960a6e/internal/reconcile/atomic_release.go#L260
   const { message = '', reason } = deployment.condition ?? {};
   const isRepeating =
     helmRelease.attemptedGeneration === helmRelease.generation && !helmRelease.settled && spec !== 'revision';
   if (isRepeating && reason === ('RolloutFailed' satisfies Reason) && helmRelease.hasFailedBefore)
-    return { ...failed(message), isRepeated: true };
-  if (!isObservable(cluster) && (phase !== 'stuck' || !isInstalled(cluster))) return undefined;
-  const progress = isRemoval ? REMOVAL_IN_PROGRESS : describeInProgress(subject);
-  return {
-    status: 'Unknown',
-    reason: 'RollingOut',
-    message: joinSentences(progress, describeBlocker(cluster)),
-  };
+    return { ...toFailure(message), isRepeated: true };
+  if (!controlPlane.isObservable && (phase !== 'stuck' || !cluster.isInstalled)) return undefined;
+  const blocker = describeBlocker(cluster);
+  return isRemoval ? toRollingOut(REMOVAL_IN_PROGRESS, blocker) : describeInProgress(subject, blocker);
+}
+
+function toFailure(...parts: (string | undefined)[]): RolloutCondition {
+  return { status: 'False', reason: 'RolloutFailed', message: joinSentences(...parts) };
+}
+
+function toRollingOut(...parts: (string | undefined)[]): RolloutCondition {
+  return { status: 'Unknown', reason: 'RollingOut', message: joinSentences(...parts) };
 }
 
 export const REMOVAL_IN_PROGRESS = 'The removal of the policy has not reached all control-plane nodes yet.';
 
 /**
- * Reports a rollout that an older operator has recorded as finished, and that the provider does not confirm. It is not opened again: a
- * node may have failed since for another cause, and that must not halt the revision.
+ * Describes a rollout that an older operator recorded as finished but that the provider has not confirmed. The rollout is not reopened,
+ * because a node may since have failed for an unrelated reason, and that must not halt the revision.
  */
 function describeUnconfirmed(cluster: Assessment): RolloutCondition | undefined {
-  const { isInconclusive, isVerified, nodes, record } = cluster.rollout;
-  if (
-    isVerified ||
-    isInconclusive ||
-    record?.isDisplaced ||
-    determineVisibility(cluster) !== VISIBILITY.policy
-  )
-    return undefined;
+  const { controlPlane, record } = cluster;
+  const { isInconclusive, isVerified, nodes } = cluster.rollout;
+  if (isVerified || isInconclusive || record?.isDisplaced || !controlPlane.reportsPolicy) return undefined;
   const why =
     nodes === 'unreported'
       ? describeUnknownNodes(cluster)
-      : (describeHealthProblem(cluster) ?? describePendingNode(cluster));
+      : (controlPlane.healthProblem ?? describePendingNode(cluster));
   const what = record?.hash === NO_POLICY ? 'no policy' : `hash ${record?.hash ?? ''}`;
-  const message = joinSentences(
-    `${formatControlPlaneName(cluster)}: has not confirmed that all nodes run ${what}.`,
-    why,
-  );
-  return { status: 'Unknown', reason: 'RollingOut', message };
+  return toRollingOut(`${controlPlane.label}: has not confirmed that all nodes run ${what}.`, why);
 }
 
-export function describeInProgress(subject: string): string {
-  return `${subject} is delivered. Not all control-plane nodes use it yet.`;
+export function describeInProgress(subject: string, blocker?: string): RolloutCondition {
+  return toRollingOut(`${subject} is delivered. Not all control-plane nodes use it yet.`, blocker);
 }
 
-/** Returns why a rollout has failed, as a clause. */
+/** Returns the cause of a failed rollout as a clause to embed in a message. */
 export function describeFailureCause(cluster: Assessment): string {
   const { deadlineMs, flux, nodes } = cluster.rollout;
   if (flux === 'rolledBack' && nodes !== 'down') return 'Flux has rolled it back';
@@ -148,8 +121,8 @@ export function describeFailureCause(cluster: Assessment): string {
 }
 
 function suggestRecovery(cluster: Assessment): (string | undefined)[] {
-  const { helmRelease, rollout } = cluster;
-  const { flux, nodes, record } = rollout;
+  const { deployment, fleet, helmRelease, record } = cluster;
+  const { flux, nodes } = cluster.rollout;
   if (nodes === 'blocked') return [describePendingNode(cluster)];
   const isRolledBack = flux === 'rolledBack' && nodes !== 'down';
   const fix =
@@ -158,36 +131,39 @@ function suggestRecovery(cluster: Assessment): (string | undefined)[] {
       : isRolledBack && isUnrelatedRollback(cluster)
         ? 'The cause is in this HelmRelease, not in the policy.'
         : `${suggestPolicyFix(cluster)} This cluster gets the fix first.`;
-  if (helmRelease?.suspended && !hasFluxApplied(cluster))
+  if (helmRelease?.suspended && !cluster.hasFluxApplied)
     return [describePendingNode(cluster), fix, describeSuspension(cluster)];
   if (helmRelease?.failure === undefined) return [describePendingNode(cluster), fix];
   const { isRetried, isTimeout, name } = helmRelease;
-  // While Flux retries, its error comes and goes with each attempt, and each new message is a write.
+  // The error appears and disappears with each Flux retry, so quoting it would cost a status write per attempt.
   const quote = isRetried && flux !== 'rolledBack' ? undefined : `Flux says: ${helmRelease.failure}.`;
-  const facts = [quote, flux === 'rolledBack' ? undefined : describePendingNode(cluster)];
-  // Only the cluster that a revision has broken may try it again.
-  const { halt } = cluster.fleet?.recorded ?? {};
-  const { deployment } = cluster;
-  if (halt !== undefined && `${halt.namespace}/${halt.cluster}` !== deployment.key) return [...facts, fix];
+  const details = [quote, flux === 'rolledBack' ? undefined : describePendingNode(cluster)];
+  // Only the cluster that the revision broke is allowed to retry it.
+  const { halt } = fleet?.recorded ?? {};
+  if (halt !== undefined && `${halt.namespace}/${halt.cluster}` !== deployment.key) return [...details, fix];
   if (isTimeout && flux === 'rolledBack')
-    return [...facts, `If the nodes only need more time, raise spec.timeout of HelmRelease "${name}".`, fix];
-  if (isTimeout || isRetried) return [...facts, fix];
+    return [
+      ...details,
+      `If the nodes only need more time, raise spec.timeout of HelmRelease "${name}".`,
+      fix,
+    ];
+  if (isTimeout || isRetried) return [...details, fix];
   return [
-    ...facts,
+    ...details,
     fix,
     `If the policy was not the cause, remove that cause and run ${formatRetryCommand(helmRelease)}.`,
   ];
 }
 
 /**
- * Whether a rollback says more about this HelmRelease than about the revision, because the revision runs elsewhere or the HelmRelease was
- * already failing. The latter is no excuse for a timeout: Helm has then applied the revision, and waited in vain for its nodes.
+ * Reports whether a rollback points to the HelmRelease rather than the revision, because the revision runs elsewhere or the HelmRelease was
+ * already failing. An earlier failure does not explain a timeout, which means that Helm applied the revision and its nodes never started.
  */
 export function isUnrelatedRollback({ configMap, fleet, helmRelease }: Assessment): boolean {
   return !isSuspect(fleet?.recorded) || (configMap?.release?.wasFailing === true && !helmRelease?.isTimeout);
 }
 
-/** Says how to replace a bad revision. KCM's CRD allows no edit. */
+/** Suggests how to replace a bad revision. KCM's CRD makes policies immutable. */
 export function suggestPolicyFix({ arePoliciesImmutable }: Assessment): string {
   return arePoliciesImmutable
     ? 'Create a fixed policy under a new name, and reference it in spec.auditPolicy.'
@@ -207,13 +183,12 @@ function suggestFluxFix(cluster: Assessment): (string | undefined)[] {
   return [`Remove the cause, then let Flux try again with ${formatRetryCommand(helmRelease)}.`];
 }
 
-/** Explains why a control plane does not use the revision that Flux has applied. */
 export function describeNotConsumed(cluster: Assessment): string {
-  const { helmRelease, rollout } = cluster;
+  const { controlPlane, helmRelease, record, rollout } = cluster;
   if (rollout.flux === 'rolledBack') return `Flux has rolled it back (${helmRelease?.failure ?? ''}).`;
-  const hash = rollout.record?.hash ?? NO_POLICY;
+  const hash = record?.hash ?? NO_POLICY;
   if (hash === NO_POLICY)
-    return `${formatControlPlaneName(cluster)}: it still references the old policy file. Check the chart of the cluster.`;
-  const reading = checkPolicyMounted(cluster, hash);
-  return typeof reading === 'object' ? reading.missing : 'The control plane does not read the policy.';
+    return `${controlPlane.label}: it still references the old policy file. Check the chart of the cluster.`;
+  const mount = checkPolicyMounted(controlPlane, hash);
+  return typeof mount === 'object' ? mount.missing : 'The control plane does not read the policy.';
 }

@@ -1,15 +1,16 @@
 import { DEFAULT_SETTINGS } from '../defaults.ts';
-import { getReportedNodes } from '../state/control-plane.ts';
 import { countUpdated } from '../objects/nodes.ts';
+import { getReportedNodes } from '../state/control-plane.ts';
+import { deriveFacts } from '../state/facts.ts';
+import { readStoredEntries, readRolloutRecord } from '../state/record.ts';
 import type { Elapsed, Observed, PlanSettings } from '../types.ts';
 import { isReplacing, deriveSignals } from './signals.ts';
-import { readStoredEntries, readRolloutRecord } from '../state/record.ts';
 
-/** The starts of the durations of one rollout, by a monotonic clock. Only the process that measures them keeps them. */
+/** The start times of a rollout's timers on a monotonic clock. They are held in memory and do not survive a restart. */
 export interface Timers {
-  /** The values that they belong to. */
+  /** Identifies the values being timed: the HelmRelease uid, its generation and the hash. */
   subject: string;
-  /** The end of the last outage of the management cluster, epoch milliseconds. */
+  /** When the last management cluster outage ended, in epoch milliseconds. */
   unreachableUntil: number | undefined;
   step: number;
   startedMs: number;
@@ -20,31 +21,34 @@ export interface Timers {
   waitsFor: { name: string; sinceMs: number } | undefined;
 }
 
-/** The deadline begins again at each of these steps, so that a slow Flux or provider does not use up the time of the nodes. */
+/**
+ * A rollout passes through three steps: the operator writes the values, Flux applies them to the control-plane object, and the provider
+ * starts replacing nodes. The deadline restarts at each step, so that a slow Flux or provider does not use up the time meant for the nodes.
+ */
 const STEPS = { written: 0, applied: 1, begun: 2 };
 
-/** Advances the timers of a cluster to the present observation; undefined if it has no rollout. */
+/** Updates a cluster's timers from the latest observation. Returns undefined if the cluster has no rollout. */
 export function advanceTimers(
   before: Timers | undefined,
   observed: Observed,
   monotonicMs: number,
   settings: PlanSettings,
 ): Timers | undefined {
-  const { capiCluster, helmRelease, now, unreachableUntil } = observed;
-  const record = readRolloutRecord(observed);
+  const facts = deriveFacts(observed);
+  const { capiCluster, controlPlane, helmRelease, now, record, unreachableUntil } = facts;
   if (record === undefined || helmRelease === undefined) return undefined;
   const { attemptedGeneration, generation, settled, uid } = helmRelease;
-  // No rollout can go on during an outage of the management cluster, so all durations begin again after it.
+  // No rollout can progress during a management cluster outage, so all timers restart afterwards.
   const subject = `${uid}/${generation}/${record.hash}`;
   const same = before?.subject === subject ? before : undefined;
   const last = same?.unreachableUntil === unreachableUntil ? same : undefined;
-  const signals = deriveSignals(observed, record, settings);
+  const signals = deriveSignals(facts, record, settings);
   const { nodes, spec } = signals;
   const isApplied = spec === 'revision' || (spec === 'unknown' && attemptedGeneration === generation);
   const step = !isApplied ? STEPS.written : isReplacing(signals) ? STEPS.begun : STEPS.applied;
-  const { updated = countUpdated(capiCluster?.nodes ?? {}), waitsFor } = getReportedNodes(observed) ?? {};
+  const { updated = countUpdated(capiCluster?.nodes ?? {}), waitsFor } = controlPlane.nodes ?? {};
   const isSameNode = last?.waitsFor?.name === waitsFor?.name;
-  // Nothing wakes a cluster when an outage ends, so this observation may come much later.
+  // The end of an outage does not trigger a reconcile, so this observation may come much later.
   const outageEndMs = monotonicMs - Math.max(0, now - (unreachableUntil ?? now));
   const updatedNodes = Math.max(same?.updatedNodes ?? 0, step === STEPS.begun ? updated : 0);
   const startedMs =
@@ -53,12 +57,12 @@ export function advanceTimers(
       : monotonicMs;
   const isObstructed = nodes === 'obstructed';
   const isSameBlocker = isObstructed && updatedNodes === last?.updatedNodes;
-  // The time that an obstacle has cost is given back when it ends.
+  // Time lost to an unrelated problem is credited back once that problem clears.
   const lostMs = isSameBlocker ? 0 : monotonicMs - Math.max(last?.obstructedMs ?? monotonicMs, startedMs);
   return {
     subject,
     unreachableUntil,
-    // Behind a broken node of an earlier revision, the rollout has not begun yet. A stuck or failed one begins again with its next node.
+    // A rollout that is blocked by an earlier revision's node has not started yet. A stuck or failed rollout restarts with its next node.
     step: nodes === 'blocked' || record.state !== 'rolling' ? step : Math.max(step, last?.step ?? step),
     startedMs: startedMs + lostMs,
     obstructedMs: isObstructed ? ((isSameBlocker ? last.obstructedMs : undefined) ?? monotonicMs) : undefined,
@@ -84,8 +88,8 @@ export function measureElapsed(timers: Timers, monotonicMs: number): Elapsed {
 }
 
 /**
- * Estimates the durations for a command, which sees a cluster only once. The rollout is as old as the operator's record says. Without
- * such a record, its age is unknown: it is old enough to name what it waits for, and never exceeds its deadline.
+ * Estimates the durations for a CLI command, which only observes a cluster once. The age of the rollout comes from the record. Without a
+ * record, the rollout is treated as old enough to report its blocker, but never as past its deadline.
  */
 export function estimateElapsed(observed: Observed): Elapsed {
   const { capiCluster, now } = observed;

@@ -1,141 +1,124 @@
 import type { ReasonDoc } from '../../../api/reasons.ts';
-import {
-  getAcceptedPolicy,
-  appliesPolicyRef,
-  isObserver,
-  determineOwnership,
-} from '../state/deployed-state.ts';
-import {
-  isObservable,
-  isApiServerLost,
-  isInstalled,
-  getReportedNodes,
-  checkPolicyMounted,
-  VISIBILITY,
-  determineVisibility,
-  type Visibility,
-} from '../state/control-plane.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
+import { checkPolicyMounted, VISIBILITY, type Visibility } from '../state/control-plane.ts';
+import { getAcceptedPolicy, appliesPolicyRef } from '../state/deployed-state.ts';
+import { deriveFacts, type ClusterFacts } from '../state/facts.ts';
+import type { RolloutRecord } from '../state/record.ts';
 import { getPropagation } from '../status/policy-status.ts';
 import type { Observed } from '../types.ts';
-import { readRolloutRecord, getValuesHash, type RolloutRecord } from '../state/record.ts';
 
-/** An installed cluster, as far as it decides when the others may change (ADR 7). */
+/** The facts about an installed cluster that determine when other clusters can change (ADR 7). */
 export interface FleetMember {
   key: string;
-  /** The uid of its HelmRelease. */
+  /** The uid of the cluster's HelmRelease. */
   uid: string;
   namespace: string;
   wave: number;
-  /** The kind of its control plane; empty without Cluster API. */
+  /** The control-plane kind, or an empty string without Cluster API. */
   kind: string;
   visibility: Visibility;
-  /** The revision that it should run; undefined while its policy is missing or invalid. */
+  /** The hash that the cluster should run. Undefined while its policy is missing or invalid. */
   desired: string | undefined;
-  /** It does not have the desired revision, and will get it without a person's help. */
+  /** The cluster does not have the desired revision yet, and will get it without manual action. */
   isWaiting: boolean;
-  /** The revision in its record. */
+  /** The hash in the cluster's rollout record. */
   recorded: string;
-  /** `stuck` only if the revision may still break it unseen by the others. */
+  /** The phase is only `stuck` if the revision could still break the cluster without the other clusters noticing. */
   phase: 'rolling' | 'stuck' | 'failed' | 'ended';
-  /** It takes one of the slots of `--max-concurrent-changes`. */
+  /** The cluster counts towards `--max-concurrent-changes`. */
   takesSlot: boolean;
-  /** The revisions that it has finished, and how much of that was seen. */
+  /** The revisions that the cluster has finished rolling out, with the visibility of each rollout. */
   finished: ReadonlyMap<string, Visibility>;
-  /** Higher waves wait for it until this time, because it soaks or is busy. Epoch milliseconds. */
+  /** Higher waves wait until this time (epoch milliseconds), because the cluster is soaking or busy. */
   holdsUntilMs: number | undefined;
-  /** The revision whose values are being written now. */
+  /** The hash that is currently being written to the values. */
   starting?: string;
 }
 
-/** The result of a cluster's last plan. */
 export interface LastPlan {
   desired: string | undefined;
   waitsFor: ReasonDoc['waitsFor'];
-  /** One roll deadline after its first plan for this revision, epoch milliseconds. */
+  /** One rollout deadline after the cluster was first planned for this revision, in epoch milliseconds. */
   deadlineMs?: number;
 }
 
-/** Returns the hash that a cluster should run, or `none`; undefined while its policy is missing or invalid. */
+/** Returns the hash that a cluster should run, or `none`. Returns undefined while the policy is missing or invalid. */
 export function getDesiredHash(observed: Pick<Observed, 'deployment' | 'policy'>): string | undefined {
   return observed.deployment.auditPolicy === undefined ? NO_POLICY : getAcceptedPolicy(observed)?.hash;
 }
 
-/** Describes a cluster for the others. Until it is planned for its desired revision, it counts as one that waits for its turn. */
+/** Summarizes a cluster for fleet-wide decisions. A cluster that is not yet planned for its desired revision counts as queued. */
 export function toFleetMember(observed: Observed, lastPlan?: LastPlan): FleetMember | undefined {
-  const { deployment, helmRelease } = observed;
-  if (helmRelease === undefined || !isInstalled(observed) || isObserver(observed) || deployment.deleting)
+  const facts = deriveFacts(observed);
+  const { controlPlane, deployment, helmRelease, record } = facts;
+  if (helmRelease === undefined || !facts.isInstalled || facts.isObserver || deployment.deleting)
     return undefined;
-  const record = readRolloutRecord(observed);
-  const desired = getDesiredHash(observed);
-  const visibility = determineVisibility(observed);
-  const { hash = NO_POLICY, stateBefore = isBeingRestored(observed) ? 'healthy' : undefined } = record ?? {};
-  const state = record === undefined || !canRecordEnd(observed, record) ? 'applied' : record.state;
-  const isRolling = state === 'rolling' && stateBefore !== 'new' && helmRelease.refusal === undefined;
-  const isStuck = state === 'stuck' && stateBefore === 'healthy' && !hasWorkingNode(observed, hash);
-  // Flux starts nothing by itself after it has given up.
+  const desired = getDesiredHash(facts);
+  const { visibility } = controlPlane;
+  const { hash = NO_POLICY, stateBefore = isBeingRestored(facts) ? 'healthy' : undefined } = record ?? {};
+  const state = record === undefined || !canRecordEnd(facts, record) ? 'applied' : record.state;
+  const isRolling = state === 'rolling' && stateBefore !== 'new' && helmRelease.schemaError === undefined;
+  const isStuck = state === 'stuck' && stateBefore === 'healthy' && !hasWorkingNode(facts, hash);
+  // Once Flux has exhausted its retries, it does nothing more on its own.
   const hasGivenUp = helmRelease.failure !== undefined && !helmRelease.isRetried;
   const waitsFor = lastPlan !== undefined && lastPlan.desired === desired ? lastPlan.waitsFor : 'turn';
-  const isDesired = desired === getValuesHash(observed);
+  const isDesired = desired === facts.valuesHash;
   return {
     key: deployment.key,
     uid: helmRelease.uid,
     namespace: deployment.namespace,
     wave: deployment.wave,
-    kind: observed.capiCluster?.controlPlane?.kind ?? '',
+    kind: facts.capiCluster?.controlPlane?.kind ?? '',
     visibility,
     desired,
-    isWaiting: desired !== undefined && !isDesired && isTransient(observed, waitsFor, state === 'stuck'),
+    isWaiting: desired !== undefined && !isDesired && isTransient(facts, waitsFor, state === 'stuck'),
     recorded: hash,
     phase: isRolling
       ? 'rolling'
-      : isStuck && isObservable(observed)
+      : isStuck && controlPlane.isObservable
         ? 'stuck'
         : state === 'failed'
           ? state
           : 'ended',
-    // A cluster that was broken before takes no slot, or it would block the correction of the others.
+    // A cluster that was already broken does not take a slot, because it would block the fix for other clusters.
     takesSlot:
       (isRolling && (stateBefore === 'healthy' || hasSuperseded(record))) || (isStuck && !hasGivenUp),
     finished: listFinished(record, visibility),
-    holdsUntilMs: isDesired ? findSoakEnd(observed, record) : findBusyEnd(observed, waitsFor, lastPlan),
+    holdsUntilMs: isDesired ? findSoakEnd(facts) : findBusyEnd(facts, waitsFor, lastPlan),
   };
 }
 
-/** Whether a node has started with the revision, and none has failed to. The revision can then no longer break this cluster. */
-function hasWorkingNode(observed: Observed, hash: string): boolean {
-  return (
-    !isApiServerLost(observed) &&
-    getReportedNodes(observed)?.newNodes === 'ready' &&
-    checkPolicyMounted(observed, hash) === 'reads'
-  );
+/** Reports whether a node has started with the revision and none has failed. The revision can then no longer break this cluster. */
+function hasWorkingNode({ controlPlane }: ClusterFacts, hash: string): boolean {
+  if (controlPlane.isApiServerLost || controlPlane.nodes?.newNodes !== 'ready') return false;
+  return checkPolicyMounted(controlPlane, hash) === 'reads';
 }
 
-/** Whether the revision of a record replaced one that was still rolling out. */
+/** Reports whether the recorded revision replaced a revision that was still rolling out. */
 export function hasSuperseded(record: RolloutRecord | undefined): boolean {
   return record?.earlier[0]?.state === 'rolling';
 }
 
-/** Whether the ConfigMap is deleted or has lost its label, and the next plan restores it. A rollout keeps its slot meanwhile. */
-function isBeingRestored({ configMap, deployment, helmRelease, policy }: Observed): boolean {
+/** Reports whether the next plan will restore a deleted or unlabelled ConfigMap. The rollout keeps its slot in the meantime. */
+function isBeingRestored({ configMap, deployment, helmRelease, policy }: ClusterFacts): boolean {
   const isWritable = !deployment.paused && !deployment.dryRun && policy?.paused !== true;
   return configMap === undefined && isWritable && helmRelease !== undefined && appliesPolicyRef(helmRelease);
 }
 
-/** Whether the cluster has the operator's ConfigMap, or will get it back. Otherwise its rollout would never end for the others. */
-function canRecordEnd(observed: Observed, { hash }: RolloutRecord): boolean {
-  const { configMap, storedRevisions } = observed;
-  if (configMap !== undefined) return determineOwnership(configMap, observed) === 'ours';
-  return getDesiredHash(observed) === hash || storedRevisions.some((sha256) => sha256.startsWith(hash));
+/** The end of a rollout is recorded on the operator's ConfigMap. If that cannot be restored, other clusters would wait forever. */
+function canRecordEnd(facts: ClusterFacts, { hash }: RolloutRecord): boolean {
+  const { configMap, storedRevisions } = facts;
+  if (configMap !== undefined) return facts.ownership === 'ours';
+  return getDesiredHash(facts) === hash || storedRevisions.some((sha256) => sha256.startsWith(hash));
 }
 
 function isTransient(
-  { deployment, policy }: Observed,
+  { deployment, policy }: ClusterFacts,
   waitsFor: LastPlan['waitsFor'],
   isStuck: boolean,
 ): boolean {
   if (waitsFor !== 'release') return waitsFor === 'turn' || (waitsFor === 'end' && !isStuck);
-  // Once the annotation is removed, the cluster waits for its turn, even before it is planned again.
+  // Once the annotation is removed, the cluster counts as queued, even before it is planned again.
   const isHeld = policy !== undefined && (policy.paused || getPropagation(policy) === 'Hold');
   return !deployment.paused && !isHeld;
 }
@@ -145,26 +128,23 @@ function listFinished(record: RolloutRecord | undefined, visibility: Visibility)
   for (const entry of record ? [record, ...record.earlier] : []) {
     if (!isFinished(entry.state) || finished.get(entry.hash) === VISIBILITY.policy) continue;
     const isConfirmed = entry === record ? record.isVerified : entry.state === 'done';
-    const seen = visibility === VISIBILITY.flux ? visibility : VISIBILITY.health;
-    finished.set(entry.hash, isConfirmed ? VISIBILITY.policy : seen);
+    const unconfirmed = visibility === VISIBILITY.flux ? visibility : VISIBILITY.health;
+    finished.set(entry.hash, isConfirmed ? VISIBILITY.policy : unconfirmed);
   }
   return finished;
 }
 
-/** Returns until when a cluster must run its new revision before higher waves start; undefined if that is over, or was never asked. */
-export function findSoakEnd(
-  { now, policy }: Observed,
-  record: RolloutRecord | undefined,
-): number | undefined {
+/** Returns when the cluster's soak ends and higher waves can start, or undefined if the cluster is not soaking. */
+export function findSoakEnd({ now, policy, record }: ClusterFacts): number | undefined {
   if (!policy?.soakMs || record === undefined || !isFinished(record.state)) return undefined;
   if (record.stateBefore === undefined || record.stateBefore === 'new') return undefined;
   const untilMs = record.sinceMs + policy.soakMs;
   return now < untilMs ? untilMs : undefined;
 }
 
-/** A first wave that is busy for a short time must not make a later wave the canary, and a long wait must not stop the fleet. */
+/** Later waves wait for a busy cluster so that they do not become the canary, but only until a deadline, so that the fleet never stalls. */
 function findBusyEnd(
-  { now }: Observed,
+  { now }: ClusterFacts,
   waitsFor: LastPlan['waitsFor'],
   lastPlan?: LastPlan,
 ): number | undefined {
@@ -172,7 +152,6 @@ function findBusyEnd(
   return waitsFor === 'cluster' && now < deadlineMs ? deadlineMs : undefined;
 }
 
-/** Returns every revision whose summary depends on a member. */
 export function listMemberRevisions({ desired, finished, recorded, starting }: FleetMember): Set<string> {
   return new Set([desired, recorded, starting, ...finished.keys()].filter((hash) => hash !== undefined));
 }

@@ -4,20 +4,22 @@ import type { Gate, PlanSettings } from '../types.ts';
 import type { FleetMember } from './fleet.ts';
 import { isSuspect, getStateByKind, type RevisionSummary } from './summary.ts';
 
-/** The members and revisions of a fleet. */
 export interface FleetIndex {
   getMember(key: string): FleetMember | undefined;
   summary(namespace: string, hash: string): RevisionSummary;
 }
 
-/** Whether a new revision goes to one cluster first. `--max-concurrent-changes=0` switches that off, too. */
+/** Reports whether a new revision goes to a single cluster first. `--max-concurrent-changes=0` also disables the canary. */
 export function usesCanary({ canary, maxConcurrentChanges }: PlanSettings): boolean {
   return canary && maxConcurrentChanges !== 0;
 }
 
 /**
- * Returns the clusters that must go before this one; undefined if there are none. Lower waves go first. Until the revision is promoted
- * for its kind, a cluster also waits for any other canary, so that only one cluster at a time tries something unproven.
+ * Returns the gate that holds a cluster back, or undefined if it can proceed.
+ *
+ * A new revision moves through the fleet in stages. Lower waves always go first. Within a wave, the revision is unproven until a canary has
+ * finished it, which promotes it for that canary's control-plane kind. Only one cluster at a time tries an unproven revision. If the canary
+ * gets stuck or is deleted, the other clusters wait for manual action.
  */
 export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSettings): Gate | undefined {
   const { desired, kind, namespace, visibility, wave } = own;
@@ -28,10 +30,10 @@ export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSett
     usesCanary(settings) && desired !== NO_POLICY && !getStateByKind(summary, kind).isPromoted;
   const activeCanary = needsCanary ? findActiveCanary(own, summary) : undefined;
   const isCanary = canaries.some((canary) => isSameCluster(canary, own));
-  // A lost canary needs manual action, so the clusters of all waves report it.
+  // A lost canary needs manual action, so clusters in every wave report it.
   if (needsCanary && activeCanary === undefined && !isCanary && hasLostCanary(own, summary, fleet))
     return 'lostCanary';
-  // The others wait for these clusters, so they must not wait for the others.
+  // Other clusters wait for the canary and for clusters that need a fix, so making these wait too would deadlock.
   const goesFirst = isCanary || needsFix(own, fleet);
   if (!goesFirst && lowestWave < wave) return 'wave';
   if (!needsCanary || activeCanary !== undefined || goesFirst) return activeCanary;
@@ -43,7 +45,7 @@ export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSett
   return hasBetterCanary ? 'canary' : undefined;
 }
 
-/** Finds another cluster that is trying the revision. After the first success, a stuck one delays only its own kind. */
+/** Finds another cluster that is trying the revision. After the first success, a stuck canary only delays clusters of its own kind. */
 function findActiveCanary(own: FleetMember, summary: RevisionSummary): 'canary' | 'stuckCanary' | undefined {
   let found: 'stuckCanary' | undefined;
   for (const [kind, members] of summary.inProgress) {
@@ -57,17 +59,17 @@ function findActiveCanary(own: FleetMember, summary: RevisionSummary): 'canary' 
   return found;
 }
 
-/** Whether a canary was deleted, and the result that it should have given is still needed. */
+/** Reports whether a canary was deleted while its result is still needed. */
 function hasLostCanary(own: FleetMember, summary: RevisionSummary, fleet: FleetIndex): boolean {
   const { bestFinished, canaries, isPromoted, pendingKinds, provenKinds } = summary;
-  // A cluster that was busy until now is not among the pending ones, so its own visibility counts, too.
+  // A cluster that was busy until now is not counted as pending, so its own visibility is checked as well.
   const isUnproven = !isPromoted || bestFinished < own.visibility;
   const isNeeded = ({ kind }: Canary) =>
     isUnproven || (kind !== undefined && pendingKinds.has(kind) && !provenKinds.has(kind));
   return canaries.some((canary) => isNeeded(canary) && !isSameCluster(canary, fleet.getMember(canary.key)));
 }
 
-/** Whether the cluster has failed with a suspect revision, or is still trying one. It then gets the next edit first. */
+/** Reports whether the cluster has failed with a suspect revision or is still trying one. Such a cluster gets the next edit first. */
 function needsFix({ kind, namespace, phase, recorded }: FleetMember, fleet: FleetIndex): boolean {
   if ((phase !== 'failed' && phase !== 'rolling') || recorded === NO_POLICY) return false;
   const state = getStateByKind(fleet.summary(namespace, recorded), kind);
@@ -78,7 +80,7 @@ function isSameCluster(canary: Canary, member: FleetMember | undefined): boolean
   return canary.key === member?.key && canary.uid === member.uid;
 }
 
-/** Returns a text that is equal for two clusters only if `findGate` gives both the same answer, whatever the other clusters do. */
+/** Returns a key that two clusters only share if `findGate` always gives them the same result. */
 export function findGateGroup(own: FleetMember, fleet: FleetIndex, { rolloutScope }: PlanSettings): string {
   const { desired = '', key, kind, namespace, phase, starting, visibility, wave } = own;
   const isCanary = fleet.summary(namespace, desired).canaries.some((canary) => canary.key === key);

@@ -1,25 +1,27 @@
 import type { Assessment } from '../assess.ts';
 import { isForced } from '../delivery/change.ts';
-import { isObservable, isInstalled, getReportedNodes } from '../state/control-plane.ts';
 import { isFinished } from '../objects/changes.ts';
 import { OTHER_NAMESPACE, type Halt } from '../objects/revision.ts';
-import { isRunning } from '../state/recreated-release.ts';
+import { isRunning } from '../state/facts.ts';
+import { isBrokenBy, findAnnotatedRevision, type RolloutRecord } from '../state/record.ts';
 import type { Action, RevisionState } from '../types.ts';
+import { describeFailureCause, isUnrelatedRollback } from './condition.ts';
 import { hasSuperseded } from './fleet.ts';
 import { usesCanary } from './gate.ts';
-import { isBrokenBy, findAnnotatedRevision, type RolloutRecord } from '../state/record.ts';
-import { describeFailureCause, isUnrelatedRollback } from './condition.ts';
 
-/** The record has whole seconds. */
+/** The rollout record stores times in whole seconds. */
 const SECOND_MS = 1000;
 
 /**
- * Begins, copies and ends halts (ADR 7). A cluster writes only the revisions of its own namespace. These writes precede that of its
- * record: once that says `failed`, the other clusters no longer wait for it.
+ * Starts, copies and ends halts (ADR 7).
+ *
+ * A halt starts when a revision breaks a cluster, and is stored on the ControllerRevision in that cluster's namespace. Clusters in other
+ * namespaces copy it to their own ControllerRevision. The halt and its copies end when the broken cluster recovers with the revision, or
+ * when a forced rollout succeeds elsewhere. These writes precede the rollout record, because other clusters stop waiting once it says
+ * `failed`.
  */
 export function planHaltWrites(cluster: Assessment): Action[] {
-  const { desired, fleet, storedRevisions, rollout } = cluster;
-  const { record } = rollout;
+  const { desired, fleet, record, storedRevisions } = cluster;
   const sha256 = record && storedRevisions.find((stored) => stored.startsWith(record.hash));
   const own =
     record && sha256 && fleet?.recorded
@@ -42,14 +44,10 @@ function planOwnHaltWrite(
   const { halt, haltEndedMs = -Infinity } = state;
   if (ownership !== 'ours') return undefined;
   if (halt === undefined && isRevisionAtFault(cluster, record, state)) {
-    const { name, namespace } = deployment;
-    // A clock that was set back must not make the halt look like one that has ended.
+    // A clock that has jumped backwards must not make the new halt appear to have ended already.
     const sinceMs = Math.max(now, haltEndedMs + 1);
-    return {
-      type: 'MarkBroken',
-      sha256,
-      halt: { namespace, cluster: name, error: describeFailureCause(cluster), sinceMs },
-    };
+    const broken = { namespace: deployment.namespace, cluster: deployment.name };
+    return { type: 'MarkBroken', sha256, halt: { ...broken, error: describeFailureCause(cluster), sinceMs } };
   }
   const endedMs = halt && findHaltEnd(cluster, record, halt, state);
   return endedMs === undefined
@@ -66,19 +64,19 @@ function isRevisionAtFault(
   if (phase !== 'failed') return false;
   // Another cluster has run the revision successfully since this failure.
   if (record.state === 'failed' && record.sinceMs + SECOND_MS <= haltEndedMs) return false;
-  // The cluster was in a rollout when this one began, but the node that does not start has this revision.
-  const hasBrokenNewNode = hasSuperseded(record) && getReportedNodes(cluster)?.waitsFor?.state === 'new';
+  // The cluster was already rolling when this rollout started, but the node that fails to start has the new revision.
+  const hasBrokenNewNode = hasSuperseded(record) && cluster.controlPlane.nodes?.waitsFor?.state === 'new';
   if (record.stateBefore !== 'healthy' && !hasBrokenNewNode) return false;
-  // An operator before 0.3.0 wrote these values, perhaps long ago, so the node may have been made for another change.
+  // An operator older than 0.3.0 wrote these values, possibly long ago, so the node may have been created by a different change.
   const { before, release } = cluster.configMap ?? {};
   if (isPromoted && before !== undefined && release === undefined) return false;
   if (nodes === 'down') return true;
   if (flux === 'rolledBack') return !isUnrelatedRollback(cluster);
-  // Without a promotion, a recorded failure is enough, unless Flux is only repeating what it has rolled back.
+  // For a revision that is not promoted, a recorded failure is enough, unless Flux is only retrying what it has rolled back.
   return nodes === 'changing' || (!isPromoted && nodes !== 'obstructed' && !release?.wasFailing);
 }
 
-/** Returns the time with which this cluster ends a halt: the broken cluster has recovered, or a user has forced the revision here. */
+/** Returns the end time of a halt if the broken cluster has recovered or a forced rollout has succeeded on this cluster. */
 function findHaltEnd(
   cluster: Assessment,
   record: RolloutRecord,
@@ -88,11 +86,11 @@ function findHaltEnd(
   const { isVerified, phase } = cluster.rollout;
   const { sinceMs } = halt;
   if (sinceMs === undefined || record.isDisplaced) return undefined;
-  // That ends only this halt: another cluster that is still broken begins the next one.
+  // This only ends the current halt. Another cluster that is still broken will start a new halt.
   if (isBrokenBy(cluster, halt))
     return isVerified || phase === 'applied' || phase === 'notConsumed' ? sinceMs : undefined;
-  // The annotation stays after it has been used, so only a rollout that succeeds during the halt counts.
-  // Without Cluster API, the end is not stored, and the time of the write counts.
+  // The change-now annotation is never removed, so only a rollout that succeeds during the halt counts. Without Cluster API, the end time
+  // is not stored, so the time of the write is used.
   const storedMs = cluster.configMap?.changes[0]?.sinceMs ?? 0;
   const hasSucceeded =
     phase === 'applied'
@@ -101,7 +99,7 @@ function findHaltEnd(
   return hasSucceeded && isForced(cluster, record) ? Math.max(cluster.now, sinceMs) : undefined;
 }
 
-/** Completes a halt of version 0.1.0, which has no time, and removes a halt that has ended in another namespace. */
+/** Adds the missing time to a halt from version 0.1.0, and removes a halt that has ended in another namespace. */
 function planHaltCleanup(cluster: Assessment, sha256: string, state: RevisionState): Action | undefined {
   const { halt } = findAnnotatedRevision(cluster, sha256) ?? {};
   if (halt === undefined) return undefined;
@@ -111,7 +109,7 @@ function planHaltCleanup(cluster: Assessment, sha256: string, state: RevisionSta
   return halt.sinceMs <= haltEndedMs ? { type: 'MarkBroken', sha256, endedMs: haltEndedMs } : undefined;
 }
 
-/** Copies the halt of another namespace, so that it outlives that namespace and a downgrade. None of its text is copied. */
+/** Copies a halt from another namespace, so that it survives a downgrade or the deletion of that namespace. Its message is not copied. */
 function planHaltCopy(cluster: Assessment, halt: Halt | undefined): Action | undefined {
   const { deployment, desired } = cluster;
   if (desired === undefined || halt?.sinceMs === undefined || deployment.paused || deployment.dryRun)
@@ -127,14 +125,13 @@ function planHaltCopy(cluster: Assessment, halt: Halt | undefined): Action | und
   return { type: 'MarkBroken', sha256, yaml, halt: copy };
 }
 
-/** Names the cluster as the canary of the desired revision, before its values are written. That record outlives the cluster. */
+/** Records the cluster as the canary before its values are written. The annotation survives the deletion of the cluster. */
 export function claimCanary(cluster: Assessment, sha256: string): Action[] {
-  const { deployment, fleet, helmRelease, settings } = cluster;
+  const { controlPlane, deployment, fleet, helmRelease, settings } = cluster;
   const hash = sha256.slice(0, 8);
-  if (isRunning(cluster, hash)) return [];
-  if (helmRelease === undefined || !usesCanary(settings) || !isInstalled(cluster) || !isObservable(cluster))
-    return [];
-  // A cluster that starts past its gate does not take the canary's place, unless a person has chosen it for a lost one.
+  if (helmRelease === undefined || !usesCanary(settings) || isRunning(cluster, hash)) return [];
+  if (!cluster.isInstalled || !controlPlane.isObservable) return [];
+  // A cluster that bypasses its gate does not become the canary, unless a user has chosen it to replace a lost canary.
   const isChosen = fleet?.gate === 'lostCanary' && deployment.changeNow === hash;
   if (fleet?.desired?.isPromoted !== false || (fleet.gate !== undefined && !isChosen)) return [];
   const kind = cluster.capiCluster?.controlPlane?.kind;
@@ -142,11 +139,11 @@ export function claimCanary(cluster: Assessment, sha256: string): Action[] {
   return isCanary(cluster, sha256) ? [] : [{ type: 'MarkCanary', sha256, canary }];
 }
 
-/** Removes the name of the canary once it has finished, or when its revision is reverted. */
+/** Removes the canary annotation once the canary has finished or its revision is reverted. */
 export function releaseCanary(cluster: Assessment, isReverted = false): Action[] {
-  const { phase, record } = cluster.rollout;
+  const { record, rollout } = cluster;
   if (record === undefined || !isCanary(cluster, record.hash)) return [];
-  const hasEnded = !record.isDisplaced && (isFinished(phase) || phase === 'notConsumed');
+  const hasEnded = !record.isDisplaced && (isFinished(rollout.phase) || rollout.phase === 'notConsumed');
   const { sha256 = '' } = findAnnotatedRevision(cluster, record.hash) ?? {};
   return hasEnded || isReverted ? [{ type: 'MarkCanary', sha256 }] : [];
 }

@@ -1,61 +1,143 @@
-import {
-  isObservable,
-  isReadableKind,
-  describeHealthProblem,
-  isUpgrading,
-  getReportedNodes,
-  VISIBILITY,
-  determineVisibility,
-} from '../state/control-plane.ts';
-import { getControlPlaneSize } from '../messages.ts';
 import { isFinished, isInProgress, type Phase, type RolloutEntry } from '../objects/changes.ts';
-import type { Observed, PlanSettings } from '../types.ts';
-import { getDownLimitMs, isReplacing, deriveSignals, type RolloutSignals } from './signals.ts';
-import { readRolloutRecord, getValuesHash, type RolloutRecord } from '../state/record.ts';
+import type { ClusterFacts } from '../state/facts.ts';
+import type { RolloutRecord } from '../state/record.ts';
+import type { PlanSettings } from '../types.ts';
+import { deriveSignals, getDownLimitMs, isReplacing, type RolloutSignals } from './signals.ts';
 
-type Row = readonly [
-  spec: RolloutSignals['spec'] | 'any',
-  nodes: RolloutSignals['nodes'] | 'any',
-  flux: RolloutSignals['flux'] | 'any',
-  deadline: 'exceeded' | 'any',
-  phase: Phase,
+interface PhaseInput extends RolloutSignals {
+  facts: ClusterFacts;
+  record: RolloutRecord;
+  isPastDeadline: boolean;
+}
+
+/**
+ * The rollout state machine (ADR 7). The first statement that is true selects the phase, and `recorded` keeps the phase in the record. If
+ * no statement is true, the phase is `rolling`.
+ *
+ * A rollout starts as `rolling` when the values are written. It becomes `done` when the provider confirms that every node runs the
+ * revision, or `applied` when Flux succeeds and the provider cannot report the policy of its nodes. It becomes `failed` when there are
+ * signs that the revision broke the cluster, `notConsumed` when the control plane ignores the values, and `stuck` when the deadline passes
+ * without a result. A provider that stays silent never makes a rollout succeed. Once a rollout has left `rolling`, its phase only changes
+ * on positive signs, so that neither an operator restart nor a later, unrelated problem can reopen it.
+ */
+const TRANSITIONS: readonly (readonly [
+  statement: (input: PhaseInput) => boolean,
+  phase: Phase | 'recorded',
+])[] = [
+  [allNodesRunRevision, 'done'],
+  [chartIgnoresValues, 'notConsumed'],
+  [finishedRolloutWasRolledBack, 'notConsumed'],
+  [finishedRolloutStillHolds, 'recorded'],
+  [installationIsFailing, 'stuck'],
+  [policyIsStillNotConsumed, 'recorded'],
+  [rolloutHasFailed, 'failed'],
+  [onlyFluxCanConfirm, 'applied'],
+  [failedRolloutIsNotRetried, 'recorded'],
+  [stuckRolloutHasNotStarted, 'recorded'],
+  [deadlineHasPassed, 'stuck'],
 ];
 
-/** The phase of a rollout: the first row that fits (ADR 7). A provider that reports nothing never makes a rollout succeed. */
-const PHASES: readonly Row[] = [
-  ['any', 'down', 'any', 'any', 'failed'],
-  ['any', 'any', 'rolledBack', 'any', 'failed'], // Flux would do so on the next cluster, too.
-  ['any', 'changing', 'any', 'exceeded', 'failed'],
-  ['revision', 'updated', 'any', 'any', 'done'], // Whatever Flux says.
-  ['other', 'any', 'settled', 'any', 'notConsumed'], // The chart ignores the values.
-  ['any', 'unknown', 'settled', 'any', 'applied'], // The provider never reports the policy of its nodes.
-  ['any', 'any', 'any', 'exceeded', 'stuck'],
-];
+function choosePhase(input: PhaseInput): Phase {
+  const phase = TRANSITIONS.find(([statement]) => statement(input))?.[1] ?? 'rolling';
+  return phase === 'recorded' ? input.record.state : phase;
+}
 
-/** The last rollout of a cluster: its record, and what the cluster shows now. */
+/** The provider's confirmation counts even if Flux is still waiting or has given up. */
+function allNodesRunRevision({ flux, nodes, spec }: RolloutSignals): boolean {
+  return spec === 'revision' && nodes === 'updated' && flux !== 'rolledBack';
+}
+
+function chartIgnoresValues(input: PhaseInput): boolean {
+  return input.spec === 'other' && input.flux === 'settled' && !rolloutHasFailed(input);
+}
+
+function finishedRolloutWasRolledBack({ flux, record, spec }: PhaseInput): boolean {
+  return isFinished(record.state) && !record.isDisplaced && flux === 'rolledBack' && spec === 'other';
+}
+
+/** Only an unverified result can be reopened, and only if the provider reports that the nodes run something else. */
+function finishedRolloutStillHolds({
+  facts: { controlPlane },
+  flux,
+  nodes,
+  record,
+  spec,
+}: PhaseInput): boolean {
+  if (!isFinished(record.state)) return false;
+  if (record.isDisplaced || record.isVerified || !controlPlane.reportsPolicy) return true;
+  // Nodes also become outdated during a Kubernetes upgrade or any other change to the cluster.
+  if (controlPlane.isUpgrading || (nodes === 'obstructed' && spec !== 'other')) return true;
+  return controlPlane.nodes?.hasOutdated !== true && !(spec === 'other' && flux === 'open');
+}
+
+/** An installation can fail for many reasons and take longer than a rollout, so its failure is not blamed on the revision. */
+function installationIsFailing(input: PhaseInput): boolean {
+  return input.record.stateBefore === 'new' && rolloutHasFailed(input);
+}
+
+function policyIsStillNotConsumed({ record, spec }: PhaseInput): boolean {
+  return record.state === 'notConsumed' && spec !== 'revision';
+}
+
+/** A Flux rollback counts as a failure, because Flux would also roll back on the next cluster. */
+function rolloutHasFailed({ flux, isPastDeadline, nodes }: PhaseInput): boolean {
+  return nodes === 'down' || flux === 'rolledBack' || (nodes === 'changing' && isPastDeadline);
+}
+
+function onlyFluxCanConfirm({ facts, flux, nodes, record }: PhaseInput): boolean {
+  if (nodes !== 'unknown' || flux !== 'settled') return false;
+  const { configMap, controlPlane, helmRelease } = facts;
+  if (record.state !== 'failed' || controlPlane.isObservable || configMap?.release === undefined) return true;
+  // If the Cluster was deleted after the failure, the success of Flux's first attempt predates that failure.
+  return (helmRelease?.deployed?.version ?? 0) > configMap.release.version + 1;
+}
+
+/** A MachineHealthCheck that replaces the broken Machine does not restart the rollout. */
+function failedRolloutIsNotRetried(input: PhaseInput): boolean {
+  return input.record.state === 'failed' && !isFluxRetrying(input);
+}
+
+/** Reports whether Flux has reapplied the revision after a rollback that caused no halt. The nodes then get a full deadline again. */
+function isFluxRetrying(input: PhaseInput): boolean {
+  const { configMap, fleet, helmRelease } = input.facts;
+  // The failed attempt and its rollback each create one Helm release.
+  if ((helmRelease?.newest?.version ?? 0) < (configMap?.release?.version ?? Infinity) + 2) return false;
+  if (fleet?.recorded === undefined || input.record.stateBefore !== 'healthy') return false;
+  const { halt, haltEndedMs = -Infinity } = fleet.recorded;
+  const wasHalted = halt !== undefined || haltEndedMs >= input.record.sinceMs;
+  return !wasHalted && input.spec !== 'other' && isReplacing(input);
+}
+
+function stuckRolloutHasNotStarted({ nodes, record, spec }: PhaseInput): boolean {
+  const hasStarted = nodes === 'changing' && spec !== 'other' && record.stateBefore !== 'new';
+  return record.state === 'stuck' && !hasStarted;
+}
+
+function deadlineHasPassed({ isPastDeadline }: PhaseInput): boolean {
+  return isPastDeadline;
+}
+
+/** The current state of a cluster's latest rollout. */
 export interface Rollout extends RolloutSignals {
   phase: Phase;
-  /** Undefined if the values never named a policy. */
-  record: RolloutRecord | undefined;
-  /** The entries that the record should have now, the newest first. */
+  /** The entries that the record should now contain, newest first. */
   changes: readonly RolloutEntry[];
   isVerified: boolean;
-  /** The record must be written, because it differs from the two fields above. */
+  /** The stored record differs from `changes` or `isVerified`, and has to be rewritten. */
   isRecordOutdated: boolean;
-  /** The control plane cannot be read or needs a moment, so nothing contradicts the record yet. */
+  /** The control plane is unreadable or has not had time to react, so it cannot contradict the record yet. */
   isInconclusive: boolean;
-  /** The time that the nodes have in all. */
+  /** The total time that the nodes have to start. */
   deadlineMs: number;
-  /** When to evaluate it again although no watched object changes; Infinity for never. */
+  /** When to re-evaluate the rollout if no watched object changes. Infinity means never. */
   requeueAfterMs: number;
 }
 
-const NEVER_CHANGED: Rollout = {
+const NO_ROLLOUT: Rollout = {
   spec: 'unknown',
   nodes: 'unknown',
   flux: 'open',
   phase: 'done',
-  record: undefined,
   changes: [],
   isVerified: false,
   isRecordOutdated: false,
@@ -64,141 +146,66 @@ const NEVER_CHANGED: Rollout = {
   requeueAfterMs: Infinity,
 };
 
-export function evaluateRollout(observed: Observed, settings: PlanSettings): Rollout {
-  const record = readRolloutRecord(observed);
-  if (record === undefined) return NEVER_CHANGED;
-  const { elapsed, controlPlaneStatus, now } = observed;
-  const signals = deriveSignals(observed, record, settings);
-  const lastNode = (getControlPlaneSize(observed) ?? 1) - 1;
+export function evaluateRollout(facts: ClusterFacts, settings: PlanSettings): Rollout {
+  const { controlPlane, controlPlaneStatus, elapsed, now, record } = facts;
+  if (record === undefined) return NO_ROLLOUT;
+  const signals = deriveSignals(facts, record, settings);
+  const { flux, nodes, spec } = signals;
+  const { obstructedMs = 0, rolloutMs = 0, updatedNodes = 0 } = elapsed ?? {};
   const deadlineMs =
-    settings.rollDeadlineMs * (1 + Math.max(0, Math.min(elapsed?.updatedNodes ?? 0, lastNode)));
-  const isExceeded = elapsed !== undefined && timeLeftMs(observed, { ...signals, deadlineMs }, settings) <= 0;
-  const found = nextPhase(observed, record, signals, lookUp(signals, isExceeded));
-  const { earlier, hash, sinceMs, state } = record;
-  const own = [{ hash, state: found, sinceMs: found === state ? sinceMs : now }, ...earlier];
-  const isReplaced = record.isDisplaced && hasSurvivedOtherValues(observed);
-  const isVerified = !isReplaced && found === 'done' && (record.isVerified || isConfirmed(signals));
-  const phase = isReplaced ? 'applied' : found;
+    settings.rollDeadlineMs * (1 + Math.max(0, Math.min(updatedNodes, (controlPlane.size ?? 1) - 1)));
+  // An unrelated problem has its own deadline, so it does not use up the time that the nodes have to start.
+  const timeLeftMs = nodes === 'obstructed' ? settings.rollDeadlineMs - obstructedMs : deadlineMs - rolloutMs;
+  const isPastDeadline = elapsed !== undefined && timeLeftMs <= 0;
+  const state = choosePhase({ spec, nodes, flux, facts, record, isPastDeadline });
+  const changes = [
+    { hash: record.hash, state, sinceMs: state === record.state ? record.sinceMs : now },
+    ...record.earlier,
+  ];
+  // Once another writer's values have taken effect, they become the latest rollout.
+  const isReplaced = record.isDisplaced && areForeignValuesInEffect(facts);
+  if (isReplaced) changes.unshift({ hash: facts.valuesHash, state: 'applied', sinceMs: now });
+  const isVerified = !isReplaced && state === 'done' && (record.isVerified || allNodesRunRevision(signals));
   const isUnread =
-    isReadableKind(observed) &&
-    (controlPlaneStatus === undefined || controlPlaneStatus.isUnanswered === true);
+    controlPlane.isReadable && (controlPlaneStatus === undefined || controlPlaneStatus.isUnanswered === true);
   const rollout = {
-    ...signals,
-    phase,
-    record,
-    changes: isReplaced ? [{ hash: getValuesHash(observed), state: phase, sinceMs: now }, ...own] : own,
+    spec,
+    nodes,
+    flux,
+    phase: isReplaced ? 'applied' : state,
+    changes,
     isVerified,
-    isRecordOutdated: isReplaced || phase !== state || isVerified !== record.isVerified,
-    isInconclusive: isUnread || (signals.spec === 'other' && signals.flux === 'settling'),
+    isRecordOutdated: isReplaced || state !== record.state || isVerified !== record.isVerified,
+    isInconclusive: isUnread || (spec === 'other' && flux === 'settling'),
     deadlineMs,
   };
-  return { ...rollout, requeueAfterMs: nextCheckMs(observed, rollout, settings) };
+  return Object.assign(rollout, { requeueAfterMs: chooseRequeueMs(facts, rollout, timeLeftMs, settings) });
 }
 
-/** A problem of the cluster itself has a deadline of its own, and does not use up the time that the nodes have to start. */
-function timeLeftMs(
-  { elapsed }: Observed,
-  { deadlineMs, nodes }: Pick<Rollout, 'deadlineMs' | 'nodes'>,
-  { rollDeadlineMs }: PlanSettings,
-): number {
-  const { obstructedMs = 0, rolloutMs = 0 } = elapsed ?? {};
-  return nodes === 'obstructed' ? rollDeadlineMs - obstructedMs : deadlineMs - rolloutMs;
-}
-
-function lookUp({ flux, nodes, spec }: RolloutSignals, isExceeded: boolean): Phase {
-  const found = [spec, nodes, flux, isExceeded ? 'exceeded' : 'ahead'];
-  const row = PHASES.find((cells) =>
-    found.every((value, index) => cells[index] === 'any' || cells[index] === value),
-  );
-  return row?.[4] ?? 'rolling';
-}
-
-function isConfirmed({ flux, nodes, spec }: RolloutSignals): boolean {
-  return spec === 'revision' && nodes === 'updated' && flux !== 'rolledBack';
-}
-
-/** Limits the steps from one phase to another, so that neither a restart nor a later problem reopens a rollout that has ended. */
-function nextPhase(observed: Observed, record: RolloutRecord, signals: RolloutSignals, found: Phase): Phase {
-  const { flux, nodes, spec } = signals;
-  const { isDisplaced, isVerified, state, stateBefore } = record;
-  if (found === 'done' || found === 'notConsumed') return found;
-  if (isFinished(state)) {
-    if (isDisplaced) return state;
-    if (flux === 'rolledBack' && spec === 'other') return 'notConsumed';
-    const runsAnother =
-      getReportedNodes(observed)?.hasOutdated === true || (spec === 'other' && flux === 'open');
-    const isContradicted = determineVisibility(observed) === VISIBILITY.policy && runsAnother;
-    // Nodes are also outdated during a Kubernetes upgrade, or any other change of the cluster.
-    if (
-      isVerified ||
-      !isContradicted ||
-      isUpgrading(observed) ||
-      (nodes === 'obstructed' && spec !== 'other')
-    )
-      return state;
-  }
-  // An installation can fail for many reasons, and take longer than a rollout.
-  if (found === 'failed' && stateBefore === 'new') return 'stuck';
-  if (state === 'notConsumed' && spec !== 'revision') return state;
-  if (state === 'failed' && found === 'applied' && !hasRecovered(observed)) return state;
-  if (!isInProgress(found)) return found;
-  // A health check that replaces the broken Machine does not start the rollout again.
-  if (state === 'failed') return isRetry(observed, record, signals) ? found : state;
-  const hasBegun = nodes === 'changing' && spec !== 'other' && stateBefore !== 'new';
-  return state === 'stuck' && !hasBegun ? state : found;
-}
-
-/** Whether Flux has applied the revision after a rollback that halted nothing. Its nodes then get their full time. */
-function isRetry(
-  { configMap, fleet, helmRelease }: Observed,
-  record: RolloutRecord,
-  signals: RolloutSignals,
-): boolean {
-  // The failed attempt and its rollback are one release each.
-  if ((helmRelease?.newest?.version ?? 0) < (configMap?.release?.version ?? Infinity) + 2) return false;
-  if (fleet?.recorded === undefined || record.stateBefore !== 'healthy') return false;
-  const { halt, haltEndedMs = -Infinity } = fleet.recorded;
-  const wasHalted = halt !== undefined || haltEndedMs >= record.sinceMs;
-  return !wasHalted && signals.spec !== 'other' && isReplacing(signals);
-}
-
-/** Whether `applied` is news after a failure. If the Cluster is gone, Flux' success with the first attempt is older than the failure. */
-function hasRecovered(observed: Observed): boolean {
-  const { configMap, helmRelease } = observed;
-  if (isObservable(observed) || configMap?.release === undefined) return true;
-  return (helmRelease?.deployed?.version ?? 0) > configMap.release.version + 1;
-}
-
-/** Whether the values of another writer are in effect: Flux has applied them, and the control plane is healthy. */
-function hasSurvivedOtherValues(observed: Observed): boolean {
-  const { elapsed, helmRelease } = observed;
-  if (!helmRelease?.settled || elapsed === undefined || describeHealthProblem(observed) !== undefined)
+function areForeignValuesInEffect({ controlPlane, elapsed, helmRelease }: ClusterFacts): boolean {
+  if (!helmRelease?.settled || elapsed === undefined || controlPlane.healthProblem !== undefined)
     return false;
-  return (
-    determineVisibility(observed) < VISIBILITY.policy || getReportedNodes(observed)?.hasOutdated !== true
-  );
+  return !controlPlane.reportsPolicy || controlPlane.nodes?.hasOutdated !== true;
 }
 
-/** A control plane that waits for a person is read less often. */
-const SLOW_POLLS = 5;
+/** A control plane that needs manual action is polled this many times less often. */
+const SLOW_POLL_FACTOR = 5;
 
-/** Control planes are not watched, so they are polled while their rollout has not succeeded. */
-function nextCheckMs(
-  observed: Observed,
-  rollout: Omit<Rollout, 'requeueAfterMs'>,
-  settings: PlanSettings,
+/** Control planes are not watched, so they are polled until their rollout succeeds. */
+function chooseRequeueMs(
+  { capiCluster, controlPlane, elapsed, helmRelease }: ClusterFacts,
+  { flux, isInconclusive, isVerified, phase, spec }: Omit<Rollout, 'requeueAfterMs'>,
+  timeLeftMs: number,
+  { pollIntervalMs }: PlanSettings,
 ): number {
-  const { pollIntervalMs } = settings;
-  const { apiServerLostMs = 0, settledMs = 0 } = observed.elapsed ?? {};
-  const { flux, isInconclusive, isVerified, phase, spec } = rollout;
+  const { apiServerLostMs = 0, settledMs = 0 } = elapsed ?? {};
   const times: number[] = [];
   if (flux === 'settling' && (spec === 'other' || !isFinished(phase))) times.push(pollIntervalMs - settledMs);
-  if (phase === 'rolling' && observed.helmRelease) times.push(timeLeftMs(observed, rollout, settings));
-  if (isInProgress(phase) && observed.capiCluster?.apiServerLost)
-    times.push(getDownLimitMs(observed) - apiServerLostMs);
-  const isUnconfirmed =
-    determineVisibility(observed) === VISIBILITY.policy ? !isVerified : !isFinished(phase);
-  if (isReadableKind(observed) && (isUnconfirmed || isInconclusive))
-    times.push(pollIntervalMs * (phase === 'rolling' || isInconclusive ? 1 : SLOW_POLLS));
+  if (phase === 'rolling' && helmRelease) times.push(timeLeftMs);
+  if (isInProgress(phase) && capiCluster?.apiServerLost)
+    times.push(getDownLimitMs(controlPlane) - apiServerLostMs);
+  const isUnconfirmed = controlPlane.reportsPolicy ? !isVerified : !isFinished(phase);
+  if (controlPlane.isReadable && (isUnconfirmed || isInconclusive))
+    times.push(pollIntervalMs * (phase === 'rolling' || isInconclusive ? 1 : SLOW_POLL_FACTOR));
   return Math.min(...times.filter((ms) => ms > 0));
 }

@@ -1,21 +1,20 @@
 import type { Assessment } from '../assess.ts';
-import { isObservable, describeHealthProblem, isInstalled } from '../state/control-plane.ts';
 import { isFinished, type RolloutEntry } from '../objects/changes.ts';
-import { findHashAtRisk, isRunning } from '../state/recreated-release.ts';
+import { isRunning } from '../state/facts.ts';
 import type { Action, RecordWrite } from '../types.ts';
 
-/** Returns the record of a rollout whose values are written next. */
+/** Builds the rollout record for values that are about to be written. */
 export function startRecord(cluster: Assessment, hash: string): RecordWrite {
-  const { now, rollout } = cluster;
-  const { changes, phase, record } = rollout;
+  const { now, record, rollout } = cluster;
+  const { changes, phase } = rollout;
   const stateBefore = assessCurrentHealth(cluster, hash);
   if (record?.hash !== hash || !record.isDisplaced || phase === 'failed' || stateBefore === 'new')
     return {
       ...withReleaseSnapshot(cluster, [{ hash, state: 'rolling', sinceMs: now }, ...changes]),
       stateBefore,
     };
-  // Another writer has removed this revision, so its rollout goes on. The provider has to confirm a `done` again.
-  // A revision that had finished here is not to blame for what happens next.
+  // The rollout resumes, because another writer had removed this revision. The provider must confirm `done` again. A revision that had
+  // already finished on this cluster is not blamed for later failures.
   const entry = {
     hash,
     state: record.state === 'done' ? 'done' : 'rolling',
@@ -31,26 +30,28 @@ export function startRecord(cluster: Assessment, hash: string): RecordWrite {
   };
 }
 
-/** Only the failure of a cluster that was healthy is blamed on the revision. */
+/** A failure is only blamed on the revision if the cluster was healthy before the write. */
 function assessCurrentHealth(cluster: Assessment, hash: string): NonNullable<RecordWrite['stateBefore']> {
-  if (!isInstalled(cluster)) return 'new';
-  // A write that only keeps a running cluster audited is not blamed for anything, is never reverted, and takes no slot.
-  if (isRunning(cluster, hash) || findHashAtRisk(cluster) !== undefined) return 'unhealthy';
-  const isKnown = isObservable(cluster)
+  const { controlPlane } = cluster;
+  if (!cluster.isInstalled) return 'new';
+  // A write that only restores auditing on a running cluster is never blamed or reverted, and does not take a slot.
+  if (isRunning(cluster, hash) || cluster.hashAtRisk !== undefined) return 'unhealthy';
+  const isKnown = controlPlane.isObservable
     ? cluster.controlPlaneStatus?.nodes !== 'silent'
     : isFinished(cluster.rollout.phase);
-  return isKnown && describeHealthProblem(cluster) === undefined && !cluster.capiCluster?.apiServerLost
+  return isKnown && controlPlane.healthProblem === undefined && !cluster.capiCluster?.apiServerLost
     ? 'healthy'
     : 'unhealthy';
 }
 
-/** Adds the state of the HelmRelease, by which later plans recognise an interrupted write and a rollback. */
+/** Adds a snapshot of the HelmRelease, which later plans use to detect an interrupted write or a rollback. */
 export function withReleaseSnapshot(
   { helmRelease }: Assessment,
   changes: readonly RolloutEntry[],
 ): RecordWrite {
   const { deployed, failure, generation = 0, hasFailedBefore, newest, settled, uid = '' } = helmRelease ?? {};
-  // Flux rolls back to the last release that succeeded, which need not be the newest.
+  // Flux rolls back to the last successful release, which is not always the newest.
+  // https://github.com/fluxcd/helm-controller/blob/0f61a8607a62be64638f2f912d9487e653960a6e/api/v2/snapshot_types.go#L85
   const release = {
     version: newest?.version ?? 0,
     digest: deployed?.digest ?? '',
@@ -60,29 +61,23 @@ export function withReleaseSnapshot(
 }
 
 /**
- * Returns the present record, for a write that begins no rollout. If the ConfigMap was deleted during one, the cluster counts as having
- * been healthy, unless a node of an earlier revision is broken: a needless halt is better than a missing one. The next plan then
- * finds a failure, and halts the revision first.
+ * Returns the current record for a write that does not start a rollout. If the ConfigMap was deleted mid-rollout, the cluster is assumed to
+ * have been healthy unless a node from an earlier revision is broken, because an unnecessary halt is safer than a missed halt. The next
+ * plan then detects any failure and halts the revision first.
  */
 export function continueRecord(cluster: Assessment): RecordWrite {
-  const { changes, isVerified, phase, record } = cluster.rollout;
-  const isLost =
-    cluster.configMap === undefined &&
-    record?.state === 'rolling' &&
-    (phase === 'rolling' || phase === 'failed');
-  if (!isLost) return { changes, isVerified };
+  const { configMap, isInstalled, record } = cluster;
+  const { changes, isVerified, nodes, phase } = cluster.rollout;
+  const isUnfinished = record?.state === 'rolling' && (phase === 'rolling' || phase === 'failed');
+  if (configMap !== undefined || !isUnfinished) return { changes, isVerified };
   const { earlier, hash, sinceMs, state } = record;
   return {
     changes: [{ hash, state, sinceMs }, ...earlier],
-    stateBefore: !isInstalled(cluster)
-      ? 'new'
-      : cluster.rollout.nodes === 'blocked'
-        ? 'unhealthy'
-        : 'healthy',
+    stateBefore: !isInstalled ? 'new' : nodes === 'blocked' ? 'unhealthy' : 'healthy',
   };
 }
 
-/** These actions write the ConfigMap, and the record with it. */
+/** These actions write the ConfigMap, which includes the rollout record. */
 const RECORD_WRITERS: ReadonlySet<Action['type']> = new Set([
   'CreateConfigMap',
   'PatchConfigMap',
@@ -91,7 +86,7 @@ const RECORD_WRITERS: ReadonlySet<Action['type']> = new Set([
   'MarkChange',
 ]);
 
-/** Records a new phase, unless another write of the plan does. */
+/** Records a phase change, unless another action in the plan already does. */
 export function planRecordWrites(cluster: Assessment, planned: readonly Action[]): Action[] {
   const { configMap, ownership, rollout } = cluster;
   if (configMap === undefined || ownership !== 'ours' || !rollout.isRecordOutdated) return [];

@@ -1,140 +1,128 @@
 import { API_SERVER_DOWN_MS, SINGLE_NODE_DOWN_MS } from '../defaults.ts';
-import {
-  describeHealthProblem,
-  isManaged,
-  isProviderPaused,
-  getReportedNodes,
-  checkPolicyMounted,
-  VISIBILITY,
-  determineVisibility,
-  isObservable,
-} from '../state/control-plane.ts';
-import { getControlPlaneSize } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
-import type { Observed, PlanSettings } from '../types.ts';
+import { checkPolicyMounted, type ControlPlaneState } from '../state/control-plane.ts';
+import type { ClusterFacts } from '../state/facts.ts';
+import type { RolloutRecord } from '../state/record.ts';
+import type { PlanSettings } from '../types.ts';
 import { hasUnrelatedProblem } from './cluster-problem.ts';
-import { hasFluxApplied, isRolledBack, type RolloutRecord } from '../state/record.ts';
 
-/** The facts that decide the phase of a rollout. None of them compares the timestamps of other programs. */
+/** The three signals that determine the phase of a rollout. None of them depends on timestamps from other controllers. */
 export interface RolloutSignals {
-  /** The policy that the control-plane object names. */
+  /** Which policy the control-plane object references: the recorded revision, a different policy, or unknown. */
   spec: 'revision' | 'other' | 'unknown';
   /**
-   * - `updated`: the provider confirms that all nodes run what the spec names
-   * - `unchanged`: all are ready, and the provider has not begun to replace them
-   * - `changing`: they are being replaced, and one with the revision is not ready
-   * - `obstructed`: the provider waits for something else, such as a drain, a host or the end of a pause (cluster-problem.ts)
-   * - `blocked`: the provider waits for a broken node of an earlier revision
-   * - `down`: the API server of a cluster that was healthy has not answered for minutes
-   * - `unreported`: the provider could show their policy, but has not, or cannot be read
-   * - `unknown`: the provider never shows their policy, and reports no problem
+   * - `updated`: the provider confirms that all nodes run the policy in the spec
+   * - `unchanged`: all nodes are ready, and the provider has not started replacing them
+   * - `changing`: the nodes are being replaced, and a node with the revision is not ready
+   * - `obstructed`: the provider is waiting for something unrelated, such as a drain, a host or the end of a pause (cluster-problem.ts)
+   * - `blocked`: the provider is waiting for a broken node from an earlier revision
+   * - `down`: the API server of a previously healthy cluster has been unreachable for minutes
+   * - `unreported`: the provider can report the nodes' policy, but has not done so or cannot be read
+   * - `unknown`: the provider never reports the nodes' policy, and reports no problem
    */
   nodes: 'updated' | 'unchanged' | 'changing' | 'obstructed' | 'blocked' | 'down' | 'unreported' | 'unknown';
-  /** `settling`: Flux has just succeeded, and Cluster API may need a moment to react. */
+  /** `settling` means that Flux has just succeeded and Cluster API may not have reacted yet. */
   flux: 'open' | 'settling' | 'settled' | 'rolledBack';
 }
 
 export function deriveSignals(
-  observed: Observed,
+  facts: ClusterFacts,
   record: RolloutRecord,
   settings: PlanSettings,
 ): RolloutSignals {
-  const spec = deriveSpecSignal(observed, record);
-  const nodes = deriveNodeSignal(observed, record, spec);
-  return { spec, nodes, flux: deriveFluxSignal(observed, record, nodes, settings) };
+  const spec = deriveSpecSignal(facts, record);
+  const nodes = deriveNodeSignal(facts, record, spec);
+  return { spec, nodes, flux: deriveFluxSignal(facts, record, nodes, settings) };
 }
 
 function deriveSpecSignal(
-  observed: Observed,
+  facts: ClusterFacts,
   { earlier, hash, isDisplaced }: RolloutRecord,
 ): RolloutSignals['spec'] {
   if (isDisplaced) return 'other';
   if (hash !== NO_POLICY) {
-    const reading = checkPolicyMounted(observed, hash);
-    return reading === 'unknown' ? reading : reading === 'reads' ? 'revision' : 'other';
+    const mount = checkPolicyMounted(facts.controlPlane, hash);
+    return mount === 'unknown' ? mount : mount === 'reads' ? 'revision' : 'other';
   }
-  const { controlPlane } = observed.controlPlaneStatus ?? {};
-  if (controlPlane === undefined) return 'unknown';
-  // After a removal, the chart may fall back to a policy of its own.
-  const delivered = [observed.configMap?.sha256?.slice(0, 8), ...earlier.map((entry) => entry.hash)];
-  const isReferenced = (each?: string) =>
-    each && each !== NO_POLICY && controlPlane.policyFile?.includes(each);
+  const { object } = facts.controlPlane;
+  if (object === undefined) return 'unknown';
+  // After a removal, the chart may fall back to its own default policy.
+  const delivered = [facts.configMap?.sha256?.slice(0, 8), ...earlier.map((entry) => entry.hash)];
+  const isReferenced = (each?: string) => each && each !== NO_POLICY && object.policyFile?.includes(each);
   return delivered.some(isReferenced) ? 'other' : 'revision';
 }
 
 function deriveNodeSignal(
-  observed: Observed,
+  facts: ClusterFacts,
   record: RolloutRecord,
   spec: RolloutSignals['spec'],
 ): RolloutSignals['nodes'] {
-  if (isManaged(observed)) return 'unknown';
-  const { capiCluster, elapsed } = observed;
-  const nodes = getReportedNodes(observed);
-  const showsPolicy = determineVisibility(observed) === VISIBILITY.policy;
-  // Some providers report their availability as Unknown all the time. That is no news about this rollout.
+  const { capiCluster, controlPlane, elapsed } = facts;
+  const { nodes, reportsPolicy } = controlPlane;
+  if (controlPlane.isManaged) return 'unknown';
+  // Some providers always report their availability as Unknown, which is not a sign that this rollout has failed.
   const { ControlPlaneAvailable, RemoteConnectionProbe } = capiCluster?.conditions ?? {};
   const isRelevant =
     record.stateBefore !== 'unhealthy' || [ControlPlaneAvailable, RemoteConnectionProbe].includes(false);
   const isLost = capiCluster?.apiServerLost !== undefined && isRelevant;
-  const isFix = spec === 'revision' && mayHaveBeenBroken(observed, record);
+  const isFix = spec === 'revision' && mayHaveBeenBroken(facts, record);
   if (isFix && nodes?.waitsFor?.state === 'leftover') return 'blocked';
-  const isObstructed = hasUnrelatedProblem(observed, record, spec);
-  const isDown = isLost && (elapsed?.apiServerLostMs ?? 0) >= getDownLimitMs(observed);
+  const isObstructed = hasUnrelatedProblem(facts, record, spec);
+  const isDown = isLost && (elapsed?.apiServerLostMs ?? 0) >= getDownLimitMs(controlPlane);
   if (isDown && record.stateBefore === 'healthy' && !isObstructed) return 'down';
-  if (nodes === undefined && (showsPolicy || observed.controlPlaneStatus?.nodes === 'silent'))
+  if (nodes === undefined && (reportsPolicy || facts.controlPlaneStatus?.nodes === 'silent'))
     return 'unreported';
-  if (isLost || (nodes ? !nodes.isSteady : describeHealthProblem(observed) !== undefined))
+  if (isLost || (nodes ? !nodes.isSteady : controlPlane.healthProblem !== undefined))
     return isObstructed ? 'obstructed' : 'changing';
-  if (nodes ? nodes.hasOutdated || spec === 'other' : isProviderPaused(observed)) return 'unchanged';
-  return showsPolicy ? 'updated' : 'unknown';
+  if (nodes ? nodes.hasOutdated || spec === 'other' : controlPlane.isProviderPaused) return 'unchanged';
+  return reportsPolicy ? 'updated' : 'unknown';
 }
 
-/** If the cluster was healthy and its previous rollout had finished, a node that never started was made for the present one. */
+/** If the cluster was healthy and its previous rollout had finished, a node that never started must belong to the current rollout. */
 function mayHaveBeenBroken(
-  { configMap }: Observed,
+  { configMap }: ClusterFacts,
   { earlier: [previous], stateBefore }: RolloutRecord,
 ): boolean {
   if (previous !== undefined) return stateBefore === 'unhealthy' || !isFinished(previous.state);
-  // A record without `release` was made again after its ConfigMap was lost, so its history is unknown.
+  // A record without `release` was rebuilt after its ConfigMap was lost, so its history is unknown.
   return stateBefore === 'unhealthy' || configMap?.release === undefined;
 }
 
 function deriveFluxSignal(
-  observed: Observed,
+  facts: ClusterFacts,
   { isDisplaced }: RolloutRecord,
   nodes: RolloutSignals['nodes'],
   { pollIntervalMs }: PlanSettings,
 ): RolloutSignals['flux'] {
-  const { capiCluster, elapsed, helmRelease } = observed;
+  const { capiCluster, controlPlane, elapsed, helmRelease } = facts;
   if (isDisplaced) return 'open';
-  // Old nodes alone do not excuse a rollback: Flux may have removed the broken one. A paused provider has made none.
-  if (isRolledBack(observed))
-    return nodes === 'unchanged' && isProviderPaused(observed) ? 'open' : 'rolledBack';
-  if (!isObservable(observed)) return hasFluxApplied(observed) ? 'settled' : 'open';
+  // Unchanged nodes do not excuse a rollback, because Flux may have removed the broken node. A paused provider never created one.
+  if (facts.isRolledBack)
+    return nodes === 'unchanged' && controlPlane.isProviderPaused ? 'open' : 'rolledBack';
+  if (!controlPlane.isObservable) return facts.hasFluxApplied ? 'settled' : 'open';
   if (!helmRelease?.settled || capiCluster?.isTopologyPending) return 'open';
   return (elapsed?.settledMs ?? 0) >= pollIntervalMs ? 'settled' : 'settling';
 }
 
-/** Whether the provider is in the middle of replacing nodes. */
 export function isReplacing({ nodes }: RolloutSignals): boolean {
   return nodes === 'changing' || nodes === 'obstructed';
 }
 
-export function getDownLimitMs(observed: Observed): number {
-  return getControlPlaneSize(observed) === 1 ? SINGLE_NODE_DOWN_MS : API_SERVER_DOWN_MS;
+export function getDownLimitMs({ size }: ControlPlaneState): number {
+  return size === 1 ? SINGLE_NODE_DOWN_MS : API_SERVER_DOWN_MS;
 }
 
-/** Whether the revision has reached no node, and will reach none as long as nothing else changes. */
-export function isUntouched(observed: Observed, { nodes, spec }: RolloutSignals): boolean {
-  if (nodes === 'unchanged') return spec === 'other' || isProviderPaused(observed);
+/** Reports whether the revision has not reached any node, and will not reach one unless something else changes. */
+export function isUntouched(facts: ClusterFacts, { nodes, spec }: RolloutSignals): boolean {
+  if (nodes === 'unchanged') return spec === 'other' || facts.controlPlane.isProviderPaused;
   if (nodes === 'obstructed') {
-    const { newNodes, waitsFor } = getReportedNodes(observed) ?? {};
-    // A Machine that waits for a host already has the revision in its bootstrap data. Only a working Flux can take it out of the spec.
+    const { newNodes, waitsFor } = facts.controlPlane.nodes ?? {};
+    // A Machine that is waiting for a host already has the revision in its bootstrap data. Reverting the spec also requires a working Flux.
     const hasNoMachine = newNodes === 'none' && waitsFor?.state === 'old';
-    return spec === 'other' || (hasNoMachine && observed.helmRelease?.settled === true);
+    return spec === 'other' || (hasNoMachine && facts.helmRelease?.settled === true);
   }
   if (nodes !== 'unknown' && nodes !== 'unreported') return false;
-  const { configMap, helmRelease } = observed;
+  const { configMap, helmRelease } = facts;
   const { before } = configMap ?? {};
   const isUntried =
     before !== undefined &&

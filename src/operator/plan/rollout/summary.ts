@@ -2,28 +2,28 @@ import { OTHER_NAMESPACE, type Canary, type StoredRevision } from '../objects/re
 import type { PlanSettings, RevisionState } from '../types.ts';
 import type { FleetMember } from './fleet.ts';
 
-/** The rollout of one revision in all clusters that share it. */
+/** The rollout state of one revision across all clusters that share it. */
 export interface RevisionSummary extends RevisionState {
-  /** The best visibility with which a cluster has finished it; -1 if none has. */
+  /** The highest visibility among the clusters that have finished the revision, or -1 if none has. */
   bestFinished: number;
-  /** The control-plane kinds of which a cluster has finished it. */
+  /** The control-plane kinds for which the revision is proven. */
   provenKinds: ReadonlySet<string>;
-  /** The kinds of which a cluster waits for it or is changing to it. */
+  /** The control-plane kinds with a cluster that is waiting for the revision or rolling it out. */
   pendingKinds: ReadonlySet<string>;
-  /** The kinds of which a cluster has failed with it. */
+  /** The control-plane kinds with a cluster that has failed with the revision. */
   failedKinds: ReadonlySet<string>;
-  /** The clusters on which it is in progress, by kind. */
+  /** The clusters that are rolling out the revision, by control-plane kind. */
   inProgress: ReadonlyMap<string, ReadonlySet<FleetMember>>;
-  /** The clusters that wait for it, and whose last rollout has failed or is still rolling. */
+  /** The clusters that are waiting for the revision and whose last rollout has failed or is still in progress. */
   unfinished: ReadonlySet<FleetMember>;
-  /** The lowest wave in which a cluster is changing to it, waits for it, is busy, or soaks. */
+  /** The lowest wave with a cluster that is rolling, queued, busy or soaking. */
   lowestWave: number;
-  /** The best visibility among the clusters of that wave that do not have it yet; -1 if there are none. */
+  /** The highest visibility among the clusters in the lowest wave that do not have the revision yet, or -1 if there are none. */
   bestWaiting: number;
   canaries: readonly Canary[];
 }
 
-/** A multiset of numbers for each group, from which the highest can be read although numbers are also removed. */
+/** Tracks the maximum of each group of numbers, and supports removing numbers. */
 class MaxByGroup<Group> {
   readonly #counts = new Map<Group, Map<number, number>>();
 
@@ -40,34 +40,30 @@ class MaxByGroup<Group> {
     return [...this.#counts.keys()];
   }
 
-  /** Returns the highest number in these groups; -1 if they are empty. */
+  /** Returns the highest number in these groups, or -1 if they are empty. */
   max(...groups: Group[]): number {
     return Math.max(-1, ...groups.flatMap((group) => [...(this.#counts.get(group)?.keys() ?? [])]));
   }
 }
 
-/**
- * Counts the clusters of one revision. Every step of a rollout changes a member, so the time to add or remove one, and to summarize
- * all, must not depend on the size of the fleet.
- */
+/** Aggregates the clusters of one revision incrementally, so that the cost of a rollout step does not grow with the fleet. */
 export class RevisionTally {
   readonly #hash: string;
-  /** By kind: how much was seen of the finished rollouts, and how much could be seen of the pending ones. */
+  /** The visibility of the finished and the pending rollouts, by control-plane kind. */
   readonly #finished = new MaxByGroup<string>();
   readonly #pending = new MaxByGroup<string>();
   readonly #failed = new MaxByGroup<string>();
-  /** By wave: the visibility of each cluster that higher waves wait for, or -1 if it has the revision already. */
+  /** The visibility of each cluster that higher waves wait for, by wave. The value is -1 if the cluster already has the revision. */
   readonly #waves = new MaxByGroup<number>();
   readonly #inProgress = new Map<string, Set<FleetMember>>();
   readonly #unfinished = new Set<FleetMember>();
-  /** The number of members. */
   size = 0;
 
   constructor(hash: string) {
     this.#hash = hash;
   }
 
-  /** Adds a member, or removes the same object again. */
+  /** Adds a member, or removes a member that was added earlier. */
   count(member: FleetMember, delta: 1 | -1): void {
     const { desired, finished, holdsUntilMs, isWaiting, kind, phase, recorded, starting, visibility, wave } =
       member;
@@ -93,16 +89,13 @@ export class RevisionTally {
       this.#waves.change(wave, recorded === hash ? -1 : visibility, delta);
   }
 
-  /**
-   * The summary shares its sets of members with the tally, so it is valid only until the next `count`.
-   * @param annotated the stored copies of the revision that have a halt or a canary
-   */
+  /** The summary shares its member sets with the tally, so it is only valid until the next call to `count`. */
   summarize(
     annotated: readonly StoredRevision[],
     settings: Pick<PlanSettings, 'rolloutScope'>,
   ): RevisionSummary {
     const [finishedKinds, pendingKinds] = [this.#finished.groups(), this.#pending.groups()];
-    // Success in Flux alone proves a revision only if no cluster that is still to come could show more.
+    // A Flux success alone only proves a revision if no pending cluster offers better visibility.
     const isProven = (finished: string[], pending: string[]) =>
       this.#finished.max(...finished) >= Math.max(0, this.#pending.max(...pending));
     const lowestWave = this.#waves.groups().reduce((a, b) => Math.min(a, b), Infinity);
@@ -122,7 +115,7 @@ export class RevisionTally {
   }
 }
 
-/** Returns the halt that is in effect, from the stored copies of one revision. A halt that ends in one namespace ends in all. */
+/** Finds the active halt among the stored copies of a revision. A halt that ends in one namespace ends in all namespaces. */
 export function findHalt(
   annotated: readonly StoredRevision[],
   { rolloutScope }: Pick<PlanSettings, 'rolloutScope'>,
@@ -137,9 +130,8 @@ export function findHalt(
 }
 
 /**
- * Returns the state of a revision for one cluster. Each control-plane kind receives the policy in its own way, so a revision is promoted
- * for each kind separately.
- * @param kind undefined for a cluster that is not installed yet. It may turn out to be of a kind whose canary has failed.
+ * Returns the state of a revision for one control-plane kind. Each kind receives the policy differently, so promotion is per kind.
+ * @param kind undefined for a cluster that is not installed yet, which could turn out to be of a kind whose canary has failed
  */
 export function getStateByKind(summary: RevisionSummary, kind: string | undefined): RevisionState {
   const { failedKinds, halt, haltEndedMs, isPromoted, pendingKinds, provenKinds } = summary;
@@ -152,7 +144,7 @@ export function getStateByKind(summary: RevisionSummary, kind: string | undefine
   };
 }
 
-/** Whether a revision may be the cause of a failure, because it is unproven or has broken a cluster. */
+/** Reports whether a revision could be the cause of a failure, because it is unproven or has broken a cluster. */
 export function isSuspect(state: RevisionState | undefined): boolean {
   return state?.isPromoted !== true || state.halt !== undefined;
 }

@@ -1,124 +1,159 @@
 import { quoted } from '../../../text/escape.ts';
 import { findControlPlaneKind, type ControlPlaneKind } from '../objects/control-plane-kinds.ts';
+import type { ControlPlane } from '../objects/control-plane.ts';
 import type { NodeSummary } from '../objects/nodes.ts';
 import type { Observed } from '../types.ts';
 
-type Seen = Pick<Observed, 'capiCluster' | 'controlPlaneStatus'> & Partial<Pick<Observed, 'deployment'>>;
+type ControlPlaneObjects = Pick<Observed, 'capiCluster' | 'controlPlaneStatus'> &
+  Partial<Pick<Observed, 'deployment' | 'helmRelease'>>;
 
-/** Returns what is known of the kind of control plane that a cluster has. */
-export function getControlPlaneKind({
-  capiCluster,
-}: Pick<Observed, 'capiCluster'>): ControlPlaneKind | undefined {
-  return findControlPlaneKind(capiCluster?.controlPlane?.kind ?? '');
-}
-
-/** Whether the API servers are configured elsewhere, so that no values reach them. */
-export function isManaged(seen: Seen): boolean {
-  return getControlPlaneKind(seen)?.runs === 'managed' || isAdopted(seen);
-}
-
-function isAdopted({ capiCluster, deployment }: Seen): boolean {
-  return deployment?.isAdopted === true && capiCluster === undefined;
-}
-
-export function isHosted(seen: Seen): boolean {
-  return getControlPlaneKind(seen)?.runs === 'hosted';
-}
-
-/** Reports whether the control-plane object can show if the policy is read. */
-export function isReadableKind(seen: Seen): boolean {
-  return getControlPlaneKind(seen)?.audit !== undefined;
-}
-
-/** How much the management cluster can see of a rollout: only Flux' result, also the health of the nodes, or also their policy. */
+/** How much of a rollout is observable: only Flux's result, also the health of the nodes, or also the policy that they run. */
 export const VISIBILITY = { flux: 0, health: 1, policy: 2 } as const;
 export type Visibility = (typeof VISIBILITY)[keyof typeof VISIBILITY];
 
-export function determineVisibility(seen: Seen): Visibility {
-  const { controlPlane, nodes } = seen.controlPlaneStatus ?? {};
+/** What the Cluster API objects reveal about a control plane. Each `…Problem` is a message, or undefined if none is known. */
+export interface ControlPlaneState {
+  /** The kind and name for use in messages, such as `KubeadmControlPlane "prod"`. */
+  label: string;
+  kind: ControlPlaneKind | undefined;
+  /** The control-plane object, if it was read. */
+  object: ControlPlane | undefined;
+  /** The desired number of nodes. */
+  size: number | undefined;
+  isAdopted: boolean;
+  /** The API servers are configured elsewhere, so Helm values have no effect on them. */
+  isManaged: boolean;
+  isHosted: boolean;
+  /** The operator can read the audit flags of this control-plane kind. */
+  isReadable: boolean;
+  visibility: Visibility;
+  /** At least the health of the nodes is visible. */
+  isObservable: boolean;
+  /** The provider reports which policy its nodes run. */
+  reportsPolicy: boolean;
+  /** The provider's report on its nodes, if there is one. */
+  nodes: NodeSummary | undefined;
+  /** A node with the current spec is not ready, or its state is unknown. */
+  mayHaveFailedNode: boolean;
+  isApiServerLost: boolean;
+  isUpgrading: boolean;
+  /** The kind and name of the object that is paused in Cluster API. */
+  pausedObject: string | undefined;
+  isProviderPaused: boolean;
+  healthProblem: string | undefined;
+  readProblem: string | undefined;
+  backendProblem: string | undefined;
+}
+
+export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlPlaneState {
+  const { capiCluster, controlPlaneStatus } = observed;
+  const object = controlPlaneStatus?.controlPlane;
+  const label = `${capiCluster?.controlPlane?.kind ?? ''} "${capiCluster?.controlPlane?.name ?? ''}"`;
+  const visibility = determineVisibility(observed);
+  const nodes = getReportedNodes(observed);
+  const { newNodes = 'unready', waitsFor } = nodes ?? {};
+  const mayHaveFailedNode = newNodes === 'unready' || (waitsFor?.state === 'leftover' && !waitsFor.hasNoHost);
+  return {
+    label,
+    kind: getControlPlaneKind(observed),
+    object,
+    size: getControlPlaneSize(observed),
+    isAdopted: isAdopted(observed),
+    isManaged: isManaged(observed),
+    isHosted: isHosted(observed),
+    isReadable: isReadableKind(observed),
+    visibility,
+    isObservable: visibility > VISIBILITY.flux,
+    reportsPolicy: visibility === VISIBILITY.policy,
+    nodes,
+    mayHaveFailedNode,
+    // A single-node KubeadmControlPlane is also unavailable while its old Machine drains, because that etcd member counts as unhealthy.
+    // Unless a new node has failed, Cluster API's own connection probe therefore takes precedence.
+    // https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/controlplane/kubeadm/reconcilers/kubeadmcontrolplane/status.go#L551
+    isApiServerLost:
+      capiCluster?.apiServerLost !== undefined &&
+      (capiCluster.conditions.RemoteConnectionProbe !== true || mayHaveFailedNode),
+    isUpgrading: object?.isUpgrading === true,
+    pausedObject: object?.isPaused ? label : capiCluster?.pausedBy && `Cluster "${capiCluster.name}"`,
+    // Providers honor the Cluster's spec.paused and their own object's pause annotation, but not the annotation on the Cluster.
+    // https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/util/annotations/helpers.go#L31
+    isProviderPaused: capiCluster?.pausedBy === 'spec' || object?.isPaused === true,
+    healthProblem: describeHealthProblem(observed),
+    readProblem: describeReadProblem(observed, label),
+    backendProblem: object?.hasBackend === false ? `${label}: ${NO_BACKEND}` : undefined,
+  };
+}
+
+export function getControlPlaneKind({ capiCluster }: ControlPlaneObjects): ControlPlaneKind | undefined {
+  return findControlPlaneKind(capiCluster?.controlPlane?.kind ?? '');
+}
+
+export function isManaged(observed: ControlPlaneObjects): boolean {
+  return getControlPlaneKind(observed)?.runs === 'managed' || isAdopted(observed);
+}
+
+function isAdopted({ capiCluster, deployment }: ControlPlaneObjects): boolean {
+  return deployment?.isAdopted === true && capiCluster === undefined;
+}
+
+export function isHosted(observed: ControlPlaneObjects): boolean {
+  return getControlPlaneKind(observed)?.runs === 'hosted';
+}
+
+export function isReadableKind(observed: ControlPlaneObjects): boolean {
+  return getControlPlaneKind(observed)?.audit !== undefined;
+}
+
+export function determineVisibility(observed: ControlPlaneObjects): Visibility {
+  const { controlPlane, nodes } = observed.controlPlaneStatus ?? {};
   const isHidden = nodes === 'unknown' || controlPlane?.isWithoutKubelet;
-  if (getControlPlaneKind(seen)?.audit?.nodes !== undefined && !isHidden) return VISIBILITY.policy;
-  const { controlPlane: reference, isTopologyPending, reportsNodes = false } = seen.capiCluster ?? {};
-  // A Cluster from a ClusterClass names its control plane only once that is made.
-  const isBeingMade = isTopologyPending === true && reference === undefined;
-  const showsHealth = !isManaged(seen) && (isReadableKind(seen) || reportsNodes || isBeingMade);
+  if (getControlPlaneKind(observed)?.audit?.nodes !== undefined && !isHidden) return VISIBILITY.policy;
+  const { controlPlane: reference, isTopologyPending, reportsNodes = false } = observed.capiCluster ?? {};
+  // A Cluster that uses a ClusterClass has no controlPlaneRef until the topology controller sets it.
+  // https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/exp/topology/desiredstate/desired_state.go#L752
+  const isBeingCreated = isTopologyPending === true && reference === undefined;
+  const showsHealth = !isManaged(observed) && (isReadableKind(observed) || reportsNodes || isBeingCreated);
   return showsHealth ? VISIBILITY.health : VISIBILITY.flux;
 }
 
-/** Reports whether the management cluster can see anything of the control plane. */
-export function isObservable(seen: Seen): boolean {
-  return determineVisibility(seen) > VISIBILITY.flux;
-}
-
-/** Whether the cluster exists. After a restore Flux knows no release, so a Cluster of Cluster API counts, too. */
-export function isInstalled({
-  capiCluster,
-  helmRelease,
-}: Pick<Observed, 'capiCluster' | 'helmRelease'>): boolean {
+/** Reports whether the cluster exists. Flux has no release history after a restore, so a Cluster API Cluster also counts. */
+export function isInstalled({ capiCluster, helmRelease }: ControlPlaneObjects): boolean {
   return helmRelease?.installed === true || capiCluster !== undefined;
 }
 
-/** Returns the provider's report on its nodes, if it has made one. */
-export function getReportedNodes({ controlPlaneStatus }: Seen): NodeSummary | undefined {
+export function getReportedNodes({ controlPlaneStatus }: ControlPlaneObjects): NodeSummary | undefined {
   return typeof controlPlaneStatus?.nodes === 'object' ? controlPlaneStatus.nodes : undefined;
 }
 
-/** Whether a node with the present spec is not ready, or that is unknown. */
-export function mayHaveFailedNode(seen: Seen): boolean {
-  const { newNodes = 'unready', waitsFor } = getReportedNodes(seen) ?? {};
-  return newNodes === 'unready' || (waitsFor?.state === 'leftover' && !waitsFor.hasNoHost);
-}
-
-/**
- * Whether the API server does not answer. KubeadmControlPlane is also unavailable while it drains the old Machine of a single node, whose
- * etcd member counts as unhealthy. So if no new node has failed, Cluster API's own probe decides.
- */
-export function isApiServerLost(seen: Seen): boolean {
-  const { apiServerLost, conditions } = seen.capiCluster ?? {};
+/** Returns the number of control-plane nodes, preferring Cluster API over the Helm values and the ClusterDeployment. */
+export function getControlPlaneSize(observed: ControlPlaneObjects): number | undefined {
   return (
-    apiServerLost !== undefined && (conditions?.RemoteConnectionProbe !== true || mayHaveFailedNode(seen))
+    observed.capiCluster?.nodes.desired ??
+    observed.controlPlaneStatus?.controlPlane?.nodes ??
+    observed.helmRelease?.controlPlaneNumber ??
+    observed.deployment?.controlPlaneNumber
   );
 }
 
-/** Names the object that is paused in Cluster API; undefined if none is. */
-export function findPausedObject(seen: Seen): string | undefined {
-  if (seen.controlPlaneStatus?.controlPlane?.isPaused) return formatControlPlaneName(seen);
-  return seen.capiCluster?.pausedBy && `Cluster "${seen.capiCluster.name}"`;
-}
-
-/** Whether a pause stops the provider. The pause annotation on the Cluster alone does not. */
-export function isProviderPaused({ capiCluster, controlPlaneStatus }: Seen): boolean {
-  return capiCluster?.pausedBy === 'spec' || controlPlaneStatus?.controlPlane?.isPaused === true;
-}
-
-export function isUpgrading({ controlPlaneStatus }: Seen): boolean {
-  return controlPlaneStatus?.controlPlane?.isUpgrading === true;
-}
-
-export function formatControlPlaneName({ capiCluster }: Seen): string {
-  const { kind = '', name = '' } = capiCluster?.controlPlane ?? {};
-  return `${kind} "${name}"`;
-}
-
 const GUIDE = 'See "kubectl audit-policy docs control-planes".';
+const NO_BACKEND = `kube-apiserver has neither audit-log-path nor audit-webhook-config-file. Set audit.logPath in the values of the cluster's chart, for example to "-". ${GUIDE}`;
 
-/** Whether the control plane reads a policy; `unknown` when that cannot be seen. */
+/** Whether the control plane reads a policy file. If it does not, `missing` explains why. */
 export type MountCheck = 'reads' | 'unknown' | { missing: string };
 
-/** Looks in the control-plane object for the policy with this hash: a flag must name it, and a file or mount must provide it. */
-export function checkPolicyMounted(seen: Seen, hash: string): MountCheck {
-  const missing = (what: string) => ({ missing: `${formatControlPlaneName(seen)}: ${what} ${GUIDE}` });
-  if (isAdopted(seen))
+/** Checks that `--audit-policy-file` points to the policy with this hash, and that a file or volume mount provides it. */
+export function checkPolicyMounted(controlPlane: ControlPlaneState, hash: string): MountCheck {
+  const missing = (what: string) => ({ missing: `${controlPlane.label}: ${what} ${GUIDE}` });
+  if (controlPlane.isAdopted)
     return {
       missing: `Template adopted-cluster does not manage the control plane, so no policy reaches it. Clear spec.auditPolicy, and configure the cluster's API servers directly. ${GUIDE}`,
     };
-  if (isManaged(seen))
+  if (controlPlane.isManaged)
     return missing(
       "its provider configures the API servers, so no policy of yours reaches them. Clear spec.auditPolicy, and switch on the provider's audit log.",
     );
-  const found = seen.controlPlaneStatus?.controlPlane;
-  if (found === undefined || !isReadableKind(seen)) return 'unknown';
-  const { policyFile, hasPolicyFile } = found;
+  if (controlPlane.object === undefined || !controlPlane.isReadable) return 'unknown';
+  const { policyFile, hasPolicyFile } = controlPlane.object;
   if (policyFile === undefined)
     return missing('it has no audit-policy-file. The chart of the cluster does not use audit.policyRef.');
   const flag = `audit-policy-file is ${quoted(policyFile)}`;
@@ -127,29 +162,21 @@ export function checkPolicyMounted(seen: Seen, hash: string): MountCheck {
   return hasPolicyFile ? 'reads' : missing(`${flag}, but no file or mount provides it.`);
 }
 
-/** Explains why the operator cannot read the control-plane object; undefined if it can, or if the cluster names none. */
-export function describeReadProblem(seen: Seen): string | undefined {
-  if (seen.capiCluster?.controlPlane === undefined || isManaged(seen)) return undefined;
-  const subject = formatControlPlaneName(seen);
-  const { audit } = getControlPlaneKind(seen) ?? {};
-  const { isVersionUnknown, missingPermission } = seen.controlPlaneStatus ?? {};
+function describeReadProblem(observed: ControlPlaneObjects, label: string): string | undefined {
+  if (observed.capiCluster?.controlPlane === undefined || isManaged(observed)) return undefined;
+  const { audit } = getControlPlaneKind(observed) ?? {};
+  const { isVersionUnknown, missingPermission } = observed.controlPlaneStatus ?? {};
   if (audit === undefined)
-    return `${subject}: a kind that the operator does not read. Run kubectl audit-policy verify to ask its API servers.`;
+    return `${label}: a kind that the operator does not read. Run kubectl audit-policy verify to ask its API servers.`;
   if (missingPermission !== undefined)
-    return `${subject}: the operator has no permission to ${missingPermission}. Add it to the operator's role.`;
+    return `${label}: the operator has no permission to ${missingPermission}. Add it to the operator's role.`;
   if (!isVersionUnknown) return undefined;
-  return `${subject}: not served in a version that the operator reads (${audit.versions.join(', ')}). Upgrade the operator or the provider.`;
+  return `${label}: not served in a version that the operator reads (${audit.versions.join(', ')}). Upgrade the operator or the provider.`;
 }
 
-/** Explains why a control plane that reads its policy records nothing; undefined if it does, or if that is unknown. */
-export function describeMissingBackend(seen: Seen): string | undefined {
-  if (seen.controlPlaneStatus?.controlPlane?.hasBackend !== false) return undefined;
-  return `${formatControlPlaneName(seen)}: kube-apiserver has neither audit-log-path nor audit-webhook-config-file. Set audit.logPath in the values of the cluster's chart, for example to "-". ${GUIDE}`;
-}
-
-/** Explains why the control plane is unhealthy; undefined if it is healthy or its state is unknown. */
-export function describeHealthProblem(seen: Seen): string | undefined {
-  const { capiCluster, controlPlaneStatus } = seen;
+/** Explains why the control plane is unhealthy. Returns undefined if it is healthy or its health is unknown. */
+export function describeHealthProblem(observed: ControlPlaneObjects): string | undefined {
+  const { capiCluster, controlPlaneStatus } = observed;
   if (capiCluster === undefined) return undefined;
   const name = `Cluster "${capiCluster.name}"`;
   const canBeReady = controlPlaneStatus?.controlPlane?.isWithoutKubelet !== true;
@@ -158,12 +185,12 @@ export function describeHealthProblem(seen: Seen): string | undefined {
       ([type, isTrue]) => !isTrue && (canBeReady || type !== 'ControlPlaneMachinesReady'),
     ) ?? [];
   if (failed !== undefined) return `${name}: ${failed} is False.`;
-  // The provider's own report is newer than the counts that the Cluster repeats.
-  const { isSteady } = getReportedNodes(seen) ?? {};
+  // The provider's own report is more recent than the counts that are mirrored to the Cluster.
+  const { isSteady } = getReportedNodes(observed) ?? {};
   if (isSteady !== undefined)
     return isSteady
       ? undefined
-      : `${name}: not all control-plane ${isHosted(seen) ? 'pods' : 'Machines'} are new and ready.`;
+      : `${name}: not all control-plane ${isHosted(observed) ? 'pods' : 'Machines'} are new and ready.`;
   const { desired, present = desired, ready = desired } = capiCluster.nodes;
   if (desired === undefined || (present === desired && (ready === desired || !canBeReady))) return undefined;
   return `${name}: ${ready ?? 0} of ${desired} control-plane nodes are ready, and ${present ?? 0} exist.`;

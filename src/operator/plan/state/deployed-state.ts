@@ -13,9 +13,9 @@ import type { HelmRelease, PolicyRef } from '../objects/helm-release.ts';
 import type { PolicyRefOwner } from '../objects/managed-fields.ts';
 import type { Observed } from '../types.ts';
 
-/** Single facts about a cluster. The steps of the plan find them all in an `Assessment`. */
+/** Derives individual facts about the ConfigMap and the values. The planner reads the results from `ClusterFacts`. */
 
-/** Reports whether KCM (1.10 or newer) delivers policies to the cluster: then the operator writes nothing there, not even a repair. */
+/** Reports whether KCM (1.10 or newer) delivers policies to the cluster. If so, the operator only observes and does not even repair. */
 export function isObserver({
   kcmPresent,
   helmRelease,
@@ -23,15 +23,14 @@ export function isObserver({
   return kcmPresent && (helmRelease === undefined || helmRelease.managedByKcm);
 }
 
-/** Returns the policy that the deployment names, unless it is missing or invalid. */
 export function getAcceptedPolicy({ policy }: Pick<Observed, 'policy'>): AcceptedPolicy | undefined {
   return policy?.content.accepted;
 }
 
-/** A reference of the form that k0rdent fixes. */
+/** A policy reference in the format that k0rdent defines. */
 export type DeployedPolicyRef = PolicyRef & { hash: string };
 
-/** Returns the reference to our ConfigMap in the values: the control plane runs the revision with its hash. */
+/** Returns the reference in the values if it points to our ConfigMap and has a well-formed hash. */
 export function findDeployedRef({
   deployment,
   helmRelease,
@@ -42,7 +41,6 @@ export function findDeployedRef({
   return { ...ref, hash: ref.hash };
 }
 
-/** Reports whether both the ConfigMap and the values have exactly the desired policy. */
 export function isDelivered(
   observed: Pick<Observed, 'policy' | 'deployment' | 'helmRelease' | 'configMap'>,
 ): boolean {
@@ -56,7 +54,6 @@ export function isDelivered(
   );
 }
 
-/** Names the target of the release; undefined if it stays in this cluster and namespace. */
 export function findRemoteTarget({ deployment, helmRelease }: Observed): string | undefined {
   const { region } = deployment;
   return region === undefined ? helmRelease?.remoteTarget : `region "${region}" (status.region)`;
@@ -65,14 +62,14 @@ export function findRemoteTarget({ deployment, helmRelease }: Observed): string 
 export type Ownership = 'ours' | 'adoptable' | 'foreign';
 
 /**
- * Decides who owns a ConfigMap of our name (ADR 3). Label, uid and owner alone prove nothing, since everybody who may write ConfigMaps can
- * set or remove them. The ConfigMap is ours when
- * - the values that we wrote name it;
- * - it has our label, and the deployed or desired bytes;
- * - it has our label and the uid of the ClusterDeployment, and the values name it;
- * - it has our label and the uid or an owner of this cluster, and bytes that we have kept or that its rollout record names.
+ * Determines who owns the ConfigMap with our name (ADR 3). The label, uid and owner references prove nothing by themselves, because anyone
+ * who can write ConfigMaps can change them. The ConfigMap is ours if any of these is true:
+ * - The values that we wrote reference it.
+ * - It has our label and the deployed or desired content.
+ * - It has our label and the ClusterDeployment's uid, and the values reference it.
+ * - It has our label, this cluster's uid or owner reference, and content that we have stored or that its rollout record lists.
  *
- * It is adoptable when KCM made it and it has exactly the desired bytes.
+ * It is adoptable if KCM created it and it has exactly the desired content.
  */
 export function determineOwnership(configMap: PolicyConfigMap, observed: Observed): Ownership {
   const { helmRelease, deployment } = observed;
@@ -85,7 +82,7 @@ export function determineOwnership(configMap: PolicyConfigMap, observed: Observe
   const isDesired = sha256 !== undefined && sha256 === desired;
   if (configMap.labelled) {
     const hasDeploymentUid = configMap.deploymentUid === deployment.uid;
-    // Objects that are created again have other uids, and the same names.
+    // Owners are matched by name, because recreated objects have new uids.
     const names = [deployment.name, chooseOwner(observed).name];
     const isOwned = configMap.owners.some((owner) => isPrimaryOwner(owner) && names.includes(owner.name));
     const isKnownContent =
@@ -99,7 +96,7 @@ export function determineOwnership(configMap: PolicyConfigMap, observed: Observe
   return isCreatedByKcm && isDesired && holdsExactly(configMap, desired) ? 'adoptable' : 'foreign';
 }
 
-/** Reports whether a ConfigMap holds bytes that we have kept. Nobody repairs a released one, so there the annotation counts as well. */
+/** Reports whether the content matches a stored revision. A released ConfigMap is never repaired, so its annotation counts too. */
 function hasStoredContent(configMap: PolicyConfigMap, { storedRevisions }: Observed): boolean {
   const { annotatedSha256 = '', releasedAt, sha256 = '' } = configMap;
   return (
@@ -108,19 +105,19 @@ function hasStoredContent(configMap: PolicyConfigMap, { storedRevisions }: Obser
   );
 }
 
-/** Whether a ConfigMap is as a rollout has left it. Its ControllerRevision may be deleted, and nothing creates that again. */
+/** Reports whether the content matches the rollout record. This covers a deleted ControllerRevision, which is never recreated. */
 function hasRecordedContent({ annotatedSha256, changes, sha256 }: PolicyConfigMap): boolean {
   return sha256 === annotatedSha256 && changes.some(({ hash }) => sha256?.startsWith(hash));
 }
 
-/** Reports whether a ConfigMap holds these bytes and nothing else. */
+/** Reports whether a ConfigMap contains the policy with this digest and no other keys. */
 export function holdsExactly(configMap: PolicyConfigMap, sha256: string): boolean {
   return (
     configMap.sha256 === sha256 && configMap.extraKeys.length === 0 && configMap.extraBinaryKeys.length === 0
   );
 }
 
-/** Reports whether the values were not written since the ConfigMap was made ready for them: the HelmRelease is still the same version. */
+/** Reports whether the ConfigMap was prepared for new values that have not been written yet, as shown by an unchanged HelmRelease. */
 export function isValuesWritePending({
   configMap,
   helmRelease,
@@ -131,7 +128,7 @@ export function isValuesWritePending({
   );
 }
 
-/** Returns the object that must own the ConfigMap: the one that mounts it, so that both live equally long. */
+/** Returns the object that mounts the ConfigMap. It must be the owner, so that both have the same lifetime. */
 export function chooseOwner({ capiCluster, deployment, helmRelease }: Observed): Owner {
   return capiCluster
     ? { apiVersion: capiCluster.apiVersion, kind: 'Cluster', name: capiCluster.name, uid: capiCluster.uid }
@@ -144,8 +141,8 @@ export function chooseOwner({ capiCluster, deployment, helmRelease }: Observed):
 }
 
 /**
- * Returns the owner reference that keeps the ConfigMap while its HelmRelease is deleted and created again (ADR 3). The explicit
- * `controller: false` distinguishes it from a reference that KCM wrote: controller-runtime omits that field or sets it to true.
+ * Returns the owner reference that protects the ConfigMap while its HelmRelease is recreated (ADR 3). The explicit `controller: false`
+ * distinguishes it from a reference written by KCM, because controller-runtime either omits that field or sets it to true.
  */
 export function buildSecondOwner({ name, uid }: ClusterDeployment): Owner & { controller: false } {
   return { apiVersion: K0RDENT_API_VERSION, kind: 'ClusterDeployment', name, uid, controller: false };
@@ -155,12 +152,12 @@ function isSecondOwner({ apiVersion, kind, raw }: ObservedOwner): boolean {
   return apiVersion === K0RDENT_API_VERSION && kind === 'ClusterDeployment' && raw.controller === false;
 }
 
-/** Returns the owners that another writer has added. The operator does not remove them. */
+/** Returns the owner references that other writers have added. The operator preserves them. */
 export function listForeignOwners(configMap: PolicyConfigMap): ObservedOwner[] {
   return configMap.owners.filter((owner) => !isPrimaryOwner(owner) && !isSecondOwner(owner));
 }
 
-/** Reports whether an owner is of a kind that mounts the policy: then it is our entry, also with an outdated uid. */
+/** A HelmRelease or Cluster owner reference is always treated as ours, even if its uid is stale. */
 function isPrimaryOwner({ apiVersion, kind }: Owner): boolean {
   const [group] = apiVersion.split('/');
   return (
@@ -169,10 +166,7 @@ function isPrimaryOwner({ apiVersion, kind }: Owner): boolean {
   );
 }
 
-/**
- * Reports whether everything but the data of our ConfigMap is up to date for this revision. The second owner may be missing, so that an
- * upgrade of the operator writes nothing.
- */
+/** The second owner reference is optional here, so that upgrading the operator causes no writes. */
 export function hasDesiredMetadata(observed: Observed, sha256: string): boolean {
   const { configMap, deployment } = observed;
   if (configMap === undefined) return false;
@@ -191,8 +185,8 @@ export function hasDesiredMetadata(observed: Observed, sha256: string): boolean 
 }
 
 /**
- * With a wrong name and the right uid, the garbage collector would delete the ConfigMap. Flags that we do not set could block the
- * deletion of the owner.
+ * The garbage collector would delete the ConfigMap if the owner had the right uid but the wrong name. Flags that we never set could block
+ * the deletion of the owner.
  */
 function matchesOwner(found: ObservedOwner | undefined, { apiVersion, kind, name, uid }: Owner): boolean {
   return (
@@ -205,23 +199,22 @@ function matchesOwner(found: ObservedOwner | undefined, { apiVersion, kind, name
   );
 }
 
-/** Reports whether our field manager owns keys of the reference by server-side apply: then we wrote it. */
+/** Reports whether the operator wrote the reference, as shown by its server-side apply entry in managedFields. */
 export function appliesPolicyRef({ policyRefOwners }: HelmRelease): boolean {
   return policyRefOwners.some(({ manager, applies }) => manager === FIELD_MANAGER && applies);
 }
 
-/** Whether the hash in the values is the one that the operator wrote last, so that no other writer has replaced it. */
+/** Reports whether the hash in the values is still the hash that the operator last wrote. */
 export function hasOwnHash(helmRelease: HelmRelease | undefined): boolean {
   if (helmRelease === undefined || !appliesPolicyRef(helmRelease)) return false;
   return listOtherManagers(helmRelease).every(({ keys }) => !keys.includes('hash'));
 }
 
-/** Returns the other managers that own keys of the reference. */
 export function listOtherManagers(helmRelease: HelmRelease | undefined): PolicyRefOwner[] {
   return (helmRelease?.policyRefOwners ?? []).filter(({ manager }) => manager !== FIELD_MANAGER);
 }
 
-/** Returns the other managers that own keys which must change before the values name this hash: an unforced apply would be refused. */
+/** Returns the field managers that would make an unforced server-side apply of this hash fail with a conflict. */
 export function listConflictingManagers(
   helmRelease: HelmRelease | undefined,
   hash: string,

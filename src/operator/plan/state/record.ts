@@ -1,34 +1,37 @@
-import { isValuesWritePending, findDeployedRef, hasOwnHash, isObserver } from './deployed-state.ts';
-import { isObservable, isInstalled, isManaged } from './control-plane.ts';
 import { isFinished, NO_POLICY, type RolloutEntry } from '../objects/changes.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
 import type { Halt, StoredRevision } from '../objects/revision.ts';
 import type { Observed } from '../types.ts';
+import { determineVisibility, isInstalled, isManaged, VISIBILITY } from './control-plane.ts';
+import { isValuesWritePending, findDeployedRef, hasOwnHash, isObserver } from './deployed-state.ts';
 
-/** The revision that the operator wrote last to a cluster, and how far it came. All other clusters decide by this record alone. */
+/** The revision that was last written to a cluster, and its progress. Other clusters base their decisions on this record alone. */
 export interface RolloutRecord extends RolloutEntry {
-  /** The rollouts before it, the newest first. */
+  /** The previous rollouts, newest first. */
   earlier: readonly RolloutEntry[];
-  /** How the cluster was before the write; undefined if that is lost. */
+  /** The health of the cluster before the write, or undefined if that information was lost. */
   stateBefore: PolicyConfigMap['stateBefore'];
-  /** The provider has confirmed that all nodes run the revision. A `done` of an older operator may be wrong. */
+  /** The provider has confirmed that all nodes run the revision. A `done` recorded by an older operator may be wrong. */
   isVerified: boolean;
   /** Another writer has replaced the revision in the values. */
   isDisplaced: boolean;
 }
 
-/** Reads the rollout record of a cluster; undefined if its values never named a policy. */
+/** Reads a cluster's rollout record. Returns undefined if the values have never referenced a policy. */
 export function readRolloutRecord(observed: Observed): RolloutRecord | undefined {
   const { configMap, helmRelease, now, policy } = observed;
-  const [last, ...earlier] = isObserver(observed)
-    ? readReportEntries(observed)
-    : readConfigMapEntries(observed);
+  const isFromReport = isObserver(observed);
+  const hash = getValuesHash(observed);
+  const [last, ...earlier] = (isFromReport ? readReportEntries : readConfigMapEntries)(observed, hash);
   if (last === undefined) return undefined;
-  const isDisplaced = last.hash !== getValuesHash(observed);
-  // Without Cluster API the result can be read from the HelmRelease, so it is not recorded. Only a soak needs the time of the end.
-  const isFluxOnly = !isObservable(observed) && (last.hash === NO_POLICY || !isManaged(observed));
+  const isDisplaced = last.hash !== hash;
+  // Without Cluster API, the result is read from the HelmRelease instead of being recorded, unless a soak needs the end time.
   const isApplied =
-    last.state === 'rolling' && isFluxOnly && !isDisplaced && !policy?.soakMs && hasFluxApplied(observed);
+    last.state === 'rolling' &&
+    !isDisplaced &&
+    !policy?.soakMs &&
+    isFluxOnly(observed, hash) &&
+    hasFluxApplied(observed);
   return {
     ...last,
     ...(isApplied && {
@@ -36,12 +39,15 @@ export function readRolloutRecord(observed: Observed): RolloutRecord | undefined
       sinceMs: helmRelease?.deployed?.timeMs ?? Math.min(last.sinceMs, now),
     }),
     earlier,
-    stateBefore: isObserver(observed) ? inferStateBefore(observed, earlier[0]) : configMap?.stateBefore,
+    stateBefore: isFromReport ? inferStateBefore(observed, earlier[0]) : configMap?.stateBefore,
     isVerified:
-      last.state === 'done' &&
-      (isObserver(observed) ? isStillVerified(observed) : configMap?.verified === last.hash),
+      last.state === 'done' && (isFromReport ? isStillVerified(observed) : configMap?.verified === last.hash),
     isDisplaced,
   };
+}
+
+function isFluxOnly(observed: Observed, hash: string): boolean {
+  return determineVisibility(observed) === VISIBILITY.flux && (hash === NO_POLICY || !isManaged(observed));
 }
 
 /** Returns the hash in the values, or `none`. */
@@ -49,26 +55,25 @@ export function getValuesHash(observed: Observed): string {
   return findDeployedRef(observed)?.hash ?? NO_POLICY;
 }
 
-/** Returns the entries as they are stored. Beside KCM, a record on the ConfigMap is a leftover that nobody updates. */
+/** Returns the entries as stored. In observer mode they are on the report, and any record on the ConfigMap is stale. */
 export function readStoredEntries(observed: Observed): readonly RolloutEntry[] {
   return (isObserver(observed) ? observed.report : observed.configMap)?.changes ?? [];
 }
 
-/** Returns the entries of a report, and a new one if KCM has written other values since. */
-function readReportEntries(observed: Observed): readonly RolloutEntry[] {
-  const stored = readStoredEntries(observed);
-  const hash = getValuesHash(observed);
+/** Returns the report's entries, preceded by a new entry if KCM has since written different values. */
+function readReportEntries(observed: Observed, hash: string): readonly RolloutEntry[] {
+  const stored = observed.report?.changes ?? [];
   if ((stored[0]?.hash ?? NO_POLICY) === hash) return stored;
-  // A removal leaves no time in managedFields.
+  // Removing a field leaves no timestamp in managedFields.
   const writtenMs = findWriteTimeMs(observed) ?? 0;
   return [{ hash, state: 'rolling', sinceMs: writtenMs > 0 ? writtenMs : observed.now }, ...stored];
 }
 
-function findWriteTimeMs({ helmRelease }: Observed): number | undefined {
+export function findWriteTimeMs({ helmRelease }: Observed): number | undefined {
   return helmRelease?.policyRefOwners.reduce((latest, { timeMs }) => Math.max(latest, timeMs), 0);
 }
 
-/** The operator sees KCM's write only afterwards, when the nodes may be changing already. So the previous rollout stands in for their health. */
+/** KCM's write is only seen afterwards, when the nodes may already be changing, so their health is inferred from the previous rollout. */
 function inferStateBefore(
   observed: Observed,
   previous: RolloutEntry | undefined,
@@ -77,45 +82,47 @@ function inferStateBefore(
   return previous === undefined || isFinished(previous.state) ? 'healthy' : 'unhealthy';
 }
 
-/** In two generations that the operator has missed, KCM may have rolled out another policy and then returned to this one. */
+/** If the operator has missed two generations, KCM may have rolled out a different policy and then returned to this one. */
 function isStillVerified({ helmRelease, report }: Observed): boolean {
   const { generation = 0, uid } = report?.verified ?? {};
   return helmRelease !== undefined && helmRelease.uid === uid && helmRelease.generation <= generation + 1;
 }
 
-/** Returns the stored entries, corrected for writes that were interrupted or that an older operator did not record. */
-function readConfigMapEntries(observed: Observed): readonly RolloutEntry[] {
+/** Returns the stored entries, adjusted for writes that were interrupted or that an older operator did not record. */
+function readConfigMapEntries(observed: Observed, hash: string): readonly RolloutEntry[] {
   const { configMap } = observed;
   const stored = configMap?.changes ?? [];
-  const hash = getValuesHash(observed);
   if (stored[0]?.hash === hash) return stored;
   const isRemoved = (configMap?.releasedAt ?? configMap?.refusedBy) !== undefined;
   const intended = isRemoved ? NO_POLICY : configMap?.annotatedSha256?.slice(0, 8);
-  if (stored.length === 0 || intended === hash) return withUnrecorded(observed, stored);
+  if (stored.length === 0 || intended === hash) return withUnrecorded(observed, hash, stored);
   const areValuesOurs = hasOwnHash(observed.helmRelease);
   if (!isValuesWritePending(observed) && !areValuesOurs) return stored;
-  // The ConfigMap is written before the values, and this write of the values never happened.
+  // The ConfigMap is written before the values, and the write to the values never happened.
   const earlier = stored.slice(1);
-  // A reference that another writer removed was being restored, under its own entry.
+  // The interrupted write was restoring a reference that another writer had removed, so it reused the existing entry.
   if (configMap?.reverts !== undefined && !areValuesOurs) return stored;
-  return earlier[0]?.hash === hash ? earlier : withUnrecorded(observed, earlier);
+  return earlier[0]?.hash === hash ? earlier : withUnrecorded(observed, hash, earlier);
 }
 
-/** Adds an entry for values that have none: another writer or an older operator wrote them, or the ConfigMap is lost. */
-function withUnrecorded(observed: Observed, earlier: readonly RolloutEntry[]): readonly RolloutEntry[] {
+/** Adds an entry for unrecorded values, which come from another writer or an older operator, or whose ConfigMap was lost. */
+function withUnrecorded(
+  observed: Observed,
+  hash: string,
+  earlier: readonly RolloutEntry[],
+): readonly RolloutEntry[] {
   const { configMap, deployment, helmRelease, now } = observed;
-  const hash = getValuesHash(observed);
   const writtenMs =
     hash === NO_POLICY ? configMap && parseReleasedAt(configMap, now) : findWriteTimeMs(observed);
   if (hash === NO_POLICY && writtenMs === undefined && earlier.length === 0) return [];
-  // The first builds of version 0.1.0 kept no record, so their rollouts may have ended long ago.
+  // Early builds of version 0.1.0 wrote no record, so their rollouts may have finished long ago.
   const isOld = configMap?.labelled && configMap.changes.length === 0 && configMap.stateBefore === undefined;
   const hasFailed = findAnnotatedRevision(observed, hash)?.halt?.cluster === deployment.name;
   const state = hasFailed ? 'failed' : isOld && helmRelease?.settled ? 'applied' : 'rolling';
   return [{ hash, state, sinceMs: writtenMs ?? now }, ...earlier];
 }
 
-/** Returns the kept revision with this hash in the cluster's namespace, if it has a halt or a canary. */
+/** Returns the stored revision with this hash in the cluster's namespace, if it has a halt or a canary. */
 export function findAnnotatedRevision(
   { annotatedRevisions }: Observed,
   hash: string,
@@ -123,18 +130,18 @@ export function findAnnotatedRevision(
   return annotatedRevisions?.find(({ sha256 }) => sha256.startsWith(hash));
 }
 
-/** Whether a halt names this cluster. One that was created again under the same name is another cluster. */
+/** Reports whether a halt refers to this cluster. A cluster that was recreated with the same name counts as a different cluster. */
 export function isBrokenBy({ configMap, deployment, helmRelease }: Observed, halt: Halt): boolean {
   const isSame = configMap?.before === undefined || configMap.before.uid === helmRelease?.uid;
   return halt.namespace === deployment.namespace && halt.cluster === deployment.name && isSame;
 }
 
-/** Returns the state of the HelmRelease before the operator's last write of the values. */
+/** Returns the HelmRelease snapshot that was taken before the operator last wrote the values. */
 function readOwnWrite(observed: Observed): Pick<PolicyConfigMap, 'before' | 'release'> {
   return isObserver(observed) ? {} : (observed.configMap ?? {});
 }
 
-/** Whether Flux has applied the values that the operator wrote last, even if it is busy with a later change or suspended now. */
+/** Reports whether Flux has applied the operator's last write, even if Flux is now suspended or busy with a later change. */
 export function hasFluxApplied(observed: Observed): boolean {
   const { helmRelease } = observed;
   if (helmRelease === undefined || helmRelease.settled) return helmRelease !== undefined;
@@ -143,29 +150,29 @@ export function hasFluxApplied(observed: Observed): boolean {
   const isDeployed = newest?.isAttempt === true && newest.version === deployed.version;
   if (attemptedGeneration === generation && isDeployed && failure === undefined) return true;
   const { before, release } = readOwnWrite(observed);
-  // The operator's own write made the generation after `before`.
+  // The generation that follows `before` is the operator's own write.
   if (before?.uid !== uid || attemptedGeneration <= before.generation || generation === before.generation + 1)
     return false;
   if (release === undefined) return failure === undefined;
   return deployed.version > release.version && deployed.digest !== release.digest;
 }
 
-/** Whether Flux has failed with the current values, and has restored the release from before the operator's write. */
+/** Reports whether Flux has failed with the current values and restored the release that preceded the operator's write. */
 export function isRolledBack(observed: Observed): boolean {
   const { failure, isRemediated, newest, uid } = observed.helmRelease ?? {};
   if (failure === undefined || newest === undefined || newest.isAttempt) return false;
   const { before, release } = readOwnWrite(observed);
   if (release === undefined || before?.uid !== uid) return isRemediated === true;
-  // If Flux was still working on earlier values at the time of the write, it rolls back to those, which have another digest.
+  // If Flux was still applying earlier values at the time of the write, it rolls back to those values, which have a different digest.
   return newest.version > release.version && (newest.digest === release.digest || isRemediated === true);
 }
 
-/** Clocks of two replicas differ by less than this. */
+/** The maximum expected clock skew between two operator replicas. */
 const MAX_SKEW_MS = 5 * 60_000;
 
 /**
- * Returns when the values stopped naming a ConfigMap, epoch milliseconds. Everybody who may write ConfigMaps can set the annotation, so
- * one that is not a time is ignored, and so is one in the future: it would keep the ConfigMap for ever.
+ * Returns when the values stopped referencing the ConfigMap, in epoch milliseconds. Anyone who can write ConfigMaps can set the annotation,
+ * so invalid times are ignored, as are future times, which would retain the ConfigMap forever.
  */
 export function parseReleasedAt({ releasedAt }: PolicyConfigMap, now: number): number | undefined {
   const released = releasedAt === undefined ? Number.NaN : Date.parse(releasedAt);

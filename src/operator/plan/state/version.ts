@@ -9,19 +9,20 @@ import { formatErrors } from '../../../policy/problem.ts';
 import type { ClusterDeployment } from '../objects/cluster-deployment.ts';
 import type { HelmRelease } from '../objects/helm-release.ts';
 
-/** The Kubernetes version that a policy must suit, and how sure that is. */
+/** The Kubernetes version that a policy is validated against. */
 export interface TargetVersion {
   version: KubernetesVersion;
-  /** Neither annotation nor status is certain, so the assumed version counted as well. */
+  /** True if the actual version is uncertain, so that the assumed version was also taken into account. */
   assumed: boolean;
-  /** The annotation as written, when it is not a version and therefore ignored. */
+  /** The raw annotation value, if it was ignored because it is not a valid version. */
   unreadableAnnotation?: string;
 }
 
 /**
- * Returns the lowest version that may read the policy: of the annotation, the control plane itself, and `status.k8sVersion`. The status is
- * copied from the template, so it is ahead of the machines while Flux rolls out an installed release. Until then the assumed version
- * counts as well, unless there is an annotation or the control plane names its version.
+ * Returns the lowest Kubernetes version that could read the policy, considering the annotation, the control plane and `status.k8sVersion`.
+ * KCM copies the status from the template, so it runs ahead of the nodes during an upgrade. The assumed version therefore also applies
+ * during a Flux rollout, unless the annotation or the control plane provides a version.
+ * https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/controller/clusterdeployment_controller.go#L424
  */
 export function determineTargetVersion(
   { deployment, helmRelease, runningVersion }: VersionSources,
@@ -46,11 +47,10 @@ export function determineTargetVersion(
 export interface VersionSources {
   deployment: ClusterDeployment;
   helmRelease?: HelmRelease | undefined;
-  /** The version of the oldest control-plane node, as its object has it. */
+  /** The version of the oldest control-plane node, as reported by the control-plane object. */
   runningVersion?: string | undefined;
 }
 
-/** Names the Kubernetes version that the policy was checked for, and whether it is assumed. */
 export function describeTargetVersion(target: TargetVersion): string {
   const version = formatVersion(target.version);
   if (target.unreadableAnnotation !== undefined) {
@@ -61,7 +61,7 @@ export function describeTargetVersion(target: TargetVersion): string {
     : `Checked for Kubernetes ${version}.`;
 }
 
-/** Explains why a cluster's kube-apiserver would refuse a policy that newer ones accept; undefined if it would accept it. */
+/** Explains why the cluster's kube-apiserver would reject a policy that newer versions accept. Returns undefined if it is supported. */
 export function describeUnsupportedPolicy(
   name: string,
   policy: AcceptedPolicy,

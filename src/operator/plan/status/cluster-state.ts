@@ -1,64 +1,58 @@
 import type { Condition, ConditionContent } from '../../../api/condition.ts';
 import { configMapName } from '../../../api/names.ts';
-import { evaluateReport } from '../kcm/audit-report-verdict.ts';
+import { formatVersion } from '../../../policy/kubernetes-version.ts';
 import { assessCluster, type Assessment } from '../assess.ts';
-import { planCluster } from '../cluster.ts';
-import { getAcceptedPolicy, isDelivered, determineOwnership, isObserver } from '../state/deployed-state.ts';
+import { planAssessedCluster } from '../cluster.ts';
 import { isRecordWrite } from '../delivery/failure.ts';
+import { evaluateReport } from '../kcm/audit-report-verdict.ts';
 import { describeMisspelledField, joinSentences } from '../messages.ts';
-import { isFinished, NO_POLICY as NO_HASH } from '../objects/changes.ts';
+import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import type { HelmRelease } from '../objects/helm-release.ts';
-import { evaluateObservedRollout } from './rolled-out.ts';
 import { describeResumeRisk } from '../rollout/blocker.ts';
 import { describeRollout } from '../rollout/condition.ts';
+import { isObserver } from '../state/deployed-state.ts';
 import type { Action, Observed, Plan, PlanSettings } from '../types.ts';
-import { formatVersion } from '../../../policy/kubernetes-version.ts';
 import { collectControlPlaneFacts, NO_FACTS, type ControlPlaneFacts } from './control-plane-facts.ts';
 import { withHalts } from './halts.ts';
-import { findReportedCondition } from './reported-condition.ts';
+import { CONTROL_PLANE_UNREADABLE, findReportedCondition, isResultUnread } from './reported-condition.ts';
+import { evaluateObservedRollout } from './rolled-out.ts';
 import { toState } from './state-names.ts';
-import { CONTROL_PLANE_UNREADABLE, isResultUnread } from './unread-control-plane.ts';
 
-/** The writer of a cluster: the operator (`writer`), KCM (`observer`), or none, because the CRD drops the reference (`impossible`). */
+/** Who delivers policies: the operator (`writer`), KCM (`observer`), or neither, because the CRD prunes the reference (`impossible`). */
 export type Mode = 'writer' | 'observer' | 'impossible';
 
-/** The progress of Flux with the current values. */
 export type FluxProgress = 'done' | 'underWay' | 'failed' | 'suspended';
 
-/** The delivery of a policy to one cluster; the shape of `-o json`. `OBJECTS` in tools/generate/cli.ts documents its fields. */
+/** The delivery state of one cluster, as printed by `-o json`. `OBJECTS` in tools/generate/cli.ts documents the fields. */
 export interface ClusterState extends ControlPlaneFacts {
   namespace: string;
   name: string;
   mode: Mode;
-  /** The policy is delivered and rolled out, or the cluster names none. */
+  /** True if the policy is delivered and rolled out, or if the cluster references no policy. */
   ok: boolean;
-  /** The policy is delivered, and no problem is known. Null when the cluster names none. */
+  /** True if the policy is delivered and no problem is known. Null if the cluster references no policy. */
   ready: Condition['status'] | null;
   /**
    * `InPlace`, `RollingOut`, `RollOutFailed`, `Pending`, `Clearing`, `Cleared`, `Deleting`, `Impossible`, `NoPolicy`,
    * `NoClusterDeployment`, or a reason of the condition or of the report.
    */
   state: string;
-  /** The reason why the delivery is not complete; empty when `ok`. */
+  /** Explains why the delivery is incomplete. Empty when `ok` is true. */
   message: string;
-  /** The policy is checked for this version; empty without a ClusterDeployment. */
+  /** The version that the policy is validated against. Empty if there is no ClusterDeployment. */
   kubernetesVersion: string;
   /** Null when the cluster references no policy; the hash is null while the policy is missing or invalid. */
   policy: { name: string; hash: string | null } | null;
   configMap: { name: string; hash: string | null } | null;
-  /** `rollOut` is null when the values name no policy and never did. */
+  /** `rollOut` is null if the values have never referenced a policy. */
   helmRelease: { name: string; hash: string | null; rollOut: FluxProgress | null } | null;
 }
 
-interface Verdict {
-  ok: boolean;
-  state: string;
-  message: string;
-}
+export type StateVerdict = Pick<ClusterState, 'ok' | 'state' | 'message'>;
 
-const NO_POLICY: Verdict = { ok: true, state: 'NoPolicy', message: '' };
+export const WITHOUT_POLICY: StateVerdict = { ok: true, state: 'NoPolicy', message: '' };
+export const IN_PLACE: StateVerdict = { ok: true, state: 'InPlace', message: '' };
 
-/** Evaluates the state of a cluster. Pure. */
 export function evaluateClusterState(
   observed: Observed,
   settings: PlanSettings,
@@ -74,12 +68,9 @@ export function evaluateClusterState(
     name,
     mode: determineMode(observed, referenceIsPruned),
     ...verdict,
-    ready: auditPolicy === undefined ? null : determineReadiness(verdict, observed),
+    ready: auditPolicy === undefined ? null : determineReadiness(verdict, cluster),
     kubernetesVersion: formatVersion(version),
-    policy:
-      auditPolicy === undefined
-        ? null
-        : { name: auditPolicy, hash: getAcceptedPolicy(observed)?.hash ?? null },
+    policy: auditPolicy === undefined ? null : { name: auditPolicy, hash: cluster.desired?.hash ?? null },
     configMap:
       configMap === undefined ? null : { name: configMap.name, hash: configMap.sha256?.slice(0, 8) ?? null },
     helmRelease:
@@ -88,21 +79,24 @@ export function evaluateClusterState(
         : {
             name: helmRelease.name,
             hash: helmRelease.policyRef?.hash ?? null,
-            rollOut: determineFluxProgress(observed),
+            rollOut: determineFluxProgress(cluster),
           },
     ...collectControlPlaneFacts(cluster),
   };
 }
 
-/** Returns the `Audit Ready` of kubectl: while a rollout goes on, it depends on what the operator can see. */
-function determineReadiness({ ok, state }: Verdict, observed: Observed): Condition['status'] {
+/** Returns the value of kubectl's `Audit Ready` column. During a rollout, it depends on what the operator can observe. */
+function determineReadiness(
+  { ok, state }: StateVerdict,
+  { deployment, isDelivered }: Assessment,
+): Condition['status'] {
   if (ok) return 'True';
   if (state === CONTROL_PLANE_UNREADABLE.state) return 'Unknown';
-  const isProgressing = ['RollingOut', 'HelmReleaseSuspended'].includes(state) && isDelivered(observed);
-  return isProgressing ? (observed.deployment.condition?.status ?? 'True') : 'False';
+  const isProgressing = ['RollingOut', 'HelmReleaseSuspended'].includes(state) && isDelivered;
+  return isProgressing ? (deployment.condition?.status ?? 'True') : 'False';
 }
 
-/** Returns the state of a HelmRelease that has installed a cluster and belongs to no ClusterDeployment. Pure. */
+/** Returns the state of a HelmRelease that has installed a cluster but has no ClusterDeployment. */
 export function buildOrphanState({ name, namespace, policyRef }: HelmRelease): ClusterState {
   return {
     namespace,
@@ -128,7 +122,7 @@ export function determineMode(
   return isObserver(observed) ? 'observer' : 'writer';
 }
 
-function evaluate(cluster: Assessment, referenceIsPruned: boolean): Verdict {
+function evaluate(cluster: Assessment, referenceIsPruned: boolean): StateVerdict {
   if (cluster.deployment.auditPolicy === undefined) return evaluateCleared(cluster);
   if (referenceIsPruned) {
     const message = 'The ClusterDeployment CRD drops spec.auditPolicy (KCM before 1.10): upgrade KCM.';
@@ -143,45 +137,45 @@ function evaluate(cluster: Assessment, referenceIsPruned: boolean): Verdict {
     : (findReportedProblem(cluster) ?? evaluateAsWriter(cluster));
 }
 
-/** Evaluates a cluster that KCM manages, as condition `RolledOut` of its report does. */
-function evaluateAsObserver(cluster: Assessment): Verdict {
+/** Evaluates a KCM-managed cluster in the same way as its report's `RolledOut` condition. */
+function evaluateAsObserver(cluster: Assessment): StateVerdict {
   const { condition: agrees } = evaluateReport(cluster);
   const reported = findReportedCondition(cluster);
   if (reported !== undefined && (agrees.status === 'True' || reported.reason === 'RolloutFailed'))
     return toProblem(reported);
   const rolledOut = evaluateObservedRollout(cluster, agrees);
-  // The reason of `Agrees` says what KCM has not written yet.
+  // The reason of the `Agrees` condition shows what KCM has not written yet.
   if (agrees.status !== 'True') return toProblem(rolledOut.reason === 'RollingOut' ? agrees : rolledOut);
   return describeRollout(cluster) === undefined ? evaluateByFlux(cluster) : toProblem(rolledOut);
 }
 
-/** Evaluates a cluster that KCM manages, and that references no policy. Only the report's record shows that it had one. */
-function evaluateObservedRemoval(cluster: Assessment): Verdict {
-  if (cluster.rollout.record === undefined || cluster.helmRelease === undefined) return NO_POLICY;
+/** Evaluates a KCM-managed cluster that references no policy. Only the report's rollout record shows that it once had a policy. */
+function evaluateObservedRemoval(cluster: Assessment): StateVerdict {
+  if (cluster.record === undefined || cluster.helmRelease === undefined) return WITHOUT_POLICY;
   const verdict = evaluateAsObserver(cluster);
-  return verdict.ok ? NO_POLICY : asRemoval(verdict);
+  return verdict.ok ? WITHOUT_POLICY : asRemoval(verdict);
 }
 
-function asRemoval(verdict: Verdict): Verdict {
+function asRemoval(verdict: StateVerdict): StateVerdict {
   return verdict.state === 'RollingOut' ? { ...verdict, state: 'Clearing' } : verdict;
 }
 
-function toProblem({ reason, message }: Pick<ConditionContent, 'reason' | 'message'>): Verdict {
+function toProblem({ reason, message }: Pick<ConditionContent, 'reason' | 'message'>): StateVerdict {
   return { ok: false, state: toState(reason), message };
 }
 
-function findReportedProblem(cluster: Assessment): Verdict | undefined {
+function findReportedProblem(cluster: Assessment): StateVerdict | undefined {
   const condition = findReportedCondition(cluster);
   return condition && toProblem(condition);
 }
 
-/** Plans the cluster as the operator does, because it may not have seen the last change yet, or may not run. */
-function evaluateAsWriter(cluster: Assessment): Verdict {
-  const plan = planCluster(cluster, cluster.settings);
+/** Runs the planner locally, because the operator may be down or may not have seen the latest change. */
+function evaluateAsWriter(cluster: Assessment): StateVerdict {
+  const plan = planAssessedCluster(cluster);
   // A plan that reverts a revision, or cannot read the control plane, has no condition.
   const report = typeof plan.condition === 'string' ? undefined : plan.condition;
   if (!cluster.isDelivered) {
-    // The plan reports what will be after its writes: that the policy is rolling out.
+    // A plan describes the state after its writes, so any status other than False means that the writes are still pending.
     const isWaiting = report?.status === 'False';
     return isWaiting ? toProblem(report) : { ok: false, state: 'Pending', message: describePending(plan) };
   }
@@ -189,8 +183,8 @@ function evaluateAsWriter(cluster: Assessment): Verdict {
   return found === undefined || found.status === 'True' ? evaluateByFlux(cluster) : toProblem(found);
 }
 
-/** Evaluates a delivered policy of which no problem is known. The condition is True at once where only Flux can be seen. */
-function evaluateByFlux(cluster: Assessment): Verdict {
+/** Evaluates a delivered policy with no known problem. If only Flux is observable, the condition is True before the rollout ends. */
+function evaluateByFlux(cluster: Assessment): StateVerdict {
   const { helmRelease, rollout } = cluster;
   if (rollout.phase === 'done') return IN_PLACE;
   if (helmRelease?.suspended) {
@@ -204,25 +198,23 @@ function evaluateByFlux(cluster: Assessment): Verdict {
   return { ok: false, state: 'RollingOut', message: 'Flux has not finished the rollout.' };
 }
 
-const IN_PLACE: Verdict = { ok: true, state: 'InPlace', message: '' };
-
-/** Evaluates a cluster that references no policy: the operator's objects are being removed, or there are none. */
-function evaluateCleared(cluster: Assessment): Verdict {
-  const { deployed, deployment, ownership, rollout } = cluster;
+/** Evaluates a cluster that references no policy. The operator's objects are either being removed or already gone. */
+function evaluateCleared(cluster: Assessment): StateVerdict {
+  const { deployed, deployment, ownership, record, rollout } = cluster;
   const misspelled = describeMisspelledField(deployment);
   if (misspelled !== undefined) return toProblem({ reason: 'InvalidReference', message: misspelled });
   if (cluster.isObserver) return evaluateObservedRemoval(cluster);
-  if (deployed === undefined && ownership !== 'ours') return NO_POLICY;
-  const { condition, actions } = planCluster(cluster, cluster.settings);
+  if (deployed === undefined && ownership !== 'ours') return WITHOUT_POLICY;
+  const { condition, actions } = planAssessedCluster(cluster);
   const found =
     findReportedProblem(cluster) ?? (typeof condition === 'string' ? undefined : toProblem(condition));
   if (found !== undefined) return asRemoval(found);
   if (deployed !== undefined) {
     const message = `The cluster references no policy, but hash ${deployed.hash} is still in the HelmRelease values.`;
-    return actions.every(isRecordWrite) ? NO_POLICY : { ok: false, state: 'Clearing', message };
+    return actions.every(isRecordWrite) ? WITHOUT_POLICY : { ok: false, state: 'Clearing', message };
   }
-  // The ConfigMap may have been read before the operator's writes and the values after them. Then the phase is that of the policy.
-  const isRemovalRecorded = rollout.changes[0]?.hash === NO_HASH || rollout.record === undefined;
+  // If the ConfigMap was read before the operator's writes and the values after them, the phase still describes the old policy.
+  const isRemovalRecorded = rollout.changes[0]?.hash === NO_POLICY || record === undefined;
   if (!isRemovalRecorded || !isFinished(rollout.phase))
     return {
       ok: false,
@@ -237,21 +229,16 @@ function describePending({ actions }: Plan): string {
   return `The operator has not written the policy yet (${describeActions(actions.filter((action) => !isRecordWrite(action)))}). If this lasts, run "check".`;
 }
 
-/** Returns the progress of a policy's rollout. Other rollouts of the HelmRelease do not count. */
-function determineFluxProgress(observed: Observed): FluxProgress | null {
-  const { deployment, helmRelease, configMap } = observed;
+/** Returns Flux's progress in rolling out a policy change. Unrelated HelmRelease upgrades are ignored. */
+function determineFluxProgress({ deployment, helmRelease, ownership }: Assessment): FluxProgress | null {
   if (helmRelease === undefined) return null;
-  const wasRemoved =
-    deployment.auditPolicy === undefined &&
-    configMap !== undefined &&
-    determineOwnership(configMap, observed) === 'ours';
+  const wasRemoved = deployment.auditPolicy === undefined && ownership === 'ours';
   if (helmRelease.policyRef === undefined && !wasRemoved) return null;
   if (helmRelease.settled) return 'done';
   if (helmRelease.failure !== undefined) return 'failed';
   return helmRelease.suspended ? 'suspended' : 'underWay';
 }
 
-/** Describes the writes of a plan in one line. */
 export function describeActions(actions: readonly Action[]): string {
   return actions.map(describeAction).join(', ');
 }

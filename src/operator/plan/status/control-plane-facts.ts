@@ -1,35 +1,35 @@
 import type { Reason } from '../../../api/reasons.ts';
 import type { Assessment } from '../assess.ts';
 import { isFinished, type Phase, type RolloutEntry } from '../objects/changes.ts';
-import { checkPolicyMounted, VISIBILITY, determineVisibility } from '../state/control-plane.ts';
 import { findSoakEnd } from '../rollout/fleet.ts';
-import { readStoredEntries } from '../state/record.ts';
+import { checkPolicyMounted } from '../state/control-plane.ts';
+import { findWriteTimeMs, readStoredEntries } from '../state/record.ts';
 import { findReportedCondition } from './reported-condition.ts';
 import { findRunningRevision, UNKNOWN_REVISION, type RunningRevision } from './running-revision.ts';
 
-/** A fact about a control plane; `unknown` when neither the user nor the operator has seen it. */
+/** `unknown` means that neither the user nor the operator has observed the fact. */
 export type TriState = 'yes' | 'no' | 'unknown';
 
-/** How far a policy has come in one cluster. All but the first are about the revision that the values name. */
+/** The progress of a policy on one cluster. Every field except `delivered` describes the revision that the values reference. */
 export interface ControlPlaneFacts {
-  /** ConfigMap and values have exactly the named policy; null when the cluster names none. */
+  /** The ConfigMap and the values have exactly the referenced policy. Null if the cluster references no policy. */
   delivered: boolean | null;
-  /** The control plane reads it; null when the values name none. */
+  /** The control plane reads the revision. Null if the values reference no policy. */
   consumed: TriState | null;
-  /** All nodes of the control plane run with it; null when the values name none. */
+  /** All control-plane nodes run the revision. Null if the values reference no policy. */
   rolledOut: TriState | null;
   /** Null if the cluster never had a policy. */
   running: RunningRevision | null;
-  /** When the values got their reference, or beside KCM the time of its record entry (RFC 3339); null without a reference. */
+  /** When the reference was written (RFC 3339), or in observer mode when it was recorded. Null if there is no reference. */
   since: string | null;
   wave: number;
-  /** Higher waves wait until then, although this cluster is done (RFC 3339). */
+  /** Higher waves wait until this time (RFC 3339), even though this cluster is done. */
   soaksUntil: string | null;
-  /** The last changes of its policy, the newest first, as the operator has recorded them. */
+  /** The most recent policy changes that the operator has recorded, newest first. */
   changes: readonly PastChange[];
 }
 
-/** A revision, and how far it has come since a time (RFC 3339); `none` when the policy was removed. */
+/** A revision, its phase, and when it reached that phase (RFC 3339). The hash is `none` for a removal. */
 export interface PastChange {
   hash: string;
   state: Phase;
@@ -47,16 +47,16 @@ export const NO_FACTS: ControlPlaneFacts = {
   changes: [],
 };
 
-/** Derives the facts from what was read here, and from what the operator has recorded. Pure. */
+/** Combines what the command has read with what the operator has recorded. */
 export function collectControlPlaneFacts(cluster: Assessment): ControlPlaneFacts {
-  const { deployed, deployment, helmRelease, rollout } = cluster;
+  const { controlPlane, deployed, deployment, helmRelease, record, rollout } = cluster;
   const state = determinePhase(cluster);
   const changes = rollout.changes.map((entry, index) => (index === 0 ? { ...entry, state } : entry));
-  const areNodesObservable = determineVisibility(cluster) === VISIBILITY.policy;
+  const areNodesObservable = controlPlane.reportsPolicy;
   const facts = {
     ...NO_FACTS,
     delivered: deployment.auditPolicy === undefined ? null : cluster.isDelivered,
-    running: rollout.record?.isDisplaced
+    running: record?.isDisplaced
       ? UNKNOWN_REVISION
       : findRunningRevision(changes, { isVerified: rollout.isVerified, areNodesObservable }),
     since: helmRelease?.policyRef === undefined ? null : formatTimestamp(findSinceMs(cluster)),
@@ -64,15 +64,16 @@ export function collectControlPlaneFacts(cluster: Assessment): ControlPlaneFacts
     changes: changes.map(toPastChange),
   };
   if (deployed === undefined) return facts;
-  const isConsumed = determineConsumed(cluster, deployed.hash);
+  const mount = checkPolicyMounted(controlPlane, deployed.hash);
+  const consumed =
+    mount === 'unknown' ? FACTS_BY_PHASE[rollout.phase].consumed : mount === 'reads' ? 'yes' : 'no';
+  const rolledOut = helmRelease?.suspended && state !== 'done' ? 'unknown' : FACTS_BY_PHASE[state].rolledOut;
   return {
     ...facts,
-    ...(isConsumed === 'no' && isFinished(state) && { running: UNKNOWN_REVISION }),
-    consumed: isConsumed,
-    rolledOut: isConsumed === 'no' ? 'no' : determineRolledOut(state, cluster),
-    soaksUntil: formatTimestamp(
-      cluster.areValuesCurrent ? (findSoakEnd(cluster, cluster.rollout.record) ?? 0) : 0,
-    ),
+    ...(consumed === 'no' && isFinished(state) && { running: UNKNOWN_REVISION }),
+    consumed,
+    rolledOut: consumed === 'no' ? 'no' : rolledOut,
+    soaksUntil: formatTimestamp(cluster.areValuesCurrent ? (findSoakEnd(cluster) ?? 0) : 0),
   };
 }
 
@@ -80,39 +81,38 @@ export function toPastChange({ hash, state, sinceMs }: RolloutEntry): PastChange
   return { hash, state, since: new Date(sinceMs).toISOString() };
 }
 
-/** KCM's field manager owns all values, so its time also moves with unrelated changes, such as `workersNumber`. */
+/** KCM's field manager owns all the values, so its managedFields timestamp also changes with unrelated fields such as `workersNumber`. */
 function findSinceMs(cluster: Assessment): number {
   const [stored] = readStoredEntries(cluster);
   if (cluster.isObserver && stored !== undefined && stored.hash === cluster.deployed?.hash)
     return stored.sinceMs;
-  return Math.max(0, ...(cluster.helmRelease?.policyRefOwners ?? []).map(({ timeMs }) => timeMs));
+  return findWriteTimeMs(cluster) ?? 0;
 }
 
 function formatTimestamp(ms: number): string | null {
   return ms === 0 ? null : new Date(ms).toISOString();
 }
 
-function determineConsumed(cluster: Assessment, hash: string): TriState {
-  const reading = checkPolicyMounted(cluster, hash);
-  if (reading !== 'unknown') return reading === 'reads' ? 'yes' : 'no';
-  const { phase } = cluster.rollout;
-  return phase === 'done' ? 'yes' : phase === 'notConsumed' ? 'no' : 'unknown';
-}
+/** What each phase implies when the control plane cannot be read. */
+export const FACTS_BY_PHASE: Readonly<Record<Phase, { consumed: TriState; rolledOut: TriState }>> = {
+  rolling: { consumed: 'unknown', rolledOut: 'no' },
+  done: { consumed: 'yes', rolledOut: 'yes' },
+  applied: { consumed: 'unknown', rolledOut: 'unknown' },
+  failed: { consumed: 'unknown', rolledOut: 'no' },
+  notConsumed: { consumed: 'no', rolledOut: 'no' },
+  stuck: { consumed: 'unknown', rolledOut: 'no' },
+};
 
-/** Repeats the recorded phase while the operator reports a problem. */
+/** Uses the recorded phase for as long as the operator reports a problem. */
 function determinePhase(cluster: Assessment): Phase {
-  const { isVerified, phase, record } = cluster.rollout;
+  const { record } = cluster;
+  const { isVerified, phase } = cluster.rollout;
   const reason = findReportedCondition(cluster)?.reason;
   if (record === undefined || isVerified || reason === undefined) return phase;
-  // A user who cannot read Cluster API would take Flux' success for the end.
+  // A user who cannot read Cluster API would otherwise mistake Flux's success for the end of the rollout.
   return IN_PROGRESS.has(reason) && isFinished(record.state)
     ? (readStoredEntries(cluster)[0]?.state ?? 'rolling')
     : record.state;
 }
 
 const IN_PROGRESS: ReadonlySet<string> = new Set<Reason>(['RollingOut', 'RollInProgress']);
-
-function determineRolledOut(state: Phase, { helmRelease }: Assessment): TriState {
-  if (state === 'done') return 'yes';
-  return state === 'applied' || helmRelease?.suspended ? 'unknown' : 'no';
-}

@@ -1,18 +1,17 @@
 import { OTHER_NAMESPACE, type StoredRevision } from '../objects/revision.ts';
 import { getDesiredHash } from '../rollout/fleet.ts';
-import { readRolloutRecord } from '../state/record.ts';
 import { findHalt } from '../rollout/summary.ts';
+import { readRolloutRecord } from '../state/record.ts';
 import type { Observed, RevisionState } from '../types.ts';
 
-/** @param annotated the ControllerRevisions that have a halt or a canary */
 export function findRevisionState(hash: string, annotated: readonly StoredRevision[] = []): RevisionState {
   const copies = annotated.filter(({ sha256 }) => sha256.startsWith(hash));
   return { isPromoted: false, ...findHalt(copies, { rolloutScope: 'fleet' }) };
 }
 
 /**
- * Adds the halts to a cluster, so that a command gives the advice that the operator would give. Only its own namespace counts: the
- * operator copies a halt there if its `--rollout-scope`, which a command does not know, says so.
+ * Adds the halts to a cluster, so that a command gives the same advice as the operator. Only halts in the cluster's own namespace are used.
+ * A command does not know the operator's `--rollout-scope`, but the operator copies every halt that applies into that namespace.
  */
 export function withHalts(observed: Observed): Observed {
   const { annotatedRevisions } = observed;
@@ -28,9 +27,9 @@ export function withHalts(observed: Observed): Observed {
 }
 
 /**
- * Names the cluster of another namespace that a revision has broken. The operator's condition hides that cluster from tenants, and so
- * does this function unless the user has read its namespace.
- * @param annotated the ControllerRevisions that the user has read
+ * Identifies the cluster in another namespace that a revision has broken. The operator's condition hides that cluster from tenants, so it
+ * is only revealed if the user could read its namespace.
+ * @param annotated the ControllerRevisions that the user could read
  */
 export function describeForeignHalt(
   namespace: string,
@@ -44,7 +43,7 @@ export function describeForeignHalt(
   ).halt;
   if (halt === undefined || halt.cluster === OTHER_NAMESPACE || (own && own.cluster !== OTHER_NAMESPACE))
     return undefined;
-  // Another tenant may have written this text, which must not look like a command of ours.
+  // Another tenant may have written this text, so it must not be able to pass for a command that we suggest.
   const [name, error] = [halt.cluster, halt.error].map((text) => text.replaceAll('"', "'"));
   return `The broken cluster is "${halt.namespace}/${name}" (${error}).`;
 }

@@ -1,16 +1,15 @@
 import { isSameCondition } from '../../../api/condition.ts';
 import { isTransient, REASONS, type Reason } from '../../../api/reasons.ts';
-import { isObserver } from '../state/deployed-state.ts';
-import { describeQuorumRisk } from '../messages.ts';
-import { changesValues, type Observed, type Plan } from '../types.ts';
+import type { ClusterFacts } from '../state/facts.ts';
+import { changesValues, type Plan } from '../types.ts';
 
 /**
- * The effect of a plan on its cluster, the smallest first.
- * - `nothing`
+ * The effect of a plan on its cluster, in increasing order of impact.
+ * - `nothing`: no write is needed
  * - `condition`: only the condition is written
- * - `configMap`: the ConfigMap is written or adopted, and nothing rolls
- * - `waits`: nothing is written until a temporary cause has passed
- * - `refused`: nothing is written until a person acts
+ * - `configMap`: the ConfigMap is written or adopted, without a rollout
+ * - `waits`: nothing is written until a temporary cause clears
+ * - `refused`: nothing is written without manual action
  * - `rolls`: the values change, so the control plane rolls
  * - `observer`: KCM delivers the policy, and the operator writes nothing
  */
@@ -20,36 +19,35 @@ export interface RolloutImpact {
   outlook: Outlook;
   /** The control plane rolls, now or after the wait. */
   willRoll: boolean;
-  /** The condition's reason and message, if the plan waits or is refused. */
+  /** The condition's reason and message, if the outlook is `waits` or `refused`. */
   reason?: Reason;
   message?: string;
-  /** Why a rollout can cost etcd its quorum; absent when nothing rolls. */
+  /** A warning that etcd could lose quorum. Only set if the control plane rolls. */
   warning?: string;
 }
 
-/** Returns what a plan would do to its cluster. Pure. */
-export function classifyPlan(observed: Observed, plan: Plan): RolloutImpact {
-  if (isObserver(observed)) return { outlook: 'observer', willRoll: false };
+export function classifyPlan(facts: ClusterFacts, plan: Plan): RolloutImpact {
+  if (facts.isObserver) return { outlook: 'observer', willRoll: false };
   const { actions, condition } = plan;
-  if (actions.some(changesValues)) return withRollout(observed, { outlook: 'rolls' });
+  if (actions.some(changesValues)) return withRollout(facts, { outlook: 'rolls' });
   if (typeof condition !== 'string' && condition.status === 'False') {
     const { message, reason } = condition;
     if (!isTransient(reason)) return { outlook: 'refused', willRoll: false, reason, message };
     const waiting = { outlook: 'waits', reason, message } as const;
     return REASONS[reason].stage === 'delayed'
-      ? withRollout(observed, waiting)
+      ? withRollout(facts, waiting)
       : { ...waiting, willRoll: false };
   }
   if (actions.length > 0) return { outlook: 'configMap', willRoll: false };
-  return { outlook: isReported(observed, plan) ? 'nothing' : 'condition', willRoll: false };
+  return { outlook: isReported(facts, plan) ? 'nothing' : 'condition', willRoll: false };
 }
 
-function withRollout(observed: Observed, base: Omit<RolloutImpact, 'willRoll' | 'warning'>): RolloutImpact {
-  const warning = describeQuorumRisk(observed);
+function withRollout(facts: ClusterFacts, base: Omit<RolloutImpact, 'willRoll' | 'warning'>): RolloutImpact {
+  const warning = facts.quorumWarning;
   return { ...base, willRoll: true, ...(warning === undefined ? {} : { warning }) };
 }
 
-function isReported({ deployment }: Observed, { condition }: Plan): boolean {
+function isReported({ deployment }: ClusterFacts, { condition }: Plan): boolean {
   const before = deployment.condition;
   if (condition === 'keep') return true;
   if (condition === 'remove') return before === undefined;

@@ -3,19 +3,19 @@ import { REASONS, type Reason } from '../../../api/reasons.ts';
 import { REPORT_REASONS } from '../../../api/report-reasons.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import { count, formatList, formatNumber } from '../../../text/format.ts';
-import { findDeployedRef, isDelivered } from '../state/deployed-state.ts';
 import type { ClusterAuditPolicy } from '../objects/audit-policy.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import { OTHER_NAMESPACE, HIDDEN_CLUSTER, type Halt } from '../objects/revision.ts';
-import { buildRolledOutCondition } from './rolled-out.ts';
+import { findDeployedRef, isDelivered } from '../state/deployed-state.ts';
 import { readRolloutRecord } from '../state/record.ts';
 import type { Observed } from '../types.ts';
+import { buildRolledOutCondition } from './rolled-out.ts';
 
-/** How far one cluster has come with a policy, or with its removal. */
+/** The progress of one cluster in rolling out or removing a policy. */
 interface Progress {
   name: string;
   isRemoval: boolean;
-  /** The values have the desired revision, or no longer have the removed one. */
+  /** The values have the desired revision, or no longer have the removed revision. */
   isWritten: boolean;
   deployedHash: string | undefined;
   /** `Succeeded`, `Unconfirmed`, `RollingOut`, or the reason why the cluster needs manual action. */
@@ -23,9 +23,9 @@ interface Progress {
 }
 
 /**
- * Returns condition `RolledOut` of a policy. It sums up the conditions and rollout records of the clusters, and reads no control plane.
- * @param clusters those that reference the policy, and those that had it before their reference was cleared
- * @param halt the halt of the policy's current revision
+ * Computes a policy's `RolledOut` condition from the conditions and rollout records of its clusters, without reading any control plane.
+ * @param clusters the clusters that reference the policy or did so before their reference was cleared
+ * @param halt the active halt on the policy's current revision
  */
 export function evaluatePolicyRollout(
   policy: ClusterAuditPolicy,
@@ -38,12 +38,12 @@ export function evaluatePolicyRollout(
       'PolicyRefused',
       'Not delivered: the policy is invalid (see condition Ready)',
     );
-  const all = clusters.flatMap((cluster) => readProgress(cluster) ?? []);
+  const all = clusters.flatMap((observed) => readProgress(observed) ?? []);
   const inState = (state: Progress['state']) => all.filter((each) => each.state === state);
   const waiting = all.filter(({ isRemoval, isWritten }) => !isRemoval && !isWritten);
   const failed = inState('RolloutFailed');
   if (halt !== undefined && waiting.length + failed.length > 0) {
-    // Tenants must not learn the names of other namespaces' clusters.
+    // Cluster names from other namespaces must not leak to tenants.
     const isOwn = halt.namespace === policy.namespace && halt.cluster !== OTHER_NAMESPACE;
     const broken = isOwn ? halt.cluster : HIDDEN_CLUSTER;
     return buildRolledOutCondition(
@@ -88,22 +88,24 @@ function describeProgress(all: readonly Progress[], hash: string): ConditionCont
 }
 
 /** Returns undefined for a cluster that has finished removing the policy, or is being deleted. */
-function readProgress(cluster: Observed): Progress | undefined {
-  const { deployment } = cluster;
+function readProgress(observed: Observed): Progress | undefined {
+  const { deployment } = observed;
   const isRemoval = deployment.auditPolicy === undefined;
-  const deployedHash = findDeployedRef(cluster)?.hash;
-  const isWritten = isRemoval ? deployedHash === undefined : isDelivered(cluster);
-  const state = isWritten ? readWrittenState(cluster, deployedHash ?? NO_POLICY) : readWaitingState(cluster);
-  const isGone = cluster.helmRelease === undefined || state === 'Succeeded' || state === 'Unconfirmed';
+  const deployedHash = findDeployedRef(observed)?.hash;
+  const isWritten = isRemoval ? deployedHash === undefined : isDelivered(observed);
+  const state = isWritten
+    ? readWrittenState(observed, deployedHash ?? NO_POLICY)
+    : readWaitingState(observed);
+  const isGone = observed.helmRelease === undefined || state === 'Succeeded' || state === 'Unconfirmed';
   if (deployment.deleting || (isRemoval && isGone)) return undefined;
   return { name: deployment.name, isRemoval, isWritten, deployedHash, state };
 }
 
-function readWrittenState(cluster: Observed, hash: string): Progress['state'] {
-  const { deployment, helmRelease } = cluster;
-  const record = readRolloutRecord(cluster);
+function readWrittenState(observed: Observed, hash: string): Progress['state'] {
+  const { deployment, helmRelease } = observed;
+  const record = readRolloutRecord(observed);
   if (record?.hash !== hash) return 'RollingOut';
-  // The operator writes the values before the condition, which until then describes the previous revision.
+  // The values are written before the condition, so the condition may still describe the previous revision.
   const hasBegun = record.state !== 'rolling' || helmRelease?.attemptedGeneration === helmRelease?.generation;
   const problem = hasBegun ? readProblem(deployment) : undefined;
   if (problem !== undefined) return problem;
@@ -111,7 +113,7 @@ function readWrittenState(cluster: Observed, hash: string): Progress['state'] {
   return record.isVerified ? 'Succeeded' : 'Unconfirmed';
 }
 
-/** These reasons describe the previous revision of a policy that is valid now. */
+/** These reasons are stale: they describe the previous revision of a policy that is now valid. */
 const OUTDATED: ReadonlySet<Reason> = new Set(['RolloutFailed', 'PolicyRefused', 'PolicyNotFound']);
 
 function readWaitingState({ deployment }: Observed): Progress['state'] {
@@ -119,11 +121,11 @@ function readWaitingState({ deployment }: Observed): Progress['state'] {
   return problem === undefined || OUTDATED.has(problem) ? 'RollingOut' : problem;
 }
 
-/** Returns the reason of a cluster's condition, if only manual action ends that state. */
+/** Returns the reason of the cluster's condition if resolving it requires manual action. */
 function readProblem({ condition, generation }: Observed['deployment']): Reason | undefined {
   if (condition?.status !== 'False' || condition.observedGeneration !== generation) return undefined;
   const reason = condition.reason as Reason;
-  // Beside KCM, `get policies` passes the condition of a report.
+  // In observer mode, `get policies` passes in the report's condition, which has its own reasons.
   if (!Object.hasOwn(REASONS, reason)) return Object.hasOwn(REPORT_REASONS, reason) ? reason : undefined;
   const { stage } = REASONS[reason];
   return stage === 'refused' || stage === 'delivered' || reason === 'CanaryDeleted' ? reason : undefined;

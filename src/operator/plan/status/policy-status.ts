@@ -8,36 +8,35 @@ import { ANNOTATION_PROPAGATION, ANNOTATION_SOAK } from '../../../api/names.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import { formatProblemLine, formatErrors } from '../../../policy/problem.ts';
 import { formatMessage } from '../../../text/escape.ts';
-import { isDelivered } from '../state/deployed-state.ts';
-import type { ClusterAuditPolicy, ClusterAuditPolicyStatus } from '../objects/audit-policy.ts';
-import { joinSentences } from '../messages.ts';
 import { summarize } from '../../../text/format.ts';
+import { joinSentences } from '../messages.ts';
+import type { ClusterAuditPolicy, ClusterAuditPolicyStatus } from '../objects/audit-policy.ts';
+import { isDelivered } from '../state/deployed-state.ts';
 import type { Observed, PlannedEvent } from '../types.ts';
 
-/** The clusters of a policy. */
 export interface ClusterCounts {
-  /** ClusterDeployments that name it. */
+  /** The number of ClusterDeployments that reference the policy. */
   clusters: number;
-  /** Those of them that have exactly its revision. */
+  /** The number of those clusters that have the current revision. */
   clustersInPlace: number;
 }
 
-/** Counts the clusters of a policy. Where a condition reports a problem, the delivery alone is not enough. */
+/** A cluster only counts as in place if the policy is delivered and its condition reports no problem. */
 export function countClusters(clusters: readonly Observed[]): ClusterCounts {
   const referencing = clusters.filter(({ deployment }) => deployment.auditPolicy !== undefined);
   const inPlace = referencing.filter(
-    (cluster) => (cluster.deployment.condition?.status ?? 'True') === 'True' && isDelivered(cluster),
+    (observed) => (observed.deployment.condition?.status ?? 'True') === 'True' && isDelivered(observed),
   );
   return { clusters: referencing.length, clustersInPlace: inPlace.length };
 }
 
 export interface PolicyStatusPlan {
-  /** The whole status to write; absent when nothing has changed. */
+  /** The complete status to write, or undefined if nothing has changed. */
   status?: ClusterAuditPolicyStatus;
   /**
-   * How long the write may wait for further changes.
+   * How long the write can be delayed to batch further changes.
    * - `none`: the policy itself has changed, or `RolledOut` is no longer True
-   * - `short`: its rollout has a new result
+   * - `short`: the rollout has a new result
    * - `long`: only the progress has changed
    */
   delay: 'none' | 'short' | 'long';
@@ -45,10 +44,9 @@ export interface PolicyStatusPlan {
 }
 
 /**
- * Plans the status of a policy, as kstatus reads it: always with `Ready`, and with `Stalled` only while a refused policy waits for its
- * author. The hash belongs to the present spec, so a refused policy has none. A failed rollout changes neither condition, because Flux's
- * `dependsOn` would then block the commit that repairs the cluster.
- * @param rolledOut condition `RolledOut`
+ * Plans a policy's status following the kstatus conventions: `Ready` is always set, and `Stalled` only while the policy is invalid. The
+ * hash describes the current spec, so an invalid policy has no hash. A failed rollout affects neither condition, because Flux's `dependsOn`
+ * would then block the commit that fixes the cluster.
  */
 export function planPolicyStatus(
   policy: ClusterAuditPolicy,
@@ -100,7 +98,7 @@ function chooseDelay(before: ConditionContent, next: ConditionContent): PolicySt
   return before.status === 'True' ? 'none' : 'short';
 }
 
-/** Returns a Warning when a revision is halted or has failed, once for each generation. */
+/** Returns a Warning Event, once per generation, when a revision is halted or has failed. */
 function findRolloutEvents(
   policy: ClusterAuditPolicy,
   { message, reason }: ConditionContent,
@@ -110,10 +108,10 @@ function findRolloutEvents(
   return isNew && (reason === 'ChangeHalted' || reason === 'RolloutFailed') ? [{ reason, message }] : [];
 }
 
-/** All of the status that is neither a count nor a condition. */
+/** The status fields other than the counts and the conditions. */
 const FACTS = ['observedGeneration', 'hash', 'sha256', 'rules', 'lastHandledReconcileAt'] as const;
 
-/** Returns condition `Ready`, followed by `Stalled` if the policy is invalid. */
+/** Returns the `Ready` condition, followed by `Stalled` if the policy is invalid. */
 export function planAcceptance(policy: ClusterAuditPolicy): ConditionContent[] {
   const { content, generation } = policy;
   const { accepted, problems } = content;
@@ -142,16 +140,16 @@ function findCondition(conditions: readonly Condition[], type: string): Conditio
   return conditions.find((entry) => entry.type === type);
 }
 
-/** How an edit of a policy reaches the clusters that run an older revision of it. */
+/** Controls how a policy edit reaches the clusters that run an older revision. */
 export type Propagation = 'Bounded' | 'Immediate' | 'Hold';
 
-/** Reads the annotation of the policy. An unknown value holds the edit back, which is the careful answer. */
+/** Reads the propagation annotation. To be safe, an unknown value is treated as `Hold`. */
 export function getPropagation({ propagation }: ClusterAuditPolicy): Propagation {
   if (propagation === undefined) return 'Bounded';
   return propagation === 'Immediate' ? 'Immediate' : 'Hold';
 }
 
-/** Names the annotation that holds an edit back, and how to release the edit. */
+/** Explains which annotation is holding an edit back and how to release the edit. */
 export function describeHold({ propagation = '' }: ClusterAuditPolicy): string {
   return propagation === 'Hold'
     ? `Annotation ${ANNOTATION_PROPAGATION} is Hold. Remove it to release the edit.`

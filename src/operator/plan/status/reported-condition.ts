@@ -1,14 +1,14 @@
 import { readConditions, type Condition } from '../../../api/condition.ts';
 import { getString } from '../../../api/json.ts';
 import type { Reason } from '../../../api/reasons.ts';
-import { ROLLED_OUT } from '../../../api/rolled-out.ts';
+import { ROLLED_OUT, type RolledOutReason } from '../../../api/rolled-out.ts';
 import type { Assessment } from '../assess.ts';
 import { getAcceptedPolicy } from '../state/deployed-state.ts';
 import type { Observed } from '../types.ts';
 
 /**
- * Returns the problem that the operator has found. The operator may see more than the user, and measures the deadlines, so only the
- * provider's confirmation overrules it: an operator that has stopped reports its last rollout for ever.
+ * Returns the problem that the operator has reported. It normally takes precedence, because the operator measures the deadlines and may see
+ * more than the user. The provider's confirmation overrides it, because a stopped operator would report its last rollout forever.
  */
 export function findReportedCondition(cluster: Assessment): Condition | undefined {
   const { deployed, deployment, isDelivered, rollout } = cluster;
@@ -20,7 +20,7 @@ export function findReportedCondition(cluster: Assessment): Condition | undefine
 
 const UNFINISHED: ReadonlySet<string> = new Set<Reason>(['RollingOut', 'RolloutFailed']);
 
-/** A command finds the other problems of a report itself, from objects that are newer than the report. */
+/** A command detects all other problems itself, from objects that are newer than the report. */
 const CONTROL_PLANE_REASONS: ReadonlySet<string> = new Set([...UNFINISHED, 'NotConsumed', 'NothingRecorded']);
 
 function findOwnProblem({ deployment: { condition, generation } }: Observed): Condition | undefined {
@@ -32,7 +32,7 @@ function findReportedProblem(observed: Observed): Condition | undefined {
   return condition && CONTROL_PLANE_REASONS.has(condition.reason) ? condition : undefined;
 }
 
-/** Returns condition `RolledOut` of a cluster's report, unless the report is about another policy or other values. */
+/** Returns the report's `RolledOut` condition, unless the report describes a different policy or different values. */
 export function findCurrentRolledOut(observed: Observed): Condition | undefined {
   const { helmRelease, report } = observed;
   const isCurrent =
@@ -42,10 +42,28 @@ export function findCurrentRolledOut(observed: Observed): Condition | undefined 
   return isCurrent ? readConditions(report).find(({ type }) => type === ROLLED_OUT) : undefined;
 }
 
-/** Whether the report belongs to this ClusterDeployment, not to a deleted one of its name, and to the policy that it references now. */
+/** Reports whether the report belongs to this ClusterDeployment, rather than a deleted namesake, and to its current policy. */
 export function isReportCurrent({ deployment, report }: Pick<Observed, 'deployment' | 'report'>): boolean {
   return (
     report?.owners.some((owner) => getString(owner, 'uid') === deployment.uid) === true &&
     getString(report, 'status', 'policy', 'name') === deployment.auditPolicy
   );
+}
+
+/** The verdict when only Flux has confirmed a rollout and the control plane, which could contradict it, is unreadable. */
+export const CONTROL_PLANE_UNREADABLE = {
+  ok: false,
+  state: 'ControlPlaneUnreadable',
+  message:
+    'Flux has applied the values, but you cannot read the Cluster API Cluster or its control plane, and the operator has not confirmed the rollout. Ask for that permission, or run "check".',
+};
+
+const FINISHED: ReadonlySet<string> = new Set<RolledOutReason>(['Succeeded', 'Unconfirmed']);
+
+/** Reports whether a rollout only looks finished because the control plane was not read and the operator has not confirmed it. */
+export function isResultUnread(cluster: Assessment): boolean {
+  if (!cluster.unread?.includes('controlPlane') || cluster.controlPlane.isManaged) return false;
+  if (cluster.isObserver) return !FINISHED.has(findCurrentRolledOut(cluster)?.reason ?? '');
+  const { condition, generation } = cluster.deployment;
+  return condition?.status !== 'True' || condition.observedGeneration !== generation;
 }

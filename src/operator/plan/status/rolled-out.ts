@@ -12,28 +12,26 @@ export function buildRolledOutCondition(reason: RolledOutReason, message: string
   return { type: ROLLED_OUT, status, reason, message: formatMessage(message) };
 }
 
-/** KCM has not acted on the last change yet, so the rollout that can be observed is that of the previous policy. */
+/** KCM has not acted on the latest change yet, so the observable rollout belongs to the previous policy. */
 const BEFORE_KCM_WRITES: ReadonlySet<string> = new Set<ReportReason>([
   'NotWritten',
   'OtherContent',
   'LeftBehind',
 ]);
 
-/**
- * Returns condition `RolledOut` for a cluster that KCM manages.
- * @param agrees the comparison of KCM's objects with the desired ones
- */
+/** Computes the `RolledOut` condition of a KCM-managed cluster, given the report's `Agrees` condition. */
 export function evaluateObservedRollout(cluster: Assessment, agrees: ConditionContent): ConditionContent {
+  const { record } = cluster;
   if (BEFORE_KCM_WRITES.has(agrees.reason)) return buildRolledOutCondition('RollingOut', agrees.message);
   const problem = describeRollout(cluster);
-  // KCM also writes policies that kube-apiserver rejects. The outage matters more than the disagreement.
+  // KCM can write policies that kube-apiserver rejects. The resulting outage is more important to report than the mismatch.
   if (agrees.status !== 'True' && problem?.reason !== 'RolloutFailed') return { ...agrees, type: ROLLED_OUT };
   if (problem !== undefined) {
     const cause = agrees.status === 'False' ? agrees.message : undefined;
     const message = formatMessage(joinSentences(problem.message, cause));
     return { type: ROLLED_OUT, status: problem.status, reason: problem.reason, message };
   }
-  const { isVerified, phase, record } = cluster.rollout;
+  const { isVerified, phase } = cluster.rollout;
   const hash = record?.hash ?? NO_POLICY;
   const revision = hash === NO_POLICY ? 'without the policy' : `revision ${hash}`;
   if (isVerified) return buildRolledOutCondition('Succeeded', `All control-plane nodes run ${revision}.`);

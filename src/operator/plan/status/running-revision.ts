@@ -1,6 +1,6 @@
 import { isFinished, type RolloutEntry } from '../objects/changes.ts';
 
-/** The revision on the control-plane nodes of a cluster; the shape of `-o json`. The hash of a removed policy is `none`. */
+/** The revision on a cluster's control-plane nodes, as printed by `-o json`. The hash is `none` after a removal. */
 export interface RunningRevision {
   /**
    * - `confirmed`: the provider has confirmed that all nodes run `hash`
@@ -9,9 +9,9 @@ export interface RunningRevision {
    * - `unknown`: the nodes cannot be observed during a rollout, or the control plane does not read the delivered revision
    */
   confidence: 'confirmed' | 'unconfirmed' | 'changing' | 'unknown';
-  /** Null unless `confirmed` or `unconfirmed`. */
+  /** Null unless the confidence is `confirmed` or `unconfirmed`. */
   hash: string | null;
-  /** While `changing`, the revision that all nodes ran right before; null if there was no such revision. */
+  /** While `changing`, the revision that all nodes ran before the rollout, or null if there was no such revision. */
   from: string | null;
   to: string | null;
 }
@@ -19,10 +19,10 @@ export interface RunningRevision {
 export const UNKNOWN_REVISION: RunningRevision = { confidence: 'unknown', hash: null, from: null, to: null };
 
 /**
- * Derives the running revision from a rollout record; null if the cluster never had a policy.
- * @param changes the newest first
- * @param isVerified the provider has confirmed the newest entry
- * @param areNodesObservable the provider is known to report the revision of its nodes
+ * Derives the running revision from a rollout record. Returns null if the cluster has never had a policy.
+ * @param changes the record's entries, newest first
+ * @param isVerified whether the provider has confirmed the newest entry
+ * @param areNodesObservable whether the provider is known to report the revision of its nodes
  */
 export function findRunningRevision(
   changes: readonly Pick<RolloutEntry, 'hash' | 'state'>[],

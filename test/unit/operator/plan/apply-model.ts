@@ -3,12 +3,12 @@ import { buildConfigMap } from '../../../../src/operator/plan/manifests.ts';
 import type { Action, ConfigMapContent, Observed } from '../../../../src/operator/plan/types.ts';
 import { SETTLED, helmRelease } from './fixtures.ts';
 
-/** The policies of a property test by digest. They stand for the ControllerRevisions. */
+/** The policies in a property test, by digest. They stand in for the ControllerRevisions. */
 export type Contents = ReadonlyMap<string, string>;
 
 /**
- * Returns the state that the API server would have after a write. This is a model for properties of the plan. The integration
- * tests check whether the real server does the same.
+ * Returns the state of the API server after a write. This model is only used for property tests of the planner. The integration tests check
+ * that the real API server behaves the same way.
  */
 export function applyToModel(observed: Observed, action: Action, contents: Contents): Observed {
   const { configMap, ...withoutConfigMap } = observed;
@@ -18,7 +18,7 @@ export function applyToModel(observed: Observed, action: Action, contents: Conte
     case 'CreateConfigMap':
     case 'PatchConfigMap': {
       const { content, ...rest } = action;
-      // A merge patch keeps the fields that it does not name.
+      // A merge patch preserves the fields that it omits.
       const found = action.type === 'PatchConfigMap' ? action.configMap : undefined;
       const { before, policy, release, stateBefore } = found ?? {};
       const body = buildConfigMap(observed.deployment, {
@@ -42,7 +42,7 @@ export function applyToModel(observed: Observed, action: Action, contents: Conte
       return configMap === undefined
         ? observed
         : { ...observed, configMap: { ...configMap, refusedBy: action.chart } };
-    // Only the other clusters read these, and the model has none.
+    // These annotations only affect other clusters, and the model has a single cluster.
     case 'MarkBroken':
     case 'MarkCanary':
       return observed;

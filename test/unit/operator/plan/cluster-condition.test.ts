@@ -12,7 +12,7 @@ const withCondition = (condition: object) =>
   });
 const condition = buildClusterCondition(observed(), 'False', 'PolicyNotFound', 'it is missing');
 
-test('the condition names the generation that the operator read', () =>
+test('the condition records the generation that the operator observed', () =>
   expect(condition).toEqual({
     type: 'ClusterAuditPolicyReady',
     status: 'False',
@@ -26,11 +26,13 @@ test.each([
   ['the status changes', withCondition({ ...condition, status: 'True' })],
   ['the reason changes', withCondition({ ...condition, reason: 'PolicyRefused' })],
   ['the message changes', withCondition({ ...condition, message: 'it is bad' })],
-])('an Event when %s', (_case, given) =>
+])('emits an Event when %s', (_case, given) =>
   expect(planEventOnChange(given, condition, REASON)).toEqual([{ reason: REASON, message: 'it is missing' }]),
 );
 
 test.each([
   ['the condition is unchanged', withCondition(condition)],
   ['only the generation changes', withCondition({ ...condition, observedGeneration: 1 })],
-])('no Event when %s', (_case, given) => expect(planEventOnChange(given, condition, REASON)).toEqual([]));
+])('emits no Event when %s', (_case, given) =>
+  expect(planEventOnChange(given, condition, REASON)).toEqual([]),
+);

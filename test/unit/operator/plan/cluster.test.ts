@@ -20,7 +20,7 @@ import {
   steady,
 } from './fixtures.ts';
 
-/** The states that the table in test/states lacks, most of them because a real API server hardly stops there. */
+/** These cases supplement the table in test/states. Most of them are transient states that are hard to reproduce on a real API server. */
 
 const DELIVERED =
   'Policy "p" (hash da099788) is delivered by ConfigMap "c-audit-policy" and the values of HelmRelease "c". The operator cannot see whether the control plane reads it.';
@@ -38,11 +38,11 @@ const typo = policy([{ level: 'None', user: ['system:kube-proxy'] }, { level: 'M
 interface Row {
   state: string;
   given: Observed;
-  /** None by default. */
+  /** Defaults to no actions. */
   actions?: string[];
-  /** Status and reason of the condition, or `keep` or `remove`; `True Succeeded` by default. */
+  /** The condition's status and reason, or `keep` or `remove`. Defaults to `True Succeeded`. */
   condition?: string;
-  /** The whole message of the condition, or a pattern. */
+  /** The exact condition message, or a pattern that it must match. */
   message?: string | RegExp;
   events?: string[];
   requeueAfterMs?: number;
@@ -50,7 +50,7 @@ interface Row {
 
 const rows: Row[] = [
   {
-    state: 'the operator was killed between the ConfigMap and the values: it writes only the values',
+    state: 'writes only the values if the operator was killed after writing the ConfigMap',
     given: observed({
       helmRelease: delivered(request.hash),
       configMap: configMap(metadata, { annotations: { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' } }),
@@ -60,8 +60,7 @@ const rows: Row[] = [
     events: ['AuditPolicyConfigMapUpdated'],
   },
   {
-    state:
-      'the HelmRelease has changed since the ConfigMap was written: a missing reference counts as removed',
+    state: 'treats a missing reference as removed if the HelmRelease changed after the ConfigMap was written',
     given: observed({
       helmRelease: helmRelease({ metadata: { generation: 2 } }),
       configMap: configMap(metadata, {
@@ -76,7 +75,7 @@ const rows: Row[] = [
     events: ['AuditPolicyConfigMapCreated'],
   },
   {
-    state: 'the HelmRelease was recreated with the same generation: a missing reference counts as removed',
+    state: 'treats a missing reference as removed if the HelmRelease was recreated with the same generation',
     given: observed({
       helmRelease: helmRelease(),
       configMap: configMap(metadata, { annotations: { 'auditpolicy.dev/helmrelease-before': 'old-uid/1' } }),
@@ -86,7 +85,7 @@ const rows: Row[] = [
     events: ['AuditPolicyConfigMapCreated'],
   },
   {
-    state: 'another writer has replaced the ConfigMap and the hash once: both are restored',
+    state: 'restores the ConfigMap and the hash after another writer has replaced them once',
     given: {
       ...steady,
       helmRelease: delivered(request.hash, { owners: [KCM] }),
@@ -96,7 +95,7 @@ const rows: Row[] = [
     events: ['AuditPolicyConfigMapUpdated'],
   },
   {
-    state: 'another writer has replaced the ConfigMap and the hash three times: its revision stays',
+    state: 'stops restoring the ConfigMap and the hash after another writer has replaced them three times',
     given: {
       ...steady,
       helmRelease: delivered(request.hash, { owners: [KCM] }),
@@ -110,8 +109,7 @@ const rows: Row[] = [
     events: ['AuditPolicyConfigMapError'],
   },
   {
-    state:
-      'another writer has replaced the ConfigMap, but not yet the hash: the repair keeps the count of reverts',
+    state: 'preserves the revert count when another writer has replaced the ConfigMap but not yet the hash',
     given: {
       ...steady,
       configMap: configMap(metadata, {
@@ -123,13 +121,13 @@ const rows: Row[] = [
     events: ['AuditPolicyConfigMapRepaired'],
   },
   {
-    state: "the operator's own write of the values has failed: that is not counted as a revert",
+    state: "does not count the operator's own failed write as a revert",
     given: { ...steady, helmRelease: helmRelease(), isValuesWriteUnfinished: true },
     actions: ['PatchConfigMap', 'SetPolicyRef'],
     events: ['AuditPolicyConfigMapCreated'],
   },
   {
-    state: 'the reverts were counted for an earlier HelmRelease of this name: the count begins again',
+    state: 'resets a revert count that belongs to an earlier HelmRelease with the same name',
     given: {
       ...steady,
       helmRelease: helmRelease(),
@@ -139,20 +137,20 @@ const rows: Row[] = [
     events: ['AuditPolicyConfigMapCreated'],
   },
   {
-    state: 'the ConfigMap has lost its label while the policy is refused: the label is restored',
+    state: "restores the ConfigMap's label while the policy is invalid",
     given: { ...edited, policy: typo, configMap: configMap(request, { labels: {} }) },
     actions: [`PatchConfigMap ${request.hash} from the revision`],
     condition: 'False PolicyRefused',
     events: ['AuditPolicyConfigMapRepaired', 'ClusterAuditPolicyError'],
   },
   {
-    state: 'the policy is edited, and the ConfigMap is immutable: it is recreated',
+    state: 'recreates an immutable ConfigMap when the policy is edited',
     given: { ...edited, configMap: { ...configMap(request), immutable: true } },
     actions: ['KeepRevision', 'DeleteConfigMap', 'CreateConfigMap', 'SetPolicyRef'],
     events: ['AuditPolicyConfigMapUpdated'],
   },
   {
-    state: 'another writer has added an owner to the ConfigMap: nothing is written',
+    state: 'writes nothing when another writer adds an owner to the ConfigMap',
     given: {
       ...steady,
       configMap: configMap(metadata, {
@@ -166,7 +164,7 @@ const rows: Row[] = [
     },
   },
   {
-    state: 'status.k8sVersion may be ahead of the nodes during a rollout: the assumed version counts',
+    state: 'uses the assumed version during a rollout, because status.k8sVersion may be ahead of the nodes',
     given: observed({
       policy: anyGroup,
       deployment: deployment({ auditPolicy: 'p' }, { k8sVersion: 'v1.36.0' }),
@@ -178,7 +176,7 @@ const rows: Row[] = [
     events: ['ClusterAuditPolicyError'],
   },
   {
-    state: 'the version is uncertain during a rollout: the deployed policy is not validated again',
+    state: 'does not revalidate the deployed policy while the version is uncertain',
     given: observed({
       policy: anyGroup,
       deployment: deployment({ auditPolicy: 'p' }, { k8sVersion: 'v1.36.0' }),
@@ -189,7 +187,7 @@ const rows: Row[] = [
     requeueAfterMs: 30 * 60_000,
   },
   {
-    state: "Flux rolls out the operator's own write: the message keeps the version of the status",
+    state: "keeps the status version in the message while Flux rolls out the operator's own write",
     given: {
       ...steady,
       deployment: deployment({ auditPolicy: 'p' }, { k8sVersion: 'v1.36.0' }),
@@ -199,7 +197,7 @@ const rows: Row[] = [
     message: `${DELIVERED} Checked for Kubernetes 1.36.`,
   },
   {
-    state: 'the deadline has passed, and Flux has not tried the values: the next change still waits',
+    state: 'the next change still waits if Flux has not tried the values by the deadline',
     given: {
       ...edited,
       helmRelease: delivered(request.hash, { status: ROLLING }),
@@ -209,7 +207,7 @@ const rows: Row[] = [
     condition: 'False HelmReleasePending',
   },
   {
-    state: 'Flux has failed with an older generation: the rollout of the newer values goes on',
+    state: 'ignores a Flux failure from an older generation',
     given: {
       ...edited,
       helmRelease: delivered(request.hash, {
@@ -224,14 +222,14 @@ const rows: Row[] = [
     requeueAfterMs: 30 * 60_000,
   },
   {
-    state: 'a foreign ConfigMap has the desired bytes, but the values do not name it: it is not adopted',
+    state: 'does not adopt a foreign ConfigMap with the desired content that the values do not reference',
     given: observed({ configMap: configMap(metadata, { labels: {} }) }),
     condition: 'False NameConflict',
     events: ['AuditPolicyConfigMapError'],
     requeueAfterMs: 60_000,
   },
   {
-    state: 'a user has written a reference to another ConfigMap with kubectl edit: it is not overwritten',
+    state: 'does not overwrite a reference to another ConfigMap that was set with kubectl edit',
     given: observed({
       helmRelease: helmRelease({
         values: { audit: { policyRef: { name: 'theirs', key: 'k', hash: 'h' } } },
@@ -243,7 +241,7 @@ const rows: Row[] = [
     events: ['AuditPolicyConfigMapError'],
   },
   {
-    state: 'the release has a remote target: a deleted ConfigMap is not restored',
+    state: 'does not restore a deleted ConfigMap for a release with a remote target',
     given: {
       ...without(steady, 'configMap'),
       helmRelease: delivered(metadata.hash, { spec: { targetNamespace: 'elsewhere' } }),
@@ -252,14 +250,14 @@ const rows: Row[] = [
     events: ['AuditPolicyConfigMapError'],
   },
   {
-    state: 'only the ClusterDeployment has the number of nodes: an even number gets the warning',
+    state: 'warns about an even node count that is only set in the ClusterDeployment',
     given: observed({ deployment: deployment({ auditPolicy: 'p', config: { controlPlaneNumber: 4 } }) }),
     actions: ['KeepRevision', 'CreateConfigMap', 'SetPolicyRef'],
     message: `${DELIVERED} ${ASSUMED} The control plane has 4 nodes, an even number, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change.`,
     events: ['SingleControlPlane'],
   },
   {
-    state: 'the values have three nodes, and the ClusterDeployment has one: the values count',
+    state: 'prefers the node count in the values over the count in the ClusterDeployment',
     given: observed({
       deployment: deployment({ auditPolicy: 'p', config: { controlPlaneNumber: 1 } }),
       helmRelease: helmRelease({ values: { controlPlaneNumber: 3 } }),
@@ -268,13 +266,13 @@ const rows: Row[] = [
     message: `${DELIVERED} ${ASSUMED}`,
   },
   {
-    state: 'the values have zero nodes: there is no warning',
+    state: 'does not warn about quorum if the values specify zero nodes',
     given: observed({ helmRelease: helmRelease({ values: { controlPlaneNumber: 0 } }) }),
     ...FIRST_DELIVERY,
     message: `${DELIVERED} ${ASSUMED}`,
   },
   {
-    state: 'the version annotation is long and invalid: the message quotes its beginning',
+    state: 'truncates a long invalid version annotation in the message',
     given: observed({
       deployment: deployment(
         { auditPolicy: 'p' },
@@ -286,14 +284,14 @@ const rows: Row[] = [
     message: `${DELIVERED} Checked for Kubernetes 1.34. Annotation auditpolicy.dev/kubernetes-version is "${'x'.repeat(40)}", which is not a version. Write it like "v1.34".`,
   },
   {
-    state: 'the reference is long and no object name: the message quotes its beginning',
+    state: 'truncates a long invalid reference in the message',
     given: observed({ deployment: deployment({ auditPolicy: `A/${'x'.repeat(100)}` }) }),
     condition: 'False InvalidReference',
     message: `ClusterDeployment "c": spec.auditPolicy is "A/${'x'.repeat(78)}", which is not an object name. Reference a ClusterAuditPolicy in the same namespace.`,
     events: ['ClusterAuditPolicyError'],
   },
   {
-    state: 'the policy has an error and a warning: the message has only the error',
+    state: 'reports only the error for a policy that has an error and a warning',
     given: observed({
       policy: readClusterAuditPolicy({
         metadata: { name: 'p' },
@@ -305,14 +303,15 @@ const rows: Row[] = [
     events: ['ClusterAuditPolicyError'],
   },
   {
-    state: 'the cluster is paused, and its policy is missing: the message names no desired hash',
+    state: 'omits the desired hash for a paused cluster whose policy is missing',
     given: without({ ...edited, deployment: { ...deployment(), paused: true } }, 'policy'),
     condition: 'False Paused',
     message:
       'ClusterDeployment "c": paused by annotation auditpolicy.dev/paused. Nothing is written. Hash 61d03756 is deployed.',
   },
   {
-    state: 'the ConfigMap is changed, and neither the policy nor a copy is left: the loss is reported',
+    state:
+      'reports the loss if the ConfigMap is modified and neither the policy nor a stored revision exists',
     given: {
       ...without(edited, 'policy'),
       configMap: configMap(request, { data: { policy: 'x' } }),
@@ -323,14 +322,14 @@ const rows: Row[] = [
     events: ['ClusterAuditPolicyError'],
   },
   {
-    state: 'two field managers own the reference: the message names both',
+    state: 'lists both field managers that own the reference',
     given: { ...edited, helmRelease: delivered(request.hash, { owners: [GITOPS, KCM] }) },
     condition: 'False FieldConflict',
     message: `HelmRelease "c": spec.values.audit.policyRef is owned by "kustomize-controller", "manager". ${REMOVE_IT} ${STAYS}`,
     events: ['AuditPolicyConfigMapError'],
   },
   {
-    state: 'spec.auditPolicy is cleared, and the values have a reference without owner or hash: it stays',
+    state: 'leaves a reference without an owner or hash in place when spec.auditPolicy is cleared',
     given: {
       ...edited,
       deployment: deployment({}),
@@ -362,7 +361,7 @@ describe('planCluster', () => {
     expect(isMatch ? message : found).toBe(message);
   });
 
-  test('no Event is sent again once the condition is written', () => {
+  test('does not repeat an Event once the condition is written', () => {
     const given = without(observed(), 'policy');
     const { condition } = planCluster(given, settings);
     if (typeof condition === 'string') throw new Error('a condition is expected');
@@ -371,7 +370,7 @@ describe('planCluster', () => {
     expect(again.events).toEqual([]);
   });
 
-  test('a ClusterDeployment that is being deleted gets no write and no Event', () => {
+  test('plans no writes or Events for a ClusterDeployment that is being deleted', () => {
     const deleting = { ...deployment(), deleting: true };
     expect(planCluster({ ...edited, deployment: deleting }, settings)).toEqual({
       actions: [],

@@ -126,7 +126,7 @@ const anyObserved: fc.Arbitrary<Observed> = fc
 
 const RUNS = { numRuns: sampleOrFull(1000, 2000) };
 
-/** Returns the state after the writes of one plan. */
+/** Returns the state after applying one plan. */
 function reconcileOnce(observed: Observed): Observed {
   return planCluster(observed, settings).actions.reduce(
     (state, action) => applyToModel(state, action, byDigest),
@@ -134,7 +134,7 @@ function reconcileOnce(observed: Observed): Observed {
   );
 }
 
-/** The number of plans that must be enough. A repair can show who owns the values, and only then the next plan may change them. */
+/** The plan must converge within this many reconciles. A repair can reveal who owns the values, which the next plan may then change. */
 const MAX_RECONCILES = 2;
 
 function converge(observed: Observed): Observed {
@@ -143,8 +143,8 @@ function converge(observed: Observed): Observed {
   return state;
 }
 
-describe('properties of the plan, in any state', () => {
-  test('after its own writes the plan has no further write', () => {
+describe('planner invariants for arbitrary states', () => {
+  test('the planner converges: applying its writes leaves nothing more to write', () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
         expect(planCluster(converge(observed), settings).actions).toEqual([]);
@@ -153,7 +153,7 @@ describe('properties of the plan, in any state', () => {
     );
   });
 
-  test('a plan that is stopped after any write still reaches the same final state', () => {
+  test('a plan that is interrupted after any write still reaches the same final state', () => {
     fc.assert(
       fc.property(anyObserved, fc.nat({ max: 3 }), (observed, writes) => {
         const undisturbed = converge(observed);
@@ -168,7 +168,7 @@ describe('properties of the plan, in any state', () => {
     );
   });
 
-  test('after a plan with writes, the ConfigMap has the hash that the HelmRelease values name', () => {
+  test("after a plan's writes, the ConfigMap matches the hash in the HelmRelease values", () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
         const { actions } = planCluster(observed, settings);
@@ -181,7 +181,7 @@ describe('properties of the plan, in any state', () => {
     );
   });
 
-  test('a ControllerRevision is created before the values name its hash', () => {
+  test('a ControllerRevision is created before the values reference its hash', () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
         const kept = [...observed.storedRevisions];
@@ -197,11 +197,11 @@ describe('properties of the plan, in any state', () => {
     );
   });
 
-  test('a foreign ConfigMap is not written, except to adopt exactly the desired revision', () => {
+  test('a foreign ConfigMap is only written to adopt it, and only if it has the desired revision', () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
         const { configMap: found, policy: named, helmRelease: release } = observed;
-        // A ConfigMap that the operator's values name belongs to the operator, even if another writer has removed its labels.
+        // A ConfigMap that the operator's own values reference belongs to the operator, even if another writer has removed its labels.
         const isNamedByUs =
           release !== undefined && release.policyRef?.name === 'c-audit-policy' && appliesPolicyRef(release);
         if (found?.labelled !== false || isNamedByUs) return;
@@ -217,7 +217,7 @@ describe('properties of the plan, in any state', () => {
     );
   });
 
-  test('paused, dry run, remote, observed or suspended: the values are not written', () => {
+  test('the values are never written for a paused, dry-run, remote, KCM-managed or suspended cluster', () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
         const { deployment: cluster, helmRelease: release } = observed;

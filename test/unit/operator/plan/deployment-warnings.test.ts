@@ -2,14 +2,14 @@ import { describeMisspelledField, describeInvalidWave } from '../../../../src/op
 import { LAST_WAVE } from '../../../../src/operator/plan/objects/cluster-deployment.ts';
 import { deployment } from './fixtures.ts';
 
-test('a misspelled reference is named, with the right field', () => {
+test('warns about a misspelled reference and suggests the correct field', () => {
   expect(describeMisspelledField(deployment())).toBeUndefined();
   expect(describeMisspelledField({ ...deployment(), misspelled: 'auditpolicy' })).toBe(
     'ClusterDeployment "c": spec has a field "auditpolicy", which references no policy. Write spec.auditPolicy.',
   );
 });
 
-test('a wave that is no number is explained', () => {
+test('warns about a wave annotation that is not a number', () => {
   expect(describeInvalidWave(deployment())).toBeUndefined();
   expect(describeInvalidWave({ ...deployment(), wave: LAST_WAVE })).toContain('changes after all others');
 });

@@ -9,7 +9,7 @@ import { readHelmRelease } from '../../../../src/operator/plan/objects/helm-rele
 import type { OtherClusters, Observed, PlanSettings } from '../../../../src/operator/plan/types.ts';
 import type { AcceptedPolicy } from '../../../../src/policy/content.ts';
 
-/** Objects of one cluster, read from JSON like that of the API server. A test gives only the fields that matter to it. */
+/** The objects of one cluster, parsed from API server JSON. Each test only specifies the fields that it cares about. */
 
 export const NOW = Date.parse('2026-11-01T12:00:00Z');
 export const settings: PlanSettings = {
@@ -73,7 +73,7 @@ export interface ReleaseParts {
   spec?: Json;
   status?: Json;
   metadata?: Json;
-  /** Field managers that own the policyRef, with the time of their write. */
+  /** The field managers that own the policyRef, and when they wrote it. */
   owners?: { manager: string; time: string; operation?: string }[];
 }
 
@@ -108,7 +108,10 @@ export function helmRelease({
   });
 }
 
-/** Returns a HelmRelease whose values name the operator's ConfigMap with this hash. By default, the operator wrote them ten minutes ago. */
+/**
+ * Returns a HelmRelease whose values reference the operator's ConfigMap with this hash. By default, the operator wrote them ten minutes
+ * ago.
+ */
 export function delivered(hash: string, parts: ReleaseParts = {}) {
   return helmRelease({
     ...parts,
@@ -126,7 +129,7 @@ export interface ConfigMapParts {
   data?: Json;
 }
 
-/** Returns the operator's ConfigMap with this content. The `parts` replace correct fields. */
+/** Returns the operator's ConfigMap with this content. `parts` overrides individual fields. */
 export function configMap(content: AcceptedPolicy, parts: ConfigMapParts = {}) {
   return readPolicyConfigMap({
     metadata: {
@@ -164,12 +167,12 @@ export function capiCluster() {
   });
 }
 
-/** Returns a fleet in which this number of other clusters is changing. */
+/** Returns a fleet in which the given number of other clusters are changing. */
 export function others(changing: number): OtherClusters {
   return { clusters: changing + 1, changing };
 }
 
-/** Returns a cluster that names policy `p`. By default the policy exists, the HelmRelease is settled, and nothing is delivered yet. */
+/** Returns a cluster that references policy `p`. By default, the policy exists, the HelmRelease is settled and nothing is delivered yet. */
 export function observed(parts: Partial<Observed> = {}): Observed {
   return {
     now: NOW,
@@ -182,7 +185,7 @@ export function observed(parts: Partial<Observed> = {}): Observed {
   };
 }
 
-/** Returns a cluster in which this content is deployed, kept as a revision, and settled. */
+/** Returns a cluster in which this content is stored, deployed and rolled out. */
 export function deployedCluster(content: AcceptedPolicy): Observed {
   return observed({
     helmRelease: delivered(content.hash),
@@ -191,7 +194,7 @@ export function deployedCluster(content: AcceptedPolicy): Observed {
   });
 }
 
-/** Returns the same cluster without some of its objects. */
+/** Returns a copy of the cluster without the given objects. */
 export function without(from: Observed, ...parts: ('policy' | 'helmRelease' | 'configMap')[]): Observed {
   const { policy, helmRelease, configMap, ...rest } = from;
   return {
@@ -205,7 +208,7 @@ export function without(from: Observed, ...parts: ('policy' | 'helmRelease' | 'c
 export const metadata = accepted(policy());
 export const request = accepted(policy([{ level: 'Request' }]));
 
-/** A cluster in which the desired policy is deployed, so that nothing is left to do. */
+/** A cluster in its steady state, with the desired policy deployed. */
 export const steady = deployedCluster(metadata);
 /** `request` is deployed, and `metadata` is desired. */
 export const edited = observed({
@@ -214,9 +217,9 @@ export const edited = observed({
   storedRevisions: [request.sha256],
 });
 
-/** The status of a HelmRelease whose last change Flux has not read. */
+/** The status of a HelmRelease whose latest generation Flux has not observed. */
 export const ROLLING = { ...SETTLED, observedGeneration: 0, lastAttemptedGeneration: 0 };
 
-/** Owners of the policyRef. */
+/** Field managers that can own the policyRef. */
 export const KCM = { manager: 'manager', operation: 'Update', time: '2026-10-01T00:00:00Z' };
 export const GITOPS = { manager: 'kustomize-controller', operation: 'Apply', time: '2026-10-01T00:00:00Z' };

@@ -59,7 +59,7 @@ describe('a ConfigMap that the values do not name, and whose ControllerRevision 
 
   test.each([
     ['the policy was cleared', cleared],
-    ['the HelmRelease was created again', recorded],
+    ['the HelmRelease was recreated', recorded],
   ])('gets another policy after %s', (_case, parts) => {
     expect(plan(cluster(parts)).actions.filter(changesValues)).toMatchObject([{ hash: metadata.hash }]);
   });

@@ -14,7 +14,7 @@ import {
 import { readStoredRevision } from '../../../../src/operator/plan/objects/revision.ts';
 import { accepted, configMap, delivered, deployment, NOW, policy } from './fixtures.ts';
 
-/** The tests compare the whole body of each write, because these bytes are the contract with Flux, k0rdent and the user. */
+/** These tests compare entire request bodies, because the bodies are the contract with Flux, k0rdent and users. */
 
 const content = accepted(policy());
 const { yaml, sha256, hash } = content;
@@ -32,11 +32,11 @@ const annotations = {
   'auditpolicy.dev/policy': 'p',
   'auditpolicy.dev/sha256': sha256,
 };
-const wanted = { yaml, sha256, owner, policy: 'p', changes: [] };
+const desiredState = { yaml, sha256, owner, policy: 'p', changes: [] };
 
-describe('the ConfigMap', () => {
-  test('a new ConfigMap', () =>
-    expect(buildConfigMap(deployment(), wanted)).toStrictEqual({
+describe('ConfigMap bodies', () => {
+  test('builds a new ConfigMap', () =>
+    expect(buildConfigMap(deployment(), desiredState)).toStrictEqual({
       apiVersion: 'v1',
       kind: 'ConfigMap',
       metadata: {
@@ -49,7 +49,7 @@ describe('the ConfigMap', () => {
       data: { policy: yaml },
     }));
 
-  test('a ConfigMap from files has no uids', () => {
+  test('omits uids from a ConfigMap that is rendered from files', () => {
     const { metadata } = buildConfigMap(
       { ...deployment(), uid: '' },
       { yaml, sha256, owner: { ...owner, uid: '' }, changes: [] },
@@ -78,32 +78,32 @@ describe('the ConfigMap', () => {
     ownerReferences: [owner, second],
   };
   test.each([
-    ['only its metadata are wrong', configMap(content), {}],
-    ['other bytes', configMap(content, { data: { policy: 'x' } }), { data: { policy: yaml } }],
+    ['incorrect metadata', configMap(content), {}],
+    ['different content', configMap(content, { data: { policy: 'x' } }), { data: { policy: yaml } }],
     [
-      'a key of another',
+      'an extra key',
       configMap(content, { data: { policy: yaml, b: 'x' } }),
       { data: { policy: yaml, b: null } },
     ],
     ['no data', configMap(content, { data: {} }), { data: { policy: yaml } }],
-  ])('patched: %s', (_case, found, rest) =>
-    expect(buildConfigMapPatch(found, deployment(), wanted)).toStrictEqual({
+  ])('patches a ConfigMap with %s', (_case, found, rest) =>
+    expect(buildConfigMapPatch(found, deployment(), desiredState)).toStrictEqual({
       metadata: patched,
       ...rest,
     }),
   );
-  test('patched: binary keys of another writer are removed', () => {
+  test('a patch removes binary keys that another writer has added', () => {
     const found = { ...configMap(content), extraBinaryKeys: ['a', 'b'] };
-    expect(buildConfigMapPatch(found, deployment(), wanted)).toStrictEqual({
+    expect(buildConfigMapPatch(found, deployment(), desiredState)).toStrictEqual({
       metadata: patched,
       binaryData: null,
     });
   });
 
-  test('patched: owners from other writers stay, and an outdated owner of the operator is removed', () => {
+  test("a patch preserves foreign owner references and removes the operator's stale owner reference", () => {
     const theirs = { apiVersion: 'v1', kind: 'Secret', name: 's', uid: 'x', controller: true };
     const found = configMap(content, { metadata: { ownerReferences: [{ ...owner, uid: 'old' }, theirs] } });
-    expect(buildConfigMapPatch(found, deployment(), wanted)).toStrictEqual({
+    expect(buildConfigMapPatch(found, deployment(), desiredState)).toStrictEqual({
       metadata: { ...patched, ownerReferences: [theirs, owner, second] },
     });
   });
@@ -113,20 +113,25 @@ describe('the ConfigMap', () => {
     const plain = { apiVersion: second.apiVersion, kind: second.kind, name: 'c', uid: 'cd-uid' };
     const controlling = { ...plain, controller: true, blockOwnerDeletion: true };
     test.each([
-      ['is not added twice', [owner, second], owner, [owner, second]],
+      ['the second owner is not added twice', [owner, second], owner, [owner, second]],
       [
-        'gets the uid of a recreated ClusterDeployment',
+        'the second owner gets the uid of a recreated ClusterDeployment',
         [owner, { ...second, uid: 'old' }],
         owner,
         [owner, second],
       ],
-      ['is removed when a Cluster becomes the owner', [owner, second], cluster, [cluster]],
-      ["is not added beside KCM's reference", [controlling], owner, [controlling, owner]],
-      ["does not replace KCM's plain reference", [plain], owner, [plain, owner]],
-      ["leaves KCM's reference when a Cluster becomes the owner", [plain, owner], cluster, [plain, cluster]],
+      ['the second owner is removed when a Cluster becomes the owner', [owner, second], cluster, [cluster]],
+      ["the second owner is not added if KCM's reference exists", [controlling], owner, [controlling, owner]],
+      ["the second owner does not replace KCM's plain reference", [plain], owner, [plain, owner]],
+      [
+        "KCM's reference is preserved when a Cluster becomes the owner",
+        [plain, owner],
+        cluster,
+        [plain, cluster],
+      ],
     ])('%s', (_case, ownerReferences, desired, expected) => {
       const found = configMap(content, { metadata: { ownerReferences } });
-      const write = { ...wanted, owner: desired };
+      const write = { ...desiredState, owner: desired };
       expect(buildConfigMapPatch(found, deployment(), write)).toHaveProperty(
         'metadata.ownerReferences',
         expected,
@@ -139,21 +144,23 @@ describe('the ConfigMap', () => {
     });
   });
 
-  test('patched: the count of reverts is written', () => {
+  test('a patch writes the revert count', () => {
     const reverts = { helmReleaseUid: 'hr-uid', count: 2 };
-    expect(buildConfigMapPatch(configMap(content), deployment(), { ...wanted, reverts })).toMatchObject({
+    expect(buildConfigMapPatch(configMap(content), deployment(), { ...desiredState, reverts })).toMatchObject(
+      {
+        metadata: { annotations: { 'auditpolicy.dev/reverted': 'hr-uid/2' } },
+      },
+    );
+  });
+
+  test('a new ConfigMap includes the revert count', () => {
+    const reverts = { helmReleaseUid: 'hr-uid', count: 2 };
+    expect(buildConfigMap(deployment(), { ...desiredState, reverts })).toMatchObject({
       metadata: { annotations: { 'auditpolicy.dev/reverted': 'hr-uid/2' } },
     });
   });
 
-  test('created: the count of reverts is written', () => {
-    const reverts = { helmReleaseUid: 'hr-uid', count: 2 };
-    expect(buildConfigMap(deployment(), { ...wanted, reverts })).toMatchObject({
-      metadata: { annotations: { 'auditpolicy.dev/reverted': 'hr-uid/2' } },
-    });
-  });
-
-  test('reset: labels, annotations, owners and data of other writers are removed', () => {
+  test('a reset removes the labels, annotations, owners and data of other writers', () => {
     const found = { ...configMap(content), extraBinaryKeys: ['x'] };
     const reset = [
       { op: 'replace', path: '/metadata/resourceVersion', value: '30' },
@@ -162,13 +169,13 @@ describe('the ConfigMap', () => {
       { op: 'add', path: '/metadata/ownerReferences', value: [owner, second] },
       { op: 'add', path: '/data', value: { policy: yaml } },
     ];
-    expect(buildConfigMapReset(configMap(content), deployment(), wanted)).toStrictEqual(reset);
-    expect(buildConfigMapReset(found, deployment(), wanted)).toStrictEqual([
+    expect(buildConfigMapReset(configMap(content), deployment(), desiredState)).toStrictEqual(reset);
+    expect(buildConfigMapReset(found, deployment(), desiredState)).toStrictEqual([
       ...reset,
       { op: 'remove', path: '/binaryData' },
     ]);
     const reverts = { helmReleaseUid: 'hr-uid', count: 2 };
-    const counted = buildConfigMapReset(found, deployment(), { ...wanted, reverts });
+    const counted = buildConfigMapReset(found, deployment(), { ...desiredState, reverts });
     expect(counted).toContainEqual({
       op: 'add',
       path: '/metadata/annotations',
@@ -176,12 +183,12 @@ describe('the ConfigMap', () => {
     });
   });
 
-  test('finalizers are removed only from the ConfigMap that was read', () =>
+  test('finalizers are only removed from the ConfigMap with the observed uid', () =>
     expect(buildFinalizerRemoval(configMap(content))).toStrictEqual({
       metadata: { uid: configMap(content).uid, finalizers: null },
     }));
 
-  test('released: the ConfigMap gets the release time, its ClusterDeployment and the state before', () =>
+  test('a released ConfigMap records the release time, its ClusterDeployment and the previous health', () =>
     expect(
       buildReleasedPatch(configMap(content), deployment(), {
         releasedAt: '2026-11-01T12:00:00Z',
@@ -204,7 +211,7 @@ describe('the ConfigMap', () => {
       },
     }));
 
-  test('a finished change is in the list of changes, and in the annotation for version 0.1.0', () =>
+  test('a finished rollout is written to both the record and the annotation that version 0.1.0 reads', () =>
     expect(
       buildRecordPatch(configMap(content), {
         isVerified: true,
@@ -227,16 +234,16 @@ describe('the ConfigMap', () => {
     }));
 });
 
-describe('a halt on the kept revision', () => {
+describe('a halt on a stored revision', () => {
   const revision = readStoredRevision({
     metadata: { name: `audit-policy-${sha256}`, uid: 'r', resourceVersion: '7' },
   });
   const recorded = (error: string, cluster = 'c') =>
     readStoredRevision(buildHaltPatch(revision, { namespace: 'ns', cluster, error, sinceMs: NOW })).halt;
 
-  test('is read as it was recorded', () =>
+  test('a halt survives a round trip through its annotations', () =>
     expect(recorded('late')).toMatchObject({ cluster: 'c', error: 'late', sinceMs: NOW }));
-  test('is short enough for version 0.1.0, which reads 256 characters', () => {
+  test('a halt is truncated to the 256 characters that version 0.1.0 reads', () => {
     const patch = buildHaltPatch(revision, {
       namespace: 'ns',
       cluster: 'c'.repeat(200),
@@ -247,12 +254,12 @@ describe('a halt on the kept revision', () => {
       metadata: { annotations: { 'auditpolicy.dev/broke': expect.stringMatching(/^.{256}$/) as string } },
     });
   });
-  test('is replaced by the time of its end', () => {
+  test('ending a halt replaces it with its end time', () => {
     const read = readStoredRevision(buildHaltPatch(revision, undefined, NOW));
     expect(read).toMatchObject({ haltEndedMs: NOW });
     expect(read).not.toHaveProperty('halt');
   });
-  test('is removed completely otherwise', () =>
+  test('a halt without an end time is removed completely', () =>
     expect(buildHaltPatch(revision)).toStrictEqual({
       metadata: {
         uid: 'r',
@@ -267,24 +274,24 @@ describe('the reference in the HelmRelease', () => {
   const metadata = { name: 'c', namespace: 'ns', uid: 'hr-uid' };
   const release = delivered(hash);
 
-  test('set: three keys and the uid, nothing else', () =>
+  test('applying the reference sends only the three keys and the uid', () =>
     expect(buildPolicyRefApply(release, hash)).toStrictEqual({
       ...identity,
       metadata,
       spec: { values: { audit: { policyRef: { name: 'c-audit-policy', key: 'policy', hash } } } },
     }));
-  test('set: can require the version that was read', () =>
+  test('applying the reference supports a resourceVersion precondition', () =>
     expect(buildPolicyRefApply(release, hash, '20')).toMatchObject({
       metadata: { ...metadata, resourceVersion: '20' },
     }));
-  test('from files: has no uid', () =>
+  test('omits the uid for a HelmRelease that was read from a file', () =>
     expect(buildEmptyApply({ ...release, uid: '' })).toStrictEqual({
       ...identity,
       metadata: { name: 'c', namespace: 'ns' },
     }));
-  test('released: names no key', () =>
+  test('releasing the reference applies no keys', () =>
     expect(buildEmptyApply(release)).toStrictEqual({ ...identity, metadata }));
-  test('removed from another writer: only in the version that was read', () =>
+  test("removing another writer's reference requires the observed resourceVersion", () =>
     expect(buildPolicyRefRemoval(release)).toStrictEqual([
       { op: 'test', path: '/metadata/uid', value: 'hr-uid' },
       { op: 'test', path: '/metadata/resourceVersion', value: '20' },
@@ -292,7 +299,7 @@ describe('the reference in the HelmRelease', () => {
     ]));
 });
 
-test('the kept revision has the digest in its name, the short hash as a label and no owner', () =>
+test('a stored revision has the digest in its name, the short hash as a label and no owner', () =>
   expect(buildRevision('ns', sha256, yaml)).toStrictEqual({
     apiVersion: 'apps/v1',
     kind: 'ControllerRevision',

@@ -29,7 +29,7 @@ import {
   type Parts,
 } from '../rollout/fixtures.ts';
 
-/** The policy was edited again, after a rollout that is in this phase. */
+/** Returns a cluster whose policy was edited again while the previous rollout is in the given phase. */
 const edit = (state: string, plane: Plane | undefined, parts: Parts = {}) =>
   cluster(plane, {
     record: [`${NEW}/${state}`, `${OLD}/done`],
@@ -53,40 +53,72 @@ const RULES: Record<string, Row[]> = {
   forced: [
     [
       'starts',
-      'despite a halt and a rollout in progress',
+      'despite a halt and an unfinished rollout',
       edit('rolling', broken(), { deployment: forced(FIX), fleet: halted('ns/a') }),
     ],
-    ['ChangeQueued', 'with the hash of another revision', idle({ deployment: forced(NEW), fleet: full })],
+    [
+      'ChangeQueued',
+      'the annotation has the hash of another revision',
+      idle({ deployment: forced(NEW), fleet: full }),
+    ],
   ],
   halted: [
-    ['ChangeHalted', 'in this namespace', idle({ fleet: halted('ns/a') })],
+    ['ChangeHalted', 'halted in this namespace', idle({ fleet: halted('ns/a') })],
     [
       'ChangeHalted',
-      'by a cluster of the same name in another namespace',
+      'halted by a cluster with the same name in another namespace',
       idle({ ...hasTriedIt, fleet: halted('other/c') }),
     ],
-    ['ChangeHalted', 'also for a broken cluster', edit('failed', down(), { fleet: halted('ns/a') })],
-    ['ChangeHalted', 'also with Immediate', idle({ policy: immediate, fleet: halted('ns/a') })],
-    ['starts', 'on the cluster that it broke', idle({ ...hasTriedIt, fleet: halted('ns/c') })],
+    ['ChangeHalted', 'halted, even for a broken cluster', edit('failed', down(), { fleet: halted('ns/a') })],
     [
       'ChangeHalted',
-      'on a cluster that was recreated under that name',
+      'halted, even with Immediate propagation',
+      idle({ policy: immediate, fleet: halted('ns/a') }),
+    ],
+    [
+      'starts',
+      'halted, on the cluster that the revision broke',
+      idle({ ...hasTriedIt, fleet: halted('ns/c') }),
+    ],
+    [
+      'ChangeHalted',
+      'halted, on a cluster that was recreated with the same name',
       idle({ ...hasTriedIt, ...recreated, fleet: halted('ns/c') }),
     ],
   ],
   'not installed': [
-    ['starts', 'neither Flux nor Cluster API knows it', observed({ helmRelease: restored, fleet: full })],
+    [
+      'starts',
+      'neither Flux nor Cluster API has a record of the cluster',
+      observed({ helmRelease: restored, fleet: full }),
+    ],
     [
       'HelmReleasePending',
-      'only Cluster API knows it',
+      'only Cluster API has a record of the cluster',
       observed({ helmRelease: restored, capiCluster: buildCapiCluster(healthy(), { status: {} }) }),
     ],
   ],
   failed: [
-    ['starts', 'and unhealthy', edit('failed', broken(), { fleet: full })],
-    ['starts', 'and down', edit('failed', down(HOSTED, 1), { fleet: full })],
-    ['starts', 'and unknown', edit('failed', broken(), { controlPlaneStatus: silent, fleet: full })],
-    ['ChangeQueued', 'but healthy again', edit('failed', healthy(), { flux: FLUX.rolledBack, fleet: full })],
+    [
+      'starts',
+      'the rollout failed and the control plane is unhealthy',
+      edit('failed', broken(), { fleet: full }),
+    ],
+    [
+      'starts',
+      'the rollout failed and the API server is down',
+      edit('failed', down(HOSTED, 1), { fleet: full }),
+    ],
+    [
+      'starts',
+      'the rollout failed and the health is unknown',
+      edit('failed', broken(), { controlPlaneStatus: silent, fleet: full }),
+    ],
+    [
+      'ChangeQueued',
+      'the rollout failed but the control plane has recovered',
+      edit('failed', healthy(), { flux: FLUX.rolledBack, fleet: full }),
+    ],
   ],
   'in progress': [
     ...([KUBEADM, K0S, HOSTED] as const).map((kind): Row => [
@@ -94,17 +126,21 @@ const RULES: Record<string, Row[]> = {
       `a new node of ${kind} is not ready`,
       edit('rolling', broken(kind), { fleet: full }),
     ]),
-    ['starts', 'the same after Flux has given up', edit('rolling', broken(), { flux: FLUX.timedOut })],
+    [
+      'starts',
+      'a new node is not ready and Flux has given up',
+      edit('rolling', broken(), { flux: FLUX.timedOut }),
+    ],
     [
       'RollInProgress',
-      'the same with a promoted revision',
+      'a new node is not ready and the revision is promoted',
       edit('rolling', broken(), { fleet: fleet({ recorded: PROMOTED }) }),
     ],
-    ['RollInProgress', 'the same with a single node', edit('rolling', broken(HOSTED, 1))],
+    ['RollInProgress', 'the only node is not ready', edit('rolling', broken(HOSTED, 1))],
     ['RollInProgress', 'the provider has not begun', edit('rolling', withPolicy(healthy()))],
     [
       'RollInProgress',
-      'stuck, and nothing is known',
+      'the rollout is stuck and the nodes cannot be observed',
       edit('stuck', broken(), { controlPlaneStatus: silent }),
     ],
     [
@@ -114,23 +150,27 @@ const RULES: Record<string, Row[]> = {
     ],
     [
       'starts',
-      'a broken node blocks the last correction',
+      'a broken node blocks the previous fix',
       cluster(fixed(), { record: [`${FIX}/rolling`, `${NEW}/failed`], desired: OLD }),
     ],
   ],
   'not consumed, unhealthy, single node': [
     ['NotConsumed', 'the chart ignores the values', edit('notConsumed', healthy())],
-    ['ControlPlaneUnwell', 'no API server', edit('done', makeUnreachable(updated()))],
-    ['ControlPlaneUnwell', 'no API server under k0s', edit('done', makeUnreachable(updated(K0S)))],
+    ['ControlPlaneUnwell', 'the API server is unreachable', edit('done', makeUnreachable(updated()))],
     [
       'ControlPlaneUnwell',
-      'no API server of an unknown kind',
+      'the API server of a k0s cluster is unreachable',
+      edit('done', makeUnreachable(updated(K0S))),
+    ],
+    [
+      'ControlPlaneUnwell',
+      'the API server of an unknown control-plane kind is unreachable',
       edit('applied', makeUnreachable(updated(OTHER))),
     ],
     ['ControlPlaneUnwell', 'the provider reports nothing', idle({ controlPlaneStatus: silent })],
     [
       'starts',
-      'unhealthy with a halted revision',
+      'the cluster is unhealthy and runs a halted revision',
       edit('done', makeUnreachable(updated()), { fleet: fleet({ recorded: haltedBy('ns/a') }) }),
     ],
     [
@@ -150,23 +190,23 @@ const RULES: Record<string, Row[]> = {
     ['HelmReleasePending', 'the HelmRelease has no status', idle({ flux: FLUX.restored })],
   ],
   'other clusters': [
-    ['starts', 'none is in the way', idle({ fleet: fleet({ changing: 9 }) })],
-    ['starts', 'with Immediate', idle({ policy: immediate, fleet: full })],
+    ['starts', 'no other cluster blocks the change', idle({ fleet: fleet({ changing: 9 }) })],
+    ['starts', 'the policy has Immediate propagation', idle({ policy: immediate, fleet: full })],
     ...(['wave', 'canary', 'lostCanary'] as const).map((gate): Row => [
       gate === 'lostCanary' ? 'CanaryDeleted' : 'ChangeQueued',
       `gate ${gate}`,
       idle({ fleet: fleet({ gate }) }),
     ]),
-    ['ChangeQueued', 'the concurrency limit', idle({ fleet: fleet({ changing: 10 }) })],
+    ['ChangeQueued', 'the concurrency limit is reached', idle({ fleet: fleet({ changing: 10 }) })],
     [
       'ChangeQueued',
-      'the limit holds for a removal, too',
+      'the concurrency limit also applies to a removal',
       idle({ desired: 'none', fleet: fleet({ changing: 10 }) }),
     ],
   ],
 };
 
-describe.each(Object.entries(RULES))('may a change start? %s', (_, rows) => {
+describe.each(Object.entries(RULES))('change rules: %s', (_, rows) => {
   test.each(rows)('%s: %s', (outcome, _situation, given) =>
     expect(buildPlan(given).actions.some(changesValues) ? 'starts' : planReason(given)).toBe(outcome),
   );
@@ -177,6 +217,6 @@ test.each([
   [{}, 2500, 25],
   [{ maxConcurrentChanges: 3 }, 2500, 3],
   [{ maxConcurrentChanges: 0 }, 5, Infinity],
-])('with %j, of %i clusters %d change at a time', (settings, clusters, limit) =>
+])('with settings %j and %i clusters, the concurrency limit is %d', (settings, clusters, limit) =>
   expect(getConcurrencyLimit(settings, clusters)).toBe(limit),
 );

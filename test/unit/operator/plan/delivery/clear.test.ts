@@ -29,45 +29,44 @@ const releasedAt = (iso: string, more = {}) =>
 const rows: {
   state: string;
   given: Observed;
-  /** None by default. */
+  /** Defaults to no actions. */
   actions?: string[];
-  /** `remove` by default. */
+  /** Defaults to `remove`. */
   condition?: string;
   requeueAfterMs?: number;
 }[] = [
-  { state: 'no policy is named or deployed', given: none },
+  { state: 'no policy is referenced or deployed', given: none },
   {
-    state: 'the reference is cleared: the values change, and the ConfigMap only gets annotation released-at',
+    state: 'clearing the reference changes the values and only adds released-at to the ConfigMap',
     given: named,
     actions: ['MarkReleased', 'ReleasePolicyRef'],
     requeueAfterMs: 60 * 60_000,
   },
   {
-    state:
-      'killed long ago, before the values were written: released-at is renewed, since the rollout begins now',
+    state: 'renews an old released-at if the operator was killed before it wrote the values',
     given: { ...named, configMap: releasedAt('2026-11-01T11:20:00Z', VALUES_UNWRITTEN) },
     actions: ['MarkReleased', 'ReleasePolicyRef'],
     requeueAfterMs: 60 * 60_000,
   },
   {
-    state: 'the values were refused, and are retried soon: released-at stays',
+    state: 'preserves released-at when rejected values are retried soon afterwards',
     given: { ...named, configMap: releasedAt('2026-11-01T11:59:50Z', VALUES_UNWRITTEN) },
     actions: ['ReleasePolicyRef'],
     requeueAfterMs: 60 * 60_000,
   },
   {
-    state: 'killed after the values were written: released-at is added',
+    state: 'adds released-at if the operator was killed after it wrote the values',
     given: { ...named, helmRelease: helmRelease() },
     actions: ['MarkReleased'],
     requeueAfterMs: 60 * 60_000,
   },
   {
-    state: 'the retention has not passed yet',
+    state: 'the retention period has not expired yet',
     given: { ...named, helmRelease: helmRelease(), configMap: releasedAt('2026-11-01T11:30:00Z') },
     requeueAfterMs: 30 * 60_000,
   },
   {
-    state: 'the retention has passed, but Flux has not applied the removal',
+    state: 'the retention period has expired, but Flux has not applied the removal',
     given: {
       ...named,
       helmRelease: helmRelease({ status: ROLLING }),
@@ -76,12 +75,12 @@ const rows: {
     requeueAfterMs: 30 * 60_000,
   },
   {
-    state: 'the retention has passed and Flux has settled',
+    state: 'the retention period has expired and Flux has settled',
     given: { ...named, helmRelease: helmRelease(), configMap: releasedAt('2026-11-01T10:00:00Z') },
     actions: ['DeleteConfigMap'],
   },
   {
-    state: 'the retention has passed while the API server was unreachable: it begins again',
+    state: 'restarts a retention period that expired during an API server outage',
     given: {
       ...named,
       helmRelease: helmRelease(),
@@ -91,13 +90,13 @@ const rows: {
     requeueAfterMs: 50 * 60_000,
   },
   {
-    state: 'released-at is in the future: it is renewed, or the retention would never end',
+    state: 'renews a released-at time in the future, which would otherwise never expire',
     given: { ...named, helmRelease: helmRelease(), configMap: releasedAt('9999-12-31T00:00:00Z') },
     actions: ['MarkReleased'],
     requeueAfterMs: 60 * 60_000,
   },
   {
-    state: 'the ConfigMap is being deleted, and a finalizer keeps it',
+    state: 'the ConfigMap is being deleted and is blocked by a finalizer',
     given: {
       ...named,
       helmRelease: helmRelease(),
@@ -105,27 +104,27 @@ const rows: {
     },
   },
   {
-    state: 'the HelmRelease is gone: the garbage collector deletes the ConfigMap',
+    state: 'leaves the ConfigMap to the garbage collector if the HelmRelease is gone',
     given: without({ ...named, configMap: releasedAt('2026-11-01T10:00:00Z') }, 'helmRelease'),
   },
   {
-    state: 'cleared while suspended',
+    state: 'the reference is cleared while the HelmRelease is suspended',
     given: { ...named, helmRelease: delivered(metadata.hash, { spec: { suspend: true } }) },
     condition: 'False HelmReleaseSuspended',
   },
   {
-    state: 'cleared during a rollout',
+    state: 'the reference is cleared during a rollout',
     given: { ...named, helmRelease: delivered(metadata.hash, { status: ROLLING }) },
     condition: 'False RollInProgress',
     requeueAfterMs: 30 * 60_000,
   },
   {
-    state: 'cleared with a remote target',
+    state: 'the reference is cleared for a release with a remote target',
     given: { ...named, helmRelease: delivered(metadata.hash, { spec: { targetNamespace: 'x' } }) },
     condition: 'False RemoteTargetUnsupported',
   },
   {
-    state: 'cleared in a dry run: nothing is written',
+    state: 'writes nothing when the reference is cleared in a dry run',
     given: { ...named, deployment: deployment({ dryRun: true }) },
   },
   {
@@ -169,7 +168,7 @@ const rows: {
     condition: 'False FieldConflict',
   },
   {
-    state: 'another writer applies the reference, and the ConfigMap was changed: it is repaired',
+    state: 'repairs a modified ConfigMap while another writer applies the reference',
     given: {
       ...named,
       configMap: configMap(metadata, { data: { policy: 'x' } }),
@@ -181,7 +180,7 @@ const rows: {
     condition: 'False FieldConflict',
   },
   {
-    state: 'a user has written the reference by hand, and never named a policy: it stays',
+    state: 'preserves a handwritten reference on a cluster that never set spec.auditPolicy',
     given: {
       ...none,
       helmRelease: delivered(metadata.hash, {
@@ -190,11 +189,11 @@ const rows: {
     },
   },
   {
-    state: 'a foreign ConfigMap stays',
+    state: 'does not delete a foreign ConfigMap',
     given: { ...none, configMap: configMap(metadata, { labels: {} }) },
   },
   {
-    state: 'the values name a ConfigMap of the user: the reference stays',
+    state: "preserves a reference to the user's own ConfigMap",
     given: {
       ...none,
       helmRelease: helmRelease({
@@ -203,13 +202,13 @@ const rows: {
     },
   },
   {
-    state: 'paused: the cleared reference waits',
+    state: 'does not remove the reference while the cluster is paused',
     given: { ...named, deployment: deployment({}, {}, { 'auditpolicy.dev/paused': 'true' }) },
     condition: 'False Paused',
   },
 ];
 
-describe('planCluster without a reference', () => {
+describe('planCluster without a policy reference', () => {
   test.each(rows)('$state', ({ given, actions = [], condition = 'remove', requeueAfterMs }) => {
     const plan = planCluster(given, settings);
     expect(plan.actions.map(({ type }) => type)).toEqual(actions);
@@ -221,7 +220,7 @@ describe('planCluster without a reference', () => {
     expect(plan.requeueAfterMs).toBe(requeueAfterMs);
   });
 
-  test('after a start the condition stays until the operator has read the control plane', () => {
+  test('after a restart, the condition is preserved until the control plane has been read', () => {
     const reported = {
       type: 'ClusterAuditPolicyReady',
       status: 'True',
@@ -238,7 +237,7 @@ describe('planCluster without a reference', () => {
     expect(planCluster(given, settings)).toMatchObject({ condition: { reason: 'RollInProgress' } });
   });
 
-  test('a policy named again during the rollout of its removal waits for that rollout', () => {
+  test('a policy that is referenced again during its removal waits for that rollout to finish', () => {
     const again = observed({
       helmRelease: helmRelease({ status: ROLLING }),
       configMap: releasedAt('2026-11-01T11:55:00Z'),
@@ -248,7 +247,7 @@ describe('planCluster without a reference', () => {
     expect(plan.requeueAfterMs).toBe(30 * 60_000);
   });
 
-  test('a policy named again after the rollout of its removal is deployed at once', () => {
+  test('a policy that is referenced again after its removal is delivered immediately', () => {
     const again = observed({
       now: NOW,
       helmRelease: helmRelease(),
@@ -261,7 +260,7 @@ describe('planCluster without a reference', () => {
     ]);
   });
 
-  test('a removal warns of a single control-plane node, also while the removal waits', () => {
+  test('a removal warns about a single-node control plane, even while the removal is waiting', () => {
     const one = {
       values: {
         controlPlaneNumber: 1,

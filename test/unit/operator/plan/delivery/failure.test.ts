@@ -20,7 +20,7 @@ import {
 const MISSING =
   'ClusterAuditPolicy "p": not found in namespace "ns". Create it, or correct spec.auditPolicy.';
 
-describe('a refused write', () => {
+describe('a rejected write', () => {
   const failing = (kind: 'FieldConflict' | 'Forbidden' | 'WriteRefused', owners: string[] = []) =>
     planFailure(assessCluster(observed(), settings), {
       kind,
@@ -43,16 +43,19 @@ describe('a refused write', () => {
     ],
     [failing('Forbidden'), 'HelmRelease "c": the operator is not allowed to write it. the words'],
     [failing('WriteRefused'), 'HelmRelease "c": the write was rejected. the words'],
-  ])('becomes the condition and an Event, and is retried (%#)', ({ condition, ...plan }, message) => {
-    expect(condition).toMatchObject({ type: 'ClusterAuditPolicyReady', status: 'False', message });
-    expect(plan).toEqual({
-      actions: [],
-      events: [{ reason: 'AuditPolicyConfigMapError', message }],
-      requeueAfterMs: REJECTED_RETRY_MS,
-    });
-  });
+  ])(
+    'a rejected write is reported in the condition and an Event, and is retried (%#)',
+    ({ condition, ...plan }, message) => {
+      expect(condition).toMatchObject({ type: 'ClusterAuditPolicyReady', status: 'False', message });
+      expect(plan).toEqual({
+        actions: [],
+        events: [{ reason: 'AuditPolicyConfigMapError', message }],
+        requeueAfterMs: REJECTED_RETRY_MS,
+      });
+    },
+  );
 
-  test('refused values: the ConfigMap returns to the revision that the deployed values name', () => {
+  test('reverts the ConfigMap to the deployed revision when the values are rejected', () => {
     const given = { ...edited, configMap: configMap(metadata) };
     const failure = { kind: 'Forbidden', name: 'x', message: 'm', fields: [], owners: [] } as const;
     const actions = (target: 'values' | 'config-map') =>
@@ -63,7 +66,7 @@ describe('a refused write', () => {
     expect(actions('config-map')).toEqual([]);
   });
 
-  test('a refused write of a revision is reported after the state of the cluster, in one Event', () => {
+  test("appends a rejected ControllerRevision write to the cluster's message, in a single Event", () => {
     const name = 'ControllerRevision "x"';
     const failure = {
       kind: 'Forbidden',

@@ -17,7 +17,7 @@ const before = accepted(policy());
 const REQUEST = [{ level: 'Request' }];
 const desired = accepted(policy(REQUEST));
 
-/** Returns a cluster that still runs the revision from before an edit of its policy. */
+/** Returns a cluster whose policy was edited and that still runs the previous revision. */
 function edited(annotation: string | undefined, parts: Partial<Observed> = {}): Observed {
   return observed({
     policy: policy(REQUEST, annotation === undefined ? {} : { 'auditpolicy.dev/propagation': annotation }),
@@ -37,22 +37,26 @@ function describeOutcome(given: Observed): string {
 const FROM_ANOTHER = configMap(before, { annotations: { 'auditpolicy.dev/policy': 'q' } });
 const BEGUN = configMap(desired, { annotations: { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' } });
 
-describe('an edit of a deployed policy', () => {
+describe('propagation of a policy edit', () => {
   test.each([
-    ['while fewer than ten others change', edited(undefined, { fleet: others(9) }), 'started'],
-    ['while ten others change', edited(undefined, { fleet: others(10) }), 'ChangeQueued'],
-    ['with Immediate, whatever changes', edited('Immediate', { fleet: others(10) }), 'started'],
+    ['while fewer than ten other clusters are changing', edited(undefined, { fleet: others(9) }), 'started'],
+    ['while ten other clusters are changing', edited(undefined, { fleet: others(10) }), 'ChangeQueued'],
+    ['with Immediate, regardless of other changes', edited('Immediate', { fleet: others(10) }), 'started'],
     ['with Hold', edited('Hold'), 'ChangeHeld'],
     ['with an unknown value', edited('immediate'), 'ChangeHeld'],
     ['with an empty value', edited(''), 'ChangeHeld'],
     [
-      'of which only the ConfigMap is written, while ten others change',
+      'when only the ConfigMap is written and ten other clusters are changing',
       edited(undefined, { configMap: BEGUN, fleet: others(10) }),
       'ChangeQueued',
     ],
-    ['of which only the ConfigMap is written, then held', edited('Hold', { configMap: BEGUN }), 'ChangeHeld'],
     [
-      'when a ConfigMap does not say where it came from',
+      'when only the ConfigMap is written and the edit is then held',
+      edited('Hold', { configMap: BEGUN }),
+      'ChangeHeld',
+    ],
+    [
+      'when the ConfigMap does not record its source policy',
       edited('Hold', { configMap: configMap(before, { annotations: { 'auditpolicy.dev/policy': '' } }) }),
       'ChangeHeld',
     ],
@@ -65,24 +69,28 @@ describe('a revision that broke cluster "c"', () => {
   const changes = `${before.hash}/done/2026-11-01T11:00:00Z ${desired.hash}/failed/2026-11-01T10:00:00Z`;
   const again = configMap(before, { annotations: { 'auditpolicy.dev/changes': changes } });
   test.each([
-    ['can be tried there again', edited(undefined, { configMap: again, fleet }), 'started'],
-    ['does not reach a new cluster of that name', observed({ fleet }), 'ChangeHalted'],
     [
-      'does not reach a cluster that is being installed',
+      'the revision can be retried on the cluster that it broke',
+      edited(undefined, { configMap: again, fleet }),
+      'started',
+    ],
+    ['the revision does not reach a new cluster with the same name', observed({ fleet }), 'ChangeHalted'],
+    [
+      'the revision does not reach a cluster that is being installed',
       observed({ fleet, helmRelease: helmRelease({ status: {} }) }),
       'ChangeHalted',
     ],
   ])('%s', (_case, given, expected) => expect(describeOutcome(given)).toBe(expected));
 });
 
-describe('not an edit, so never held back', () => {
+describe('changes that Hold does not apply to', () => {
   test.each([
     ['a first delivery', observed({ policy: policy(REQUEST, { 'auditpolicy.dev/propagation': 'Hold' }) })],
     ['a changed reference', edited('Hold', { configMap: FROM_ANOTHER })],
   ])('%s', (_case, given) => expect(describeOutcome(given)).toBe('started'));
 });
 
-test('while an edit waits, a changed ConfigMap is restored to the deployed revision, not the desired one', () => {
+test('while an edit is waiting, a modified ConfigMap is restored to the deployed revision', () => {
   const tampered = edited('Hold', { configMap: configMap(before, { data: { policy: 'x' } }) });
   expect(planCluster(tampered, settings).actions).toEqual([
     expect.objectContaining({
@@ -92,7 +100,7 @@ test('while an edit waits, a changed ConfigMap is restored to the deployed revis
   ]);
 });
 
-describe('a restore that was killed between its two writes', () => {
+describe('a restore that was interrupted between its two writes', () => {
   const annotations = {
     'auditpolicy.dev/helmrelease-before': 'hr-uid/1',
     'auditpolicy.dev/reverted': 'hr-uid/1',
@@ -100,7 +108,7 @@ describe('a restore that was killed between its two writes', () => {
   };
   const half = { helmRelease: helmRelease(), configMap: configMap(before, { annotations }) };
 
-  test('is finished with the old revision while the edit waits, and is not counted twice', () => {
+  test('an interrupted restore is completed with the old revision and is not counted twice', () => {
     const plan = planCluster(edited(undefined, { ...half, fleet: others(10) }), settings);
     expect(plan.condition).toMatchObject({ reason: 'ChangeQueued' });
     expect(plan.actions).toMatchObject([
@@ -109,19 +117,19 @@ describe('a restore that was killed between its two writes', () => {
     ]);
   });
 
-  test('is finished by writing only the values if no edit waits', () => {
+  test('an interrupted restore only needs to write the values if no edit is waiting', () => {
     const plan = planCluster(edited(undefined, { ...half, policy: policy(), fleet: others(10) }), settings);
     expect(plan.actions).toMatchObject([{ type: 'SetPolicyRef', hash: before.hash }]);
   });
 });
 
-test('a restored ConfigMap references no policy if its policy is unknown', () => {
+test('a restored ConfigMap has no policy annotation if the source policy is unknown', () => {
   const [create] = planCluster(without(edited('Hold'), 'configMap'), settings).actions;
   expect(create).toMatchObject({ type: 'CreateConfigMap', content: { sha256: before.sha256 } });
   expect(create).not.toHaveProperty('policy');
 });
 
-test('another policy with the same rules: only the ConfigMap is updated, without a rollout', () => {
+test('switching to a policy with identical rules updates the ConfigMap without a rollout', () => {
   const given = observed({
     helmRelease: delivered(before.hash),
     configMap: FROM_ANOTHER,
@@ -144,7 +152,7 @@ test.each([
     undefined,
     'ClusterAuditPolicy "p" (hash 61d03756) waits for its turn. At most 10 clusters change at a time (--max-concurrent-changes). To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n ns c auditpolicy.dev/change-now=61d03756".',
   ],
-])('the message for %s', (annotation, message) => {
+])('explains why the edit is waiting: %s', (annotation, message) => {
   const { condition } = planCluster(edited(annotation, { fleet: others(10) }), settings);
   expect(condition).toMatchObject({
     status: 'False',
@@ -152,7 +160,7 @@ test.each([
   });
 });
 
-test('the message for a limit of one cluster at a time', () => {
+test('uses the singular in the message when the concurrency limit is 1', () => {
   const given = edited(undefined, { fleet: others(1), deployment: deployment() });
   const { condition } = planCluster(given, { ...settings, maxConcurrentChanges: 1 });
   expect(condition).toMatchObject({
@@ -160,50 +168,50 @@ test('the message for a limit of one cluster at a time', () => {
   });
 });
 
-describe('another writer removes the old hash from the values while the edit waits', () => {
+describe('when another writer removes the old hash from the values while an edit is waiting', () => {
   const bare = (annotations: Record<string, string> = {}, annotation = 'Hold') =>
     edited(annotation, { helmRelease: helmRelease(), configMap: configMap(before, { annotations }) });
 
-  test.each(['Hold', undefined])(
-    'the old hash is restored, and the restore is counted (%s)',
-    (annotation) => {
-      const given = { ...edited(annotation, { fleet: others(10) }), helmRelease: helmRelease() };
-      const { actions, condition } = planCluster(given, settings);
-      expect(actions).toMatchObject([
-        {
-          type: 'PatchConfigMap',
-          content: { sha256: before.sha256 },
-          policy: 'p',
-          before: { uid: 'hr-uid', generation: 1 },
-          reverts: { helmReleaseUid: 'hr-uid', count: 1 },
-        },
-        { type: 'SetPolicyRef', hash: before.hash, overLeftBehind: false },
-      ]);
-      expect(condition).toMatchObject({ reason: annotation === 'Hold' ? 'ChangeHeld' : 'ChangeQueued' });
-    },
-  );
+  test.each(['Hold', undefined])('restores the old hash and counts the revert (%s)', (annotation) => {
+    const given = { ...edited(annotation, { fleet: others(10) }), helmRelease: helmRelease() };
+    const { actions, condition } = planCluster(given, settings);
+    expect(actions).toMatchObject([
+      {
+        type: 'PatchConfigMap',
+        content: { sha256: before.sha256 },
+        policy: 'p',
+        before: { uid: 'hr-uid', generation: 1 },
+        reverts: { helmReleaseUid: 'hr-uid', count: 1 },
+      },
+      { type: 'SetPolicyRef', hash: before.hash, overLeftBehind: false },
+    ]);
+    expect(condition).toMatchObject({ reason: annotation === 'Hold' ? 'ChangeHeld' : 'ChangeQueued' });
+  });
 
-  test('the third time, the old hash is not restored', () => {
+  test('stops restoring the old hash after the third revert', () => {
     const { actions, condition } = planCluster(bare({ 'auditpolicy.dev/reverted': 'hr-uid/2' }), settings);
     expect(actions).toEqual([]);
     expect(condition).toMatchObject({ reason: 'ChangeHeld' });
   });
 
-  test('without a kept copy, the old hash is not restored', () =>
+  test('does not restore the old hash if its revision is not stored', () =>
     expect(planCluster({ ...bare(), storedRevisions: [] }, settings).actions).toEqual([]));
 
   test.each([
     [
-      'the reference was cleared and is named again',
+      'the reference was cleared and then set again',
       { 'auditpolicy.dev/released-at': '2026-11-01T11:00:00Z' },
     ],
     ['the hash came from another policy', { 'auditpolicy.dev/policy': 'q' }],
-    ['it was killed before it wrote the values', { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' }],
-  ])('the edit is deployed at once when %s', (_case, annotations) =>
+    [
+      'the operator was killed before it wrote the values',
+      { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' },
+    ],
+  ])('delivers the edit immediately when %s', (_case, annotations) =>
     expect(describeOutcome(bare(annotations))).toBe('started'),
   );
 
-  test('the removed hash is the desired hash: no edit waits, although the ConfigMap was changed, too', () => {
+  test('restores a removed hash that is also the desired hash, even if the ConfigMap was modified too', () => {
     const spoilt = configMap(desired, { data: { policy: desired.yaml, x: 'y' } });
     expect(planCluster({ ...bare(), configMap: spoilt }, settings).actions).toMatchObject([
       { type: 'KeepRevision', sha256: desired.sha256 },
@@ -212,7 +220,7 @@ describe('another writer removes the old hash from the values while the edit wai
     ]);
   });
 
-  test('the writer has replaced the desired hash with another hash: no edit waits', () => {
+  test('does not hold back the desired hash after another writer has replaced it', () => {
     const spoilt = configMap(desired, { data: { policy: desired.yaml, x: 'y' } });
     const given = { ...bare(), configMap: spoilt, helmRelease: delivered(before.hash, { owners: [] }) };
     expect(planCluster(given, settings).actions[0]).toMatchObject({
@@ -221,7 +229,7 @@ describe('another writer removes the old hash from the values while the edit wai
     });
   });
 
-  test('when the edit may start, its hash is written at once', () =>
+  test('writes the new hash directly if the edit is allowed to start', () =>
     expect(planCluster({ ...bare(), policy: policy(REQUEST) }, settings).actions).toMatchObject([
       { type: 'KeepRevision' },
       { type: 'PatchConfigMap', content: { sha256: desired.sha256 } },
@@ -232,12 +240,9 @@ describe('another writer removes the old hash from the values while the edit wai
 test.each([
   ['missing', without(edited(undefined, { helmRelease: helmRelease() }), 'policy')],
   ['refused', edited(undefined, { helmRelease: helmRelease(), policy: policy([{ level: 'Bogus' }]) })],
-])(
-  'another writer removes the values while the policy is %s: the operator restores the values',
-  (_case, given) => {
-    expect(planCluster(given, settings).actions).toMatchObject([
-      { type: 'PatchConfigMap', content: { sha256: before.sha256 } },
-      { type: 'SetPolicyRef', hash: before.hash },
-    ]);
-  },
-);
+])('restores values that another writer removed while the policy is %s', (_case, given) => {
+  expect(planCluster(given, settings).actions).toMatchObject([
+    { type: 'PatchConfigMap', content: { sha256: before.sha256 } },
+    { type: 'SetPolicyRef', hash: before.hash },
+  ]);
+});

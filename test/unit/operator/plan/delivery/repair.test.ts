@@ -15,16 +15,13 @@ import {
 const content = accepted(policy());
 const other = accepted(policy([{ level: 'Request' }]));
 const owner = { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', name: 'c', uid: 'hr-uid' };
-/** A cluster in which `other` is deployed and kept, and `content` is desired. */
+/** A cluster in which `other` is deployed and stored, and `content` is desired. */
 const given = observed({
   helmRelease: delivered(other.hash),
   configMap: configMap(other),
   storedRevisions: [other.sha256],
 });
-/**
- * The ConfigMap has no record, like those of the first builds of version 0.1.0. The plan derives this change from the last
- * write of the values.
- */
+/** The ConfigMap has no rollout record, as in early builds of version 0.1.0, so this entry is derived from the last write to the values. */
 const record = {
   changes: [{ hash: other.hash, state: 'applied', sinceMs: Date.parse('2026-11-01T11:50:00Z') }],
   isVerified: false,
@@ -35,38 +32,38 @@ const NOTHING = { actions: [], events: [] };
 const repair = (state: Observed) => repairInPlace(assessCluster(state, settings));
 
 test.each([
-  ['it is intact', given],
-  ['the values name nothing', { ...given, helmRelease: helmRelease() }],
+  ['the ConfigMap is intact', given],
+  ['the values reference no policy', { ...given, helmRelease: helmRelease() }],
   ['there is no HelmRelease', without(given, 'helmRelease')],
-  ['it is intact, though no copy is kept', { ...given, storedRevisions: [] }],
+  ['the ConfigMap is intact but its revision is not stored', { ...given, storedRevisions: [] }],
   [
-    'it is not ours',
+    'the ConfigMap is foreign',
     {
       ...given,
       helmRelease: delivered(other.hash, { owners: [{ manager: 'm', time: '2026-11-01T11:50:00Z' }] }),
       configMap: configMap(content, { labels: {} }),
     },
   ],
-])('the repair does nothing when %s', (_case, state) => expect(repair(state)).toEqual(NOTHING));
+])('repairs nothing when %s', (_case, state) => expect(repair(state)).toEqual(NOTHING));
 
-test('a changed ConfigMap is restored to the revision that the values name', () =>
+test('restores a modified ConfigMap to the revision that the values reference', () =>
   expect(repair({ ...given, configMap: tampered }).actions).toStrictEqual([
     { type: 'PatchConfigMap', configMap: tampered, content: restored, owner, ...record },
   ]));
 
-test('a deleted ConfigMap is created again', () =>
+test('recreates a deleted ConfigMap', () =>
   expect(repair(without(given, 'configMap')).actions).toStrictEqual([
     { type: 'CreateConfigMap', content: restored, owner, ...record },
   ]));
 
-test('a removed label is restored, although the content is right', () => {
+test('restores a removed label even if the content is correct', () => {
   const stripped = configMap(other, { labels: {} });
   expect(repair({ ...given, configMap: stripped }).actions).toStrictEqual([
     { type: 'PatchConfigMap', configMap: stripped, content: restored, owner, ...record },
   ]);
 });
 
-test('a changed ConfigMap that is now immutable is deleted and created again', () => {
+test('recreates a modified ConfigMap that has been made immutable', () => {
   const immutable = { ...tampered, immutable: true };
   expect(repair({ ...given, configMap: immutable }).actions).toStrictEqual([
     { type: 'DeleteConfigMap', configMap: immutable, toMakeRoom: true },
@@ -74,12 +71,12 @@ test('a changed ConfigMap that is now immutable is deleted and created again', (
   ]);
 });
 
-test('an immutable ConfigMap with the right content and no label is only patched', () => {
+test('patches an immutable ConfigMap that is only missing its label', () => {
   const immutable = { ...configMap(other, { labels: {} }), immutable: true };
   expect(repair({ ...given, configMap: immutable }).actions).toMatchObject([{ type: 'PatchConfigMap' }]);
 });
 
-test('a repair keeps the count of reverts', () => {
+test('a repair preserves the revert count', () => {
   const counted = { ...tampered, reverts: { helmReleaseUid: 'hr-uid', count: 1 } };
   expect(repair({ ...given, configMap: counted }).actions).toMatchObject([
     { type: 'PatchConfigMap', reverts: { helmReleaseUid: 'hr-uid', count: 1 } },
@@ -90,13 +87,13 @@ test('a repair keeps the count of reverts', () => {
   ]);
 });
 
-test('a repair keeps the count of reverts and the deployed digest, even if a write was unfinished', () => {
+test('a repair preserves the revert count and the deployed digest after an unconfirmed write', () => {
   const reverts = { helmReleaseUid: 'hr-uid', count: 1 };
   const counted = { ...given, configMap: { ...configMap(content), reverts }, isValuesWriteUnfinished: true };
   expect(repair(counted).actions).toMatchObject([{ content: restored, delivered: content.sha256, reverts }]);
 });
 
-test('after another writer has replaced the values, the repair keeps the deployed digest', () => {
+test('a repair preserves the deployed digest after another writer has replaced the values', () => {
   const before = { uid: 'hr-uid', generation: 0 };
   const usurped = { ...given, configMap: { ...configMap(content), before } };
   expect(repair(usurped).actions).toMatchObject([{ content: restored, delivered: content.sha256 }]);
@@ -120,9 +117,11 @@ test.each([
   ['deleted', without({ ...given, storedRevisions: [] }, 'configMap')],
   ['changed', { ...given, configMap: tampered, storedRevisions: [] }],
   ['changed', { ...given, configMap: configMap(other, { data: {} }), storedRevisions: [] }],
-])('the ConfigMap is %s and no copy is kept: the loss is reported, without a write', (found, state) =>
-  expect(repair(state)).toEqual({
-    ...NOTHING,
-    loss: `ConfigMap "c-audit-policy": ${found} by another writer. No copy of hash ${other.hash} is left to restore it.`,
-  }),
+])(
+  'reports the loss and writes nothing if the ConfigMap is %s and its revision is not stored',
+  (found, state) =>
+    expect(repair(state)).toEqual({
+      ...NOTHING,
+      loss: `ConfigMap "c-audit-policy": ${found} by another writer. No copy of hash ${other.hash} is left to restore it.`,
+    }),
 );

@@ -34,27 +34,32 @@ test.each<[string, Observed]>([
   ['the Cluster is paused', stuck({ flux: FLUX.timedOut }, paused('spec'))],
   ['the control plane is paused', stuck({ flux: FLUX.timedOut }, paused('control-plane-annotation'))],
   [
-    'at once, if a suspended revision is halted',
+    'the HelmRelease is suspended and the revision is halted',
     stuck({ ...suspended, minutes: 1, fleet: fleet({ recorded: haltedBy('ns/a') }) }),
   ],
   [
-    'at once, if an older operator wrote a suspended revision that is corrected',
+    'an older operator wrote it to a suspended HelmRelease and it has since been fixed',
     stuck({ ...suspended, minutes: 1, desired: FIX, annotations: { release: '' } }),
   ],
   [
-    'it is halted, and the provider is idle',
+    'the revision is halted and the provider is idle',
     stuck({ flux: FLUX.timedOut, fleet: fleet({ recorded: haltedBy('ns/a') }) }, withPolicy(healthy())),
   ],
-  ['at once, if a suspended revision is corrected', stuck({ ...suspended, minutes: 1, desired: FIX })],
   [
-    'at once, if a pause made Flux roll back',
+    'the HelmRelease is suspended and the revision has been fixed',
+    stuck({ ...suspended, minutes: 1, desired: FIX }),
+  ],
+  [
+    'a pause made Flux roll back',
     stuck({ flux: FLUX.rolledBack, minutes: 6 }, { ...healthy(), pause: 'spec' }),
   ],
-])('a revision that has reached no node is reverted: %s', (_, given) => expect(isReverted(given)).toBe(true));
+])('reverts a revision that has not reached any node: %s', (_, given) =>
+  expect(isReverted(given)).toBe(true),
+);
 
 test.each<[string, Observed]>([
-  ['before the deadline', stuck({ minutes: 29 })],
-  ['it has reached a node', stuck({ flux: FLUX.timedOut }, broken())],
+  ['the deadline has not passed', stuck({ minutes: 29 })],
+  ['the revision has reached a node', stuck({ flux: FLUX.timedOut }, broken())],
   [
     'the provider ignores the pause annotation on the Cluster',
     stuck({ flux: FLUX.timedOut }, { ...withPolicy(healthy()), pause: 'cluster-annotation' }),
@@ -64,21 +69,24 @@ test.each<[string, Observed]>([
     stuck({ flux: FLUX.settled, controlPlaneStatus: { isUnanswered: true } }),
   ],
   ['the provider is idle', stuck({ flux: FLUX.timedOut }, withPolicy(healthy()))],
-  ['an older operator wrote it', stuck({ annotations: { release: '' } })],
-  ['it is promoted', stuck({ fleet: fleet({ recorded: PROMOTED }) })],
-  ['it is forced', stuck({ deployment: deployment(undefined, {}, { 'auditpolicy.dev/change-now': NEW }) })],
+  ['an older operator wrote the revision', stuck({ annotations: { release: '' } })],
+  ['the revision is promoted', stuck({ fleet: fleet({ recorded: PROMOTED }) })],
+  [
+    'the revision is forced',
+    stuck({ deployment: deployment(undefined, {}, { 'auditpolicy.dev/change-now': NEW }) }),
+  ],
   ['the previous revision had failed', stuck({ record: [`${NEW}/rolling`, `${OLD}/failed`] })],
   ['the cluster is being installed', stuck({ annotations: { well: 'new' } })],
   [
-    'Flux has failed with it after two reverts',
+    'Flux has failed with the revision after two reverts',
     stuck({
       flux: FLUX.failed,
       record: [`${NEW}/rolling`, `${OLD}/done`, `${NEW}/stuck`, `${OLD}/done`, `${NEW}/stuck`],
     }),
   ],
-])('a revision stays: %s', (_, given) => expect(isReverted(given)).toBe(false));
+])('does not revert a revision: %s', (_, given) => expect(isReverted(given)).toBe(false));
 
-test('a revert releases the canary, and keeps the entry of the reverted change', () => {
+test('a revert releases the canary and preserves the record entry of the reverted change', () => {
   const annotatedRevisions = [revision(NEW, { canary: 'ns/c/hr-uid' })];
   const [canary, ...writes] = buildPlan(stuck({ annotatedRevisions })).actions;
   expect(canary).toEqual({ type: 'MarkCanary', sha256: annotatedRevisions[0]?.sha256 });
@@ -91,7 +99,7 @@ test('a revert releases the canary, and keeps the entry of the reverted change',
   ]);
 });
 
-test('a revert that was killed before it wrote the values is finished', () => {
+test('completes a revert that was interrupted before it wrote the values', () => {
   const given = stuck({
     record: [`${OLD}/done`, `${NEW}/stuck`, `${OLD}/done`],
     values: NEW,
@@ -102,7 +110,7 @@ test('a revert that was killed before it wrote the values is finished', () => {
   expect(buildPlan(given).actions.at(-1)).toMatchObject({ type: 'SetPolicyRef', hash: OLD });
 });
 
-test('the revert of a first policy removes the reference', () => {
+test("reverting a cluster's first policy removes the reference", () => {
   const given = stuck({ record: [`${NEW}/rolling`] }, atRest(withPolicy(healthy(), 'none')));
   expect(buildPlan(given).actions.map(({ type }) => type)).toEqual(['MarkReleased', 'ReleasePolicyRef']);
 });

@@ -18,7 +18,7 @@ const KCM = { labels: { 'k0rdent.mirantis.com/managed': 'true' } };
 const KCM_OWNER = [{ manager: 'manager', operation: 'Update', time: '2026-11-01T11:50:00Z' }];
 const content = f.accepted(f.policy());
 
-/** Returns a cluster that KCM manages, and to which KCM has delivered the policy. */
+/** Returns a KCM-managed cluster to which KCM has delivered the policy. */
 function kcmCluster(parts: Partial<Observed> = {}): Observed {
   return f.observed({
     kcmPresent: true,
@@ -72,7 +72,7 @@ function stored(of: ReportPlan, generation = 1) {
   });
 }
 
-test('KCM has written the desired policy: the whole report', () => {
+test('writes a complete report when KCM has delivered the desired policy', () => {
   expect(applied(plan(kcmCluster()))).toEqual({
     apiVersion: 'auditpolicy.dev/v1alpha1',
     kind: 'ClusterAuditReport',
@@ -126,7 +126,7 @@ const managed = readCapiCluster({
   spec: { controlPlaneRef: { kind: 'AWSManagedControlPlane', name: 'eks' } },
 });
 
-/** Returns a control plane that has `--audit-policy-file`, but no flag for a log or a webhook. */
+/** Returns a control plane that has `--audit-policy-file` but no log or webhook backend. */
 function readWith(policyFile: string): Partial<Observed> {
   const capiCluster = readCapiCluster({
     metadata: { name: 'c', namespace: 'ns' },
@@ -156,7 +156,7 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
     ['kube-apiserver would not start with it', 'KCM has written hash "da099788".'],
   ],
   [
-    'a policy that would be misread, not written yet',
+    'a policy that would be misread and that KCM has not written yet',
     f.without(
       kcmCluster({ policy: f.policy([{ level: 'None', user: ['x'] }]), helmRelease: released() }),
       'configMap',
@@ -165,7 +165,7 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
     ['rule 1: unknown field "user"', 'KCM has written nothing.'],
   ],
   [
-    'a policy that the cluster is too old for, but that KCM has written',
+    'a policy that KCM has written although the cluster is too old for it',
     kcmCluster({
       deployment: old,
       policy: f.policy(starGroup),
@@ -176,7 +176,7 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
     ['not supported by kube-apiserver 1.34', 'a control-plane node that starts now fails'],
   ],
   [
-    'a policy that a cluster of unknown version may be too old for, not written',
+    'an unwritten policy that a cluster of unknown version may not support',
     kcmCluster({ deployment: f.deployment(), policy: f.policy(starGroup) }),
     'PolicyUnfit',
     ['assumed 1.34', 'KCM has written hash "da099788".'],
@@ -198,13 +198,13 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
     ['spec.dryRun'],
   ],
   [
-    'another hash',
+    'a different hash',
     kcmCluster({ helmRelease: f.delivered(other.hash, { metadata: KCM }) }),
     'OtherContent',
     [`hash "${other.hash}"`, 'They should name "c-audit-policy", "policy", "da099788"'],
   ],
   [
-    'another ConfigMap, with an invalid hash',
+    'a different ConfigMap and an invalid hash',
     kcmCluster({
       helmRelease: released({ values: { audit: { policyRef: { name: 'mine', key: 'policy', hash: 7 } } } }),
     }),
@@ -218,13 +218,13 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
     ['"c-audit-policy": not found'],
   ],
   [
-    'other bytes in the ConfigMap',
+    'different content in the ConfigMap',
     kcmCluster({ configMap: f.configMap(other) }),
     'ConfigMapDiffers',
     [`has other bytes (sha256 ${other.sha256})`],
   ],
   [
-    'a ConfigMap without the key',
+    'a ConfigMap without the policy key',
     kcmCluster({ configMap: f.configMap(content, { data: {} }) }),
     'ConfigMapDiffers',
     ['has no key "policy"'],
@@ -252,13 +252,13 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
     ['region "eu"'],
   ],
   [
-    'a control plane that its provider configures',
+    'a managed control plane',
     kcmCluster({ capiCluster: managed }),
     'NotConsumed',
     ['AWSManagedControlPlane "eks"', 'The values of HelmRelease "c" contain the expected hash'],
   ],
   [
-    'a control plane that reads the policy, and records nothing',
+    'a control plane that reads the policy but records nothing',
     kcmCluster(readWith(`/etc/policy-${content.hash}.yaml`)),
     'NothingRecorded',
     ['neither audit-log-path nor', 'The values of HelmRelease "c" contain the expected hash'],
@@ -272,25 +272,25 @@ test.each(ROWS)('%s', (_title, observed, reason, words) => {
   for (const part of words) expect(said.message).toContain(part);
 });
 
-test('a control plane that Flux has not changed yet may lack a log', () => {
+test('does not report a missing log backend before Flux has updated the control plane', () => {
   const status = { ...f.SETTLED, lastAttemptedGeneration: 0 };
   const helmRelease = f.delivered(content.hash, { metadata: KCM, owners: KCM_OWNER, status });
   const observed = kcmCluster({ helmRelease, ...readWith('/etc/other.yaml') });
   expect(verdict(plan(observed)).reason).toBe('Succeeded');
 });
 
-test('a ConfigMap that the operator may not read is reported as Forbidden', () => {
+test('reports Forbidden if the operator is not allowed to read the ConfigMap', () => {
   const said = verdict(plan(f.without(kcmCluster(), 'configMap'), { unreadable: 'configmaps is forbidden' }));
   expect(said).toMatchObject({ status: 'Unknown', reason: 'Forbidden' });
   expect(said.message).toContain('configmaps is forbidden');
 });
 
-test('every reason is reached by a row', () => {
+test('the test cases cover every report reason', () => {
   const reached = new Set(['Succeeded', 'Forbidden', ...ROWS.map(([, , reason]) => reason)]);
   expect([...reached].sort()).toEqual(Object.keys(REPORT_REASONS).sort());
 });
 
-test('a policy that must not be deployed is not in status.wanted', () => {
+test('omits a policy that must not be deployed from status.wanted', () => {
   const unfit = applied(plan(kcmCluster({ deployment: old, policy: f.policy(starGroup) })));
   expect(at(unfit, 'status', 'wanted')).toBeUndefined();
   const told = plan(kcmCluster({ deployment: old, policy: f.policy(starGroup) }), {
@@ -302,19 +302,19 @@ test('a policy that must not be deployed is not in status.wanted', () => {
   expect(at(refused, 'status', 'policy')).toEqual({ name: 'p', generation: 1 });
 });
 
-test('an assumed Kubernetes version is marked as assumed', () => {
+test('flags a Kubernetes version that is only assumed', () => {
   const body = applied(plan(kcmCluster({ deployment: f.deployment() })));
   expect(at(body, 'status')).toMatchObject({ kubernetesVersion: '1.34', kubernetesVersionAssumed: true });
 });
 
-test('an invalid version annotation is reported, as in the condition of a cluster', () => {
+test('reports an invalid version annotation in the same way as the cluster condition', () => {
   const annotated = f.deployment({ auditPolicy: 'p' }, {}, { 'auditpolicy.dev/kubernetes-version': 'new' });
   expect(verdict(plan(kcmCluster({ deployment: annotated }))).message).toContain(
     'Checked for Kubernetes 1.34. Annotation auditpolicy.dev/kubernetes-version is "new", which is not a version. Write it like "v1.34".',
   );
 });
 
-test('the message is one escaped line of limited length, whatever names and values contain', () => {
+test('the message is a single escaped line of limited length, regardless of names and values', () => {
   const long = verdict(plan(kcmCluster({ policy: f.policy([{ level: 'x'.repeat(100_000) }]) })));
   expect(long.message).toHaveLength(4096);
   const unreadable = 'no\nmore \u001b[2J\u202e';
@@ -324,18 +324,18 @@ test('the message is one escaped line of limited length, whatever names and valu
   expect(lookalike.message).toContain('"p\\u0430dmin/x"');
 });
 
-describe('whether there is a report', () => {
+describe('report lifecycle', () => {
   const rows: [string, Observed, boolean][] = [
-    ['no KCM', kcmCluster({ kcmPresent: false }), false],
-    ['a HelmRelease that is not KCM’s', kcmCluster({ helmRelease: f.delivered(content.hash) }), false],
+    ['KCM is not installed', kcmCluster({ kcmPresent: false }), false],
+    ['KCM does not manage the HelmRelease', kcmCluster({ helmRelease: f.delivered(content.hash) }), false],
     ['no HelmRelease yet', f.without(kcmCluster(), 'helmRelease', 'configMap'), true],
     [
-      'no policy is named or deployed',
+      'no policy is referenced or deployed',
       f.without(kcmCluster({ deployment: cleared, helmRelease: released() }), 'configMap'),
       false,
     ],
     [
-      'no policy, a reference of the user to a ConfigMap of another name',
+      "no policy, and a user's reference to a different ConfigMap",
       f.without(
         kcmCluster({
           deployment: cleared,
@@ -353,18 +353,18 @@ describe('whether there is a report', () => {
   });
 });
 
-describe('one write per change', () => {
+describe('report writes', () => {
   const before = stored(plan(kcmCluster()));
   const written = at(before, 'status', 'written') as object;
   const withStatus = (parts: object) => ({ ...before, status: { ...before.status, ...parts } });
   const conditions = (message: string) =>
     getList(before, 'status', 'conditions').map((one) => ({ ...(one as object), message }));
 
-  test('no write when nothing changed, however much time has passed', () => {
+  test('does not rewrite an unchanged report, however much time has passed', () => {
     expect(plan(kcmCluster({ now: f.NOW + 86_400_000 }), { before })).toEqual({ type: 'keep' });
   });
 
-  test('a change names the version that was read, and an unchanged status keeps its transition time', () => {
+  test('a patch has a resourceVersion precondition and preserves the transition time of an unchanged status', () => {
     const edited = f.accepted(f.policy([{ level: 'Request' }]));
     const next = kcmCluster({
       now: f.NOW + 60_000,
@@ -386,15 +386,18 @@ describe('one write per change', () => {
   });
 
   test.each([
-    ['a generation that is not ours', { ...before, generation: 2 }],
+    ['a generation written by someone else', { ...before, generation: 2 }],
     ['no owner', { ...before, owners: [] }],
-    ['the owner before a restore', { ...before, owners: before.owners.map((o) => ({ ...o, uid: 'old' })) }],
-    ['a field of ours with another value', withStatus({ written: { ...written, hash: 'x' } })],
-    ['a missing field of ours', withStatus({ wanted: undefined })],
-    ['conditions emptied', withStatus({ conditions: [] })],
-    ['a condition with another message', withStatus({ conditions: conditions('all is well') })],
+    [
+      'an owner from before a restore',
+      { ...before, owners: before.owners.map((o) => ({ ...o, uid: 'old' })) },
+    ],
+    ['a modified status field', withStatus({ written: { ...written, hash: 'x' } })],
+    ['a missing status field', withStatus({ wanted: undefined })],
+    ['an empty list of conditions', withStatus({ conditions: [] })],
+    ['a modified condition message', withStatus({ conditions: conditions('all is well') })],
     ['nothing left', { ...before, status: {} }],
-  ])('%s is corrected', (_title, found) => {
+  ])('repairs a report with %s', (_title, found) => {
     const body = applied(plan(kcmCluster(), { before: found }));
     expect(at(body, 'status', 'observedGeneration')).toBe(found.generation + 1);
     expect(getList(body, 'metadata', 'ownerReferences')).toEqual([
@@ -403,7 +406,7 @@ describe('one write per change', () => {
     expect(getList(body, 'status', 'conditions')).toMatchObject([{ type: 'Agrees' }, { type: 'RolledOut' }]);
   });
 
-  test('fields of other writers or later versions stay, and cause no write', () => {
+  test('preserves fields from other writers or newer versions without causing a write', () => {
     const theirs = { apiVersion: 'v1', kind: 'Secret', name: 'x', uid: 'y' };
     const Enforced = { type: 'Enforced', status: 'True' };
     const found = {
@@ -426,10 +429,10 @@ describe('one write per change', () => {
   });
 });
 
-describe('the ConfigMap, which the operator does not watch', () => {
+describe("KCM's unwatched ConfigMap", () => {
   const unseen = f.without(kcmCluster(), 'configMap');
 
-  test('is read only if the verdict depends on its content', () => {
+  test('the ConfigMap is only read if the verdict depends on its content', () => {
     const report = stored(plan(kcmCluster()));
     const gone = f.without(kcmCluster({ deployment: cleared, helmRelease: released() }), 'configMap');
     expect(needsConfigMapRead(unseen)).toBe(true);
@@ -441,7 +444,7 @@ describe('the ConfigMap, which the operator does not watch', () => {
     expect(needsConfigMapRead({ ...unseen, deployment: region, report })).toBe(false);
   });
 
-  test("is read again after a relevant change, and not after KCM's status updates", () => {
+  test("the ConfigMap is reread after a relevant change, but not after KCM's status updates", () => {
     const reason = buildRefreshKey(unseen);
     const ready = { type: 'Ready', status: 'False', reason: 'Progressing', message: 'x' };
     const chatter: Partial<Observed>[] = [

@@ -29,20 +29,20 @@ const writes = (given: Observed) => buildPlan(given).actions.map(({ type }) => t
 
 describe('a single kubeadm node whose old Machine cannot be drained', () => {
   const draining = atRest(withPolicy({ ...healthy(KUBEADM, 1), cannotDrain: true }));
-  // Observed with Cluster API 1.14.2: the draining Machine counts as an unhealthy etcd member, so the control plane is not available.
+  // Observed with Cluster API 1.14.2: the draining Machine counts as an unhealthy etcd member, so the control plane is unavailable.
   const reporting = (isReachable: boolean): Plane => ({
     ...draining,
     clusterReport: { ...draining.clusterReport, available: 'False', isReachable },
   });
 
-  test('is stuck, not failed, while its API server answers', () => {
+  test('the rollout is stuck, not failed, while the API server is reachable', () => {
     const given = cluster(reporting(true), { minutes: 31 });
     expect([evaluatePhase(given), writes(given)]).toEqual(['stuck', ['MarkChange']]);
     expect(planMessage(given)).toContain(ERRORS.drain.message);
     expect(planMessage(given)).not.toContain('API server');
   });
 
-  test('halts the revision if its API server is down', () =>
+  test('the revision is halted if the API server is down', () =>
     expect(writes(cluster(reporting(false), { minutes: 31 }))).toContain('MarkBroken'));
 });
 
@@ -56,7 +56,7 @@ test.each<[string, string, boolean]>([
   expect(planMessage(given).includes('Fix the policy')).toBe(isHalted);
 });
 
-describe('a running cluster without a policy, whose promoted revision is halted', () => {
+describe('a running cluster without a policy when its promoted revision is halted', () => {
   const { halt } = haltedBy('ns/a');
   const created = (minutesAfterHalt: number): Observed => {
     const plane = atRest(withPolicy(healthy(), 'none'));
@@ -72,16 +72,16 @@ describe('a running cluster without a policy, whose promoted revision is halted'
     };
   };
 
-  test('gets the revision if it was created during the halt', () =>
+  test('a cluster that was created during the halt gets the revision', () =>
     expect(writes(created(1))).toContain('SetPolicyRef'));
 
-  test('otherwise says that it records nothing', () => {
+  test('a cluster that predates the halt reports that it records nothing', () => {
     expect(planReason(created(-1))).toBe('ChangeHalted');
     expect(planMessage(created(-1))).toContain('so it records nothing');
   });
 });
 
-describe('a recreated HelmRelease, with the earlier revision only in the ConfigMap', () => {
+describe('a recreated HelmRelease whose previous revision only exists in the ConfigMap', () => {
   const recreated = (plane: Plane, parts: Parts = {}) =>
     cluster(plane, {
       record: [`${OLD}/done`],
@@ -92,12 +92,12 @@ describe('a recreated HelmRelease, with the earlier revision only in the ConfigM
       ...parts,
     });
 
-  test('gets that revision back if the control plane references it', () =>
+  test('restores the revision from the ConfigMap if the control plane references it', () =>
     expect(buildPlan(recreated(healthy())).actions.at(-1)).toMatchObject({
       type: 'SetPolicyRef',
       hash: OLD,
     }));
 
-  test('does not otherwise, because any writer of ConfigMaps could have put it there', () =>
+  test('does not trust a ConfigMap revision that the control plane does not reference', () =>
     expect(writes(recreated(healthy(OTHER)))).not.toContain('SetPolicyRef'));
 });

@@ -43,11 +43,11 @@ const suspended = { flux: FLUX.untried, helmReleaseParts: { spec: { suspend: tru
 const { controlPlane } = buildControlPlaneStatus(broken(K0S));
 
 test.each<[string, Observed, string]>([
-  ['the first minute', cluster(broken(), { minutes: 0.5 }), ROLLING],
+  ['during the first minute', cluster(broken(), { minutes: 0.5 }), ROLLING],
   ['a Machine is not ready', cluster(broken()), `${ROLLING} The provider waits for Machine "c-m3".`],
   ['a pod is not ready', cluster(broken(HOSTED)), `${ROLLING} The provider waits for Pod "kmc-c-2".`],
   [
-    'no API server',
+    'the API server is unreachable',
     cluster(down()),
     `${ROLLING} Its API server does not answer. The provider waits for Machine "c-m3".`,
   ],
@@ -57,7 +57,7 @@ test.each<[string, Observed, string]>([
     `${ROLLING} Cluster "c" is paused in Cluster API.`,
   ],
   [
-    'an idle provider',
+    'the provider is idle',
     cluster(withPolicy(healthy())),
     `${ROLLING} KubeadmControlPlane "c" references it, but its provider has not begun. Check that the provider runs.`,
   ],
@@ -72,7 +72,7 @@ test.each<[string, Observed, string]>([
     `${ROLLING} HelmRelease "c" is suspended. Do not resume it yet: Flux would apply hash ${NEW}, which has broken a cluster. If the policy was not the cause, resume it with ${RESUME}.`,
   ],
   [
-    'a missing permission',
+    'a permission is missing',
     cluster(broken(K0S), {
       controlPlaneStatus: {
         ...(controlPlane && { controlPlane }),
@@ -82,7 +82,7 @@ test.each<[string, Observed, string]>([
     `${ROLLING} The state of its nodes is unknown. K0sControlPlane "c": the operator has no permission to list machines.cluster.x-k8s.io. Add it to the operator's role.`,
   ],
   [
-    'a silent provider',
+    'the provider reports nothing',
     cluster(broken(), { controlPlaneStatus: { nodes: 'silent' } }),
     `${ROLLING} The state of its nodes is unknown. KubeadmControlPlane "c" reports no nodes. Check its conditions, and that its provider runs.`,
   ],
@@ -92,12 +92,12 @@ test.each<[string, Observed, string]>([
 
 test.each<[string, Observed, string]>([
   [
-    'the deadline',
+    'the deadline has passed',
     cluster(broken(), pastDeadline),
     `the rollout has failed (it has not finished in 30 minutes). The provider waits for Machine "c-m3". Fix the policy. ${FIRST}`,
   ],
   [
-    'policies cannot be edited',
+    'policies are immutable',
     cluster(broken(), { ...pastDeadline, arePoliciesImmutable: true }),
     `the rollout has failed (it has not finished in 30 minutes). The provider waits for Machine "c-m3". Create a fixed policy under a new name, and reference it in spec.auditPolicy. ${FIRST}`,
   ],
@@ -112,17 +112,17 @@ test.each<[string, Observed, string]>([
     'Flux could not roll it out (Stalled (RetriesExceeded): context deadline exceeded). The provider waits for Machine "c-m3". Its wait for the release has ended. Check the nodes, and raise spec.timeout of HelmRelease "c" if they need more time.',
   ],
   [
-    'a webhook that does not answer',
+    'an unresponsive webhook',
     cluster(healthy(), { flux: givenUp('failed calling webhook: context deadline exceeded') }),
     `Flux could not roll it out (Stalled (RetriesExceeded): failed calling webhook: context deadline exceeded). ${RETRY('retry-1')}`,
   ],
   [
-    'a second retry needs a new value',
+    'a second retry uses a new annotation value',
     cluster(healthy(), { flux: { ...FLUX.failed, lastHandledResetAt: 'retry-1' } }),
     `Flux could not roll it out (Stalled (RetriesExceeded): denied by a webhook). ${RETRY('retry-2')}`,
   ],
   [
-    'no retry of a halted revision',
+    'a halted revision is not retried',
     cluster(healthy(), { flux: FLUX.failed, ...halted }),
     'Flux could not roll it out (Stalled (RetriesExceeded): denied by a webhook). Fix the policy.',
   ],
@@ -135,7 +135,7 @@ test.each<[string, Observed, string]>([
 );
 
 test.each([FLUX.settled, FLUX.timedOut])(
-  'k0smotron has missed the end of a pause: the message says how to wake it (%#)',
+  'explains how to wake k0smotron after it has missed the end of a pause (%#)',
   (flux) => {
     const plane = atRest({ ...withPolicy({ ...healthy(HOSTED), pause: 'spec' }), pause: undefined });
     expect(planMessage(cluster(plane, { flux }))).toContain(
@@ -152,21 +152,23 @@ describe.each([
   const command = `"kubectl delete ${resource} -n ns ${name}"`;
 
   test.each<[string, Observed]>([
-    ['before a correction', cluster(broken(kind), pastDeadline)],
-    ['before the spec names the correction', cluster(broken(kind), { ...fix, flux: FLUX.working })],
+    ['before there is a fix', cluster(broken(kind), pastDeadline)],
+    ['before the spec references the fix', cluster(broken(kind), { ...fix, flux: FLUX.working })],
     ['while the provider is paused', cluster({ ...fixed(kind), pause: 'spec' }, fix)],
-  ])('is not to be deleted %s', (_, given) => expect(planMessage(given)).not.toContain('kubectl delete'));
+  ])('does not suggest deleting the broken node %s', (_, given) =>
+    expect(planMessage(given)).not.toContain('kubectl delete'),
+  );
 
   test.each<[string, Observed]>([
-    ['once the provider has the correction', cluster(fixed(kind), fix)],
-    ['after Flux has given up on the correction', cluster(fixed(kind), { ...fix, flux: FLUX.timedOut })],
-    ['after the deadline of the correction', cluster(fixed(kind), { ...fix, ...pastDeadline })],
-  ])('is to be deleted %s, and the correction is not blamed', (_, given) => {
+    ['once the provider has observed the fix', cluster(fixed(kind), fix)],
+    ['after Flux has given up on the fix', cluster(fixed(kind), { ...fix, flux: FLUX.timedOut })],
+    ['after the fix has missed its deadline', cluster(fixed(kind), { ...fix, ...pastDeadline })],
+  ])('suggests deleting the broken node %s, without blaming the fix', (_, given) => {
     expect(planMessage(given)).toContain(command);
     expect(planReason(given)).toBe('RollingOut');
   });
 
-  test('is all that keeps the cluster from healing', () =>
+  test('the cluster recovers once the broken node is deleted', () =>
     expect(evaluatePhase(cluster(atRest(withoutNode(fixed(kind), name), NEW), fix))).toBe('done'));
 });
 
@@ -174,7 +176,7 @@ test.each([
   [KUBEADM, withPolicy(broken(), FIX)],
   [HOSTED, withPolicy(broken(HOSTED), FIX)],
   ['the StatefulSet controller', step(withPolicy(broken(HOSTED), FIX))],
-])('no node is to be deleted before %s has seen the correction', (_, plane) =>
+])('does not suggest deleting a node before %s has observed the fix', (_, plane) =>
   expect(planMessage(cluster(plane, fix))).not.toContain('kubectl delete'),
 );
 
@@ -186,7 +188,7 @@ describe('the advice for a Machine that has not started', () => {
     [RKE2, 1],
     [KUBEADM, 1],
     [K0S, 1],
-  ] as const)('starts with removing the etcd member for a %s with %i replicas', (kind, replicas) =>
+  ] as const)('suggests removing the etcd member first for a %s with %i replicas', (kind, replicas) =>
     expect(planAdvice(kind, replicas)).toContain(
       'waits for it. First remove its etcd member, or etcd can lose its quorum: follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs rollouts". ' +
         `Then delete it with "kubectl delete machine -n ns c-m${replicas}".`,
@@ -197,12 +199,12 @@ describe('the advice for a Machine that has not started', () => {
     [KUBEADM, 3],
     [K0S, 3],
     [HOSTED, 1],
-  ] as const)('is only to delete the node for a %s with %i replicas', (kind, replicas) =>
+  ] as const)('only suggests deleting the node for a %s with %i replicas', (kind, replicas) =>
     expect(planAdvice(kind, replicas)).toMatch(/waits for it\. Delete it with "kubectl delete [^"]+"\.$/),
   );
 });
 
-test('a ready pod is never to be deleted, at whichever step a good revision is superseded', () => {
+test('never suggests deleting a ready pod, regardless of when a good revision is superseded', () => {
   const planes = stepUntilStable(withPolicy(healthy(HOSTED))).flatMap((plane) =>
     stepUntilStable(withPolicy(plane, FIX)),
   );
@@ -216,7 +218,7 @@ test('a ready pod is never to be deleted, at whichever step a good revision is s
   expect(states).not.toContain('ready');
 });
 
-describe('a removal', () => {
+describe('a policy removal', () => {
   const record = ['none/rolling', `${OLD}/done`];
   const cause =
     'admission webhook "validation.kubeadmcontrolplane" denied the request: clusterConfiguration cannot be removed';
@@ -234,15 +236,15 @@ describe('a removal', () => {
 
   test.each([
     ['on a later line', `Helm upgrade failed:\n${cause}\n\nLast Helm logs:\nmore`],
-    ['at the end of a long text', `Helm upgrade failed: ${'cannot patch: '.repeat(200)}${cause}`],
-  ])('that Flux could not apply quotes the cause %s', (_, words) => {
+    ['at the end of a long message', `Helm upgrade failed: ${'cannot patch: '.repeat(200)}${cause}`],
+  ])('a removal that Flux could not apply quotes the cause %s', (_, words) => {
     const given = cluster(healthy(), { record, flux: givenUp(words) });
     expect(planReason(given)).toBe('RolloutFailed');
     expect(planMessage(given)).toContain(`${cause}). ${RETRY('retry-1')}`);
   });
 });
 
-test('after a rollback that a webhook caused, only the cluster of the halt is told how to let Flux try again', () => {
+test('after a rollback caused by a webhook, only the cluster that caused the halt is told to retry', () => {
   const flux = givenUp('failed calling webhook', true);
   const planHaltMessage = (key: string) =>
     planMessage(cluster(healthy(), { flux, fleet: fleet({ recorded: haltedBy(key) }) }));

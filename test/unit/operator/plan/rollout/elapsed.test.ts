@@ -23,7 +23,7 @@ import {
   withPolicy,
 } from './fixtures.ts';
 
-/** Shows the timers each state ten minutes after the one before it, and returns the durations at the last one. */
+/** Feeds the states to the timers at ten-minute intervals, and returns the final durations. */
 function measure(...states: Observed[]): Elapsed {
   const monotonicMs = (index: number) => 12_345 + index * 10 * MINUTE;
   const timers = states.reduce<Timers | undefined>(
@@ -41,49 +41,45 @@ const fix = { record: [`${FIX}/rolling`, `${NEW}/failed`] };
 const healing = stepUntilStable(withoutNode(fixed(), 'c-m3'))[1] ?? healthy();
 
 test.each<[string, Observed[], number]>([
-  ['begins when this process first sees the values, however old the record is', [begun], 0],
-  ['runs while Flux does not try the values', [untried, untried, untried], 20],
-  ['begins again when the spec names the revision', [untried, untried, applied, applied], 10],
-  ['begins again when the provider starts', [applied, applied, begun, begun], 10],
-  ['goes on when a health check replaces the Machine', [begun, applied, begun], 20],
-  ['ignores a jump of the wall clock', [begun, { ...begun, now: NOW + 600 * MINUTE }], 10],
+  ['starts when this process first sees the values, however old the record is', [begun], 0],
+  ['runs while Flux has not tried the values', [untried, untried, untried], 20],
+  ['restarts when the spec references the revision', [untried, untried, applied, applied], 10],
+  ['restarts when the provider starts replacing nodes', [applied, applied, begun, begun], 10],
+  ['keeps running when a health check replaces the Machine', [begun, applied, begun], 20],
+  ['ignores a jump in the wall clock', [begun, { ...begun, now: NOW + 600 * MINUTE }], 10],
+  ['restarts after a management cluster outage', [begun, begun, { ...begun, unreachableUntil: NOW }], 0],
+  ['restarts with the next revision', [begun, begun, cluster(broken(), fix)], 0],
   [
-    'begins again after an outage of the management cluster',
-    [begun, begun, { ...begun, unreachableUntil: NOW }],
-    0,
-  ],
-  ['begins again with the next revision', [begun, begun, cluster(broken(), fix)], 0],
-  [
-    'begins again once the node that blocked a correction is deleted',
+    'restarts once the node that blocked a fix is deleted',
     [cluster(withPolicy(broken(), FIX), fix), cluster(fixed(), fix), cluster(healing, fix)],
     0,
   ],
-])('the time of a rollout %s', (_, states, minutes) =>
+])('the rollout timer %s', (_, states, minutes) =>
   expect(measure(...states).rolloutMs).toBe(minutes * MINUTE),
 );
 
-test('the time without an API server begins again when it has answered', () => {
+test('the outage timer resets when the API server responds', () => {
   const lost = cluster(down());
   expect(measure(begun, lost, lost).apiServerLostMs).toBe(10 * MINUTE);
   expect(measure(lost, begun, lost).apiServerLostMs).toBe(0);
 });
 
-test('the time at which a node was first waited for stays', () =>
+test('remembers when it started waiting for a node', () =>
   expect(measure(begun, { ...begun, now: NOW + MINUTE }).waitingSinceMs).toBe(NOW));
 
-describe.each([KUBEADM, K0S, HOSTED] as const)('only a ready node of a %s extends the deadline', (kind) => {
+describe.each([KUBEADM, K0S, HOSTED] as const)('deadline extension for a %s', (kind) => {
   const start = withPolicy(healthy(kind));
   const listStates = (planes = stepUntilStable(start)) => [start, ...planes].map((plane) => cluster(plane));
 
-  test('a node that never starts does not', () =>
+  test('a node that never starts does not extend the deadline', () =>
     expect(measure(...listStates(stepUntilStable(start, (hash) => hash === NEW))).updatedNodes).toBe(0));
 
-  test('two ready nodes do, before the last one is ready', () => {
+  test('two ready nodes extend the deadline before the last node is ready', () => {
     const planes = stepUntilStable(start);
     const last = planes.findLastIndex(({ nodes }) => nodes.some(({ state }) => state === 'starting'));
     expect(measure(...listStates(planes.slice(0, last + 1))).updatedNodes).toBe(2);
   });
 
-  test('the old nodes of a paused one do not', () =>
+  test('the old nodes of a paused control plane do not extend the deadline', () =>
     expect(measure(cluster(atRest({ ...start, pause: 'spec' }))).updatedNodes).toBe(0));
 });

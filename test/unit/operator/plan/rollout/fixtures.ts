@@ -13,7 +13,7 @@ import {
   type StoredRevision,
 } from '../../../../../src/operator/plan/objects/revision.ts';
 import type { FleetMember } from '../../../../../src/operator/plan/rollout/fleet.ts';
-import { evaluateRollout } from '../../../../../src/operator/plan/rollout/phase.ts';
+import { assessCluster } from '../../../../../src/operator/plan/assess.ts';
 import { RevisionTally, type RevisionSummary } from '../../../../../src/operator/plan/rollout/summary.ts';
 import type { Elapsed, ControlPlaneStatus, Observed } from '../../../../../src/operator/plan/types.ts';
 import {
@@ -37,14 +37,17 @@ import {
 } from '../../../../support/provider/specs.ts';
 import * as f from '../fixtures.ts';
 
-/** Cluster `ns/c` in the rollout of an edit. Its control plane is a state of the providers' model, read as the operator reads it. */
+/**
+ * Fixtures for cluster `ns/c` during the rollout of a policy edit. Its control plane comes from the provider model and is parsed by the
+ * operator's own readers.
+ */
 
 export const MINUTE = 60_000;
 export const formatMinute = (minute: number): string => new Date(f.NOW + minute * MINUTE).toISOString();
 
 const POLICIES = ['Metadata', 'Request', 'RequestResponse'].map((level) => f.policy([{ level }]));
 const CONTENTS = POLICIES.map(f.accepted);
-/** The revision before the edit, the edit, and its correction. */
+/** The hashes of the original revision, the edit and the fix. */
 export const [OLD, NEW, FIX] = CONTENTS.map(({ hash }) => hash) as [string, string, string];
 const findContent = (hash: string) => CONTENTS.find((each) => each.hash === hash) ?? f.metadata;
 
@@ -59,23 +62,23 @@ export function healthy(kind: ControlPlaneKind = KUBEADM, replicas = 3): Plane {
   return createRunningPlane('c', kind, buildSpec(kind, 'c', replicas, OLD));
 }
 
-/** Writes a revision, or `none`, into the spec. The provider has not seen it yet. */
+/** Writes a revision, or `none`, to the spec without letting the provider react. */
 export function withPolicy(plane: Plane, hash = NEW): Plane {
   return withSpec(plane, buildSpec(plane.kind, 'c', plane.replicas, hash === 'none' ? undefined : hash));
 }
 
-/** Lets the provider work until nothing changes any more. */
+/** Runs the provider until nothing changes. */
 export function atRest(plane: Plane, badHash?: string): Plane {
   return stepUntilStable(plane, (hash) => badHash !== undefined && hash === badHash).at(-1) ?? plane;
 }
 
 export const updated = (kind?: ControlPlaneKind): Plane => atRest(withPolicy(healthy(kind)));
-/** The first node with the edit never starts, and the old ones keep serving. */
+/** The first node with the edit never starts, and the old nodes keep serving. */
 export const broken = (kind?: ControlPlaneKind, replicas?: number): Plane =>
   atRest(withPolicy(healthy(kind, replicas)), NEW);
 export const down = (kind?: ControlPlaneKind, replicas?: number): Plane =>
   makeUnreachable(broken(kind, replicas));
-/** The provider has seen the correction, and still waits for the node that the edit broke. */
+/** The provider has observed the fix, but is still waiting for the node that the edit broke. */
 export const fixed = (kind?: ControlPlaneKind, replicas?: number): Plane =>
   atRest(withPolicy(broken(kind, replicas), FIX), NEW);
 
@@ -119,7 +122,7 @@ const release = (version: number, configDigest: string, status: string) => ({
 const attempt = { observedGeneration: 2, lastAttemptedGeneration: 2, lastAttemptedConfigDigest: 'new' };
 const ready = { type: 'Ready', status: 'True' };
 
-/** Returns the status of a HelmRelease on which Flux has given up. */
+/** Returns the status of a HelmRelease whose retries are exhausted. */
 export function givenUp(message: string, isRolledBack = false): Json {
   const failed = release(2, 'new', 'failed');
   return {
@@ -135,7 +138,7 @@ export function givenUp(message: string, isRolledBack = false): Json {
   };
 }
 
-/** The status of the HelmRelease. The operator's write made generation 2, and release 1 is from before it. */
+/** HelmRelease statuses. The operator's write created generation 2, and Helm release 1 predates it. */
 export const FLUX = {
   untried: {
     observedGeneration: 1,
@@ -157,17 +160,17 @@ export const FLUX = {
 } satisfies Record<string, Json>;
 
 export interface Parts extends Partial<Observed> {
-  /** Entries such as `<hash>/rolling`, the newest first. Each is ten minutes older than the one before it. */
+  /** Entries such as `<hash>/rolling`, newest first and ten minutes apart. */
   record?: string[];
-  /** The hash in the values, or `none`; by default that of the record. */
+  /** The hash in the values, or `none`. Defaults to the recorded hash. */
   values?: string;
-  /** The hash of the policy, or `none`; by default that of the values. */
+  /** The hash of the policy, or `none`. Defaults to the hash in the values. */
   desired?: string;
   flux?: Json;
   helmReleaseParts?: f.ReleaseParts;
-  /** Annotations of the ConfigMap without their prefix. */
+  /** ConfigMap annotations, without the `auditpolicy.dev/` prefix. */
   annotations?: Record<string, string>;
-  /** For how long the operator has seen this state. */
+  /** How long the operator has been observing this state. */
   minutes?: number;
 }
 
@@ -223,7 +226,7 @@ export function elapsed(minutes: number, updatedNodes = 0): Elapsed {
   return { rolloutMs: ms, obstructedMs: ms, apiServerLostMs: ms, settledMs: ms, updatedNodes };
 }
 
-/** By default no other cluster changes, and neither revision is promoted or halted. */
+/** By default, no other cluster is changing, and neither revision is promoted or halted. */
 export function fleet(parts: Partial<Observed['fleet']> = {}): NonNullable<Observed['fleet']> {
   const state = { isPromoted: false };
   return { clusters: 3, changing: 0, desired: state, recorded: state, ...parts };
@@ -243,7 +246,7 @@ export function haltedBy(key: string) {
   return { isPromoted: false, halt };
 }
 
-/** Returns the ControllerRevision of a hash with these annotations, without their prefix. */
+/** Returns the ControllerRevision for a hash. The annotation keys are given without their prefix. */
 export function revision(
   hash: string,
   annotations: Record<string, string>,
@@ -266,7 +269,7 @@ export function summarize(
   return tally.summarize(annotated, f.settings);
 }
 
-export const evaluatePhase = (given: Observed): string => evaluateRollout(given, f.settings).phase;
+export const evaluatePhase = (given: Observed): string => assessCluster(given, f.settings).rollout.phase;
 export const buildPlan = (given: Observed) => planCluster(given, f.settings);
 
 export function planReason(given: Observed): string {

@@ -18,7 +18,7 @@ import {
   type Parts,
 } from './fixtures.ts';
 
-/** Returns a cluster as the others see it. Its HelmRelease has the uid `uid`. */
+/** Returns the fleet member for a cluster. Its HelmRelease has the uid `uid`. */
 function member(key: string, given: Observed, parts: Partial<FleetMember> = {}): FleetMember {
   const found = toFleetMember(given);
   if (found === undefined) throw new Error(`${key} is not installed`);
@@ -42,68 +42,93 @@ function gate(own: FleetMember, others: FleetMember[], canary?: string, options:
   return findGate(own, index, { ...settings, ...options }) ?? 'none';
 }
 
-describe('the gate of a healthy cluster, beside a cluster in another namespace', () => {
+describe('the gate of a healthy cluster, given a cluster in another namespace', () => {
   const other = (given: Observed, parts?: Partial<FleetMember>) => [member('other/a', given, parts)];
   test.each<[string, string, FleetMember[], string | undefined]>([
-    ['none', 'both wait', other(waiting()), undefined],
-    ['canary', 'its values are being written', other(waiting(), { starting: NEW }), undefined],
-    ['canary', 'it is named, and its values are not written yet', other(waiting()), CANARY],
-    ['canary', 'it is rolling', other(at('rolling', broken())), undefined],
-    ['stuckCanary', 'it is stuck', other(at('stuck', broken())), undefined],
-    ['none', 'it is done', other(verified), undefined],
+    ['none', 'both clusters are waiting', other(waiting()), undefined],
+    [
+      'canary',
+      "the other cluster's values are being written",
+      other(waiting(), { starting: NEW }),
+      undefined,
+    ],
+    [
+      'canary',
+      'the other cluster is the canary and its values are not written yet',
+      other(waiting()),
+      CANARY,
+    ],
+    ['canary', 'the other cluster is rolling', other(at('rolling', broken())), undefined],
+    ['stuckCanary', 'the other cluster is stuck', other(at('stuck', broken())), undefined],
+    ['none', 'the other cluster is done', other(verified), undefined],
     [
       'none',
-      'it was done before its present revision',
+      'the other cluster finished the revision before its current one',
       other(cluster(healthy(), { record: [`${OLD}/rolling`, `${NEW}/done`] })),
       CANARY,
     ],
     ['lostCanary', 'the canary is deleted', [], CANARY],
-    ['lostCanary', 'the canary was recreated under its name', other(waiting(), { uid: 'new' }), CANARY],
-    ['none', 'the canary has got another policy', other(waiting(FIX)), CANARY],
-    ['wave', 'it waits in a lower wave', other(waiting(), { wave: -1 }), undefined],
-    ['wave', 'it soaks in a lower wave', other(verified, { wave: -1, holdsUntilMs: 1 }), undefined],
-    ['none', 'it is done in a lower wave', other(verified, { wave: -1 }), undefined],
+    ['lostCanary', 'the canary was recreated with the same name', other(waiting(), { uid: 'new' }), CANARY],
+    ['none', 'the canary has switched to another policy', other(waiting(FIX)), CANARY],
+    ['wave', 'the other cluster is waiting in a lower wave', other(waiting(), { wave: -1 }), undefined],
+    [
+      'wave',
+      'the other cluster is soaking in a lower wave',
+      other(verified, { wave: -1, holdsUntilMs: 1 }),
+      undefined,
+    ],
+    ['none', 'the other cluster is done in a lower wave', other(verified, { wave: -1 }), undefined],
   ])('%s: %s', (expected, _, others, canary) =>
     expect(gate(member('ns/c', waiting()), others, canary)).toBe(expected),
   );
 
-  test.each([{ canary: false }, { maxConcurrentChanges: 0 }])('there is no canary with %j', (options) =>
+  test.each([{ canary: false }, { maxConcurrentChanges: 0 }])('the canary is disabled by %j', (options) =>
     expect(gate(member('ns/c', waiting()), other(at('rolling', broken())), CANARY, options)).toBe('none'),
   );
 });
 
-describe.each(['failed', 'rolling'])('the next edit goes to the cluster whose last one is %s', (state) => {
-  const first = member('other/a', at(state, broken(), { desired: FIX }), { wave: 5 });
-  const second = member('ns/c', waiting(FIX));
-  test('so a healthy cluster waits', () => expect(gate(second, [first])).toBe('canary'));
-  test('even in a higher wave', () => expect(gate(first, [second])).toBe('none'));
-  test('unless it is paused', () => {
-    const paused = toFleetMember(at(state, broken(), { desired: FIX }), {
-      desired: FIX,
-      waitsFor: 'nothing',
+describe.each(['failed', 'rolling'])(
+  'the next edit goes first to a cluster whose last rollout is %s',
+  (state) => {
+    const first = member('other/a', at(state, broken(), { desired: FIX }), { wave: 5 });
+    const second = member('ns/c', waiting(FIX));
+    test('a healthy cluster waits for the cluster that needs the fix', () =>
+      expect(gate(second, [first])).toBe('canary'));
+    test('the cluster that needs the fix goes first even if it is in a higher wave', () =>
+      expect(gate(first, [second])).toBe('none'));
+    test('a paused cluster that needs the fix does not block other clusters', () => {
+      const paused = toFleetMember(at(state, broken(), { desired: FIX }), {
+        desired: FIX,
+        waitsFor: 'nothing',
+      });
+      expect(gate(second, [{ ...first, isWaiting: paused?.isWaiting ?? true }])).toBe('none');
     });
-    expect(gate(second, [{ ...first, isWaiting: paused?.isWaiting ?? true }])).toBe('none');
-  });
-  test('and two such clusters do not wait for each other', () =>
-    expect(gate(first, [{ ...first, key: 'ns/b' }])).toBe('none'));
-});
+    test('two clusters that need the fix do not wait for each other', () =>
+      expect(gate(first, [{ ...first, key: 'ns/b' }])).toBe('none'));
+  },
+);
 
-test('the named canary does not wait for a lower wave that waits for it', () =>
+test('the canary does not wait for a lower wave that is waiting for the canary', () =>
   expect(gate(member('other/a', waiting(), { wave: 5 }), [member('ns/c', waiting())], CANARY)).toBe('none'));
 
 test.each<[boolean, string, Observed, Observed]>([
-  [true, 'a verified done', verified, waiting()],
-  [false, 'an unverified done of an older operator', at('done', updated()), waiting()],
-  [false, 'applied, while a waiting cluster can show its policy', at('applied', updated(OTHER)), waiting()],
+  [true, 'a verified rollout', verified, waiting()],
+  [false, "an older operator's unverified rollout", at('done', updated()), waiting()],
+  [
+    false,
+    'an applied rollout, while a waiting cluster can report its policy',
+    at('applied', updated(OTHER)),
+    waiting(),
+  ],
   [
     true,
-    'applied, while no waiting cluster can show more',
+    'an applied rollout, while no waiting cluster has better visibility',
     at('applied', updated(OTHER)),
     waiting(NEW, healthy(OTHER)),
   ],
   [
     false,
-    'applied without a Cluster, while a waiting one can show its health',
+    'an applied rollout without a Cluster, while a waiting cluster can report its health',
     at('applied', undefined),
     waiting(NEW, healthy(OTHER)),
   ],
@@ -117,13 +142,17 @@ test.each<[boolean, string, Observed]>([
   [true, 'rolling, with a HelmRelease that has no status', at('rolling', broken(), { flux: FLUX.restored })],
   [true, 'stuck', at('stuck', healthy(), { flux: FLUX.untried })],
   [false, 'stuck, and Flux has given up', at('stuck', healthy(), { flux: FLUX.failed })],
-  [false, 'unhealthy before', at('rolling', broken(), { annotations: { well: 'false' } })],
-  [false, 'being installed', at('rolling', broken(), { annotations: { well: 'new' } })],
+  [
+    false,
+    'the cluster was unhealthy before the write',
+    at('rolling', broken(), { annotations: { well: 'false' } }),
+  ],
+  [false, 'the cluster is being installed', at('rolling', broken(), { annotations: { well: 'new' } })],
   [false, 'failed', at('failed', broken())],
   [false, 'done', verified],
 ])('takesSlot is %s: %s', (takesSlot, _, given) => expect(toFleetMember(given)?.takesSlot).toBe(takesSlot));
 
-test('a cluster that failed with the last edit does not take the place of a deleted canary', () => {
+test('a cluster that failed with the previous edit does not replace a deleted canary', () => {
   const failed = cluster(healthy(), { record: [`${OLD}/failed`], desired: NEW });
   expect(gate(member('ns/c', failed), [], CANARY)).toBe('lostCanary');
 });

@@ -35,14 +35,14 @@ const broke = (minute: number, namespace = 'ns', name = 'c') =>
     namespace,
   );
 
-/** Returns the view of namespace `ns` on these copies of the edit. */
+/** Returns the state that namespace `ns` sees, given these stored copies of the edit. */
 function withRevisions(...revisions: StoredRevision[]): Parts {
   const state = { isPromoted: false, ...findHalt(revisions, settings) };
   const annotatedRevisions = revisions.filter(({ namespace }) => namespace === 'ns');
   return { annotatedRevisions, fleet: fleet({ desired: state, recorded: state }) };
 }
 
-describe('a failure', () => {
+describe('a failed rollout', () => {
   test.each<[string, Observed, string]>([
     ['a new node is not ready', cluster(broken(), pastDeadline), 'it has not finished in 30 minutes'],
     ['the API server is down', cluster(down(), { minutes: 4 }), 'its API server does not answer'],
@@ -52,7 +52,7 @@ describe('a failure', () => {
       'it has not finished in 30 minutes',
     ],
     ['Flux rolls back', cluster(healthy(), { flux: FLUX.rolledBack }), 'Flux has rolled it back'],
-  ])('halts the revision before it is recorded: %s', (_, given, error) =>
+  ])('halts the revision before recording the failure: %s', (_, given, error) =>
     expect(buildPlan(given).actions).toMatchObject([
       { type: 'MarkBroken', halt: { namespace: 'ns', cluster: 'c', error, sinceMs: NOW } },
       { type: 'MarkChange', changes: [{ state: 'failed' }, {}] },
@@ -61,11 +61,11 @@ describe('a failure', () => {
 
   test.each<[string, Observed]>([
     [
-      'the cluster was unhealthy before',
+      'the cluster was already unhealthy',
       cluster(broken(), { ...pastDeadline, annotations: { well: 'false' } }),
     ],
     ['the cluster is being installed', cluster(down(), { ...pastDeadline, annotations: { well: 'new' } })],
-    ['Flux rolls a promoted revision back', cluster(healthy(), { flux: FLUX.rolledBack, ...promoted })],
+    ['Flux rolls back a promoted revision', cluster(healthy(), { flux: FLUX.rolledBack, ...promoted })],
     [
       'the broken node has the earlier revision',
       cluster(fixed(), { ...pastDeadline, record: [`${FIX}/rolling`, `${NEW}/rolling`] }),
@@ -77,7 +77,7 @@ describe('a failure', () => {
         ...withRevisions(revision(NEW, { 'broke-at': formatMinute(-5) })),
       }),
     ],
-  ])('halts nothing: %s', (_, given) => expect(haltWrites(given)).toEqual([]));
+  ])('does not halt the revision: %s', (_, given) => expect(haltWrites(given)).toEqual([]));
 });
 
 const forced = (given: Observed, object: 'deployment' | 'policy' = 'deployment'): Observed => ({
@@ -89,16 +89,20 @@ describe('a halt', () => {
   const failed = { record: [`${NEW}/failed`, `${OLD}/done`], ...withRevisions(broke(-10)) };
 
   test.each<[string, Observed, number]>([
-    ['the broken cluster runs it after all', cluster(updated(), failed), NOW - 10 * MINUTE],
-    ['a forced cluster runs it', forced(cluster(updated(), withRevisions(broke(-15, 'ns', 'a')))), NOW],
+    ['the broken cluster recovers with the revision', cluster(updated(), failed), NOW - 10 * MINUTE],
     [
-      'a cluster of a forced policy runs it',
+      'a cluster with change-now runs the revision',
+      forced(cluster(updated(), withRevisions(broke(-15, 'ns', 'a')))),
+      NOW,
+    ],
+    [
+      'a cluster whose policy has change-now runs the revision',
       forced(cluster(updated(), withRevisions(broke(-15, 'ns', 'a'))), 'policy'),
       NOW,
     ],
-  ])('ends: %s', (_, given, endedMs) => expect(haltWrites(given)).toMatchObject([{ endedMs }]));
+  ])('the halt ends when %s', (_, given, endedMs) => expect(haltWrites(given)).toMatchObject([{ endedMs }]));
 
-  test('ends when a cluster without Cluster API is forced during it, if no cluster could show more', () => {
+  test('the halt ends after a forced rollout without Cluster API, if no cluster has better visibility', () => {
     const halted = (minute: number) => {
       const { annotatedRevisions, fleet: others } = withRevisions(broke(minute, 'ns', 'a'));
       const state = { ...others?.recorded, isPromoted: true };
@@ -115,17 +119,20 @@ describe('a halt', () => {
 
   test.each<[string, Observed]>([
     [
-      'the broken cluster gets a correction',
+      'the broken cluster gets a fix',
       cluster(broken(), { ...failed, desired: FIX, fleet: fleet({ recorded: haltedBy('ns/c') }) }),
     ],
     [
       'the broken cluster cannot be read',
       cluster(broken(), { ...failed, controlPlaneStatus: { isUnanswered: true } }),
     ],
-    ['the Cluster of the broken one is deleted', cluster(undefined, failed)],
-    ['a cluster that began later runs it', cluster(updated(), withRevisions(broke(-15, 'ns', 'a')))],
+    ["the broken cluster's Cluster object is deleted", cluster(undefined, failed)],
     [
-      'a cluster that was forced long ago runs it',
+      'a cluster that started later runs the revision',
+      cluster(updated(), withRevisions(broke(-15, 'ns', 'a'))),
+    ],
+    [
+      'a cluster that was forced long ago runs the revision',
       forced(
         cluster(updated(), {
           record: [`${NEW}/done`],
@@ -134,14 +141,17 @@ describe('a halt', () => {
         }),
       ),
     ],
-    ['a cluster that began earlier runs it', cluster(updated(), withRevisions(broke(-5, 'ns', 'a')))],
+    [
+      'a cluster that started earlier runs the revision',
+      cluster(updated(), withRevisions(broke(-5, 'ns', 'a'))),
+    ],
     [
       'only Flux reports the success of another cluster',
       cluster(undefined, withRevisions(broke(-15, 'ns', 'a'))),
     ],
-  ])('stays: %s', (_, given) => expect(haltWrites(given)).toEqual([]));
+  ])('the halt remains when %s', (_, given) => expect(haltWrites(given)).toEqual([]));
 
-  test('of version 0.1.0 gets a time at the first reconcile', () => {
+  test('a halt from version 0.1.0 gets a timestamp on the first reconcile', () => {
     const old = withRevisions(revision(NEW, { broke: '{"a":"late","b":"late"}' }));
     expect(
       haltWrites(
@@ -171,7 +181,7 @@ describe('a halt in another namespace', () => {
   const original = broke(-10, 'tenant', 'secret-name');
   const copy = broke(-10, 'ns', OTHER_NAMESPACE);
 
-  test('is copied with its time, and none of its text reaches this namespace', () => {
+  test('a halt is copied from another namespace with its time but without its message', () => {
     const given = waiting(original);
     expect(haltWrites(given)).toMatchObject([
       { halt: { namespace: 'ns', cluster: OTHER_NAMESPACE, sinceMs: NOW - 10 * MINUTE } },
@@ -180,44 +190,44 @@ describe('a halt in another namespace', () => {
     expect(JSON.stringify(buildPlan(given))).not.toMatch(/tenant|secret/);
   });
 
-  test('is copied once', () => expect(haltWrites(waiting(original, copy))).toEqual([]));
+  test('a halt is only copied once', () => expect(haltWrites(waiting(original, copy))).toEqual([]));
 
-  test('outlives that namespace', () =>
+  test('a copied halt survives the deletion of the original namespace', () =>
     expect(buildPlan(waiting(copy)).condition).toMatchObject({ reason: 'ChangeHalted' }));
 
-  test('ends together with its copies', () => {
+  test('ending a halt also ends its copies', () => {
     const ended = revision(NEW, { 'broke-at': formatMinute(-10) }, 'tenant');
     const { actions } = buildPlan(waiting(ended, copy));
     expect(actions[0]).toEqual({ type: 'MarkBroken', sha256: copy.sha256, endedMs: NOW - 10 * MINUTE });
     expect(actions.at(-1)).toMatchObject({ type: 'SetPolicyRef', hash: NEW });
   });
 
-  test('is not ended by the end of an earlier halt', () => {
+  test('the end of an earlier halt does not end a later halt', () => {
     const ended = revision(NEW, { 'broke-at': formatMinute(-11) }, 'third');
     expect(buildPlan(waiting(ended, original)).condition).toMatchObject({ reason: 'ChangeHalted' });
   });
 
-  test('leaves a copy that has no effect with the scope namespace', () =>
+  test('a copied halt has no effect with --rollout-scope=namespace', () =>
     expect(findHalt([copy], { rolloutScope: 'namespace' }).halt).toBeUndefined());
 });
 
-describe('the name of the canary', () => {
+describe('the canary annotation', () => {
   const canaryWrites = (given: Observed) =>
     buildPlan(given).actions.filter((action) => action.type === 'MarkCanary');
   const named = { annotatedRevisions: [revision(NEW, { canary: 'ns/c/hr-uid' })] };
   const edit = { record: [`${OLD}/done`], desired: NEW };
 
-  test('is removed after its rollout is recorded as done', () =>
+  test('the canary annotation is removed after the rollout is recorded as done', () =>
     expect(buildPlan(cluster(updated(), named)).actions.map(({ type }) => type)).toEqual([
       'MarkChange',
       'MarkCanary',
     ]));
 
   test.each<[string, Observed]>([
-    ['stays while it is rolling', cluster(broken(), named)],
-    ['stays after a failure', cluster(broken(), { ...named, ...pastDeadline })],
+    ['remains while the canary is rolling', cluster(broken(), named)],
+    ['remains after a failure', cluster(broken(), { ...named, ...pastDeadline })],
     [
-      'is not removed by a cluster that was recreated under it',
+      'is not removed by a recreated cluster with the same name',
       cluster(updated(), { annotatedRevisions: [revision(NEW, { canary: 'ns/c/other' })] }),
     ],
     [
@@ -225,15 +235,15 @@ describe('the name of the canary', () => {
       cluster(healthy(), { ...edit, fleet: fleet({ desired: PROMOTED }) }),
     ],
     [
-      'is not taken by a broken cluster beside the canary',
+      'is not taken over by a broken cluster that bypasses the canary',
       cluster(broken(), {
         record: [`${NEW}/failed`],
         desired: FIX,
         fleet: fleet({ gate: 'canary', recorded: haltedBy('ns/c') }),
       }),
     ],
-  ])('%s', (_, given) => expect(canaryWrites(given)).toEqual([]));
+  ])('the canary annotation %s', (_, given) => expect(canaryWrites(given)).toEqual([]));
 
-  test('counts only for the namespace of the revision', () =>
+  test('the canary annotation is ignored if it refers to another namespace', () =>
     expect(revision(NEW, { canary: 'other/c/uid' }).canary).toBeUndefined());
 });

@@ -1,4 +1,4 @@
-import { evaluateRollout } from '../../../../../src/operator/plan/rollout/phase.ts';
+import { assessCluster } from '../../../../../src/operator/plan/assess.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import {
   createRunningPlane,
@@ -42,14 +42,18 @@ const stopped = (how: Partial<Plane>, plane = healthy()) => atRest(withPolicy({ 
 
 describe('the phase of a rollout', () => {
   test.each<Row>([
-    ['rolling', 'no API server for 3 minutes', cluster(down(), { minutes: 3 })],
-    ['failed', 'no API server for 4 minutes', cluster(down(), { minutes: 4 })],
-    ['failed', 'the same under k0s, where only the probe shows it', cluster(down(K0S), { minutes: 4 })],
-    ['rolling', 'a single node is away for 14 minutes', cluster(down(HOSTED, 1), { minutes: 14 })],
-    ['failed', 'a single node is away for 15 minutes', cluster(down(HOSTED, 1), { minutes: 15 })],
+    ['rolling', 'the API server is unreachable for 3 minutes', cluster(down(), { minutes: 3 })],
+    ['failed', 'the API server is unreachable for 4 minutes', cluster(down(), { minutes: 4 })],
+    [
+      'failed',
+      'a k0s API server is unreachable for 4 minutes, which only the probe shows',
+      cluster(down(K0S), { minutes: 4 }),
+    ],
+    ['rolling', 'a single node is unreachable for 14 minutes', cluster(down(HOSTED, 1), { minutes: 14 })],
+    ['failed', 'a single node is unreachable for 15 minutes', cluster(down(HOSTED, 1), { minutes: 15 })],
     [
       'rolling',
-      'no API server, as before the write',
+      'the API server was already unreachable before the write',
       cluster(down(), { minutes: 20, annotations: { well: 'false' } }),
     ],
     [
@@ -64,7 +68,7 @@ describe('the phase of a rollout', () => {
     ],
     [
       'failed',
-      'Flux has rolled back, and the pause is one that providers ignore',
+      'Flux has rolled back during a pause that providers ignore',
       cluster({ ...healthy(), pause: 'cluster-annotation' }, { flux: FLUX.rolledBack }),
     ],
     ['rolling', 'a new node is not ready', cluster(broken(), { minutes: 29 })],
@@ -72,19 +76,31 @@ describe('the phase of a rollout', () => {
     ['rolling', 'two ready nodes have extended the deadline', cluster(broken(), { elapsed: elapsed(89, 2) })],
     [
       'failed',
-      'three nodes have three times 30 minutes at most',
+      'the deadline for three nodes is at most 90 minutes',
       cluster(broken(), { elapsed: elapsed(90, 7) }),
     ],
     [
       'stuck',
-      'a node of the earlier revision blocks the correction',
+      'a node from the earlier revision blocks the fix',
       cluster(fixed(), { ...pastDeadline, record: [`${FIX}/rolling`, `${NEW}/failed`] }),
     ],
     ['done', 'all nodes run the revision', cluster(updated())],
-    ['done', 'the same, while Flux waits', cluster(updated(), { flux: FLUX.working })],
-    ['done', 'the same, although Flux has given up', cluster(updated(), { flux: FLUX.timedOut })],
+    [
+      'done',
+      'all nodes run the revision while Flux is still waiting',
+      cluster(updated(), { flux: FLUX.working }),
+    ],
+    [
+      'done',
+      'all nodes run the revision although Flux has given up',
+      cluster(updated(), { flux: FLUX.timedOut }),
+    ],
     ['notConsumed', 'the chart ignores the values', cluster(healthy())],
-    ['rolling', 'the same, but Flux has only just settled', cluster(healthy(), { minutes: 0.5 })],
+    [
+      'rolling',
+      'the chart ignores the values, but Flux has only just settled',
+      cluster(healthy(), { minutes: 0.5 }),
+    ],
     ['applied', 'an unknown kind reports no problem', cluster(updated(OTHER))],
     [
       'failed',
@@ -116,7 +132,7 @@ describe.each([KUBEADM, RKE2, K0S, HOSTED] as const)('%s', (kind) => {
     [NEW, 3],
     [NEW, 1],
     ['none', 3],
-  ])('revision %s on %i nodes is done once all of them run it, and not before', (hash, replicas) => {
+  ])('revision %s on %i nodes is only done once every node runs it', (hash, replicas) => {
     const start = withPolicy(healthy(kind, replicas), hash);
     const steps = [start, ...stepUntilStable(start)];
     const isDone = (plane: Plane) =>
@@ -128,7 +144,7 @@ describe.each([KUBEADM, RKE2, K0S, HOSTED] as const)('%s', (kind) => {
     expect(steps.map(isDone).at(-1)).toBe(true);
   });
 
-  test('a bad edit stays rolling, and fails at the deadline', () => {
+  test('a bad edit stays rolling until the deadline and then fails', () => {
     const start = withPolicy(healthy(kind));
     const steps = [start, ...stepUntilStable(start, (hash) => hash === NEW)];
     expect(new Set(steps.map((plane) => evaluatePhase(cluster(plane))))).toEqual(new Set(['rolling']));
@@ -155,13 +171,13 @@ describe.each([KUBEADM, RKE2, K0S, HOSTED] as const)('%s', (kind) => {
         flux: FLUX.restored,
       },
     ],
-  ])('silence is neither success nor failure: %s', (_, silent, parts) => {
+  ])('a missing provider report counts as neither success nor failure: %s', (_, silent, parts) => {
     expect(evaluatePhase(cluster(silent, parts))).toBe('rolling');
     expect(evaluatePhase(cluster(silent, { ...parts, ...pastDeadline }))).toBe('stuck');
   });
 });
 
-describe('a control plane that cannot show its policy', () => {
+describe('a control plane that cannot report its policy', () => {
   const spec = (hash: string) => {
     const { k0sConfigSpec, ...rest } = buildSpec(K0S, 'c', 3, hash);
     return { ...rest, k0sConfigSpec: { ...(k0sConfigSpec as object), args: [] } };
@@ -169,14 +185,14 @@ describe('a control plane that cannot show its policy', () => {
   const remote = { ...buildControlPlaneStatus(updated(HOSTED)), nodes: 'unknown' } as const;
   test.each<[string, Plane, Parts]>([
     ['k0s without a kubelet', createRunningPlane('c', K0S, spec(NEW)), {}],
-    ['a hosted one in another cluster', updated(HOSTED), { controlPlaneStatus: remote }],
-  ])('ends as applied, and the deadline does not fail it: %s', (_, plane, parts) => {
+    ['a hosted control plane in another cluster', updated(HOSTED), { controlPlaneStatus: remote }],
+  ])('the rollout ends as applied and does not fail at the deadline: %s', (_, plane, parts) => {
     expect(evaluatePhase(cluster(plane, parts))).toBe('applied');
     expect(evaluatePhase(cluster(plane, { ...parts, minutes: 600 }))).toBe('applied');
   });
 });
 
-describe('after a recorded phase', () => {
+describe('transitions from a recorded phase', () => {
   const after = (state: string, plane: Plane | undefined, parts: Parts = {}) =>
     cluster(plane, { record: [`${NEW}/${state}`, `${OLD}/done`], ...parts });
   const verified = { annotations: { verified: NEW } };
@@ -213,24 +229,24 @@ describe('after a recorded phase', () => {
     ],
     [
       'applied',
-      'failed by a rollback, and Flux succeeds later, where nothing else is seen',
+      'failed with a rollback, and Flux later succeeds on a cluster that cannot be observed',
       after('failed', undefined, {
         flux: { ...FLUX.settled, history: [{ version: 4, configDigest: 'new', status: 'deployed' }] },
       }),
     ],
-    ['done', 'failed, and all nodes start after all', after('failed', updated())],
+    ['done', 'failed, and all nodes eventually start', after('failed', updated())],
     [
       'notConsumed',
-      'not consumed, and Flux works on another change',
+      'not consumed, and Flux is applying another change',
       after('notConsumed', healthy(), { flux: FLUX.working }),
     ],
-    ['done', 'not consumed, and the chart is corrected', after('notConsumed', updated())],
+    ['done', 'not consumed, and the chart is fixed', after('notConsumed', updated())],
     ['stuck', 'stuck, and the operator restarts', after('stuck', stopped({ isIdle: true }), { minutes: 0 })],
-    ['rolling', 'stuck, and the provider begins', after('stuck', broken())],
+    ['rolling', 'stuck, and the provider starts replacing nodes', after('stuck', broken())],
   ])('%s: %s', (phase, _, given) => expect(evaluatePhase(given)).toBe(phase));
 });
 
-describe('without a Cluster, while Flux works on a later change', () => {
+describe('without a Cluster, while Flux is applying a later change', () => {
   const release = (version: number, configDigest: string, status = 'deployed') => ({
     version,
     configDigest,
@@ -243,17 +259,17 @@ describe('without a Cluster, while Flux works on a later change', () => {
     });
   const before = release(1, 'old', 'superseded');
   test.each<Row>([
-    ['applied', 'it has deployed the revision before', later(release(2, 'new'), before)],
-    ['rolling', 'it has never deployed the revision', later(release(1, 'old'))],
+    ['applied', 'Flux has already deployed the revision', later(release(2, 'new'), before)],
+    ['rolling', 'Flux has never deployed the revision', later(release(1, 'old'))],
     [
       'rolling',
-      'it has restored the old values',
+      'Flux has restored the old values',
       later(release(3, 'old'), release(2, 'new', 'failed'), before),
     ],
   ])('%s: %s', (phase, _, given) => expect(evaluatePhase(given)).toBe(phase));
 });
 
-describe('a control plane that has no node yet is not Succeeded', () => {
+describe('a control plane without any nodes is not reported as Succeeded', () => {
   const installing = { record: [`${NEW}/rolling`], annotations: { well: 'new' } };
   test.each([KUBEADM, K0S, HOSTED] as const)('%s', (kind) => {
     const plane = withPolicy(healthy(kind));
@@ -267,14 +283,14 @@ describe('a control plane that has no node yet is not Succeeded', () => {
     ).toBe('RollingOut');
   });
 
-  test('a ClusterClass has not made the control plane yet', () => {
+  test('the ClusterClass has not created the control plane yet', () => {
     const capiCluster = buildCapiCluster(healthy(), { spec: { topology: {} }, status: {} });
     const given = cluster(undefined, { ...installing, capiCluster });
     expect([evaluatePhase(given), planReason(given)]).toEqual(['rolling', 'RollingOut']);
   });
 });
 
-test('the end of a rollout is recorded with one write, and then nothing is written or polled', () => {
+test('the end of a rollout takes one write, after which nothing is written or polled', () => {
   expect(buildPlan(cluster(updated())).actions).toMatchObject([
     {
       type: 'MarkChange',
@@ -291,11 +307,11 @@ test('the end of a rollout is recorded with one write, and then nothing is writt
 });
 
 test.each<[string, number, Observed]>([
-  ['a rollout is polled', 1, cluster(broken())],
-  ['the deadline is sooner', 0.25, cluster(broken(), { minutes: 29.75 })],
-  ['the API server counts as down sooner', 0.5, cluster(down(), { minutes: 3.5 })],
-  ['a failed one is polled less often', 5, cluster(broken(), pastDeadline)],
-  ['without a Cluster, only the deadline matters', 28, cluster(undefined, { flux: FLUX.working })],
-])('requeue: %s, after %d minutes', (_, minutes, given) =>
-  expect(evaluateRollout(given, settings).requeueAfterMs).toBe(minutes * MINUTE),
+  ['the rollout is in progress', 1, cluster(broken())],
+  ['the deadline comes before the next poll', 0.25, cluster(broken(), { minutes: 29.75 })],
+  ['the API server outage limit comes before the next poll', 0.5, cluster(down(), { minutes: 3.5 })],
+  ['the rollout has failed', 5, cluster(broken(), pastDeadline)],
+  ['there is no Cluster, so only the deadline matters', 28, cluster(undefined, { flux: FLUX.working })],
+])('requeue interval when %s: %d minutes', (_, minutes, given) =>
+  expect(assessCluster(given, settings).rollout.requeueAfterMs).toBe(minutes * MINUTE),
 );

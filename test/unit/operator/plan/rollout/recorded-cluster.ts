@@ -9,12 +9,12 @@ import { buildSpec, type Json } from '../../../../support/provider/specs.ts';
 import { delivered } from '../fixtures.ts';
 import { FLUX, HOSTED, type K0S, OLD, buildCapiCluster, healthy } from './fixtures.ts';
 
-/** The simulated kubelet of the recordings made a good pod ready after this time. */
+/** In the recordings, the simulated kubelet made a healthy pod ready after this many seconds. */
 const POD_START_SECONDS = 60;
 
 interface Node {
   hash: string;
-  /** Infinity if it is not known to become ready. */
+  /** Infinity if the node is not known to become ready. */
   readyAt: number;
   isDeleting?: boolean;
 }
@@ -26,13 +26,13 @@ export interface Shape {
 }
 
 /**
- * Rebuilds the objects of one cluster from the lines of a k0smotron recording. A source that was not recorded is derived:
- * - Flux and the control plane take the values at once, unless Flux fails.
- * - The StatefulSet takes the spec at once, unless the Cluster is paused. Its counts follow from the starts of the pods.
- * - Machines follow from the boots of the nodes, in the order of `machines-good`: one is ready when the next boots or
- *   the Cluster says so, and the old ones are gone when the second boots.
+ * Rebuilds the objects of one cluster from a k0smotron recording. Objects that were not recorded are derived as follows:
+ * - Flux and the control plane apply the values immediately, unless Flux fails.
+ * - The StatefulSet gets the spec immediately, unless the Cluster is paused. Its counts follow from the pod start times.
+ * - Machines follow from the node boot times, in the order seen in `machines-good`. A Machine is ready when the next node boots or the
+ * Cluster reports it ready, and the old Machines are gone when the second node boots.
  *
- * No recording has `currentReplicas` of a StatefulSet, or the nodes from before the edit.
+ * No recording includes the StatefulSet's `currentReplicas` or the nodes from before the edit.
  */
 export class RecordedCluster {
   readonly #name: string;

@@ -19,7 +19,7 @@ import { FIX, FLUX, NEW, OLD, RKE2, buildCapiCluster, cluster, healthy } from '.
 const HASHES: Record<string, string> = { one: OLD, two: NEW, deadly: FIX, earlier: FIX };
 const FLUX_STATUSES: Record<string, Json> = { True: FLUX.settled, False: FLUX.failed };
 
-/** The rollout of a cluster in one second of a recording. */
+/** The state of a cluster's rollout at one second of a recording. */
 export interface Step {
   seconds: number;
   row: Rke2Row;
@@ -28,8 +28,8 @@ export interface Step {
 }
 
 /**
- * Evaluates a cluster's rollout in every second of a recording, on the quickened clock of the recorded operator. The first row
- * counts as the installation, and each change of the values begins a rollout.
+ * Evaluates a cluster's rollout at every second of a recording, using the accelerated clock of the recorded operator. The first row is
+ * treated as the installation, and each change to the values starts a rollout.
  */
 export function replayRke2(recording: string, name: string, replicas: number, untilSeconds = 0): Step[] {
   const { minuteSeconds, rows: all } = readRke2Timeline(recording);
@@ -63,7 +63,7 @@ export function replayRke2(recording: string, name: string, replicas: number, un
   return steps;
 }
 
-/** Rebuilds the objects of a row. The Cluster was not recorded, so it repeats the conditions of the control plane. */
+/** Rebuilds the objects for a row. The Cluster was not recorded, so it mirrors the control plane's conditions. */
 function observeRow(row: Rke2Row, replicas: number, record: RecordWrite): Observed {
   const values = HASHES[row.values] ?? 'none';
   // For a moment after a write, the HelmRelease is still Ready with its previous values.

@@ -34,7 +34,8 @@ const CLUSTERS: [string, string, number, string][] = [
     1,
     'none done 24, one rolling 25, one done 43, two rolling 51, two done 74, none rolling 101, none done 118',
   ],
-  // The recorded operator stored `done` at 37 and 32, when two of three Machines existed. The recording ends in a's last rollout.
+  // The recorded operator stored `done` at seconds 37 and 32, when only two of three Machines existed. The recording ends during cluster
+  // a's last rollout.
   ['bad', 'a', 3, 'one rolling 6, one done 49, two rolling 303'],
   [
     'bad',
@@ -42,7 +43,7 @@ const CLUSTERS: [string, string, number, string][] = [
     3,
     'one rolling 6, one done 46, deadly rolling 49, deadly failed 145, two rolling 150, two done 302',
   ],
-  // In the next three recordings, it stored `done` before any Machine had the revision.
+  // In the next three recordings, the recorded operator stored `done` before any Machine had the revision.
   ['infra-webhook', 'a', 1, 'one done 30, two rolling 58, two done 103'],
   ['infra-webhook', 'b', 1, 'one done 31, two rolling 50, two done 115'],
   ['machine-webhook', 'a', 1, 'one done 33, two rolling 53, two done 116'],
@@ -65,7 +66,7 @@ const CLUSTERS: [string, string, number, string][] = [
   ['no-template', 'b', 1, 'one done 18, two rolling 20, two done 205'],
   ['unreachable', 'a', 1, 'one done 30, two rolling 233, two done 254'],
   ['unreachable', 'b', 1, 'one done 29, two rolling 255, two done 291'],
-  // One Machine has the bytes of "two" under the file name of "one". No object shows that.
+  // One Machine has the content of "two" under the file name of "one", which no API object reveals.
   ['old-spec-undo', 'a', 3, 'one done 24, two rolling 42, one done 74'],
   ['old-spec-undo-inline', 'a', 3, 'one done 30, two rolling 48, one done 82'],
   ['late-bootstrap', 'a', 1, 'one done 12'],
@@ -98,7 +99,7 @@ test.each(CLUSTERS)(
 test.each([
   ['a', 'a-ldkdv'],
   ['b', 'b-xszkp'],
-])('deadly-unseen: the rollout of cluster %s fails and names Machine %s', (name, machine) =>
+])('deadly-unseen: the rollout of cluster %s fails and reports Machine %s', (name, machine) =>
   expect(replayRke2('deadly-unseen', name, 1, 201).at(-1)).toMatchObject({
     row: { recordedPhase: 'done' },
     phase: 'failed',
@@ -106,11 +107,11 @@ test.each([
   }),
 );
 
-test('bad: the broken Machine is named, and so is the command that healed the cluster after the correction', () => {
+test('bad: the message identifies the broken Machine and the command that recovered the cluster after the fix', () => {
   const steps = replayRke2('bad', 'b', 3);
   const secondsWith = (words: string) =>
     steps.filter(({ message }) => message.includes(words)).map(({ seconds }) => seconds);
-  // The Machine appears at 55, and a minute lasts 3 seconds. The provider sees the correction at 156.
+  // The Machine appears at second 55, and one minute lasts 3 seconds. The provider observes the fix at second 156.
   expect(secondsWith('Machine "b-tlpzn"')[0]).toBeLessThanOrEqual(61);
   expect(steps.find(({ phase }) => phase === 'failed')?.message).toContain('Machine "b-tlpzn"');
   const advised = secondsWith('kubectl delete machine -n ns b-tlpzn');
@@ -119,7 +120,7 @@ test('bad: the broken Machine is named, and so is the command that healed the cl
   expect(secondsWith('kubectl delete')).toEqual(advised);
 });
 
-test('the objects from a webhook outage are read as outdated, although the conditions report success', () => {
+test('nodes are reported as outdated during a webhook outage, even though the conditions report success', () => {
   const [raw, machines] = [readRke2Object('rke2-control-plane'), [readMachine(readRke2Object('machine'))]];
   expect(readNodeConditions(raw, machines)).toMatchObject({ isSteady: true, hasOutdated: false });
   expect(readRke2Nodes(raw, machines)).toEqual({
@@ -130,7 +131,7 @@ test('the objects from a webhook outage are read as outdated, although the condi
   });
 });
 
-describe('the stand-in agrees with the recordings', () => {
+describe('the provider model matches the recordings', () => {
   const ANNOTATION = ['metadata', 'annotations', 'controlplane.cluster.x-k8s.io/rke2-server-configuration'];
   const describeConditions = (conditions: readonly { type: string; status: string }[] = []) =>
     conditions.map(({ status, type }) => `${type}=${status}`).join(' ');
@@ -154,7 +155,7 @@ describe('the stand-in agrees with the recordings', () => {
       rowsBetween('life', 'a', 30, 30).map(({ status }) => describeConditions(status.conditions)),
     ).toEqual([describePlane(healthy(RKE2))]));
 
-  test('a good edit replaces the Machines in the recorded order, with recorded conditions', () => {
+  test('a good edit replaces the Machines in the recorded order and with the recorded conditions', () => {
     const played = stepUntilStable(withPolicy(healthy(RKE2)));
     const rows = rowsBetween('bad', 'b', 221, 303);
     const names: Record<string, string> = { [OLD]: 'one', [NEW]: 'two' };

@@ -21,8 +21,8 @@ interface Replay {
 }
 
 /**
- * Evaluates the rollout after every line of a recording, and every 30 seconds until `untilSeconds`. The values are
- * written when the recorded operator wrote them. `RecordedCluster` says which objects have to be derived.
+ * Evaluates the rollout after every line of a recording, and every 30 seconds until `untilSeconds`. The values are written at the same
+ * times as in the recording. `RecordedCluster` documents which objects are derived.
  */
 function replay(recording: string, name: string, shape: Shape, untilSeconds: number): Replay {
   const lines = readK0smotronTimeline(recording).filter((line) => line.cluster === name);
@@ -81,7 +81,7 @@ const ONE_POD: Shape = { kind: HOSTED, replicas: 1 };
 const THREE_PODS: Shape = { kind: HOSTED, replicas: 3 };
 const MACHINES: Shape = { kind: K0S, replicas: 3 };
 
-describe('recordings with the StatefulSet or the Machines: done when the last node is ready, and not before', () => {
+describe('in recordings with a StatefulSet or Machines, a rollout is only done once the last node is ready', () => {
   test.each<[string, string, Shape, string[]]>([
     // The pod is ready at 97.3, and Cluster API reaches it two seconds later.
     ['good-one-pod', 'b', ONE_POD, ['rolling 3.1', 'done 99.3']],
@@ -95,7 +95,7 @@ describe('recordings with the StatefulSet or the Machines: done when the last no
   );
 });
 
-describe('recordings whose StatefulSet or Machines are derived from the starts of the nodes', () => {
+describe('recordings whose StatefulSet or Machines are derived from the node start times', () => {
   test.each<[string, string, Shape, number, string[]]>([
     ['bad-one-pod', 'a', ONE_POD, 2400, ['rolling 0.6', 'failed 960', 'rolling 1006.4', 'done 2377.6']],
     ['bad-one-pod', 'b', ONE_POD, 2400, ['rolling 1006.7', 'done 1101.5']],
@@ -130,7 +130,7 @@ test.each<[string, string, Shape, string, number, string]>([
   ['bad-three-pods', 'b', THREE_PODS, 'Pod "kmc-b-2"', 1943.8, 'kubectl delete pod -n ns kmc-b-2'],
   ['machines-bad', 'a', MACHINES, 'Machine "a-xkwsq"', 567.3, 'kubectl delete machine -n ns a-xkwsq'],
 ])(
-  '%s: the broken node is named within two minutes, and the command that healed it after the correction',
+  '%s: reports the broken node within two minutes, and the recovery command after the fix',
   (recording, name, shape, node, correctedSeconds, command) => {
     const { messages } = replay(recording, name, shape, 2500);
     const first = (words: string) => messages.find(({ message }) => message.includes(words))?.seconds;
@@ -142,7 +142,7 @@ test.each<[string, string, Shape, string, number, string]>([
   },
 );
 
-test('down-at-write: the message has both annotations that made Flux try again', () =>
+test('down-at-write: the message includes both annotations that made Flux retry', () =>
   expect(replay('down-at-write', 'b', ONE_POD, 10).messages.at(-1)?.message).toMatch(
     /requestedAt=(\S+) \S+resetAt=\1"/,
   ));

@@ -27,7 +27,7 @@ import {
 
 const desired = accepted(policy());
 const other = accepted(policy([{ level: 'Request' }]));
-/** Returns a cluster whose values name this hash, as KCM wrote them. */
+/** Returns a cluster whose values, written by KCM, reference this hash. */
 const named = (hash: string, parts: Partial<Observed> = {}) =>
   observed({ helmRelease: delivered(hash, { owners: [KCM] }), ...parts });
 const BARE = { labels: {}, annotations: {} };
@@ -42,35 +42,38 @@ const RELEASED = {
 };
 const OTHER_DEPLOYMENT = { annotations: { 'auditpolicy.dev/cluster-deployment-uid': 'another' } };
 
-describe('deployedPolicyRef: a reference of the form that k0rdent fixes, or none', () => {
+describe('findDeployedRef', () => {
   const ref = { name: 'c-audit-policy', key: 'policy', hash: 'da099788' };
   const read = (policyRef?: object) =>
     findDeployedRef(observed({ helmRelease: helmRelease({ values: { audit: { policyRef } } }) }));
 
-  test('a reference of this form is read', () => expect(read(ref)).toMatchObject(ref));
+  test('accepts a reference in the format that k0rdent defines', () => expect(read(ref)).toMatchObject(ref));
   test.each([
-    ['another name', { ...ref, name: 'd-audit-policy' }],
-    ['another key', { ...ref, key: 'policy.yaml' }],
+    ['a different name', { ...ref, name: 'd-audit-policy' }],
+    ['a different key', { ...ref, key: 'policy.yaml' }],
     ['no hash', { name: ref.name, key: ref.key }],
     ['an empty hash', { ...ref, hash: '' }],
     ['a hash that is too long', { ...ref, hash: 'da0997881' }],
-    ['a hash with something before it', { ...ref, hash: 'xda099788' }],
-    ['a hash of another form', { ...ref, hash: 'DA099788' }],
+    ['a prefix before the hash', { ...ref, hash: 'xda099788' }],
+    ['a malformed hash', { ...ref, hash: 'DA099788' }],
     ['nothing', undefined],
-  ])('%s', (_case, policyRef) => expect(read(policyRef)).toBeUndefined());
-  test('no HelmRelease', () => expect(findDeployedRef(without(observed(), 'helmRelease'))).toBeUndefined());
+  ])('ignores a reference with %s', (_case, policyRef) => expect(read(policyRef)).toBeUndefined());
+  test('finds no reference without a HelmRelease', () =>
+    expect(findDeployedRef(without(observed(), 'helmRelease'))).toBeUndefined());
 });
 
-describe('appliesPolicyRef: the operator wrote the reference by server-side apply', () => {
+describe('appliesPolicyRef', () => {
   const applied = (manager: string, operation: string) =>
     appliesPolicyRef(helmRelease({ owners: [{ manager, operation, time: '2026-11-01T00:00:00Z' }] }));
-  test('ours', () => expect(applied('audit-policy-operator', 'Apply')).toBe(true));
-  test('false for an update by the operator', () =>
+  test('is true for a server-side apply by the operator', () =>
+    expect(applied('audit-policy-operator', 'Apply')).toBe(true));
+  test('is false for an update by the operator', () =>
     expect(applied('audit-policy-operator', 'Update')).toBe(false));
-  test('false for an apply by another manager', () => expect(applied('helm', 'Apply')).toBe(false));
+  test('is false for a server-side apply by another manager', () =>
+    expect(applied('helm', 'Apply')).toBe(false));
 });
 
-test('foreignOwners: all but the kinds that mount the policy', () => {
+test('listForeignOwners returns every owner except the kinds that mount the policy', () => {
   const owner = (apiVersion: string, kind: string) => ({
     apiVersion,
     kind,
@@ -92,92 +95,98 @@ test('foreignOwners: all but the kinds that mount the policy', () => {
   expect(listForeignOwners(found).map(({ raw }) => raw)).toEqual(theirs);
 });
 
-describe('contentOf: the revision behind a hash', () => {
+describe('findContent', () => {
   const find = (hash: string, given: Observed) => findContent(hash, assessCluster(given, settings));
-  test('the named policy gives its own text', () =>
+  test("resolves the desired hash to the policy's own YAML", () =>
     expect(find(desired.hash, observed())).toStrictEqual({ sha256: desired.sha256, yaml: desired.yaml }));
-  test('the named policy gives its own text, although a revision is kept', () =>
+  test("prefers the policy's own YAML over an identical stored revision", () =>
     expect(find(desired.hash, observed({ storedRevisions: [desired.sha256] }))).toStrictEqual({
       sha256: desired.sha256,
       yaml: desired.yaml,
     }));
-  test('another hash gives its kept revision', () =>
+  test('resolves any other hash to its stored revision', () =>
     expect(find(other.hash, observed({ storedRevisions: [desired.sha256, other.sha256] }))).toStrictEqual({
       sha256: other.sha256,
       fromRevision: true,
     }));
-  test('a kept revision wins over the named policy with the same short hash', () => {
+  test('prefers a stored revision over a different policy with the same short hash', () => {
     const twin = desired.hash.padEnd(64, '0');
     expect(find(desired.hash, observed({ storedRevisions: [twin] }))).toStrictEqual({
       sha256: twin,
       fromRevision: true,
     });
   });
-  test('an unknown hash gives no revision', () =>
+  test('returns undefined for an unknown hash', () =>
     expect(find(other.hash, observed({ storedRevisions: [desired.sha256] }))).toBeUndefined());
 });
 
-describe('ownership', () => {
+describe('determineOwnership', () => {
   const rows: [string, ConfigMapParts, typeof desired, Observed, string][] = [
     [
-      'label and uid, on bytes that we have kept',
+      'our label and uid, with stored content',
       {},
       other,
       observed({ storedRevisions: [other.sha256] }),
       'ours',
     ],
-    ['label and uid, on unknown bytes', {}, other, observed(), 'foreign'],
-    ['label and uid, and the values name it', {}, other, named(desired.hash), 'ours'],
+    ['our label and uid, with unknown content', {}, other, observed(), 'foreign'],
+    ['our label and uid, and the values reference it', {}, other, named(desired.hash), 'ours'],
     [
-      'our label on kept bytes, of another uid, and an owner of this name',
+      "our label, stored content, a different uid and an owner with the cluster's name",
       OTHER_DEPLOYMENT,
       other,
       observed({ storedRevisions: [other.sha256] }),
       'ours',
     ],
     [
-      'the same without an owner',
+      'our label, stored content, a different uid and no owner',
       { ...OTHER_DEPLOYMENT, metadata: { ownerReferences: [] } },
       other,
       observed({ storedRevisions: [other.sha256] }),
       'foreign',
     ],
     [
-      'released with kept bytes, and edited since',
+      'released with stored content, and edited since',
       RELEASED,
       other,
       observed({ storedRevisions: [STORED] }),
       'ours',
     ],
-    ['released with unknown bytes', RELEASED, other, observed(), 'foreign'],
-    ['label and the desired bytes', OTHER_DEPLOYMENT, desired, observed(), 'ours'],
-    ['label and the deployed bytes', OTHER_DEPLOYMENT, other, named(other.hash), 'ours'],
-    ['label and other bytes than the deployed ones', OTHER_DEPLOYMENT, other, named(desired.hash), 'foreign'],
-    ['label alone', OTHER_DEPLOYMENT, other, observed(), 'foreign'],
-    ['label, and no policy in it', { ...OTHER_DEPLOYMENT, data: {} }, other, named(other.hash), 'foreign'],
-    ['no label, though the uid is right', { labels: {} }, desired, observed(), 'foreign'],
-    ['deployed and desired, left by KCM', BARE, desired, named(desired.hash), 'adoptable'],
-    ['desired, with the label of KCM', CREATED_BY_KCM, desired, observed(), 'adoptable'],
-    ['desired, but without evidence that KCM made it', BARE, desired, observed(), 'foreign'],
-    ['desired, but another revision is deployed', BARE, desired, named(other.hash), 'foreign'],
-    ['made by KCM, but not the desired revision', CREATED_BY_KCM, other, named(other.hash), 'foreign'],
+    ['released with unknown content', RELEASED, other, observed(), 'foreign'],
+    ['our label and the desired content', OTHER_DEPLOYMENT, desired, observed(), 'ours'],
+    ['our label and the deployed content', OTHER_DEPLOYMENT, other, named(other.hash), 'ours'],
     [
-      'made by KCM, with an additional key',
+      'our label and content that differs from the deployed content',
+      OTHER_DEPLOYMENT,
+      other,
+      named(desired.hash),
+      'foreign',
+    ],
+    ['only our label', OTHER_DEPLOYMENT, other, observed(), 'foreign'],
+    ['our label and no policy', { ...OTHER_DEPLOYMENT, data: {} }, other, named(other.hash), 'foreign'],
+    ['the right uid but no label', { labels: {} }, desired, observed(), 'foreign'],
+    ['deployed and desired content left by KCM', BARE, desired, named(desired.hash), 'adoptable'],
+    ["the desired content and KCM's label", CREATED_BY_KCM, desired, observed(), 'adoptable'],
+    ['the desired content, but no sign that KCM created it', BARE, desired, observed(), 'foreign'],
+    ['the desired content, but another revision is deployed', BARE, desired, named(other.hash), 'foreign'],
+    ['created by KCM with a different revision', CREATED_BY_KCM, other, named(other.hash), 'foreign'],
+    [
+      'created by KCM with an extra key',
       { ...CREATED_BY_KCM, data: { policy: desired.yaml, more: 'x' } },
       desired,
       named(desired.hash),
       'foreign',
     ],
-    ['made by KCM, without a policy', { ...CREATED_BY_KCM, data: {} }, desired, observed(), 'foreign'],
+    ['created by KCM without a policy', { ...CREATED_BY_KCM, data: {} }, desired, observed(), 'foreign'],
     [
-      'made by KCM without a policy, and none is desired',
+      'created by KCM without a policy, and no policy is desired',
       { ...CREATED_BY_KCM, data: {} },
       desired,
       without(observed(), 'policy'),
       'foreign',
     ],
     [
-      'named by the values, but without a policy',
+      'referenced by the values, but without a policy',
       { ...BARE, data: {} },
       desired,
       named(desired.hash),
@@ -187,13 +196,13 @@ describe('ownership', () => {
   test.each(rows)('%s', (_case, parts, content, given, expected) =>
     expect(determineOwnership(configMap(content, parts), given)).toBe(expected),
   );
-  test('a ConfigMap of KCM with an additional binary key is foreign', () => {
+  test('a ConfigMap created by KCM is foreign if it has an extra binary key', () => {
     const found = { ...configMap(desired, CREATED_BY_KCM), extraBinaryKeys: ['more'] };
     expect(determineOwnership(found, named(desired.hash))).toBe('foreign');
   });
 });
 
-test('holdsExactly: these bytes, and no key beside them', () => {
+test('holdsExactly requires the exact content and no extra keys', () => {
   const right = configMap(desired);
   expect(holdsExactly(right, desired.sha256)).toBe(true);
   expect(holdsExactly(right, other.sha256)).toBe(false);
@@ -206,8 +215,8 @@ describe('hasDesiredMetadata', () => {
   const check = (parts: ConfigMapParts) =>
     hasDesiredMetadata(observed({ configMap: configMap(desired, parts) }), desired.sha256);
 
-  test('true for complete metadata', () => expect(check({})).toBe(true));
-  test('the second owner is optional beside a HelmRelease, and wrong beside a Cluster', () => {
+  test('is true when all metadata is up to date', () => expect(check({})).toBe(true));
+  test('the second owner is optional with a HelmRelease owner, and not allowed with a Cluster owner', () => {
     const second = buildSecondOwner(observed().deployment);
     expect(check({ metadata: { ownerReferences: [owner] } })).toBe(true);
     expect(check({ metadata: { ownerReferences: [owner, second] } })).toBe(true);
@@ -226,12 +235,12 @@ describe('hasDesiredMetadata', () => {
   });
   test.each<[string, ConfigMapParts]>([
     ['no label', { labels: {} }],
-    ['another deployment', OTHER_DEPLOYMENT],
-    ['another digest', { annotations: { 'auditpolicy.dev/sha256': other.sha256 } }],
-    ['marked as released', { annotations: { 'auditpolicy.dev/released-at': '2026-11-01T00:00:00Z' } }],
+    ['a different ClusterDeployment', OTHER_DEPLOYMENT],
+    ['a different digest', { annotations: { 'auditpolicy.dev/sha256': other.sha256 } }],
+    ['a released-at annotation', { annotations: { 'auditpolicy.dev/released-at': '2026-11-01T00:00:00Z' } }],
     ['no owner', { metadata: { ownerReferences: [] } }],
-    ['an owner that is gone', { metadata: { ownerReferences: [{ ...owner, uid: 'old' }] } }],
-    ['an owner of another name', { metadata: { ownerReferences: [{ ...owner, name: 'd' }] } }],
+    ['a deleted owner', { metadata: { ownerReferences: [{ ...owner, uid: 'old' }] } }],
+    ['an owner with a different name', { metadata: { ownerReferences: [{ ...owner, name: 'd' }] } }],
     [
       'an owner without an API version',
       { metadata: { ownerReferences: [{ ...owner, apiVersion: 'helm.toolkit.fluxcd.io/v9' }] } },
@@ -241,19 +250,20 @@ describe('hasDesiredMetadata', () => {
       'an owner with blockOwnerDeletion',
       { metadata: { ownerReferences: [{ ...owner, blockOwnerDeletion: true }] } },
     ],
-    ['an old owner beside it', { metadata: { ownerReferences: [owner, { ...owner, uid: 'old' }] } }],
+    ['an additional stale owner', { metadata: { ownerReferences: [owner, { ...owner, uid: 'old' }] } }],
   ])('%s', (_case, parts) => expect(check(parts)).toBe(false));
 });
 
-describe('isDelivered: ConfigMap and values have the desired policy', () => {
+describe('isDelivered', () => {
   const right = observed({ helmRelease: delivered(desired.hash), configMap: configMap(desired) });
-  test('true if both have the desired policy', () => expect(isDelivered(right)).toBe(true));
+  test('is true if both the ConfigMap and the values have the desired policy', () =>
+    expect(isDelivered(right)).toBe(true));
   test.each<[string, Observed]>([
     ['no ConfigMap', without(right, 'configMap')],
     ['no policy', without(right, 'policy')],
-    ['other values', { ...right, helmRelease: delivered(other.hash) }],
-    ['other bytes', { ...right, configMap: configMap(other) }],
-    ['another policy is desired', { ...right, policy: policy([{ level: 'Request' }]) }],
-    ['a refused policy is desired', { ...right, policy: policy([]) }],
-  ])('not with %s', (_case, given) => expect(isDelivered(given)).toBe(false));
+    ['different values', { ...right, helmRelease: delivered(other.hash) }],
+    ['different content', { ...right, configMap: configMap(other) }],
+    ['a different desired policy', { ...right, policy: policy([{ level: 'Request' }]) }],
+    ['an invalid desired policy', { ...right, policy: policy([]) }],
+  ])('is false with %s', (_case, given) => expect(isDelivered(given)).toBe(false));
 });

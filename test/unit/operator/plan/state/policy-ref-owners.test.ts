@@ -1,4 +1,4 @@
-import { areKcmLeftovers, assessCluster } from '../../../../../src/operator/plan/assess.ts';
+import { assessCluster } from '../../../../../src/operator/plan/assess.ts';
 import { listConflictingManagers } from '../../../../../src/operator/plan/state/deployed-state.ts';
 import { formatManagers } from '../../../../../src/operator/plan/messages.ts';
 import { readHelmRelease } from '../../../../../src/operator/plan/objects/helm-release.ts';
@@ -14,12 +14,13 @@ import {
   without,
   KCM,
 } from '../fixtures.ts';
+import { areKcmLeftovers } from '../../../../../src/operator/plan/state/facts.ts';
 
 const content = accepted(policy());
 const other = accepted(policy([{ level: 'Request' }]));
 const REF = { name: 'c-audit-policy', key: 'policy', hash: content.hash };
 
-/** Returns a HelmRelease with this `policyRef`, of which each manager owns the listed keys. */
+/** Returns a HelmRelease with this `policyRef`, in which each field manager owns the listed keys. */
 function owned(policyRef: object | undefined, owners: Record<string, string[]>) {
   const managedFields = Object.entries(owners).map(([manager, keys]) => ({
     manager,
@@ -40,22 +41,22 @@ function owned(policyRef: object | undefined, owners: Record<string, string[]>) 
 }
 const names = (owners: readonly { manager: string }[]) => owners.map(({ manager }) => manager);
 
-describe('ownersInTheWay: the managers whose keys would change', () => {
+describe('listConflictingManagers', () => {
   test.each<[string, object | undefined, Record<string, string[]>, string, string[]]>([
-    ['nobody owns anything', undefined, {}, content.hash, []],
+    ['no manager owns any key', undefined, {}, content.hash, []],
     ['the reference is up to date', REF, { a: ['name', 'key', 'hash'] }, content.hash, []],
-    ['another hash, which one of them owns', REF, { a: ['name', 'key'], b: ['hash'] }, other.hash, ['b']],
-    ['another name', { ...REF, name: 'x' }, { a: ['name'], b: ['hash', 'key'] }, content.hash, ['a']],
-    ['another key', { ...REF, key: 'x' }, { a: ['name', 'hash'], b: ['key'] }, content.hash, ['b']],
-    ['our own keys are no obstacle', REF, { 'audit-policy-operator': ['hash'] }, other.hash, []],
+    ['the hash changes and a manager owns it', REF, { a: ['name', 'key'], b: ['hash'] }, other.hash, ['b']],
+    ['the name changes', { ...REF, name: 'x' }, { a: ['name'], b: ['hash', 'key'] }, content.hash, ['a']],
+    ['the key changes', { ...REF, key: 'x' }, { a: ['name', 'hash'], b: ['key'] }, content.hash, ['b']],
+    ["the operator's own keys do not conflict", REF, { 'audit-policy-operator': ['hash'] }, other.hash, []],
     ['several', { ...REF, key: 'x' }, { a: ['hash'], b: ['key'], c: ['name'] }, other.hash, ['a', 'b']],
-    ['a key that is not ours to set', REF, { a: ['more'] }, other.hash, []],
+    ['a manager owns a key that the operator does not set', REF, { a: ['more'] }, other.hash, []],
   ])('%s', (_case, policyRef, owners, hash, expected) =>
     expect(names(listConflictingManagers(owned(policyRef, owners), hash))).toEqual(expected),
   );
 });
 
-describe('areLeftovers', () => {
+describe('areKcmLeftovers', () => {
   const left = observed({
     helmRelease: delivered(content.hash, { owners: [KCM] }),
     configMap: configMap(content, { labels: {}, annotations: {} }),
@@ -66,13 +67,13 @@ describe('areLeftovers', () => {
   };
   const values = (policyRef: object) => helmRelease({ values: { audit: { policyRef } }, owners: [KCM] });
 
-  test('true for keys that an update wrote and that match the ConfigMap', () =>
+  test('is true for keys that were written by an update and match the ConfigMap', () =>
     expect(check(left)).toBe(true));
   test.each([
-    ['the ConfigMap is ready for other values, and the release is as it was then', 'hr-uid/1', true],
-    ['the release has changed since', 'hr-uid/0', false],
-    ['it was made ready for an earlier release of this name', 'old-uid/1', false],
-    ['nothing tells', 'x', false],
+    ['the ConfigMap is prepared for new values and the HelmRelease is unchanged', 'hr-uid/1', true],
+    ['the HelmRelease has changed since the ConfigMap was prepared', 'hr-uid/0', false],
+    ['the ConfigMap was prepared for an earlier HelmRelease with the same name', 'old-uid/1', false],
+    ['the ConfigMap has no HelmRelease snapshot', 'x', false],
   ])('%s', (_case, before, expected) => {
     const annotations = {
       'auditpolicy.dev/helmrelease-before': before,
@@ -82,13 +83,13 @@ describe('areLeftovers', () => {
   });
   test.each<[string, Observed]>([
     [
-      'one of them applies',
+      'a manager that uses server-side apply',
       {
         ...left,
         helmRelease: delivered(content.hash, { owners: [KCM, { ...KCM, operation: 'Apply', manager: 'x' }] }),
       },
     ],
-    ['an additional key', { ...left, helmRelease: values({ ...REF, more: 'x' }) }],
+    ['an extra key', { ...left, helmRelease: values({ ...REF, more: 'x' }) }],
     [
       'a hash that does not match the ConfigMap',
       { ...left, helmRelease: delivered(other.hash, { owners: [KCM] }) },
@@ -96,13 +97,13 @@ describe('areLeftovers', () => {
     ['our ConfigMap with another revision', { ...left, configMap: configMap(other) }],
     ['our ConfigMap without a policy', { ...left, configMap: configMap(content, { data: {} }) }],
     ['a foreign ConfigMap', { ...left, policy: policy([{ level: 'None' }]) }],
-    ['another ConfigMap', { ...left, helmRelease: values({ ...REF, name: 'x' }) }],
+    ['a different ConfigMap', { ...left, helmRelease: values({ ...REF, name: 'x' }) }],
     ['no ConfigMap', without(left, 'configMap')],
     ['no HelmRelease', without(left, 'helmRelease')],
-  ])('not with %s', (_case, given) => expect(check(given)).toBe(false));
+  ])('is false with %s', (_case, given) => expect(check(given)).toBe(false));
 });
 
-test('nameOwners: each name once, quoted', () => {
+test('formatManagers quotes each manager once', () => {
   const owner = (manager: string) => ({ manager, applies: false, keys: [], timeMs: 0 });
   expect(formatManagers([owner('b'), owner('a'), owner('b')])).toBe('"b", "a"');
 });

@@ -30,11 +30,11 @@ function listEntries(given: Observed): string[] {
 
 const paused = atRest(withPolicy({ ...healthy(), pause: 'spec' }));
 
-describe('the record names the revision that the operator wrote last', () => {
+describe('the rollout record tracks the revision that the operator last wrote', () => {
   const interrupted = { record: [`${FIX}/rolling`, `${NEW}/done`], values: NEW };
   const unwritten = { 'helmrelease-before': 'hr-uid/2', sha256: FIX.padEnd(64, '0') };
   test.each<[string, Observed, string[]]>([
-    ['the values never named a policy', observed(), []],
+    ['the values never referenced a policy', observed(), []],
     ['there is no HelmRelease', without(observed(), 'helmRelease'), []],
     [
       'the process was killed before it wrote the values',
@@ -48,12 +48,12 @@ describe('the record names the revision that the operator wrote last', () => {
     ],
     ['the ConfigMap is lost', without(cluster(broken()), 'configMap'), [`${NEW}/rolling`]],
     [
-      'the ConfigMap is lost, and only Flux can be seen',
+      'the ConfigMap is lost, and only Flux can be observed',
       without(cluster(undefined), 'configMap'),
       [`${NEW}/applied`],
     ],
     [
-      'the ConfigMap is lost, and a halt names the cluster',
+      'the ConfigMap is lost, and a halt refers to the cluster',
       without(
         cluster(broken(), { annotatedRevisions: [revision(NEW, { broke: '{"c":"x"}' })] }),
         'configMap',
@@ -63,16 +63,16 @@ describe('the record names the revision that the operator wrote last', () => {
   ])('%s', (_, given, entries) => expect(listEntries(given)).toEqual(entries));
 
   test.each([
-    ['a time', formatMinute(-5), ['none/rolling']],
-    ['no time', 'yesterday', []],
+    ['a valid time', formatMinute(-5), ['none/rolling']],
+    ['not a time', 'yesterday', []],
     ['in the future', formatMinute(6), []],
-  ])('a removal without an entry, whose annotation is %s', (_, at, entries) => {
+  ])('an unrecorded removal whose released-at annotation is %s', (_, at, entries) => {
     const parts = { record: [], values: 'none', annotations: { 'released-at': at } };
     expect(listEntries(cluster(healthy(), parts))).toEqual(entries);
   });
 });
 
-test('a new rollout records the health and the release from before its write', () => {
+test("a new rollout records the cluster's health and Helm release from before the write", () => {
   const given = cluster(updated(), { record: [`${NEW}/done`], desired: FIX });
   expect(buildPlan(given).actions).toMatchObject([
     { type: 'MarkCanary', canary: { key: 'ns/c', uid: 'hr-uid' } },
@@ -90,7 +90,7 @@ test('a new rollout records the health and the release from before its write', (
   ]);
 });
 
-test('a reference that another writer removed is written again under the same record', () => {
+test('restoring a reference that another writer removed reuses the existing record entry', () => {
   const given = cluster(broken(), {
     values: 'none',
     desired: NEW,
@@ -107,7 +107,7 @@ test('a reference that another writer removed is written again under the same re
   ]);
 });
 
-describe('records of version 0.1.0', () => {
+describe('records written by version 0.1.0', () => {
   const old = (annotations: Record<string, string>): Parts => ({
     record: [],
     values: NEW,
@@ -116,24 +116,24 @@ describe('records of version 0.1.0', () => {
   });
   const done = old({ done: `${NEW}/${formatMinute(-5)}` });
   test.each<[string, string, Observed]>([
-    ['done', 'it recorded the end', cluster(updated(), done)],
-    ['rolling', 'it recorded the end, but the nodes are old', cluster(paused, done)],
-    ['failed', 'it began the rollout', cluster(down(), old({}))],
-    ['done', 'its first builds recorded nothing', cluster(updated(), old({ well: '' }))],
+    ['done', 'the end of the rollout was recorded', cluster(updated(), done)],
+    ['rolling', 'the end of the rollout was recorded, but the nodes are outdated', cluster(paused, done)],
+    ['failed', 'the start of the rollout was recorded', cluster(down(), old({}))],
+    ['done', 'an early build recorded nothing', cluster(updated(), old({ well: '' }))],
     ['failed', 'Flux has rolled back', cluster(healthy(), { ...old({}), flux: FLUX.rolledBack })],
   ])('%s: %s', (phase, _, given) => expect(evaluatePhase(given)).toBe(phase));
 
-  test('a revision that it wrote after a downgrade begins a new entry', () => {
+  test('a revision written by version 0.1.0 after a downgrade starts a new entry', () => {
     const given = cluster(paused, { record: [`${OLD}/done`], values: NEW, annotations: { verified: OLD } });
     expect(listEntries(given)).toEqual([`${NEW}/rolling`, `${OLD}/done`]);
     expect(planReason(given)).toBe('RollingOut');
   });
 });
 
-describe('records of version 0.2.0', () => {
+describe('records written by version 0.2.0', () => {
   const done = { record: [`${NEW}/done`, `${OLD}/done`], annotations: { release: '' } };
 
-  test('a done that the provider confirms is verified, keeps its time, and rolls nothing', () =>
+  test('a done entry that the provider confirms is verified without changing its time or rolling nodes', () =>
     expect(buildPlan(cluster(updated(), done)).actions).toMatchObject([
       { type: 'MarkChange', isVerified: true, changes: [{ sinceMs: Date.parse(formatMinute(-10)) }, {}] },
     ]));
@@ -146,14 +146,14 @@ describe('records of version 0.2.0', () => {
       'the provider cannot be read',
       cluster(updated(), { ...done, controlPlaneStatus: { isUnanswered: true } }),
     ],
-  ])('a done becomes %s if %s', (phase, _, given) => expect(evaluatePhase(given)).toBe(phase));
+  ])('a done entry becomes %s if %s', (phase, _, given) => expect(evaluatePhase(given)).toBe(phase));
 
-  test('the verified hash does not count once 0.2.0 has written the values again', () => {
+  test('the verified hash is ignored once version 0.2.0 has rewritten the values', () => {
     const annotations = { verified: NEW, release: '0/1/old' };
     expect(evaluatePhase(cluster(paused, { ...done, annotations }))).toBe('rolling');
   });
 
-  test('a rollout on which Flux has failed is reported, and is not reverted', () => {
+  test("an older operator's rollout that failed in Flux is reported but not reverted", () => {
     const given = cluster(healthy(), { annotations: { release: '' }, flux: givenUp('denied'), minutes: 30 });
     expect(buildPlan(given)).toMatchObject({
       actions: [{ type: 'MarkChange' }],
@@ -162,7 +162,7 @@ describe('records of version 0.2.0', () => {
   });
 });
 
-test('a done of an older operator is not Succeeded while the provider does not confirm it, and halts nothing', () => {
+test("an older operator's unconfirmed done entry is not reported as Succeeded and causes no halt", () => {
   const given = cluster(down(HOSTED, 1), {
     record: [`${NEW}/done`],
     annotations: { release: '' },

@@ -78,7 +78,7 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
     message:
       'ClusterDeployment "c": spec has a field "auditPolicyRef", which references no policy. Write spec.auditPolicy.',
   },
-  // The user cannot read the control plane here, but the operator could. The state comes from its condition.
+  // Only the operator could read the control plane, so the state comes from the operator's condition.
   {
     state: 'NotConsumed',
     given: {
@@ -94,7 +94,7 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
     given: { ...cleared, helmRelease: delivered(metadata.hash, { spec: { suspend: true } }) },
     ok: false,
   },
-  // The ConfigMap was read before the operator recorded the removal, and the HelmRelease after it had written the values.
+  // The ConfigMap was read before the operator recorded the removal, and the HelmRelease after the operator wrote the values.
   {
     state: 'Clearing',
     given: {
@@ -123,7 +123,7 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
     given: { ...cleared, kcmPresent: true, helmRelease: delivered(metadata.hash, { metadata: MANAGED }) },
     ok: false,
   },
-  // The operator has stopped before it could report the halt.
+  // The operator stopped before it could report the halt.
   { state: 'ChangeHalted', given: observed({ annotatedRevisions: [halted(metadata)] }), ok: false },
   {
     state: 'NotWritten',
@@ -146,8 +146,8 @@ test.each([
   ['rolling out, and the operator sees no nodes', { status: ROLLING }, 'True', 'True'],
   ['rolling out, and the operator sees the nodes', { status: ROLLING }, 'Unknown', 'Unknown'],
   ['suspended', { spec: { suspend: true } }, 'True', 'True'],
-  ['failed, which the operator has not reported yet', { status: FAILED }, 'True', 'False'],
-])('the value of ready for a HelmRelease that is %s', (_case, release, said, ready) => {
+  ['failed before the operator has reported it', { status: FAILED }, 'True', 'False'],
+])('determines ready for a HelmRelease that is %s', (_case, release, said, ready) => {
   const conditions = [{ type: 'ClusterAuditPolicyReady', status: said, reason: 'RollingOut', message: '' }];
   const given = {
     ...inPlace,
@@ -167,7 +167,7 @@ test.each<[string, string, string, Partial<Observed>]>([
   ['done', 'only Flux', 'InPlace', {}],
   ['rolling', 'only Flux', 'RollingOut', {}],
   ['applied', 'that the control plane does not read it', 'NotConsumed', UNREAD],
-])('a rollout that the operator has recorded as %s, while the user sees %s', (recorded, _, state, seen) => {
+])('evaluates a rollout recorded as %s when the user sees %s', (recorded, _, state, seen) => {
   const conditions = [
     {
       type: 'ClusterAuditPolicyReady',
@@ -192,7 +192,7 @@ test.each<[string, string, string, Partial<Observed>]>([
 test.each([
   ['suspended', { status: ROLLING, spec: { suspend: true } }, 'Do not resume it yet'],
   ['failed', { status: FAILED }, 'Fix the policy.'],
-])('the advice for a HelmRelease that is %s does not apply a halted revision', (_, release, advice) => {
+])('does not advise applying a halted revision to a HelmRelease that is %s', (_, release, advice) => {
   const given = {
     ...inPlace,
     helmRelease: delivered(metadata.hash, release),
@@ -206,7 +206,7 @@ test.each([
 test.each([
   ['KCM', { labels: {}, metadata: { annotations: {} } }],
   [
-    'the operator, before KCM came',
+    'the operator before KCM was installed',
     {
       annotations: {
         'auditpolicy.dev/sha256': request.sha256,
@@ -214,7 +214,7 @@ test.each([
       },
     },
   ],
-])('beside KCM, a control plane that is down is not InPlace: a ConfigMap made by %s', (_, parts) => {
+])('in observer mode, a control plane that is down is not InPlace (ConfigMap created by %s)', (_, parts) => {
   const given: Observed = {
     ...inPlace,
     kcmPresent: true,
@@ -232,7 +232,7 @@ test.each([
   expect(found.message).toContain('Its API server does not answer.');
 });
 
-test('kubernetesVersion is the version that the control plane reports, as in the operator', () => {
+test('kubernetesVersion comes from the control plane, as it does in the operator', () => {
   const controlPlane = { ...readControlPlane({}), version: 'v1.36.1' };
   expect(
     evaluateClusterState({ ...inPlace, controlPlaneStatus: { controlPlane } }, settings, false)
@@ -240,7 +240,7 @@ test('kubernetesVersion is the version that the control plane reports, as in the
   ).toBe('1.36');
 });
 
-describe('beside KCM', () => {
+describe('in observer mode', () => {
   function observeReport(
     reason: string,
     parts: { name?: string; hash?: string; written?: string; uid?: string } = {},
@@ -275,7 +275,7 @@ describe('beside KCM', () => {
   test.each([
     ['RolloutFailed', 'RollOutFailed'],
     ['RollingOut', 'RollingOut'],
-  ])("a user who sees only Flux's success gets the report's %s", (reason, state) =>
+  ])('a user who only sees Flux succeed gets %s from the report', (reason, state) =>
     expect(evaluateClusterState(observeReport(reason), settings, false)).toMatchObject({
       ok: false,
       state,
@@ -288,18 +288,18 @@ describe('beside KCM', () => {
   test.each([
     ['another policy', { name: 'other' }],
     ['another revision', { hash: request.hash }],
-    ['other values', { written: request.hash }],
-    ['a deleted cluster of the same name', { uid: 'other' }],
+    ['different values', { written: request.hash }],
+    ['a deleted cluster with the same name', { uid: 'other' }],
   ])('a report about %s is ignored', (_, parts) =>
     expect(evaluateClusterState(observeReport('RollingOut', parts), settings, false).state).toBe('InPlace'),
   );
 
-  test("since is the time of the record, not that of KCM's last write", () =>
+  test("since comes from the rollout record, not from KCM's last write", () =>
     expect(evaluateClusterState(observeReport('RollingOut'), settings, false).since).toBe(
       '2026-11-01T11:55:00.000Z',
     ));
 
-  test('from the report alone, a changed reference is pending until the operator has seen it', () => {
+  test('with only the report available, a changed reference is Pending until the operator observes it', () => {
     const { report } = observeReport('RolloutFailed');
     expect(deriveReportedState(deployment(), report).state).toBe('RollOutFailed');
     for (const found of [report, undefined])
@@ -326,14 +326,14 @@ test('missing objects and hashes are null', () => {
   });
 });
 
-describe('the facts about the control plane', () => {
+describe('control-plane facts', () => {
   const evaluateFacts = (given: Observed) => {
     const { delivered, consumed, rolledOut, since } = evaluateClusterState(given, settings, false);
     return { delivered, consumed, rolledOut, since };
   };
   const since = '2026-11-01T11:50:00.000Z';
 
-  test('are unknown without any report about the nodes', () =>
+  test('the facts are unknown without a report on the nodes', () =>
     expect(evaluateFacts(inPlace)).toEqual({
       delivered: true,
       consumed: 'unknown',
@@ -341,25 +341,25 @@ describe('the facts about the control plane', () => {
       since,
     }));
 
-  test('come from the annotation that the operator sets after a rollout', () => {
+  test('the facts come from the annotation that the operator sets after a rollout', () => {
     const annotations = { 'auditpolicy.dev/done': `${metadata.hash}/2026-11-01T11:55:00Z` };
     const given = { ...inPlace, configMap: configMap(metadata, { annotations }) };
     expect(evaluateFacts(given)).toEqual({ delivered: true, consumed: 'yes', rolledOut: 'yes', since });
   });
 
-  test('include the annotation that the control plane does not read the policy', () => {
+  test('the facts reflect a record that the control plane does not read the policy', () => {
     const annotations = { 'auditpolicy.dev/changes': `${metadata.hash}/notConsumed/2026-11-01T11:55:00Z` };
     const given = { ...inPlace, configMap: configMap(metadata, { annotations }) };
     expect(evaluateFacts(given)).toMatchObject({ consumed: 'no', rolledOut: 'no' });
   });
 
-  test('include the condition of the operator about nodes that the user cannot see', () => {
+  test("the facts use the operator's condition for nodes that the user cannot see", () => {
     const given = { ...inPlace, deployment: withCondition('RollingOut', 'Not all nodes use it yet.') };
     expect(evaluateFacts(given)).toMatchObject({ consumed: 'unknown', rolledOut: 'no' });
     expect(evaluateClusterState(given, settings, false).changes[0]?.state).toBe('rolling');
   });
 
-  test('know the deadline of the operator from its condition and annotations', () => {
+  test("a missed deadline is taken from the operator's condition and annotations", () => {
     const owners = [{ manager: 'audit-policy-operator', operation: 'Apply', time: '2026-11-01T11:00:00Z' }];
     const rolling = delivered(metadata.hash, { status: ROLLING, owners });
     const evaluateChange = (state: string) => {
@@ -371,7 +371,7 @@ describe('the facts about the control plane', () => {
     expect(['rolling', 'stuck'].map(evaluateChange)).toEqual(['rolling', 'stuck']);
   });
 
-  test('are null before the values name a policy', () =>
+  test('the facts are null until the values reference a policy', () =>
     expect(evaluateFacts(observed())).toEqual({
       delivered: false,
       consumed: null,
@@ -380,18 +380,18 @@ describe('the facts about the control plane', () => {
     }));
 });
 
-describe('the upgrade by Flux', () => {
+describe('Flux progress', () => {
   const rollOut = (given: Observed) => evaluateClusterState(given, settings, false).helmRelease?.rollOut;
   const rolling = { status: ROLLING };
 
-  test('is null before the operator has written the values, whatever Flux does', () => {
+  test('rollOut is null until the operator has written the values, regardless of Flux', () => {
     const fresh = without(observed({ helmRelease: helmRelease(rolling) }), 'configMap');
     expect(rollOut(fresh)).toBeNull();
     expect(rollOut({ ...fresh, configMap: configMap(metadata) })).toBeNull();
     expect(rollOut(without({ ...fresh, deployment: deployment({}) }, 'policy'))).toBeNull();
   });
 
-  test('is under way after a policy is added to the values or removed from them', () => {
+  test('rollOut is underWay after a policy is added to or removed from the values', () => {
     expect(rollOut({ ...inPlace, helmRelease: delivered(metadata.hash, rolling) })).toBe('underWay');
     expect(rollOut({ ...cleared, helmRelease: helmRelease(rolling) })).toBe('underWay');
     expect(rollOut({ ...cleared, helmRelease: helmRelease() })).toBe('done');

@@ -14,6 +14,7 @@ import {
   without,
   metadata,
 } from '../fixtures.ts';
+import { deriveFacts } from '../../../../../src/operator/plan/state/facts.ts';
 
 const inPlace = deployedCluster(metadata);
 const leftByKcm = configMap(metadata, {
@@ -41,21 +42,21 @@ const rows: [state: string, given: Observed, outlook: string, willRoll: boolean,
   ['nothing is deployed yet', observed(), 'rolls', true],
   ['another revision is deployed', observed({ helmRelease: delivered('00000000') }), 'rolls', true],
   [
-    'the reference is cleared, the values still name it',
+    'the reference is cleared, but is still in the values',
     without({ ...inPlace, deployment: deployment({}) }, 'policy'),
     'rolls',
     true,
   ],
   ['no HelmRelease', without(observed(), 'helmRelease'), 'waits', false, 'HelmReleaseNotFound'],
   [
-    'suspended before a change',
+    'the HelmRelease is suspended before a change',
     observed({ helmRelease: helmRelease({ spec: { suspend: true } }) }),
     'waits',
     true,
     'HelmReleaseSuspended',
   ],
   [
-    'an edit that is held',
+    'an edit is on hold',
     observed({
       policy: policy(undefined, { 'auditpolicy.dev/propagation': 'Hold' }),
       helmRelease: delivered('00000000'),
@@ -78,7 +79,7 @@ const rows: [state: string, given: Observed, outlook: string, willRoll: boolean,
     false,
     'Paused',
   ],
-  ['a refused policy', observed({ policy: policy([]) }), 'refused', false, 'PolicyRefused'],
+  ['an invalid policy', observed({ policy: policy([]) }), 'refused', false, 'PolicyRefused'],
   ['a missing policy', without(observed(), 'policy'), 'refused', false, 'PolicyNotFound'],
   [
     'a foreign ConfigMap',
@@ -105,7 +106,7 @@ const cases = rows.map(([state, given, outlook, willRoll, reason]) => ({
 }));
 
 test.each(cases)('$state', ({ given, expected }) => {
-  const { outlook, willRoll, reason } = classifyPlan(given, planCluster(given, settings));
+  const { outlook, willRoll, reason } = classifyPlan(deriveFacts(given), planCluster(given, settings));
   expect({ outlook, willRoll, reason }).toEqual(expected);
 });
 
@@ -113,16 +114,16 @@ test.each([
   [1, 'The control plane has 1 node'],
   [2, 'The control plane has 2 nodes, an even number'],
   [3, undefined],
-])('%d control-plane nodes', (controlPlaneNumber, warning) => {
+])('the etcd quorum warning for %d control-plane nodes', (controlPlaneNumber, warning) => {
   const given = observed({ helmRelease: helmRelease({ values: { controlPlaneNumber } }) });
-  const found = classifyPlan(given, planCluster(given, settings)).warning;
+  const found = classifyPlan(deriveFacts(given), planCluster(given, settings)).warning;
   expect(found?.slice(0, warning?.length)).toBe(warning);
 });
 
-test('a cluster without a rollout has no warning', () => {
+test('there is no quorum warning if nothing rolls', () => {
   const given = {
     ...inPlace,
     deployment: deployment({ auditPolicy: 'p', config: { controlPlaneNumber: 1 } }),
   };
-  expect(classifyPlan(given, planCluster(given, settings)).warning).toBeUndefined();
+  expect(classifyPlan(deriveFacts(given), planCluster(given, settings)).warning).toBeUndefined();
 });

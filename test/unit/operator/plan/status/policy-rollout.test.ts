@@ -7,7 +7,7 @@ import * as r from '../rollout/fixtures.ts';
 const { NEW, OLD } = r;
 const policy = f.policy([{ level: 'Request' }]);
 
-/** @param condition `status/reason` of the cluster's own condition */
+/** @param condition the cluster's own condition, as `status/reason` */
 function cluster(condition: string, parts: r.Parts, hasClusterApi = true): Observed {
   const [status, reason] = condition.split('/');
   const conditions = [{ type: 'ClusterAuditPolicyReady', status, reason, observedGeneration: 3 }];
@@ -30,31 +30,31 @@ function evaluate(clusters: Observed[], brokenKey?: string): string {
 }
 
 test.each<[string, Observed[], string]>([
-  ['no cluster', [], 'True/NoClusters: No cluster references this policy'],
-  ['all are confirmed', [done, done], `True/Succeeded: Running ${NEW} on 2 clusters`],
+  ['no cluster references the policy', [], 'True/NoClusters: No cluster references this policy'],
+  ['all clusters are confirmed', [done, done], `True/Succeeded: Running ${NEW} on 2 clusters`],
   [
-    'one is rolling',
+    'one cluster is rolling',
     [done, cluster('Unknown/RollingOut', {})],
     `Unknown/RollingOut: Rolling out ${NEW}: 1 of 2 clusters updated`,
   ],
   [
-    'one waits for its turn',
+    'one cluster is queued',
     [stillOld('False/ChangeQueued')],
     `Unknown/RollingOut: Rolling out ${NEW}: 0 of 1 cluster updated`,
   ],
   [
-    'one has no Cluster API',
+    'one cluster has no Cluster API',
     [done, cluster('True/Succeeded', {}, false)],
     `Unknown/Unconfirmed: Applied ${NEW}; cannot observe the nodes of 1 of 2 clusters`,
   ],
-  ['one has failed without a halt', [done, failed], 'False/RolloutFailed: Failed on c'],
+  ['one cluster has failed without a halt', [done, failed], 'False/RolloutFailed: Failed on c'],
   [
-    'one does not read it',
+    'one cluster does not read the policy',
     [done, cluster('False/NotConsumed', { record: [`${NEW}/notConsumed`] })],
     'False/NotConsumed: NotConsumed on c',
   ],
   [
-    'one needs manual action',
+    'one cluster needs manual action',
     [done, stillOld('False/FieldConflict')],
     'False/FieldConflict: FieldConflict on c',
   ],
@@ -64,7 +64,7 @@ test.each<[string, Observed[], string]>([
     'False/ConfigMapDiffers: ConfigMapDiffers on c',
   ],
   [
-    'one is removing it',
+    'one cluster is removing the policy',
     [removal('Unknown/RollingOut', 'rolling')],
     'Unknown/RollingOut: Removing the policy from 1 cluster',
   ],
@@ -90,27 +90,27 @@ test.each([
     'a failure, right after the values were written',
     cluster('False/RolloutFailed', { flux: r.FLUX.untried }),
   ],
-])('the outdated condition of the previous revision does not count: %s', (_case, outdated) =>
+])('ignores a stale condition from the previous revision: %s', (_case, outdated) =>
   expect(evaluate([outdated])).toMatch(/^Unknown\/RollingOut/),
 );
 
 describe('a halt', () => {
   const waiting = stillOld('False/ChangeHalted');
 
-  test('names the broken cluster, and what the others run', () =>
+  test('a halt message identifies the broken cluster and the revisions that the other clusters run', () =>
     expect(evaluate([failed, waiting, waiting, unaudited], 'ns/shop-1')).toBe(
       `False/ChangeHalted: Halted: broke shop-1; 2 clusters keep ${OLD}; 1 cluster has no policy`,
     ));
 
   test.each(['other/secret', `ns/${OTHER_NAMESPACE}`])(
-    'does not name a cluster of another namespace: %s',
+    'a halt message hides a cluster in another namespace: %s',
     (key) =>
       expect(evaluate([waiting], key)).toBe(
         `False/ChangeHalted: Halted: broke a cluster in another namespace; 1 cluster keeps ${OLD}`,
       ),
   );
 
-  test('in another namespace does not concern a policy whose clusters are done', () =>
+  test('a halt in another namespace does not affect a policy whose clusters are all done', () =>
     expect(evaluate([done], 'other/secret')).toMatch(/^True/));
 });
 

@@ -6,7 +6,7 @@ import { NOW } from '../fixtures.ts';
 const COUNTS = { clusters: 3, clustersInPlace: 2 };
 const ROLLED_OUT = buildRolledOutCondition('RollingOut', '2 of 3');
 
-/** The operator must write a status if any part of it is wrong, and only then. */
+/** The operator must write the status if and only if some part of it is wrong. */
 
 const read = (rules: unknown, status: unknown = {}) =>
   readClusterAuditPolicy({
@@ -28,7 +28,7 @@ const [ready, stalled, rolledOut] = bad.conditions;
 test.each([
   ['accepted', GOOD, good],
   ['refused', BAD, bad],
-])('policy %s and status up to date: no write and no Event', (_case, rules, status) =>
+])('an up-to-date status of a policy that is %s causes no write and no Event', (_case, rules, status) =>
   expect(planPolicyStatus(read(rules, status), COUNTS, ROLLED_OUT, NOW + 1)).toEqual({
     delay: 'none',
     events: [],
@@ -36,26 +36,26 @@ test.each([
 );
 
 test.each<[string, unknown, object, object]>([
-  ['the generation', GOOD, good, { observedGeneration: 3 }],
-  ['the hash', GOOD, good, { hash: 'x' }],
-  ['the digest', GOOD, good, { sha256: 'x' }],
-  ['the rules', GOOD, good, { rules: 2 }],
+  ['a wrong generation', GOOD, good, { observedGeneration: 3 }],
+  ['a wrong hash', GOOD, good, { hash: 'x' }],
+  ['a wrong digest', GOOD, good, { sha256: 'x' }],
+  ['a wrong rule count', GOOD, good, { rules: 2 }],
   ['no condition', GOOD, good, { conditions: [] }],
-  ['another message', GOOD, good, { conditions: [{ ...good.conditions[0], message: 'x' }, rolledOut] }],
+  ['a different message', GOOD, good, { conditions: [{ ...good.conditions[0], message: 'x' }, rolledOut] }],
   ['an outdated Stalled condition', GOOD, good, { conditions: [...good.conditions, stalled] }],
-  ['a hash from before the refusal', BAD, bad, { hash: good.hash }],
-  ['a digest from before the refusal', BAD, bad, { sha256: good.sha256 }],
-  ['a count of rules from before the refusal', BAD, bad, { rules: 1 }],
-  ['no RolledOut, as earlier releases wrote it', BAD, bad, { conditions: [ready, stalled] }],
+  ['a hash from before the policy became invalid', BAD, bad, { hash: good.hash }],
+  ['a digest from before the policy became invalid', BAD, bad, { sha256: good.sha256 }],
+  ['a rule count from before the policy became invalid', BAD, bad, { rules: 1 }],
+  ['no RolledOut condition, as written by earlier releases', BAD, bad, { conditions: [ready, stalled] }],
   ['one condition is wrong', BAD, bad, { conditions: [ready, { ...stalled, status: 'False' }, rolledOut] }],
-  ['one condition comes twice', BAD, bad, { conditions: [ready, ready, rolledOut] }],
-])('a wrong status is written again: %s', (_case, rules, status, change) =>
+  ['a duplicate condition', BAD, bad, { conditions: [ready, ready, rolledOut] }],
+])('rewrites an incorrect status: %s', (_case, rules, status, change) =>
   expect(planPolicyStatus(read(rules, { ...status, ...change }), COUNTS, ROLLED_OUT, NOW).status).toEqual(
     status,
   ),
 );
 
-test('a policy that is refused again with the same message gets no second Event', () => {
+test('a policy that is still invalid with the same message gets no second Event', () => {
   const { status, events } = planPolicyStatus(
     read(BAD, { ...bad, observedGeneration: 3 }),
     COUNTS,
@@ -67,16 +67,19 @@ test('a policy that is refused again with the same message gets no second Event'
 });
 
 test.each([
-  ['refused with another message', { conditions: [{ ...ready, message: 'other words' }] }],
+  ['invalid with a different message', { conditions: [{ ...ready, message: 'other words' }] }],
   ['accepted', good],
-  ['Stalled with that message, but Ready had another', { conditions: [{ ...ready, type: 'Stalled' }] }],
-])('an Event reports the refusal of a policy that was %s', (_case, status) =>
+  [
+    'Stalled with the same message, but with a different Ready message',
+    { conditions: [{ ...ready, type: 'Stalled' }] },
+  ],
+])('emits an Event for an invalid policy that was previously %s', (_case, status) =>
   expect(planPolicyStatus(read(BAD, status), COUNTS, ROLLED_OUT, NOW).events).toEqual([
     { reason: 'PolicyRefused', message: ready?.message },
   ]),
 );
 
-test('a refused policy has the conditions Ready=False and Stalled=True', () =>
+test('an invalid policy has the conditions Ready=False and Stalled=True', () =>
   expect([ready, stalled]).toEqual([
     {
       type: 'Ready',
@@ -96,7 +99,7 @@ test('a refused policy has the conditions Ready=False and Stalled=True', () =>
     },
   ]));
 
-test('the message of a refused policy shows its errors, not its warnings', () => {
+test('the message for an invalid policy shows its errors but not its warnings', () => {
   const both = { kind: 'Policy', rules: BAD };
   const { status } = planPolicyStatus(
     readClusterAuditPolicy({ metadata: { name: 'p' }, spec: { policy: both } }),

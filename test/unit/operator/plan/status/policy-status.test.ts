@@ -16,7 +16,7 @@ const GOOD = { rules: [{ level: 'None' }, { level: 'Metadata' }] };
 const BAD = { rules: [{ level: 'Metdt' }] };
 
 describe('planPolicyStatus', () => {
-  test('accepted', () => {
+  test('reports a valid policy as accepted', () => {
     const { status, events } = planPolicyStatus(read(GOOD), COUNTS, ROLLED_OUT, NOW);
     expect(status).toMatchObject({
       observedGeneration: 1,
@@ -37,7 +37,7 @@ describe('planPolicyStatus', () => {
     expect(events).toEqual([]);
   });
 
-  test('the message counts "1 rule", and includes warnings', () => {
+  test('the message uses the singular for one rule and includes warnings', () => {
     const { status } = planPolicyStatus(
       read({ kind: 'Policy', rules: [{ level: 'None' }] }),
       COUNTS,
@@ -52,7 +52,7 @@ describe('planPolicyStatus', () => {
     ['0', false],
     ['', true],
     ['half an hour', true],
-  ])('the message reports a soak only if it is no duration: "%s"', (soak, isNoted) => {
+  ])('the message only mentions the soak annotation if it is not a duration: "%s"', (soak, isNoted) => {
     const found = readClusterAuditPolicy({
       metadata: { annotations: { 'auditpolicy.dev/soak': soak } },
       spec: { policy: GOOD },
@@ -61,7 +61,7 @@ describe('planPolicyStatus', () => {
     expect(message?.includes('Annotation auditpolicy.dev/soak is not a duration')).toBe(isNoted);
   });
 
-  test('refused: no digests, Ready=False, Stalled=True, and one Event', () => {
+  test('an invalid policy has no digests, Ready=False, Stalled=True and one Event', () => {
     const { status, events } = planPolicyStatus(read(BAD), COUNTS, ROLLED_OUT, NOW);
     expect(status).not.toHaveProperty('hash');
     expect(status?.conditions.map(({ type, status: value }) => `${type}=${value}`)).toEqual([
@@ -75,7 +75,7 @@ describe('planPolicyStatus', () => {
   test.each([
     ['accepted', GOOD],
     ['refused', BAD],
-  ])('no second write and no second Event: %s', (_case, policy) => {
+  ])('does not repeat the write or the Event: %s', (_case, policy) => {
     const { status } = planPolicyStatus(read(policy), COUNTS, ROLLED_OUT, NOW);
     expect(planPolicyStatus(read(policy, status), COUNTS, ROLLED_OUT, NOW + 1000)).toEqual({
       delay: 'none',
@@ -96,27 +96,27 @@ describe('planPolicyStatus', () => {
     });
   });
 
-  test('refused for the same reason in a new generation: the status, but no second Event', () => {
+  test('a new generation that is invalid for the same reason updates the status without a second Event', () => {
     const { status } = planPolicyStatus(read(BAD), COUNTS, ROLLED_OUT, NOW);
     const next = planPolicyStatus(read(BAD, status, 2), COUNTS, ROLLED_OUT, NOW);
     expect(next.status?.observedGeneration).toBe(2);
     expect(next.events).toEqual([]);
   });
 
-  test('a change of status moves the transition time', () => {
+  test('a status change updates the transition time', () => {
     const { status } = planPolicyStatus(read(GOOD), COUNTS, ROLLED_OUT, NOW);
     const next = planPolicyStatus(read(BAD, status, 2), COUNTS, ROLLED_OUT, NOW + 60_000);
     expect(next.status?.conditions[0]?.lastTransitionTime).toBe('2026-11-01T12:01:00Z');
   });
 });
 
-describe('counts of clusters', () => {
+describe('cluster counts', () => {
   const { status } = planPolicyStatus(read(GOOD), COUNTS, ROLLED_OUT, NOW);
 
-  test('are in the status', () => expect(status).toMatchObject(COUNTS));
+  test('the status includes the cluster counts', () => expect(status).toMatchObject(COUNTS));
 
   test.each([{ clusters: 4 }, { clustersInPlace: 3 }])(
-    'that changed are written, but may wait: %o',
+    'a change to the cluster counts is written with a delay: %o',
     (change) => {
       const counts = { ...COUNTS, ...change };
       const next = planPolicyStatus(read(GOOD, status), counts, ROLLED_OUT, NOW);
@@ -124,7 +124,7 @@ describe('counts of clusters', () => {
     },
   );
 
-  test('are written at once together with a new verdict', () => {
+  test('the cluster counts are written immediately when the verdict changes too', () => {
     const counts = { clusters: 0, clustersInPlace: 0 };
     const next = planPolicyStatus(read(BAD, status, 2), counts, ROLLED_OUT, NOW);
     expect(next.status).toMatchObject(counts);
@@ -132,23 +132,23 @@ describe('counts of clusters', () => {
   });
 });
 
-describe('condition RolledOut', () => {
+describe('the RolledOut condition', () => {
   const { status } = planPolicyStatus(read(GOOD), COUNTS, ROLLED_OUT, NOW);
   const halted = buildRolledOutCondition('ChangeHalted', 'Halted: broke shop-1');
 
-  test('progress may wait, like the counts', () => {
+  test('a progress update is written with a delay', () => {
     const next = planPolicyStatus(read(GOOD, status), COUNTS, { ...ROLLED_OUT, message: '3 of 4' }, NOW);
     expect(next).toMatchObject({ delay: 'long', status: { conditions: [{}, { message: '3 of 4' }] } });
   });
 
-  test('a halt is written soon with an Event, and leaves Ready as it is', () => {
+  test('a halt is written promptly with an Event and leaves Ready unchanged', () => {
     const next = planPolicyStatus(read(GOOD, status), COUNTS, halted, NOW);
     expect(next.delay).toBe('short');
     expect(next.events).toEqual([{ reason: 'ChangeHalted', message: 'Halted: broke shop-1' }]);
     expect(next.status?.conditions).toEqual([status?.conditions[0], expect.objectContaining(halted)]);
   });
 
-  test('the end of a success does not wait', () => {
+  test('RolledOut is written immediately when it stops being True', () => {
     const done = planPolicyStatus(
       read(GOOD),
       COUNTS,
@@ -158,7 +158,7 @@ describe('condition RolledOut', () => {
     expect(planPolicyStatus(read(GOOD, done), COUNTS, ROLLED_OUT, NOW).delay).toBe('none');
   });
 
-  test('a halt has one Event for each generation, also if its counts change', () => {
+  test('a halt causes one Event per generation, even if its counts change', () => {
     const written = planPolicyStatus(read(GOOD, status), COUNTS, halted, NOW).status;
     const recounted = { ...halted, message: 'Halted: broke shop-1; 1 cluster has no policy' };
     expect(planPolicyStatus(read(GOOD, written), COUNTS, recounted, NOW).events).toEqual([]);
@@ -174,7 +174,7 @@ describe('annotations', () => {
       status,
     });
 
-  test('a reconcile request is acknowledged at once, and only once', () => {
+  test('a reconcile request is acknowledged immediately and only once', () => {
     const { status: before } = planPolicyStatus(read(GOOD), COUNTS, ROLLED_OUT, NOW);
     const asked = { 'reconcile.fluxcd.io/requestedAt': 'now' };
     const next = planPolicyStatus(annotated(asked, before), COUNTS, ROLLED_OUT, NOW);
@@ -197,7 +197,7 @@ describe('annotations', () => {
     expect(status?.conditions[0]?.message).toContain(words);
   });
 
-  test('Immediate is not mentioned in the message', () => {
+  test('the message does not mention Immediate propagation', () => {
     const { status } = planPolicyStatus(
       annotated({ 'auditpolicy.dev/propagation': 'Immediate' }),
       COUNTS,

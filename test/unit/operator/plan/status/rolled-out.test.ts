@@ -6,12 +6,12 @@ import type { Plane } from '../../../../support/provider/model.ts';
 import * as f from '../fixtures.ts';
 import * as r from '../rollout/fixtures.ts';
 
-/** Condition RolledOut of a cluster that KCM manages. */
+/** Tests the RolledOut condition of a KCM-managed cluster. */
 
 const { NEW, OLD, FIX } = r;
 const KCM = { labels: { 'k0rdent.mirantis.com/managed': 'true' }, generation: 2 };
 
-/** `record` is that of the report. The ConfigMap claims that the edit is done, as a leftover of the operator would. */
+/** `record` is stored on the report. The ConfigMap has a stale record from the operator, which claims that the edit is done. */
 function observed(
   plane: Plane | undefined,
   { record = [`${NEW}/rolling`, `${OLD}/done`], ...parts }: r.Parts = {},
@@ -58,7 +58,7 @@ test.each<[string, Observed, string]>([
   ['the chart ignores the values', observed(r.healthy()), 'False/NotConsumed'],
   ['there is no Cluster API', observed(undefined), 'Unknown/Unconfirmed'],
   [
-    'there is no Cluster API, and Flux is working',
+    'there is no Cluster API, and Flux is still applying the values',
     observed(undefined, { flux: r.FLUX.working }),
     'Unknown/RollingOut',
   ],
@@ -85,9 +85,9 @@ test.each<[string, Observed, string]>([
     'Unknown/RollingOut',
   ],
   ['all nodes have dropped the policy', observed(removed, removal), 'True/Succeeded'],
-  ['the nodes of a removal cannot be observed', observed(undefined, removal), 'delete'],
+  ['the policy is removed, and the nodes cannot be observed', observed(undefined, removal), 'delete'],
   [
-    'the retention after a removal has passed',
+    'the retention period after a removal has expired',
     observed(
       removed,
       { ...removal, record: ['none/done', `${NEW}/done`], now: f.NOW + 51 * r.MINUTE },
@@ -97,17 +97,17 @@ test.each<[string, Observed, string]>([
   ],
 ])('%s', (_case, cluster, expected) => expect(rolledOut(cluster)).toBe(expected));
 
-describe('a finished rollout whose nodes are outdated later', () => {
+describe('a finished rollout whose nodes become outdated later', () => {
   const outdated = (verified: string) =>
     rolledOut(
       observed(r.withPolicy(r.atRest(r.withPolicy(r.healthy(), FIX))), { record: [`${NEW}/done`] }, verified),
     );
 
-  test('stays True after another change of the cluster', () =>
+  test('RolledOut stays True after an unrelated change to the cluster', () =>
     expect(outdated('hr-uid/1')).toBe('True/Succeeded'));
 
   test.each(['hr-uid/0', 'other-uid/2'])(
-    'is checked again if the operator may have missed a policy since %s',
+    'the rollout is verified again if the operator may have missed a policy since %s',
     (verified) => expect(outdated(verified)).toBe('Unknown/RollingOut'),
   );
 });

@@ -19,7 +19,7 @@ test.each([
   ['a rollout on nodes that cannot be observed', [`${NEW}/rolling`, `${OLD}/applied`], 'hidden', 'unknown'],
   ['a policy that is not consumed', [`${NEW}/notConsumed`], 'observable', 'unknown'],
   ['a cluster that never had a policy', [], 'observable', '-'],
-])('column RUNNING for %s', (_, entries, nodes, cell) => {
+])('shows the RUNNING column for %s', (_, entries, nodes, cell) => {
   const changes = parseRolloutEntries(entries.map((entry) => `${entry}/2026-11-01T11:55:00Z`).join(' '));
   const running = findRunningRevision(changes, {
     isVerified: nodes === 'verified',
@@ -29,7 +29,7 @@ test.each([
   expect(column?.cell({ ...base, running })).toBe(cell);
 });
 
-test('the default table begins with the cluster and ends with the state, and -o wide keeps its columns', () => {
+test('the default table starts with the cluster and ends with the state, and -o wide includes its columns', () => {
   const headers = (isWide: boolean) =>
     listColumns(isWide, () => 0)
       .map(({ header }) => header)

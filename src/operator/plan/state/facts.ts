@@ -1,0 +1,176 @@
+import type { AcceptedPolicy } from '../../../policy/content.ts';
+import { describeQuorumRisk } from '../messages.ts';
+import { isFinished, NO_POLICY } from '../objects/changes.ts';
+import type { Owner, Reverts } from '../objects/config-map.ts';
+import type { PolicyRefOwner } from '../objects/managed-fields.ts';
+import type { Observed } from '../types.ts';
+import {
+  checkPolicyMounted,
+  deriveControlPlaneState,
+  isInstalled,
+  type ControlPlaneState,
+} from './control-plane.ts';
+import * as delivery from './deployed-state.ts';
+import { hasFluxApplied, isRolledBack, readRolloutRecord, type RolloutRecord } from './record.ts';
+import { findHashAtRisk, findLostRevision } from './recreated-release.ts';
+
+/** A cluster's objects and everything that follows from them. The planner reads these fields instead of deriving facts again. */
+export interface ClusterFacts extends Required<Observed> {
+  /** KCM delivers policies to this cluster, and the operator only observes. */
+  isObserver: boolean;
+  isInstalled: boolean;
+  /** Describes the other cluster or namespace that the release is installed in, if any. */
+  remoteTarget: string | undefined;
+  controlPlane: ControlPlaneState;
+  /** Explains why etcd could lose quorum during a rollout. */
+  quorumWarning: string | undefined;
+
+  /** The referenced policy, unless it is missing or invalid. */
+  desired: AcceptedPolicy | undefined;
+  /** The policy reference in the HelmRelease values. */
+  deployed: delivery.DeployedPolicyRef | undefined;
+  /** The deployed hash, or `none`. */
+  valuesHash: string;
+  /** The values reference the desired policy. */
+  areValuesCurrent: boolean;
+  /** The values reference the desired policy, and the ConfigMap contains exactly that policy. */
+  isDelivered: boolean;
+  /** The ConfigMap was prepared for new values that have not been written yet. */
+  isValuesWritePending: boolean;
+
+  /** Undefined if there is no ConfigMap. */
+  ownership: delivery.Ownership | undefined;
+  /** The object that should own the ConfigMap. */
+  owner: Owner;
+  /** The other field managers that own keys of the policy reference. */
+  otherManagers: readonly PolicyRefOwner[];
+  /** The operator wrote the policy reference, and no other field manager owns any of its keys. */
+  isSoleManager: boolean;
+
+  /** Undefined if the values have never referenced a policy. */
+  record: RolloutRecord | undefined;
+  hasFluxApplied: boolean;
+  isRolledBack: boolean;
+  /** The hash of the running policy that Flux is about to remove, because a recreated HelmRelease has no reference. */
+  hashAtRisk: string | undefined;
+  /** The sha256 of the revision that the cluster had before its values lost the reference. */
+  lostRevision: string | undefined;
+  /** The sha256 of the delivered revision if another writer has removed or replaced it in the values. */
+  replaced: string | undefined;
+  reverted: Reverted | undefined;
+}
+
+/** A revision that has to be written to the values again, because it was removed or replaced there. */
+export interface Reverted {
+  sha256: string;
+  /** Includes the current revert. */
+  reverts: Reverts;
+}
+
+export function deriveFacts(observed: Observed): ClusterFacts {
+  const { configMap, helmRelease } = observed;
+  const controlPlane = deriveControlPlaneState(observed);
+  const desired = delivery.getAcceptedPolicy(observed);
+  const deployed = delivery.findDeployedRef(observed);
+  const areValuesCurrent = desired !== undefined && deployed?.hash === desired.hash;
+  const isValuesWritePending = delivery.isValuesWritePending(observed);
+  const ownership = configMap && delivery.determineOwnership(configMap, observed);
+  const otherManagers = delivery.listOtherManagers(helmRelease);
+  const lostRevision = findLostRevision(observed, ownership, controlPlane);
+  const { replaced, reverted } = detectRevert(observed, { deployed, isValuesWritePending, lostRevision });
+  // The observed fields are listed rather than spread, which gives every result the same shape and is several times faster.
+  return {
+    now: observed.now,
+    unreachableUntil: observed.unreachableUntil,
+    kcmPresent: observed.kcmPresent,
+    deployment: observed.deployment,
+    arePoliciesImmutable: observed.arePoliciesImmutable,
+    policy: observed.policy,
+    helmRelease,
+    configMap,
+    capiCluster: observed.capiCluster,
+    report: observed.report,
+    controlPlaneStatus: observed.controlPlaneStatus,
+    elapsed: observed.elapsed,
+    fleet: observed.fleet,
+    isValuesWriteUnfinished: observed.isValuesWriteUnfinished,
+    storedRevisions: observed.storedRevisions,
+    annotatedRevisions: observed.annotatedRevisions,
+    unread: observed.unread,
+
+    isObserver: delivery.isObserver(observed),
+    isInstalled: isInstalled(observed),
+    remoteTarget: delivery.findRemoteTarget(observed),
+    controlPlane,
+    quorumWarning: describeQuorumRisk(observed),
+    desired,
+    deployed,
+    valuesHash: deployed?.hash ?? NO_POLICY,
+    areValuesCurrent,
+    isDelivered: areValuesCurrent && delivery.isDelivered(observed),
+    isValuesWritePending,
+    ownership,
+    owner: delivery.chooseOwner(observed),
+    otherManagers,
+    isSoleManager:
+      helmRelease !== undefined && delivery.appliesPolicyRef(helmRelease) && otherManagers.length === 0,
+    record: readRolloutRecord(observed),
+    hasFluxApplied: hasFluxApplied(observed),
+    isRolledBack: isRolledBack(observed),
+    hashAtRisk: findHashAtRisk(observed),
+    lostRevision,
+    replaced,
+    reverted,
+  };
+}
+
+/**
+ * Detects that another writer has replaced the delivered revision in the values. The revision is read from the ConfigMap's annotations,
+ * because that writer may have changed the data too. The annotations are only trusted if the rest of the metadata is intact.
+ */
+function detectRevert(
+  observed: Observed,
+  facts: Pick<ClusterFacts, 'deployed' | 'isValuesWritePending' | 'lostRevision'>,
+): Pick<ClusterFacts, 'replaced' | 'reverted'> {
+  const { configMap, helmRelease, isValuesWriteUnfinished } = observed;
+  const { annotatedSha256, refusedBy, reverts } = configMap ?? {};
+  const absent = annotatedSha256?.slice(0, 8) === facts.deployed?.hash ? undefined : annotatedSha256;
+  // The operator's own removal or interrupted write is not a revert.
+  const isOwnDoing =
+    refusedBy !== undefined || isValuesWriteUnfinished === true || facts.isValuesWritePending;
+  const replaced = isOwnDoing ? undefined : absent;
+  if (helmRelease === undefined) return { replaced, reverted: undefined };
+  const isCounted = reverts?.helmReleaseUid === helmRelease.uid;
+  // If the process was killed between the two writes that reapply a revision, that revert has already been counted.
+  const annotated = replaced ?? (facts.isValuesWritePending && isCounted ? absent : undefined);
+  const isTrusted = annotated !== undefined && delivery.hasDesiredMetadata(observed, annotated);
+  const sha256 = isTrusted ? annotated : facts.lostRevision;
+  if (sha256 === undefined) return { replaced, reverted: undefined };
+  const count = (isCounted ? reverts.count : 0) + (replaced === undefined ? 0 : 1);
+  return { replaced, reverted: { sha256, reverts: { helmReleaseUid: helmRelease.uid, count } } };
+}
+
+/** Reports whether the control plane already runs a revision, so that writing it to the values would not replace any node. */
+export function isRunning({ controlPlane, hashAtRisk, record }: ClusterFacts, hash: string): boolean {
+  if (checkPolicyMounted(controlPlane, hash) !== 'reads') return false;
+  if (hashAtRisk === hash) return true;
+  // The spec can also reference a failed revision that is being removed, or a revision that was reverted before Flux could act.
+  const last = record && [record, ...record.earlier].find((entry) => entry.hash === hash);
+  return last === undefined || isFinished(last.state);
+}
+
+/**
+ * Reports whether KCM left these keys behind: they were written by an update, so nothing applies them again, and they reference our
+ * ConfigMap with the hash of its content, or of its content before it was prepared for new values.
+ */
+export function areKcmLeftovers(facts: ClusterFacts, managers: readonly PolicyRefOwner[]): boolean {
+  const { configMap, deployed } = facts;
+  return (
+    deployed !== undefined &&
+    configMap !== undefined &&
+    managers.every(({ applies }) => !applies) &&
+    deployed.isComplete &&
+    facts.ownership !== 'foreign' &&
+    (facts.isValuesWritePending || configMap.sha256?.startsWith(deployed.hash) === true)
+  );
+}
