@@ -2,6 +2,7 @@ import type { MinimumTable } from '../../logs/report/minimum.ts';
 import { count, formatTime } from '../../text/format.ts';
 import { Table } from '../output/table.ts';
 import { printableLine } from '../output/terminal.ts';
+import { wrap } from '../output/wrap.ts';
 import {
   mergeFindings,
   summarizeCompliance,
@@ -10,7 +11,6 @@ import {
   type Result,
   type Summary,
 } from './compliance.ts';
-import { wrap } from '../output/wrap.ts';
 import { COLUMN_GAP } from './overview.ts';
 import type { Revision, RunningCluster } from './running-policy.ts';
 
@@ -22,16 +22,13 @@ const RESULT_LABELS: Readonly<Record<Result, string>> = {
   kept: 'pass',
 };
 
-/**
- * Words the table, for the terminal and for the page.
- * @param scope says which clusters were read, unless they are all
- */
+/** Builds the table for the terminal and the HTML report. `scope` describes which clusters were read, unless all were. */
 export function buildMinimumTable(
   requirements: readonly RequirementResult[],
   clusters: readonly RunningCluster[],
   scope: string,
 ): MinimumTable {
-  // These findings would be repeated under every demand.
+  // These findings apply to the whole cluster, so they are listed once instead of under every requirement.
   const isGeneral = ({ cause }: Finding) => cause === null;
   const findings = requirements.flatMap((requirement) => requirement.findings);
   const notPassing = new Set(findings.flatMap((finding) => finding.clusters));

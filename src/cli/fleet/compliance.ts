@@ -30,7 +30,6 @@ export interface RequirementResult {
   findings: Finding[];
 }
 
-/** Evaluates each requirement against the revisions that the clusters are running. */
 export function evaluateRequirements(
   minimum: Minimum,
   clusters: readonly RunningCluster[],

@@ -1,17 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
+import { isKubeError } from '../../framework/kube/errors.ts';
 import { Reflectors } from '../../operator/controllers/reflectors.ts';
 import { mapObservedKinds } from '../../operator/controllers/watched-kinds.ts';
-import { isKubeError } from '../../framework/kube/errors.ts';
 import type { Fleet } from './read-fleet.ts';
 
 /** Changes come in bursts: a rollout touches several objects of each cluster. */
 const DEBOUNCE_MS = 300;
 const SYNC_POLL_MS = 50;
 const RETRY_MS = 5000;
-/** Control planes are not watched, and soaks end without an event. */
+/** Control planes are not watched, and no event signals the end of a soak, so the items are also re-evaluated periodically. */
 const RECHECK_MS = 30_000;
 
-/** A cluster or a policy. */
 export interface NamespacedName {
   namespace: string;
   name: string;
@@ -19,9 +18,8 @@ export interface NamespacedName {
 
 /**
  * Keeps a fleet up to date until `signal` is aborted, and reports the items that are new or have changed.
- * @param known the items before
- * @param readItems returns the present items
- * @param onChange gets the changed items, and all
+ * @param known the items that were already reported
+ * @param onChange receives the changed items, followed by the full list
  */
 export async function follow<T extends NamespacedName>(
   fleet: Fleet,
@@ -31,7 +29,7 @@ export async function follow<T extends NamespacedName>(
   signal: AbortSignal,
 ): Promise<void> {
   const { cache, namespace, session } = fleet;
-  const before = new Map(known.map((item) => [toKey(item), item]));
+  let before = known;
   let wake: () => void = () => undefined;
   signal.addEventListener('abort', () => wake(), { once: true });
   mapObservedKinds(cache, (_, store) => store.subscribe(() => wake()));
@@ -50,13 +48,12 @@ export async function follow<T extends NamespacedName>(
     const change = new Promise<void>((resolve) => (wake = resolve));
     try {
       const items = await readItems(fleet);
-      const changed = items.filter((item) => !isDeepStrictEqual(item, before.get(toKey(item))));
-      const isSmaller = items.length < before.size;
-      before.clear();
-      for (const item of items) before.set(toKey(item), item);
+      const changed = listChanged(before, items);
+      const isSmaller = items.length < before.length;
+      before = items;
       if (changed.length > 0 || isSmaller) onChange(changed, items);
     } catch (error) {
-      // Tried again, as the watches are.
+      // API errors are retried, just as the watches retry them.
       if (!isKubeError(error)) throw error;
       await session.clock.sleep(RETRY_MS, signal).catch(() => undefined);
       continue;
@@ -69,10 +66,7 @@ export async function follow<T extends NamespacedName>(
   await watching;
 }
 
-/**
- * Waits until every watch has listed its kind, so that a current HelmRelease is not evaluated with an outdated Cluster. Unlike
- * `Reflectors.ready`, it skips the kinds that the user may not read.
- */
+/** Waits for the initial list of every readable kind, so that a current HelmRelease is never evaluated against a stale Cluster. */
 async function waitForFirstLists(fleet: Fleet, signal: AbortSignal): Promise<void> {
   const skipped = [...fleet.notServed, ...fleet.unreadable];
   const isPending = (): boolean =>
@@ -82,6 +76,12 @@ async function waitForFirstLists(fleet: Fleet, signal: AbortSignal): Promise<voi
     ).includes(true);
   while (!signal.aborted && isPending())
     await fleet.session.clock.sleep(SYNC_POLL_MS, signal).catch(() => undefined);
+}
+
+/** Returns the items that are new or differ from their previous version. */
+export function listChanged<T extends NamespacedName>(before: readonly T[], items: readonly T[]): T[] {
+  const previous = new Map(before.map((item) => [toKey(item), item]));
+  return items.filter((item) => !isDeepStrictEqual(item, previous.get(toKey(item))));
 }
 
 function toKey({ namespace, name }: NamespacedName): string {

@@ -1,16 +1,15 @@
-import { assessCluster } from '../../operator/plan/assess.ts';
+import { assessCluster, type Assessment } from '../../operator/plan/assess.ts';
+import { planAssessedCluster, planCluster } from '../../operator/plan/cluster.ts';
 import { evaluateReport } from '../../operator/plan/kcm/audit-report-verdict.ts';
-import { planCluster } from '../../operator/plan/cluster.ts';
-import { findDeployedRef, isObserver } from '../../operator/plan/state/deployed-state.ts';
-import { isManaged } from '../../operator/plan/state/control-plane.ts';
-import { getControlPlaneSize, describeQuorumRisk, joinSentences } from '../../operator/plan/messages.ts';
-import { classifyPlan, type Outlook } from '../../operator/plan/status/plan-impact.ts';
-import type { Observed, OptionalPart, Plan, PlanSettings } from '../../operator/plan/types.ts';
+import { describeQuorumRisk, joinSentences } from '../../operator/plan/messages.ts';
+import { getControlPlaneSize } from '../../operator/plan/state/control-plane.ts';
 import { describeUnsupportedPolicy } from '../../operator/plan/state/version.ts';
 import { describeActions } from '../../operator/plan/status/cluster-state.ts';
+import { classifyPlan, type Outlook } from '../../operator/plan/status/plan-impact.ts';
+import type { OptionalPart, Plan, PlanSettings } from '../../operator/plan/types.ts';
 import type { ObservedCluster } from './read-fleet.ts';
 
-/** The effect of the present or future policies on one cluster; the shape of `-o json`. */
+/** The forecast effect of the current or proposed policies on one cluster, as printed by `-o json`. */
 export interface ClusterImpact {
   namespace: string;
   name: string;
@@ -18,13 +17,13 @@ export interface ClusterImpact {
   /** The control plane would roll, now or later. */
   willRoll: boolean;
   policy: string | null;
-  /** Short hashes: of the deployed and of the desired policy; null for none. */
+  /** The short hashes of the deployed and the desired policy, or null if there is no such policy. */
   inPlace: string | null;
   wanted: string | null;
-  /** The condition's reason when something prevents the change; else null. */
+  /** The condition reason if something prevents the change, otherwise null. */
   reason: string | null;
   message: string;
-  /** The parts of the cluster that the forecast depends on, and that could not be read. */
+  /** The parts of the cluster that the forecast depends on but that could not be read. */
   unread: readonly OptionalPart[];
 }
 
@@ -44,17 +43,18 @@ const PRUNED: Effect = {
   message: 'The ClusterDeployment CRD drops spec.auditPolicy (KCM before 1.10): upgrade KCM first.',
 };
 
-/** Returns the effect that the operator or KCM would have on a cluster. Undefined if it references no policy and nothing is removed. Pure. */
+/** Forecasts what the operator or KCM would do to a cluster. Returns undefined if the cluster has no policy to deliver or remove. */
 export function forecastImpact(
   observed: ObservedCluster,
   options: ForecastOptions,
 ): ClusterImpact | undefined {
-  const { deployment, policy } = observed;
-  const effect = forecastEffect(observed, options);
+  const cluster = assessCluster(observed, options.settings);
+  const { deployment } = cluster;
+  const effect = forecastEffect(cluster, options);
   if (effect === undefined) return undefined;
-  const inPlace = findDeployedRef(observed)?.hash ?? null;
-  const desired = policy?.content.accepted?.hash ?? null;
-  // If the values stay, nothing rolls whatever was not read. The report never decides about a write.
+  const inPlace = cluster.deployed?.hash ?? null;
+  const desired = cluster.desired?.hash ?? null;
+  // Unread parts only matter if the values change. The report never affects a write.
   const unread = inPlace === desired ? [] : observed.unread.filter((part) => part !== 'report');
   const caveat = `This forecast may be wrong, because ${unread.includes('controlPlane') ? 'the control plane' : 'the ControllerRevisions'} could not be read.`;
   return {
@@ -69,34 +69,35 @@ export function forecastImpact(
   };
 }
 
-function forecastEffect(observed: Observed, options: ForecastOptions): Effect | undefined {
-  const { settings, referenceIsPruned, isChanged } = options;
-  const hasReference = observed.deployment.auditPolicy !== undefined;
+function forecastEffect(
+  cluster: Assessment,
+  { isChanged, referenceIsPruned }: ForecastOptions,
+): Effect | undefined {
+  const hasReference = cluster.deployment.auditPolicy !== undefined;
   if (referenceIsPruned) return hasReference ? PRUNED : undefined;
-  const byKcm = isChanged && isObserver(observed) ? forecastKcm(observed, settings) : undefined;
+  const byKcm = isChanged && cluster.isObserver ? forecastKcm(cluster) : undefined;
   if (byKcm !== undefined) return byKcm;
-  const plan = planWithReason(observed, settings);
-  const isRemovalHeld = findDeployedRef(observed) !== undefined && typeof plan.condition !== 'string';
+  const plan = planWithReason(cluster);
+  const isRemovalHeld = cluster.deployed !== undefined && typeof plan.condition !== 'string';
   if (!hasReference && plan.actions.length === 0 && !isRemovalHeld) return undefined;
-  const { outlook, willRoll, reason = null, message, warning } = classifyPlan(observed, plan);
+  const { outlook, willRoll, reason = null, message, warning } = classifyPlan(cluster, plan);
   const description = message ?? DEFAULT_MESSAGES[outlook] ?? `Would ${describeActions(plan.actions)}.`;
-  // The message about a suspended HelmRelease has the warning already.
+  // The message for a suspended HelmRelease already includes the warning.
   const needsWarning = warning !== undefined && reason !== 'HelmReleaseSuspended';
   return { outlook, willRoll, reason, message: needsWarning ? `${description} ${warning}` : description };
 }
 
-/** The operator keeps its last condition while some changes wait. Such a plan would look as if there was nothing to do. */
-function planWithReason(observed: Observed, settings: PlanSettings): Plan {
-  const plan = planCluster(observed, settings);
+/** Some waiting changes leave the existing condition in place. Planning again without that condition reveals why they wait. */
+function planWithReason(cluster: Assessment): Plan {
+  const plan = planAssessedCluster(cluster);
   if (plan.heldBy === undefined) return plan;
-  const deployment = { ...observed.deployment };
+  const deployment = { ...cluster.deployment };
   delete deployment.condition;
-  return planCluster({ ...observed, deployment }, settings);
+  return planCluster({ ...cluster, deployment }, cluster.settings);
 }
 
-/** KCM writes a change immediately, and checks only that the policy exists. Undefined if it would write nothing. */
-function forecastKcm(observed: Observed, settings: PlanSettings): Effect | undefined {
-  const cluster = assessCluster(observed, settings);
+/** KCM writes a change immediately, without any rollout checks. Returns undefined if KCM would write nothing. */
+function forecastKcm(cluster: Assessment): Effect | undefined {
   const { deployed, deployment, desired, helmRelease, policy } = cluster;
   const { auditPolicy, deleting, dryRun } = deployment;
   if (auditPolicy !== undefined && policy === undefined) {
@@ -110,7 +111,7 @@ function forecastKcm(observed: Observed, settings: PlanSettings): Effect | undef
       ? `KCM would remove hash ${deployed?.hash ?? ''} from the HelmRelease values.`
       : `KCM would write ${desired ? `hash ${desired.hash}` : 'the invalid policy'} to the HelmRelease values.`;
   const effect = { outlook: 'observer', reason: null } as const;
-  if (isManaged(observed))
+  if (cluster.controlPlane.isManaged)
     return { ...effect, willRoll: false, message: `${write} This control plane does not read them.` };
   const unsupported =
     policy && desired && describeUnsupportedPolicy(policy.name, desired, cluster.settledTarget);
@@ -123,15 +124,14 @@ const DEFAULT_MESSAGES: Partial<Record<Outlook, string>> = {
   observer: 'KCM writes the audit policy of this cluster. The operator would only report.',
 };
 
-/** The same with the risk for etcd; the shape of `diff -o json`. */
+/** A forecast that includes the risk to etcd, as printed by `diff -o json`. */
 export interface EditImpact extends ClusterImpact {
-  /** Nodes of the control plane; null when unknown. */
+  /** The number of control-plane nodes, or null if unknown. */
   nodes: number | null;
-  /** It would roll, and etcd can lose its quorum: the control plane has one node, or an even number. */
+  /** True if the control plane would roll and etcd could lose quorum, because it has one node or an even number of nodes. */
   isRisky: boolean;
 }
 
-/** Returns the effect of edited files on a cluster. Pure. */
 export function forecastEditImpact(
   observed: ObservedCluster,
   options: ForecastOptions,
@@ -146,7 +146,6 @@ export function forecastEditImpact(
   );
 }
 
-/** Returns the cell of column ROLLOUT. */
 export function formatRolloutCell({ outlook, willRoll }: ClusterImpact): string {
   if (!willRoll) return 'no';
   return outlook === 'waits' ? 'later' : 'yes';

@@ -2,31 +2,28 @@ import { CONTROLLER_REVISIONS } from '../../api/kinds.ts';
 import { ANNOTATION_BROKE, ANNOTATION_CANARY, revisionName } from '../../api/names.ts';
 import { OTHER_NAMESPACE, type Halt, type StoredRevision } from '../../operator/plan/objects/revision.ts';
 import { formatChangeNowCommand } from '../../operator/plan/rollout/commands.ts';
-import { isBrokenBy, readRolloutRecord } from '../../operator/plan/state/record.ts';
 import { findHalt } from '../../operator/plan/rollout/summary.ts';
+import { isBrokenBy, readRolloutRecord } from '../../operator/plan/state/record.ts';
 import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
 import type { NamespacedName } from './follow.ts';
 import type { Fleet } from './read-fleet.ts';
 
-/** A halt that is in effect; the shape of `-o json`. */
+/** An active halt, as printed by `-o json`. */
 export interface HaltState {
   hash: string;
-  /** Null for a halt of version 0.1.0. */
+  /** Null if the halt was written by version 0.1.0, which recorded no time. */
   since: string | null;
   /** The policies that currently render the revision. */
   policies: readonly NamespacedName[];
-  /** Null if only a copy was read: the namespace of the broken cluster is deleted, or was not read. */
+  /** Null if only a copy of the halt was found, because the broken cluster's namespace was deleted or was not read. */
   broke: (NamespacedName & { error: string }) | null;
-  /** `repair` while the broken cluster has the revision, `changeNow` if another cluster waits for it, otherwise `removal`. */
+  /** `repair` while the broken cluster still has the revision, `changeNow` if another cluster is waiting for it, otherwise `removal`. */
   endsBy: 'repair' | 'changeNow' | 'removal';
-  /** Null for `repair`. */
+  /** The command that ends the halt. Null if `endsBy` is `repair`. */
   command: string | null;
 }
 
-/**
- * Lists the halts of the namespaces that were read, by hash; null if the user may not read ControllerRevisions.
- * @param clusters the clusters that are shown
- */
+/** Lists the active halts, sorted by hash. Returns null if the user is not allowed to read ControllerRevisions. */
 export async function listHalts(
   fleet: Fleet,
   clusters: readonly ClusterState[],
@@ -42,7 +39,7 @@ export async function listHalts(
   return Promise.all(halts);
 }
 
-/** A copy has the time of its original. With `--rollout-scope=namespace`, one revision can have several originals. */
+/** Groups halts by time, because a copy has the same time as its original, and `--rollout-scope=namespace` allows several originals. */
 function findHalts(copies: readonly StoredRevision[]): Halt[] {
   const ends = copies.filter(({ haltEndedMs }) => haltEndedMs !== undefined);
   const byTime = Map.groupBy(copies, ({ halt }) => halt?.sinceMs);
@@ -89,8 +86,8 @@ async function findRemedy(
 }
 
 /**
- * The remaining annotation broke-at marks the end of the halt, also for its copies in other namespaces. The broken cluster must also
- * give up its place as the canary: if it is deleted, the other clusters would wait with `CanaryDeleted` instead.
+ * Leaves the broke-at annotation in place, which ends the halt and its copies in other namespaces. The canary annotation is removed too:
+ * otherwise, deleting the broken cluster would leave the others waiting with `CanaryDeleted`.
  */
 function formatRemovalCommand({ cache }: Fleet, sha256: string, { cluster, namespace }: Halt): string {
   const name = revisionName(sha256);

@@ -8,8 +8,8 @@ import type { HaltState } from './halt-state.ts';
 const MAX_NAMED_POLICIES = 3;
 
 /**
- * Describes each halt and how it ends. A halt of a revision that no policy renders stops nothing, so it gets only a short note.
- * @param hasMessages whether the messages of the clusters follow. A waiting cluster has the change-now command in its message.
+ * Describes each halt and how to end it. A halted revision that no policy renders blocks nothing, so it only gets a short note.
+ * @param hasMessages whether the cluster messages are printed next. They already contain the change-now command.
  */
 export function formatHalts(
   halts: readonly HaltState[],
@@ -61,7 +61,7 @@ function formatSince({ since }: HaltState): string {
   return since === null ? '' : ` since ${formatTime(Date.parse(since))}`;
 }
 
-/** A tenant may have written the text of a halt, which must not look like a command of ours. */
+/** A tenant may have written the halt message. Double quotes are replaced so that it cannot pass for a command that we suggest. */
 function replaceQuotes(text: string): string {
   return text.replaceAll('"', "'");
 }

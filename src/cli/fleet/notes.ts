@@ -1,11 +1,11 @@
 import type { Reason } from '../../api/reasons.ts';
 import type { ReportReason } from '../../api/report-reasons.ts';
-import { count, formatList } from '../../text/format.ts';
-import { wrap } from '../output/wrap.ts';
 import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
 import { FAILED_STATE, formatState } from '../../operator/plan/status/state-names.ts';
+import { count, formatList } from '../../text/format.ts';
+import { wrap } from '../output/wrap.ts';
 
-/** Clusters with the same policy are usually in these states for the same cause, so the message of the first stands for all. */
+/** Clusters that share a policy and one of these states usually share the cause, so only the first cluster's message is printed. */
 const SHARED_CAUSE: ReadonlySet<string> = new Set([
   ...([
     'CanaryDeleted',
@@ -27,8 +27,8 @@ const SHARED_CAUSE: ReadonlySet<string> = new Set([
 const MAX_NOTES_PER_STATE = 10;
 
 /**
- * Returns the message of each cause once and unchanged, failures first.
- * @param hasStates whether a table shows the states. If not, or if a state has several messages, each note names its clusters.
+ * Formats one note per cause, with failures first.
+ * @param hasStates whether a table shows the states. If not, or if a state has several messages, each note lists its clusters.
  */
 export function formatNotes(
   clusters: readonly ClusterState[],

@@ -10,38 +10,37 @@ import { checkInput, type CheckedPolicy } from '../input/policies.ts';
 import { UsageError } from '../io.ts';
 import type { Fleet } from './read-fleet.ts';
 
-/** A value of `spec.auditPolicy`, and the policy that it leads to. */
+/** A `spec.auditPolicy` value and the policy that it resolves to. */
 export interface Reference {
   name: string;
-  /** Undefined if it does not exist. */
   policy: ClusterAuditPolicy | undefined;
   /** Set if the policy comes from the files. */
   file?: CheckedPolicy;
 }
 
-/** A ClusterDeployment whose reference the files set, change or remove. */
+/** A ClusterDeployment whose policy reference is set, changed or removed by the input files. */
 export interface ChangedReference {
   key: string;
   namespace: string;
   name: string;
-  /** With the policy as it was before the files were applied. */
+  /** The reference and its policy before the files were applied. */
   from: Reference | undefined;
   to: Reference | undefined;
 }
 
-/** The effect of files on the objects of a fleet. */
+/** Describes what applying the input files changes in a fleet. */
 export interface Overlay {
-  /** The policies, by key, whose edit the API server would reject because their spec is immutable. They stay as they are. */
+  /** The keys of the policies whose edit the API server would reject because the spec is immutable. These policies are left unchanged. */
   rejected: ReadonlySet<string>;
-  /** Sorted by key. */
   references: readonly ChangedReference[];
-  /** The clusters, by key, that get another reference or whose policy gets other content. */
+  /** The keys of the clusters whose reference or policy content changes. */
   changed: ReadonlySet<string>;
 }
 
 /**
- * Puts the policies and ClusterDeployments of files into a fleet, as if they had been applied. An existing object keeps its uid, its status
- * and the annotations that the file does not have. HelmReleases of files are ignored: the deployed ones decide what rolls.
+ * Merges the policies and ClusterDeployments from files into a fleet, as if they had been applied. An existing object keeps its uid, its
+ * status and any annotations that the file omits. HelmReleases in the files are ignored, because only the deployed ones determine what
+ * rolls.
  */
 export function applyOverlay(
   { cache }: Pick<Fleet, 'cache'>,
@@ -88,12 +87,10 @@ export function applyOverlay(
   return { rejected, references, changed: new Set([...references, ...users].map(({ key }) => key)) };
 }
 
-/** Explains a key of `Overlay.rejected`. */
 export function explainRejectedEdit(key: string): string {
   return `ClusterAuditPolicy ${key}: the API server will reject this edit, because the spec is immutable. Create the policy under a new name, and reference it in spec.auditPolicy of each ClusterDeployment.`;
 }
 
-/** Returns a ClusterDeployment as it would be after its manifest was applied. */
 function mergeDeployment(before: ClusterDeployment, file: ClusterDeployment): ClusterDeployment {
   const { uid, resourceVersion, conditionCount, conditionIndex, condition, region, statusVersion } = before;
   const { annotatedVersion, changeNow } = before;
@@ -114,22 +111,21 @@ function mergeDeployment(before: ClusterDeployment, file: ClusterDeployment): Cl
   };
 }
 
-/** A policy of files that would be applied to the management cluster. */
+/** A policy from the input files that would be applied to the management cluster. */
 export interface DesiredPolicy {
-  /** `namespace/name`. */
   key: string;
   namespace: string;
   name: string;
-  /** The object as it would be; a policy file has only its content. */
+  /** The object after it is applied. A plain policy file only supplies the content. */
   object: ClusterAuditPolicy;
   checked: CheckedPolicy;
 }
 
 /**
- * Returns the policies of files: each ClusterAuditPolicy, or the policy file, which then changes the only policy of `names`.
- * @param namespace for a policy file
- * @param names of policies that the files must have
- * @throws UsageError for neither a policy nor a ClusterDeployment, a policy file without a name, or a missing name
+ * Returns every ClusterAuditPolicy in the files. A plain policy file is treated as an edit of the single policy in `names`.
+ * @param namespace the namespace to use for a plain policy file
+ * @param names the policies that the files must contain
+ * @throws UsageError if the files contain no policy or ClusterDeployment, if a plain policy file has no name, or if a name is not found
  */
 export function readDesiredPolicies(
   inputs: readonly Input[],
@@ -152,7 +148,6 @@ export function readDesiredPolicies(
   return objects;
 }
 
-/** Returns the ClusterAuditPolicies of files, sorted by key. */
 export function listPolicyObjects({ policies }: Manifests): DesiredPolicy[] {
   return [...policies.values()]
     .sort((a, b) => (a.key < b.key ? -1 : 1))
@@ -184,7 +179,6 @@ function fromPolicyFile(
   return { key: object.key, namespace, name, object, checked };
 }
 
-/** The deployed version of a policy. */
 export type DeployedPolicy =
   | { state: 'missing' }
   | { state: 'refused'; policy: ClusterAuditPolicy }
@@ -197,7 +191,6 @@ export function findDeployedPolicy({ cache }: Fleet, key: string): DeployedPolic
   return accepted === undefined ? { state: 'refused', policy } : { state: 'accepted', accepted };
 }
 
-/** Puts a policy into a fleet as if it had been applied. */
 function applyPolicy(cache: ClusterStore, policy: ClusterAuditPolicy): void {
   const before = cache.policies.get(policy.key);
   cache.policies.remove(policy.key);

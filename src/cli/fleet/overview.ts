@@ -1,22 +1,21 @@
+import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
+import { FAILED_STATE } from '../../operator/plan/status/state-names.ts';
 import { count, formatList } from '../../text/format.ts';
 import { Table } from '../output/table.ts';
 import { displayWidth } from '../output/terminal.ts';
 import { MAX_COLUMNS, wrap } from '../output/wrap.ts';
-import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
 import type { HaltState } from './halt-state.ts';
 import { formatHalts } from './halt-text.ts';
 import { formatNotes, qualifyName } from './notes.ts';
 import type { Column } from './printer.ts';
 import { formatRollout, groupByPolicy, summarizeRollout } from './rollout-state.ts';
-import { FAILED_STATE } from '../../operator/plan/status/state-names.ts';
 
-/** Spaces between columns. */
 export const COLUMN_GAP = 2;
 
 /**
- * Names the clusters whose rollout has failed, and then each halt.
- * @param halts a halt that is missing here, because the user may not read it, is inferred from a halted cluster
- * @param hasMessages whether the messages of the clusters follow. Otherwise this text includes them.
+ * Lists the clusters whose rollout has failed, followed by the halts.
+ * @param halts the halts that the user could read. Any other halt is inferred from the halted clusters.
+ * @param hasMessages whether the cluster messages are printed next. If not, they are included here.
  */
 export function formatFailures(
   clusters: readonly ClusterState[],
@@ -41,8 +40,8 @@ export function formatFailures(
 }
 
 /**
- * Returns a table for each policy, below its rollout, and then each message once.
- * @param columns the last one is the state; the messages name the clusters when there is no room for it
+ * Formats a heading and a table for each policy, followed by the distinct messages.
+ * @param columns the last column is the state. If it does not fit, it is dropped and the messages list their clusters instead.
  */
 export function formatOverview(
   clusters: readonly ClusterState[],
@@ -66,7 +65,7 @@ export function formatOverview(
   return [broken, ...sections, notes].filter((part) => part !== '').join('\n');
 }
 
-/** Prints some of the clusters at a time, in columns that fit all of them. */
+/** Sizes the columns for all clusters, so that groups that are printed separately line up. */
 function fitTable(clusters: readonly ClusterState[], columns: readonly Column<ClusterState>[]) {
   const headers = columns.map(({ header }) => header);
   const table = new Table(headers, COLUMN_GAP);

@@ -1,37 +1,36 @@
 import type { ConditionContent } from '../../api/condition.ts';
 import { CLUSTER_AUDIT_POLICIES } from '../../api/kinds.ts';
 import { findPolicyClusters } from '../../operator/controllers/cluster/observe.ts';
-import { isObserver } from '../../operator/plan/state/deployed-state.ts';
 import type { ClusterAuditPolicy } from '../../operator/plan/objects/audit-policy.ts';
+import { isObserver } from '../../operator/plan/state/deployed-state.ts';
+import { findRevisionState } from '../../operator/plan/status/halts.ts';
 import { evaluatePolicyRollout } from '../../operator/plan/status/policy-rollout.ts';
 import { countClusters, planAcceptance, getPropagation } from '../../operator/plan/status/policy-status.ts';
-import type { Observed } from '../../operator/plan/types.ts';
-import { findRevisionState } from '../../operator/plan/status/halts.ts';
-import { listSelectedKeys, type Fleet } from './read-fleet.ts';
 import { findCurrentRolledOut } from '../../operator/plan/status/reported-condition.ts';
+import type { Observed } from '../../operator/plan/types.ts';
+import { listSelectedKeys, type Fleet } from './read-fleet.ts';
 import { compareByKey, isSelected, type Selection } from './selection.ts';
 
-/** A policy, and the number of its clusters; the shape of `-o json`. */
+/** A policy and its cluster counts, as printed by `-o json`. */
 export interface PolicyState {
   namespace: string;
   name: string;
   ready: boolean;
-  /** Null for a refused policy, like `sha256` and `rules`. */
+  /** Null for an invalid policy, as are `sha256` and `rules`. */
   hash: string | null;
   sha256: string | null;
   rules: number | null;
-  /** ClusterDeployments that name it. */
+  /** The number of ClusterDeployments that reference the policy. */
   clusters: number;
-  /** ClusterDeployments that have exactly its revision in ConfigMap and values. */
+  /** The number of those clusters whose ConfigMap and values have the current revision. */
   clustersInPlace: number;
   propagation: string;
   paused: boolean;
   message: string;
-  /** Condition `RolledOut`, derived from what the operator has recorded for each cluster. */
+  /** The `RolledOut` condition, derived from what the operator has recorded for each cluster. */
   rolledOut: Pick<ConditionContent, 'status' | 'reason' | 'message'>;
 }
 
-/** Returns the policies of a selection, sorted by namespace and name. */
 export async function selectPolicies(fleet: Fleet, selection: Selection): Promise<PolicyState[]> {
   const { cache, session } = fleet;
   const keys = await listSelectedKeys(
@@ -49,7 +48,7 @@ export async function selectPolicies(fleet: Fleet, selection: Selection): Promis
   return states;
 }
 
-/** Beside KCM, the condition on the ClusterDeployment is KCM's own, and knows nothing of the rollout. The report's takes its place. */
+/** KCM's condition on the ClusterDeployment does not reflect the rollout, so the ClusterAuditReport's condition is used instead. */
 function withReportedCondition(cluster: Observed): Observed {
   const { deployment } = cluster;
   const reported = isObserver(cluster) ? findCurrentRolledOut(cluster) : undefined;
@@ -71,7 +70,7 @@ function evaluatePolicyState(
   observed: readonly Observed[],
 ): PolicyState {
   const all = observed.map(withReportedCondition);
-  // Computed, since the operator may be stopped, and KCM's CRD has no status.
+  // The condition is computed here, because the operator may not be running and KCM's CRD has no status.
   const [condition] = planAcceptance(
     cache.kcmPresent && all.every(isObserver) ? withoutDelays(policy) : policy,
   );

@@ -5,33 +5,30 @@ import { toYaml } from '../output/yaml.ts';
 import type { NamespacedName } from './follow.ts';
 import type { OutputFormat } from './session.ts';
 
-/** The presentation of one kind of items. */
+/** Describes how to print one kind of item. */
 export interface View<T> {
-  /** The name of the list in JSON and YAML. */
+  /** The key of the list in JSON and YAML output. */
   list: string;
-  /** The kind in `-o name`, as kubectl writes it. */
+  /** The resource prefix for `-o name`, in kubectl's format. */
   resource: string;
   columns: readonly Column<T>[];
-  /** Spaces between columns. */
   gap?: number;
 }
 
 export interface Column<T> {
   header: string;
-  /** Only with `-o wide`. */
+  /** The column is only shown with `-o wide`. */
   isWide?: true;
   cell: (item: T) => string;
 }
 
 export interface PrintOptions {
   output?: OutputFormat;
-  /** Adds a column for the namespace. */
   allNamespaces?: boolean;
-  /** Default true. */
   headers?: boolean;
 }
 
-/** Prints items, and later the changed ones below them. */
+/** Prints a list of items and, in watch mode, appends the items that change. */
 export class Printer<T extends NamespacedName> {
   readonly #view: View<T>;
   readonly #io: Io;
@@ -56,27 +53,15 @@ export class Printer<T extends NamespacedName> {
     );
   }
 
-  /** @param extra more fields of the object in JSON and YAML */
+  /** @param extra additional top-level fields for JSON and YAML output */
   printAll(items: readonly T[], extra: object = {}): void {
     const whole = { [this.#view.list]: items, ...extra };
-    switch (this.#output) {
-      case 'json': {
-        this.#io.out(toJson(whole));
-        return;
-      }
-      case 'yaml': {
-        this.#io.out(toYaml([whole]));
-        return;
-      }
-      case 'name': {
-        this.printChanged(items);
-        return;
-      }
-      default: {
-        const table = this.#table.withHeader(this.#toRows(items));
-        this.#io.out(this.#hasHeaders ? table : table.slice(table.indexOf('\n') + 1));
-        return;
-      }
+    if (this.#output === 'json') this.#io.out(toJson(whole));
+    else if (this.#output === 'yaml') this.#io.out(toYaml([whole]));
+    else if (this.#output === 'name') this.printChanged(items);
+    else {
+      const table = this.#table.withHeader(this.#toRows(items));
+      this.#io.out(this.#hasHeaders ? table : table.slice(table.indexOf('\n') + 1));
     }
   }
 
@@ -102,7 +87,6 @@ export class Printer<T extends NamespacedName> {
   }
 }
 
-/** Returns the text of a cell; `-` when it is empty. */
 export function orDash(text: string | number | null | undefined): string {
   return text === undefined || text === null || text === '' ? '-' : String(text);
 }

@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import { readConditions } from '../../api/condition.ts';
 import { getString } from '../../api/json.ts';
 import { CLUSTER_AUDIT_REPORTS, CLUSTER_DEPLOYMENTS } from '../../api/kinds.ts';
@@ -11,22 +10,29 @@ import {
   readClusterDeployment,
   type ClusterDeployment,
 } from '../../operator/plan/objects/cluster-deployment.ts';
-import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
 import {
+  IN_PLACE,
+  WITHOUT_POLICY,
+  type ClusterState,
+  type StateVerdict,
+} from '../../operator/plan/status/cluster-state.ts';
+import {
+  FACTS_BY_PHASE,
   NO_FACTS,
   toPastChange,
   type ControlPlaneFacts,
 } from '../../operator/plan/status/control-plane-facts.ts';
 import { isReportCurrent } from '../../operator/plan/status/reported-condition.ts';
 import { findRunningRevision } from '../../operator/plan/status/running-revision.ts';
+import { toState } from '../../operator/plan/status/state-names.ts';
+import { listChanged } from './follow.ts';
 import { compareByKey, isSelected, type Selection } from './selection.ts';
 import type { Session } from './session.ts';
 import type { Source } from './show.ts';
-import { toState } from '../../operator/plan/status/state-names.ts';
 
 const POLL_MS = 2000;
 
-/** Returns the states of clusters from ClusterDeployments and reports alone. k0rdent's tenant roles may not list HelmReleases. */
+/** Derives cluster states from ClusterDeployments and reports only, because k0rdent's tenant roles cannot list HelmReleases. */
 export function createReportSource(
   { client, clock }: Session,
   selection: Selection,
@@ -57,10 +63,7 @@ export function createReportSource(
           if (!isKubeError(error)) throw error;
           return before;
         });
-        const previous = new Map(before.map((state) => [`${state.namespace}/${state.name}`, state]));
-        const changed = all.filter(
-          (state) => !isDeepStrictEqual(state, previous.get(`${state.namespace}/${state.name}`)),
-        );
+        const changed = listChanged(before, all);
         if (changed.length > 0 || all.length < before.length) onChange(changed, all);
         before = all;
       }
@@ -68,7 +71,6 @@ export function createReportSource(
   };
 }
 
-/** Repeats what the operator has reported about a cluster. Pure. */
 export function deriveReportedState(
   deployment: ClusterDeployment,
   report: ClusterAuditReport | undefined,
@@ -78,7 +80,7 @@ export function deriveReportedState(
   const readField = (...path: string[]) => getString(report, 'status', ...path) ?? null;
   const verdict =
     report === undefined && auditPolicy === undefined
-      ? NO_POLICY
+      ? WITHOUT_POLICY
       : evaluate(deployment, isCurrent ? report : undefined);
   const configMap = readField('written', 'configMap', 'name');
   const [desired, deployed] = [isCurrent ? readField('policy', 'hash') : null, readField('written', 'hash')];
@@ -104,11 +106,7 @@ export function deriveReportedState(
   };
 }
 
-type Verdict = Pick<ClusterState, 'ok' | 'state' | 'message'>;
-
-const NO_POLICY: Verdict = { ok: true, state: 'NoPolicy', message: '' };
-
-function evaluate({ auditPolicy }: ClusterDeployment, report: ClusterAuditReport | undefined): Verdict {
+function evaluate({ auditPolicy }: ClusterDeployment, report: ClusterAuditReport | undefined): StateVerdict {
   const conditions = readConditions(report);
   const [agrees, rolledOut] = [REPORT_CONDITION, ROLLED_OUT].map((type) =>
     conditions.find((each) => each.type === type),
@@ -120,8 +118,7 @@ function evaluate({ auditPolicy }: ClusterDeployment, report: ClusterAuditReport
   }
   const { message, reason } = rolledOut;
   const isRemoval = auditPolicy === undefined;
-  if (reason === 'Succeeded' || reason === 'Unconfirmed')
-    return isRemoval ? NO_POLICY : { ok: true, state: 'InPlace', message: '' };
+  if (reason === 'Succeeded' || reason === 'Unconfirmed') return isRemoval ? WITHOUT_POLICY : IN_PLACE;
   if (reason !== 'RollingOut') return { ok: false, state: toState(reason), message };
   if (agrees.status !== 'True') return { ok: false, state: agrees.reason, message };
   return { ok: false, state: isRemoval ? 'Clearing' : reason, message };
@@ -135,8 +132,5 @@ function readRecordedFacts(report: ClusterAuditReport, hasValues: boolean): Part
   });
   const [last] = changes;
   if (last === undefined || !hasValues) return { changes, running };
-  const { since, state } = last;
-  const consumed = state === 'done' ? 'yes' : state === 'notConsumed' ? 'no' : 'unknown';
-  const rolledOut = state === 'done' ? 'yes' : state === 'applied' ? 'unknown' : 'no';
-  return { changes, running, consumed, rolledOut, since };
+  return { changes, running, ...FACTS_BY_PHASE[last.state], since: last.since };
 }

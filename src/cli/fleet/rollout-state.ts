@@ -1,21 +1,21 @@
-import { count } from '../../text/format.ts';
-import { wrap } from '../output/wrap.ts';
 import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
 import { FAILED_STATE } from '../../operator/plan/status/state-names.ts';
+import { count } from '../../text/format.ts';
+import { wrap } from '../output/wrap.ts';
 
-/** How far the revision of one policy has come; the shape of `-o json`. */
+/** The rollout progress of one policy, as printed by `-o json`. */
 export interface RolloutState {
   namespace: string;
   policy: string;
   /** Null while the policy is missing or invalid. */
   hash: string | null;
-  /** Clusters that name the policy, and those of them that have it. */
+  /** The number of clusters that reference the policy. `done` counts those that have finished the rollout. */
   clusters: number;
   done: number;
-  /** The lowest wave that can still change or soaks, else the lowest that is not done. Null only when all clusters are done. */
+  /** The lowest wave that is still changing or soaking, or else the lowest unfinished wave. Null when all clusters are done. */
   wave: number | null;
   lastWave: number | null;
-  /** Clusters that the others wait for, or that need manual action; the worst first. */
+  /** The clusters that block the others or need manual action, most severe first. */
   heldUpBy: readonly { cluster: string; state: string }[];
 }
 
@@ -23,10 +23,9 @@ const HALTED = 'ChangeHalted';
 const SOAKS = 'soaks';
 const STUCK = 'stuck';
 const CHANGING = ['RollingOut', 'RollInProgress'];
-/** These states end without a person when other clusters are done. */
+/** These states resolve by themselves when other clusters finish. */
 const QUEUED = ['ChangeQueued', 'Pending'];
 
-/** Returns the rollout of each policy that the clusters name. */
 export function listRollouts(clusters: readonly ClusterState[]): RolloutState[] {
   return groupByPolicy(clusters).flatMap((group) => summarizeRollout(group) ?? []);
 }
@@ -35,7 +34,7 @@ export function summarizeRollout(group: readonly ClusterState[]): RolloutState |
   const { namespace = '', policy = null } = group[0] ?? {};
   if (policy === null) return undefined;
   const done = group.filter(({ ok }) => ok).length;
-  // Nobody waits for the soak of the last ones.
+  // Once every cluster is done, a remaining soak no longer delays anything.
   const open = done === group.length ? [] : group.filter(({ ok, soaksUntil }) => !ok || soaksUntil !== null);
   const active = open.filter((cluster) =>
     [...CHANGING, ...QUEUED, 'CanaryDeleted', SOAKS].includes(getRolloutStatus(cluster)),
@@ -53,7 +52,6 @@ export function summarizeRollout(group: readonly ClusterState[]): RolloutState |
   };
 }
 
-/** Returns the state of an unfinished cluster within the rollout of its policy. */
 function getRolloutStatus({ changes: [last], ok, state }: ClusterState): string {
   if (ok) return SOAKS;
   return last?.state === STUCK && CHANGING.includes(state) ? STUCK : state;
@@ -61,7 +59,7 @@ function getRolloutStatus({ changes: [last], ok, state }: ClusterState): string 
 
 function listBlockers(open: readonly ClusterState[]): RolloutState['heldUpBy'] {
   const hasBroken = open.some(({ state }) => state === FAILED_STATE);
-  // Halted clusters wait for the broken one. If that is not among them, they need manual action.
+  // Halted clusters wait for the broken cluster. If the broken cluster is not in this group, they need manual action.
   const waitsForOthers = ({ state }: ClusterState) => (state === HALTED ? hasBroken : QUEUED.includes(state));
   return open
     .filter((cluster) => !waitsForOthers(cluster))
@@ -78,7 +76,7 @@ export function groupByPolicy(clusters: readonly ClusterState[]): ClusterState[]
   const groups = Map.groupBy(clusters, ({ namespace, policy }) =>
     policy === null ? `${namespace}/~` : `${namespace}/${policy.name}`,
   );
-  // "~" is in no name, and sorts behind all of them.
+  // "~" cannot occur in an object name and sorts after every valid name.
   return [...groups].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, group]) => group);
 }
 

@@ -2,63 +2,55 @@ import { getString } from '../../api/json.ts';
 import { CONFIG_MAPS, CONTROLLER_REVISIONS, type Resource } from '../../api/kinds.ts';
 import { POLICY_KEY } from '../../api/names.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
-import {
-  describeMissingBackend,
-  getReportedNodes,
-  checkPolicyMounted,
-  VISIBILITY,
-  determineVisibility,
-} from '../../operator/plan/state/control-plane.ts';
 import { isFinished, NO_POLICY, type RolloutEntry } from '../../operator/plan/objects/changes.ts';
+import { checkPolicyMounted, deriveControlPlaneState } from '../../operator/plan/state/control-plane.ts';
+import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
+import { CONTROL_PLANE_UNREADABLE } from '../../operator/plan/status/reported-condition.ts';
+import { formatState } from '../../operator/plan/status/state-names.ts';
 import type { Observed } from '../../operator/plan/types.ts';
 import { readPolicyFile } from '../../policy/content.ts';
 import { sha256Hex } from '../../policy/hash.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
-import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
 import type { Fleet } from './read-fleet.ts';
-import { formatState } from '../../operator/plan/status/state-names.ts';
-import { CONTROL_PLANE_UNREADABLE } from '../../operator/plan/status/unread-control-plane.ts';
 
-/** The policy that the API servers of a cluster run, which need not be the one that the cluster names. */
+/** The policy that a cluster's API servers are running, which may differ from the policy that the cluster references. */
 export interface RunningPolicy {
   /**
    * - `confirmed`: every node runs one of `hashes`
-   * - `unconfirmed`: Flux has applied them, but the nodes cannot be seen
-   * - `unknown`: a node may run another policy, or none
-   * - `none`: the cluster has been given no policy
-   * - `noLog`: it reads a policy, but its API servers write the events nowhere
+   * - `unconfirmed`: Flux has applied the values, but the nodes cannot be observed
+   * - `unknown`: a node may run a different policy or no policy
+   * - `none`: no policy was delivered to the cluster
+   * - `noLog`: the API servers read a policy but have no audit backend
    */
   evidence: 'confirmed' | 'unconfirmed' | 'unknown' | 'none' | 'noLog';
-  /** The newest first. During a rollout there are several. */
+  /** Newest first. There is more than one hash during a rollout. */
   hashes: string[];
-  /** When the operator saw the newest on all nodes (RFC 3339). */
+  /** When the operator confirmed the newest revision on all nodes (RFC 3339). */
   since: string | null;
-  /** Empty if all nodes run the policy that the cluster names. */
+  /** Empty if all nodes run the referenced policy. */
   note: string;
 }
 
-/** The control plane as this user sees it now. The rollout record does not follow later changes by others. */
+/** The current state of the control plane. The rollout record alone would miss later changes by other writers. */
 export interface NodeStatus {
   nodes: 'current' | 'outdated' | 'unseen';
   hasLog: boolean;
-  /** Whether it reads the file of a revision. */
+  /** Reports whether the control plane mounts the policy file with this hash. */
   reads: (hash: string) => boolean;
 }
 
 function readNodeStatus(observed: Observed | undefined): NodeStatus {
-  const nodes =
-    observed && determineVisibility(observed) === VISIBILITY.policy ? getReportedNodes(observed) : undefined;
+  if (observed === undefined) return { nodes: 'unseen', hasLog: true, reads: () => false };
+  const controlPlane = deriveControlPlaneState(observed);
+  const nodes = controlPlane.reportsPolicy ? controlPlane.nodes : undefined;
   return {
     nodes: nodes === undefined ? 'unseen' : nodes.hasOutdated ? 'outdated' : 'current',
-    hasLog: observed === undefined || describeMissingBackend(observed) === undefined,
-    reads: (hash) => observed !== undefined && checkPolicyMounted(observed, hash) === 'reads',
+    hasLog: controlPlane.backendProblem === undefined,
+    reads: (hash) => checkPolicyMounted(controlPlane, hash) === 'reads',
   };
 }
 
-/**
- * Decides which revisions a cluster runs. Pure.
- * @param recorded the newest entry of the rollout record, as it is stored
- */
+/** Determines which revisions a cluster is running. `recorded` is the newest stored entry of its rollout record. */
 export function determineRunningPolicy(
   cluster: ClusterState,
   status: NodeStatus,
@@ -90,7 +82,7 @@ export function determineRunningPolicy(
   if (configMap?.hash !== hash || changes[0]?.hash !== hash)
     return running('unknown', 'its ConfigMap and its HelmRelease values disagree');
   if (policy === null) return running('none', `its policy is being removed (${state})`);
-  // Until a rollout has finished, a node may run any revision since the last one that did.
+  // Until a rollout finishes, a node may run any revision back to the last finished rollout.
   const last = changes.findIndex((change) => isFinished(change.state));
   const hashes = [...new Set(changes.slice(0, last < 0 ? undefined : last + 1).map((each) => each.hash))];
   const policies = hashes.filter((each) => each !== NO_POLICY);
@@ -107,7 +99,7 @@ export function determineRunningPolicy(
   if (rolledOut !== 'yes') return running('confirmed', `its rollout has not finished (${state})`, hashes);
   if (status.nodes === 'outdated')
     return running('unknown', 'not all its nodes have the current spec of the control plane', hashes);
-  // Beside KCM, the operator misses the rollouts that happen while it is down, so an entry may be that of an earlier one.
+  // In observer mode, the operator misses rollouts that happen while it is down, so the entry may belong to an earlier rollout.
   const isRecorded = mode === 'writer' && recorded?.hash === hash && recorded.state === 'done';
   const note =
     delivered === true
@@ -121,7 +113,7 @@ export function determineRunningPolicy(
 
 export interface Revision {
   hash: string;
-  /** The ClusterAuditPolicy that it came from, if that is known. */
+  /** The ClusterAuditPolicy that produced the revision, if known. */
   name: string | null;
   /** Undefined if the revision cannot be read. */
   policy: AuditPolicy | undefined;
@@ -133,7 +125,7 @@ export interface RunningCluster extends Omit<RunningPolicy, 'hashes'> {
   revisions: readonly Revision[];
 }
 
-/** Reads the revisions that each cluster runs: from a policy with the same bytes, from its ConfigMap, or from the stored copy. */
+/** Reads the revisions that each cluster is running from a policy with identical content, the ConfigMap or the stored revision. */
 export async function readRunningPolicies(
   fleet: Fleet,
   states: readonly ClusterState[],

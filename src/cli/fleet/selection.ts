@@ -3,25 +3,24 @@ import { isKubeError } from '../../framework/kube/errors.ts';
 import { listAll } from '../../framework/kube/list-all.ts';
 import { joinSentences } from '../../operator/plan/messages.ts';
 import { readObjectMeta } from '../../operator/plan/objects/object-meta.ts';
-import type { PlanSettings } from '../../operator/plan/types.ts';
 import {
   evaluateClusterState,
   buildOrphanState,
   type ClusterState,
 } from '../../operator/plan/status/cluster-state.ts';
-import type { NamespacedName } from './follow.ts';
 import { describeForeignHalt } from '../../operator/plan/status/halts.ts';
+import type { PlanSettings } from '../../operator/plan/types.ts';
+import type { NamespacedName } from './follow.ts';
 import { listSelectedKeys, type Fleet } from './read-fleet.ts';
 import type { Session } from './session.ts';
 
 export interface Selection {
   namespace: string | undefined;
   selector?: string;
-  /** All of them when empty. */
+  /** An empty list selects all names. */
   names: readonly string[];
 }
 
-/** Returns the clusters of a selection, sorted by namespace and name. */
 export async function selectClusters(
   fleet: Fleet,
   selection: Selection,
@@ -44,9 +43,9 @@ export async function selectClusters(
     });
 }
 
-/** Returns the HelmReleases of a selection that have installed a cluster and belong to no ClusterDeployment. */
+/** Returns the selected HelmReleases that have installed a cluster but have no ClusterDeployment. */
 export function selectOrphans({ cache }: Fleet, selection: Selection): ClusterState[] {
-  // Labels select ClusterDeployments.
+  // A label selector only applies to ClusterDeployments.
   if (selection.selector !== undefined) return [];
   const keys = new Set(cache.clusters.list().map(({ deploymentKey }) => deploymentKey));
   return cache.helmReleases
@@ -66,10 +65,7 @@ export function compareByKey(a: { key: string }, b: { key: string }): number {
   return a.key < b.key ? -1 : 1;
 }
 
-/**
- * Tells a user who has looked into an empty namespace which others have such objects. Empty if there are none, or if the user may not
- * list them.
- */
+/** If the selected namespace has no matching objects, suggests the other namespaces that do, provided that the user can list them. */
 export async function suggestOtherNamespaces(
   { client }: Session,
   kind: Resource,
@@ -95,7 +91,6 @@ export async function suggestOtherNamespaces(
 
 const MAX_NAMESPACES = 5;
 
-/** Returns the names that were not found. */
 export function listMissingNames(names: readonly string[], found: readonly { name: string }[]): string[] {
   return names.filter((name) => !found.some((item) => item.name === name));
 }

@@ -5,9 +5,9 @@ import { KubeClient } from '../../framework/kube/client.ts';
 import { type Connection, withImpersonation } from '../../framework/kube/connection.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
 import type { Overrides } from '../../framework/kube/kubeconfig.ts';
+import { type Clock, ServerClock, systemClock } from '../../framework/runtime/clock.ts';
 import { DEFAULT_SETTINGS } from '../../operator/plan/defaults.ts';
 import type { PlanSettings } from '../../operator/plan/types.ts';
-import { type Clock, ServerClock, systemClock } from '../../framework/runtime/clock.ts';
 import {
   addKubeconfigOptions,
   collect,
@@ -19,15 +19,13 @@ import {
 } from '../input/options.ts';
 import { UsageError, VERSION, type Io } from '../io.ts';
 
-/** The options that choose an API server and a user. */
 export interface ConnectionOptions extends KubeconfigOptions, Overrides {
   as?: string;
   asGroup?: string[];
-  /** Milliseconds; 0 for the limits of the program. */
+  /** In milliseconds. 0 selects the built-in timeouts. */
   requestTimeout?: number;
 }
 
-/** The options that choose a part of the fleet. */
 export interface ScopeOptions extends ConnectionOptions {
   namespace?: string;
   allNamespaces?: boolean;
@@ -36,7 +34,6 @@ export interface ScopeOptions extends ConnectionOptions {
 
 export type OutputFormat = 'table' | 'wide' | 'json' | 'yaml' | 'name';
 
-/** Adds the options of kubectl that choose an API server and a user. */
 export function addConnectionOptions(command: Command): Command {
   return addKubeconfigOptions(command.optionsGroup('Connection, as in kubectl:'))
     .option('--cluster <name>', 'use this cluster of the kubeconfig')
@@ -54,14 +51,13 @@ export function addConnectionOptions(command: Command): Command {
     .option('--as-group <group>', 'impersonate this group, too; can be repeated', collect)
     .addOption(
       new Option('--request-timeout <duration>', 'give up on a request after this time').argParser((text) =>
-        // Like kubectl: a number alone has seconds.
+        // As in kubectl, a bare number is a number of seconds.
         parseDuration(/^\d+$/.test(text) ? `${text}s` : text),
       ),
     )
     .optionsGroup('Options:');
 }
 
-/** Adds the options of kubectl that choose objects. */
 export function addScopeOptions(command: Command): Command {
   return addConnectionOptions(
     command
@@ -86,13 +82,13 @@ export function addOutputOption(command: Command, formats: readonly OutputFormat
   );
 }
 
-/** An empty selector would select everything, which is hardly meant. */
+/** An empty selector would match everything, which is unlikely to be intended. */
 function parseSelector(text: string): string {
   if (text.trim() === '') throw new InvalidArgumentError('Write it like team=a,stage!=test.');
   return text;
 }
 
-/** Returns the operator's defaults, but without a limit on rollouts, because a forecast covers every cluster. */
+/** Returns the operator's default settings without the concurrency limit, because a forecast covers every cluster. */
 export function buildForecastSettings({ assumeKubernetesVersion }: AssumedVersionOption): PlanSettings {
   return {
     ...DEFAULT_SETTINGS,
@@ -101,23 +97,20 @@ export function buildForecastSettings({ assumeKubernetesVersion }: AssumedVersio
   };
 }
 
-/** A connection to one management cluster, for the time of one command. */
+/** A connection to a management cluster that lasts for one command. */
 export interface Session {
   client: KubeClient;
-  /** Keeps the API server's time. */
+  /** Synchronized with the API server's clock. */
   clock: Clock;
-  /** The server's URL, for people. */
+  /** The server URL to show in messages. */
   address: string;
-  /** The namespace of the kubeconfig's context, or of the Pod; `default` when there is none. */
+  /** The namespace of the kubeconfig context or the Pod, falling back to `default`. */
   namespace: string;
 }
 
 const MAX_IN_FLIGHT = 32;
 
-/**
- * Connects, works and closes.
- * @throws UsageError when there is no usable kubeconfig, or a request of `work` failed
- */
+/** Opens a session for the duration of `work`. @throws UsageError if there is no usable kubeconfig or an API request fails */
 export async function withSession<T>(
   options: ConnectionOptions,
   io: Io,
@@ -152,15 +145,12 @@ export async function withSession<T>(
   }
 }
 
-/**
- * Finds the API server as kubectl does.
- * @throws UsageError naming the kubeconfig, or a file that it names and that cannot be read
- */
+/** Resolves the API server as kubectl does. @throws UsageError if the kubeconfig or a file that it references is unreadable */
 export async function connect(
   { kubeconfig, context, ...overrides }: KubeconfigOptions & Overrides,
   { env }: Pick<Io, 'env'>,
 ): Promise<Connection> {
-  // Loaded late: reading kubeconfigs needs the heaviest modules, and the help of a command needs none of them.
+  // Imported lazily, because kubeconfig support loads the heaviest modules and `--help` does not need them.
   const { KubeConfigError, loadConnection } = await import('../../framework/kube/kubeconfig.ts');
   try {
     const connection = loadConnection({ path: kubeconfig, context, env, overrides });
@@ -172,7 +162,7 @@ export async function connect(
   }
 }
 
-/** Fails only if a file is missing or unreadable, or a program is forbidden. Other errors may pass, and the requests are retried. */
+/** Fails only for an unreadable credential file or a denied plugin. Other errors may be transient, so requests retry them. */
 async function requireCredentials(connection: Connection): Promise<void> {
   try {
     await connection.credentials(false);
@@ -193,12 +183,12 @@ function applyImpersonation({ as, asGroup = [] }: ConnectionOptions, connection:
   return as === undefined ? connection : withImpersonation(connection, { user: as, groups: asGroup });
 }
 
-/** Returns the URL without the user and password that it may have. */
+/** Returns the server URL without any embedded user name and password. */
 export function formatAddress({ server }: Connection): string {
   return server.origin + server.pathname;
 }
 
-/** Returns the chosen namespace; undefined for all of them. */
+/** Returns the selected namespace, or undefined for all namespaces. */
 export function resolveNamespace(
   { namespace, allNamespaces }: ScopeOptions,
   session: Pick<Session, 'namespace'>,
