@@ -176,7 +176,7 @@ export const tamperedRows = defineRows({ group }, [
     writes: ['create ConfigMap'],
     events: ['Warning AuditPolicyConfigMapRepaired'],
     eventMessage:
-      'ConfigMap "changed-policy-deleted-audit-policy": deleted by another writer. Restored hash <deployed>, which the HelmRelease values name.',
+      'ConfigMap "changed-policy-deleted-audit-policy": deleted by another writer. Restored hash <deployed>, which the HelmRelease values reference.',
   },
   {
     id: 'changed-suspended',

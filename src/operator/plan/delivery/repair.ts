@@ -41,7 +41,7 @@ export function repairInPlace(cluster: Assessment): Repair {
     const loss = `${problem} No copy of hash ${hash} is left to restore it.`;
     return { ...NO_OP, loss };
   }
-  const message = `${problem} Restored hash ${hash}, which the HelmRelease values name.`;
+  const message = `${problem} Restored hash ${hash}, which the HelmRelease values reference.`;
   // The annotation must keep the revision that another writer keeps replacing, or the revert count would reset.
   const isCounted = configMap?.reverts?.helmReleaseUid === helmRelease.uid;
   const delivered = replaced ?? (isCounted ? configMap.annotatedSha256 : undefined);

@@ -108,7 +108,7 @@ function compareWithDesired(
   if (!areValuesCurrent) {
     const { policyRef } = helmRelease;
     const found = `ConfigMap ${quoteValue(policyRef.name)}, key ${quoteValue(policyRef.key)}, hash ${quoteValue(policyRef.hash)}`;
-    const message = `${release}: the values name ${found}. They should name "${name}", "policy", "${hash}".`;
+    const message = `${release}: the values reference ${found}. They should reference "${name}", "policy", "${hash}".`;
     return { reason: 'OtherContent', message };
   }
   if (remoteTarget !== undefined) {

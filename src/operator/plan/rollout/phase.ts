@@ -17,8 +17,8 @@ interface PhaseInput extends RolloutSignals {
  * A rollout starts as `rolling` when the values are written. It becomes `done` when the provider confirms that every node runs the
  * revision, or `applied` when Flux succeeds and the provider cannot report the policy of its nodes. It becomes `failed` when there are
  * signs that the revision broke the cluster, `notConsumed` when the control plane ignores the values, and `stuck` when the deadline passes
- * without a result. A provider that stays silent never makes a rollout succeed. Once a rollout has left `rolling`, its phase only changes
- * on positive signs, so that neither an operator restart nor a later, unrelated problem can reopen it.
+ * without a result. A provider that stays silent never makes a rollout succeed. Once a rollout has left `rolling`, it needs a definite
+ * signal to change phase again, so that neither an operator restart nor a later, unrelated problem can reopen it.
  */
 const TRANSITIONS: readonly (readonly [
   statement: (input: PhaseInput) => boolean,

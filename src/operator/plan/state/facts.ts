@@ -136,9 +136,9 @@ function detectRevert(
   const { annotatedSha256, refusedBy, reverts } = configMap ?? {};
   const absent = annotatedSha256?.slice(0, 8) === facts.deployed?.hash ? undefined : annotatedSha256;
   // The operator's own removal or interrupted write is not a revert.
-  const isOwnDoing =
+  const isOwnWrite =
     refusedBy !== undefined || isValuesWriteUnfinished === true || facts.isValuesWritePending;
-  const replaced = isOwnDoing ? undefined : absent;
+  const replaced = isOwnWrite ? undefined : absent;
   if (helmRelease === undefined) return { replaced, reverted: undefined };
   const isCounted = reverts?.helmReleaseUid === helmRelease.uid;
   // If the process was killed between the two writes that reapply a revision, that revert has already been counted.

@@ -26,7 +26,7 @@ const DELIVERED =
   'Policy "p" (hash da099788) is delivered by ConfigMap "c-audit-policy" and the values of HelmRelease "c". The operator cannot see whether the control plane reads it.';
 const ASSUMED = 'Kubernetes version unknown, assumed 1.34.';
 const STAYS = 'Hash 61d03756 stays deployed.';
-const REMOVE_IT = 'Remove it from its source, such as a manifest in Git.';
+const REMOVAL_ADVICE = 'Remove it from its source, such as a manifest in Git.';
 const FIRST_DELIVERY = {
   actions: ['KeepRevision', 'CreateConfigMap', 'SetPolicyRef'],
   events: ['AuditPolicyConfigMapCreated'],
@@ -237,7 +237,7 @@ const rows: Row[] = [
       }),
     }),
     condition: 'False FieldConflict',
-    message: `HelmRelease "c": spec.values.audit.policyRef is owned by "kubectl-edit". ${REMOVE_IT}`,
+    message: `HelmRelease "c": spec.values.audit.policyRef is owned by "kubectl-edit". ${REMOVAL_ADVICE}`,
     events: ['AuditPolicyConfigMapError'],
   },
   {
@@ -325,7 +325,7 @@ const rows: Row[] = [
     state: 'lists both field managers that own the reference',
     given: { ...edited, helmRelease: delivered(request.hash, { owners: [GITOPS, KCM] }) },
     condition: 'False FieldConflict',
-    message: `HelmRelease "c": spec.values.audit.policyRef is owned by "kustomize-controller", "manager". ${REMOVE_IT} ${STAYS}`,
+    message: `HelmRelease "c": spec.values.audit.policyRef is owned by "kustomize-controller", "manager". ${REMOVAL_ADVICE} ${STAYS}`,
     events: ['AuditPolicyConfigMapError'],
   },
   {

@@ -44,7 +44,7 @@ const halted = (key: string) => fleet({ desired: haltedBy(key) });
 const forced = (hash: string) => deployment(undefined, {}, { 'auditpolicy.dev/change-now': hash });
 const immediate = policy([{ level: 'RequestResponse' }], { 'auditpolicy.dev/propagation': 'Immediate' });
 const restored = helmRelease({ status: {} });
-const hasTriedIt = { record: [`${NEW}/done`, `${FIX}/failed`] };
+const previouslyFailed = { record: [`${NEW}/done`, `${FIX}/failed`] };
 const recreated = { helmReleaseParts: { metadata: { generation: 2, uid: 'another' } } };
 const silent = { ...buildControlPlaneStatus(updated()), nodes: 'silent' } as const;
 
@@ -67,7 +67,7 @@ const RULES: Record<string, Row[]> = {
     [
       'ChangeHalted',
       'halted by a cluster with the same name in another namespace',
-      idle({ ...hasTriedIt, fleet: halted('other/c') }),
+      idle({ ...previouslyFailed, fleet: halted('other/c') }),
     ],
     ['ChangeHalted', 'halted, even for a broken cluster', edit('failed', down(), { fleet: halted('ns/a') })],
     [
@@ -78,12 +78,12 @@ const RULES: Record<string, Row[]> = {
     [
       'starts',
       'halted, on the cluster that the revision broke',
-      idle({ ...hasTriedIt, fleet: halted('ns/c') }),
+      idle({ ...previouslyFailed, fleet: halted('ns/c') }),
     ],
     [
       'ChangeHalted',
       'halted, on a cluster that was recreated with the same name',
-      idle({ ...hasTriedIt, ...recreated, fleet: halted('ns/c') }),
+      idle({ ...previouslyFailed, ...recreated, fleet: halted('ns/c') }),
     ],
   ],
   'not installed': [

@@ -34,7 +34,7 @@ function describeOutcome(given: Observed): string {
   return typeof condition === 'string' ? condition : condition.reason;
 }
 
-const FROM_ANOTHER = configMap(before, { annotations: { 'auditpolicy.dev/policy': 'q' } });
+const FROM_OTHER_POLICY = configMap(before, { annotations: { 'auditpolicy.dev/policy': 'q' } });
 const BEGUN = configMap(desired, { annotations: { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' } });
 
 describe('propagation of a policy edit', () => {
@@ -86,7 +86,7 @@ describe('a revision that broke cluster "c"', () => {
 describe('changes that Hold does not apply to', () => {
   test.each([
     ['a first delivery', observed({ policy: policy(REQUEST, { 'auditpolicy.dev/propagation': 'Hold' }) })],
-    ['a changed reference', edited('Hold', { configMap: FROM_ANOTHER })],
+    ['a changed reference', edited('Hold', { configMap: FROM_OTHER_POLICY })],
   ])('%s', (_case, given) => expect(describeOutcome(given)).toBe('started'));
 });
 
@@ -132,7 +132,7 @@ test('a restored ConfigMap has no policy annotation if the source policy is unkn
 test('switching to a policy with identical rules updates the ConfigMap without a rollout', () => {
   const given = observed({
     helmRelease: delivered(before.hash),
-    configMap: FROM_ANOTHER,
+    configMap: FROM_OTHER_POLICY,
     storedRevisions: [before.sha256],
     fleet: others(10),
   });
@@ -239,7 +239,7 @@ describe('when another writer removes the old hash from the values while an edit
 
 test.each([
   ['missing', without(edited(undefined, { helmRelease: helmRelease() }), 'policy')],
-  ['refused', edited(undefined, { helmRelease: helmRelease(), policy: policy([{ level: 'Bogus' }]) })],
+  ['invalid', edited(undefined, { helmRelease: helmRelease(), policy: policy([{ level: 'Bogus' }]) })],
 ])('restores values that another writer removed while the policy is %s', (_case, given) => {
   expect(planCluster(given, settings).actions).toMatchObject([
     { type: 'PatchConfigMap', content: { sha256: before.sha256 } },

@@ -127,7 +127,7 @@ const managed = readCapiCluster({
 });
 
 /** Returns a control plane that has `--audit-policy-file` but no log or webhook backend. */
-function readWith(policyFile: string): Partial<Observed> {
+function withPolicyFile(policyFile: string): Partial<Observed> {
   const capiCluster = readCapiCluster({
     metadata: { name: 'c', namespace: 'ns' },
     spec: { controlPlaneRef: { kind: 'K0sControlPlane', name: 'c' } },
@@ -201,7 +201,7 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
     'a different hash',
     kcmCluster({ helmRelease: f.delivered(other.hash, { metadata: KCM }) }),
     'OtherContent',
-    [`hash "${other.hash}"`, 'They should name "c-audit-policy", "policy", "da099788"'],
+    [`hash "${other.hash}"`, 'They should reference "c-audit-policy", "policy", "da099788"'],
   ],
   [
     'a different ConfigMap and an invalid hash',
@@ -259,7 +259,7 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
   ],
   [
     'a control plane that reads the policy but records nothing',
-    kcmCluster(readWith(`/etc/policy-${content.hash}.yaml`)),
+    kcmCluster(withPolicyFile(`/etc/policy-${content.hash}.yaml`)),
     'NothingRecorded',
     ['neither audit-log-path nor', 'The values of HelmRelease "c" contain the expected hash'],
   ],
@@ -275,7 +275,7 @@ test.each(ROWS)('%s', (_title, observed, reason, words) => {
 test('does not report a missing log backend before Flux has updated the control plane', () => {
   const status = { ...f.SETTLED, lastAttemptedGeneration: 0 };
   const helmRelease = f.delivered(content.hash, { metadata: KCM, owners: KCM_OWNER, status });
-  const observed = kcmCluster({ helmRelease, ...readWith('/etc/other.yaml') });
+  const observed = kcmCluster({ helmRelease, ...withPolicyFile('/etc/other.yaml') });
   expect(verdict(plan(observed)).reason).toBe('Succeeded');
 });
 

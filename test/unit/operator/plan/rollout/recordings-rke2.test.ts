@@ -109,15 +109,15 @@ test.each([
 
 test('bad: the message identifies the broken Machine and the command that recovered the cluster after the fix', () => {
   const steps = replayRke2('bad', 'b', 3);
-  const secondsWith = (words: string) =>
+  const findMessageSeconds = (words: string) =>
     steps.filter(({ message }) => message.includes(words)).map(({ seconds }) => seconds);
   // The Machine appears at second 55, and one minute lasts 3 seconds. The provider observes the fix at second 156.
-  expect(secondsWith('Machine "b-tlpzn"')[0]).toBeLessThanOrEqual(61);
+  expect(findMessageSeconds('Machine "b-tlpzn"')[0]).toBeLessThanOrEqual(61);
   expect(steps.find(({ phase }) => phase === 'failed')?.message).toContain('Machine "b-tlpzn"');
-  const advised = secondsWith('kubectl delete machine -n ns b-tlpzn');
+  const advised = findMessageSeconds('kubectl delete machine -n ns b-tlpzn');
   expect(advised[0]).toBeGreaterThanOrEqual(156);
   expect(advised).toContain(215);
-  expect(secondsWith('kubectl delete')).toEqual(advised);
+  expect(findMessageSeconds('kubectl delete')).toEqual(advised);
 });
 
 test('nodes are reported as outdated during a webhook outage, even though the conditions report success', () => {

@@ -18,7 +18,7 @@ function cluster(condition: string, parts: r.Parts, hasClusterApi = true): Obser
 
 const done = cluster('True/Succeeded', { record: [`${NEW}/done`], annotations: { verified: NEW } });
 const failed = cluster('False/RolloutFailed', { record: [`${NEW}/failed`] });
-const stillOld = (condition: string) => cluster(condition, { record: [`${OLD}/done`] });
+const withOldRevision = (condition: string) => cluster(condition, { record: [`${OLD}/done`] });
 const unaudited = f.without(cluster('False/ChangeHalted', { values: 'none', record: [] }), 'configMap');
 const removal = (condition: string, state: string) =>
   cluster(condition, { desired: 'none', record: [`none/${state}`, `${NEW}/done`] });
@@ -39,7 +39,7 @@ test.each<[string, Observed[], string]>([
   ],
   [
     'one cluster is queued',
-    [stillOld('False/ChangeQueued')],
+    [withOldRevision('False/ChangeQueued')],
     `Unknown/RollingOut: Rolling out ${NEW}: 0 of 1 cluster updated`,
   ],
   [
@@ -55,12 +55,12 @@ test.each<[string, Observed[], string]>([
   ],
   [
     'one cluster needs manual action',
-    [done, stillOld('False/FieldConflict')],
+    [done, withOldRevision('False/FieldConflict')],
     'False/FieldConflict: FieldConflict on c',
   ],
   [
     'a report disagrees',
-    [stillOld('False/ConfigMapDiffers')],
+    [withOldRevision('False/ConfigMapDiffers')],
     'False/ConfigMapDiffers: ConfigMapDiffers on c',
   ],
   [
@@ -82,10 +82,10 @@ test.each<[string, Observed[], string]>([
 ])('%s', (_case, clusters, expected) => expect(evaluate(clusters)).toBe(expected));
 
 test.each([
-  ['a success', stillOld('True/Succeeded')],
-  ['a failure', stillOld('False/RolloutFailed')],
-  ['a halt', stillOld('False/ChangeHalted')],
-  ['a rejection', stillOld('False/PolicyRefused')],
+  ['a success', withOldRevision('True/Succeeded')],
+  ['a failure', withOldRevision('False/RolloutFailed')],
+  ['a halt', withOldRevision('False/ChangeHalted')],
+  ['a rejection', withOldRevision('False/PolicyRefused')],
   [
     'a failure, right after the values were written',
     cluster('False/RolloutFailed', { flux: r.FLUX.untried }),
@@ -95,7 +95,7 @@ test.each([
 );
 
 describe('a halt', () => {
-  const waiting = stillOld('False/ChangeHalted');
+  const waiting = withOldRevision('False/ChangeHalted');
 
   test('a halt message identifies the broken cluster and the revisions that the other clusters run', () =>
     expect(evaluate([failed, waiting, waiting, unaudited], 'ns/shop-1')).toBe(

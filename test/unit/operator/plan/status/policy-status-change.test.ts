@@ -27,7 +27,7 @@ const [ready, stalled, rolledOut] = bad.conditions;
 
 test.each([
   ['accepted', GOOD, good],
-  ['refused', BAD, bad],
+  ['invalid', BAD, bad],
 ])('an up-to-date status of a policy that is %s causes no write and no Event', (_case, rules, status) =>
   expect(planPolicyStatus(read(rules, status), COUNTS, ROLLED_OUT, NOW + 1)).toEqual({
     delay: 'none',

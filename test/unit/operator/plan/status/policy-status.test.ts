@@ -74,7 +74,7 @@ describe('planPolicyStatus', () => {
 
   test.each([
     ['accepted', GOOD],
-    ['refused', BAD],
+    ['invalid', BAD],
   ])('does not repeat the write or the Event: %s', (_case, policy) => {
     const { status } = planPolicyStatus(read(policy), COUNTS, ROLLED_OUT, NOW);
     expect(planPolicyStatus(read(policy, status), COUNTS, ROLLED_OUT, NOW + 1000)).toEqual({
