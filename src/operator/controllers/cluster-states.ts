@@ -6,7 +6,7 @@ import { isObserver } from '../plan/state/deployed-state.ts';
 import { isManaged } from '../plan/state/control-plane.ts';
 import type { Observed } from '../plan/types.ts';
 
-/** The states in the metric of clusters: the reasons of conditions and reports, and the states without either. */
+/** The values of the cluster state metric: every condition reason and report reason, plus the states that have no reason. */
 export const CLUSTER_STATES: readonly string[] = [
   ...new Set([...Object.keys(REASONS), ...Object.keys(REPORT_REASONS)]),
   'Unassigned',
@@ -17,7 +17,7 @@ export const CLUSTER_STATES: readonly string[] = [
 
 type Cluster = Pick<Observed, 'deployment' | 'kcmPresent' | 'helmRelease' | 'capiCluster' | 'report'>;
 
-/** Counts the clusters in each state. The result has exactly `CLUSTER_STATES`, whatever other writers put into the conditions. */
+/** Counts the clusters in each state. Unknown reasons count as `Other`, so other writers cannot add label values to the metric. */
 export function countByState(clusters: Iterable<Cluster>): Map<string, number> {
   const counts = new Map(CLUSTER_STATES.map((state) => [state, 0]));
   for (const cluster of clusters) {
@@ -30,10 +30,11 @@ export function countByState(clusters: Iterable<Cluster>): Map<string, number> {
 
 function readState(cluster: Cluster): string {
   const { deployment } = cluster;
-  // KCM's own condition says Succeeded as soon as the ConfigMap is written, even if the control plane is down.
+  // KCM's own condition reports Succeeded as soon as the ConfigMap is written, even if the control plane is down:
+  // https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/controller/clusterdeployment_controller.go#L1074
   const reason = isObserver(cluster) ? readReportReason(cluster) : deployment.condition?.reason;
   if (reason === undefined) return deployment.auditPolicy === undefined ? 'Unassigned' : 'Pending';
-  // No change of the chart can fix a managed control plane, so the alert about NotConsumed must not count it.
+  // No chart change can fix a managed control plane, so the NotConsumed alert must not count such a cluster.
   return reason === 'NotConsumed' && isManaged(cluster) ? 'Managed' : reason;
 }
 

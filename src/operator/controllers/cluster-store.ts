@@ -1,5 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
-import type { Condition } from '../../api/condition.ts';
 import { at, isObject, getList, getString } from '../../api/json.ts';
 import { CLUSTER_DEPLOYMENTS, crdName, MANAGEMENTS, type Resource } from '../../api/kinds.ts';
 import { parseConfigMapName } from '../../api/names.ts';
@@ -17,7 +15,7 @@ import { readIdentity } from '../../framework/runtime/object-identity.ts';
 import { isOlder, pickNewer } from '../../framework/runtime/resource-version.ts';
 import { Store, type ReplaceOptions, type StoreItem } from '../../framework/runtime/store.ts';
 
-/** Ignores ConfigMaps with other names. The watch shows them if another writer has set our label. */
+/** Ignores ConfigMaps that are not named like a policy ConfigMap. The watch returns them if someone else sets the operator's label. */
 class ConfigMapStore extends Store<PolicyConfigMap> {
   override upsert(item: PolicyConfigMap): boolean {
     return parseConfigMapName(item.name) !== undefined && super.upsert(item);
@@ -34,8 +32,8 @@ class ConfigMapStore extends Store<PolicyConfigMap> {
 }
 
 /**
- * The last known state of the management cluster, projected to what the plans read. `Reflectors` keep it up to date; a command
- * fills it once.
+ * The cached state of the management cluster, reduced to the fields that the planner reads. In the operator, `Reflectors` keep the cache up
+ * to date. A CLI command fills it once.
  */
 export class ClusterStore {
   readonly deployments = new Store<ClusterDeployment>({
@@ -61,36 +59,29 @@ export class ClusterStore {
   });
   readonly reports = new Store<ClusterAuditReport>();
   readonly crds = new Store<Crd>();
-  /** The clusters that were read by name since the last initial list, with the policy that they named. */
-  readonly confirmed = new Map<string, string>();
-  /** One for each watch of HelmReleases; see `unreachableUntil`. */
+  /** Increases with every initial list, which invalidates the live reads made before it. */
+  listEpoch = 0;
+  /** One entry per HelmRelease watch. See `unreachableUntil`. */
   readonly outages: { readonly until: number | undefined }[] = [];
 
-  /** By sha256. */
   readonly #acceptedPolicies = new LruMap<string, WeakRef<AcceptedPolicy>>(1_000);
-  /** By namespace; derived once for all its clusters. */
+  /** The digests of each namespace's stored revisions, computed once for all clusters in the namespace. */
   readonly #storedRevisions = new Map<string, readonly string[]>();
-  readonly #expected = new Map<string, Condition | undefined>();
-  /** For each collection the resource version up to which its items count as part of the initial list. */
+  /** For each collection, the highest resourceVersion that counts as part of the initial list. */
   readonly #initialLists = new Map<object, string>();
 
   constructor() {
-    this.deployments.subscribe(({ key, after }) => {
-      if (after !== undefined) return;
-      this.#expected.delete(key);
-      this.confirmed.delete(key);
-    });
     this.revisions.subscribe(({ before, after }) => {
       this.#storedRevisions.delete((after ?? before)?.namespace ?? '');
     });
   }
 
-  /** KCM 1.10 or newer is installed: it writes the audit policies itself. */
+  /** Whether KCM 1.10 or newer is installed. These versions deliver audit policies themselves. */
   get kcmPresent(): boolean {
     return this.crd(MANAGEMENTS)?.served === true && this.crd(CLUSTER_DEPLOYMENTS)?.keepsAuditPolicy === true;
   }
 
-  /** Reports whether the ClusterDeployment CRD drops `spec.auditPolicy` (KCM before 1.10), so that no cluster can reference a policy. */
+  /** Whether the ClusterDeployment CRD prunes `spec.auditPolicy`, as it does before KCM 1.10. */
   get isReferencePruned(): boolean {
     return this.crd(CLUSTER_DEPLOYMENTS)?.keepsAuditPolicy === false;
   }
@@ -99,7 +90,7 @@ export class ClusterStore {
     return this.crds.get(crdName(kind));
   }
 
-  /** Returns the sha256 of each revision that is kept in the namespace. */
+  /** Returns the SHA-256 digest of every revision stored in the namespace. */
   listStoredRevisions(namespace: string): readonly string[] {
     const known = this.#storedRevisions.get(namespace);
     const matching =
@@ -109,14 +100,14 @@ export class ClusterStore {
   }
 
   /**
-   * Stretches the interval of a pass over many clusters in proportion to a fleet of more than 1,000. A rollout also takes longer in a larger
-   * fleet, so at a fixed interval such passes would cost quadratic time.
+   * Scales the interval between fleet-wide passes with the fleet size, above 1,000 clusters. Rollouts also take longer in a larger fleet,
+   * so a fixed interval would make the total cost quadratic.
    */
   scaleDelay(delayMs: number): number {
     return delayMs * Math.max(1, this.deployments.size / 1000);
   }
 
-  /** Reads a policy as it arrives. Its content is decoded again only when the spec has changed. */
+  /** Parses a policy object. The content is decoded again only if the spec has changed. */
   readPolicy(raw: unknown): ClusterAuditPolicy {
     const before = this.policies.get(readIdentity(raw).key);
     const policy = readClusterAuditPolicy(raw, before);
@@ -128,29 +119,14 @@ export class ClusterStore {
     return { ...policy, content };
   }
 
-  /** Returns the same object for the same bytes: thousands of namespaces can have a copy of one policy. */
+  /** Deduplicates identical policies, because thousands of namespaces can each hold a copy of the same policy. */
   #intern(accepted: AcceptedPolicy): AcceptedPolicy {
     const known = this.#acceptedPolicies.get(accepted.sha256)?.deref();
     if (known === undefined) this.#acceptedPolicies.set(accepted.sha256, new WeakRef(accepted));
     return known ?? accepted;
   }
 
-  /** Records the condition that is about to be written, to recognise it when the watch brings it back. */
-  expectCondition(key: string, condition: Condition | undefined): void {
-    this.#expected.set(key, condition);
-  }
-
-  /** Reports whether a deployment carries exactly the condition that was last written. */
-  hasExpectedCondition({ key, condition }: ClusterDeployment): boolean {
-    if (!this.#expected.has(key) || !isDeepStrictEqual(this.#expected.get(key), condition)) return false;
-    // Shares the copy: ten thousand clusters would keep two each.
-    this.#expected.set(key, condition);
-    return true;
-  }
-
-  /**
-   * Returns the end of the last outage, epoch milliseconds; now while one lasts. It counts only if every watch of HelmReleases had one.
-   */
+  /** When the last outage ended, in epoch milliseconds, or now if it is ongoing. An outage must affect every HelmRelease watch. */
   get unreachableUntil(): number | undefined {
     let first: number | undefined;
     for (const { until } of this.outages) {
@@ -160,27 +136,25 @@ export class ClusterStore {
     return first;
   }
 
-  /** Reports whether an item is known only from the first list of its kind, or from before this process took over. */
+  /** Reports whether an item comes from an initial list, or was cached before this process became the leader. */
   isFromInitialList<T extends StoreItem>(store: Store<T>, item: T | undefined): boolean {
     if (item === undefined) return false;
     const first = this.#initialLists.get(store.getSink(item.key));
     return first !== undefined && !isOlder(first, item.resourceVersion);
   }
 
-  /** Counts the present items of a collection as its initial list, and all others up to this resource version. */
+  /** Marks everything in a collection up to this resourceVersion, and everything already cached, as part of the initial list. */
   markInitialList(collection: Pick<Store<never>, 'resourceVersion'>, resourceVersion: string): void {
-    this.confirmed.clear();
+    this.listEpoch += 1;
     const seen = pickNewer(collection.resourceVersion, resourceVersion);
     this.#initialLists.set(collection, pickNewer(this.#initialLists.get(collection), seen));
   }
 
   /**
-   * Another process may have written until now, and knew more than the watches here have reported yet. Everything known so far
-   * therefore counts as an initial list (ADR 9).
-   * @param resourceVersion of the write that made this process the only writer
+   * Treats the whole cache as an initial list, because the watches may not have delivered the previous leader's last writes yet (ADR 9).
+   * @param resourceVersion the version of the Lease write that made this process the leader
    */
   takeOver(collections: Iterable<Pick<Store<never>, 'resourceVersion'>>, resourceVersion: string): void {
-    this.#expected.clear();
     for (const collection of collections) this.markInitialList(collection, resourceVersion);
   }
 }
@@ -189,23 +163,22 @@ function byNamespace({ namespace }: { namespace: string }): string[] {
   return [namespace];
 }
 
-/** The facts of a CustomResourceDefinition that decide how its kind is read and written. */
+/** The properties of a CRD that determine how the operator reads and writes its objects. */
 export interface Crd {
   key: string;
   resourceVersion: string;
-  /** The version that this program speaks is served. */
+  /** Whether the API version that the operator uses is served. */
   served: boolean;
-  /** Its status is a subresource; without one the operator writes none. */
+  /** Whether the CRD has a status subresource. Without one, the operator writes no status. */
   hasStatus: boolean;
-  /** `status.conditions` is a map by type, so that one condition can be applied without the others. */
+  /** Whether `status.conditions` is a map list, which lets server-side apply update a single condition. */
   conditionsAreMap: boolean;
-  /** `spec.auditPolicy` is known or unknown fields are kept; otherwise the API server drops the reference. */
+  /** Whether the schema declares `spec.auditPolicy` or preserves unknown fields. Otherwise the API server prunes the field. */
   keepsAuditPolicy: boolean;
-  /** A validation rule forbids every change of `spec`. */
+  /** Whether a CEL validation rule makes `spec` immutable. */
   isSpecImmutable?: boolean;
 }
 
-/** Reads a CRD as far as it concerns one version of one kind. */
 export function readCrd(raw: unknown, { version }: Resource): Crd {
   const { key, resourceVersion } = readIdentity(raw);
   const found = getList(raw, 'spec', 'versions').find((entry) => getString(entry, 'name') === version);

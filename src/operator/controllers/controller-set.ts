@@ -14,6 +14,7 @@ import { EventRecorder, type EventWriter } from '../../framework/runtime/recorde
 import { WorkQueue } from '../../framework/runtime/workqueue.ts';
 import type { ClusterStore } from './cluster-store.ts';
 import { ControlPlaneReader } from './cluster/control-plane-reader.ts';
+import { ControllerMemory } from './cluster/memory.ts';
 import { observe } from './cluster/observe.ts';
 import { ClusterReconciler } from './cluster/reconcile.ts';
 import { RolloutLimiter } from './cluster/rollout-limiter.ts';
@@ -28,13 +29,13 @@ export interface ControllerSettings {
   random: Random;
   logger: Logger;
   settings: PlanSettings;
-  /** The number of clusters reconciled at the same time. */
+  /** The number of clusters that are reconciled concurrently. */
   workers: number;
   /** The number of unused revisions kept in a namespace. */
   revisionHistoryLimit: number;
-  /** How often the counts in the status of a policy are written. Default 30,000. A new result takes a fifteenth of that. */
+  /** The minimum interval between updates of the counts in a policy's status. Default 30,000. A new result waits a fifteenth as long. */
   countIntervalMs?: number;
-  /** Names this process in Events. */
+  /** Identifies this process in Events. */
   instance: string;
   /** Called with the outcome of each reconcile of a controller (`clusters`, `policies`, `reports`, `revisions`). */
   onOutcome?: (controller: string, outcome: ReconcileOutcome) => void;
@@ -42,27 +43,24 @@ export interface ControllerSettings {
 }
 
 export interface ControllerSetOptions extends ControllerSettings {
-  /** The client of the controllers. It may refuse writes when this process does not lead. */
+  /** The client may reject writes while this process is not the leader. */
   client: KubeClient;
   cache: ClusterStore;
-  /** Whether everything in a namespace has been read once. Its objects wait for that. */
+  /** Whether the cache has synced for a namespace. Objects in the namespace are not reconciled until then. */
   isCacheReady: (namespace: string) => boolean;
-  /** Limit for sending the last Events after the stop, in milliseconds. Default: the recorder's. */
+  /** The time limit for sending pending Events on shutdown. */
   flushTimeoutMs?: number;
-  /** Limit for finishing reconciles after the stop, in milliseconds. Default: the controllers'. */
+  /** The time limit for finishing in-flight reconciles on shutdown. */
   drainTimeoutMs?: number;
 }
 
-/** Repeated errors are logged in one line a minute. */
+/** Repeated errors are aggregated into one log line per minute. */
 const LOG_INTERVAL_MS = 60_000;
-/** Time between attempts to reconcile in a namespace that is not read yet. */
 const UNSYNCED_RETRY_MS = 10_000;
 const POLICY_WORKERS = 4;
 const REPORT_WORKERS = 4;
 
-/**
- * The controllers for one term of leadership. They know nothing of an earlier term, and begin with every object of the cache.
- */
+/** The controllers for one leadership term. They carry nothing over from earlier terms, and start by enqueuing every cached object. */
 export class ControllerSet {
   readonly #queues: Record<'clusters' | 'policies' | 'revisions' | 'reports', WorkQueue>;
   readonly #controllers: readonly Controller[];
@@ -73,7 +71,7 @@ export class ControllerSet {
   constructor(options: ControllerSetOptions) {
     const { cache, client, clock, random, logger, metrics, settings } = options;
     const until = this.#ended.signal;
-    // Each listener of the cache adds one.
+    // Every cache subscription adds an abort listener.
     setMaxListeners(0, until);
     const dropped = new LogAggregator(clock, LOG_INTERVAL_MS, (why, count) =>
       logger.warn({ why, count }, 'events dropped'),
@@ -83,11 +81,7 @@ export class ControllerSet {
     );
     this.#aggregators = [dropped, unreachable];
     const queue = (name: string) =>
-      new WorkQueue({
-        clock,
-        random,
-        onWaited: (waitedMs) => metrics?.recordQueueWait(name, waitedMs),
-      });
+      new WorkQueue({ clock, random, onWaited: (waitedMs) => metrics?.recordQueueWait(name, waitedMs) });
     const queues = {
       clusters: queue('clusters'),
       policies: queue('policies'),
@@ -101,7 +95,7 @@ export class ControllerSet {
       random,
       component: FIELD_MANAGER,
       instance: options.instance,
-      // More than one for each cluster of the largest fleet.
+      // Enough for two Events per cluster in a fleet of 10,000.
       capacity: 20_000,
       isBusy: () => queues.clusters.length > 0,
       flushTimeoutMs: options.flushTimeoutMs,
@@ -117,7 +111,7 @@ export class ControllerSet {
         name,
         queue: queues[name],
         workers,
-        // Before a namespace is read completely, missing objects would look deleted.
+        // Until the cache has synced for a namespace, missing objects would look deleted.
         reconcile: async (key, signal) => {
           const [namespace = ''] = key.split('/');
           if (!options.isCacheReady(namespace)) return { requeueAfterMs: UNSYNCED_RETRY_MS };
@@ -137,28 +131,23 @@ export class ControllerSet {
           logger[level]({ controller: name, key, err: error, failures, retryInMs }, 'reconcile failed');
         },
       });
-    const wake = (key: string) => queues.clusters.add(key);
-    const evidence = new ControlPlaneReader({ client, cache, until });
-    const observeCluster = (key: string) => {
-      const observed = observe(cache, key, clock.now());
-      return observed && evidence.withCachedStatus(observed);
-    };
+    const memory = new ControllerMemory(cache, until);
+    const controlPlanes = new ControlPlaneReader({ client, cache, memory });
+    const common = { client, cache, memory, controlPlanes, settings, clock, logger, until };
     const limiter = new RolloutLimiter({
-      cache,
-      observe: observeCluster,
-      clock,
-      logger,
-      settings,
-      wake,
-      until,
+      ...common,
+      observe: (key) => {
+        const observed = observe(cache, key, clock.now());
+        return observed && controlPlanes.withCachedStatus(observed);
+      },
+      wake: (key) => queues.clusters.add(key),
     });
-    const common = { client, cache, recorder, settings, clock, logger };
-    const clusters = new ClusterReconciler({ ...common, evidence, limiter, metrics, until });
+    const clusters = new ClusterReconciler({ ...common, recorder, limiter, metrics });
     const { countIntervalMs = 30_000 } = options;
     const intervalsMs = { short: countIntervalMs / 15, long: countIntervalMs };
     const findHalt = (namespace: string, hash: string) => limiter.findHalt(namespace, hash);
     const policies = new PolicyReconciler({ ...options, recorder, intervalsMs, findHalt });
-    const reports = new ReportReconciler({ client, cache, evidence, settings, clock, random, logger, until });
+    const reports = new ReportReconciler({ ...common, random });
     const revisions = { client, cache, limit: options.revisionHistoryLimit };
     this.#controllers = [
       controller('clusters', options.workers, (key, stop) => clusters.reconcile(key, stop)),
@@ -166,12 +155,11 @@ export class ControllerSet {
       controller('reports', REPORT_WORKERS, (key, stop) => reports.reconcile(key, stop)),
       controller('revisions', 1, (namespace, stop) => deleteOldRevisions(revisions, namespace, stop)),
     ];
-    enqueueOnChange(cache, queues, (key, configMap) => clusters.isOwnRetryWrite(key, configMap), until);
+    enqueueOnChange(cache, memory, queues, until);
     enqueuePolicies(cache, queues.policies, intervalsMs.short, until);
     enqueueReports(cache, queues.reports, until);
   }
 
-  /** Returns the number of waiting keys in each queue. */
   queueDepths(): Record<string, number> {
     return Object.fromEntries(Object.entries(this.#queues).map(([name, queue]) => [name, queue.length]));
   }
@@ -184,8 +172,8 @@ export class ControllerSet {
   }
 
   /**
-   * Works until `stop` is aborted, and then finishes the present reconciles.
-   * @param lost aborts these, too: another process may lead
+   * Runs until `stop` is aborted, then lets the in-flight reconciles finish.
+   * @param lost also aborts the in-flight reconciles, because another process may be the leader by now
    */
   async run(stop: AbortSignal, lost?: AbortSignal): Promise<void> {
     const recording = this.#recorder.run(this.#ended.signal);
@@ -199,14 +187,14 @@ export class ControllerSet {
   }
 }
 
-/** Eight digits identify the log lines of one reconcile among those of a day. */
+/** Eight hex digits are enough to tell apart one day's reconciles in the logs. */
 function createReconcileId(random: Random): string {
   return Math.floor(random() * 0x1_0000_0000)
     .toString(16)
     .padStart(8, '0');
 }
 
-/** Writes Events with low priority, after all other writes. */
+/** Writes Events at low priority, so that they do not delay other writes. */
 function createEventWriter(client: KubeClient): EventWriter {
   return {
     async create(namespace, event, signal) {

@@ -3,29 +3,28 @@ import { parseConfigMapName } from '../../api/names.ts';
 import type { ClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
 import type { ClusterDeployment } from '../plan/objects/cluster-deployment.ts';
 import type { PolicyConfigMap } from '../plan/objects/config-map.ts';
+import { holdsExactly } from '../plan/state/deployed-state.ts';
 import type { WorkQueue } from '../../framework/runtime/workqueue.ts';
 import type { ClusterStore } from './cluster-store.ts';
+import type { ClusterMemory, ControllerMemory } from './cluster/memory.ts';
 import { enqueueRevisions } from './revisions/enqueue.ts';
 
 export interface Queues {
   clusters: WorkQueue;
-  /** Namespaces. */
+  /** Keyed by namespace. */
   revisions: WorkQueue;
 }
 
-/**
- * Enqueues the keys that a change concerns. The controllers then decide from the cache alone.
- * @param isOwnRetryWrite whether a failed attempt of this operator left a cluster's ConfigMap as it is
- */
+/** Enqueues the clusters and namespaces that a change in the cache affects. */
 export function enqueueOnChange(
   cache: ClusterStore,
+  memory: ControllerMemory,
   { clusters, revisions }: Queues,
-  isOwnRetryWrite: (cluster: string, configMap: PolicyConfigMap | undefined) => boolean,
   until: AbortSignal,
 ): void {
   cache.deployments.follow(({ key, before, after }) => {
-    // The operator's own condition must not wake it again. A refused write whose message changes each time would loop.
-    const isOwnCondition = before !== undefined && after !== undefined && cache.hasExpectedCondition(after);
+    // Ignore the operator's own status update. Otherwise a rejected write whose error message varies would cause a hot loop.
+    const isOwnCondition = before && after && hasSentCondition(memory.find(key), after);
     if (!(isOwnCondition && differsOnlyInCondition(before, after))) clusters.add(key);
   }, until);
   cache.helmReleases.follow(({ key }) => {
@@ -33,7 +32,7 @@ export function enqueueOnChange(
   }, until);
   cache.configMaps.follow(({ key, after }) => {
     const cluster = parseConfigMapName(key);
-    if (cluster !== undefined && !isOwnRetryWrite(cluster, after)) clusters.add(cluster);
+    if (cluster !== undefined && !isOwnRetryWrite(memory.find(cluster), after)) clusters.add(cluster);
   }, until);
   cache.clusters.follow(({ before, after }) => {
     for (const item of [before, after]) if (item?.deploymentKey) clusters.add(item.deploymentKey);
@@ -47,17 +46,37 @@ export function enqueueOnChange(
     if (revision === undefined || (before !== undefined && after !== undefined)) return;
     const hash = revision.sha256.slice(0, 8);
     for (const { key, policyRef } of cache.helmReleases.byIndex('namespace', revision.namespace)) {
-      // A deleted revision is stored again if values reference it. A new one may be what a cluster without a reference still runs.
+      // A deleted revision is recreated if any values reference it. A new revision may be the one that a cluster without a `policyRef` is
+      // still running.
       const isAffected =
         after === undefined ? policyRef?.hash === hash : !policyRef && desiresOtherRevision(cache, key, hash);
       if (isAffected) clusters.add(key);
     }
   }, until);
   enqueueRevisions(cache, revisions, until);
-  // The CRDs decide how a kind is written, and whether KCM writes it, too.
+  // The CRDs determine how each kind is written and whether KCM is present, so a CRD change affects every cluster.
   cache.crds.follow(() => {
     for (const key of cache.deployments.keys()) clusters.add(key);
   }, until);
+}
+
+/**
+ * Reports whether a ConfigMap event was caused by the operator's own failing attempt to write the values. Each attempt updates and then
+ * restores the ConfigMap, and those events must not bypass the back-off. An edit by anyone else must trigger a reconcile, even if the
+ * policy stays the same.
+ */
+export function isOwnRetryWrite(cluster: ClusterMemory | undefined, configMap?: PolicyConfigMap): boolean {
+  const written = cluster?.unconfirmedWrite?.configMap;
+  if (written === undefined || configMap === undefined) return false;
+  return holdsExactly(configMap, written.sha256) && isDeepStrictEqual(configMap.reverts, written.reverts);
+}
+
+function hasSentCondition(cluster: ClusterMemory | undefined, { condition }: ClusterDeployment): boolean {
+  const current = condition ?? 'removed';
+  if (cluster === undefined || !isDeepStrictEqual(cluster.sentCondition, current)) return false;
+  // Share the cached object, so that a large fleet does not hold two copies of every condition.
+  cluster.sentCondition = current;
+  return true;
 }
 
 function desiresOtherRevision(cache: ClusterStore, key: string, hash: string): boolean {
@@ -68,40 +87,23 @@ function desiresOtherRevision(cache: ClusterStore, key: string, hash: string): b
   );
 }
 
-/** Reports whether two versions of a deployment differ only in the operator's condition, as far as plans read them. */
 function differsOnlyInCondition(before: ClusterDeployment, after: ClusterDeployment): boolean {
-  const pickFields = (deployment: ClusterDeployment) => ({
-    ...deployment,
-    resourceVersion: '',
-    condition: undefined,
-    conditionIndex: 0,
-    conditionCount: 0,
-  });
-  return isDeepStrictEqual(pickFields(before), pickFields(after));
+  const ignored = { resourceVersion: '', condition: undefined, conditionIndex: 0, conditionCount: 0 };
+  return isDeepStrictEqual({ ...before, ...ignored }, { ...after, ...ignored });
 }
 
-/** Reports whether two versions of a policy are the same for its clusters. Mostly only the status differs. */
+/** Reports whether two versions of a policy lead to the same cluster plans. Most updates change only the status. */
 export function isEquivalentPolicy(before?: ClusterAuditPolicy, after?: ClusterAuditPolicy): boolean {
   if (before === undefined || after === undefined) return false;
-  const pickFields = ({
-    uid,
-    content,
-    deleting,
-    paused,
-    propagation,
-    requestedAt,
-    changeNow,
-    soakMs,
-  }: ClusterAuditPolicy) =>
-    [uid, content, deleting, paused, propagation, requestedAt, changeNow, soakMs] as const;
-  const previous = pickFields(before);
-  return pickFields(after).every((fact, index) => fact === previous[index]);
+  const fields = ['uid', 'content', 'deleting'] as const;
+  const annotations = ['paused', 'propagation', 'requestedAt', 'changeNow', 'soakMs'] as const;
+  return [...fields, ...annotations].every((field) => before[field] === after[field]);
 }
 
-/** KCM makes several writes for one change; one report covers them. */
+/** KCM makes several writes per change, and the delay lets one report update cover all of them. */
 export const REPORT_DEBOUNCE_MS = 1_000;
 
-/** Enqueues the reports that a change concerns. Without KCM only existing reports matter. */
+/** Enqueues the reports that a change in the cache affects. Without KCM, only existing reports need to be reconciled. */
 export function enqueueReports(cache: ClusterStore, reports: WorkQueue, until: AbortSignal): void {
   const add = (key: string): void => {
     if (cache.kcmPresent || cache.reports.get(key)) reports.addAfter(key, REPORT_DEBOUNCE_MS);

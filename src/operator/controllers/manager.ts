@@ -18,34 +18,33 @@ import { Reflectors } from './reflectors.ts';
 
 export interface ManagerOptions extends ControllerSettings {
   client: KubeClient;
-  /** Watch these namespaces only; all of them when absent or empty. */
+  /** The namespaces to watch. Defaults to all namespaces. */
   namespaces?: readonly string[];
-  /** Servers that run on every replica beside the controllers. */
   services?: readonly ServiceFactory[];
-  /** Work only while this process leads. Absent when it is the only one. */
+  /** Enables leader election. Omit this option if only one replica runs. */
   election?: Pick<
     LeaderElectorOptions,
     'leases' | 'identity' | 'leaseDurationMs' | 'renewDeadlineMs' | 'retryPeriodMs'
   >;
-  /** Gets the conditions for `/readyz`. */
+  /** The manager registers its `/readyz` checks here. */
   readiness?: Readiness;
   /** Called when the controllers start. Tests use it to wait until the operator is idle. */
   onStarted?: (controllers: ControllerSet, cache: ClusterStore) => void;
 }
 
-/** A server, for example, that runs on every replica beside the controllers, whether it leads or not. */
+/** A component, such as the webhook server, that runs on every replica regardless of leadership. */
 export interface Service {
-  /** For logs and the answer of `/readyz`. */
+  /** Identifies the service in logs and in the `/readyz` response. */
   readonly name: string;
   isReady(): boolean;
-  /** Runs until `signal` is aborted, after the controllers have ended. When it rejects, the process ends. */
+  /** Runs until `signal` is aborted, which happens after the controllers stop. A rejection terminates the process. */
   run(signal: AbortSignal): Promise<void>;
 }
 
-/** The parts that a service is made of. Its client may write without the lease. */
+/** The dependencies of a service. Its client can write without holding the lease. */
 export interface ServiceContext {
   cache: ClusterStore;
-  /** Whether everything in a namespace has been read once, so that a missing object is known to be missing. */
+  /** Whether the cache has synced for a namespace, so that an object missing from the cache really does not exist. */
   isCacheReady: (namespace: string) => boolean;
   client: KubeClient;
   clock: Clock;
@@ -57,12 +56,12 @@ export interface ServiceContext {
 export type ServiceFactory = (context: ServiceContext) => Service;
 
 const LOG_INTERVAL_MS = 60_000;
-/** Another replica waits for the lease, so it is released within a second. The other replica finishes interrupted work. */
+/** Release the lease within a second on shutdown. The next leader finishes any interrupted work. */
 const HANDOVER_TIMEOUTS = { drainTimeoutMs: 600, flushTimeoutMs: 300 };
 
 /**
- * Runs the operator until `signal` is aborted: the watches and the services on every replica, the controllers while this process leads.
- * The controllers start after everything has been read once. On shutdown they finish their work before the watches end.
+ * Runs the operator until `signal` is aborted. Watches and services run on every replica, and controllers run only on the leader. The
+ * controllers start after the cache has synced, and on shutdown they finish before the watches stop.
  */
 export async function runManager(options: ManagerOptions, signal: AbortSignal): Promise<void> {
   const { client, clock, random, logger, metrics, readiness } = options;
@@ -87,7 +86,7 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
     await controllers.run(stop, leadership?.lost).finally(() => (controllers = undefined));
   };
 
-  // The watches outlive the signal: the controllers must still see their own writes.
+  // The watches keep running during shutdown, because the controllers still need to see their own writes.
   const watches = new AbortController();
   const watching = reflectors.run(watches.signal);
   const failed = new AbortController();
@@ -156,7 +155,7 @@ async function runAsLeader(logger: Logger, { lost }: Leadership, work: () => Pro
   else logger.info('no longer leading');
 }
 
-/** Refuses writes while another process may lead: they could revert its work. */
+/** Blocks writes once the lease may have expired, because they could undo the new leader's work. */
 function requireLease(elector: LeaderElector): void {
   if (elector.isHeld()) return;
   throw new KubeError({
@@ -165,7 +164,7 @@ function requireLease(elector: LeaderElector): void {
   });
 }
 
-/** @returns false when the signal came first */
+/** @returns false if `signal` was aborted before the cache synced */
 async function waitForCacheSync(
   cache: ClusterStore,
   reflectors: Reflectors,
@@ -196,7 +195,7 @@ const MODES = {
     'the ClusterDeployment CRD drops spec.auditPolicy (KCM before 1.10), so no cluster can reference a policy. Upgrade KCM to 1.10 or newer',
 } as const;
 
-/** Logs the mode that the CRDs allow, now and after each change: KCM may be installed, upgraded or removed. */
+/** Logs the operating mode now and whenever it changes, because KCM can be installed, upgraded or removed at any time. */
 function logModeChanges(cache: ClusterStore, logger: Logger): void {
   let logged = '';
   const announce = () => {

@@ -14,22 +14,21 @@ export interface ReflectorsOptions {
   clock: Clock;
   random: Random;
   logger: Logger;
-  /** Watch these namespaces only; all of them when absent or empty. */
+  /** The namespaces to watch. Defaults to all namespaces. */
   namespaces?: readonly string[];
 }
 
-/** Keep a cache up to date by watches, one for each kind, or one for each kind and namespace. */
+/** Keeps the cache up to date with one watch per kind, or one per kind and namespace if several namespaces are configured. */
 export class Reflectors {
   readonly #cache: ClusterStore;
   readonly #options: ReflectorsOptions;
-  /** The collections that are watched. */
   readonly #sinks: Pick<Store<never>, 'resourceVersion'>[] = [];
-  /** The lists and watches that are refused with 403, with their namespace. */
+  /** The namespace of each watch that currently fails with 403 Forbidden. */
   readonly #forbidden = new Map<object, string>();
   readonly #ready = Promise.withResolvers<undefined>();
   readonly #reflectors: {
     readonly name: string;
-    /** The watched namespace; undefined for all of them and for cluster-scoped kinds. */
+    /** Undefined for cluster-wide watches and cluster-scoped kinds. */
     readonly namespace: string | undefined;
     readonly sink: object;
     readonly reflector: {
@@ -51,7 +50,7 @@ export class Reflectors {
     await Promise.all(this.#reflectors.map(({ reflector }) => reflector.run(signal)));
   }
 
-  /** Resolves when `isReady` is true for the first time. @returns the kinds that are not served */
+  /** Resolves as soon as `isReady` is true, with the kinds that the API server does not serve. */
   async waitUntilReady(): Promise<string[]> {
     await this.#ready.promise;
     const notServed = this.#reflectors.filter(({ reflector }) => reflector.state === 'notServed');
@@ -59,8 +58,8 @@ export class Reflectors {
   }
 
   /**
-   * Reports whether every kind has been read once, or is known not to be served. A namespace that may not be read does not count, unless
-   * there is no other: its team may have deleted it.
+   * Whether every kind has been listed once or is known not to be served. A forbidden namespace does not block readiness unless it is the
+   * only one, because its team may have deleted it.
    */
   get isReady(): boolean {
     const { namespaces = [] } = this.#options;
@@ -72,19 +71,19 @@ export class Reflectors {
     );
   }
 
-  /** Reports whether every kind has been read once in this namespace. Before that, a missing object may exist. */
+  /** Reports whether every kind has been listed once in the namespace. Until then, an object missing from the cache may still exist. */
   isSynced(namespace: string): boolean {
     return this.#reflectors.every(
       (each) => each.reflector.state !== 'starting' || (each.namespace ?? namespace) !== namespace,
     );
   }
 
-  /** Returns the watched namespaces that may not be read. */
+  /** Returns the watched namespaces that the operator is not permitted to read. */
   unreadableNamespaces(): string[] {
     return [...new Set(this.#forbidden.values())];
   }
 
-  /** Milliseconds since the last answer of the API server, for each kind that it serves; the longest of several watches. */
+  /** Returns the milliseconds since the API server last responded, per served kind. If a kind has several watches, the oldest counts. */
   watchAges(): ReadonlyMap<string, number> {
     const now = this.#options.clock.monotonic();
     const ages = new Map<string, number>();
@@ -97,7 +96,7 @@ export class Reflectors {
     return ages;
   }
 
-  /** This process has become the only writer. @param resourceVersion of the write that made it so */
+  /** See `ClusterStore.takeOver`. */
   takeOver(resourceVersion: string): void {
     this.#cache.takeOver(this.#sinks, resourceVersion);
   }
@@ -124,7 +123,7 @@ export class Reflectors {
       for (const each of namespaces) this.#reflect(name, watch(each), store, store.part(each), project, each);
   }
 
-  /** Watches one CRD by its name: a management cluster has hundreds, and some are large. */
+  /** Watches a single CRD by name, because a management cluster has hundreds of CRDs and some are large. */
   #reflectCrd(kind: kinds.Resource): void {
     const { crds } = this.#cache;
     const name = kinds.crdName(kind);
@@ -208,9 +207,9 @@ export class Reflectors {
 }
 
 /**
- * Combines the ListWatchers of one kind in several API versions: uses the first version that the server serves, and looks for
- * another when it is no longer served. Resource versions are the same in all API versions of a kind.
- * @throws KubeError NotFound when none is served
+ * Lists and watches a kind in the first API version that is served, and switches to another version when that one is removed. This is safe
+ * because all API versions of a kind share the same resourceVersions.
+ * @throws KubeError NotFound if no version is served
  */
 export function watchServedVersion(candidates: readonly [ListWatcher, ...ListWatcher[]]): ListWatcher {
   let current = 0;
@@ -230,12 +229,13 @@ export function watchServedVersion(candidates: readonly [ListWatcher, ...ListWat
   };
 }
 
-/** Shorter outages do not matter to deadlines of many minutes. */
+/** Shorter outages are negligible compared with rollout deadlines, which last many minutes. */
 const MIN_OUTAGE_MS = 60_000;
 
 /**
- * Remembers the last outage of the API server. Flux and the control planes could not report anything during it, so no deadline of
- * theirs may expire because of that time. A process that has just started knows of no outage.
+ * Tracks the most recent API server outage. Flux and the control planes cannot report progress during an outage, so that time must not
+ * count against their deadlines. An outage starts with a failed list or watch, counts once it has lasted a minute, and ends with the next
+ * successful request. A newly started process knows nothing about earlier outages.
  */
 export class ApiOutage {
   readonly #clock: Clock;
@@ -246,18 +246,16 @@ export class ApiOutage {
     this.#clock = clock;
   }
 
-  /** A list or watch has failed. */
   recordFailure(): void {
     this.#since ??= this.#clock.monotonic();
   }
 
-  /** A list or watch has been answered. */
   recordSuccess(): void {
     if (this.#isOngoing()) this.#endedAt = this.#clock.now();
     this.#since = undefined;
   }
 
-  /** Until when the outage lasted, epoch milliseconds; now while it lasts; undefined when there was none. */
+  /** When the last outage ended, in epoch milliseconds, or now if it is ongoing. Undefined if there has been no outage. */
   get until(): number | undefined {
     return this.#isOngoing() ? this.#clock.now() : this.#endedAt;
   }

@@ -9,7 +9,7 @@ import { readStoredRevision } from '../plan/objects/revision.ts';
 import type { Store, StoreItem } from '../../framework/runtime/store.ts';
 import type { ClusterStore } from './cluster-store.ts';
 
-/** One kind; of several API versions the first that is served. */
+/** The API versions of one kind, in order of preference. */
 export type KindVersions = readonly [kinds.Resource, ...kinds.Resource[]];
 
 type KindVisitor<R> = <T extends StoreItem>(
@@ -19,7 +19,7 @@ type KindVisitor<R> = <T extends StoreItem>(
   labelSelector?: string,
 ) => R;
 
-/** Calls `visit` for each kind that plans are made from, and returns the results. */
+/** Calls `visit` for each kind that the cluster planner reads, and returns the results. */
 export function mapPlannedKinds<R>(cache: ClusterStore, visit: KindVisitor<R>): R[] {
   const managedSelector = `${LABEL_MANAGED_BY}=${FIELD_MANAGER}`;
   return [
@@ -40,7 +40,6 @@ export function mapObservedKinds<R>(cache: ClusterStore, visit: KindVisitor<R>):
   ];
 }
 
-/** The kinds whose CustomResourceDefinition the operator watches. */
 export const WATCHED_CRDS: readonly kinds.Resource[] = [
   kinds.CLUSTER_AUDIT_POLICIES,
   kinds.CLUSTER_AUDIT_REPORTS,

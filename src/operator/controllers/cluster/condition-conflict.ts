@@ -1,75 +1,67 @@
 import { isSameCondition, type Condition } from '../../../api/condition.ts';
 import type { ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
 import { MAX_REWRITES } from '../../plan/defaults.ts';
+import type { ControllerMemory, WrittenCondition } from './memory.ts';
 
-/** A condition that lasted this long was not contested. The count then starts again. */
-const STANDS_MS = 10 * 60_000;
-const FIRST_REST_MS = 5 * 60_000;
-const MAX_REST_MS = 60 * 60_000;
+/** If a condition survives this long, the count of overwrites starts again. */
+const STABLE_AFTER_MS = 10 * 60_000;
+const INITIAL_BACKOFF_MS = 5 * 60_000;
+const MAX_BACKOFF_MS = 60 * 60_000;
 
-/** The condition that was last written for a cluster, and what happened to it. */
-interface Written {
-  condition: Condition | undefined;
-  writtenAt: number;
-  /** How often in a row another writer replaced it soon after it was written. */
-  losses: number;
-  isLost: boolean;
-  /** It is not written again before this time. */
-  restUntil: number;
-}
-
-/** Called when the operator stops writing a condition for a while. */
-export type OnRest = (deployment: ClusterDeployment, losses: number, restMs: number) => void;
+type OnBackoff = (deployment: ClusterDeployment, losses: number, backoffMs: number) => void;
 
 /**
- * Ends a conflict about the condition with another writer, such as KCM, which reacts to each of our writes with its own. The same
- * condition is written again twice, and then rarely (ADR 8). The counts are in memory only. A condition starts no rollout, so a restart
- * may begin again.
+ * Stops the operator from fighting another writer over the condition (ADR 8). KCM, for example, sets the same condition type on every
+ * reconcile, so each controller would wake the other forever:
+ * https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/controller/clusterdeployment_controller.go#L273
+ *
+ * A condition is *written* until another writer replaces it, and then it is *lost*. After the first two losses the operator writes the
+ * condition again immediately. From the third loss on it *backs off*, for five minutes at first and doubling up to an hour. During the
+ * back-off, plans see the operator's condition as if it were still in place, so they write nothing. Writing a different condition resets
+ * the count. So does a restart, which is harmless because a condition never starts a rollout.
  */
 export class ConditionConflict {
-  readonly #written = new Map<string, Written>();
-  readonly #onRest: OnRest;
+  readonly #memory: ControllerMemory;
+  readonly #onBackoff: OnBackoff;
 
-  constructor(onRest: OnRest) {
-    this.#onRest = onRest;
+  constructor(memory: ControllerMemory, onBackoff: OnBackoff) {
+    this.#memory = memory;
+    this.#onBackoff = onBackoff;
   }
 
-  /** Remembers the condition that the API server has accepted; undefined when it was removed. */
-  written({ key }: ClusterDeployment, condition: Condition | undefined, nowMs: number): void {
-    const before = this.#written.get(key);
+  /** @param condition undefined if the write removed the condition */
+  recordWrite({ key }: ClusterDeployment, condition: Condition | undefined, nowMs: number): void {
+    const cluster = this.#memory.get(key);
+    const before = cluster.writtenCondition;
     const losses = before !== undefined && isSame(before.condition, condition) ? before.losses : 0;
-    this.#written.set(key, { condition, writtenAt: nowMs, losses, isLost: false, restUntil: 0 });
+    cluster.writtenCondition = { condition, writtenAt: nowMs, losses, isLost: false, backoffUntil: 0 };
   }
 
-  /** Returns the deployment as the plan should see it: during a back-off it has our condition, not that of the other writer. */
-  seen(deployment: ClusterDeployment, nowMs: number): ClusterDeployment {
-    const last = this.#written.get(deployment.key);
+  /** Detects an overwritten condition, and returns the ClusterDeployment as the plan should see it. */
+  observe(deployment: ClusterDeployment, nowMs: number): ClusterDeployment {
+    const last = this.#memory.find(deployment.key)?.writtenCondition;
     if (last === undefined || isSame(last.condition, deployment.condition)) return deployment;
-    if (!last.isLost) this.#lose(last, deployment, nowMs);
-    if (nowMs >= last.restUntil) return deployment;
-    const ours = { ...deployment };
-    if (last.condition === undefined) delete ours.condition;
-    else ours.condition = last.condition;
-    return ours;
+    if (!last.isLost) this.#recordLoss(last, deployment, nowMs);
+    if (nowMs >= last.backoffUntil) return deployment;
+    const masked = { ...deployment };
+    if (last.condition === undefined) delete masked.condition;
+    else masked.condition = last.condition;
+    return masked;
   }
 
-  /** Returns how long the back-off still lasts; undefined when there is none. */
-  restMs(key: string, nowMs: number): number | undefined {
-    const until = this.#written.get(key)?.restUntil ?? 0;
+  /** Returns the remaining back-off time, or undefined if the cluster is not backing off. */
+  getBackoffMs(key: string, nowMs: number): number | undefined {
+    const until = this.#memory.find(key)?.writtenCondition?.backoffUntil ?? 0;
     return until > nowMs ? until - nowMs : undefined;
   }
 
-  forget(key: string): void {
-    this.#written.delete(key);
-  }
-
-  #lose(last: Written, deployment: ClusterDeployment, nowMs: number): void {
+  #recordLoss(last: WrittenCondition, deployment: ClusterDeployment, nowMs: number): void {
     last.isLost = true;
-    last.losses = nowMs - last.writtenAt >= STANDS_MS ? 1 : last.losses + 1;
+    last.losses = nowMs - last.writtenAt >= STABLE_AFTER_MS ? 1 : last.losses + 1;
     if (last.losses <= MAX_REWRITES) return;
-    const restMs = Math.min(FIRST_REST_MS * 2 ** (last.losses - MAX_REWRITES - 1), MAX_REST_MS);
-    last.restUntil = nowMs + restMs;
-    this.#onRest(deployment, last.losses, restMs);
+    const backoffMs = Math.min(INITIAL_BACKOFF_MS * 2 ** (last.losses - MAX_REWRITES - 1), MAX_BACKOFF_MS);
+    last.backoffUntil = nowMs + backoffMs;
+    this.#onBackoff(deployment, last.losses, backoffMs);
   }
 }
 

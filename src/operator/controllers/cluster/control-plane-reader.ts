@@ -9,6 +9,7 @@ import {
   getControlPlaneKind,
   getReportedNodes,
   checkPolicyMounted,
+  deriveControlPlaneState,
 } from '../../plan/state/control-plane.ts';
 import type { CapiCluster } from '../../plan/objects/capi-cluster.ts';
 import { isFinished, NO_POLICY } from '../../plan/objects/changes.ts';
@@ -26,53 +27,45 @@ import { getDesiredHash } from '../../plan/rollout/fleet.ts';
 import { readRolloutRecord, getValuesHash } from '../../plan/state/record.ts';
 import type { ControlPlaneStatus, Observed } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
+import { ControllerMemory } from './memory.ts';
 
 export interface ControlPlaneReaderOptions {
   client: KubeClient;
   cache: ClusterStore;
-  /** When it is aborted, the reader stops listening to the cache. */
-  until?: AbortSignal | undefined;
+  memory?: ControllerMemory;
 }
 
 /**
- * Reads control planes: once for each new state of a HelmRelease, in every reconcile of a rollout, and right before a write. They are not
- * watched, because an idle fleet needs none of them, and their specs are large and can hold passwords. Machines and StatefulSets are read
- * only for clusters that are in a rollout or not verified yet.
+ * Reads control-plane status on demand: when a HelmRelease changes state, on every reconcile during a rollout, and immediately before a
+ * write. Control planes are not watched, because an idle fleet does not need them, and their specs are large and can contain passwords.
+ * Machines and StatefulSets are read only for clusters that are rolling out or not yet verified.
  */
 export class ControlPlaneReader {
   readonly #client: KubeClient;
-  readonly #known = new Map<string, { subject: string; evidence: ControlPlaneStatus }>();
+  readonly #memory: ControllerMemory;
 
-  constructor({ cache, client, until }: ControlPlaneReaderOptions) {
+  constructor({ cache, client, memory = new ControllerMemory(cache) }: ControlPlaneReaderOptions) {
     this.#client = client;
-    cache.deployments.follow(({ key, after }) => {
-      if (after === undefined) this.#known.delete(key);
-    }, until);
+    this.#memory = memory;
   }
 
-  /** Adds the last evidence, however old it is. It tells how much of the cluster can be seen at all. */
+  /** Adds the cached control-plane status regardless of its age, which is enough to tell how observable the cluster is. */
   withCachedStatus(observed: Observed): Observed {
-    const { evidence } = this.#known.get(observed.deployment.key) ?? {};
-    return evidence ? { ...observed, controlPlaneStatus: evidence } : observed;
+    const status = this.#memory.find(observed.deployment.key)?.controlPlane?.status;
+    return status ? { ...observed, controlPlaneStatus: status } : observed;
   }
 
-  /** Adds the evidence of the control plane, and reads it unless the last one still holds. */
+  /** Adds the control-plane status, reading it from the API server unless the cached status is still valid. */
   async withCurrentStatus(
     observed: Observed,
     isBeforeWrite: boolean,
     signal: AbortSignal,
   ): Promise<Observed> {
     const { capiCluster, configMap, deployment, helmRelease, report } = observed;
-    const trace = deployment.auditPolicy ?? configMap ?? helmRelease?.policyRef ?? report;
-    if (
-      trace === undefined ||
-      helmRelease === undefined ||
-      capiCluster === undefined ||
-      !isReadableKind(observed)
-    )
-      return observed;
+    const hasPolicy = (deployment.auditPolicy ?? configMap ?? helmRelease?.policyRef ?? report) !== undefined;
+    if (!hasPolicy || !helmRelease || !capiCluster || !isReadableKind(observed)) return observed;
     const { failure, generation, newest, settled, uid } = helmRelease;
-    const subject = [
+    const fingerprint = [
       uid,
       generation,
       newest?.version,
@@ -80,19 +73,20 @@ export class ControlPlaneReader {
       failure !== undefined,
       capiCluster.generation,
     ].join();
-    const known = this.#known.get(deployment.key);
-    const last = known?.subject === subject ? { ...observed, controlPlaneStatus: known.evidence } : undefined;
-    // A change waits for the nodes of an unhealthy control plane, so they are followed until it is healthy.
+    const cached = this.#memory.find(deployment.key)?.controlPlane;
+    const last =
+      cached?.fingerprint === fingerprint ? { ...observed, controlPlaneStatus: cached.status } : undefined;
+    // A pending change is blocked while the control plane is unhealthy, so keep polling the nodes until they recover.
     const isWaiting =
       getDesiredHash(observed) !== getValuesHash(observed) && describeHealthProblem(observed) !== undefined;
     if (last !== undefined && !isBeforeWrite && !isWaiting && canUseCachedStatus(last)) return last;
     const record = readRolloutRecord(observed);
     const isVerified = record === undefined || (record.isVerified && !record.isDisplaced);
     const withNodes =
-      isBeforeWrite || isWaiting || !isVerified || (known !== undefined && hasNodeProblem(known.evidence));
-    const evidence = await new ControlPlaneRead(this.#client, capiCluster, signal).run(withNodes);
-    this.#known.set(deployment.key, { subject, evidence });
-    return { ...observed, controlPlaneStatus: evidence };
+      isBeforeWrite || isWaiting || !isVerified || (cached !== undefined && hasNodeProblem(cached.status));
+    const status = await new ControlPlaneRead(this.#client, capiCluster, signal).run(withNodes);
+    this.#memory.get(deployment.key).controlPlane = { fingerprint, status };
+    return { ...observed, controlPlaneStatus: status };
   }
 }
 
@@ -105,33 +99,36 @@ export async function readRunningVersion(
   return (await new ControlPlaneRead(client, cluster, signal).run(false)).controlPlane?.version;
 }
 
-/** Whether the evidence of a cluster can become outdated only by a change of its HelmRelease. */
+/** Whether the control plane is stable, so that its cached status stays valid until the HelmRelease changes. */
 function canUseCachedStatus(observed: Observed & { controlPlaneStatus: ControlPlaneStatus }): boolean {
-  const { controlPlaneStatus: evidence } = observed;
+  const { controlPlaneStatus: status } = observed;
   const record = readRolloutRecord(observed);
-  if (hasNodeProblem(evidence) || evidence.controlPlane?.isPaused) return false;
+  if (hasNodeProblem(status) || status.controlPlane?.isPaused) return false;
   if (record === undefined) return true;
-  if (record.hash !== NO_POLICY && typeof checkPolicyMounted(observed, record.hash) === 'object')
+  if (
+    record.hash !== NO_POLICY &&
+    typeof checkPolicyMounted(deriveControlPlaneState(observed), record.hash) === 'object'
+  )
     return false;
-  return isFinished(record.state) && (record.isVerified || evidence.nodes !== undefined);
+  return isFinished(record.state) && (record.isVerified || status.nodes !== undefined);
 }
 
-function hasNodeProblem(evidence: ControlPlaneStatus): boolean {
-  const { hasOutdated = false, isSteady = true } = getReportedNodes({ controlPlaneStatus: evidence }) ?? {};
-  const { isUnanswered, missingPermission, nodes } = evidence;
+function hasNodeProblem(status: ControlPlaneStatus): boolean {
+  const { hasOutdated = false, isSteady = true } = getReportedNodes({ controlPlaneStatus: status }) ?? {};
+  const { isUnanswered, missingPermission, nodes } = status;
   return !isSteady || hasOutdated || nodes === 'silent' || (isUnanswered ?? missingPermission) !== undefined;
 }
 
-/** No version that the operator knows is served. */
+/** The API server serves none of the API versions that the operator supports. */
 const NOT_SERVED = Symbol('not served');
 
-/** One read of a control plane. If a request fails, the evidence has the results of those before it. */
+/** A single read of a control plane and its nodes. If a request fails, the status keeps the results of the earlier requests. */
 class ControlPlaneRead {
   readonly #client: KubeClient;
   readonly #cluster: CapiCluster;
   readonly #signal: AbortSignal;
   readonly #status: ControlPlaneStatus = {};
-  /** The permission that the present request needs. */
+  /** The RBAC permission that the current request needs. */
   #permission = '';
 
   constructor(client: KubeClient, cluster: CapiCluster, signal: AbortSignal) {
@@ -161,37 +158,37 @@ class ControlPlaneRead {
   }
 
   async #readNodes(raw: unknown, controlPlane: ControlPlane): Promise<void> {
-    const evidence = this.#status;
+    const status = this.#status;
     switch (
       controlPlane.isRemote ? undefined : getControlPlaneKind({ capiCluster: this.#cluster })?.audit?.nodes
     ) {
       case 'conditions':
-        evidence.nodes = readNodeConditions(raw);
-        if (getReportedNodes({ controlPlaneStatus: evidence })?.isSteady === false)
-          evidence.nodes = readNodeConditions(raw, await this.#listMachines());
+        status.nodes = readNodeConditions(raw);
+        if (getReportedNodes({ controlPlaneStatus: status })?.isSteady === false)
+          status.nodes = readNodeConditions(raw, await this.#listMachines());
         break;
       case 'conditionsAndMachines': {
-        // If the Machines cannot be listed, the nodes stay unreported: the conditions alone can claim a false success.
+        // If listing the Machines fails, leave the nodes unreported. The conditions alone can falsely report success.
         const reported = readNodeConditions(raw);
-        evidence.nodes =
+        status.nodes =
           typeof reported === 'object' ? readRke2Nodes(raw, await this.#listMachines()) : reported;
         break;
       }
       case 'machines':
-        evidence.nodes = readK0sNodes(controlPlane, await this.#listMachines());
+        status.nodes = readK0sNodes(controlPlane, await this.#listMachines());
         break;
       case 'statefulSet':
-        evidence.nodes = readStatefulSetNodes(
+        status.nodes = readStatefulSetNodes(
           controlPlane,
           await this.#get([STATEFUL_SETS], statefulSetName(this.#cluster.name)),
         );
         break;
       case undefined:
-        evidence.nodes = 'unknown';
+        status.nodes = 'unknown';
     }
   }
 
-  /** Reads an object in the first of its API versions that is served; undefined if it does not exist. */
+  /** Gets an object in the first API version that is served. Returns undefined if the object does not exist. */
   async #get(versions: readonly Resource[], name: string): Promise<unknown> {
     const { namespace } = this.#cluster;
     for (const version of versions) {
@@ -200,14 +197,14 @@ class ControlPlaneRead {
         return await this.#client.get(version, { namespace, name }, { signal: this.#signal });
       } catch (error) {
         if (!isKubeError(error, 'NotFound')) throw error;
-        // The API server gives a reason only for kinds that it serves.
+        // A 404 carries a Status reason only if the kind is served.
         if (error.reason !== undefined) return undefined;
       }
     }
     return NOT_SERVED;
   }
 
-  /** Lists the control-plane Machines in the API version of their Cluster. */
+  /** Lists the control-plane Machines, using the same API version as their Cluster. */
   async #listMachines(): Promise<Machine[]> {
     const { apiVersion, name, namespace } = this.#cluster;
     const kind =

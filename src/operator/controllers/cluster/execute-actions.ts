@@ -6,52 +6,44 @@ import type { ClusterDeployment } from '../../plan/objects/cluster-deployment.ts
 import type { Action } from '../../plan/types.ts';
 import { CorruptRevisionError, ValuesMutatedError, type Applier } from './apply.ts';
 
-/** Sends the writes of one cluster, and returns the refused one if a user must know of it. */
+/** Sends a cluster's writes. Returns the failure if a write is rejected in a way that the user has to fix. */
 export type SendActions = (actions: readonly Action[]) => Promise<WriteFailure | undefined>;
 
 export interface ActionTarget {
   applier: Applier;
   logger: Logger;
   deployment: ClusterDeployment;
-  /** Each write is added once it is sent, so that the log has it even if a later one fails. */
+  /** Collects the successful writes as they happen, so that they are logged even if a later write fails. */
   writes: string[];
 }
 
 /**
- * Sends the writes of a plan in their order, up to the first that is refused.
- * @returns the refused write, if a user must know of it
- * @throws every other error, as `explainFailure` decides
+ * Sends a plan's writes in order, and stops at the first failure.
+ * @returns the failure, if it should be reported in the condition
+ * @throws any error that `explainFailure` considers transient
  */
 export async function executeActions(
   { applier, logger, deployment, writes }: ActionTarget,
   actions: readonly Action[],
   signal: AbortSignal,
 ): Promise<WriteFailure | undefined> {
-  const explain = (error: unknown, action: Action): WriteFailure => {
-    const failure = explainFailure(error, action, deployment.name);
-    if (failure === undefined) throw error;
-    logger.warn({ cluster: deployment.key, action: action.type, err: error }, 'write rejected');
-    return failure;
-  };
-  const values = actions.find((action) => action.type === 'SetPolicyRef');
-  if (values)
-    try {
-      await applier.dryRun(values, deployment, signal);
-    } catch (error) {
-      return explain(error, values);
-    }
-  for (const action of actions) {
-    try {
+  const values = actions.find((each) => each.type === 'SetPolicyRef');
+  let action: Action | undefined = values;
+  try {
+    if (values) await applier.dryRun(values, deployment, signal);
+    for (action of actions) {
       await applier.apply(action, deployment, signal);
-    } catch (error) {
-      return explain(error, action);
+      writes.push(describeAction(action));
     }
-    writes.push(describeAction(action));
+    return undefined;
+  } catch (error) {
+    const failure = action && explainFailure(error, action, deployment.name);
+    if (failure === undefined) throw error;
+    logger.warn({ cluster: deployment.key, action: action?.type, err: error }, 'write rejected');
+    return failure;
   }
-  return undefined;
 }
 
-/** Names a write for the log, with the short hash of its content. */
 function describeAction(action: Action): string {
   switch (action.type) {
     case 'SetPolicyRef':
@@ -65,8 +57,8 @@ function describeAction(action: Action): string {
 }
 
 /**
- * Explains a failed write that a user must know of. Returns undefined for a temporary error (an outdated resourceVersion, an overloaded
- * server), which is retried at once.
+ * Describes a write failure that the user has to fix. Returns undefined for a transient error, such as a stale resourceVersion or an
+ * overloaded API server, which the work queue retries.
  */
 export function explainFailure(error: unknown, action: Action, deployment: string): WriteFailure | undefined {
   const target = describeTarget(action, deployment);
@@ -88,7 +80,8 @@ export function explainFailure(error: unknown, action: Action, deployment: strin
       owners: [...new Set(conflicts.map(({ manager }) => manager))],
     };
   }
-  // A failed `test` of a JSON patch is also "Invalid", but only means that the object has moved on.
+  // The API server also returns 422 when the `test` operation of a JSON patch fails, which only means that the object has changed:
+  // https://github.com/kubernetes/apiserver/blob/24a394e516bfda066d7e2221d7d92c052de27c54/pkg/endpoints/handlers/patch.go#L425
   if (action.type === 'RemovePolicyRef' && code === 'Invalid') return undefined;
   if (code === 'Forbidden') return failed('Forbidden', message);
   const isRejected = code === 'Invalid' || code === 'BadRequest' || code === 'TooLarge';

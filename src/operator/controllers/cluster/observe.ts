@@ -9,7 +9,7 @@ import type { Observed } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import { CLUSTER_AUDIT_POLICIES, CONFIG_MAPS } from '../../../api/kinds.ts';
 
-/** Gathers from the cache what is known about one cluster; undefined when there is no such ClusterDeployment. */
+/** Collects a cluster's objects from the cache. Returns undefined if the ClusterDeployment does not exist. */
 export function observe(cache: ClusterStore, key: string, now: number): Observed | undefined {
   const deployment = cache.deployments.get(key);
   if (deployment === undefined) return undefined;
@@ -36,14 +36,14 @@ export function observe(cache: ClusterStore, key: string, now: number): Observed
   };
 }
 
-/** Returns the Cluster of a ClusterDeployment. If several match, it picks the first by name: the choice must be stable. */
+/** Finds the Cluster API Cluster for a ClusterDeployment. If several match, the first by name wins, to keep the choice stable. */
 export function findCapiCluster(cache: ClusterStore, key: string): CapiCluster | undefined {
   return cache.clusters.byIndex('deployment', key).sort((a, b) => (a.name < b.name ? -1 : 1))[0];
 }
 
 /**
- * Reports whether the policy must be read by name before it is reported missing: its watch may lag behind that of the deployment, and an
- * Event cannot be withdrawn. Once it is reported, the watch is enough.
+ * Reports whether a policy that is missing from the cache needs a live read. The policy watch may lag behind the ClusterDeployment watch,
+ * and a false Event cannot be retracted. Once the policy has been reported as missing, the watch is sufficient.
  */
 export function mustLookUpPolicy({ deployment, policy }: Observed): boolean {
   const { auditPolicy, condition } = deployment;
@@ -51,7 +51,6 @@ export function mustLookUpPolicy({ deployment, policy }: Observed): boolean {
   return policy === undefined && auditPolicy !== undefined && isObjectName(auditPolicy) && !isReported;
 }
 
-/** Reads the policy from the API server. */
 export async function lookUpPolicy(
   client: KubeClient,
   { deployment }: Observed,
@@ -63,15 +62,15 @@ export async function lookUpPolicy(
 }
 
 /**
- * Reports whether the ConfigMap must be read by name. The watch shows only those with our label, so without one in the cache it is deleted
- * or not ours. That matters if the values name it, or if a foreign one was reported.
+ * Reports whether a ConfigMap that is missing from the cache needs a live read. The watch selects on the operator's label, so the ConfigMap
+ * may be deleted or may belong to someone else. The difference matters if the values reference the ConfigMap, or after a NameConflict.
  */
 export function mustLookUpConfigMap(observed: Observed): boolean {
   const wasForeign = observed.deployment.condition?.reason === ('NameConflict' satisfies Reason);
   return observed.configMap === undefined && (wasForeign || findDeployedRef(observed) !== undefined);
 }
 
-/** Reads the ConfigMap of our name from the API server, of any writer. */
+/** Reads the cluster's policy ConfigMap from the API server, regardless of who owns it. */
 export async function lookUpConfigMap(
   client: KubeClient,
   { deployment }: Observed,
@@ -82,7 +81,7 @@ export async function lookUpConfigMap(
   return raw === undefined ? undefined : readPolicyConfigMap(raw);
 }
 
-/** Returns the keys of the clusters that reference a policy, and of those that had it before their reference was cleared. */
+/** Returns the keys of the clusters that reference a policy, and of the clusters that still have it after their reference was cleared. */
 export function findPolicyClusters(cache: ClusterStore, policyKey: string): string[] {
   const cleared = cache.configMaps
     .byIndex('policy', policyKey)

@@ -1,6 +1,6 @@
 import { EVENTS } from '../../../api/events.ts';
 import { K0RDENT_API_VERSION } from '../../../api/names.ts';
-import { REASONS, type Reason } from '../../../api/reasons.ts';
+import { REASONS } from '../../../api/reasons.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { Logger } from '../../../framework/observability/logger.ts';
@@ -11,7 +11,6 @@ import { isObserver } from '../../plan/state/deployed-state.ts';
 import { isReadableKind } from '../../plan/state/control-plane.ts';
 import { isRecordWrite, planFailure, withRejectedRecord } from '../../plan/delivery/failure.ts';
 import type { ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
-import type { PolicyConfigMap } from '../../plan/objects/config-map.ts';
 import { repairInPlace } from '../../plan/delivery/repair.ts';
 import { NO_POLICY } from '../../plan/objects/changes.ts';
 import type { LastPlan } from '../../plan/rollout/fleet.ts';
@@ -25,144 +24,211 @@ import { Applier } from './apply.ts';
 import { ConditionConflict } from './condition-conflict.ts';
 import type { ControlPlaneReader } from './control-plane-reader.ts';
 import { executeActions, type SendActions } from './execute-actions.ts';
+import type { ControllerMemory } from './memory.ts';
 import { lookUpConfigMap, lookUpPolicy, mustLookUpConfigMap, mustLookUpPolicy, observe } from './observe.ts';
 import { refreshDependencies } from './refresh.ts';
 import type { RolloutLimiter } from './rollout-limiter.ts';
-import { StaleCacheGuard } from './stale-cache-guard.ts';
+import { confirmCluster, dependsOnInitialList } from './stale-cache-guard.ts';
 import { RolloutTimers } from './timers.ts';
 import { writeCondition } from './write-status.ts';
 
 export interface ClusterReconcilerOptions {
   client: KubeClient;
   cache: ClusterStore;
+  memory: ControllerMemory;
   recorder: EventRecorder;
   settings: PlanSettings;
   clock: Clock;
   logger: Logger;
   limiter: RolloutLimiter;
-  evidence: ControlPlaneReader;
+  controlPlanes: ControlPlaneReader;
   metrics?: Pick<Metrics, 'recordRepair' | 'recordConflict'> | undefined;
-  /** When it is aborted, the reconciler stops listening to the cache. */
+  /** Unsubscribes from the cache when aborted. */
   until?: AbortSignal;
 }
 
-/** Brings one cluster to the state that its ClusterDeployment asks for. */
+/** An input of the plan that a reconcile reads from the API server instead of the cache. */
+type LiveRead = 'objects' | 'nodes' | 'configMap';
+
+/**
+ * Moves one cluster toward the state that its ClusterDeployment declares.
+ *
+ * A reconcile observes the cluster, plans, applies the plan, and reports the result. Most reconciles do this in one pass, from the cache.
+ * If a plan turns out to depend on an input that the cache cannot be trusted for, the pass starts over with a live read of that input:
+ *
+ * - `objects`: the ClusterDeployment and its dependencies, if they come from an initial list (ADR 9) or writes keep conflicting.
+ * - `nodes`: the control plane and its nodes, immediately before a write that rolls them.
+ * - `configMap`: the ConfigMap, after a create fails with AlreadyExists. The watch misses ConfigMaps without the operator's label.
+ *
+ * The last two cause at most one extra pass each. `objects` repeats only if the policy reference or an initial list changes meanwhile.
+ */
 export class ClusterReconciler {
   readonly #options: ClusterReconcilerOptions;
   readonly #applier: Applier;
-  readonly #guard: StaleCacheGuard;
   readonly #conflict: ConditionConflict;
-  readonly #evidence: ControlPlaneReader;
   readonly #timers: RolloutTimers;
-  /** Conflicts in a row, by cluster. */
-  readonly #conflicts = new Map<string, number>();
-  /** Clusters that the operator must read again from the API server, because a user has asked for it. */
-  readonly #requested = new Set<string>();
 
   constructor(options: ClusterReconcilerOptions) {
-    const { cache, client, evidence, logger, until } = options;
+    const { cache, client, logger, memory, until } = options;
     this.#options = options;
-    this.#evidence = evidence;
     this.#timers = new RolloutTimers(options);
-    this.#applier = new Applier(client, cache, until);
-    this.#guard = new StaleCacheGuard(client, cache);
-    this.#conflict = new ConditionConflict(({ key }, losses, retryInMs) => {
+    this.#applier = new Applier(client, cache, memory, until);
+    this.#conflict = new ConditionConflict(memory, ({ key }, losses, retryInMs) => {
       logger.warn({ cluster: key, losses, retryInMs }, 'another writer replaces the condition');
     });
     cache.deployments.follow(({ key, before, after }) => {
-      if (after === undefined) {
-        this.#conflict.forget(key);
-        this.#conflicts.delete(key);
-        this.#requested.delete(key);
-      } else if (before !== undefined && before.requestedAt !== after.requestedAt) this.#requested.add(key);
+      if (before && after && before.requestedAt !== after.requestedAt)
+        memory.get(key).isRefreshRequested = true;
     }, until);
   }
 
-  /** See `Applier.isOwnTry`. */
-  isOwnRetryWrite(key: string, configMap: PolicyConfigMap | undefined): boolean {
-    return this.#applier.isOwnRetryWrite(key, configMap);
-  }
-
-  /**
-   * Observes, plans, applies and reports. It observes again when the plan needs fresher data than the cache has.
-   * @param key `namespace/name` of the ClusterDeployment
-   */
   async reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | undefined> {
-    const { cache, limiter, settings } = this.#options;
-    // The API server may drop every reference, so a cleared one proves nothing.
+    const { cache, limiter, memory } = this.#options;
+    // If the CRD prunes spec.auditPolicy, a missing reference does not mean that the user removed it.
     if (cache.isReferencePruned) return undefined;
-    let reported: Plan | undefined;
-    let isConfigMapHidden = false;
-    let mustReadEvidence = false;
-    // The watch shows a newer version soon after the first conflict. After more of them, the cache is wrong.
-    let mustConfirm = (this.#conflicts.get(key) ?? 0) > 1;
+    let outcome: Plan | undefined;
     try {
-      while (reported === undefined) {
-        const found = await this.#observe(key, isConfigMapHidden, signal);
-        if (found === undefined) return undefined;
-        const observed = isObserver(found)
-          ? found
-          : this.#timers.measure(await this.#evidence.withCurrentStatus(found, mustReadEvidence, signal));
-
-        // No await from the count to the start: another cluster could take the same slot.
-        const fleet = limiter.observeFleet(observed);
-        // A halt may have begun while the control plane was read. Unless both views have it, its copy would overwrite it.
-        const markedRevisions = cache.revisions.byIndex('markedInNamespace', observed.deployment.namespace);
-        const plan = planCluster({ ...observed, fleet, annotatedRevisions: markedRevisions }, settings);
-        if (mustConfirm || this.#guard.isNeeded(observed, plan)) {
-          await this.#guard.confirm(observed, signal);
-          mustConfirm = false;
-          continue;
-        }
-        const values = plan.actions.find(changesValues);
-        if (values !== undefined) {
-          // The control plane is read once more, with its nodes, right before it is changed.
-          if (isReadableKind(observed) && !mustReadEvidence) {
-            mustReadEvidence = true;
-            continue;
-          }
-          limiter.acquireSlot(key, values.type === 'SetPolicyRef' ? values.hash : NO_POLICY);
-        }
-
-        try {
-          reported = await this.#carryOut(observed, plan, signal);
-        } catch (error) {
-          // Another writer has created a ConfigMap of this name that no watch shows. It is read once.
-          if (isConfigMapHidden || !isKubeError(error, 'AlreadyExists')) throw error;
-          isConfigMapHidden = true;
-        }
-      }
-      this.#conflicts.delete(key);
-      return this.#requeue(key, reported);
+      outcome = await this.#runPass(key, [], signal);
+      memory.get(key).conflicts = 0;
+      return outcome && this.#requeue(key, outcome);
     } catch (error) {
-      if (isKubeError(error, 'Conflict')) this.#conflicts.set(key, (this.#conflicts.get(key) ?? 0) + 1);
+      if (isKubeError(error, 'Conflict')) memory.get(key).conflicts += 1;
       throw error;
     } finally {
-      limiter.finishReconcile(key, reported && waitsFor(reported));
+      limiter.finishReconcile(key, outcome && getWaitReason(outcome));
+      memory.forgetIfDeleted(key);
     }
   }
 
-  /** Gathers what the cache knows, and reads from the API server where that is not enough or a user has asked for it. */
+  /** @returns the plan that was reported, or undefined if the cluster no longer exists */
+  async #runPass(
+    key: string,
+    liveReads: readonly LiveRead[],
+    signal: AbortSignal,
+  ): Promise<Plan | undefined> {
+    const observed = await this.#observe(key, liveReads, signal);
+    if (observed === undefined) return undefined;
+
+    // Do not await between #plan, which counts the free rollout slots, and #apply, which takes one. Another worker could take it first.
+    const plan = this.#plan(observed);
+    const staleInput = this.#findStaleInput(observed, plan, liveReads);
+    if (staleInput === 'objects') await confirmCluster(this.#options, observed, signal);
+    if (staleInput !== undefined) return this.#runPass(key, [...liveReads, staleInput], signal);
+
+    const { logger } = this.#options;
+    const { deployment } = observed;
+    const writes: string[] = [];
+    const send: SendActions = (actions) =>
+      executeActions({ applier: this.#applier, logger, deployment, writes }, actions, signal);
+    try {
+      const outcome = await this.#apply(observed, plan, send);
+      writes.push(...(await this.#report(deployment, outcome, signal)));
+      return outcome;
+    } catch (error) {
+      if (this.#applier.isValuesWriteUnfinished(key)) await this.#restoreConfigMap(deployment, send, signal);
+      if (!isKubeError(error, 'AlreadyExists') || liveReads.includes('configMap')) throw error;
+    } finally {
+      if (writes.length > 0) logger.info({ cluster: key, writes }, 'reconciled');
+    }
+    return this.#runPass(key, [...liveReads, 'configMap'], signal);
+  }
+
+  /** Reads the cluster from the cache, and fills the gaps from the API server. */
   async #observe(
     key: string,
-    isConfigMapHidden: boolean,
+    liveReads: readonly LiveRead[],
     signal: AbortSignal,
   ): Promise<Observed | undefined> {
-    const { cache, client } = this.#options;
-    const deployment = cache.deployments.get(key);
-    if (deployment !== undefined && this.#requested.delete(key)) {
-      await refreshDependencies(client, cache, deployment, signal).catch((error: unknown) => {
-        this.#requested.add(key);
-        throw error;
-      });
-    }
-    const observed = this.#observeCache(key);
+    const { client, controlPlanes, memory } = this.#options;
+    if (memory.find(key)?.isRefreshRequested) await this.#refreshOnRequest(key, signal);
+    let observed = this.#observeCache(key);
     if (observed === undefined || isObserver(observed)) return observed;
     const policy = mustLookUpPolicy(observed) && (await lookUpPolicy(client, observed, signal));
-    const complete = policy ? { ...observed, policy } : observed;
-    if (!isConfigMapHidden && !mustLookUpConfigMap(complete)) return complete;
-    const configMap = await lookUpConfigMap(client, complete, signal);
-    return configMap ? { ...complete, configMap } : complete;
+    if (policy) observed = { ...observed, policy };
+    const needsConfigMap = liveReads.includes('configMap') || mustLookUpConfigMap(observed);
+    const configMap = needsConfigMap && (await lookUpConfigMap(client, observed, signal));
+    if (configMap) observed = { ...observed, configMap };
+    observed = await controlPlanes.withCurrentStatus(observed, liveReads.includes('nodes'), signal);
+    return this.#timers.measure(observed);
+  }
+
+  #plan(observed: Observed): Plan {
+    const { cache, limiter, settings } = this.#options;
+    const fleet = limiter.observeFleet(observed);
+    // A halt may have begun since the cache was read. If only `fleet` showed the halt, the plan would overwrite it with a copy.
+    const annotatedRevisions = cache.revisions.byIndex('markedInNamespace', observed.deployment.namespace);
+    return planCluster({ ...observed, fleet, annotatedRevisions }, settings);
+  }
+
+  /** Returns the input that must be read live before the plan is safe to apply, if there is one. */
+  #findStaleInput(observed: Observed, plan: Plan, liveReads: readonly LiveRead[]): LiveRead | undefined {
+    // The watch usually catches up after one conflict. Repeated conflicts mean that the cache is wrong.
+    const { conflicts } = this.#options.memory.get(observed.deployment.key);
+    if (conflicts > 1 && !liveReads.includes('objects')) return 'objects';
+    if (dependsOnInitialList(this.#options, observed, plan)) return 'objects';
+    const rollsNodes = plan.actions.some(changesValues) && isReadableKind(observed);
+    return rollsNodes && !liveReads.includes('nodes') ? 'nodes' : undefined;
+  }
+
+  /** Sends the plan's writes. Returns the plan to report, which explains the failure if the API server rejected a write. */
+  async #apply(observed: Observed, plan: Plan, send: SendActions): Promise<Plan> {
+    const { limiter, settings } = this.#options;
+    const { configMap, controlPlaneStatus, deployment } = observed;
+    const values = plan.actions.find(changesValues);
+    if (values) limiter.acquireSlot(deployment.key, values.type === 'SetPolicyRef' ? values.hash : NO_POLICY);
+    const rejectedRecord = await send(plan.actions.filter(isRecordWrite));
+    const failure = await send(plan.actions.filter((action) => !isRecordWrite(action)));
+    let outcome = plan;
+    if (failure !== undefined) {
+      // The cache misses a ConfigMap without the operator's label, so fall back to the copy from the live read.
+      const current = {
+        ...(configMap && { configMap }),
+        ...(this.#observeCache(deployment.key) ?? observed),
+        ...(controlPlaneStatus && { controlPlaneStatus }),
+      };
+      outcome = planFailure(assessCluster(current, settings), failure);
+      await send(outcome.actions);
+    }
+    return rejectedRecord === undefined ? outcome : withRejectedRecord(observed, outcome, rejectedRecord);
+  }
+
+  /** Emits the plan's Events and writes its condition. Returns a description of the write for the log. */
+  async #report(
+    deployment: ClusterDeployment,
+    { condition, events }: Plan,
+    signal: AbortSignal,
+  ): Promise<string[]> {
+    const { cache, client, clock, memory, metrics, recorder } = this.#options;
+    const { namespace, name, uid } = deployment;
+    const regarding = {
+      apiVersion: K0RDENT_API_VERSION,
+      kind: CLUSTER_DEPLOYMENTS.kind,
+      namespace,
+      name,
+      uid,
+    };
+    // Emit the Events first. If the status write fails, the retry does not repeat the writes that the Events describe.
+    for (const { reason, message } of events) {
+      if (reason === 'AuditPolicyConfigMapRepaired') metrics?.recordRepair();
+      recorder.event(regarding, EVENTS[reason].type, reason, message);
+    }
+    const written = await writeCondition(client, cache, deployment, condition, clock.now(), signal, memory);
+    if (written === undefined) return [];
+    if (written.sent) this.#conflict.recordWrite(deployment, written.condition, clock.now());
+    if (typeof condition === 'string') return ['RemoveCondition'];
+    if (condition.reason === 'Reverted') metrics?.recordConflict();
+    return [`Condition:${condition.reason}`];
+  }
+
+  /** Schedules the next reconcile for when the plan requests it, or when the condition's back-off ends. */
+  #requeue(key: string, plan: Plan): ReconcileResult {
+    const backoffMs = this.#conflict.getBackoffMs(key, this.#options.clock.now());
+    const delays = [plan.requeueAfterMs, backoffMs].filter((ms) => ms !== undefined);
+    return {
+      ...(delays.length === 0 ? {} : { requeueAfterMs: Math.min(...delays) }),
+      // Waiting for a slot must not reset the error back-off, or clusters with failing writes would take turns in a hot loop.
+      keepsFailures: getWaitReason(plan) === 'turn',
+    };
   }
 
   #observeCache(key: string): Observed | undefined {
@@ -171,50 +237,26 @@ export class ClusterReconciler {
     return (
       observed && {
         ...observed,
-        deployment: this.#conflict.seen(observed.deployment, observed.now),
+        deployment: this.#conflict.observe(observed.deployment, observed.now),
         isValuesWriteUnfinished: this.#applier.isValuesWriteUnfinished(key),
       }
     );
   }
 
-  /** @returns the plan that was reported: this one, or the one that explains a refused write */
-  async #carryOut(observed: Observed, plan: Plan, signal: AbortSignal): Promise<Plan> {
-    const { logger, settings } = this.#options;
-    const { deployment } = observed;
-    const writes: string[] = [];
-    const send: SendActions = (actions) =>
-      executeActions({ applier: this.#applier, logger, deployment, writes }, actions, signal);
-    try {
-      let reported = plan;
-      const refusedRecord = await send(plan.actions.filter(isRecordWrite));
-      const failure = await send(plan.actions.filter((action) => !isRecordWrite(action)));
-      if (failure !== undefined) {
-        // No watch shows a ConfigMap without our label: then the one that was read by name counts.
-        const { configMap, controlPlaneStatus: evidence } = observed;
-        const now = {
-          ...(configMap && { configMap }),
-          ...(this.#observeCache(deployment.key) ?? observed),
-          ...(evidence && { controlPlaneStatus: evidence }),
-        };
-        reported = planFailure(assessCluster(now, settings), failure);
-        await send(reported.actions);
-      }
-      if (refusedRecord !== undefined) reported = withRejectedRecord(observed, reported, refusedRecord);
-      // Before the condition: if that write failed, the events would be lost, because the writes are not repeated.
-      this.#recordEvents(deployment, reported);
-      writes.push(...(await this.#writeCondition(deployment, reported, signal)));
-      return reported;
-    } catch (error) {
-      if (this.#applier.isValuesWriteUnfinished(deployment.key))
-        await this.#restoreConfigMap(deployment, send, signal);
+  async #refreshOnRequest(key: string, signal: AbortSignal): Promise<void> {
+    const { cache, client, memory } = this.#options;
+    const deployment = cache.deployments.get(key);
+    if (deployment === undefined) return;
+    // Clear the flag first, so that a request that arrives during the read is not lost.
+    memory.get(key).isRefreshRequested = false;
+    await refreshDependencies(client, cache, deployment, signal).catch((error: unknown) => {
+      memory.get(key).isRefreshRequested = true;
       throw error;
-    } finally {
-      if (writes.length > 0) logger.info({ cluster: deployment.key, writes }, 'reconciled');
-    }
+    });
   }
 
   /**
-   * Restores the ConfigMap after a write of the values that failed or whose answer was lost. The HelmRelease is read first: the write may
+   * Restores the ConfigMap after a HelmRelease write failed or its response was lost. The HelmRelease is read first, because the write may
    * have succeeded.
    */
   async #restoreConfigMap(
@@ -234,45 +276,9 @@ export class ClusterReconciler {
       logger.warn({ cluster: key, err: error }, 'ConfigMap not restored yet');
     }
   }
-
-  #recordEvents({ namespace, name, uid }: ClusterDeployment, { events }: Plan): void {
-    const { metrics, recorder } = this.#options;
-    const { kind } = CLUSTER_DEPLOYMENTS;
-    const regarding = { apiVersion: K0RDENT_API_VERSION, kind, namespace, name, uid };
-    for (const { reason, message } of events) {
-      if (reason === 'AuditPolicyConfigMapRepaired') metrics?.recordRepair();
-      recorder.event(regarding, EVENTS[reason].type, reason, message);
-    }
-  }
-
-  /** @returns what was written, for the log */
-  async #writeCondition(deployment: ClusterDeployment, plan: Plan, signal: AbortSignal): Promise<string[]> {
-    const { cache, client, clock, metrics } = this.#options;
-    const { condition } = plan;
-    const written = await writeCondition(client, cache, deployment, condition, clock.now(), signal);
-    if (written === undefined) return [];
-    if (hasReason(plan, 'Reverted')) metrics?.recordConflict();
-    if (written.sent) this.#conflict.written(deployment, written.condition, clock.now());
-    return [typeof condition === 'string' ? 'RemoveCondition' : `Condition:${condition.reason}`];
-  }
-
-  /** Returns when to reconcile again although nothing changes: the plan may ask for it, and so may a contested condition that backs off. */
-  #requeue(key: string, plan: Plan): ReconcileResult {
-    const restMs = this.#conflict.restMs(key, this.#options.clock.now());
-    const delays = [plan.requeueAfterMs, restMs].filter((ms) => ms !== undefined);
-    return {
-      ...(delays.length === 0 ? {} : { requeueAfterMs: Math.min(...delays) }),
-      // Otherwise clusters whose writes are refused would take turns without a pause.
-      keepsFailures: waitsFor(plan) === 'turn',
-    };
-  }
 }
 
-function waitsFor({ condition, heldBy }: Plan): LastPlan['waitsFor'] {
+function getWaitReason({ condition, heldBy }: Plan): LastPlan['waitsFor'] {
   const reason = typeof condition === 'string' ? heldBy : condition.reason;
   return reason === undefined ? 'nothing' : REASONS[reason].waitsFor;
-}
-
-function hasReason({ condition }: Plan, reason: Reason): boolean {
-  return typeof condition !== 'string' && condition.reason === reason;
 }

@@ -5,13 +5,13 @@ import { RevisionTally, type RevisionSummary } from '../../plan/rollout/summary.
 import type { PlanSettings } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
-/** Indexes the rollout records of all clusters by revision. The summary of a revision is computed when it is needed, and then kept. */
+/** Indexes the rollout records of all clusters by revision. Revision summaries are computed lazily and cached. */
 export class RevisionIndex implements FleetIndex {
   readonly #revisions: ClusterStore['revisions'];
   readonly #settings: PlanSettings;
   readonly #members = new Map<string, FleetMember>();
   readonly #byRevision = new Map<string, { tally: RevisionTally; summary?: RevisionSummary | undefined }>();
-  /** The number of clusters that take a slot of `--max-concurrent-changes`. */
+  /** The number of clusters that occupy one of the `--max-concurrent-changes` slots. */
   changing = 0;
 
   constructor(revisions: ClusterStore['revisions'], settings: PlanSettings) {
@@ -49,7 +49,7 @@ export class RevisionIndex implements FleetIndex {
     return summary;
   }
 
-  /** Drops the summary of a revision whose annotations have changed, and returns it. */
+  /** Discards and returns the cached summary of a revision whose annotations have changed. */
   invalidate(namespace: string, hash: string): RevisionSummary | undefined {
     const entry = this.#byRevision.get(this.#toScopedKey(namespace, hash));
     const summary = entry?.summary;

@@ -3,58 +3,56 @@ import { parseConfigMapName } from '../../../api/names.ts';
 import type { Logger } from '../../../framework/observability/logger.ts';
 import { getConcurrencyLimit } from '../../plan/delivery/change-rules.ts';
 import type { Halt, StoredRevision } from '../../plan/objects/revision.ts';
-import { getDesiredHash, toFleetMember, type LastPlan } from '../../plan/rollout/fleet.ts';
+import { getDesiredHash, toFleetMember, type FleetMember, type LastPlan } from '../../plan/rollout/fleet.ts';
 import { findGate, findGateGroup } from '../../plan/rollout/gate.ts';
 import { readRolloutRecord } from '../../plan/state/record.ts';
 import { getStateByKind } from '../../plan/rollout/summary.ts';
 import type { Gate, Observed, OtherClusters, PlanSettings } from '../../plan/types.ts';
-import type { Clock, Timer } from '../../../framework/runtime/clock.ts';
+import type { Clock } from '../../../framework/runtime/clock.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import { isEquivalentPolicy } from '../enqueue.ts';
+import type { ControllerMemory, RolloutTurn } from './memory.ts';
 import { RevisionIndex } from './revision-index.ts';
 import { WaitingClusters } from './waiting-clusters.ts';
 
 export interface RolloutLimiterOptions {
   cache: ClusterStore;
-  /** Gathers what is known of a cluster, without asking the API server. */
+  memory: ControllerMemory;
+  /** Observes a cluster from the cache, without API requests. */
   observe: (key: string) => Observed | undefined;
   clock: Clock;
   logger: Logger;
   settings: PlanSettings;
-  /** Queues a cluster whose turn may have come. */
+  /** Enqueues a cluster that may now be able to start. */
   wake: (key: string) => void;
-  /** When it is aborted, the limiter stops counting. */
+  /** Unsubscribes from the cache when aborted. */
   until?: AbortSignal;
 }
 
 const MIN_WAIT_MS = 1000;
 
-/** The condition must say when such a gate closes, and when it is replaced by another. */
+/** A waiting cluster's condition must be updated whenever one of these gates starts or stops applying. */
 function needsManualAction(gate: Gate | undefined): boolean {
   return gate === 'lostCanary' || gate === 'stuckCanary';
 }
 
 /**
- * Tells each plan about the other clusters, and wakes the waiting ones when their turn may have come (ADR 7). It decides by the records in
- * the API server, so another process that takes over comes to the same result.
+ * Limits how many clusters roll out at a time, and in which order (ADR 7). The limiter gives each plan a summary of the other clusters, and
+ * the plan decides. The summary is derived from the rollout records in the API server, so a new leader reaches the same decisions.
+ *
+ * A cluster whose plan finds a closed gate or no free slot is *waiting*. When a gate opens or a slot frees up, the limiter enqueues as many
+ * waiting clusters as there are free slots. Those clusters are *woken*, and count against the free slots until they are reconciled. A
+ * cluster whose plan writes the values is *starting*: it reserves a slot until the reconcile ends, and from then on its rollout record
+ * holds the slot. If the outcome of the write is unknown, the reservation is *retained* until the end of the next reconcile.
  */
 export class RolloutLimiter {
   readonly #options: RolloutLimiterOptions;
   readonly #index: RevisionIndex;
-  /** The revisions whose values are being written, by cluster. */
-  readonly #starting = new Map<string, string>();
-  /** The clusters whose write of the values has ended without an answer. */
-  readonly #unanswered = new Set<string>();
   readonly #waiting = new WaitingClusters((key) => {
-    const own = this.#index.getMember(key);
-    return own === undefined ? '' : findGateGroup(own, this.#index, this.#options.settings);
+    const member = this.#index.getMember(key);
+    return member === undefined ? '' : findGateGroup(member, this.#index, this.#options.settings);
   });
-  /** The waiting clusters that were queued and not reconciled since. */
-  readonly #woken = new Set<string>();
-  /** The input of the plans in progress. Their policies may be edited meanwhile. */
-  readonly #planning = new Map<string, { desired: string | undefined; gate: Gate | undefined }>();
-  readonly #planned = new Map<string, LastPlan>();
-  readonly #holds = new Map<string, Timer>();
+  #wokenCount = 0;
 
   constructor(options: RolloutLimiterOptions) {
     const { cache, settings, until } = options;
@@ -65,7 +63,7 @@ export class RolloutLimiter {
     cache.helmReleases.follow(update, until);
     cache.configMaps.follow(({ key, after }) => {
       const cluster = parseConfigMapName(key);
-      // The record on a deleted ConfigMap counts until the cluster is reconciled, which restores it.
+      // The rollout record of a deleted ConfigMap still counts until the next reconcile restores the ConfigMap.
       if (cluster !== undefined && after !== undefined) this.#update([cluster]);
     }, until);
     cache.clusters.follow(({ before, after }) => {
@@ -82,140 +80,155 @@ export class RolloutLimiter {
       kcmWasPresent = cache.kcmPresent;
       this.#update(cache.deployments.keys());
     }, until);
-    until?.addEventListener('abort', () => this.#holds.forEach((timer) => timer.cancel()), { once: true });
   }
 
-  /** Describes the other clusters, for the plan of this one. */
+  /** Summarizes the rest of the fleet for one cluster's plan. */
   observeFleet(observed: Observed): OtherClusters {
     const { cache, settings } = this.#options;
     const { key, namespace } = observed.deployment;
-    const own = this.#index.getMember(key);
+    const member = this.#index.getMember(key);
     const desired = getDesiredHash(observed);
     const recorded = readRolloutRecord(observed)?.hash;
-    // The watch of the policies may not have the policy that this plan has read by name.
-    const gate = own && findGate({ ...own, desired }, this.#index, settings);
-    this.#planning.set(key, { desired, gate });
-    const state = (hash: string) => getStateByKind(this.#index.summary(namespace, hash), own?.kind);
+    // The plan may use a policy from a live read that the watch has not delivered yet.
+    const gate = member && findGate({ ...member, desired }, this.#index, settings);
+    this.#getTurn(key).planning = { desired, gate };
+    const getState = (hash: string) => getStateByKind(this.#index.summary(namespace, hash), member?.kind);
     return {
       clusters: cache.deployments.size,
-      changing: this.#index.changing - (own?.takesSlot ? 1 : 0),
+      changing: this.#index.changing - (member?.takesSlot ? 1 : 0),
       gate,
-      ...(desired === undefined ? {} : { desired: state(desired) }),
-      ...(recorded === undefined ? {} : { recorded: state(recorded) }),
+      ...(desired === undefined ? {} : { desired: getState(desired) }),
+      ...(recorded === undefined ? {} : { recorded: getState(recorded) }),
     };
   }
 
-  /** Returns the halt that applies to a revision in a namespace. */
   findHalt(namespace: string, hash: string): Halt | undefined {
     return this.#index.summary(namespace, hash).halt;
   }
 
-  /** Takes a slot, before the values of a cluster are written. */
+  /** Reserves a rollout slot before the cluster's values are written. */
   acquireSlot(key: string, hash: string): void {
-    this.#unanswered.delete(key);
-    this.#starting.set(key, hash);
+    const turn = this.#getTurn(key);
+    turn.isSlotRetained = false;
+    turn.startingHash = hash;
     this.#updateMember(key);
   }
 
-  /** Keeps the slot until the next reconcile, because it is unknown whether the values were written. */
+  /** Holds the slot through the next reconcile, because the outcome of the write is unknown. */
   retainSlot(key: string): void {
-    this.#unanswered.add(key);
+    this.#getTurn(key).isSlotRetained = true;
   }
 
   /**
-   * Ends a reconcile.
-   * @param waitsFor undefined when the reconcile has failed, so that the last plan of the cluster counts
+   * Records what a cluster is waiting for, releases its reservation, and wakes the next clusters.
+   * @param waitsFor undefined if the reconcile failed, in which case the cluster's previous plan still applies
    */
   finishReconcile(key: string, waitsFor: LastPlan['waitsFor'] | undefined): void {
-    if (!this.#unanswered.delete(key)) this.#starting.delete(key);
-    const wasWoken = this.#woken.delete(key);
-    const planning = this.#planning.get(key);
-    this.#planning.delete(key);
-    if (waitsFor === 'turn') this.#waiting.add(key, planning?.gate);
-    else this.#waiting.delete(key);
+    const cluster = this.#options.memory.get(key);
+    const { isSlotRetained, isWoken, planning, startingHash, waiting } = cluster.turn ?? {};
+    const turn: RolloutTurn = { waiting, startingHash: isSlotRetained ? startingHash : undefined };
+    if (isWoken) this.#wokenCount -= 1;
+    if (waitsFor === 'turn') this.#waiting.add(key, turn, planning?.gate);
+    else this.#waiting.delete(key, turn);
+    cluster.turn = turn.waiting === undefined && turn.startingHash === undefined ? undefined : turn;
     if (planning !== undefined && waitsFor !== undefined) this.#recordPlan(key, planning.desired, waitsFor);
     const hasChanged = this.#updateMember(key);
-    if (hasChanged || wasWoken) this.#wakeNext();
+    if (hasChanged || isWoken) this.#wakeNext();
     else if (waitsFor === 'turn') this.#wakeNext([[key]]);
   }
 
-  #recordPlan(key: string, desired: string | undefined, waitsFor: LastPlan['waitsFor']): void {
-    const { clock, settings } = this.#options;
-    const last = this.#planned.get(key);
-    const deadlineMs =
-      (last?.desired === desired ? last?.deadlineMs : undefined) ?? clock.now() + settings.rollDeadlineMs;
-    this.#planned.set(key, { desired, waitsFor, deadlineMs });
+  #getTurn(key: string): RolloutTurn {
+    return (this.#options.memory.get(key).turn ??= {});
   }
 
-  /** One event can concern the whole fleet, so the waiting clusters are woken once, at its end. */
+  #recordPlan(key: string, desired: string | undefined, waitsFor: LastPlan['waitsFor']): void {
+    const { clock, memory, settings } = this.#options;
+    const last = memory.get(key).lastPlan;
+    const deadlineMs =
+      (last?.desired === desired ? last?.deadlineMs : undefined) ?? clock.now() + settings.rollDeadlineMs;
+    memory.get(key).lastPlan = { desired, waitsFor, deadlineMs };
+  }
+
+  /** One event can affect the whole fleet, so the waiting clusters are woken only once, after all updates. */
   #update(keys: readonly string[]): void {
     if (keys.map((key) => this.#updateMember(key)).includes(true)) this.#wakeNext();
   }
 
-  /** @returns whether the others see the cluster differently now */
+  /** @returns whether the cluster's entry in the index has changed */
   #updateMember(key: string): boolean {
-    const { clock, observe } = this.#options;
+    const { clock, memory, observe } = this.#options;
     const observed = observe(key);
-    const found = observed && toFleetMember(observed, this.#planned.get(key));
-    const starting = this.#starting.get(key);
+    // The key may belong to an unrelated HelmRelease, which must not get a record.
+    if (observed === undefined) return this.#setMember(key, undefined);
+    const cluster = memory.get(key);
+    const found = toFleetMember(observed, cluster.lastPlan);
+    const starting = cluster.turn?.startingHash;
     const member = found && starting !== undefined ? { ...found, starting, takesSlot: true } : found;
-    if (member === undefined) this.#planned.delete(key);
-    // A soak, and the time that a pause may take, end without an event.
-    this.#holds.get(key)?.cancel();
-    this.#holds.delete(key);
+    if (member === undefined) cluster.lastPlan = undefined;
+    // No watch event marks the end of a soak time or of the grace period for a paused cluster.
+    cluster.holdTimer?.cancel();
+    cluster.holdTimer = undefined;
     if (member?.holdsUntilMs !== undefined) {
       const delayMs = Math.max(MIN_WAIT_MS, member.holdsUntilMs - clock.now());
-      this.#holds.set(
-        key,
-        clock.setTimeout(() => this.#update([key]), delayMs),
-      );
+      cluster.holdTimer = clock.setTimeout(() => this.#update([key]), delayMs);
     }
+    return this.#setMember(key, member);
+  }
+
+  #setMember(key: string, member: FleetMember | undefined): boolean {
     const hasChanged = this.#index.set(key, member);
-    if (hasChanged) this.#waiting.regroup(key);
+    if (hasChanged) this.#regroup(key);
     return hasChanged;
+  }
+
+  #regroup(key: string): void {
+    const turn = this.#options.memory.find(key)?.turn;
+    if (turn?.waiting) this.#waiting.add(key, turn, turn.waiting.reportedGate);
   }
 
   #onRevisionChange(before: StoredRevision | undefined, after: StoredRevision | undefined): void {
     const { cache, logger, wake } = this.#options;
     const readHaltState = (revision?: StoredRevision) => revision?.halt ?? revision?.haltEndedMs;
-    const isOnlyCanary = isDeepStrictEqual(readHaltState(before), readHaltState(after));
-    if (isOnlyCanary && isDeepStrictEqual(before?.canary, after?.canary)) return;
+    const isSameHalt = isDeepStrictEqual(readHaltState(before), readHaltState(after));
+    if (isSameHalt && isDeepStrictEqual(before?.canary, after?.canary)) return;
     const { namespace = '', sha256 = '' } = after ?? before ?? {};
     const hash = sha256.slice(0, 8);
     const last = this.#index.invalidate(namespace, hash);
     const { halt } = this.#index.summary(namespace, hash);
-    if (after?.canary) this.#waiting.regroup(after.canary.key);
+    if (after?.canary) this.#regroup(after.canary.key);
     this.#wakeNext();
-    if (isOnlyCanary || (last !== undefined && isDeepStrictEqual(last.halt, halt))) return;
+    if (isSameHalt || (last !== undefined && isDeepStrictEqual(last.halt, halt))) return;
     if (halt) logger.warn({ hash, cluster: `${halt.namespace}/${halt.cluster}` }, 'revision halted');
-    // The clusters that this revision may reach now, or no longer.
+    // A halt has started or ended, so requeue every cluster whose policy has this revision.
     for (const policy of cache.policies.byIndex('hash', hash))
       for (const { key } of cache.deployments.byIndex('policy', policy.key)) wake(key);
   }
 
-  #wakeNext(groups = this.#waiting.groups()): void {
+  #wakeNext(groups = this.#waiting.listGroups()): void {
     const { cache, settings, wake } = this.#options;
     let free =
-      getConcurrencyLimit(settings, cache.deployments.size) - this.#index.changing - this.#woken.size;
+      getConcurrencyLimit(settings, cache.deployments.size) - this.#index.changing - this.#wokenCount;
     for (const group of groups) {
       if (free <= 0) return;
       const [first = ''] = group;
       if (!this.#shouldWake(first)) continue;
       for (const key of group) {
         if (free <= 0) return;
-        if (this.#woken.has(key)) continue;
-        this.#woken.add(key);
+        const turn = this.#getTurn(key);
+        if (turn.isWoken) continue;
+        turn.isWoken = true;
+        this.#wokenCount += 1;
         wake(key);
         free -= 1;
       }
     }
   }
 
-  /** Whether a waiting cluster may start now, or its condition must name another gate. */
+  /** Whether a waiting cluster can start now, or its condition has to report a different gate. */
   #shouldWake(key: string): boolean {
-    const own = this.#index.getMember(key);
-    const gate = own && findGate(own, this.#index, this.#options.settings);
-    const reported = this.#waiting.reportedGate(key);
+    const member = this.#index.getMember(key);
+    const gate = member && findGate(member, this.#index, this.#options.settings);
+    const reported = this.#getTurn(key).waiting?.reportedGate;
     return (
       gate === undefined || (gate !== reported && (needsManualAction(gate) || needsManualAction(reported)))
     );

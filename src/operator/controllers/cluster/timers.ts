@@ -1,36 +1,36 @@
-import { advanceTimers, measureElapsed, type Timers } from '../../plan/rollout/elapsed.ts';
+import { advanceTimers, measureElapsed } from '../../plan/rollout/elapsed.ts';
 import type { Observed, PlanSettings } from '../../plan/types.ts';
 import type { Clock } from '../../../framework/runtime/clock.ts';
 import type { ClusterStore } from '../cluster-store.ts';
+import { ControllerMemory } from './memory.ts';
 
 export interface RolloutTimersOptions {
   cache: ClusterStore;
   clock: Clock;
   settings: PlanSettings;
-  /** When it is aborted, the timers stop listening to the cache. */
-  until?: AbortSignal;
+  memory?: ControllerMemory;
 }
 
-/** Measures the rollouts with the monotonic clock of this process, so that no other clock can end a deadline or extend it. */
+/** Times rollouts with this process's monotonic clock, so that clock skew cannot shorten or extend a deadline. */
 export class RolloutTimers {
   readonly #options: RolloutTimersOptions;
-  readonly #timers = new Map<string, Timers>();
+  readonly #memory: ControllerMemory;
+  readonly #field: 'timers' | 'reportTimers';
 
-  constructor(options: RolloutTimersOptions) {
+  constructor(options: RolloutTimersOptions, field: 'timers' | 'reportTimers' = 'timers') {
     this.#options = options;
-    options.cache.deployments.follow(({ key, after }) => {
-      if (after === undefined) this.#timers.delete(key);
-    }, options.until);
+    this.#memory = options.memory ?? new ControllerMemory(options.cache);
+    this.#field = field;
   }
 
-  /** Adds the durations of its rollout to a cluster. */
+  /** Advances the cluster's timers, and adds the elapsed times to the observed state. */
   measure(observed: Observed): Observed {
     const { clock, settings } = this.#options;
-    const { key } = observed.deployment;
+    const cluster = this.#memory.get(observed.deployment.key);
     const monotonicMs = clock.monotonic();
-    const timers = advanceTimers(this.#timers.get(key), observed, monotonicMs, settings);
+    const timers = advanceTimers(cluster[this.#field], observed, monotonicMs, settings);
     if (timers === undefined) return observed;
-    this.#timers.set(key, timers);
+    cluster[this.#field] = timers;
     return { ...observed, elapsed: measureElapsed(timers, monotonicMs) };
   }
 }

@@ -9,11 +9,12 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { readClusterDeployment, type ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import { CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
+import type { ControllerMemory } from './memory.ts';
 
 /**
- * Writes or removes our condition on a ClusterDeployment, if that changes anything. Where the CRD keeps conditions as a map, only ours is
- * applied. Where they are one atomic list, ours is patched into exactly the list that was read.
- * @returns the new condition, undefined in it when ours was removed; undefined when nothing had to change
+ * Writes or removes the operator's condition on a ClusterDeployment. If the CRD declares the conditions as a map list, server-side apply
+ * updates just that condition. If the list is atomic, it is patched with the resourceVersion as a precondition.
+ * @returns undefined if no write was needed; otherwise the new condition, which is undefined after a removal
  */
 export async function writeCondition(
   client: KubeClient,
@@ -22,10 +23,11 @@ export async function writeCondition(
   desired: ConditionContent | 'keep' | 'remove',
   nowMs: number,
   signal: AbortSignal,
+  memory?: ControllerMemory,
 ): Promise<{ sent: boolean; condition: Condition | undefined } | undefined> {
   const before = deployment.condition;
   if (desired === 'keep') return undefined;
-  // During a back-off the plan sees our condition although the object has none.
+  // During a back-off, the plan sees the operator's condition even if the object does not have it.
   if (desired === 'remove' && (before === undefined || deployment.conditionIndex < 0)) return undefined;
   if (desired !== 'remove' && before !== undefined && isSameCondition(before, desired)) return undefined;
   const crd = cache.crd(CLUSTER_DEPLOYMENTS);
@@ -33,57 +35,33 @@ export async function writeCondition(
 
   const { namespace, name, uid } = deployment;
   const target = { namespace, name };
-  const options = { signal, subresource: 'status' };
   const condition = desired === 'remove' ? undefined : transition(before, desired, nowMs);
   const send = () => {
-    if (condition === undefined)
-      return client.jsonPatch(CLUSTER_DEPLOYMENTS, target, buildRemovePatch(deployment), options);
-    if (crd.conditionsAreMap) {
-      const identity = {
-        apiVersion: K0RDENT_API_VERSION,
-        kind: CLUSTER_DEPLOYMENTS.kind,
-        metadata: { name, namespace, uid },
-      };
-      // Forced, because KCM may have left its own condition behind. In writer mode, no other program writes it.
-      return client.applyStatus(
-        CLUSTER_DEPLOYMENTS,
-        target,
-        { ...identity, status: { conditions: [condition] } },
-        { signal, force: true },
-      );
+    const status = { conditions: [condition] };
+    if (condition !== undefined && crd.conditionsAreMap) {
+      const { kind } = CLUSTER_DEPLOYMENTS;
+      const body = { apiVersion: K0RDENT_API_VERSION, kind, metadata: { name, namespace, uid }, status };
+      // Force the apply, because KCM may have left its own condition behind. In writer mode, nothing else writes this condition.
+      return client.applyStatus(CLUSTER_DEPLOYMENTS, target, body, { signal, force: true });
     }
-    if (deployment.conditionCount === 0) {
-      const patch = {
-        metadata: { resourceVersion: deployment.resourceVersion },
-        status: { conditions: [condition] },
-      };
+    if (condition !== undefined && deployment.conditionCount === 0) {
+      const patch = { metadata: { resourceVersion: deployment.resourceVersion }, status };
       return client.patchStatus(CLUSTER_DEPLOYMENTS, target, patch, { signal });
     }
-    return client.jsonPatch(CLUSTER_DEPLOYMENTS, target, buildSetPatch(deployment, condition), options);
+    const patch = buildConditionPatch(deployment, condition);
+    return client.jsonPatch(CLUSTER_DEPLOYMENTS, target, patch, { signal, subresource: 'status' });
   };
-  cache.expectCondition(deployment.key, condition);
+  if (memory) memory.get(deployment.key).sentCondition = condition ?? 'removed';
   const { sent, object } = await send();
   if (sent) cache.deployments.upsert(readClusterDeployment(object));
   return { sent, condition };
 }
 
-/** A patched resourceVersion is a precondition: the API server answers 409 when the object has changed. */
-function requireResourceVersion({ resourceVersion }: ClusterDeployment): object {
-  return { op: 'replace', path: '/metadata/resourceVersion', value: resourceVersion };
-}
-
-function buildRemovePatch(deployment: ClusterDeployment): object[] {
-  return [
-    requireResourceVersion(deployment),
-    { op: 'remove', path: `/status/conditions/${deployment.conditionIndex}` },
-  ];
-}
-
-function buildSetPatch(deployment: ClusterDeployment, value: object): object[] {
-  const { conditionIndex } = deployment;
-  const change =
-    conditionIndex < 0
-      ? { op: 'add', path: '/status/conditions/-', value }
-      : { op: 'replace', path: `/status/conditions/${conditionIndex}`, value };
-  return [requireResourceVersion(deployment), change];
+function buildConditionPatch(deployment: ClusterDeployment, value: Condition | undefined): object[] {
+  const { conditionIndex, resourceVersion } = deployment;
+  // Patching the resourceVersion acts as a precondition: the API server returns 409 if the object has changed.
+  const precondition = { op: 'replace', path: '/metadata/resourceVersion', value: resourceVersion };
+  const path = `/status/conditions/${conditionIndex < 0 ? '-' : conditionIndex}`;
+  if (value === undefined) return [precondition, { op: 'remove', path }];
+  return [precondition, { op: conditionIndex < 0 ? 'add' : 'replace', path, value }];
 }

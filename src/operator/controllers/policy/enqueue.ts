@@ -4,8 +4,8 @@ import type { WorkQueue } from '../../../framework/runtime/workqueue.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
 /**
- * Enqueues the policies whose status a change may affect. A status costs a pass over all clusters of the policy, so changes of clusters are
- * handled in batches.
+ * Enqueues the policies whose status a change may affect. Computing a status visits all of the policy's clusters, so cluster changes are
+ * batched.
  */
 export function enqueuePolicies(
   cache: ClusterStore,
@@ -26,7 +26,7 @@ export function enqueuePolicies(
     for (const deployment of [before, after]) {
       if (deployment?.auditPolicy === undefined) continue;
       const policy = `${deployment.namespace}/${deployment.auditPolicy}`;
-      // This ends the success, which must not wait for a batch.
+      // The policy is no longer fully rolled out, so do not leave RolledOut=True in place until the next batch.
       if (isRolledOut(cache, policy)) policies.add(policy);
       else addLater(policy);
     }

@@ -17,17 +17,18 @@ export interface PolicyReconcilerOptions {
   recorder: EventRecorder;
   clock: Clock;
   findHalt: (namespace: string, hash: string) => Halt | undefined;
-  /** The shortest time since the last write or the start, for each delay of a plan. */
+  /** The minimum time between status writes, for each `delay` that a plan can specify. */
   intervalsMs: { short: number; long: number };
 }
 
 /**
- * Keeps the status of ClusterAuditPolicies up to date. Writes none where KCM is installed: its CRD has no status, and every write would
- * wake KCM for each cluster of the policy.
+ * Keeps the status of ClusterAuditPolicies up to date. No status is written if KCM is installed, because KCM's CRD has no status, and KCM
+ * reconciles all of a policy's clusters on every update of the policy:
+ * https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/controller/clusterdeployment_controller.go#L2332-L2340
  */
 export class PolicyReconciler {
   readonly #options: PolicyReconcilerOptions;
-  /** When this process last wrote the status of a policy, by the monotonic clock. */
+  /** The monotonic time at which this process last wrote each policy's status. */
   readonly #writtenAt = new Map<string, number>();
   readonly #startedAt: number;
 
@@ -36,7 +37,6 @@ export class PolicyReconciler {
     this.#startedAt = options.clock.monotonic();
   }
 
-  /** @param key `namespace/name` */
   async reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | undefined> {
     const { client, cache, recorder, clock, findHalt, intervalsMs } = this.#options;
     const policy = cache.policies.get(key);

@@ -10,13 +10,13 @@ import {
 } from '../../plan/kcm/audit-report.ts';
 import { isObserver } from '../../plan/state/deployed-state.ts';
 import { readClusterAuditReport, type ClusterAuditReport } from '../../plan/objects/audit-report.ts';
-import type { PolicyConfigMap } from '../../plan/objects/config-map.ts';
-import { evaluateRollout } from '../../plan/rollout/phase.ts';
+import { assessCluster } from '../../plan/assess.ts';
 import type { Observed, PlanSettings } from '../../plan/types.ts';
 import type { Clock, Random } from '../../../framework/runtime/clock.ts';
 import type { ReconcileResult } from '../../../framework/runtime/controller.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import type { ControlPlaneReader } from '../cluster/control-plane-reader.ts';
+import type { CachedConfigMap, ControllerMemory } from '../cluster/memory.ts';
 import { lookUpConfigMap, observe } from '../cluster/observe.ts';
 import { RolloutTimers } from '../cluster/timers.ts';
 
@@ -26,75 +26,62 @@ export const CONFIG_MAP_REFRESH_MS = 10 * 60_000;
 export interface ReportReconcilerOptions {
   client: KubeClient;
   cache: ClusterStore;
-  evidence: ControlPlaneReader;
+  memory: ControllerMemory;
+  controlPlanes: ControlPlaneReader;
   settings: PlanSettings;
   clock: Clock;
   random: Random;
   logger: Logger;
-  /** When it is aborted, the reconciler stops listening to the cache. */
-  until?: AbortSignal;
 }
 
-/** A ConfigMap as it was last read. */
-interface CachedConfigMap {
-  reason: string;
-  untilMs: number;
-  configMap?: PolicyConfigMap;
-  unreadable?: string;
-}
-
-/** Keeps the ClusterAuditReport of one cluster up to date. Writes only reports, never KCM's objects. */
+/** Keeps each cluster's ClusterAuditReport up to date. This controller never writes to KCM's objects. */
 export class ReportReconciler {
   readonly #options: ReportReconcilerOptions;
-  /** The known ConfigMaps: KCM causes many reconciles, and not each of them reads the ConfigMap again. */
-  readonly #configMaps = new Map<string, CachedConfigMap>();
-
   readonly #timers: RolloutTimers;
 
   constructor(options: ReportReconcilerOptions) {
     this.#options = options;
-    this.#timers = new RolloutTimers(options);
+    this.#timers = new RolloutTimers(options, 'reportTimers');
   }
 
-  /** @param key `namespace/name` of the ClusterDeployment */
   async reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | undefined> {
-    const { cache, clock, evidence, settings } = this.#options;
+    const { cache, clock, controlPlanes, memory, settings } = this.#options;
     const observed = observe(cache, key, clock.now());
-    if (observed === undefined) this.#configMaps.delete(key);
-    // The garbage collector deletes the report of a deleted deployment.
+    if (observed === undefined) memory.forgetIfDeleted(key);
+    // The garbage collector deletes the report together with its ClusterDeployment.
     if (observed === undefined || observed.deployment.deleting) return undefined;
     if (cache.crd(CLUSTER_AUDIT_REPORTS)?.served !== true) return undefined;
     const cached = await this.#readConfigMap(key, observed, signal);
     const found = cached?.configMap === undefined ? observed : { ...observed, configMap: cached.configMap };
-    // The report of a cluster that the operator writes itself is only deleted.
+    // If the operator delivers the policy itself, the report is simply deleted, so the control plane does not have to be read.
     const complete = isObserver(found)
-      ? this.#timers.measure(await evidence.withCurrentStatus(found, false, signal))
+      ? this.#timers.measure(await controlPlanes.withCurrentStatus(found, false, signal))
       : found;
     const plan = planReport(complete, settings, cached?.unreadable);
     await this.#execute(observed, plan, signal);
-    const pollMs = isObserver(complete) ? evaluateRollout(complete, settings).requeueAfterMs : Infinity;
+    const pollMs = isObserver(complete) ? assessCluster(complete, settings).rollout.requeueAfterMs : Infinity;
     const delayMs = Math.min((cached?.untilMs ?? Infinity) - clock.now(), pollMs);
     return delayMs === Infinity ? undefined : { requeueAfterMs: Math.max(1000, delayMs) };
   }
 
-  /** Reads a ConfigMap that is not watched; undefined when the report does not need it, or when it is watched after all. */
+  /** Reads KCM's ConfigMap. Returns undefined if the report does not need the ConfigMap, or if the watch already provides it. */
   async #readConfigMap(
     key: string,
     observed: Observed,
     signal: AbortSignal,
   ): Promise<CachedConfigMap | undefined> {
+    const { client, memory, random } = this.#options;
+    const cluster = memory.get(key);
     if (observed.configMap !== undefined || !needsConfigMapRead(observed)) {
-      this.#configMaps.delete(key);
+      cluster.kcmConfigMap = undefined;
       return undefined;
     }
-    const reason = buildRefreshKey(observed);
-    const known = this.#configMaps.get(key);
-    if (known?.reason === reason && observed.now < known.untilMs) return known;
-    const { client, random } = this.#options;
+    const refreshKey = buildRefreshKey(observed);
+    const cached = cluster.kcmConfigMap;
+    if (cached?.refreshKey === refreshKey && observed.now < cached.untilMs) return cached;
     const untilMs = observed.now + CONFIG_MAP_REFRESH_MS * (1 + random() / 10);
-    const cached = { reason, untilMs, ...(await findConfigMap(client, observed, signal)) };
-    this.#configMaps.set(key, cached);
-    return cached;
+    cluster.kcmConfigMap = { refreshKey, untilMs, ...(await findConfigMap(client, observed, signal)) };
+    return cluster.kcmConfigMap;
   }
 
   async #execute({ deployment }: Observed, plan: ReportPlan, signal: AbortSignal): Promise<void> {

@@ -3,10 +3,9 @@ import { isAnnotated } from '../../plan/objects/revision.ts';
 import type { WorkQueue } from '../../../framework/runtime/workqueue.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
-/** One pass covers all changes of this period. */
 const GC_DEBOUNCE_MS = 5_000;
 
-/** Enqueues a namespace when it gets a new revision, and when one of its revisions may no longer be needed (in-use.ts). */
+/** Enqueues a namespace for garbage collection when a revision is added to it, or when one of its revisions may have become unused. */
 export function enqueueRevisions(cache: ClusterStore, namespaces: WorkQueue, until: AbortSignal): void {
   const add = ({ namespace }: { namespace: string }): void =>
     namespaces.addAfter(namespace, cache.scaleDelay(GC_DEBOUNCE_MS));

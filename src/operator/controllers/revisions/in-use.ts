@@ -6,27 +6,27 @@ import { readRolloutRecord } from '../../plan/state/record.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import { observe } from '../cluster/observe.ts';
 
-/** Lists the digests, or short hashes, that the objects of a namespace reference. */
+/** Lists the digests and short hashes of the revisions that objects in a namespace reference. */
 export function listReferencedDigests(cache: ClusterStore, namespace: string): string[] {
   const configMaps = cache.configMaps.byIndex('namespace', namespace);
   const digests = new Set([
     ...cache.helmReleases.byIndex('namespace', namespace).map(({ policyRef }) => policyRef?.hash),
     ...configMaps.map(({ sha256 }) => sha256),
-    // Proves that a released ConfigMap is ours, after another writer has edited it.
+    // This revision proves that a released ConfigMap belongs to the operator, even after another writer has edited the ConfigMap.
     ...configMaps.map(({ annotatedSha256 }) => annotatedSha256),
     ...cache.policies.byIndex('namespace', namespace).map(({ content }) => content.accepted?.sha256),
   ]);
   return [...digests].filter((digest) => digest !== undefined);
 }
 
-/** Lists the short hashes of the revisions that unfinished rollouts replace. A revert needs their content. */
+/** Lists the short hashes of the revisions that unfinished rollouts are replacing. A revert would need their content. */
 export function listRevertTargets(cache: ClusterStore, namespace: string): string[] {
   const hashes = cache.configMaps.byIndex('namespace', namespace).flatMap(({ key }) => {
-    // No phase of a record depends on the time.
+    // The rollout record does not depend on the current time.
     const observed = observe(cache, parseConfigMapName(key) ?? '', Infinity);
     const record = observed && readRolloutRecord(observed);
     if (observed === undefined || record === undefined) return [];
-    // A finished rollout is reopened if the provider contradicts it instead of confirming it.
+    // A finished but unverified rollout is reopened if the provider later contradicts it.
     const isFinal =
       record.isVerified || (isFinished(record.state) && determineVisibility(observed) < VISIBILITY.policy);
     return isFinal ? [] : (record.earlier.find(({ state }) => isFinished(state))?.hash ?? []);
@@ -34,7 +34,7 @@ export function listRevertTargets(cache: ClusterStore, namespace: string): strin
   return [...new Set(hashes)];
 }
 
-/** Whether deleting a revision would end a halt, revive an ended halt, or replace a canary. These apply to all namespaces. */
+/** Whether deleting a revision would lift a halt, revive a lifted halt, or discard a canary. Each of these affects all namespaces. */
 export function hasActiveAnnotation(
   cache: ClusterStore,
   { canary, halt, haltEndedMs, sha256 }: StoredRevision,

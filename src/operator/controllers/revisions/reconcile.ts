@@ -5,7 +5,7 @@ import type { StoredRevision } from '../../plan/objects/revision.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import { hasActiveAnnotation, listReferencedDigests, listRevertTargets } from './in-use.ts';
 
-/** Deletes the oldest unused revisions of one namespace beyond the limit. */
+/** Deletes a namespace's oldest unused revisions until the history limit is met. */
 export async function deleteOldRevisions(
   { client, cache, limit }: { client: KubeClient; cache: ClusterStore; limit: number },
   namespace: string,
@@ -29,15 +29,15 @@ export async function deleteOldRevisions(
 }
 
 /**
- * Chooses the kept revisions of one namespace to remove: those that nothing uses, but for the `limit` newest of them.
- * @param inUse digests, or their first 8 digits, that are still needed
+ * Selects the unused revisions of a namespace, except for the newest `limit`.
+ * @param inUse the digests or short hashes of the revisions that are still needed
  */
 export function selectRevisionsToDelete(
   revisions: readonly StoredRevision[],
   inUse: readonly string[],
   limit: number,
 ): StoredRevision[] {
-  // Others can write the digests as well, and a shorter one would match many revisions.
+  // Other writers can set these digests too, and a shorter prefix would match many revisions.
   const digests = inUse.filter(({ length }) => length >= 8);
   const isUsed = (sha256: string) => digests.some((digest) => sha256.startsWith(digest));
   return revisions

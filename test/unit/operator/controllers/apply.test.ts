@@ -1,4 +1,6 @@
 import { Applier } from '../../../../src/operator/controllers/cluster/apply.ts';
+import { ControllerMemory } from '../../../../src/operator/controllers/cluster/memory.ts';
+import { isOwnRetryWrite } from '../../../../src/operator/controllers/enqueue.ts';
 import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
 import { KubeClient } from '../../../../src/framework/kube/client.ts';
 import { KubeError } from '../../../../src/framework/kube/errors.ts';
@@ -7,7 +9,7 @@ import { accepted, configMap, deployment, helmRelease, policy } from '../plan/fi
 const signal = new AbortController().signal;
 const content = accepted(policy());
 
-test('a ConfigMap counts as written by the operator only while it is unchanged', async () => {
+test("a ConfigMap counts as the operator's own write only until someone changes it", async () => {
   const found = configMap(content);
   const client = new KubeClient({
     fieldManager: 'audit-policy-operator',
@@ -20,7 +22,9 @@ test('a ConfigMap counts as written by the operator only while it is unchanged',
       close: () => undefined,
     },
   });
-  const applier = new Applier(client, new ClusterStore());
+  const cache = new ClusterStore();
+  const memory = new ControllerMemory(cache);
+  const applier = new Applier(client, cache, memory);
   const cluster = deployment();
   const values = {
     type: 'SetPolicyRef',
@@ -37,10 +41,9 @@ test('a ConfigMap counts as written by the operator only while it is unchanged',
     signal,
   );
 
-  expect(applier.isOwnRetryWrite(cluster.key, found)).toBe(true);
-  expect(applier.isOwnRetryWrite(cluster.key, undefined)).toBe(false);
-  expect(applier.isOwnRetryWrite(cluster.key, { ...found, extraKeys: ['more'] })).toBe(false);
-  expect(applier.isOwnRetryWrite(cluster.key, { ...found, reverts: { helmReleaseUid: 'x', count: 1 } })).toBe(
-    false,
-  );
+  const record = memory.find(cluster.key);
+  expect(isOwnRetryWrite(record, found)).toBe(true);
+  expect(isOwnRetryWrite(record, undefined)).toBe(false);
+  expect(isOwnRetryWrite(record, { ...found, extraKeys: ['more'] })).toBe(false);
+  expect(isOwnRetryWrite(record, { ...found, reverts: { helmReleaseUid: 'x', count: 1 } })).toBe(false);
 });

@@ -7,7 +7,7 @@ import { formatErrors } from '../../../../src/policy/problem.ts';
 
 const meta = (name: string, resourceVersion = '1') => ({ namespace: 'ns', name, uid: 'u', resourceVersion });
 
-test('the cache skips a ConfigMap whose name is not that of a policy ConfigMap', () => {
+test('the cache ignores ConfigMaps that are not named like a policy ConfigMap', () => {
   const { configMaps } = new ClusterStore();
   const read = (name: string, version: string) => readPolicyConfigMap({ metadata: meta(name, version) });
   configMaps.replaceAll([read('c-audit-policy', '1'), read('theirs', '2')], '2');
@@ -16,7 +16,7 @@ test('the cache skips a ConfigMap whose name is not that of a policy ConfigMap',
   expect(configMaps.keys()).toEqual(['ns/c-audit-policy', 'ns/d-audit-policy']);
 });
 
-test('the cache keeps only the message of a refused policy, however many mistakes it has', () => {
+test("the cache stores only a short summary of an invalid policy's errors", () => {
   const cache = new ClusterStore();
   const rules = Array.from({ length: 5_000 }, () => ({ level: 'Non', usrs: [] }));
   const raw = { metadata: meta('p'), spec: { policy: { rules } } };
@@ -29,7 +29,7 @@ test('the cache keeps only the message of a refused policy, however many mistake
   expect(cache.readPolicy({ ...raw, metadata: meta('p', '2') }).content).toBe(kept.content);
 });
 
-test('copies of a policy in many namespaces share its content', () => {
+test('identical policies in different namespaces share one content object', () => {
   const cache = new ClusterStore();
   const read = (namespace: string, level: string) =>
     cache.readPolicy({
@@ -40,7 +40,7 @@ test('copies of a policy in many namespaces share its content', () => {
   expect(read('c', 'Request')).not.toBe(read('a', 'Metadata'));
 });
 
-test('a ControllerRevision with the label but another name is not a stored revision', () => {
+test('a labelled ControllerRevision with an unrelated name is not treated as a stored revision', () => {
   const cache = new ClusterStore();
   const sha256 = 'ab'.repeat(32);
   for (const name of [`audit-policy-${sha256}`, 'theirs'])

@@ -1,102 +1,107 @@
 import type { Condition } from '../../../../src/api/condition.ts';
+import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
 import { ConditionConflict } from '../../../../src/operator/controllers/cluster/condition-conflict.ts';
+import { ControllerMemory } from '../../../../src/operator/controllers/cluster/memory.ts';
 import { deployment } from '../plan/fixtures.ts';
 
 const MINUTE = 60_000;
 const bare = deployment();
 const { key } = bare;
 
-const word = (message: string): Condition => ({
+const buildCondition = (message: string): Condition => ({
   type: 'ClusterAuditPolicyReady',
   status: 'True',
   reason: 'Succeeded',
   message,
   lastTransitionTime: '2026-11-01T12:00:00Z',
 });
-const OURS = word('ours');
-const THEIRS = word('');
+const OURS = buildCondition('ours');
+const THEIRS = buildCondition('');
 
-function contest() {
-  const rests: number[] = [];
-  const it = new ConditionConflict((_deployment, _losses, restMs) => rests.push(restMs));
-  /** Writes the operator's condition at `at`, and replaces it a second later. Returns whether the operator would write it again. */
+function setUp() {
+  const backoffs: number[] = [];
+  const memory = new ControllerMemory(new ClusterStore());
+  const conflict = new ConditionConflict(memory, (_deployment, _losses, backoffMs) =>
+    backoffs.push(backoffMs),
+  );
+  /** Writes the operator's condition at time `at`, and overwrites it a second later. Returns whether the operator would rewrite it. */
   const round = (at: number, ours: Condition = OURS): boolean => {
-    it.written(bare, ours, at);
-    return it.seen({ ...bare, condition: THEIRS }, at + 1000).condition === THEIRS;
+    conflict.recordWrite(bare, ours, at);
+    return conflict.observe({ ...bare, condition: THEIRS }, at + 1000).condition === THEIRS;
   };
-  return { it, rests, round };
+  return { memory, conflict, backoffs, round };
 }
 
-test('a condition that another writer replaces is written three times, then rests for five minutes', () => {
-  const { it, rests, round } = contest();
+test('the operator backs off for five minutes after its condition is overwritten three times', () => {
+  const { conflict, backoffs, round } = setUp();
   expect([round(0), round(2000), round(4000)]).toEqual([true, true, false]);
-  expect(rests).toEqual([5 * MINUTE]);
-  expect(it.seen({ ...bare, condition: THEIRS }, 6000).condition).toBe(OURS);
-  expect(it.restMs(key, 6000)).toBe(5 * MINUTE - 1000);
+  expect(backoffs).toEqual([5 * MINUTE]);
+  expect(conflict.observe({ ...bare, condition: THEIRS }, 6000).condition).toBe(OURS);
+  expect(conflict.getBackoffMs(key, 6000)).toBe(5 * MINUTE - 1000);
 });
 
-test('each rest is twice as long as the previous rest, up to an hour', () => {
-  const { it, rests, round } = contest();
+test('the condition back-off doubles each time, up to an hour', () => {
+  const { conflict, backoffs, round } = setUp();
   let at = 0;
   for (let i = 0; i < 9; i += 1) {
     round(at);
-    at += 2000 + (it.restMs(key, at + 1000) ?? 0);
-    expect(it.seen({ ...bare, condition: THEIRS }, at).condition).toBe(THEIRS);
+    at += 2000 + (conflict.getBackoffMs(key, at + 1000) ?? 0);
+    expect(conflict.observe({ ...bare, condition: THEIRS }, at).condition).toBe(THEIRS);
   }
-  expect(rests.map((ms) => ms / MINUTE)).toEqual([5, 10, 20, 40, 60, 60, 60]);
+  expect(backoffs.map((ms) => ms / MINUTE)).toEqual([5, 10, 20, 40, 60, 60, 60]);
 });
 
-test('a replaced condition counts once, however often the cluster is read', () => {
-  const { it, rests, round } = contest();
+test('an overwrite counts once, however often the cluster is observed', () => {
+  const { conflict, backoffs, round } = setUp();
   round(0);
-  for (let i = 1; i < 9; i += 1) it.seen({ ...bare, condition: THEIRS }, i * 1000);
-  expect(rests).toEqual([]);
+  for (let i = 1; i < 9; i += 1) conflict.observe({ ...bare, condition: THEIRS }, i * 1000);
+  expect(backoffs).toEqual([]);
 });
 
-test('a condition that lasted ten minutes resets the count', () => {
-  const { it, rests, round } = contest();
+test('the overwrite count resets after a condition survives for ten minutes', () => {
+  const { conflict, backoffs, round } = setUp();
   for (const at of [0, 2000]) round(at);
-  it.written(bare, OURS, 4000);
-  it.seen({ ...bare, condition: THEIRS }, 4000 + 10 * MINUTE);
-  expect(rests).toEqual([]);
+  conflict.recordWrite(bare, OURS, 4000);
+  conflict.observe({ ...bare, condition: THEIRS }, 4000 + 10 * MINUTE);
+  expect(backoffs).toEqual([]);
   round(5000 + 10 * MINUTE);
-  expect(rests).toEqual([]);
+  expect(backoffs).toEqual([]);
   round(6000 + 10 * MINUTE);
-  expect(rests).toHaveLength(1);
+  expect(backoffs).toHaveLength(1);
 });
 
-test('a new condition is written although the old condition rests', () => {
-  const { it, rests, round } = contest();
+test('a new condition is written even during the back-off for the old condition', () => {
+  const { conflict, backoffs, round } = setUp();
   for (const at of [0, 2000, 4000]) round(at);
-  expect(round(6000, word('new'))).toBe(true);
-  expect(it.restMs(key, 6000)).toBeUndefined();
-  expect(rests).toHaveLength(1);
+  expect(round(6000, buildCondition('new'))).toBe(true);
+  expect(conflict.getBackoffMs(key, 6000)).toBeUndefined();
+  expect(backoffs).toHaveLength(1);
 });
 
-test('a removal rests as well, after another writer has restored its condition three times', () => {
-  const { it } = contest();
+test('removing a condition backs off after another writer restores it three times', () => {
+  const { conflict } = setUp();
   for (const at of [0, 2000, 4000]) {
-    it.written(bare, undefined, at);
-    it.seen({ ...bare, condition: THEIRS }, at + 1000);
+    conflict.recordWrite(bare, undefined, at);
+    conflict.observe({ ...bare, condition: THEIRS }, at + 1000);
   }
-  expect(it.seen({ ...bare, condition: THEIRS }, 6000)).not.toHaveProperty('condition');
+  expect(conflict.observe({ ...bare, condition: THEIRS }, 6000)).not.toHaveProperty('condition');
 });
 
-test('a condition that another writer removes three times rests as well', () => {
-  const { it } = contest();
+test('the operator backs off after another writer removes its condition three times', () => {
+  const { conflict } = setUp();
   for (const at of [0, 2000, 4000]) {
-    it.written(bare, OURS, at);
-    it.seen(bare, at + 1000);
+    conflict.recordWrite(bare, OURS, at);
+    conflict.observe(bare, at + 1000);
   }
-  expect(it.seen(bare, 6000).condition).toBe(OURS);
+  expect(conflict.observe(bare, 6000).condition).toBe(OURS);
 });
 
-test('a condition that still stands is read unchanged, and a forgotten cluster has no rest', () => {
-  const { it, round } = contest();
+test('an intact condition is observed unchanged, and forgetting a cluster clears its back-off', () => {
+  const { memory, conflict, round } = setUp();
   const standing = { ...bare, condition: { ...OURS, lastTransitionTime: '2026-11-02T00:00:00Z' } };
   for (const at of [0, 2000, 4000]) round(at);
-  expect(it.seen(standing, 5000)).toBe(standing);
-  it.forget(key);
-  expect(it.seen({ ...bare, condition: THEIRS }, 6000).condition).toBe(THEIRS);
-  expect(it.restMs(key, 6000)).toBeUndefined();
+  expect(conflict.observe(standing, 5000)).toBe(standing);
+  memory.forgetIfDeleted(key);
+  expect(conflict.observe({ ...bare, condition: THEIRS }, 6000).condition).toBe(THEIRS);
+  expect(conflict.getBackoffMs(key, 6000)).toBeUndefined();
 });

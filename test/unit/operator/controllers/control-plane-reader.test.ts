@@ -22,7 +22,7 @@ import {
   updated,
 } from '../plan/rollout/fixtures.ts';
 
-/** Serves the objects of a control plane, and refuses each path that contains a key of `errors`. */
+/** Serves a control plane's objects, and fails every request whose path contains a key of `errors`. */
 function serve(plane: Plane, errors: Record<string, KubeErrorCode> = {}) {
   const requested: string[] = [];
   const transport: Transport = {
@@ -55,7 +55,7 @@ test.each([
   [RKE2, 'machines'],
   [K0S, 'machines'],
   [HOSTED, 'statefulsets'],
-] as const)('a %s in a rollout is read with its %s in every reconcile', async (kind, nodes) => {
+] as const)('during a rollout, every reconcile reads the %s and its %s', async (kind, nodes) => {
   const { asked: requested, read } = serve(broken(kind));
   await read();
   expect(await read()).toEqual(buildControlPlaneStatus(broken(kind)));
@@ -63,7 +63,7 @@ test.each([
   expect(requested).toEqual([...once, ...once]);
 });
 
-test('a verified cluster is read once without its nodes, and with them before a write', async () => {
+test('a verified cluster is read once, and its nodes are read only before a write', async () => {
   const { asked: requested, read } = serve(updated(K0S));
   const verified = cluster(updated(K0S), { record: [`${NEW}/done`], annotations: { verified: NEW } });
   await read(verified);
@@ -73,7 +73,7 @@ test('a verified cluster is read once without its nodes, and with them before a 
   expect(requested).toEqual(['k0scontrolplanes', 'k0scontrolplanes', 'machines']);
 });
 
-test('an unverified done of an older operator is read until the provider confirms it', async () => {
+test('a rollout that an older operator marked as done is polled until the provider confirms it', async () => {
   const { asked: requested, read } = serve(broken(K0S));
   const done = cluster(broken(K0S), { record: [`${NEW}/done`] });
   await read(done);
@@ -86,7 +86,7 @@ test.each([
   [K0S, 'machines', 'list machines.cluster.x-k8s.io'],
   [KUBEADM, 'machines', 'list machines.cluster.x-k8s.io'],
   [HOSTED, 'statefulsets', 'get statefulsets.apps'],
-] as const)('%s: a missing permission for %s is named', async (kind, resource, missingPermission) =>
+] as const)('%s: reports the missing permission for %s', async (kind, resource, missingPermission) =>
   expect(await serve(broken(kind), { [`/${resource}`]: 'Forbidden' }).read()).toMatchObject({
     missingPermission,
   }),
@@ -121,9 +121,11 @@ test.each<[string, Record<string, KubeErrorCode>, object]>([
     { isVersionUnknown: true, nodes: 'unknown' },
   ],
   ['the API server fails', { k0scontrolplanes: 'ServerError' }, { isUnanswered: true }],
-])('%s', async (_, errors, evidence) => expect(await serve(updated(K0S), errors).read()).toEqual(evidence));
+])('reads the control-plane status when %s', async (_, errors, evidence) =>
+  expect(await serve(updated(K0S), errors).read()).toEqual(evidence),
+);
 
-test('the StatefulSet of a control plane in another cluster is not looked for', async () => {
+test('the StatefulSet is not read if the control plane is hosted in a remote cluster', async () => {
   const plane = updated(HOSTED);
   const spec = { ...plane.desired.spec, remoteHostCluster: { kubeconfigRef: { name: 'host' } } };
   const { asked: requested, read } = serve({ ...plane, desired: { ...plane.desired, spec } });

@@ -3,7 +3,7 @@ import { FakeClock } from '../../../support/fake-clock.ts';
 
 const MINUTE_MS = 60_000;
 
-test('failures for a minute or longer are an outage, until the first answer', async () => {
+test('failures that last at least a minute count as an outage, which ends with the first success', async () => {
   const clock = new FakeClock();
   const outage = new ApiOutage(clock);
   expect(outage.until).toBeUndefined();
@@ -21,7 +21,7 @@ test('failures for a minute or longer are an outage, until the first answer', as
   expect(outage.until).toBe(ended);
 });
 
-test('short interruptions are no outage, however many there are', async () => {
+test('short interruptions never add up to an outage', async () => {
   const clock = new FakeClock();
   const outage = new ApiOutage(clock);
   for (let count = 0; count < 5; count += 1) {

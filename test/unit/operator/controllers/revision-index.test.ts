@@ -12,7 +12,7 @@ const NAMESPACES = ['a', 'b'];
 const KEYS = NAMESPACES.flatMap((namespace) => [1, 2, 3, 4, 5].map((id) => `${namespace}/c${id}`));
 const VISIBILITIES: Visibility[] = [0, 1, 2];
 
-/** Computes a summary from all members, without any state. */
+/** Computes a summary from scratch, as a reference for the incremental index. */
 function summarizeAll(hash: string, members: FleetMember[]) {
   const collectKinds = (some: FleetMember[]) => new Set(some.map(({ kind }) => kind));
   const isInProgress = ({ phase, recorded, starting }: FleetMember) =>

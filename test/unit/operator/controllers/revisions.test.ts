@@ -1,5 +1,6 @@
 import { ANNOTATION_BROKE, ANNOTATION_BROKE_AT, ANNOTATION_CANARY } from '../../../../src/api/names.ts';
 import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
+import { ControllerMemory } from '../../../../src/operator/controllers/cluster/memory.ts';
 import { enqueueOnChange } from '../../../../src/operator/controllers/enqueue.ts';
 import {
   deleteOldRevisions,
@@ -19,7 +20,7 @@ import {
   cluster,
   healthy,
   withPolicy,
-  revision as revisionOf,
+  revision as buildRevision,
   updated,
   type Parts,
 } from '../plan/rollout/fixtures.ts';
@@ -39,21 +40,21 @@ const stored = [revision('a', 1), revision('b', 2), revision('c', 3), revision('
 const selectUids = (inUse: string[], limit: number) =>
   selectRevisionsToDelete(stored, inUse, limit).map(({ uid }) => uid);
 
-describe('revisionsToForget', () => {
+describe('selectRevisionsToDelete', () => {
   test('keeps the newest unused revisions up to the limit', () => {
     expect(selectUids([], 2)).toEqual(['b', 'a']);
     expect(selectUids([], 4)).toEqual([]);
   });
 
-  test('never selects a revision in use, named by its digest or short hash, however old', () => {
+  test('never deletes a revision that is referenced by digest or short hash, however old', () => {
     expect(selectUids(['a'.repeat(64), 'bbbbbbbb'], 0)).toEqual(['d', 'c']);
   });
 
-  test('a text shorter than a short hash keeps no revision', () => {
+  test('a prefix shorter than a short hash does not protect any revision', () => {
     expect(selectUids(['', 'a'], 0)).toEqual(['d', 'c', 'b', 'a']);
   });
 
-  test('for revisions of the same age the name decides', () => {
+  test('revisions of the same age are ordered by name', () => {
     const same = [revision('c', 1), revision('a', 1), revision('b', 1)];
     expect(selectRevisionsToDelete(same, [], 1).map(({ uid }) => uid)).toEqual(['b', 'c']);
   });
@@ -66,14 +67,14 @@ describe('revisionsToForget', () => {
     expect(selectRevisionsToDelete([mixed], ['aaaaaaaa'], 0)).toEqual([]);
   });
 
-  test('an object with another name is never selected', () => {
+  test('never deletes a ControllerRevision whose name has no digest', () => {
     const other = readStoredRevision({ metadata: { name: 'audit-policy-not-a-digest', namespace: 'ns' } });
     expect(other.sha256).toBe('');
     expect(selectRevisionsToDelete([other], [], 0)).toEqual([]);
   });
 });
 
-/** Collects namespace `ns` with a limit of 0, and returns the short hashes of the deleted revisions. */
+/** Garbage-collects namespace `ns` with a history limit of 0, and returns the short hashes of the deleted revisions. */
 async function collect(cache: ClusterStore): Promise<string[]> {
   const writes: WriteRequest[] = [];
   const transport = { request: () => Promise.reject(new Error('none')), stream: () => Promise.resolve() };
@@ -93,7 +94,7 @@ function createStore(revisions = stored): ClusterStore {
   return cache;
 }
 
-test('the revision of a released ConfigMap stays, although another writer edited the content', async () => {
+test('the revision of a released ConfigMap is kept even if another writer edited the ConfigMap', async () => {
   const cache = createStore(stored.slice(0, 2));
   const annotations = { 'auditpolicy.dev/sha256': 'a'.repeat(64) };
   const metadata = { name: 'c-audit-policy', namespace: 'ns', resourceVersion: '2', annotations };
@@ -131,10 +132,10 @@ test.each<[string, string[], Plane | undefined, Parts]>([
   ['waits for Flux, without Cluster API', [FIX], undefined, { flux: FLUX.untried }],
   ['is applied, without Cluster API', [OLD, FIX], undefined, {}],
 ])(
-  'the previous revision stays as long as a revert may need it: the rollout %s',
+  'the previous revision is kept only while a revert may need it: the rollout %s',
   async (_, deleted, plane, parts) => {
     const { capiCluster, configMap, deployment, helmRelease } = cluster(plane, parts);
-    const cache = createStore([OLD, NEW, FIX].map((hash) => revisionOf(hash, {})));
+    const cache = createStore([OLD, NEW, FIX].map((hash) => buildRevision(hash, {})));
     cache.deployments.replaceAll([deployment], '1');
     cache.configMaps.replaceAll(configMap ? [configMap] : [], '1');
     cache.helmReleases.replaceAll(helmRelease ? [helmRelease] : [], '1');
@@ -152,19 +153,19 @@ const withCanary = revision('a', 1, {
 });
 const haltElsewhere = revision('a', 1, { namespace: 'other', annotations: HALT });
 
-test('a halted revision stays although nothing references it, because deleting it would end the halt', async () =>
+test('an unreferenced halted revision is kept, because deleting it would lift the halt', async () =>
   expect(await collect(createStore([revision('a', 1, { annotations: HALT }), revision('b', 2)]))).toEqual([
     'bbbbbbbb',
   ]));
 
-test('the end of a halt stays while another namespace still has the halt', async () => {
+test('a revision that records a lifted halt is kept while another namespace still has the halt', async () => {
   const cache = createStore([revision('a', 1, { annotations: HALT_ENDED }), haltElsewhere]);
   expect(await collect(cache)).toEqual([]);
   cache.revisions.replaceAll([revision('a', 1, { annotations: HALT_ENDED })], '2');
   expect(await collect(cache)).toEqual(['aaaaaaaa']);
 });
 
-test('a revision with a canary stays while a policy of another namespace has that revision', async () => {
+test('a revision with a canary is kept while a policy in another namespace uses it', async () => {
   const cache = createStore([withCanary]);
   cache.policies.replaceAll([policy], '1');
   expect(await collect(cache)).toEqual([]);
@@ -172,7 +173,7 @@ test('a revision with a canary stays while a policy of another namespace has tha
   expect(await collect(cache)).toEqual([f.accepted(policy).hash]);
 });
 
-describe('the namespaces that are queued for garbage collection', () => {
+describe('garbage collection triggers', () => {
   const release = (hash: string, resourceVersion: string) => ({
     ...f.delivered(hash),
     settled: false,
@@ -192,9 +193,13 @@ describe('the namespaces that are queued for garbage collection', () => {
       ['ns'],
       (cache) => cache.helmReleases.upsert({ ...release('dddddddd', '3'), settled: true }),
     ],
-    ['a HelmRelease changes otherwise', [], (cache) => cache.helmReleases.upsert(release('dddddddd', '3'))],
     [
-      'a policy is deleted whose canary is in another namespace',
+      'an unrelated HelmRelease field changes',
+      [],
+      (cache) => cache.helmReleases.upsert(release('dddddddd', '3')),
+    ],
+    [
+      'a policy with a canary in another namespace is deleted',
       ['ns', 'other'],
       (cache) => cache.policies.replaceAll([], '9999'),
     ],
@@ -206,7 +211,7 @@ describe('the namespaces that are queued for garbage collection', () => {
           revision('a', 1, { namespace: 'other', resourceVersion: '3', annotations: HALT_ENDED }),
         ),
     ],
-  ])('when %s: %j', (_, expected, change) => {
+  ])('when %s, enqueues namespaces %j', (_, expected, change) => {
     const cache = createStore([revision('a', 1, { annotations: HALT_ENDED }), haltElsewhere, withCanary]);
     cache.configMaps.replaceAll([configMap('d/rolling b/done')], '2');
     cache.helmReleases.replaceAll([release('dddddddd', '2')], '2');
@@ -222,7 +227,7 @@ describe('the namespaces that are queued for garbage collection', () => {
       policies: createQueue(new Set()),
       revisions: createQueue(queued),
     };
-    enqueueOnChange(cache, queues, () => false, new AbortController().signal);
+    enqueueOnChange(cache, new ControllerMemory(cache), queues, new AbortController().signal);
     queued.clear();
     change(cache);
     expect([...queued].sort()).toEqual(expected);

@@ -5,7 +5,7 @@ import type { Fault, Kind, SimulatedCluster, Traits } from './rollout-model/clus
 import { RolloutModel } from './rollout-model/model.ts';
 import { followAdvice } from './rollout-model/user.ts';
 
-/** The five principles of docs/rollouts.md, one ordinary day at a time. */
+/** Checks the five principles of docs/rollouts.md against everyday scenarios. */
 
 const HEALTHY: Traits = {
   kind: 'kubeadm',
@@ -21,7 +21,7 @@ const DEPLOYMENT = { policy: 'p', wave: 0, isPaused: false, changeNow: '' } as c
 
 let model: RolloutModel;
 let clusters: SimulatedCluster[];
-/** The clusters in the order in which their values have changed, and those that a revision has broken. */
+/** The clusters whose values have changed, in order. `broken` lists the clusters that a revision has broken. */
 let changed: string[];
 let broken: string[];
 
@@ -67,11 +67,11 @@ function failOldestNode(cluster: SimulatedCluster): void {
 }
 
 function repair(cluster: SimulatedCluster): void {
-  Object.assign(cluster, { cannotDrainUntil: 0, noQuotaUntil: 0, nodeFailsUntil: 0, refusesUntil: 0 });
+  Object.assign(cluster, { cannotDrainUntil: 0, noQuotaUntil: 0, nodeFailsUntil: 0, rejectsUntil: 0 });
   cluster.plane = { ...cluster.plane, pause: undefined };
 }
 
-describe("only the revision's own failure halts it", () => {
+describe('a revision is halted only by its own failure', () => {
   const problems: [string, (cluster: SimulatedCluster) => Promise<void> | void, string][] = [
     ['a stuck drain', (cluster) => void (cluster.cannotDrainUntil = Infinity), ERRORS.drain.message],
     ['a cloud quota', (cluster) => void (cluster.noQuotaUntil = Infinity), ERRORS.quota.message],
@@ -129,7 +129,7 @@ describe("only the revision's own failure halts it", () => {
     },
   );
 
-  test('while the canary has a Machine that could still boot, the others wait and say how to go on', async () => {
+  test("while the canary's Machine may still boot, other clusters wait and explain how to proceed", async () => {
     const [canary, second] = await startThreeWaves();
     canary!.noQuotaUntil = Infinity;
     edit();
@@ -143,7 +143,7 @@ describe("only the revision's own failure halts it", () => {
     expect(running()).toEqual(['c1', 'c2']);
   });
 
-  test('a bad revision is halted once the quota lets its node boot', async () => {
+  test('a bad revision is halted once quota is available and its first node boots', async () => {
     const [canary] = await startThreeWaves();
     canary!.noQuotaUntil = model.now + 60;
     edit('breaks all');
@@ -151,7 +151,7 @@ describe("only the revision's own failure halts it", () => {
     expect([changed, model.halts()]).toMatchObject([['c0'], [{ name: 'c0' }]]);
   });
 
-  test('an API server that goes down before any node has the revision halts nothing', async () => {
+  test('an API server outage before any node runs the revision does not halt the revision', async () => {
     const [canary] = await startThreeWaves();
     canary!.noQuotaUntil = Infinity;
     edit();
@@ -161,7 +161,7 @@ describe("only the revision's own failure halts it", () => {
     expect(model.halts()).toEqual([]);
   });
 
-  test('a HelmRelease that was already failing is not the canary, and its rollback halts nothing', async () => {
+  test('an already failing HelmRelease is not chosen as the canary, and its rollback does not cause a halt', async () => {
     const [failing] = await start(['kubeadm', 0, { rollbacks: 1 }], ['kubeadm', 0], ['kubeadm', 0]);
     failing!.rejectsUntil = Infinity;
     model.changeValues(failing!, { changes: 1 });
@@ -183,7 +183,7 @@ describe("only the revision's own failure halts it", () => {
     expect(running()).toHaveLength(3);
   });
 
-  test('a cluster that is down, and then loses its reference, halts nothing', async () => {
+  test('a cluster that loses its reference while it is down does not cause a halt', async () => {
     const [cluster] = await startThreeWaves();
     cluster!.isApiServerDown = true;
     await pass(5);
@@ -193,7 +193,7 @@ describe("only the revision's own failure halts it", () => {
   });
 });
 
-describe('writing what already runs is not a change', () => {
+describe('rewriting the running revision does not count as a change', () => {
   const countMachines = () => clusters.map(({ plane }) => plane.machinesMade);
 
   test.each(['move', 'git'] as const)('after a restore from %s, no node is replaced', async (from) => {
@@ -221,25 +221,28 @@ describe('writing what already runs is not a change', () => {
     ['kubeadm', 'is kept'],
     ['kubeadm', 'is deleted'],
     ['dark', 'is kept'],
-  ])('a recreated HelmRelease (%s) gets no held edit if its ConfigMap %s', async (kind, configMap) => {
-    const [cluster] = await start([kind, 0]);
-    const before = cluster!.values;
-    model.edit('p', { rules: 'second', propagation: 'Hold' });
-    await pass(2);
-    await model.kill();
-    if (configMap === 'is deleted') model.loseConfigMap(cluster!);
-    model.recreateRelease(cluster!);
-    model.start();
-    await model.clock.advance(1000);
-    await pass(60);
-    expect([cluster!.values, cluster!.runs(before), model.condition(cluster!).reason]).toEqual([
-      before,
-      true,
-      'ChangeHeld',
-    ]);
-  });
+  ])(
+    'a recreated HelmRelease (%s) does not receive an edit that is on hold if its ConfigMap %s',
+    async (kind, configMap) => {
+      const [cluster] = await start([kind, 0]);
+      const before = cluster!.values;
+      model.edit('p', { rules: 'second', propagation: 'Hold' });
+      await pass(2);
+      await model.kill();
+      if (configMap === 'is deleted') model.loseConfigMap(cluster!);
+      model.recreateRelease(cluster!);
+      model.start();
+      await model.clock.advance(1000);
+      await pass(60);
+      expect([cluster!.values, cluster!.runs(before), model.condition(cluster!).reason]).toEqual([
+        before,
+        true,
+        'ChangeHeld',
+      ]);
+    },
+  );
 
-  test('if the running revision is lost, the message warns against a resume, and its command is the way out', async () => {
+  test('if the running revision is lost, the message warns against resuming and suggests a command that works', async () => {
     const [cluster] = await start(['kubeadm', 0]);
     const before = cluster!.values;
     model.edit('p', { rules: 'second', propagation: 'Hold' });
@@ -265,7 +268,7 @@ describe('a halt never silently leaves a new cluster unaudited', () => {
     return model.clusters.get('new')!;
   }
 
-  test('it gets a halted revision that had been promoted, and its success does not end the halt', async () => {
+  test('a new cluster receives a halted revision that was already promoted, without lifting the halt', async () => {
     await start(['kubeadm', 0], ['kubeadm', 1, { isSusceptible: true }], ['kubeadm', 2]);
     edit('breaks some');
     expect((await create()).runs(model.getPolicyHash('p'))).toBe(true);
@@ -275,7 +278,7 @@ describe('a halt never silently leaves a new cluster unaudited', () => {
   test.each<[string, Fault]>([
     ['the first canary', 'breaks all'],
     ['the canary of another kind', 'breaks kubeadm'],
-  ])('it says that it records nothing if the revision broke %s', async (_, fault) => {
+  ])('a new cluster reports that it has no audit policy if the revision broke %s', async (_, fault) => {
     await start(['hosted', 0], ['kubeadm', 1]);
     edit(fault);
     expect(message(await create())).toContain('This cluster has no audit policy, so it records nothing.');
@@ -308,21 +311,21 @@ describe('the canary represents the clusters that follow it', () => {
     expect(running()).toEqual(['c1', 'c2']);
   });
 
-  test('a cluster whose nodes can be seen goes first', async () => {
+  test('a cluster with observable nodes is preferred as the canary', async () => {
     await start(['dark', 0], ['dark', 0], ['other', 0], ['workerless', 0], ['kubeadm', 0]);
     edit('breaks all');
     await pass(90);
     expect(changed).toEqual(['c4']);
   });
 
-  test('an edit that passes a hosted canary breaks one kubeadm cluster', async () => {
+  test('an edit that passes on a hosted canary breaks only one kubeadm cluster', async () => {
     await start(['hosted', 0], ...Array.from({ length: 12 }, (): [Kind, number] => ['kubeadm', 1]));
     edit('breaks kubeadm');
     await pass(90);
     expect(broken).toHaveLength(1);
   });
 
-  test('the first clusters of two kinds do not change together', async () => {
+  test('the canaries of two control-plane kinds do not roll out at the same time', async () => {
     await start(['hosted', 0], ['kubeadm', 1], ['k0s', 1]);
     edit();
     await until(() => changed.length > 1);
@@ -332,7 +335,7 @@ describe('the canary represents the clusters that follow it', () => {
     expect(running()).toHaveLength(3);
   });
 
-  test('the deleted canary of a kind is not replaced silently', async () => {
+  test('a deleted canary is not silently replaced by another cluster of its kind', async () => {
     await start(['hosted', 0], ['kubeadm', 1], ['kubeadm', 1]);
     edit('breaks kubeadm');
     await until(() => broken.length > 0);
@@ -347,7 +350,7 @@ describe('the canary represents the clusters that follow it', () => {
 });
 
 describe('a halt ends only through recovery or change-now', () => {
-  test('the command in the message ends it when the broken cluster is gone', async () => {
+  test('the suggested command lifts the halt after the broken cluster is deleted', async () => {
     const [canary, second] = await start(
       ['kubeadm', 0, { isSusceptible: true }],
       ['kubeadm', 1],

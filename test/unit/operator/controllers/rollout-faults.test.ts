@@ -41,7 +41,7 @@ async function pass(minutes: number, each: () => void = () => undefined): Promis
   }
 }
 
-/** Returns the clusters whose values name the present policy. `running` returns the names of those whose nodes all run it. */
+/** Returns the clusters whose values reference the current revision. */
 const changed = () => clusters.filter(({ name, values }) => values === model.getDesiredHash(name));
 const running = () =>
   changed()
@@ -62,7 +62,7 @@ test('a revision that broke a cluster while the operator was down reaches no oth
   expect(reasons()).toEqual(['ChangeHalted', 'ChangeHalted', 'ChangeHalted', 'RolloutFailed']);
 });
 
-test('a policy can be cleared although its ConfigMap and its kept copy are lost', async () => {
+test('a policy reference can be cleared even if the ConfigMap and stored revision are lost', async () => {
   await start();
   await model.kill();
   const lost = [...model.api.objects.keys()].filter((path) => /configmaps|controllerrevisions/.test(path));
@@ -73,7 +73,7 @@ test('a policy can be cleared although its ConfigMap and its kept copy are lost'
   expect(clusters.map(({ values }) => values)).toEqual(Array.from(clusters, () => 'none'));
 });
 
-test('a broken cluster still counts as failed after a restart, and gets the correction at once', async () => {
+test('a broken cluster still counts as failed after a restart, and receives the fix immediately', async () => {
   await start();
   edit('breaks all');
   await pass(60);
@@ -99,7 +99,7 @@ test('a broken cluster still counts as failed if its ConfigMap is deleted while 
   expect(reasons()).toEqual(['ChangeHalted', 'ChangeHalted', 'ChangeHalted', 'RolloutFailed']);
 });
 
-test('a cluster to which Flux brings nothing delays a later edit only until the deadline, also after a restart', async () => {
+test('a cluster where Flux is blocked delays a later edit only until the deadline, even after a restart', async () => {
   await start();
   const [blocked, ...others] = clusters;
   for (const { name } of others) model.editDeployment(name, { wave: 1 });
@@ -119,7 +119,7 @@ test('a cluster to which Flux brings nothing delays a later edit only until the 
   expect(running()).toEqual(['b', 'c', 'd']);
 });
 
-test('a revision that breaks many clusters is halted in one write, and no further write follows', async () => {
+test('a revision that breaks many clusters is halted with a single write', async () => {
   await start();
   model.edit('p', { propagation: 'Immediate' });
   const before = model.api.writes.length;
@@ -145,7 +145,7 @@ test('a Flux timeout while nodes are replaced neither halts nor fails a good edi
   expect([...seen].sort()).toEqual(['ChangeQueued', 'RollingOut', 'Succeeded']);
 });
 
-/** Lets Flux wait for the nodes, which takes longer than its five minutes. */
+/** Makes Flux wait for the nodes, which takes longer than its five-minute timeout. */
 function setFlux(traits: Partial<Traits>): void {
   for (const cluster of clusters) cluster.traits = { ...cluster.traits, waits: true, ...traits };
 }
@@ -163,7 +163,7 @@ test('a revision that Flux rolls back is never reported as deployed, and reaches
   expect(reasons()).toEqual(['ChangeHalted', 'ChangeHalted', 'ChangeHalted', 'RolloutFailed']);
 });
 
-test('an upgrade that fails again and again is reported once', async () => {
+test('a repeatedly failing upgrade is reported only once', async () => {
   await start({ kind: 'dark' });
   setFlux({ retries: true });
   edit('breaks all');
@@ -173,7 +173,7 @@ test('an upgrade that fails again and again is reported once', async () => {
   expect(model.api.writes.slice(before)).toEqual([]);
 });
 
-test('a policy that Flux brings at a later attempt is rolling out, and has not failed', async () => {
+test('a rollout returns from failed to rolling out when a Flux retry succeeds', async () => {
   await start({ retries: true, minutes: 8 });
   for (const cluster of clusters) cluster.rejectsUntil = model.now + 20;
   edit('none');
@@ -190,7 +190,7 @@ test('a policy that Flux brings at a later attempt is rolling out, and has not f
   expect([...seen]).not.toContain('then RolloutFailed');
 });
 
-test('a first wave that is paused in Cluster API holds the next one until the deadline', async () => {
+test('a first wave that is paused in Cluster API delays the next wave until the deadline', async () => {
   await start();
   const [paused, ...others] = clusters;
   for (const { name } of others) model.editDeployment(name, { wave: 1 });

@@ -1,5 +1,6 @@
 import { CLUSTER_DEPLOYMENTS, MANAGEMENTS } from '../../../../src/api/kinds.ts';
 import { ClusterStore, readCrd } from '../../../../src/operator/controllers/cluster-store.ts';
+import { ControllerMemory } from '../../../../src/operator/controllers/cluster/memory.ts';
 import { observe } from '../../../../src/operator/controllers/cluster/observe.ts';
 import { RolloutLimiter } from '../../../../src/operator/controllers/cluster/rollout-limiter.ts';
 import { createLogger } from '../../../../src/framework/observability/logger.ts';
@@ -36,6 +37,7 @@ beforeEach(() => {
 function createLimiter(settings: Partial<PlanSettings> = {}): RolloutLimiter {
   return new RolloutLimiter({
     cache,
+    memory: new ControllerMemory(cache),
     observe: (key) => observe(cache, key, clock.now()),
     clock,
     logger: createLogger('silent'),
@@ -85,7 +87,7 @@ function setKcmPresent(isPresent: boolean): void {
   }
 }
 
-/** Adds a HelmRelease whose values the operator has just written, with this state of the upgrade by Flux. */
+/** Adds a HelmRelease whose values the operator has just written, with the Flux upgrade in the given state. */
 function release(
   name: string,
   state: 'rolling' | 'settled' | 'failed' | 'not installed',
@@ -124,7 +126,7 @@ function release(
   if (state !== 'not installed' && !wasInstalled) addRolloutRecord(name);
 }
 
-/** Adds the ConfigMap of a healthy cluster whose change has begun, with the record of the changes before it. */
+/** Adds a ConfigMap that records a rollout on a healthy cluster, followed by any earlier rollouts. */
 function addRolloutRecord(name: string, earlier = '', last = 'da099788/rolling'): void {
   const changes = `${last}/${new Date(clock.now()).toISOString()} ${earlier}`;
   const annotations = { 'auditpolicy.dev/well': 'true', 'auditpolicy.dev/changes': changes };
@@ -136,7 +138,7 @@ function addRolloutRecord(name: string, earlier = '', last = 'da099788/rolling')
   );
 }
 
-test('counts each cluster that rolls out or is being written once, without the asking cluster', () => {
+test('each other cluster that is rolling out or being written occupies exactly one slot', () => {
   release('a', 'rolling');
   release('b', 'settled');
   slots.acquireSlot('ns/a', 'da099788');
@@ -148,12 +150,15 @@ test('counts each cluster that rolls out or is being written once, without the a
   expect(countOthersChanging('ns/c')).toBe(1);
 });
 
-test.each(['settled', 'not installed'] as const)('%s: does not count', (state) => {
-  release('a', state);
-  expect(countOthersChanging('ns/b')).toBe(0);
-});
+test.each(['settled', 'not installed'] as const)(
+  'a HelmRelease that is %s does not occupy a slot',
+  (state) => {
+    release('a', state);
+    expect(countOthersChanging('ns/b')).toBe(0);
+  },
+);
 
-test('a HelmRelease without a ClusterDeployment, or with a deleted one, does not count', () => {
+test('a HelmRelease whose ClusterDeployment is missing or deleted does not occupy a slot', () => {
   release('x', 'rolling');
   expect(countOthersChanging('ns/b')).toBe(0);
   release('a', 'rolling');
@@ -162,7 +167,7 @@ test('a HelmRelease without a ClusterDeployment, or with a deleted one, does not
   expect(countOthersChanging('ns/b')).toBe(0);
 });
 
-test('a rollout by KCM does not count', () => {
+test('a rollout started by KCM does not occupy a slot', () => {
   setKcmPresent(true);
   release('a', 'rolling', { 'k0rdent.mirantis.com/managed': 'true' });
   expect(countOthersChanging('ns/b')).toBe(0);
@@ -170,7 +175,7 @@ test('a rollout by KCM does not count', () => {
   expect(countOthersChanging('ns/c')).toBe(1);
 });
 
-test('rollouts of KCM free their places when KCM appears, and count again when KCM is gone', () => {
+test('KCM-managed rollouts free their slots when KCM is installed, and take them again when it is removed', () => {
   release('a', 'rolling', { 'k0rdent.mirantis.com/managed': 'true' });
   release('b', 'rolling');
   slots.finishReconcile('ns/c', 'turn');
@@ -181,7 +186,7 @@ test('rollouts of KCM free their places when KCM appears, and count again when K
   expect(countOthersChanging('ns/c')).toBe(2);
 });
 
-test('wakes as many clusters as may start, oldest first, and the next if a woken cluster does nothing', () => {
+test('wakes one cluster per free slot, oldest first, and wakes the next if a slot goes unused', () => {
   release('a', 'rolling');
   release('b', 'rolling');
   for (const name of ['c', 'd', 'e']) slots.finishReconcile(`ns/${name}`, 'turn');
@@ -207,7 +212,7 @@ test('a woken cluster that has to wait again is woken again', () => {
   expect(woken).toEqual(['ns/c', 'ns/c']);
 });
 
-test('an endless rollout keeps its place; a rollout that Flux has given up loses its place', () => {
+test('a stuck rollout keeps its slot until Flux gives up', () => {
   release('a', 'rolling');
   release('b', 'rolling');
   addRolloutRecord('a', '', 'da099788/stuck');
@@ -231,7 +236,7 @@ describe('a new revision', () => {
     expect(woken).toEqual(['ns/b']);
   });
 
-  test('waits for the canary while the values of that cluster are being written', () => {
+  test("waits for the canary while the canary's values are being written", () => {
     for (const name of ['a', 'b']) release(name, 'not installed');
     for (const name of ['a', 'b']) release(name, 'settled');
     cache.policies.upsert(
@@ -255,7 +260,7 @@ describe('a new revision', () => {
     expect(waitsForCanary('b')).toBe(true);
   });
 
-  test('goes to the other clusters when a stuck cluster succeeds after all', () => {
+  test('reaches the other clusters when a stuck canary eventually succeeds', () => {
     release('c', 'settled', {}, '61d03756');
     release('a', 'failed');
     addRolloutRecord('a', '', 'da099788/stuck');
@@ -267,7 +272,7 @@ describe('a new revision', () => {
     expect([waitsForCanary('c'), woken]).toEqual([false, ['ns/c']]);
   });
 
-  test('takes each free place if --canary is off', () => {
+  test('uses every free slot if --canary is off', () => {
     slots = createLimiter({ canary: false });
     release('a', 'rolling');
     release('b', 'rolling');
@@ -278,7 +283,7 @@ describe('a new revision', () => {
     expect([waitsForCanary('c'), woken]).toEqual([false, ['ns/c']]);
   });
 
-  test('waits for no canary if a cluster has run the revision before', () => {
+  test('needs no canary if a cluster has run the revision before', () => {
     release('a', 'rolling');
     release('b', 'settled');
     addRolloutRecord('b', 'da099788/done/2025-12-31T00:00:00Z');
@@ -286,7 +291,7 @@ describe('a new revision', () => {
   });
 });
 
-test('a write with an unknown outcome keeps its place until the next reconcile', () => {
+test('a write with an unknown outcome keeps its slot until the next reconcile', () => {
   release('a', 'settled');
   slots.acquireSlot('ns/a', 'da099788');
   slots.retainSlot('ns/a');
@@ -307,7 +312,7 @@ test('a cluster that moves to a higher wave no longer holds the next wave back',
   expect(woken).toEqual(['ns/c']);
 });
 
-test('a revision that broke two clusters under version 0.1.0: the halt names the first cluster', () => {
+test('a halt written by version 0.1.0 for two clusters is attributed to the first cluster', () => {
   const { sha256 = '' } = POLICY.content.accepted ?? {};
   const annotations = { 'auditpolicy.dev/broke': JSON.stringify({ a: 'late', b: 'late' }) };
   cache.revisions.upsert(
@@ -333,7 +338,7 @@ test('a cluster whose reconcile has failed still holds the next wave back', () =
 
 test.each([
   ['until it is restored', 'da099788', true],
-  ['but not if no copy is left', '61d03756', false],
+  ['unless no stored revision is left', '61d03756', false],
 ])('a cluster without its ConfigMap holds the next wave back, %s', (_, hash, isBehind) => {
   for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
     release(name, 'settled', {}, hash);
@@ -350,7 +355,7 @@ test.each([
   expect(waitsForWave('ns/c')).toBe(isBehind);
 });
 
-test('an edit during a reconcile of the lower wave still waits for that wave', () => {
+test('an edit made while the lower wave is being reconciled still waits for that wave', () => {
   for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
     release(name, 'settled');
     deployment(name, wave);
@@ -387,7 +392,7 @@ test('an edit that is no longer on hold waits for the lower waves', () => {
 describe.each([
   ['fleet', true],
   ['namespace', false],
-] as const)('with the scope %s, another namespace shares the rollout: %s', (rolloutScope, isShared) => {
+] as const)('with rollout scope %s (shared across namespaces: %s)', (rolloutScope, isShared) => {
   const { hash = '', sha256 = '' } = POLICY.content.accepted ?? {};
   const otherNamespaceMeta = (name: string) => ({ ...meta(name), namespace: 'other' });
 
@@ -397,7 +402,7 @@ describe.each([
     woken = [];
   });
 
-  test('its canary', () => {
+  test('a canary in another namespace applies only if the rollout is shared', () => {
     const spec = { policy: { rules: [{ level: 'Metadata' }] } };
     cache.policies.upsert(readClusterAuditPolicy({ metadata: otherNamespaceMeta('p'), spec }));
     cache.deployments.upsert(
@@ -410,7 +415,7 @@ describe.each([
     expect(fleet('ns/c')).toMatchObject({ changing: 1, gate: isShared ? 'canary' : undefined });
   });
 
-  test('its halt', () => {
+  test('a halt in another namespace applies only if the rollout is shared', () => {
     const metadata = {
       ...otherNamespaceMeta(`audit-policy-${sha256}`),
       annotations: { 'auditpolicy.dev/broke': '{"a":"late"}' },
@@ -421,7 +426,7 @@ describe.each([
   });
 });
 
-test('a waiting cluster is woken when its canary is deleted, so that its condition asks for a person', () => {
+test('a waiting cluster is woken when its canary is deleted, so that its condition can request manual action', () => {
   const { sha256 = '' } = POLICY.content.accepted ?? {};
   const annotations = { 'auditpolicy.dev/canary': 'ns/a/a' };
   release('a', 'rolling');

@@ -2,9 +2,9 @@ import { playHistory } from './rollout-model/history.ts';
 import { isException } from './rollout-model/invariants.ts';
 import { sampleOrFull } from '../../../support/sample-size.ts';
 
-/** `npm run test:long -- --only rollout-model` plays many more, and can print one. */
+/** `npm run test:long -- --only rollout-model` runs many more histories, and can print a single history. */
 const COUNT = sampleOrFull(40, 100);
-/** Seeds of histories that have found faults. */
+/** The seeds of histories that have exposed bugs. */
 const REGRESSION_SEEDS = [
   21, 51, 731, 776, 843, 1107, 1247, 1730, 1979, 2882, 2956, 3260, 4440, 4441, 4624, 5978, 6775, 7105, 7311,
   7719, 9030, 10880, 14462, 17571, 17866, 20110, 21987,
@@ -24,7 +24,7 @@ async function findViolations(
   return found;
 }
 
-test(`${COUNT} random histories of edits, failures and outages break no promise of a rollout`, async () =>
+test(`${COUNT} random histories of edits, failures and outages violate no rollout invariant`, async () =>
   expect(
     await findViolations(
       Array.from({ length: COUNT }, (_, index) => index + 1),
@@ -32,7 +32,7 @@ test(`${COUNT} random histories of edits, failures and outages break no promise 
     ),
   ).toEqual({}));
 
-test('the histories that have found faults break no promise', async () => {
+test('histories that once exposed bugs violate no invariant', async () => {
   expect(await findViolations(REGRESSION_SEEDS, true)).toEqual({});
   expect(await findViolations(REGRESSION_SEEDS_WITHOUT_EVERYDAY_EVENTS, false)).toEqual({});
 });

@@ -5,7 +5,7 @@ import type { ListRequest, ListWatcher } from '../../../../src/framework/runtime
 const REQUEST: ListRequest = { limit: 1, continueToken: undefined, signal: new AbortController().signal };
 const page = (resourceVersion: string) => ({ items: [], resourceVersion, continueToken: undefined });
 
-/** Returns one API version of a kind. It can be switched on and off, and counts its requests. */
+/** Fakes one API version of a kind. The fake can be switched on and off, and counts its requests. */
 function version(name: string) {
   const state = { served: true, asked: 0, error: 'NotFound' as 'NotFound' | 'Forbidden' };
   const answer = () => {
@@ -22,8 +22,8 @@ function version(name: string) {
   return { state, watcher };
 }
 
-describe('servedVersion', () => {
-  test('asks only the first version while that version is served', async () => {
+describe('watchServedVersion', () => {
+  test('uses only the first API version while it is served', async () => {
     const [a, b] = [version('a'), version('b')];
     const watcher = watchServedVersion([a.watcher, b.watcher]);
     expect(await watcher.list(REQUEST)).toEqual(page('a'));
@@ -31,7 +31,7 @@ describe('servedVersion', () => {
     expect(b.state.asked).toBe(0);
   });
 
-  test('stays with the version that answered, until that is gone', async () => {
+  test('sticks with a working API version until it is no longer served', async () => {
     const [a, b] = [version('a'), version('b')];
     a.state.served = false;
     const watcher = watchServedVersion([a.watcher, b.watcher]);
@@ -43,7 +43,7 @@ describe('servedVersion', () => {
     expect(await watcher.list(REQUEST)).toEqual(page('a'));
   });
 
-  test('no version served: NotFound, after each version was asked once', async () => {
+  test('throws NotFound after trying each API version once', async () => {
     const [a, b] = [version('a'), version('b')];
     a.state.served = b.state.served = false;
     await expect(watchServedVersion([a.watcher, b.watcher]).list(REQUEST)).rejects.toMatchObject({
@@ -52,7 +52,7 @@ describe('servedVersion', () => {
     expect([a.state.asked, b.state.asked]).toEqual([1, 1]);
   });
 
-  test('an error other than NotFound is thrown, and the next version is not asked', async () => {
+  test('rethrows errors other than NotFound without trying the next API version', async () => {
     const [a, b] = [version('a'), version('b')];
     Object.assign(a.state, { served: false, error: 'Forbidden' });
     await expect(watchServedVersion([a.watcher, b.watcher]).list(REQUEST)).rejects.toMatchObject({

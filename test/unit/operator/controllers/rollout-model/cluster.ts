@@ -37,23 +37,22 @@ export const KINDS = {
 } as const satisfies Record<string, ControlPlaneKind>;
 export type Kind = keyof typeof KINDS;
 
-/** The fault of a revision: it breaks all API servers, those of clusters with `isWeak`, or those of one kind. */
+/** Which API servers a revision breaks: none, all, those of susceptible clusters, or those of one control-plane kind. */
 export type Fault = 'none' | 'breaks all' | 'breaks some' | 'breaks kubeadm';
 
-/** The properties in which simulated clusters differ. */
 export interface Traits {
   kind: Kind;
-  /** Whether one broken node makes the whole API server fail. */
+  /** Whether a single broken node takes down the whole API server. */
   isFragile: boolean;
-  /** Whether its API server then stays down until a person repairs it. */
+  /** Whether a failed API server stays down until it is repaired manually. */
   needsManualRepair: boolean;
   isSusceptible: boolean;
-  /** The time to start one node. */
+  /** How long a node takes to start. */
   minutes: number;
-  /** Whether Flux waits for the nodes. It always waits for the provider to see the spec, and fails after five minutes. */
+  /** Whether Flux waits for the nodes. Flux always waits for the provider to observe the spec, and times out after five minutes. */
   waits: boolean;
   retries: boolean;
-  /** How often Flux tries and rolls back before it gives up. */
+  /** How many times Flux upgrades and rolls back before it gives up. */
   rollbacks: number;
 }
 
@@ -75,42 +74,42 @@ export interface Flux {
   failures: number;
   isRejected: boolean;
   isRolledBack: boolean;
-  /** The newest first. */
+  /** Newest first. */
   history: readonly Release[];
 }
 
-/** Flux and the control plane of one cluster. The control plane is the model that the recordings of real providers check. */
+/** Simulates Flux and the control plane of one cluster. The control-plane model is validated against recordings of real providers. */
 export class SimulatedCluster {
   readonly namespace: string;
   readonly name: string;
   traits: Traits;
-  /** The hash in the values of the HelmRelease. */
+  /** The policy hash in the HelmRelease values. */
   values = NONE;
-  /** Counts the changes of its other values. */
+  /** Counts the changes to the other HelmRelease values. */
   otherValues = { kubernetes: 0, changes: 0 };
   generation = 1;
-  /** False until Flux has made the objects of Cluster API. */
+  /** False until Flux has created the Cluster API objects. */
   isInstalled = true;
   isSuspended = false;
   /** The minute at which a user resumes the HelmRelease. */
   resumesAt = 0;
-  /** The minutes until which a drain is stuck, the cloud provides no host, and a node that was ready fails. */
+  /** The minute until which drains are stuck. The next two fields do the same for the cloud quota and for a failing node. */
   cannotDrainUntil = 0;
   noQuotaUntil = 0;
   nodeFailsUntil = 0;
   /** The minute until which Flux waits for a dependency. */
   missingUntil = 0;
-  /** The minute until which a webhook refuses every change of the control plane. */
+  /** The minute until which a webhook denies every change to the control plane. */
   rejectsUntil = 0;
   /** The minute until which the provider does nothing. */
   idleUntil = 0;
-  /** The minute until which the objects of Cluster API have no status, as after a restore. */
+  /** The minute until which the Cluster API objects have no status, as happens after a restore. */
   silentUntil = 0;
-  /** Whether the API server is down until a person repairs it. */
+  /** Whether the API server is down and needs a manual repair. */
   isApiServerDown = false;
   flux: Flux;
   plane: Plane;
-  /** The revisions that all nodes have run at some time. */
+  /** The revisions that have been fully rolled out at some point. */
   readonly ran = new Set([NONE]);
   #starting: { node: Node; readyAt: number } | undefined;
   #atRest: Plane | undefined;
@@ -144,7 +143,7 @@ export class SimulatedCluster {
   get isObservable(): boolean {
     return ['kubeadm', 'single', 'k0s', 'hosted'].includes(this.traits.kind);
   }
-  /** The hash that the control-plane object names. */
+  /** The policy hash in the control plane's spec. */
   get mountedHash(): string {
     return this.plane.desired.hash ?? NONE;
   }
@@ -155,7 +154,7 @@ export class SimulatedCluster {
     const { isDown, nodes, replicas } = this.plane;
     return !isDown && nodes.length === replicas && nodes.every(({ state }) => state === 'ready');
   }
-  /** Whether it is healthy, and all nodes run this revision. */
+  /** Whether the cluster is healthy and all of its nodes run this revision. */
   runs(hash: string): boolean {
     return this.isHealthy && this.plane.nodes.every(({ revision }) => (revision.hash ?? NONE) === hash);
   }
@@ -169,7 +168,7 @@ export class SimulatedCluster {
     const { flux, plane, traits } = this;
     if (now === this.resumesAt) this.isSuspended = false;
     if (this.isSuspended) return;
-    // Flux ends the attempt in progress before it looks at newer values.
+    // Flux finishes the current attempt before it picks up newer values.
     if (flux.generation !== this.generation && flux.state !== 'working') {
       if (now < this.missingUntil) return;
       this.flux = {
@@ -216,7 +215,7 @@ export class SimulatedCluster {
     this.#release(good.config, false);
   }
 
-  /** Flux keeps the releases back to the last one that succeeded before the newest. */
+  /** Flux truncates its history after the last successful release that precedes the newest one. */
   #release(config: string, isFailed: boolean): void {
     const { history } = this.flux;
     const retained = [history[0], history.find((each) => !each.isFailed)].filter(
@@ -294,7 +293,7 @@ export class SimulatedCluster {
       this.plane = withState(this.plane, failing, 'ready');
   }
 
-  /** Whether the next step would end the start of a node too early. The provider sees a new spec in the meantime. */
+  /** Whether a node is still booting, so the next step has to wait. The provider can still observe a new spec meanwhile. */
   #isStarting(now: number): boolean {
     const { accepted, desired, isIdle, nodes, pause, target } = this.plane;
     const node = nodes.find(({ state }) => state === 'starting');

@@ -3,14 +3,14 @@ import { NONE, type Fault, type SimulatedCluster } from './cluster.ts';
 import type { RolloutModel } from './model.ts';
 import type { Invariants } from './invariants.ts';
 
-/** One random history, as far as events change it. */
+/** The state of a random history that events can modify. */
 export interface History {
   model: RolloutModel;
   invariants: Invariants;
   upTo: (count: number) => number;
   pick: <T>(list: readonly T[]) => T;
   edits: number;
-  /** The minutes until which the operator, and the whole management cluster, are down. */
+  /** The minute until which the operator is down. `blackoutUntil` does the same for the whole management cluster. */
   downUntil: number;
   blackoutUntil: number;
 }
@@ -25,7 +25,7 @@ export function edit(play: History, name: 'p' | 'q', fault: Fault): void {
   play.model.edit(name, { rules: `rules-${play.edits}`, soak: play.pick(['', '', '10m']) }, fault);
 }
 
-/** Repairs what no message can advise on: the API server, and whatever made the cluster unfit for a revision. */
+/** Makes the repairs that no condition can suggest: restarts the API server, and makes the cluster tolerate the revision. */
 export function repair({ invariants }: History, cluster: SimulatedCluster): void {
   cluster.isApiServerDown = false;
   cluster.traits = { ...cluster.traits, isSusceptible: false, needsManualRepair: false };
@@ -37,7 +37,7 @@ const randomEdit =
   (play) =>
     edit(play, play.pick(['p', 'p', 'q']), play.pick(faults));
 
-/** Directs an event at a cluster whose rollout is in progress, which is mostly the canary. */
+/** Targets an event at a cluster that is rolling out, which is usually the canary. */
 export const onCanary =
   (event: Event): Event =>
   (play) => {
@@ -73,7 +73,7 @@ function restore(from: 'backup' | 'git'): Event {
   };
 }
 
-/** Everything that people, programs and clocks do to a fleet. Events that are listed twice are more frequent. */
+/** Everything that users, other controllers and clocks can do to a fleet. Repeated entries occur more often. */
 export const EVENTS: Readonly<Record<string, Event>> = {
   edit: randomEdit('none', 'none', 'breaks all', 'breaks all', 'breaks some'),
   'edit 2': randomEdit('none', 'breaks all'),

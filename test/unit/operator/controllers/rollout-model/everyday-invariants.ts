@@ -4,13 +4,13 @@ import type { Violation, Exception } from './invariants.ts';
 
 type Report = (what: Violation | Exception, detail: string) => void;
 
-/** What has happened to a cluster since its values got their revision. */
+/** What has happened to a cluster since a revision was written to its values. */
 interface Attempt {
   hash: string;
   wasReleaseHealthy: boolean;
-  /** The revision has failed in one of the ways that halt it. */
+  /** Whether the revision has failed in a way that justifies a halt. */
   hasFailed: boolean;
-  /** The management cluster could not tell such a failure from a problem of the cluster. */
+  /** Whether a failure of the revision was indistinguishable from an unrelated cluster problem. */
   wasHidden: boolean;
 }
 
@@ -19,7 +19,7 @@ export class EverydayInvariants {
   readonly #model: RolloutModel;
   readonly #report: Report;
   readonly #attempts = new Map<SimulatedCluster, Attempt>();
-  /** The attempt before, which the operator may halt in the minute in which it replaces it. */
+  /** The previous attempt, which the operator may halt in the same minute as it replaces the revision. */
   readonly #earlier = new Map<SimulatedCluster, Attempt | undefined>();
   readonly #checkedHalts = new Set<string>();
   /** The clusters whose values lost their reference because a user cleared it. */
@@ -42,7 +42,7 @@ export class EverydayInvariants {
     this.#attempts.set(cluster, { hash: values, wasReleaseHealthy, hasFailed: false, wasHidden: false });
   }
 
-  /** @param hasWorked whether the operator has run during the whole last minute */
+  /** @param hasWorked whether the operator was running throughout the last minute */
   check(hasWorked: boolean): void {
     for (const cluster of this.#model.clusters.values()) {
       this.#updateAttempt(cluster);
@@ -70,13 +70,13 @@ export class EverydayInvariants {
       (flux.isRolledBack && attempt.wasReleaseHealthy);
     const isFrozen =
       model.now <= Math.max(model.frozenUntil, cluster.idleUntil, model.unreadableUntil.get(name) ?? 0);
-    // The counts of a StatefulSet do not say which pod is not ready.
+    // A StatefulSet's replica counts do not show which pod is unready.
     const isPodUnknown =
       traits.kind === 'hosted' &&
       own.length > 0 &&
       !cluster.isHealthy &&
       plane.nodes.some(({ state }) => state === 'failing' || state === 'dead');
-    // A timeout does not show whether Helm has waited for a node with the revision.
+    // A timeout does not show whether Helm was waiting for a node that runs the new revision.
     const hasTimedOut = flux.isRolledBack && !flux.isRejected;
     attempt.wasHidden ||=
       hasTimedOut || !cluster.isObservable || isPodUnknown || (isFrozen && !cluster.isHealthy);
@@ -95,18 +95,18 @@ export class EverydayInvariants {
     );
   }
 
-  /** The control plane still has its policy, and Flux will remove it with its next step. */
+  /** Detects a control plane that still has its policy, but will lose it at the next Flux upgrade. */
   #checkAudited(cluster: SimulatedCluster): void {
     const model = this.#model;
     const { name, mountedHash: names, values } = cluster;
     if (values !== NONE || names === NONE || !cluster.ran.has(names) || this.#cleared.has(cluster)) return;
     const { message, reason } = model.condition(cluster);
-    // Users have told the operator to write nothing, or keep removing what it writes.
+    // Skip clusters where a user has told the operator not to write, or keeps reverting its writes.
     if (model.getDesiredHash(name) === NONE || reason === 'Paused' || model.countReapplies(cluster) >= 2)
       return;
     if (model.now <= (model.unreadableUntil.get(name) ?? 0) || cluster.isBrokenBy(model.getFault(names)))
       return;
-    // Whoever removes a revision that is halted before it has finished may mean to.
+    // Removing a revision that was halted before it finished may be intentional.
     if (
       model.isHalted(names) &&
       cluster.flux.generation > 0 &&

@@ -4,9 +4,9 @@ import { edit, loseRecords, onCanary, type Event } from './events.ts';
 
 const MAX_CLUSTERS = 8;
 
-/** These need Machines, which a hosted control plane does not have. */
-const hasMachines = ({ consumesPolicy: consumes, traits }: SimulatedCluster) =>
-  consumes && traits.kind !== 'hosted';
+/** The next events need Machines, which a hosted control plane does not have. */
+const hasMachines = ({ consumesPolicy, traits }: SimulatedCluster) =>
+  consumesPolicy && traits.kind !== 'hosted';
 
 const blockDrain: Event = ({ model, upTo }, cluster) => {
   if (hasMachines(cluster)) cluster.cannotDrainUntil = model.now + upTo(150);
@@ -24,7 +24,7 @@ const upgrade: Event = ({ model }, cluster) => {
   if (cluster.consumesPolicy) model.changeValues(cluster, { kubernetes: cluster.otherValues.kubernetes + 1 });
 };
 
-/** What happens to a fleet on an ordinary day. None of it is a reason to halt a revision, or to leave a cluster unaudited. */
+/** Routine events in a fleet. None of them justifies halting a revision or leaving a cluster unaudited. */
 export const EVERYDAY_EVENTS: Readonly<Record<string, Event>> = {
   'a good edit': (play) => edit(play, 'p', 'none'),
   'an edit that breaks one kind': (play) => edit(play, 'p', 'breaks kubeadm'),

@@ -10,15 +10,13 @@ import { LIMIT, Invariants, type Violation, type Exception } from './invariants.
 const QUICK = { minutes: 0, waits: false };
 
 export interface HistoryOptions {
-  /** Whether the events of everyday.ts happen, too. */
+  /** Whether to include the events from everyday.ts. */
   hasEverydayEvents?: boolean;
   /** Receives one line for each event, and for each new message of the operator. */
   trace?: ((line: string) => void) | undefined;
 }
 
-/**
- * Plays one random history of a small fleet, and returns the promises that were broken in it, and the exceptions that occurred.
- */
+/** Simulates one random history of a small fleet. Returns the invariant violations and documented exceptions that occurred. */
 export async function playHistory(
   seed: number,
   { hasEverydayEvents = true, trace }: HistoryOptions = {},
@@ -99,7 +97,7 @@ export async function playHistory(
       await advanceMinute();
     }
 
-    // No more events happen. The operator must come to rest, even if clusters are broken.
+    // Stop generating events. The operator must stop writing, even if clusters are broken.
     play.downUntil = play.blackoutUntil = model.now;
     model.api.writesLeft = model.isUp ? Infinity : 0;
     let quiet = 0;
@@ -111,7 +109,7 @@ export async function playHistory(
     if (quiet < 40)
       invariants.report('the operator never comes to rest', JSON.stringify(model.api.writes.slice(-4)));
 
-    // People correct the policies, end all pauses and outages, and then do what the messages say. That must heal the fleet.
+    // Users fix the policies, end all pauses and outages, and then follow the advice in the conditions. The fleet must recover.
     log('all is repaired');
     for (const name of ['p', 'q'] as const) {
       if (model.getFault(model.getPolicyHash(name)) !== 'none') edit(play, name, 'none');
@@ -121,13 +119,13 @@ export async function playHistory(
     model.frozenUntil = 0;
     for (const cluster of clusters()) {
       repair(play, cluster);
-      Object.assign(cluster, { isSuspended: false, missingUntil: 0, refusesUntil: 0, idleUntil: 0 });
+      Object.assign(cluster, { isSuspended: false, missingUntil: 0, rejectsUntil: 0, idleUntil: 0 });
       Object.assign(cluster, { cannotDrainUntil: 0, noQuotaUntil: 0, nodeFailsUntil: 0 });
       cluster.plane = { ...cluster.plane, pause: undefined };
-      // The operator advises only on its own rollouts that k0smotron has missed.
+      // When k0smotron misses a spec change, the operator offers advice only if it started the rollout itself.
       const isOwnRollout = ['rolling', 'stuck', 'failed'].includes(model.record(cluster).state);
       if (!isOwnRollout || cluster.otherValues.kubernetes > 0) cluster.plane = wake(cluster.plane);
-      // Where only Flux can be seen, the operator takes its failure for one of the other values.
+      // If only Flux is observable, the operator attributes the failure to the other values.
       if (!cluster.isObservable && cluster.otherValues.changes > 0) cluster.reset();
       cluster.traits = { ...cluster.traits, ...QUICK, rollbacks: 0 };
       model.editDeployment(cluster.name, { isPaused: false });

@@ -5,7 +5,7 @@ import type { RolloutModel } from './model.ts';
 
 export const LIMIT = 2;
 
-/** Ways to break the promises of a rollout. */
+/** The ways in which a rollout invariant can be violated. */
 export type Violation =
   | 'a bad revision breaks several healthy clusters'
   | 'a revision that is bad for some clusters breaks more than the limit'
@@ -20,7 +20,7 @@ export type Violation =
   | 'a message advises to delete a node too early, or the wrong one'
   | 'the operator never comes to rest';
 
-/** The exceptions that docs/rollouts.md names. */
+/** The exceptions that docs/rollouts.md documents. */
 const EXCEPTIONS = [
   'several clusters break whose nodes nobody can see',
   'a second cluster breaks, because the records of the canary were lost',
@@ -41,20 +41,20 @@ export function isException(found: string): found is Exception {
   return (EXCEPTIONS as readonly string[]).includes(found);
 }
 
-/** Watches a history, and collects the promises that were broken in it. It relies on the simulated world, not on the operator's code. */
+/** Collects the invariant violations in a history. The checks use only the simulated world, never the operator's code. */
 export class Invariants {
   readonly found = new Set<Violation | Exception>();
-  /** The minute at which the present operator started. */
+  /** The minute at which the current operator process started. */
   upSince = 0;
   readonly #model: RolloutModel;
   readonly #everyday: EverydayInvariants;
   readonly #log: (line: string) => void;
-  /** The clusters that were healthy when they got their values, without a person who forced that. */
+  /** The clusters that were healthy when their values changed, and whose change was not forced by a user. */
   readonly #unforced = new Map<SimulatedCluster, { hash: string; isRepeated: boolean }>();
   readonly #victims = new Map<string, Set<SimulatedCluster>>();
-  /** Explains by revision why it may break one more cluster. */
+  /** For each revision, the reasons why it is allowed to break an additional cluster. */
   readonly #exceptions = new Map<string, Exception[]>();
-  /** The minute since which a fact holds without a break, by cluster and fact. */
+  /** For each cluster and fact, the minute since which the fact has been continuously true. */
   readonly #since = new Map<string, number>();
 
   constructor(model: RolloutModel, log: (line: string) => void) {
@@ -79,7 +79,7 @@ export class Invariants {
     this.#exceptions.set(hash, [...(this.#exceptions.get(hash) ?? []), why]);
   }
 
-  /** Forgets the damage to a cluster that a person has made fit for its revision. */
+  /** Stops counting a cluster as broken once a user has made it tolerate its revision. */
   onRepair(cluster: SimulatedCluster): void {
     for (const [hash, victims] of this.#victims)
       if (this.#model.getFault(hash) === 'breaks some') victims.delete(cluster);
@@ -116,14 +116,14 @@ export class Invariants {
         values,
         'a second cluster breaks, because a person has ended the halt on another kind',
       );
-    // Restoring a reference that another writer or a recreated HelmRelease has removed is no new change.
+    // Restoring a reference that another writer or a recreated HelmRelease removed does not count as a new change.
     const isRepeated = model.wasReapplied(cluster) || (cluster.isInstalled && cluster.flux.generation === 0);
     const isSame = isRepeated && this.#unforced.get(cluster)?.hash === values;
     if (isOrdinary || isSame) this.#unforced.set(cluster, { hash: values, isRepeated });
     else if (!isRepeated && values !== NONE) this.#unforced.delete(cluster);
   }
 
-  /** Whether nothing shows any longer that an unfinished cluster ever had a policy. */
+  /** Whether an unfinished cluster has lost every trace of having had a policy. */
   hasLostRecord(cluster: SimulatedCluster): boolean {
     const isForgotten = cluster.values === NONE && this.#model.record(cluster).state === '';
     if (isForgotten)
@@ -131,7 +131,7 @@ export class Invariants {
     return isForgotten;
   }
 
-  /** Checks the promises that must hold in every minute. */
+  /** Checks the invariants that must hold at every minute. */
   check(): void {
     this.#everyday.check(this.#model.isUp);
     const changing: string[] = [];
@@ -149,8 +149,8 @@ export class Invariants {
       const hasWorkingNode = cluster.plane.nodes.some(
         (node) => node.revision.hash === hash && node.state === 'ready',
       );
-      // A rollout that is called failed or that Flux has given up frees its slot, although its provider may go on later.
-      // So does a stuck one whose revision has started on a node.
+      // A rollout frees its slot when it is marked as failed or Flux gives up, even though the provider may continue later. A stuck rollout
+      // also frees its slot once its revision has started on a node.
       if (
         hasStopped ||
         cluster.flux.state === 'gave up' ||
@@ -209,7 +209,7 @@ export class Invariants {
       this.report('a dead node is not named within two minutes', detail());
     const [, advised] = /kubectl delete \w+ -n \S+ ([^"]+)"/.exec(message) ?? [];
     const node = plane.nodes.find((each) => each.name === advised);
-    // The counts of a StatefulSet cannot tell whether its unready pod has the old revision or, after an undo, the new one.
+    // A StatefulSet's replica counts do not show whether the unready pod runs the old revision or, after an undo, the new one.
     const isNew = node !== undefined && isUpToDate(plane, node) && cluster.traits.kind !== 'hosted';
     const isWrong = node !== undefined && (node.state === 'ready' || isNew);
     if (hasLasted('advice', isVisible && isWrong, 6))
@@ -219,7 +219,7 @@ export class Invariants {
   /** Counts the clusters that each revision has broken, at the end of a history. */
   countVictims(): void {
     for (const [hash, victims] of this.#victims) {
-      const seen = [...victims].filter(({ isObservable: canBeSeen }) => canBeSeen);
+      const seen = [...victims].filter(({ isObservable }) => isObservable);
       const detail = `${hash}: ${[...victims].map(({ name }) => name).join()}`;
       const exceptions = this.#exceptions.get(hash) ?? [];
       const allowed = this.#model.getFault(hash) === 'breaks some' ? LIMIT : 1;

@@ -2,14 +2,14 @@ import { at, isObject, getString, type JsonObject } from '../../../../../src/api
 import { KubeError } from '../../../../../src/framework/kube/errors.ts';
 import type { KubeRequest, KubeResponse, Transport } from '../../../../../src/framework/kube/transport.ts';
 
-/** The parts of the API server that rollouts need, in memory: `metadata`, patches, and the owner of `policyRef`. */
+/** An in-memory API server with just enough features for rollouts: `metadata`, patches, and field ownership of `policyRef`. */
 export class MemoryApi implements Transport {
   readonly objects = new Map<string, JsonObject>();
   /** The number of writes after which the operator is killed. */
   writesLeft = Infinity;
-  /** All writes of the operator except for Events. */
+  /** All of the operator's writes, except for Events. */
   readonly writes: { path: string; body: unknown }[] = [];
-  /** Answers the requests for objects that are not stored here; undefined for all others. It may throw. */
+  /** Serves objects that are not stored in `objects`, and returns undefined for any other path. May throw. */
   read: (path: string, labelSelector: string) => JsonObject | undefined = () => undefined;
   onChange: (path: string, object: JsonObject | undefined) => void = () => undefined;
   readonly #now: () => number;
@@ -19,7 +19,7 @@ export class MemoryApi implements Transport {
     this.#now = now;
   }
 
-  /** Stores an object. Only a new spec makes a new generation. */
+  /** Stores an object, and increments its generation only if the spec has changed. */
   put(path: string, object: JsonObject): JsonObject {
     this.#version += 1;
     const before = this.objects.get(path);
@@ -92,7 +92,7 @@ export class MemoryApi implements Transport {
   }
 
   close(): void {
-    // There is no connection.
+    // There is no connection to close.
   }
 }
 

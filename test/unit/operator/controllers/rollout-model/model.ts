@@ -30,13 +30,13 @@ const toConfigMapPath = ({ namespace, name }: SimulatedCluster) =>
 export type PolicyName = 'p' | 'q';
 
 export interface Policy {
-  /** A text that distinguishes the revisions of a policy. */
+  /** An arbitrary string that distinguishes the revisions of a policy. */
   rules: string;
   soak: string;
   propagation: '' | 'Hold' | 'Immediate';
 }
 
-/** The settings of a user on a ClusterDeployment. */
+/** The settings that a user controls on a ClusterDeployment. */
 export interface DeploymentSettings {
   policy: PolicyName | undefined;
   wave: number;
@@ -44,25 +44,25 @@ export interface DeploymentSettings {
   changeNow: string;
 }
 
-/** The hash of each `rules`. It is the same in all histories, and slow to compute. */
+/** Caches the hash for each value of `rules`, because hashes are slow to compute and the same in all histories. */
 const hashes = new Map<string, string>();
 
-/** A fleet with simulated Flux, Cluster API and nodes, and the real controllers of the operator. Names are unique across namespaces. */
+/** Runs the operator's real controllers against simulated Flux, Cluster API and nodes. Cluster names are unique across namespaces. */
 export class RolloutModel {
   readonly clock = new FakeClock();
   readonly api = new MemoryApi(() => this.clock.now());
   readonly clusters = new Map<string, SimulatedCluster>();
-  /** Each namespace has a copy of these. */
+  /** Every namespace has a copy of these policies. */
   readonly policies = new Map<PolicyName, Policy>();
   readonly deployments = new Map<string, DeploymentSettings>();
   /** The minute until which the control plane of a cluster cannot be read. */
   readonly unreadableUntil = new Map<string, number>();
   /** Called when a revision has broken a node. */
   onBroken: (cluster: SimulatedCluster, hash: string) => void = () => undefined;
-  /** Called when the values of a cluster name another hash. */
+  /** Called when the policy hash in a cluster's values changes. */
   onValues: (cluster: SimulatedCluster, before: string) => void = () => undefined;
   now = 0;
-  /** The minute until which all controllers of Cluster API are down. */
+  /** The minute until which all Cluster API controllers are down. */
   frozenUntil = 0;
   readonly #revisions = new Map<string, JsonObject>();
   readonly #faults = new Map<string, Fault>();
@@ -98,7 +98,7 @@ export class RolloutModel {
     return this.#operator !== undefined;
   }
 
-  /** Starts the operator, which knows only the objects in the API server. */
+  /** Starts the operator, with no state other than the objects in the API server. */
   start(): void {
     if (this.#operator !== undefined) return;
     this.api.writesLeft = Infinity;
@@ -135,10 +135,10 @@ export class RolloutModel {
   }
 
   /** Adds a running cluster without a policy. */
-  add(name: string, traits: Traits, wish: DeploymentSettings, namespace = 'ns'): SimulatedCluster {
+  add(name: string, traits: Traits, settings: DeploymentSettings, namespace = 'ns'): SimulatedCluster {
     const cluster = new SimulatedCluster(namespace, name, traits);
     this.clusters.set(name, cluster);
-    this.deployments.set(name, wish);
+    this.deployments.set(name, settings);
     this.#put(kinds.HELM_RELEASES, cluster, { spec: { values: {} } });
     this.publish(cluster);
     this.editDeployment(name, {});
@@ -146,11 +146,11 @@ export class RolloutModel {
   }
 
   /** Adds a cluster that Flux has not installed yet. */
-  create(name: string, traits: Traits, wish: DeploymentSettings, namespace: string): void {
+  create(name: string, traits: Traits, settings: DeploymentSettings, namespace: string): void {
     const cluster = new SimulatedCluster(namespace, name, traits);
     cluster.isInstalled = false;
     this.clusters.set(name, cluster);
-    this.deployments.set(name, wish);
+    this.deployments.set(name, settings);
     this.recreateRelease(cluster);
     this.editDeployment(name, {});
   }
@@ -180,8 +180,8 @@ export class RolloutModel {
   }
 
   /**
-   * Creates the objects of a namespace again, with new uids and without a status. A backup has the values and the operator's own objects.
-   * Git has neither. `clusterctl move` takes only the ConfigMaps along.
+   * Recreates a namespace's objects with new UIDs and no status. A backup contains the values and the operator's own objects. Git contains
+   * neither. `clusterctl move` carries over only the ConfigMaps.
    */
   restore(namespace: string, from: 'backup' | 'git' | 'move'): void {
     const clusters = [...this.clusters.values()].filter((cluster) => cluster.namespace === namespace);
@@ -207,7 +207,7 @@ export class RolloutModel {
     }
   }
 
-  /** Removes the reference from the values, as another writer does that replaces them. */
+  /** Removes the policy reference, simulating another writer that replaces the values. */
   removeReference(cluster: SimulatedCluster): void {
     this.#put(kinds.HELM_RELEASES, cluster, {
       metadata: { managedFields: [] },
@@ -215,7 +215,7 @@ export class RolloutModel {
     });
   }
 
-  /** Lets the operator restore a removed reference again. */
+  /** Resets the revert counter, so that the operator restores a removed reference again. */
   forgetReverts({ namespace, name }: SimulatedCluster): void {
     const annotations = { 'auditpolicy.dev/reverted': null };
     const configMap = { namespace, name: `${name}-audit-policy` };
@@ -247,16 +247,16 @@ export class RolloutModel {
   editDeployment(name: string, parts: Partial<DeploymentSettings>): void {
     const [cluster, before] = [this.clusters.get(name), this.deployments.get(name)];
     if (cluster === undefined || before === undefined) return;
-    const wish = { ...before, ...parts };
-    this.deployments.set(name, wish);
+    const settings = { ...before, ...parts };
+    this.deployments.set(name, settings);
     const annotations = {
-      'auditpolicy.dev/wave': String(wish.wave),
-      'auditpolicy.dev/paused': String(wish.isPaused),
-      'auditpolicy.dev/change-now': wish.changeNow,
+      'auditpolicy.dev/wave': String(settings.wave),
+      'auditpolicy.dev/paused': String(settings.isPaused),
+      'auditpolicy.dev/change-now': settings.changeNow,
     };
     this.#put(kinds.CLUSTER_DEPLOYMENTS, cluster, {
       metadata: { annotations },
-      spec: { auditPolicy: wish.policy ?? null },
+      spec: { auditPolicy: settings.policy ?? null },
     });
   }
 
@@ -289,7 +289,7 @@ export class RolloutModel {
     return { hash, state };
   }
 
-  /** Whether any namespace has a halt of this revision. */
+  /** Whether this revision is halted in any namespace. */
   isHalted(hash: string): boolean {
     return [...this.#revisions].some(
       ([path, object]) =>
@@ -298,7 +298,7 @@ export class RolloutModel {
     );
   }
 
-  /** Returns the halts, each with the name of the broken cluster and its time. */
+  /** Returns each halt, with its time and the name of the cluster that broke. */
   halts(): { hash: string; name: string; since: string }[] {
     return [...this.#revisions].flatMap(([path, object]) => {
       const annotation = (name: string) =>
@@ -311,7 +311,7 @@ export class RolloutModel {
     });
   }
 
-  /** Whether the namespace of a cluster still has a revision, in a policy or a ControllerRevision. */
+  /** Whether a revision's content still exists in the cluster's namespace, in a policy or a ControllerRevision. */
   hasRevisionContent(cluster: SimulatedCluster, hash: string): boolean {
     const stored = `${collectionPath(kinds.CONTROLLER_REVISIONS, cluster.namespace)}/audit-policy-${hash}`;
     return (
@@ -320,7 +320,7 @@ export class RolloutModel {
     );
   }
 
-  /** Whether the last write of a cluster's ConfigMap has counted a reference that another writer had removed. */
+  /** Whether the cluster's ConfigMap records that another writer removed the reference. */
   wasReapplied(cluster: SimulatedCluster): boolean {
     return this.#annotation(cluster, 'reverted') !== undefined;
   }
@@ -338,7 +338,7 @@ export class RolloutModel {
     );
   }
 
-  /** Lets one minute pass: for nodes and Flux unless the management cluster is down, and for the operator if it runs. */
+  /** Advances the simulation by one minute. Nodes and Flux make no progress while the management cluster is down. */
   async pass(isBlackout = false): Promise<void> {
     this.now += 1;
     for (const cluster of isBlackout ? [] : this.clusters.values()) {
@@ -394,7 +394,7 @@ export class RolloutModel {
   }
 }
 
-/** Returns a function that puts a changed object into the operator's cache, like the watches of a real operator. */
+/** Returns a function that feeds changed objects into the operator's cache, in place of real watches. */
 function watchInto(cache: ClusterStore): MemoryApi['onChange'] {
   const sinks = new Map(
     mapPlannedKinds(cache, ([{ plural }], store, project) => [

@@ -8,7 +8,7 @@ import {
 } from '../../../../support/provider/objects.ts';
 import type { SimulatedCluster } from './cluster.ts';
 
-/** The objects with which Flux and the providers report the state of a simulated cluster. */
+/** Builds the objects through which Flux and the providers report the state of a simulated cluster. */
 
 const PAUSED = { 'cluster.x-k8s.io/paused': '' };
 
@@ -44,7 +44,7 @@ export function buildFluxStatus({ flux, generation }: SimulatedCluster): JsonObj
   };
 }
 
-/** Returns the Cluster of Cluster API; undefined where there is none. */
+/** Returns the Cluster API Cluster, or undefined if the simulated cluster has none. */
 export function buildCapiCluster(cluster: SimulatedCluster, isSilent: boolean): JsonObject | undefined {
   const { name, plane, traits } = cluster;
   if (traits.kind === 'dark' || !cluster.isInstalled) return undefined;
@@ -57,7 +57,7 @@ export function buildCapiCluster(cluster: SimulatedCluster, isSilent: boolean): 
   };
 }
 
-/** Answers a request for one of the kinds that the operator reads without a watch. */
+/** Serves the kinds that the operator reads on demand instead of watching. */
 export function buildProviderObject(
   { plane }: SimulatedCluster,
   plural: string,

@@ -3,30 +3,30 @@ import type { SimulatedCluster } from './cluster.ts';
 import type { RolloutModel } from './model.ts';
 import type { Invariants } from './invariants.ts';
 
-/** Does what the condition of a cluster advises. Where the operator cannot see the nodes, the person looks at them. */
+/** Follows the advice in a cluster's condition. If the operator cannot observe the nodes, the simulated user inspects them. */
 export function followAdvice(model: RolloutModel, cluster: SimulatedCluster): void {
   const { message } = model.condition(cluster);
   const { deadNode, plane } = cluster;
   const [, advised] = /kubectl delete \w+ -n \S+ ([^"]+)"/.exec(message) ?? [];
-  // The operator never advises deleting the only Machine. Users install such a cluster again.
-  const isStillborn = plane.nodes.length === 1;
+  // The operator never suggests deleting the only Machine. A user would reinstall such a cluster.
+  const isOnlyNode = plane.nodes.length === 1;
   if (plane.nodes.some(({ name }) => name === advised)) cluster.deleteNode(advised ?? '');
   else if (deadNode && message.includes('kubectl get pods')) cluster.deleteNode(deadNode.name);
-  // A node that broke for a cause that has been repaired needs a restart, which no message can know.
+  // A broken node needs a restart after its cause is fixed, and the operator has no way to know when that is.
   else if (
     deadNode &&
     !cluster.isBrokenBy(model.getFault(plane.target.hash ?? '')) &&
-    (!cluster.isObservable || deadNode.revision.hash === plane.target.hash || isStillborn)
+    (!cluster.isObservable || deadNode.revision.hash === plane.target.hash || isOnlyNode)
   )
     cluster.deleteNode(deadNode.name);
   if (message.includes('auditpolicy.dev/wake=')) cluster.plane = wake(cluster.plane);
   if (message.includes('resetAt=')) cluster.reset();
-  // Any change of the spec makes Flux try again.
+  // Any spec change makes Flux retry.
   if (message.includes('raise spec.timeout')) cluster.reset();
   if (message.includes('remove annotation auditpolicy.dev/reverted')) model.forgetReverts(cluster);
 }
 
-/** Chooses a new canary for a good revision that only a person can start. */
+/** Picks a new canary for a good revision that needs manual action to start. */
 export function chooseCanary(
   model: RolloutModel,
   invariants: Invariants,

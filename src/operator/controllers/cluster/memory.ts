@@ -1,0 +1,102 @@
+import type { Condition } from '../../../api/condition.ts';
+import type { Timer } from '../../../framework/runtime/clock.ts';
+import type { PolicyConfigMap, Reverts } from '../../plan/objects/config-map.ts';
+import type { Timers } from '../../plan/rollout/elapsed.ts';
+import type { LastPlan } from '../../plan/rollout/fleet.ts';
+import type { ControlPlaneStatus, Gate } from '../../plan/types.ts';
+import type { ClusterStore } from '../cluster-store.ts';
+
+/**
+ * Everything that the controllers remember about one cluster between reconciles. None of it has to survive a restart: a new leader starts
+ * with empty records, reads the objects again, and restarts the progress deadlines.
+ */
+export class ClusterMemory {
+  /** A user has requested a reconcile, so the next reconcile bypasses the cache. */
+  isRefreshRequested = false;
+  /** The number of 409 Conflict errors since the last successful reconcile. */
+  conflicts = 0;
+  /** The policy reference and `ClusterStore.listEpoch` at the last live read of the cluster's objects (stale-cache-guard.ts). */
+  confirmed: { policy: string; listEpoch: number } | undefined;
+  /** The last control-plane status, and a fingerprint of the objects that it was read for (control-plane-reader.ts). */
+  controlPlane: { fingerprint: string; status: ControlPlaneStatus } | undefined;
+  /** The timers of a rollout that the operator started (timers.ts). */
+  timers: Timers | undefined;
+  /** The timers of a rollout that KCM started, which the report controller follows. */
+  reportTimers: Timers | undefined;
+  /** KCM's ConfigMap is not watched. This copy saves the report controller a request in most reconciles. */
+  kcmConfigMap: CachedConfigMap | undefined;
+  /** A HelmRelease write that has not been confirmed, and the last ConfigMap write since then (apply.ts). */
+  unconfirmedWrite:
+    { hash: string; configMap?: { sha256: string; reverts: Reverts | undefined } } | undefined;
+  /** The condition that was last sent. Its watch event must not trigger another reconcile (enqueue.ts). */
+  sentCondition: Condition | 'removed' | undefined;
+  /** The condition that the API server last accepted, with its back-off (condition-conflict.ts). */
+  writtenCondition: WrittenCondition | undefined;
+  /** What the cluster's last plan waited for. The gates of other clusters depend on it (rollout-limiter.ts). */
+  lastPlan: LastPlan | undefined;
+  /** Fires when the cluster stops holding back other clusters, for example at the end of its soak time. */
+  holdTimer: Timer | undefined;
+  /** Set while the cluster is being reconciled, waits for a rollout slot, or has reserved a slot. */
+  turn: RolloutTurn | undefined;
+}
+
+export interface CachedConfigMap {
+  refreshKey: string;
+  untilMs: number;
+  configMap?: PolicyConfigMap;
+  unreadable?: string;
+}
+
+export interface WrittenCondition {
+  /** Undefined if the write removed the condition. */
+  condition: Condition | undefined;
+  writtenAt: number;
+  /** How many times in a row another writer has overwritten the condition soon after the write. */
+  losses: number;
+  isLost: boolean;
+  backoffUntil: number;
+}
+
+/** The position of a cluster in the state machine of `RolloutLimiter`. */
+export interface RolloutTurn {
+  /** The inputs of the plan in progress. The policy may be edited before the reconcile ends. */
+  planning?: { desired: string | undefined; gate: Gate | undefined } | undefined;
+  /** The cluster's group in `WaitingClusters`, and the gate that its condition reports. */
+  waiting?: { group: string; reportedGate: Gate | undefined } | undefined;
+  isWoken?: boolean;
+  /** The revision for which the cluster has reserved a slot. */
+  startingHash?: string | undefined;
+  isSlotRetained?: boolean;
+}
+
+/** Holds one `ClusterMemory` per cluster for one leadership term. */
+export class ControllerMemory {
+  readonly #cache: ClusterStore;
+  readonly #clusters = new Map<string, ClusterMemory>();
+
+  constructor(cache: ClusterStore, until?: AbortSignal) {
+    this.#cache = cache;
+    cache.deployments.follow(({ key }) => this.forgetIfDeleted(key), until);
+    until?.addEventListener('abort', () => this.#clusters.forEach(({ holdTimer }) => holdTimer?.cancel()));
+  }
+
+  find(key: string): ClusterMemory | undefined {
+    return this.#clusters.get(key);
+  }
+
+  /** Returns the record of a cluster, and creates the record if necessary. */
+  get(key: string): ClusterMemory {
+    let cluster = this.#clusters.get(key);
+    if (cluster === undefined) this.#clusters.set(key, (cluster = new ClusterMemory()));
+    return cluster;
+  }
+
+  /** Forgets a deleted cluster. Its `turn` remains until the final reconcile, in which the limiter passes the turn on. */
+  forgetIfDeleted(key: string): void {
+    if (this.#cache.deployments.get(key) !== undefined) return;
+    const { holdTimer, turn } = this.find(key) ?? {};
+    holdTimer?.cancel();
+    this.#clusters.delete(key);
+    if (turn !== undefined) this.get(key).turn = turn;
+  }
+}
