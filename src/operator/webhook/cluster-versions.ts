@@ -10,9 +10,9 @@ import { determineTargetVersion, type TargetVersion } from '../plan/state/versio
 import { parseKubernetesVersion, type KubernetesVersion } from '../../policy/kubernetes-version.ts';
 import type { PolicyCluster } from './version-warnings.ts';
 
-/** The most control planes that one admission request reads. */
+/** The maximum number of control planes that one admission request reads. */
 export const MAX_CONTROL_PLANE_READS = 50;
-/** For all reads of a request together. The API server waits two seconds for the review of a ClusterDeployment. */
+/** The time limit for all reads of one request. The ClusterDeployment webhook times out after two seconds. */
 const READ_TIMEOUT_MS = 1_000;
 
 export interface VersionReaderOptions {
@@ -22,8 +22,8 @@ export interface VersionReaderOptions {
 }
 
 /**
- * Returns the version that the operator checks a cluster's policy for. Only the leader follows control planes, and
- * every replica answers admission requests, so this reads the control plane itself.
+ * Returns the Kubernetes version to validate a cluster's policy against. Every replica serves admission requests, but only the leader
+ * tracks control planes, so this function reads the control plane directly.
  */
 export async function readClusterVersion(
   { cache, client, assumedVersion }: VersionReaderOptions,
@@ -31,14 +31,14 @@ export async function readClusterVersion(
   signal = AbortSignal.timeout(READ_TIMEOUT_MS),
 ): Promise<TargetVersion> {
   const cluster = findReadableCluster(cache, deployment);
-  // Missing facts allow a request, so a late answer only leaves the version assumed.
+  // The webhook fails open: if the read fails or times out, the assumed version is used.
   const runningVersion =
     cluster && (await readRunningVersion(client, cluster, signal).catch(() => undefined));
   const helmRelease = cache.helmReleases.get(deployment.key);
   return determineTargetVersion({ deployment, helmRelease, runningVersion }, assumedVersion);
 }
 
-/** Returns the clusters that reference a policy, with their versions. Reports need no request, so they come first. */
+/** Returns the clusters that reference a policy, with their versions. A version from a report is preferred, as it costs no request. */
 export function readPolicyClusters(options: VersionReaderOptions, policy: string): Promise<PolicyCluster[]> {
   const { cache, assumedVersion } = options;
   const signal = AbortSignal.timeout(READ_TIMEOUT_MS);

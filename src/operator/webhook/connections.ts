@@ -1,21 +1,21 @@
 import type { Socket } from 'node:net';
 
 /**
- * Limits the number of connections. Beyond the limit, the one is closed whose caller has been silent for longest,
- * whether during the handshake, in a request, or after it. Idle callers therefore keep nobody out.
+ * Limits the number of open connections. Above the limit, the connection that has been idle the longest is closed, whether it stalled in
+ * the handshake, during a request or afterwards. Idle clients therefore cannot lock out the API server.
  */
 export class ConnectionLimit {
   readonly #max: number;
-  /** The longest silence first. */
+  /** Ordered from least to most recently active. */
   readonly #open = new Map<string, Socket>();
-  /** Connections whose caller waits for an answer. */
+  /** Connections whose client is waiting for a response. */
   readonly #busy = new Set<string>();
 
   constructor(max: number) {
     this.#max = max;
   }
 
-  /** Counts a new connection until it is closed. */
+  /** Tracks a new connection until it closes. */
   add(socket: Socket): void {
     const peer = formatPeer(socket);
     this.#open.set(peer, socket);
@@ -27,7 +27,7 @@ export class ConnectionLimit {
     idlest[1].destroy();
   }
 
-  /** Records that the caller has made a request, or got an answer. */
+  /** Marks a connection as recently active. */
   touch(socket: Socket): void {
     const peer = formatPeer(socket);
     const found = this.#open.get(peer);
@@ -36,7 +36,7 @@ export class ConnectionLimit {
     this.#open.set(peer, found);
   }
 
-  /** Keeps a connection open while `work` answers its caller. */
+  /** Protects a connection from being closed while `work` runs. */
   async whileBusy<T>(socket: Socket, work: () => Promise<T>): Promise<T> {
     const peer = formatPeer(socket);
     this.#busy.add(peer);
@@ -49,12 +49,12 @@ export class ConnectionLimit {
   }
 
   #remove(peer: string, socket: Socket): void {
-    // The caller may use the same port again before the old connection is closed.
+    // The client may reuse its port before the old socket has emitted 'close'.
     if (this.#open.get(peer) === socket) this.#open.delete(peer);
   }
 }
 
-/** Identifies a connection. Node.js has one object for its TLS and another for its TCP. */
+/** Connections are keyed by peer address, because Node.js uses separate socket objects for the TCP and TLS layers. */
 function formatPeer({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress} ${remotePort}`;
 }

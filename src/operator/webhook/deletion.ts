@@ -8,7 +8,7 @@ import {
 } from './review.ts';
 
 export interface DeletionFacts {
-  /** True once the cache is complete, so that all references are known. */
+  /** Whether the cache has synced, so that all references are known. */
   isSynced: boolean;
   /** ClusterDeployments that reference the policy. */
   references: readonly ClusterDeployment[];
@@ -16,15 +16,14 @@ export interface DeletionFacts {
   isNamespaceTerminating?: boolean;
 }
 
-/** Reports whether the decision depends on the namespace. */
+/** Reports whether a ClusterDeployment that is not being deleted references the policy. */
 export function isInUse({ references }: Pick<DeletionFacts, 'references'>): boolean {
   return references.some(({ deleting }) => !deleting);
 }
 
 /**
- * Refuses to delete a policy while a cluster references it, unless that cluster is being deleted too.
- * Missing facts allow the deletion. Nothing is lost, because clusters keep the deployed policy. The deletion
- * of a namespace must never be blocked.
+ * Denies deleting a policy that a cluster references, unless that cluster is also being deleted. If the check cannot be made, the deletion
+ * is allowed, which is safe because clusters keep their deployed policy. Deleting a namespace must never be blocked.
  */
 export function admitDeletion(
   { namespace, name, oldObject }: RequestSummary,
@@ -39,7 +38,8 @@ export function admitDeletion(
   if (facts.isNamespaceTerminating === undefined)
     return allow([formatUncheckedWarning(name, `namespace "${namespace}" could not be read`)]);
   const names = summarizeNames(facts.references.filter(({ deleting }) => !deleting).map((each) => each.name));
-  // k0rdent's message to the letter, followed by the names.
+  // This is KCM's message verbatim, followed by the cluster names:
+  // https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/util/validation/clusterauditpolicy.go#L52
   return denyAsForbidden(
     `cannot delete ClusterAuditPolicy ${namespace}/${name}: it is still referenced by one or more ClusterDeployments: ${names}`,
   );

@@ -17,7 +17,7 @@ import { warnAboutIgnoredDelays } from './rollout-annotations.ts';
 import { KCM_DELIVERS_ANYWAY } from './version-warnings.ts';
 
 export interface DeploymentFacts {
-  /** True once the cache is complete. Only then is a missing policy really missing. */
+  /** Whether the cache has synced. Until then, a policy missing from the cache may still exist. */
   isSynced: boolean;
   policy?: ClusterAuditPolicy;
   helmRelease?: HelmRelease;
@@ -25,7 +25,7 @@ export interface DeploymentFacts {
   target: TargetVersion;
 }
 
-/** Whether a request changes the policy of a cluster, or the version that the policy is checked for. */
+/** Whether a request changes a cluster's policy reference, or the Kubernetes version that the policy is validated against. */
 export function isPolicyChange({ object, oldObject }: RequestSummary): boolean {
   return (
     object.auditPolicy !== oldObject.auditPolicy || object.annotatedVersion !== oldObject.annotatedVersion
@@ -33,8 +33,8 @@ export function isPolicyChange({ object, oldObject }: RequestSummary): boolean {
 }
 
 /**
- * Warns about the policy that a ClusterDeployment references.
- * It never refuses: GitOps applies objects in any order, and a missing policy may follow.
+ * Warns about problems with the policy that a ClusterDeployment references. The request is never denied, because GitOps tools apply objects
+ * in any order, and a missing policy may be created later.
  */
 export function admitDeployment(request: RequestSummary, facts: DeploymentFacts): AdmissionResponse {
   const { object: deployment, oldObject: before, newDelays } = request;
@@ -60,7 +60,10 @@ export function admitDeployment(request: RequestSummary, facts: DeploymentFacts)
   ]);
 }
 
-/** Names the cluster. kubectl prints equal warnings only once, and one command can apply many clusters. */
+/**
+ * Prefixes a warning with the cluster name, because one kubectl command can apply many clusters and prints identical warnings only once:
+ * https://github.com/kubernetes/client-go/blob/32ce75a7d6bc6960fd048d3d1e3b34185418d8c8/rest/warnings.go#L126
+ */
 function prefixWithCluster({ name }: ClusterDeployment, warning: string | undefined): string[] {
   return warning === undefined ? [] : [`ClusterDeployment "${name}": ${warning}`];
 }

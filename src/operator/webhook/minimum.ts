@@ -13,15 +13,15 @@ import {
   denyAsForbidden,
 } from './review.ts';
 
-/** The content of the ConfigMap with the minimum. Plain data, which can be sent to a thread. */
+/** The parsed minimum ConfigMap. This is plain data, so it can be posted to a worker thread. */
 export interface Minimums {
   refuse?: Minimum;
   warn?: Minimum;
-  /** Says for each key that is ignored why it is. */
+  /** Explains why each ignored key is invalid. */
   problems: readonly string[];
 }
 
-/** Reads the data of the ConfigMap. A key that cannot be used is ignored, so that it stops nobody. */
+/** Parses the ConfigMap's data. An invalid key is ignored, so that a broken minimum does not block anyone. */
 export function readMinimums(data: Readonly<Record<string, string>>): Minimums {
   const minimums: Minimums & { problems: string[] } = { problems: [] };
   for (const [name, text] of Object.entries(data)) {
@@ -34,21 +34,23 @@ export function readMinimums(data: Readonly<Record<string, string>>): Minimums {
   return minimums;
 }
 
-/** The cause in the Status of a refusal. */
+/** The cause in the Status of a denied request. */
 export const MINIMUM_CAUSE = 'BelowMinimum';
-/** Begins each refusal and each warning about an unmet requirement. */
 const BELOW_MINIMUM = "the policy records less than the platform's minimum";
 export const UNDECIDED_WARNING =
   'minimum: the comparison reached its work limit, so the policy may record too little. Merge or remove rules.';
 
-/** About one second for each search. */
+/** These bounds limit each search to about one second. */
 const SEARCH_BOUNDS = { maxTotal: 10_000_000 };
-/** The API server cuts all warnings if they exceed 4,096 characters together. */
+/**
+ * The API server truncates warnings once they exceed 4,096 characters in total:
+ * https://github.com/kubernetes/apiserver/blob/24a394e516bfda066d7e2221d7d92c052de27c54/pkg/endpoints/filters/warning.go#L40
+ */
 const MAX_REQUIREMENT_WARNINGS = 5;
 
 /**
- * Refuses a policy that breaks the key `refuse`, and warns about one that breaks `warn`.
- * An edit is refused only for requests that were recorded sufficiently before, because it may be the first step of a repair.
+ * Denies a policy that falls below the `refuse` minimum, and warns about a policy that falls below the `warn` minimum. An update is denied
+ * only if it adds new shortfalls, because a partial fix must be allowed.
  */
 export function admitByMinimums(request: AdmissionRequest, minimums: Minimums): AdmissionResponse {
   if (isBeingDeleted(request.object) || !isSpecChange(request)) return allow();

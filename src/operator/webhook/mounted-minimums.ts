@@ -6,14 +6,15 @@ import { MINIMUM_CONFIG_MAP } from '../../api/names.ts';
 import { type Minimums, readMinimums } from './minimum.ts';
 
 /**
- * Returns a function that reads the mounted ConfigMap at each call, so that an edit counts as soon as the kubelet has written it.
- * The files are parsed only when they have changed.
+ * Returns a function that reads the mounted ConfigMap on every call, so that an edit takes effect as soon as the kubelet syncs it. The
+ * files are parsed again only if they have changed.
  */
 export function createMinimumsReader(dir: string): () => Minimums | undefined {
   let last = { data: {}, minimums: readMinimums({}) };
   return () => {
     try {
-      // The kubelet keeps its own folders there, such as `..data`.
+      // The kubelet reserves names that start with "..", such as `..data`:
+      // https://github.com/kubernetes/kubernetes/blob/73496c4aae40de07b19312731b011301e3181a3b/pkg/volume/util/atomic_writer.go
       const keys = readdirSync(dir).filter((name) => !name.startsWith('..'));
       if (keys.length === 0) return undefined;
       const data = Object.fromEntries(keys.map((key) => [key, readFileSync(join(dir, key), 'utf8')]));

@@ -16,11 +16,11 @@ import {
 } from './review.ts';
 import { findRejections, type Rejection } from './version-warnings.ts';
 
-/** Plain data, which can be sent to a thread. */
+/** This is plain data, so it can be posted to a worker thread. */
 export interface PolicyFacts {
-  /** The CRD is KCM's, which drops unknown fields before any webhook sees them. */
+  /** Whether KCM's CRD is installed. With that CRD, unknown fields are pruned before any webhook sees them. */
   hasKcmSchema?: boolean;
-  /** Undefined disables lint. */
+  /** Omit to disable linting. */
   lint?: AdmissionLint | undefined;
 }
 
@@ -29,15 +29,12 @@ export interface PolicyResponse extends AdmissionResponse {
   rejections?: readonly Rejection[];
 }
 
-/** More rules than this slow down every request to the API servers measurably. */
+/** A policy with more rules measurably slows down every request to the API server. */
 export const MAX_RULES_WITHOUT_WARNING = 1_000;
 
 const MAX_UPSTREAM_LENGTH = 2_500;
 
-/**
- * Refuses a policy that no supported kube-apiserver accepts.
- * It adds the warnings of lint, and names the Kubernetes versions that reject the policy.
- */
+/** Denies a policy that no supported kube-apiserver accepts. Otherwise returns lint warnings, and the versions that reject the policy. */
 export function admitPolicy(request: AdmissionRequest, facts: PolicyFacts): PolicyResponse {
   const { object } = request;
   if (isBeingDeleted(object) || !isSpecChange(request)) return allow();
@@ -53,7 +50,7 @@ export function admitPolicy(request: AdmissionRequest, facts: PolicyFacts): Poli
   return rejections.length > 0 ? { ...response, rejections } : response;
 }
 
-/** kubectl prints each on a line. */
+/** kubectl prints each warning on its own line. */
 const MAX_PROBLEM_WARNINGS = 10;
 
 function warnAboutProblems(problems: readonly Problem[]): string[] {
@@ -62,11 +59,14 @@ function warnAboutProblems(problems: readonly Problem[]): string[] {
   return more > 0 ? [...shown, `and ${more} more. Run kubectl audit-policy lint to see all`] : shown;
 }
 
-/** Quotes the beginning of k0rdent's message to the letter. */
+/**
+ * The start of KCM's message, verbatim:
+ * https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/util/validation/clusterauditpolicy.go#L33
+ */
 const DENIAL_PREFIX = 'the ClusterAuditPolicy is invalid: invalid audit policy provided: ';
 
 /**
- * Starts with k0rdent's message if upstream's validator rejects the policy, so that both webhooks give the same answer. Other problems
+ * Starts with KCM's message if the upstream validator rejects the policy, so that both webhooks give the same response. Any other problems
  * and suggestions follow.
  */
 function formatDenial(spec: unknown, problems: readonly Problem[]): string {
@@ -96,7 +96,7 @@ function warnAboutRuleCount({ rules }: AcceptedPolicy): string[] {
   return [`policy: ${rules} rules slow down every request to an API server. Merge or remove rules.`];
 }
 
-/** A rule without conditions that hides later rules is the only trace that a dropped condition leaves. */
+/** The only sign that a misspelt field was pruned is a rule without conditions that shadows later rules. */
 function warnAboutDroppedFields({ policy: { rules = [] } }: AcceptedPolicy): string[] {
   const index = rules.slice(0, -1).findIndex((rule) => !hasConditions(rule));
   if (index < 0) return [];
@@ -106,15 +106,14 @@ function warnAboutDroppedFields({ policy: { rules = [] } }: AcceptedPolicy): str
 }
 
 export interface AdmissionLint {
-  /** See `PROFILES`. */
   profiles: readonly Profile[];
 }
 
-/** Lint of a larger policy would delay other requests for longer than the validation does. */
+/** Linting a larger policy would hold up other requests for longer than validation does. */
 export const MAX_LINTED_VALUES = 5_000;
 export const MAX_LINTED_BYTES = 256 * 1024;
 
-/** Returns the warnings of lint for a valid policy. Problems of the validation are reported separately. */
+/** Returns the lint warnings for a valid policy. Validation problems are reported separately. */
 export function lintForAdmission(accepted: AcceptedPolicy, { profiles }: AdmissionLint): string[] {
   const bytes = Buffer.byteLength(accepted.yaml);
   if (bytes > MAX_LINTED_BYTES || hasMoreValuesThan(accepted.policy, MAX_LINTED_VALUES))

@@ -3,27 +3,27 @@ import { type ClusterDeployment, readClusterDeployment } from '../plan/objects/c
 import { formatMessage } from '../../text/escape.ts';
 import { findNewDelays } from './rollout-annotations.ts';
 
-/** Contains the fields of an AdmissionReview that this program reads. */
+/** The fields of an AdmissionReview request that the webhooks use. */
 export interface AdmissionRequest {
   uid: string;
   operation: (typeof OPERATIONS)[number];
-  /** `group/Kind`. */
+  /** In the form `group/Kind`. */
   kind: string;
   namespace: string;
-  /** Empty for a creation with generateName. */
+  /** Empty if the object is created with generateName. */
   name: string;
-  /** The new object; empty for a deletion. */
+  /** The new object. Empty for DELETE. */
   object: JsonObject;
-  /** The existing object; empty for a creation. */
+  /** The existing object. Empty for CREATE. */
   oldObject: JsonObject;
 }
 
-/** Contains what the cache is asked about: little, whatever the request contains. */
+/** The parts of a request that the main thread needs for cache lookups. The summary stays small however large the request is. */
 export interface RequestSummary extends Omit<AdmissionRequest, 'object' | 'oldObject'> {
-  /** Only its metadata counts if it is of another kind. */
+  /** For other kinds, only the metadata is meaningful. */
   object: ClusterDeployment;
   oldObject: ClusterDeployment;
-  /** The annotations that the request sets in order to stop or delay a rollout. */
+  /** The annotations that the request sets to pause or delay a rollout. */
   newDelays: readonly string[];
 }
 
@@ -41,7 +41,7 @@ const API_VERSION = 'admission.k8s.io/v1';
 const KIND = 'AdmissionReview';
 const OPERATIONS = ['CREATE', 'UPDATE', 'DELETE'] as const;
 
-/** Reads the body of a webhook call; undefined if it is not an AdmissionReview of v1. */
+/** Parses a webhook request body. Returns undefined if the body is not a v1 AdmissionReview. */
 export function readReview(body: unknown): AdmissionRequest | undefined {
   if (getString(body, 'apiVersion') !== API_VERSION || getString(body, 'kind') !== KIND) return undefined;
   const request = at(body, 'request');
@@ -56,7 +56,8 @@ export function readReview(body: unknown): AdmissionRequest | undefined {
     operation,
     kind: `${getString(request, 'kind', 'group') ?? ''}/${getString(request, 'kind', 'kind') ?? ''}`,
     namespace: getString(request, 'namespace') ?? '',
-    // When a whole collection is deleted, only the object itself contains its name.
+    // For deletecollection, the request's name is empty, so take the name from the object:
+    // https://github.com/kubernetes/apiserver/blob/24a394e516bfda066d7e2221d7d92c052de27c54/pkg/endpoints/handlers/delete.go#L327
     name: getString(operation === 'DELETE' ? oldObject : object, 'metadata', 'name') ?? '',
     object,
     oldObject,
@@ -79,15 +80,14 @@ export function writeReview(uid: string, response: AdmissionResponse): object {
   };
 }
 
-/** Objects that are being deleted must always pass, so that their finalizers can be removed. */
+/** Terminating objects must always be admitted, so that their finalizers can be removed. */
 export function isBeingDeleted(object: unknown): boolean {
   return at(object, 'metadata', 'deletionTimestamp') !== undefined;
 }
 
 /**
- * Reports whether the spec has changed.
- * The API server has already raised the generation, and comparing it is faster than comparing megabytes.
- * KCM's CRD has no status subresource, so its generation may rise without a new spec. That does no harm.
+ * Reports whether the spec has changed. The API server has already incremented the generation, which is much cheaper to compare than the
+ * spec. KCM's CRD has no status subresource, so its generation can also increase without a spec change, which is harmless.
  */
 export function isSpecChange({ operation, object, oldObject }: AdmissionRequest): boolean {
   const generation = getNumber(object, 'metadata', 'generation');
@@ -98,7 +98,7 @@ export function isSpecChange({ operation, object, oldObject }: AdmissionRequest)
   );
 }
 
-/** Counts the fields and list entries of a JSON value at any depth, and stops at the limit. */
+/** Reports whether a JSON value has more than `limit` fields and list entries in total, and stops counting at the limit. */
 export function hasMoreValuesThan(root: unknown, limit: number): boolean {
   const queue = [root];
   let count = 0;
@@ -115,35 +115,34 @@ export function hasMoreValuesThan(root: unknown, limit: number): boolean {
 
 export interface AdmissionResponse {
   allowed: boolean;
-  /** Explains a refusal to the author of the object. */
+  /** Explains to the user why the request was denied. */
   message?: string;
-  /** HTTP status of a refusal, which the API server passes on. */
+  /** The HTTP status of a denial, which the API server passes on to its client. */
   code?: number;
   reason?: string;
-  /** Tells programs why, in `details.causes`. */
+  /** A machine-readable reason, returned in `details.causes`. */
   cause?: string;
   /** Shown by kubectl, and in the logs of GitOps tools. */
   warnings: readonly string[];
 }
 
-/** @param warnings may contain text of users: unsafe characters are escaped here */
+/** Warnings may contain user input, so unsafe characters are escaped here. */
 export function allow(warnings: readonly string[] = []): AdmissionResponse {
   return { allowed: true, warnings: warnings.map(formatMessage) };
 }
 
-/** Refuses an invalid object (422). */
 export function denyAsInvalid(message: string): AdmissionResponse {
   return { ...allow(), allowed: false, message: formatMessage(message), code: 422, reason: 'Invalid' };
 }
 
-/** Refuses an operation that is not allowed now, although the object may be valid (403). */
+/** Denies an operation that is not currently allowed, even though the object may be valid. */
 export function denyAsForbidden(message: string): AdmissionResponse {
   return { ...allow(), allowed: false, message: formatMessage(message), code: 403, reason: 'Forbidden' };
 }
 
 const MAX_NAMES = 10;
 
-/** Lists the first ten names in order, and counts the others. */
+/** Lists the first ten names alphabetically, followed by a count of the rest. */
 export function summarizeNames(names: readonly string[]): string {
   const shown = names.toSorted().slice(0, MAX_NAMES).join(', ');
   return names.length > MAX_NAMES ? `${shown} and ${names.length - MAX_NAMES} more` : shown;

@@ -15,9 +15,9 @@ import type { AdmissionLint } from './policy.ts';
 import { warnAboutIgnoredDelays } from './rollout-annotations.ts';
 import { findRejections, warnAboutVersions } from './version-warnings.ts';
 
-/** Answers the calls of one path. */
+/** Handles the admission requests for one URL path. */
 export interface Reviewer {
-  /** `group/Kind` of the objects that it accepts. */
+  /** The `group/Kind` of the objects that this reviewer accepts. */
   kind: string;
   review: (request: RequestSummary, body: Buffer) => AdmissionResponse | Promise<AdmissionResponse>;
 }
@@ -27,20 +27,18 @@ export interface ReviewerOptions {
   client: KubeClient;
   validator: Validator;
   assumedVersion: KubernetesVersion;
-  /** Undefined disables lint. */
+  /** Omit to disable linting. */
   lint?: AdmissionLint | undefined;
-  /** Returns the platform's minimum as it is now, if there is one. */
+  /** Returns the platform's current minimum, if there is one. */
   minimums?: (() => Minimums | undefined) | undefined;
-  /** Reports whether the cache of a namespace is complete. */
+  /** Reports whether the cache has synced for a namespace. */
   isSynced: (namespace: string) => boolean;
 }
 
-/** The API server waits five seconds for the response to a deletion. */
+/** The deletion webhook times out after five seconds. */
 const NAMESPACE_TIMEOUT_MS = 3_000;
 
-/**
- * Creates the four webhooks, by path. Each gathers facts from the cache and passes them to a pure function.
- */
+/** Creates the four webhooks, keyed by URL path. Each webhook gathers facts from the cache and passes them to a pure function. */
 export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, Reviewer> {
   const { cache, client, validator, assumedVersion, lint, isSynced } = options;
   const validate = async (request: RequestSummary, body: Buffer): Promise<AdmissionResponse> => {
@@ -56,7 +54,7 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
     const validated = await validate(request, body);
     const minimums = options.minimums?.();
     if (!validated.allowed || minimums === undefined) return validated;
-    // A task of its own, because a search that misses the thread's deadline must not refuse the policy.
+    // Run the search as a separate task, so that exceeding the worker's deadline does not deny the policy.
     const compared = await validator.admitByMinimums(body, minimums).catch(() => allow([UNDECIDED_WARNING]));
     if (!compared.allowed) return compared;
     return { ...compared, warnings: [...compared.warnings, ...validated.warnings] };
@@ -76,7 +74,7 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
   const reviewAnnotations = (request: RequestSummary): AdmissionResponse => {
     if (!cache.kcmPresent || request.newDelays.length === 0) return allow();
     const references = cache.deployments.byIndex('policy', toKey(request));
-    // The annotations work on a policy that only the operator delivers.
+    // The annotations do take effect if the operator, rather than KCM, delivers the policy to all of its clusters.
     if (references.length > 0 && !references.some((each) => isKcmManaged(cache, each))) return allow();
     return allow(warnAboutIgnoredDelays(`ClusterAuditPolicy "${request.name}"`, request.newDelays));
   };

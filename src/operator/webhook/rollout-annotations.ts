@@ -6,7 +6,7 @@ import {
 } from '../../api/names.ts';
 import { getAnnotation } from '../plan/objects/object-meta.ts';
 
-/** The annotations that stop or delay a rollout of the operator, and whether a value does so. KCM ignores them all. */
+/** The annotations that pause or delay a rollout, each with a test for the values that do so. KCM ignores all of them. */
 const DELAYS: Readonly<Record<string, (value: string) => boolean>> = {
   [ANNOTATION_PAUSED]: (value) => value === 'true',
   [ANNOTATION_PROPAGATION]: (value) => value !== 'Immediate',
@@ -14,7 +14,7 @@ const DELAYS: Readonly<Record<string, (value: string) => boolean>> = {
   [ANNOTATION_WAVE]: () => true,
 };
 
-/** Returns the names of the annotations that a request adds or changes in order to stop or delay a rollout. */
+/** Returns the annotations that a request adds or changes to pause or delay a rollout. */
 export function findNewDelays(object: unknown, oldObject: unknown): string[] {
   return Object.entries(DELAYS).flatMap(([name, isDelay]) => {
     const value = getAnnotation(object, name);

@@ -4,17 +4,12 @@ import { type Server, createServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Logger } from '../../framework/observability/logger.ts';
 import type { Clock } from '../../framework/runtime/clock.ts';
+import type { IssuedCertificate } from './certificates/issue.ts';
 import { ConnectionLimit } from './connections.ts';
 import type { Validator } from './validator.ts';
 import { ValidationAbortedError, QueueFullError } from './validator-thread.ts';
 import { writeReview } from './review.ts';
 import type { Reviewer } from './reviewers.ts';
-
-/** Certificate and key of the server, PEM. */
-export interface ServingCertificate {
-  cert: string;
-  key: string;
-}
 
 export interface WebhookServerOptions {
   reviewers: ReadonlyMap<string, Reviewer>;
@@ -23,27 +18,22 @@ export interface WebhookServerOptions {
   port: number;
   clock: Clock;
   logger: Logger;
-  /** Limits the time until a request has arrived; its headers have half of that. Default 10,000. */
+  /** The time limit for receiving a request. The headers must arrive within half of it. Default 10,000. */
   requestTimeoutMs?: number;
-  /** Beyond this number the connection is closed that has been idle for longest. Default 512. */
+  /** Above this limit, the connection that has been idle the longest is closed. Default 512. */
   maxConnections?: number;
 }
 
 const MIN_TLS_VERSION = 'TLSv1.2';
-/**
- * The API server closes idle connections after 90 seconds. Closing them earlier could break a call that is on
- * its way.
- */
+/** The API server closes idle connections after 90 seconds. Closing them sooner could race with a new request. */
 const KEEP_ALIVE_MS = 120_000;
-/** Limits the time for running requests to end after the stop. */
 const SHUTDOWN_GRACE_MS = 5_000;
-/** Limits all bodies together that are being read or reviewed. */
+/** The total memory for request bodies that are being read or reviewed. */
 const MAX_BUFFERED_BYTES = 64 * 1024 * 1024;
 
 /**
- * Serves the calls of the API server over HTTPS.
- * Other callers get a 4xx, or a response about an object that they sent themselves. A webhook changes
- * nothing.
+ * Serves admission requests over HTTPS. The webhooks have no side effects, so a client other than the API server gets either a 4xx error or
+ * a response about an object that it sent itself.
  */
 export class WebhookServer {
   readonly #options: WebhookServerOptions;
@@ -58,13 +48,12 @@ export class WebhookServer {
     this.#connections = new ConnectionLimit(options.maxConnections ?? 512);
   }
 
-  /** Reports whether a call would be answered. */
   get isServing(): boolean {
     return this.#server?.listening === true && this.#hasCertificate;
   }
 
   /**
-   * Starts to listen. Connections succeed only once there is a certificate.
+   * Starts listening. TLS handshakes fail until a certificate is set.
    * @throws Error if the address is in use
    */
   async listen(): Promise<void> {
@@ -81,7 +70,7 @@ export class WebhookServer {
       (request, response) => void this.#handle(request, response),
     );
     server.on('connection', (socket: Socket) => this.#connections.add(socket));
-    // Port probes, and callers that do not trust the certificate, are harmless.
+    // Port probes and clients that do not trust the certificate are harmless.
     server.on('tlsClientError', (error) =>
       logger.debug({ err: error }, 'webhook server: TLS handshake failed'),
     );
@@ -93,15 +82,15 @@ export class WebhookServer {
   }
 
   /**
-   * Uses a certificate for all new connections.
-   * @throws Error for an unusable certificate; the previous one stays in use
+   * Sets the certificate for new connections.
+   * @throws Error if the certificate is unusable, in which case the previous certificate stays in use
    */
-  setCertificate(certificate: ServingCertificate): void {
+  setCertificate(certificate: IssuedCertificate): void {
     this.#server?.setSecureContext({ ...certificate, minVersion: MIN_TLS_VERSION });
     this.#hasCertificate = true;
   }
 
-  /** Accepts no more connections, and closes after the running requests have ended. */
+  /** Stops accepting connections, and waits for in-flight requests to finish. */
   async close(): Promise<void> {
     const server = this.#server;
     if (server === undefined) return;
@@ -126,7 +115,7 @@ export class WebhookServer {
       );
       this.#send(response, reply === 413 ? TOO_LARGE : reply === 503 ? BUSY : reply);
     } catch (error) {
-      // The caller closed the connection, which is not an error of the webhook.
+      // The client closed the connection, which is not a webhook error.
       if (request.destroyed && !request.complete) return;
       const level = error instanceof QueueFullError ? 'debug' : 'error';
       this.#options.logger[level]({ err: error, path: request.url?.slice(0, 100) }, 'webhook: review failed');
@@ -148,7 +137,7 @@ export class WebhookServer {
 
   #send(response: ServerResponse, { status, headers = {}, body }: Reply): void {
     if (response.destroyed || response.headersSent) return;
-    // The connection cannot be reused if the body was not read completely. An API server causes no 4xx.
+    // A connection with an unread body cannot be reused. A 4xx response means that the client is not an API server.
     const isLast = this.#isClosing || !response.req.complete || (status >= 400 && status < 500);
     response.writeHead(status, {
       'content-type': typeof body === 'string' ? 'text/plain; charset=utf-8' : 'application/json',
@@ -183,7 +172,10 @@ function checkHeaders({ method, headers }: IncomingMessage): Reply | undefined {
   return type.trim().toLowerCase() === 'application/json' ? undefined : NOT_JSON;
 }
 
-/** Limit of the API server itself for one request. */
+/**
+ * The API server's own limit for a request body:
+ * https://github.com/kubernetes/apiserver/blob/24a394e516bfda066d7e2221d7d92c052de27c54/pkg/server/config.go#L474
+ */
 export const MAX_BODY_BYTES = 3 * 1024 * 1024;
 
 type IncomingRequest = Pick<IncomingMessage, 'headers' | 'iterator'> & { destroy(): unknown };
@@ -194,23 +186,22 @@ interface BufferedBody {
 }
 
 /**
- * Limits the memory for the bodies of all running requests, whatever the number of callers. Beyond the limit, the
- * request is closed that has been arriving for longest.
+ * Caps the total memory of in-flight request bodies, however many clients there are. Above the cap, the oldest request that is still
+ * uploading its body is aborted.
  */
 export class BodyBudget {
   readonly #maxBytes: number;
-  /** The oldest first. */
+  /** Ordered from oldest to newest. */
   readonly #incomplete = new Set<BufferedBody>();
   #heldBytes = 0;
 
-  /** @param maxBytes limit for all bodies together */
   constructor(maxBytes: number) {
     this.#maxBytes = maxBytes;
   }
 
   /**
-   * Reads a whole body, and releases its memory when `use` has ended.
-   * @returns the result of `use`, or the HTTP status of a refusal
+   * Reads a whole request body, and releases its memory when `use` has finished.
+   * @returns the result of `use`, or the HTTP status with which to reject the request
    */
   async withBody<T>(request: IncomingRequest, use: (body: Buffer) => Promise<T>): Promise<T | 413 | 503> {
     if (Number(request.headers['content-length'] ?? 0) > MAX_BODY_BYTES) return 413;
@@ -218,7 +209,7 @@ export class BodyBudget {
     const buffered: BufferedBody = { request, bytes: 0 };
     this.#incomplete.add(buffered);
     try {
-      // The refusal of a large body is sent over the same connection.
+      // Keep the connection open, because the 413 response still has to be sent over it.
       const read = request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
       for await (const chunk of read) {
         buffered.bytes += chunk.length;
@@ -234,7 +225,7 @@ export class BodyBudget {
     }
   }
 
-  /** Returns false if only complete bodies and newer ones are left. */
+  /** Aborts older uploads until the bodies fit. Returns false if that does not free enough memory. */
   #makeRoom(buffered: BufferedBody): boolean {
     for (const oldest of this.#incomplete) {
       if (this.#heldBytes <= this.#maxBytes) break;
@@ -252,11 +243,9 @@ export class BodyBudget {
   }
 }
 
-/** See `WebhookServer.use`. */
-export type SetCertificate = (certificate: ServingCertificate) => void;
+export type SetCertificate = (certificate: IssuedCertificate) => void;
 
-/** Provides the certificate of the server. */
 export interface CertificateSource {
-  /** Passes on the first certificate and each new one until `signal` is aborted. Never rejects. */
-  run(use: SetCertificate, signal: AbortSignal): Promise<void>;
+  /** Passes the initial certificate and every renewal to the callback, until `signal` is aborted. Never rejects. */
+  run(setCertificate: SetCertificate, signal: AbortSignal): Promise<void>;
 }

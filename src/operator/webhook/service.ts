@@ -3,7 +3,7 @@ import type { Worker } from 'node:worker_threads';
 import type { ServiceFactory } from '../controllers/manager.ts';
 import type { KubernetesVersion } from '../../policy/kubernetes-version.ts';
 import { CertificateFiles } from './certificates/files.ts';
-import { SelfSignedCertificates } from './certificates/self-signed.ts';
+import { SelfSignedCertificates, type SelfSignedCertificateNames } from './certificates/self-signed.ts';
 import { type CertificateSource, WebhookServer } from './server.ts';
 import { localValidator } from './validator.ts';
 import { ValidatorThread } from './validator-thread.ts';
@@ -12,35 +12,27 @@ import type { AdmissionLint } from './policy.ts';
 import { createReviewers } from './reviewers.ts';
 
 export interface WebhookOptions {
-  /** Undefined listens on all addresses. */
+  /** Defaults to all addresses. */
   host?: string | undefined;
   port: number;
-  /** Applies to clusters whose version is unknown. */
+  /** The Kubernetes version to assume for clusters whose version is unknown. */
   assumedVersion: KubernetesVersion;
-  /** Undefined disables lint. */
+  /** Omit to disable linting. */
   lint?: AdmissionLint | undefined;
-  /** The folder where the ConfigMap with the minimum is mounted. */
+  /** The directory in which the minimum ConfigMap is mounted. */
   minimumDir?: string | undefined;
-  /** Watched namespaces; all if undefined or empty. Elsewhere only the policies themselves are checked. */
+  /** The watched namespaces, by default all. In other namespaces, policies are validated but references are not checked. */
   namespaces?: readonly string[];
   certificates: SelfSignedCertificateNames | { dir: string };
   /** See `WebhookServerOptions`. */
   requestTimeoutMs?: number;
-  /** Starts the thread that validates requests; see `serveValidator`. Without it, this thread validates them. */
+  /** Starts the worker thread that runs `serveValidator`. If omitted, requests are validated on the main thread. */
   startThread?: (() => Worker) | undefined;
   /** See `ValidatorThreadOptions`. */
   deadlineMs?: number;
 }
 
-/** Names the objects of the certificates that the operator issues itself. */
-export interface SelfSignedCertificateNames {
-  secret: string;
-  service: { namespace: string; name: string };
-  /** ValidatingWebhookConfiguration whose `caBundle` the operator updates. */
-  configuration?: string;
-}
-
-/** Creates the service of the admission webhooks, which runs on every replica. */
+/** Creates the admission webhook service, which runs on every replica. */
 export function createWebhookService(options: WebhookOptions): ServiceFactory {
   return (context) => {
     const { assumedVersion, certificates, lint, namespaces = [] } = options;

@@ -5,17 +5,17 @@ import type { Minimums } from './minimum.ts';
 import type { PolicyFacts, PolicyResponse } from './policy.ts';
 import type { AdmissionResponse, RequestSummary } from './review.ts';
 
-/** More requests than this would wait for longer than the API server does. */
+/** With a longer queue, requests would wait past the API server's webhook timeout. */
 const MAX_QUEUE_LENGTH = 16;
-/** The API server waits ten seconds for the check of a policy. */
+/** The policy webhook times out after ten seconds. */
 const DEADLINE_MS = 5_000;
 
-/** A request that could not be validated. The message is meant for its author. */
+/** A request could not be validated. The message is shown to the user. */
 export class ValidationAbortedError extends Error {
   override readonly name: string = 'NotValidated';
 }
 
-/** The caller may try again at once, and many may do so. */
+/** Clients may retry immediately, so this error can be very frequent. */
 export class QueueFullError extends ValidationAbortedError {
   override readonly message = 'webhook: too many objects wait for their check. Try again.';
 }
@@ -23,7 +23,7 @@ export class QueueFullError extends ValidationAbortedError {
 export interface ValidatorThreadOptions {
   startThread: () => Worker;
   clock: Clock;
-  /** Limits the work on one request. Default 5,000. */
+  /** The time limit for one task. Default 5,000. */
   deadlineMs?: number | undefined;
 }
 
@@ -34,8 +34,9 @@ interface QueuedTask {
 }
 
 /**
- * Validates requests in a thread of its own, one at a time, so that no request delays the lease or a delivery.
- * The thread is replaced if it crashes, runs out of memory, or takes too long.
+ * Validates requests on a worker thread, one at a time, so that a slow request cannot delay lease renewal or reconciles. The worker starts
+ * with the first task. If it crashes, runs out of memory or exceeds the deadline, only the current task fails, and the next task starts a
+ * new worker.
  */
 export class ValidatorThread implements Validator {
   readonly #options: ValidatorThreadOptions;
@@ -54,7 +55,7 @@ export class ValidatorThread implements Validator {
   }
 
   admitPolicy(body: Buffer, facts: PolicyFacts): Promise<PolicyResponse> {
-    // It has waited already.
+    // This request already waited its turn in `read`, so it goes to the front of the queue.
     return this.#submit({ body, facts }, (each) => this.#queue.unshift(each)) as Promise<AdmissionResponse>;
   }
 
@@ -64,7 +65,7 @@ export class ValidatorThread implements Validator {
     ) as Promise<AdmissionResponse>;
   }
 
-  /** Ends the thread. Requests that still wait get no answer. */
+  /** Terminates the worker. Queued requests get no response. */
   async close(): Promise<void> {
     const worker = this.#worker;
     this.#worker = undefined;
@@ -87,7 +88,7 @@ export class ValidatorThread implements Validator {
     try {
       worker = this.#worker ??= this.#startWorker();
     } catch (error) {
-      // The system has no thread left. The next request tries again.
+      // The system is out of threads. The next request will try again.
       this.#finishTask(({ reject }) => reject(error as Error));
       return;
     }

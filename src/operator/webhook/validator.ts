@@ -4,29 +4,29 @@ import { admitByMinimums, type Minimums } from './minimum.ts';
 import { admitPolicy, type PolicyFacts, type PolicyResponse } from './policy.ts';
 import { type AdmissionResponse, type RequestSummary, readReview, summarizeRequest } from './review.ts';
 
-/** Does the work whose duration depends on what a caller sent. */
+/** Performs the parsing and validation whose cost depends on the request body. */
 export interface Validator {
-  /** Returns undefined if the body is not an AdmissionReview of v1. */
+  /** Returns undefined if the body is not a v1 AdmissionReview. */
   read(body: Buffer): Promise<RequestSummary | undefined>;
-  /** @param body of a request that `read` has understood */
+  /** @param body a request body that `read` has parsed successfully */
   admitPolicy(body: Buffer, facts: PolicyFacts): Promise<PolicyResponse>;
-  /** @param body of a request that `admitPolicy` has allowed */
+  /** @param body a request body that `admitPolicy` has allowed */
   admitByMinimums(body: Buffer, minimums: Minimums): Promise<AdmissionResponse>;
 }
 
-/** A task of the thread. With facts or minimums it is to validate a policy, without them to read the request. */
+/** A task for the worker thread. With `facts` or `minimums`, the worker validates a policy. Otherwise it summarizes the request. */
 export interface ValidatorTask {
   body: Uint8Array;
   facts?: PolicyFacts;
   minimums?: Minimums;
 }
 
-/** Answers tasks in a thread. */
+/** The entry point of the worker thread. */
 export function serveValidator(port: MessagePort): void {
   port.on('message', (task: ValidatorTask) => port.postMessage(validate(task)));
 }
 
-/** Validates in the thread of the caller. */
+/** Validates on the calling thread. */
 export const localValidator: Validator = {
   read: (body) => Promise.resolve(validate({ body }) as RequestSummary | undefined),
   admitPolicy: (body, facts) => Promise.resolve(validate({ body, facts }) as AdmissionResponse),

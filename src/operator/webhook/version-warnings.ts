@@ -10,7 +10,7 @@ import {
 import { formatProblemLine } from '../../policy/problem.ts';
 import { summarizeNames } from './review.ts';
 
-/** A Kubernetes version that rejects a policy, and its first error. Plain data, which a thread can return. */
+/** A Kubernetes version that rejects a policy, with the first error. This is plain data, so a worker thread can return it. */
 export interface Rejection {
   version: KubernetesVersion;
   problem: string;
@@ -24,7 +24,7 @@ export interface PolicyCluster {
 
 export const KCM_DELIVERS_ANYWAY = 'KCM delivers it anyway, and such a kube-apiserver does not start.';
 
-/** Returns the tested versions that reject a policy. Most policies have none, so their admission reads no cluster's version. */
+/** Returns the tested versions that reject a policy. For most policies there are none, and no cluster version has to be read. */
 export function findRejections(policy: AcceptedPolicy): Rejection[] {
   const rejections: Rejection[] = [];
   for (let { minor } = OLDEST_TESTED; minor <= NEWEST_TESTED.minor; minor += 1) {

@@ -2,7 +2,7 @@ import { getList, getString } from '../../../api/json.ts';
 import { readIdentity } from '../../../framework/runtime/object-identity.ts';
 import type { StoreItem } from '../../../framework/runtime/store.ts';
 
-/** The fields of a ValidatingWebhookConfiguration that concern certificates. */
+/** The certificate-related fields of a ValidatingWebhookConfiguration. */
 export interface WebhookConfiguration extends StoreItem {
   /** Webhooks that call this operator's Service, with their index in the list. */
   ownWebhooks: readonly { index: number; caBundle: string }[];
@@ -25,14 +25,14 @@ export function readConfiguration(raw: unknown, service: ServiceName): WebhookCo
   return { key, resourceVersion, ownWebhooks };
 }
 
-/** Reports whether all webhooks of this operator trust an authority (PEM). */
+/** Reports whether all of the operator's webhooks trust a PEM-encoded CA certificate. */
 export function trustsAuthority(configuration: WebhookConfiguration | undefined, authority: string): boolean {
   return configuration?.ownWebhooks.every(({ caBundle }) => caBundle.includes(authority.trim())) ?? true;
 }
 
 /**
- * Creates a JSON patch that replaces every other `caBundle`; empty if there is nothing to change.
- * The patch fails if the configuration has changed since. It touches no other field.
+ * Builds a JSON patch that updates every outdated `caBundle` and nothing else. The patch is empty if all bundles are current, and fails if
+ * the configuration has changed since it was read.
  */
 export function createBundlePatch(
   { ownWebhooks, resourceVersion }: WebhookConfiguration,

@@ -5,7 +5,7 @@ import type { Clock } from '../../../framework/runtime/clock.ts';
 import type { CertificateSource, SetCertificate } from '../server.ts';
 
 export interface CertificateFilesOptions {
-  /** Contains tls.crt and tls.key, like a mounted Secret of cert-manager. */
+  /** A directory with tls.crt and tls.key, such as a mounted cert-manager Secret. */
   dir: string;
   clock: Clock;
   logger: Logger;
@@ -14,8 +14,9 @@ export interface CertificateFilesOptions {
 const POLL_INTERVAL_MS = 5_000;
 
 /**
- * Reads certificates that another program writes, for example cert-manager.
- * It polls, because the kubelet replaces a symbolic link above the files, which a file watch does not notice.
+ * Loads certificates that another tool, such as cert-manager, provides. The files are polled, because the kubelet updates a mounted Secret
+ * by swapping a parent symlink, which a watch on the files does not notice:
+ * https://github.com/kubernetes/kubernetes/blob/73496c4aae40de07b19312731b011301e3181a3b/pkg/volume/util/atomic_writer.go
  */
 export class CertificateFiles implements CertificateSource {
   readonly #options: CertificateFilesOptions;

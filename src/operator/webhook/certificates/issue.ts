@@ -1,18 +1,18 @@
 import type { webcrypto } from 'node:crypto';
 import type * as X509 from '@peculiar/x509';
 
-/** Certificate and key, PEM. */
+/** A PEM-encoded certificate and its private key. */
 export interface IssuedCertificate {
   cert: string;
   key: string;
 }
 
 const DAY_MS = 86_400_000;
-/** Renewed when a third is left, which is four months. */
+/** A CA is renewed when a third of its lifetime, four months, remains. */
 export const AUTHORITY_LIFETIME_MS = 365 * DAY_MS;
-/** Shorter than the rest of an authority's lifetime at its renewal. No certificate outlives its issuer. */
+/** Shorter than a CA's remaining lifetime at renewal, so that no certificate outlives its issuer. */
 export const CERTIFICATE_LIFETIME_MS = 90 * DAY_MS;
-/** Tolerates API servers whose clocks are this far behind. */
+/** Certificates are backdated to tolerate clock skew on the API servers. */
 export const BACKDATE_MS = 10 * 60_000;
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
@@ -36,10 +36,7 @@ export async function issueAuthority(now: number): Promise<IssuedCertificate> {
   return { cert: certificate.toString('pem'), key: await exportKey(keys.privateKey) };
 }
 
-/**
- * Issues a certificate for a server.
- * @param now epoch milliseconds
- */
+/** @param now epoch milliseconds */
 export async function issueCertificate(
   authority: IssuedCertificate,
   hosts: readonly string[],
@@ -93,8 +90,8 @@ function importKey(pem: string): Promise<webcrypto.CryptoKey> {
 type Metadata = Map<unknown, unknown>;
 
 /**
- * Provides the functions of `reflect-metadata` that tsyringe needs.
- * @peculiar/x509 registers its algorithms with tsyringe, so this must run before its import.
+ * Polyfills the parts of `reflect-metadata` that tsyringe, a dependency of @peculiar/x509, requires at import time:
+ * https://github.com/microsoft/tsyringe/blob/1c36a6deddca85f9d7c482ed34c2726ad2deb474/src/index.ts#L1-L5
  */
 export function provideReflectMetadata(): void {
   if ('getMetadata' in Reflect) return;

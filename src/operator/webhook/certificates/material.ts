@@ -2,29 +2,29 @@ import { X509Certificate, createPrivateKey } from 'node:crypto';
 import { getString } from '../../../api/json.ts';
 import type { IssuedCertificate } from './issue.ts';
 
-/** Holds the certificates and keys that all replicas share. */
+/** The certificates and keys that all replicas share. */
 export interface Material {
-  /** PEM, newest first. Only the newest signs. Certificates of the others may still be in use. */
+  /** PEM-encoded CA certificates, newest first. Only the newest CA signs, but certificates from older CAs may still be in use. */
   authorities: readonly [string, ...string[]];
-  /** Key of the newest authority. */
+  /** The private key of the newest CA. */
   authorityKey: string;
   serving: IssuedCertificate;
 }
 
-/** Epoch milliseconds. */
+/** A validity period, in epoch milliseconds. */
 export interface Validity {
   notBefore: number;
   notAfter: number;
 }
 
-/** Facts for the next step of the rotation. */
+/** The inputs of `chooseRotationStep`. */
 export interface MaterialFacts {
-  /** In the order of the material. */
+  /** Newest first. */
   authorities: readonly [Validity, ...Validity[]];
   serving: Validity & { isByNewest: boolean };
 }
 
-/** Reads the Secret; undefined if it is incomplete. */
+/** Reads the certificates and keys from the Secret. Returns undefined if any are missing. */
 export function readMaterial(secret: unknown): Material | undefined {
   const [bundle, authorityKey, cert, key] = ['ca.crt', 'ca.key', 'tls.crt', 'tls.key'].map((name) =>
     Buffer.from(getString(secret, 'data', name) ?? '', 'base64').toString('utf8'),
@@ -36,7 +36,6 @@ export function readMaterial(secret: unknown): Material | undefined {
   return { authorities: [newest, ...older], authorityKey, serving: { cert, key } };
 }
 
-/** Returns the `data` of the Secret. */
 export function toSecretData(material: Material): Record<string, string> {
   const { authorityKey, serving } = material;
   const files = {
@@ -50,15 +49,12 @@ export function toSecretData(material: Material): Record<string, string> {
   );
 }
 
-/** Returns the authorities that the API server must trust. */
+/** Returns the CA bundle that the API server must trust. */
 export function toTrustBundle({ authorities }: Pick<Material, 'authorities'>): string {
   return authorities.map((pem) => `${pem.trim()}\n`).join('');
 }
 
-/**
- * Reads the facts; undefined if the material is unusable: unreadable, inconsistent, or issued for another
- * host.
- */
+/** Parses and checks the certificates. Returns undefined if they are unreadable, inconsistent, or issued for another host. */
 export function inspectMaterial(material: Material, host: string): MaterialFacts | undefined {
   try {
     const [newest, ...older] = material.authorities.map((pem) => new X509Certificate(pem));

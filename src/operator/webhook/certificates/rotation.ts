@@ -2,25 +2,25 @@ import { issueAuthority, issueCertificate } from './issue.ts';
 import type { Material, MaterialFacts, Validity } from './material.ts';
 
 /**
- * Steps of the rotation.
- * - `all`: replace everything, because the material is unusable.
- * - `authority`: add a new authority. The old one remains trusted.
- * - `certificate`: issue a new certificate with the newest authority.
- * - `forget`: remove the older authorities, because none of their certificates is in use.
+ * Certificates rotate in steps, so that the API server trusts the serving certificate at all times. The current step is derived from the
+ * Secret alone, so any replica can continue a rotation.
+ *
+ * - `all`: replace everything, because the certificates are missing or unusable, or the CA has expired.
+ * - `authority`: add a new CA to the bundle. The old CA remains trusted.
+ * - `certificate`: issue a serving certificate from the newest CA, once all API servers trust that CA.
+ * - `forget`: remove the older CAs, once all replicas serve a certificate from the newest CA.
  */
 export type RotationStep = 'all' | 'authority' | 'certificate' | 'forget';
 
-/** After this time every replica and every API server uses a change. */
+/** The time allowed for a change to reach every replica and every API server. */
 export const PROPAGATION_MS = 60 * 60_000;
 const RENEWAL_FRACTION = 1 / 3;
 
 /**
- * Returns the next step of the rotation; undefined if nothing is due.
- * A certificate is served only after all API servers trust its authority. An authority is removed only after
- * all replicas serve a certificate of another.
- * @param facts undefined if there is no usable material
+ * Returns the rotation step that is due, if there is one.
+ * @param facts undefined if there are no usable certificates
  * @param now epoch milliseconds
- * @param isTrusted the webhook configuration contains the newest authority, or there is none
+ * @param isTrusted whether the webhook configuration contains the newest CA; true if there is no configuration
  */
 export function chooseRotationStep(
   facts: MaterialFacts | undefined,
@@ -44,14 +44,13 @@ function isExpired({ notAfter }: Validity, now: number): boolean {
   return now >= notAfter;
 }
 
-/** A certificate that is not valid yet was issued by a wrong clock, and is renewed too. */
+/** A certificate that is not valid yet was issued with a skewed clock, so it is renewed as well. */
 function needsRenewal({ notBefore, notAfter }: Validity, now: number): boolean {
   return now < notBefore || notAfter - now <= (notAfter - notBefore) * RENEWAL_FRACTION;
 }
 
 /**
- * Performs a step.
- * @param before required for every step but `all`
+ * @param before required for every step except `all`
  * @param now epoch milliseconds
  */
 export async function applyRotationStep(

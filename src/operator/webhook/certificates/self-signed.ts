@@ -19,42 +19,44 @@ import { inspectMaterial, readMaterial, toSecretData, toTrustBundle, type Materi
 import { chooseRotationStep, applyRotationStep } from './rotation.ts';
 import type { CertificateSource, SetCertificate } from '../server.ts';
 
-export interface SelfSignedCertificatesOptions {
+export interface SelfSignedCertificateNames {
+  /** The name of the Secret, in the operator's namespace, that all replicas share. */
+  secret: string;
+  service: ServiceName;
+  /** The name of the ValidatingWebhookConfiguration to inject the CA bundle into, if any. */
+  configuration?: string;
+}
+
+type Options = SelfSignedCertificateNames & {
   client: KubeClient;
   clock: Clock;
   random: Random;
   logger: Logger;
-  /** Secret in the operator's namespace that all replicas share. */
-  secret: string;
-  service: ServiceName;
-  /** ValidatingWebhookConfiguration whose `caBundle` is updated. Undefined updates none. */
-  configuration?: string;
-}
+};
 
 const POLL_INTERVAL_MS = 60_000;
 /** The longest rotation has three steps, and another replica may win the race for each. */
 const MAX_ROUNDS = 10;
 
 /**
- * Issues and renews certificates, and updates the `caBundle` of the webhook configuration.
- * All replicas read one Secret. The first replica that finds a step due writes it. A conflict means that
- * another replica was faster.
+ * Issues and renews certificates, and injects the CA bundle into the webhook configuration. All replicas share one Secret. The first
+ * replica to find that a rotation step is due writes the Secret, and the others get a conflict and read it again.
  */
 export class SelfSignedCertificates implements CertificateSource {
-  readonly #options: SelfSignedCertificatesOptions;
+  readonly #options: Options;
   readonly #hosts: readonly [string, ...string[]];
   readonly #configurations = new Store<WebhookConfiguration>();
   readonly #errorBackoff: Backoff;
   readonly #bundleBackoff: Backoff;
   #isSynced: boolean;
-  /** Authorities for the API server; empty until the Secret has been read. */
+  /** The CA bundle for the API server. Empty until the Secret has been read. */
   #bundle = '';
   #servingCert: string | undefined;
-  /** In a dry run, the material that would be in the Secret. */
+  /** In dry-run mode, the certificates that would have been written to the Secret. */
   #dryRunMaterial: Material | undefined;
   #wake: () => void = () => undefined;
 
-  constructor(options: SelfSignedCertificatesOptions) {
+  constructor(options: Options) {
     const { clock, random, service, configuration } = options;
     this.#options = options;
     this.#hosts = [`${service.name}.${service.namespace}.svc`];
@@ -94,7 +96,7 @@ export class SelfSignedCertificates implements CertificateSource {
     if (ms > 0) await this.#options.clock.sleep(ms, signal).catch(() => undefined);
   }
 
-  /** Reads the Secret, performs the steps that are due, and uses the result. */
+  /** Reads the Secret, performs any rotation steps that are due, and serves the resulting certificate. */
   async #syncSecret(setCertificate: SetCertificate, signal: AbortSignal): Promise<void> {
     const { client, clock, secret, service, logger } = this.#options;
     const name = { namespace: service.namespace, name: secret };
@@ -114,7 +116,7 @@ export class SelfSignedCertificates implements CertificateSource {
     throw new Error(`Secret "${secret}": changes do not persist. Check for another writer.`);
   }
 
-  /** @returns false if another replica was faster */
+  /** @returns false if another replica wrote the Secret first */
   async #writeSecret(
     name: { namespace: string; name: string },
     before: unknown,
@@ -123,27 +125,14 @@ export class SelfSignedCertificates implements CertificateSource {
   ): Promise<boolean> {
     const { client } = this.#options;
     const data = toSecretData(material);
+    const metadata = { ...name, labels: { [LABEL_MANAGED_BY]: FIELD_MANAGER } };
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata, type: 'kubernetes.io/tls', data };
+    const buildPatch = () => ({ metadata: { resourceVersion: readIdentity(before).resourceVersion }, data });
     try {
       const { sent } =
         before === undefined
-          ? await client.create(
-              SECRETS,
-              name,
-              {
-                apiVersion: 'v1',
-                kind: 'Secret',
-                metadata: { ...name, labels: { [LABEL_MANAGED_BY]: FIELD_MANAGER } },
-                type: 'kubernetes.io/tls',
-                data,
-              },
-              { signal },
-            )
-          : await client.mergePatch(
-              SECRETS,
-              name,
-              { metadata: { resourceVersion: readIdentity(before).resourceVersion }, data },
-              { signal },
-            );
+          ? await client.create(SECRETS, name, secret, { signal })
+          : await client.mergePatch(SECRETS, name, buildPatch(), { signal });
       this.#dryRunMaterial = sent ? undefined : material;
       return sent;
     } catch (error) {
@@ -171,7 +160,7 @@ export class SelfSignedCertificates implements CertificateSource {
     return this.#configurations.get(this.#options.configuration ?? '');
   }
 
-  /** @returns whether a change was necessary; the watch triggers the next attempt if it still is */
+  /** @returns whether the bundle was outdated. If it still is after the patch, the watch triggers another attempt. */
   async #syncCaBundle(signal: AbortSignal): Promise<boolean> {
     const { client, configuration: name = '', service, logger } = this.#options;
     const current = this.#configuration;
@@ -188,7 +177,7 @@ export class SelfSignedCertificates implements CertificateSource {
         'webhook configuration: caBundle updated',
       );
     } catch (error) {
-      // Another replica may have changed it. The watch will report the new version.
+      // Another replica may have changed the configuration. The watch will deliver the new version.
       if (!isKubeError(error, 'Conflict', 'Invalid', 'NotFound')) throw error;
     }
     return true;

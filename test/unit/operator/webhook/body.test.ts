@@ -6,7 +6,7 @@ const text = (body: Buffer) => Promise.resolve(body.toString());
 
 const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
 
-test('at the memory limit, the body that has been arriving for longest is dropped', async () => {
+test('at the memory limit, the oldest incomplete request body is dropped', async () => {
   const budget = new BodyBudget(10);
   const slow = incoming();
   const reading = budget.withBody(slow, text);
@@ -18,7 +18,7 @@ test('at the memory limit, the body that has been arriving for longest is droppe
   await expect(reading).rejects.toThrow('Premature close');
 });
 
-test('while complete bodies fill the memory, a new body is refused, and accepted later', async () => {
+test('a new request body is rejected while complete bodies fill the memory, and accepted afterwards', async () => {
   const budget = new BodyBudget(10);
   const validated = Promise.withResolvers<string>();
   const first = incoming();

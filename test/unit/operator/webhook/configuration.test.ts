@@ -11,7 +11,7 @@ const webhook = (clientConfig: object) => ({ name: 'w', clientConfig });
 const read = (...webhooks: object[]) =>
   readConfiguration({ metadata: { name: 'c', resourceVersion: '7' }, webhooks }, SERVICE);
 
-test('only webhooks that call our Service get the CA bundle', () => {
+test("only webhooks that call the operator's Service get the CA bundle", () => {
   const found = read(
     webhook({ service: SERVICE }),
     webhook({ service: { ...SERVICE, name: 'other' } }),
@@ -28,14 +28,14 @@ test('only webhooks that call our Service get the CA bundle', () => {
   ]);
 });
 
-test('a webhook with the right CA bundle is not changed', () => {
+test('a webhook that already has the current CA bundle is not patched', () => {
   expect(createBundlePatch(read(webhook({ service: SERVICE, caBundle: base64(BUNDLE) })), BUNDLE)).toEqual(
     [],
   );
   expect(createBundlePatch(read(), BUNDLE)).toEqual([]);
 });
 
-test('an authority is trusted when every webhook of ours has it, or there is no configuration', () => {
+test("a CA is trusted if all of the operator's webhooks include it, or if there is no configuration", () => {
   const right = webhook({ service: SERVICE, caBundle: base64(BUNDLE) });
   expect(trustsAuthority(read(right, right), 'NEW\n')).toBe(true);
   expect(trustsAuthority(read(right, webhook({ service: SERVICE })), 'NEW\n')).toBe(false);

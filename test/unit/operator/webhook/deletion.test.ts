@@ -9,7 +9,7 @@ const USED: DeletionFacts = {
   isNamespaceTerminating: false,
 };
 
-test('a policy in use is refused, with the names of its clusters', () => {
+test('deleting a policy in use is denied, and the message lists its clusters', () => {
   expect(admitDeletion(REQUEST, USED)).toEqual({
     allowed: false,
     code: 403,
@@ -20,15 +20,15 @@ test('a policy in use is refused, with the names of its clusters', () => {
   });
 });
 
-test('up to ten clusters are named', () => {
+test('the denial lists at most ten clusters', () => {
   const references = Array.from({ length: 11 }, (_, i) => deployment(`c-${i}`));
   expect(admitDeletion(REQUEST, { ...USED, references }).message).toMatch(/: c-0, .* and 1 more$/);
 });
 
 test.each<[string, DeletionFacts]>([
-  ['nobody names it', { ...USED, references: [] }],
+  ['no cluster references it', { ...USED, references: [] }],
   [
-    'all who name it are being deleted',
+    'every cluster that references it is being deleted',
     { ...USED, references: [deployment('a', { deletionTimestamp: 'x' })] },
   ],
   ['its namespace is being deleted', { ...USED, isNamespaceTerminating: true }],
@@ -36,7 +36,7 @@ test.each<[string, DeletionFacts]>([
   expect(admitDeletion(REQUEST, facts)).toEqual({ allowed: true, warnings: [] });
 });
 
-test('a cluster that is being deleted is not named', () => {
+test('the denial does not list clusters that are being deleted', () => {
   const references = [deployment('going', { deletionTimestamp: 'x' }), deployment('stays')];
   expect(admitDeletion(REQUEST, { ...USED, references }).message).toMatch(/ClusterDeployments: stays$/);
 });
@@ -49,7 +49,7 @@ test('a policy that is already being deleted may be deleted', () => {
 test.each<[string, DeletionFacts, string]>([
   ['the cache', { isSynced: false, references: [] }, 'does not watch this namespace, or has not read it yet'],
   ['the namespace', { isSynced: true, references: USED.references }, 'namespace "fleet" could not be read'],
-])('without data from %s a policy may be deleted, with a warning', (_, facts, part) => {
+])('deleting a policy is allowed with a warning if %s is unavailable', (_, facts, part) => {
   const { allowed, warnings } = admitDeletion(REQUEST, facts);
   expect(allowed).toBe(true);
   expect(warnings).toEqual([expect.stringContaining(part)]);

@@ -19,22 +19,23 @@ const getWarnings = (facts: DeploymentFacts, spec: Record<string, unknown> = WIT
   return response.warnings;
 };
 
-test('a reference to a good policy gives no warning', () =>
+test('a reference to a valid policy produces no warning', () =>
   expect(getWarnings({ ...FACTS, policy: GOOD })).toEqual([]));
 
 test('a ClusterDeployment without a reference gets no warning', () =>
   expect(getWarnings(FACTS, {})).toEqual([]));
 
 test.each(['auditpolicy', 'AuditPolicy', 'auditPolicyRef', 'audit-policy', 'audit_policy', 'auditPolciy'])(
-  'spec.%s gets a warning that the field references no policy',
+  'the misspelt field spec.%s produces a warning',
   (field) =>
     expect(getWarnings(FACTS, { [field]: 'baseline' })).toEqual([
       `ClusterDeployment "edge-1": spec has a field "${field}", which references no policy. Write spec.auditPolicy.`,
     ]),
 );
 
-test.each(['updatePolicy', 'credential', 'serviceSpec', 'policy'])('spec.%s gets no warning', (field) =>
-  expect(getWarnings(FACTS, { [field]: 'baseline' })).toEqual([]),
+test.each(['updatePolicy', 'credential', 'serviceSpec', 'policy'])(
+  'the unrelated field spec.%s produces no warning',
+  (field) => expect(getWarnings(FACTS, { [field]: 'baseline' })).toEqual([]),
 );
 
 test.each([
@@ -42,7 +43,7 @@ test.each([
   ['-20', []],
   ['first', [expect.stringContaining('auditpolicy.dev/wave is not a whole number')]],
   ['', [expect.stringContaining('auditpolicy.dev/wave is not a whole number')]],
-])('a wave gets a warning only if it is no whole number: "%s"', (wave, warnings) => {
+])('wave "%s" produces a warning only if it is not an integer', (wave, warnings) => {
   const object = deploymentObject({}, { annotations: { 'auditpolicy.dev/wave': wave } });
   expect(admitDeployment(summarizeRequest(create(object)), FACTS).warnings).toEqual(warnings);
   expect(admitDeployment(summarizeRequest(update(object, object)), FACTS).warnings).toEqual([]);
@@ -56,24 +57,24 @@ test.each<[string, DeploymentFacts, Record<string, unknown>, string]>([
     'ClusterAuditPolicy "baseline": does not exist in namespace "fleet" yet',
   ],
   [
-    'a refused policy',
+    'an invalid policy',
     { ...FACTS, policy: policy({ rules: [] }) },
     WITH_REFERENCE,
     '"baseline": invalid and not delivered. ',
   ],
   [
-    'an unfit policy',
+    'an unsupported policy',
     { ...FACTS, policy: REQUIRES_1_36 },
     WITH_REFERENCE,
     'not supported by kube-apiserver 1.34',
   ],
-  ['a name that is none', FACTS, { auditPolicy: '../x' }, 'spec.auditPolicy: "../x" is not a valid name.'],
-  ['a control plane of one node', { ...FACTS, policy: GOOD }, ONE_NODE, 'The control plane has 1 node'],
-])('%s is a warning, never a refusal', (_, facts, spec, part) => {
+  ['an invalid policy name', FACTS, { auditPolicy: '../x' }, 'spec.auditPolicy: "../x" is not a valid name.'],
+  ['a single-node control plane', { ...FACTS, policy: GOOD }, ONE_NODE, 'The control plane has 1 node'],
+])('%s produces a warning but is never denied', (_, facts, spec, part) => {
   expect(getWarnings(facts, spec)).toEqual([expect.stringContaining(part)]);
 });
 
-test('a warning about a cluster names it, because one command can apply many clusters', () => {
+test('warnings include the cluster name, because one command can apply many clusters', () => {
   const object = deploymentObject(ONE_NODE, { annotations: { 'auditpolicy.dev/wave': 'first' } });
   expect(admitDeployment(summarizeRequest(create(object)), { ...FACTS, policy: GOOD }).warnings).toEqual([
     expect.stringMatching(/^ClusterDeployment "edge-1": Annotation /),
@@ -81,34 +82,34 @@ test('a warning about a cluster names it, because one command can apply many clu
   ]);
 });
 
-test('the deployed size of the control plane counts, not the size in the ClusterDeployment', () => {
+test('the quorum warning uses the deployed control-plane size, not the size in the ClusterDeployment', () => {
   const helmRelease = readHelmRelease({ spec: { values: { controlPlaneNumber: 3 } } });
   expect(getWarnings({ ...FACTS, policy: GOOD, helmRelease }, ONE_NODE)).toEqual([]);
 });
 
-test('no policy is reported as missing until the operator has read all policies', () =>
+test('a policy is not reported as missing until the cache has synced', () =>
   expect(getWarnings({ ...FACTS, isSynced: false })).toEqual([]));
 
-describe('an update', () => {
+describe('ClusterDeployment updates', () => {
   const before = deploymentObject(ONE_NODE);
   const validate = (after: Record<string, unknown>, facts = FACTS) =>
     admitDeployment(summarizeRequest(update(before, after)), facts).warnings;
 
-  test('that keeps the reference gets no warning', () =>
+  test('an unchanged reference produces no warning', () =>
     expect(validate(deploymentObject({ ...ONE_NODE, template: 'new' }, { generation: 2 }))).toEqual([]));
 
-  test('that keeps a misspelt field gets no warning', () => {
+  test('an unchanged misspelt field produces no warning', () => {
     const typo = deploymentObject({ auditpolicy: 'baseline' });
     expect(admitDeployment(summarizeRequest(update(typo, typo)), FACTS).warnings).toEqual([]);
   });
 
-  test('that changes the reference gets all warnings', () =>
+  test('changing the reference produces all warnings', () =>
     expect(validate(deploymentObject({ ...ONE_NODE, auditPolicy: 'other' }))).toEqual([
       expect.stringContaining('"other": does not exist'),
       expect.stringContaining('The control plane has 1 node'),
     ]));
 
-  test('that changes the version gets only warnings about the policy', () => {
+  test('changing the Kubernetes version produces only policy warnings', () => {
     const after = deploymentObject(ONE_NODE, {
       annotations: { 'auditpolicy.dev/kubernetes-version': 'v1.35' },
     });
@@ -121,13 +122,13 @@ describe('an update', () => {
     ).toEqual([expect.stringContaining('not supported by kube-apiserver 1.35')]);
   });
 
-  test('to a ClusterDeployment that is being deleted gets no warning', () => {
+  test('updating a terminating ClusterDeployment produces no warning', () => {
     const terminating = deploymentObject({ auditPolicy: 'other' }, { deletionTimestamp: 'x' });
     expect(validate(terminating)).toEqual([]);
   });
 });
 
-test("an assumed version is not called the cluster's version", () => {
+test("the warning does not present an assumed version as the cluster's actual version", () => {
   const [warning] = getWarnings({
     ...FACTS,
     policy: REQUIRES_1_36,
@@ -157,7 +158,7 @@ describe('a cluster that KCM manages', () => {
       'invalid, but KCM delivers it anyway.',
     ],
     ['an unsupported policy', { ...KCM, policy: REQUIRES_1_36 }, WITH_REFERENCE, 'KCM delivers it anyway'],
-  ])('%s: the warning says what KCM does', (_, facts, spec, part) =>
+  ])('the warning for %s explains what KCM will do', (_, facts, spec, part) =>
     expect(getWarnings(facts, spec)).toEqual([expect.stringContaining(part)]),
   );
 
@@ -167,7 +168,7 @@ describe('a cluster that KCM manages', () => {
     ['wave', '1', 1],
     ['wave', 'first', 1],
     ['change-now', 'none', 0],
-  ])('annotation %s=%s gets %i warnings, and none when it is unchanged', (name, value, count) => {
+  ])('annotation %s=%s produces %i warnings when set, and none when unchanged', (name, value, count) => {
     const object = deploymentObject({}, { annotations: { [`auditpolicy.dev/${name}`]: value } });
     expect(admitDeployment(summarizeRequest(create(object)), KCM).warnings).toEqual(
       Array(count).fill(expect.stringContaining(`auditpolicy.dev/${name} has no effect`)),

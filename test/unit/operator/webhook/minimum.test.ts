@@ -24,12 +24,12 @@ const creation = (...rules: object[]) => create(buildPolicy(rules));
 const edit = (before: object[], after: object[]) =>
   update(buildPolicy(before), buildPolicy(after, { generation: 2 }));
 
-describe('a new policy', () => {
-  test('that keeps the minimum passes without a warning', () => {
+describe('creating a policy', () => {
+  test('a policy that meets the minimum is allowed without a warning', () => {
     expect(admitByMinimums(creation(drop('events')), REFUSE)).toEqual(allow());
   });
 
-  test('is refused in one line, which counts the other broken demands', () => {
+  test('the denial is a single line that counts the other unmet requirements', () => {
     const { allowed, message } = admitByMinimums(creation({ level: 'None', users: ['a\nb'] }), REFUSE);
     expect(allowed).toBe(false);
     expect(message).toMatch(
@@ -37,7 +37,7 @@ describe('a new policy', () => {
     );
   });
 
-  test('gets one warning for a demand that several rules break', () => {
+  test('a requirement that several rules violate produces one warning', () => {
     const request = creation(drop('secrets', { users: ['a'] }), drop('secrets'));
     expect(admitByMinimums(request, readMinimums({ warn: MINIMUM }))).toMatchObject({
       allowed: true,
@@ -45,7 +45,7 @@ describe('a new policy', () => {
     });
   });
 
-  test('gets five warnings, and the number of the others', () => {
+  test('at most five unmet requirements are listed, followed by a count of the rest', () => {
     const requirements = Array.from({ length: 7 }, (_, index) => ({
       level: 'Request',
       users: [`u${index}`],
@@ -54,7 +54,7 @@ describe('a new policy', () => {
     expect(warnings.slice(5)).toEqual(['minimum: the policy fails 2 more requirements']);
   });
 
-  test('that is too large for the search passes with a warning', () => {
+  test('a policy too large to check against the minimum is allowed with a warning', () => {
     const requirements = Array.from({ length: 100 }, (_, index) =>
       drop('secrets', { level: 'Metadata', namespaces: [`team-${index}`] }),
     );
@@ -63,13 +63,13 @@ describe('a new policy', () => {
   });
 });
 
-describe('a policy that is below the minimum already', () => {
+describe('updating a policy that is already below the minimum', () => {
   const BELOW = [drop('secrets', { users: ['a', 'b'] })];
 
   test.each([
     ['an unrelated edit', [drop('events'), ...BELOW]],
-    ['the first step of a repair', [drop('secrets', { users: ['a'] })]],
-  ])('passes %s with a warning', (_, rules) => {
+    ['a partial fix', [drop('secrets', { users: ['a'] })]],
+  ])('allows %s with a warning', (_, rules) => {
     expect(admitByMinimums(edit(BELOW, rules), REFUSE)).toMatchObject({
       allowed: true,
       warnings: [expect.stringContaining('"Access to secrets"')],
@@ -77,13 +77,13 @@ describe('a policy that is below the minimum already', () => {
   });
 
   test.each([
-    ['another demand', [drop('pods/exec'), ...BELOW], '"Shells in containers"'],
-    ['the same demand for more requests', [drop('secrets', { users: ['a', 'b', 'c'] })], 'user=c '],
-  ])('is refused if an edit breaks %s', (_, rules, expectedText) => {
+    ['another requirement', [drop('pods/exec'), ...BELOW], '"Shells in containers"'],
+    ['the same requirement for more requests', [drop('secrets', { users: ['a', 'b', 'c'] })], 'user=c '],
+  ])('denies an edit that violates %s', (_, rules, expectedText) => {
     expect(admitByMinimums(edit(BELOW, rules), REFUSE).message).toContain(expectedText);
   });
 
-  test('may get a label, and may lose its finalizers', () => {
+  test('allows label changes and finalizer removal', () => {
     const deleted = buildPolicy([drop('secrets')], {
       generation: 2,
       deletionTimestamp: '2026-01-01T00:00:00Z',
@@ -93,7 +93,7 @@ describe('a policy that is below the minimum already', () => {
   });
 });
 
-test('an edit that drops shells from a policy of 300 rules is refused', () => {
+test('an edit that stops auditing pods/exec in a 300-rule policy is denied', () => {
   const rules = exemptions(298);
   expect(admitByMinimums(edit(rules, [...rules, drop('pods/exec')]), REFUSE).allowed).toBe(false);
 });
@@ -108,20 +108,20 @@ test.each([
     'more than 100 rules',
   ],
   ['has too many bytes', { refuse: `${MINIMUM}#${'x'.repeat(65_536)}` }, 'larger than 64 KiB'],
-  ['has another key', { 'minimum.yaml': MINIMUM }, 'only the keys "warn" and "refuse"'],
-])('a minimum that %s stops nobody, and is reported', (_, data, expectedText) => {
+  ['has an unknown key', { 'minimum.yaml': MINIMUM }, 'only the keys "warn" and "refuse"'],
+])('a minimum that %s is reported but does not block policies', (_, data, expectedText) => {
   expect(admitByMinimums(creation(drop('secrets')), readMinimums(data))).toMatchObject({
     allowed: true,
     warnings: [expect.stringContaining(expectedText)],
   });
 });
 
-test('an unreadable key does not switch off the other one', () => {
+test('an invalid minimum key does not disable the other key', () => {
   const minimums = readMinimums({ warn: 'rules: [', refuse: MINIMUM });
   expect(admitByMinimums(creation(drop('secrets')), minimums).allowed).toBe(false);
 });
 
-test('a search that misses the deadline of the thread lets the policy pass, with all warnings', async () => {
+test('a policy is allowed, with all its warnings, if the minimum check times out', async () => {
   const reviewer = createReviewers({
     cache: new ClusterStore(),
     client: new KubeClient({ transport: {} as Transport, fieldManager: 'unused' }),
@@ -138,7 +138,7 @@ test('a search that misses the deadline of the thread lets the policy pass, with
   expect(response).toEqual(allow([UNDECIDED_WARNING, 'lint']));
 });
 
-test('the mounted ConfigMap is read again after the kubelet has switched its link', () => {
+test('the mounted ConfigMap is read again after the kubelet swaps its symlink', () => {
   const dir = mkdtempSync(join(tmpdir(), 'audit-policy-minimum-'));
   const mount = (version: string, text: string): void => {
     mkdirSync(join(dir, version));

@@ -16,7 +16,7 @@ const REQUIRES_1_36 = { rules: [{ level: 'Metadata', resources: [{ group: '*' }]
 const validate = (policy: unknown, facts = FACTS) => admitPolicy(create(policyObject(policy)), facts);
 
 describe('a policy that no supported kube-apiserver accepts', () => {
-  test("is refused with exactly k0rdent's message, and a suggestion", () => {
+  test("is denied with KCM's exact message, plus a suggestion", () => {
     expect(validate(BAD)).toEqual({
       allowed: false,
       code: 422,
@@ -27,14 +27,14 @@ describe('a policy that no supported kube-apiserver accepts', () => {
     });
   });
 
-  test('thousands of mistakes: the message names the first, and says that there are more', () => {
+  test('with thousands of errors, the message shows the first and notes that there are more', () => {
     const fields = Array.from({ length: MAX_VALUES - 100 }, (_, i) => [`user-${i}`, 1]);
     const { code, message } = validate({ rules: [{ ...Object.fromEntries(fields), level: 'Metdata' }] });
     expect(code).toBe(422);
     expect(message).toMatch(/rule 1: unknown field "user-0", did you mean "users"\?.*; and more\./);
   });
 
-  test('several mistakes: in brackets, as upstream has them', () => {
+  test('multiple errors are listed in brackets, as upstream does', () => {
     const { message } = validate({ rules: [{ level: 'x' }, { level: '' }] });
     expect(message).toBe(
       'the ClusterAuditPolicy is invalid: invalid audit policy provided: [rules[0].level: Unsupported value: "x": supported values: "None", "Metadata", "Request", "RequestResponse", rules[1].level: Required value]',
@@ -43,26 +43,26 @@ describe('a policy that no supported kube-apiserver accepts', () => {
 
   test.each([
     ['a misspelt field', { rules: [{ level: 'None', user: ['a'] }] }, 'did you mean "users"?'],
-    ['a field one level too high', undefined, 'spec.policy'],
+    ['a field at the wrong nesting level', undefined, 'spec.policy'],
     ['no rules', { rules: [] }, 'loaded illegal policy with 0 rules'],
-    ['a rule that is a text', { rules: ['None'] }, 'write level: None'],
+    ['a rule that is a string', { rules: ['None'] }, 'write level: None'],
     [
       'an unknown stage',
       { rules: [{ level: 'None' }], omitStages: ['requestReceived'] },
       '"RequestReceived"',
     ],
     [
-      'too large for a ConfigMap',
+      'too much content for a ConfigMap',
       { rules: [{ level: 'None', users: Array<string>(1100).fill('a'.repeat(1000)) }] },
       'a ConfigMap holds at most 1048576',
     ],
-  ])('%s', (_, policy, part) => {
+  ])('denies a policy with %s', (_, policy, part) => {
     const { allowed, code, message } = validate(policy);
     expect({ allowed, code }).toEqual({ allowed: false, code: 422 });
     expect(message).toContain(part);
   });
 
-  test('a typo that k0rdent accepts is denied without its prefix', () => {
+  test("a typo that KCM accepts is denied without KCM's message prefix", () => {
     const { message } = validate({ rules: [{ level: 'None', user: ['a'] }] });
     expect(message).toBe('rule 1: unknown field "user", did you mean "users"?');
   });
@@ -80,22 +80,22 @@ describe('a policy that no supported kube-apiserver accepts', () => {
   });
 });
 
-describe('accepted objects', () => {
-  test('a good policy, without a warning', () =>
+describe('allowed requests', () => {
+  test('allows a valid policy without a warning', () =>
     expect(validate(GOOD)).toEqual({ allowed: true, warnings: [] }));
 
-  test('an object that is being deleted, whatever it holds', () => {
+  test('allows a terminating object regardless of its content', () => {
     const terminating = { deletionTimestamp: '2026-01-01T00:00:00Z', generation: 2 };
     expect(admitPolicy(update(policyObject(GOOD), policyObject(BAD, terminating)), FACTS).allowed).toBe(true);
   });
 
-  test('an update that does not change the spec', () => {
+  test('allows an update that does not change the spec', () => {
     const before = policyObject(BAD);
     expect(admitPolicy(update(before, policyObject(BAD, { labels: { a: 'b' } })), FACTS).allowed).toBe(true);
     expect(admitPolicy(update(before, policyObject(BAD, { generation: 2 })), FACTS).allowed).toBe(false);
   });
 
-  test('a policy with a pasted "kind" field, with a warning', () => {
+  test('allows a policy with a pasted "kind" field, with a warning', () => {
     const { allowed, warnings } = validate({ kind: 'Policy', ...GOOD });
     expect(allowed).toBe(true);
     expect(warnings).toEqual([expect.stringContaining('kind is ignored')]);
@@ -107,17 +107,17 @@ test('the response names the Kubernetes versions that reject a policy, if there 
   expect(validate(GOOD)).not.toHaveProperty('rejections');
 });
 
-describe("a rule without conditions, which is what KCM's CRD leaves of a misspelt one", () => {
+describe("a rule left without conditions after KCM's CRD prunes a misspelt field", () => {
   const pruned = {
     rules: [{ level: 'Request', verbs: ['delete'] }, { level: 'None' }, { level: 'Metadata' }],
   };
 
-  test('gets a warning that names the cause, also without lint', () =>
+  test('produces a warning that explains the cause, even without linting', () =>
     expect(validate(pruned, { hasKcmSchema: true }).warnings).toEqual([
       expect.stringMatching(/^policy: rule 2 has no conditions.* --validate=false, KCM's CRD silently drops/),
     ]));
 
-  test("gets no such warning as the last rule, or with this project's CRD", () => {
+  test("produces no warning if it is the last rule, or if this project's CRD is installed", () => {
     expect(validate(GOOD, { hasKcmSchema: true }).warnings).toEqual([]);
     expect(validate(pruned).warnings).toEqual([]);
   });
@@ -129,14 +129,14 @@ describe('a huge policy', () => {
     ['empty rules', { rules: Array(600_000).fill(null) }],
     ['users', { rules: [{ level: 'None', users: Array(MAX_VALUES).fill('a') }] }],
     ['fields', Object.fromEntries(Array.from({ length: 250_000 }, (_, i) => [`k${i}`, 1]))],
-  ])('is refused with the limit: %s', (_, policy) => {
+  ])('a policy with too many %s is denied, and the message states the limit', (_, policy) => {
     expect(validate(policy)).toMatchObject({
       allowed: false,
       message: expect.stringContaining(`more than ${MAX_VALUES} fields and list entries`) as string,
     });
   });
 
-  test('is accepted with a warning if only its number of rules is high', () => {
+  test('a policy with many rules but within the size limit is allowed with a warning', () => {
     const rules = Array.from({ length: MAX_RULES_WITHOUT_WARNING + 1 }, () => ({ level: 'None' }));
     expect(validate({ rules }).warnings).toEqual([
       expect.stringContaining(`policy: ${MAX_RULES_WITHOUT_WARNING + 1} rules slow down`),
@@ -144,7 +144,7 @@ describe('a huge policy', () => {
     expect(validate({ rules: rules.slice(1) }).warnings).toEqual([]);
   });
 
-  test('with thousands of mistakes is refused with one short message', () => {
+  test('a policy with thousands of errors is denied with one short message', () => {
     const { allowed, message } = validate({ rules: Array(9_000).fill({ levl: 'None' }) });
     expect(allowed).toBe(false);
     expect(message?.length).toBeLessThanOrEqual(4096);
@@ -152,12 +152,12 @@ describe('a huge policy', () => {
   });
 });
 
-describe('findings of lint', () => {
+describe('lint findings', () => {
   const LINT: PolicyFacts = { ...FACTS, lint: { profiles: ['baseline'] } };
   const SHADOWED = { rules: [{ level: 'Metadata' }, { level: 'Request', verbs: ['get'] }] };
   const users = (count: number) => Array.from({ length: count }, (_, i) => `user-${i}`);
 
-  test('are warnings, in the words of the lint command', () => {
+  test('findings become warnings with the same wording as the lint command', () => {
     const { allowed, warnings } = validate(SHADOWED, LINT);
     expect(allowed).toBe(true);
     expect(warnings).toContainEqual(
@@ -166,7 +166,7 @@ describe('findings of lint', () => {
     expect(warnings.join()).not.toContain('AP009');
   });
 
-  test('an API group that does not exist: one warning, also with lint', () => {
+  test('a nonexistent API group produces one warning, even with linting enabled', () => {
     const rules = [
       { level: 'None', resources: [{ group: 'core', resources: ['pods'] }] },
       { level: 'Metadata' },
@@ -178,7 +178,7 @@ describe('findings of lint', () => {
     ]);
   });
 
-  test('impossible names: one warning each, but not more than ten', () => {
+  test('names that can never match produce one warning each, up to ten', () => {
     const rules = (verbs: string[]) => ({ rules: [{ level: 'None', verbs }, { level: 'Metadata' }] });
     expect(validate(rules(['“get”']), LINT).warnings.filter((one) => one.includes('“get”'))).toEqual([
       'rule 1, verbs[0]: no verb is called "“get”", because of the typographic quote “ (U+201C) (did you mean "get"?)',
@@ -189,7 +189,7 @@ describe('findings of lint', () => {
   });
 
   test.each([{ verbs: ['GET'] }, { resources: [{ resources: ['Pods'] }] }])(
-    'capital letters: one warning, also with lint: %j',
+    'a capitalized name produces one warning, even with linting enabled: %j',
     (rule) => {
       const policy = { rules: [{ level: 'None', ...rule }, { level: 'Metadata' }] };
       const isAboutCase = (warning: string) => /GET|Pods/.test(warning);
@@ -198,9 +198,10 @@ describe('findings of lint', () => {
     },
   );
 
-  test('are reported only if lint is switched on', () => expect(validate(SHADOWED).warnings).toEqual([]));
+  test('findings are reported only if linting is enabled', () =>
+    expect(validate(SHADOWED).warnings).toEqual([]));
 
-  test('give at most five warnings, after the warnings of the webhook itself', () => {
+  test("at most five lint warnings follow the webhook's own warnings", () => {
     const bad = { kind: 'Policy', rules: Array(20).fill({ level: 'Request', verbs: ['edit'] }) };
     const { warnings } = validate(bad, LINT);
     expect(warnings).toHaveLength(6);
@@ -209,18 +210,18 @@ describe('findings of lint', () => {
     expect(warnings[5]).toMatch(/^and \d+ more\. Run kubectl audit-policy lint to see all$/);
   });
 
-  test('are not reported again if validation has reported the same', () => {
+  test('a finding that validation already reported is not repeated', () => {
     expect(validate({ kind: 'Policy', ...GOOD }, LINT).warnings.join()).not.toContain('AP001');
   });
 
-  test('depend on the profile', () => {
+  test('findings depend on the lint profile', () => {
     const cis = { ...LINT, lint: { profiles: ['cis'] } } satisfies PolicyFacts;
     const bodies = { rules: [{ level: 'Request', resources: [{ resources: ['configmaps'] }] }] };
     expect(validate(bodies, cis).warnings.join()).toContain('AP021');
     expect(validate(bodies, LINT).warnings.join()).not.toContain('AP021');
   });
 
-  test('are skipped when only labels change, or when the object is being deleted', () => {
+  test('linting is skipped when only labels change or the object is being deleted', () => {
     const before = policyObject(SHADOWED);
     const same = update(before, policyObject(SHADOWED, { labels: { a: 'b' } }));
     expect(admitPolicy(same, LINT).warnings).toEqual([]);
@@ -233,7 +234,7 @@ describe('findings of lint', () => {
   test.each([
     ['entries', users(MAX_LINTED_VALUES)],
     ['bytes', Array<string>(300).fill('a'.repeat(1000))],
-  ])('are skipped for a policy with too many %s, with a warning', (_, many) => {
+  ])('linting is skipped with a warning if a policy has too many %s', (_, many) => {
     expect(validate({ rules: [{ level: 'Request', verbs: ['edit'], users: many }] }, LINT).warnings).toEqual([
       expect.stringContaining(
         `lint: skipped, because the policy has more than ${MAX_LINTED_VALUES} fields and list entries, or ${MAX_LINTED_BYTES} bytes`,
@@ -241,7 +242,7 @@ describe('findings of lint', () => {
     ]);
   });
 
-  test('the last warning names the checks that were skipped to save time', () => {
+  test('the last warning lists the checks that were skipped to save time', () => {
     const rules = Array.from({ length: 1_000 }, (_, i) => ({
       level: i % 2 ? 'None' : 'Metadata',
       users: [`u-${i}`],

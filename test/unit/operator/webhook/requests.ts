@@ -8,7 +8,7 @@ import {
 } from '../../../../src/operator/plan/objects/cluster-deployment.ts';
 import type { AdmissionRequest } from '../../../../src/operator/webhook/review.ts';
 
-/** Requests that the API server sends to the webhook, and short functions to build them. */
+/** Builders for the requests that the API server sends to the webhook. */
 
 type Json = Record<string, unknown>;
 

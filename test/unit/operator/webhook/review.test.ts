@@ -16,30 +16,31 @@ const review = (request: unknown) => ({
   request,
 });
 
-test('a review is read', () => expect(readReview(review(REQUEST))).toEqual({ ...REQUEST, kind: 'g/K' }));
+test('parses a valid AdmissionReview', () =>
+  expect(readReview(review(REQUEST))).toEqual({ ...REQUEST, kind: 'g/K' }));
 
-test('an object that is deleted with its collection gets its name from the old object', () => {
+test('a deletecollection request takes the name from the old object', () => {
   const request = { ...REQUEST, operation: 'DELETE', name: '', object: null };
   expect(readReview(review(request))?.name).toBe('x');
 });
 
 test.each([
-  ['another version', { ...review(REQUEST), apiVersion: 'admission.k8s.io/v1beta1' }],
-  ['another kind', { ...review(REQUEST), kind: 'Status' }],
+  ['an unsupported version', { ...review(REQUEST), apiVersion: 'admission.k8s.io/v1beta1' }],
+  ['the wrong kind', { ...review(REQUEST), kind: 'Status' }],
   ['no request', review(undefined)],
   ['no uid', review({ ...REQUEST, uid: '' })],
-  ['another operation', review({ ...REQUEST, operation: 'CONNECT' })],
+  ['an unsupported operation', review({ ...REQUEST, operation: 'CONNECT' })],
   ['an update without the object', review({ ...REQUEST, object: null })],
-  ['an update without what was before', review({ ...REQUEST, oldObject: undefined })],
+  ['an update without the old object', review({ ...REQUEST, oldObject: undefined })],
   ['a deletion without the object', review({ ...REQUEST, operation: 'DELETE', oldObject: null })],
-])('%s is no valid review', (_, body) => expect(readReview(body)).toBeUndefined());
+])('rejects an AdmissionReview with %s', (_, body) => expect(readReview(body)).toBeUndefined());
 
 test('no JSON value makes readReview throw', () => {
   fc.assert(fc.property(fc.jsonValue(), (value) => void readReview(review(value))));
   fc.assert(fc.property(fc.jsonValue(), (value) => expect(readReview(value)).toBeUndefined()));
 });
 
-test('a verdict is written with the uid of the request', () => {
+test('the response carries the UID of the request', () => {
   expect(writeReview('u', allow())).toEqual({
     apiVersion: 'admission.k8s.io/v1',
     kind: 'AdmissionReview',

@@ -21,7 +21,7 @@ const HOSTS = ['webhook.system.svc'];
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
 
-describe('the next step of the renewal', () => {
+describe('chooseRotationStep', () => {
   const authority = (issuedAt: number) => ({
     notBefore: issuedAt,
     notAfter: issuedAt + AUTHORITY_LIFETIME_MS,
@@ -37,52 +37,60 @@ describe('the next step of the renewal', () => {
 
   test.each<[string, number, RotationStep | undefined]>([
     ['fresh', 0, undefined],
-    ['two thirds of its life, less a minute', CERTIFICATE_LIFETIME_MS * (2 / 3) - 60_000, undefined],
-    ['two thirds of its life', CERTIFICATE_LIFETIME_MS * (2 / 3), 'certificate'],
-    ['over', CERTIFICATE_LIFETIME_MS, 'certificate'],
-    ['not begun: the clock was wrong', -HOUR, 'certificate'],
-  ])('a certificate that is %s', (_, age, step) => {
+    [
+      'a minute short of two thirds through its lifetime',
+      CERTIFICATE_LIFETIME_MS * (2 / 3) - 60_000,
+      undefined,
+    ],
+    ['two thirds through its lifetime', CERTIFICATE_LIFETIME_MS * (2 / 3), 'certificate'],
+    ['expired', CERTIFICATE_LIFETIME_MS, 'certificate'],
+    ['not yet valid because of clock skew', -HOUR, 'certificate'],
+  ])('chooses the step for a serving certificate that is %s', (_, age, step) => {
     const facts = { authorities: [authority(NOW - 100 * DAY)] as const, serving: serving(NOW - age) };
     expect(chooseRotationStep(facts, NOW, true)).toBe(step);
   });
 
   test.each<[string, number, RotationStep | undefined]>([
-    ['two thirds of its life, less a minute', AUTHORITY_LIFETIME_MS * (2 / 3) - 60_000, undefined],
-    ['two thirds of its life', AUTHORITY_LIFETIME_MS * (2 / 3), 'authority'],
-    ['over', AUTHORITY_LIFETIME_MS, 'all'],
-  ])('an authority that is %s', (_, age, step) => {
+    [
+      'a minute short of two thirds through its lifetime',
+      AUTHORITY_LIFETIME_MS * (2 / 3) - 60_000,
+      undefined,
+    ],
+    ['two thirds through its lifetime', AUTHORITY_LIFETIME_MS * (2 / 3), 'authority'],
+    ['expired', AUTHORITY_LIFETIME_MS, 'all'],
+  ])('chooses the step for a CA that is %s', (_, age, step) => {
     const facts = { authorities: [authority(NOW - age)] as const, serving: serving(NOW - DAY) };
     expect(chooseRotationStep(facts, NOW, true)).toBe(step);
   });
 
-  describe('after a new authority', () => {
+  describe('after a new CA is added', () => {
     const since = (ms: number, isByNewest: boolean, servingAge = 30 * DAY) => ({
       authorities: [authority(NOW - ms), authority(NOW - 300 * DAY)] as const,
       serving: serving(NOW - servingAge, isByNewest),
     });
 
-    test('the old certificate serves until all replicas know the new authority', () => {
+    test('the old certificate is served until the new CA has reached all replicas', () => {
       expect(chooseRotationStep(since(PROPAGATION_MS - 1, false), NOW, true)).toBeUndefined();
       expect(chooseRotationStep(since(PROPAGATION_MS, false), NOW, true)).toBe('certificate');
     });
 
-    test('the old certificate serves until the API server trusts the new authority', () => {
+    test('the old certificate is served until the API server trusts the new CA', () => {
       expect(chooseRotationStep(since(DAY, false), NOW, false)).toBeUndefined();
     });
 
-    test('the old certificate is replaced at once when its validity ends', () => {
+    test('the old certificate is replaced immediately when it expires', () => {
       expect(chooseRotationStep(since(DAY, false, CERTIFICATE_LIFETIME_MS), NOW, false)).toBe('certificate');
     });
 
-    test('the old authority is trusted until all replicas use a certificate of the new authority', () => {
+    test('the old CA stays trusted until all replicas serve a certificate from the new CA', () => {
       expect(chooseRotationStep(since(2 * HOUR, true, PROPAGATION_MS - 1), NOW, true)).toBeUndefined();
       expect(chooseRotationStep(since(2 * HOUR, true, PROPAGATION_MS), NOW, true)).toBe('forget');
     });
   });
 });
 
-describe('the renewed certificates', () => {
-  test('are valid from before now, and are the same when read from the Secret', async () => {
+describe('applyRotationStep', () => {
+  test('new certificates are backdated and survive a round trip through the Secret', async () => {
     const material = await applyRotationStep('all', undefined, HOSTS, NOW);
     const again = readMaterial({ data: toSecretData(material) });
     expect(again).toEqual({ ...material, authorities: [`${material.authorities[0].trim()}\n`] });
@@ -98,7 +106,7 @@ describe('the renewed certificates', () => {
     expect(chooseRotationStep(facts, NOW, false)).toBeUndefined();
   });
 
-  test('change step by step, so that the served certificate is always trusted', async () => {
+  test('the serving certificate stays trusted at every rotation step', async () => {
     const first = await applyRotationStep('all', undefined, HOSTS, NOW);
     const both = await applyRotationStep('authority', first, HOSTS, NOW);
     expect(both.serving).toEqual(first.serving);
@@ -112,7 +120,7 @@ describe('the renewed certificates', () => {
     expect(inspectMaterial(done, HOSTS[0]!)?.serving.isByNewest).toBe(true);
   });
 
-  test('are unusable if their parts do not match, or for another host', async () => {
+  test('certificates are unusable if their parts do not match or they are for another host', async () => {
     const one = await applyRotationStep('all', undefined, HOSTS, NOW);
     const other = await applyRotationStep('all', undefined, HOSTS, NOW);
     expect(inspectMaterial(one, 'elsewhere.system.svc')).toBeUndefined();

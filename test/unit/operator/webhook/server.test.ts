@@ -70,7 +70,7 @@ async function call({ method = 'POST', path = '/validate', headers, body, agent 
     agent: agent ?? new Agent({ keepAlive: false }),
     headers: headers ?? { 'content-type': 'application/json' },
   });
-  // A server that refuses a request does not read the rest of it, so that the client may get an error.
+  // The server does not read the rest of a rejected request, so the client may see a write error.
   outgoing.on('error', () => undefined);
   const answered = once(outgoing, 'response') as Promise<[IncomingMessage]>;
   outgoing.end(body ?? JSON.stringify(REVIEW));
@@ -91,37 +91,37 @@ async function expectAlive(): Promise<void> {
   });
 }
 
-test('a review is answered', () => expectAlive());
+test('responds to a valid AdmissionReview', () => expectAlive());
 
-describe('calls that do not come from the API server', () => {
+describe('requests that do not come from the API server', () => {
   test.each<[string, Call, number]>([
-    ['another path', { path: '/' }, 404],
-    ['a path beside it', { path: '/validate/../x' }, 404],
-    ['GET', { method: 'GET', body: '' }, 405],
-    ['PUT', { method: 'PUT' }, 405],
+    ['an unknown path', { path: '/' }, 404],
+    ['a path that contains ".."', { path: '/validate/../x' }, 404],
+    ['method GET', { method: 'GET', body: '' }, 405],
+    ['method PUT', { method: 'PUT' }, 405],
     ['no content type', { headers: {} }, 415],
-    ['YAML', { headers: { 'content-type': 'application/yaml' } }, 415],
+    ['a YAML content type', { headers: { 'content-type': 'application/yaml' } }, 415],
     ['no body', { body: '' }, 400],
     ['broken JSON', { body: '{"apiVersion":' }, 400],
-    ['bytes that are no text', { body: Buffer.from([0xff, 0xfe, 0x00, 0x80]) }, 400],
-    ['JSON of another kind', { body: '[]' }, 400],
-    ['nesting without end', { body: '['.repeat(200_000) }, 400],
+    ['invalid UTF-8', { body: Buffer.from([0xff, 0xfe, 0x00, 0x80]) }, 400],
+    ['a JSON array', { body: '[]' }, 400],
+    ['extremely deep nesting', { body: '['.repeat(200_000) }, 400],
     [
-      'another kind of object',
+      'the wrong object kind',
       { body: JSON.stringify({ ...REVIEW, request: { ...REVIEW.request, kind: {} } }) },
       400,
     ],
-    ['a prototype', { body: '{"__proto__":{"apiVersion":"admission.k8s.io/v1"}}' }, 400],
+    ['a __proto__ key', { body: '{"__proto__":{"apiVersion":"admission.k8s.io/v1"}}' }, 400],
     ['a body over 3 MiB', { body: ' '.repeat(MAX_BODY_BYTES + 1) }, 413],
     [
-      'a body over 3 MiB that does not say so',
+      'a chunked body over 3 MiB',
       {
         headers: { 'content-type': 'application/json', 'transfer-encoding': 'chunked' },
         body: ' '.repeat(MAX_BODY_BYTES + 1),
       },
       413,
     ],
-  ])('%s', async (_, what, status) => {
+  ])('rejects a request with %s', async (_, what, status) => {
     expect((await call(what)).status).toBe(status);
     await expectAlive();
   });
@@ -133,9 +133,9 @@ describe('calls that do not come from the API server', () => {
   });
 
   test.each<[string, Partial<Record<'minVersion' | 'maxVersion', SecureVersion>>, string]>([
-    ['1.1 is not spoken', { minVersion: 'TLSv1.1', maxVersion: 'TLSv1.1' }, 'refused'],
-    ['1.2 is', { maxVersion: 'TLSv1.2' }, 'TLSv1.2'],
-    ['1.3 is', {}, 'TLSv1.3'],
+    ['1.1 is rejected', { minVersion: 'TLSv1.1', maxVersion: 'TLSv1.1' }, 'refused'],
+    ['1.2 is accepted', { maxVersion: 'TLSv1.2' }, 'TLSv1.2'],
+    ['1.3 is accepted', {}, 'TLSv1.3'],
   ])('TLS %s', async (_, versions, expected) => {
     const negotiated = await new Promise<string>((resolve) => {
       // OpenSSL offers TLS 1.1 only at security level 0.
@@ -155,7 +155,7 @@ describe('calls that do not come from the API server', () => {
       'its body',
       'POST /validate HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 9\r\n\r\n{',
     ],
-  ])('a client that never ends %s is disconnected', async (_, beginning) => {
+  ])('a client that never finishes sending %s is disconnected', async (_, beginning) => {
     await server.close();
     await start(2_000);
     const socket = connect({ host: '127.0.0.1', port, ca: authority.ca });
@@ -168,7 +168,7 @@ describe('calls that do not come from the API server', () => {
     expect(answer).toMatch(/^HTTP\/1\.1 408 /);
   });
 
-  test('an internal error gives status 500, and the next call is answered', async () => {
+  test('an internal error returns 500, and the next request succeeds', async () => {
     reviewer = () => {
       throw new Error('a bug');
     };
@@ -196,18 +196,21 @@ describe('clients that occupy all connections', () => {
     ['before a request', ''],
     ['in the headers', HEAD],
     ['in the body', `${HEAD}${LENGTH}{`],
-    ['after an answer', `${HEAD}${LENGTH}${JSON.stringify(REVIEW)}`],
-  ])('%s do not block a new client: the longest idle connection is closed', async (_, beginning) => {
-    const first = await occupy(beginning);
-    const closed = once(first, 'close');
-    const others = [];
-    for (let i = 1; i < MAX_CONNECTIONS; i++) others.push(await occupy(beginning));
-    await expectAlive();
-    await closed;
-    for (const socket of others) socket.destroy();
-  });
+    ['after a response', `${HEAD}${LENGTH}${JSON.stringify(REVIEW)}`],
+  ])(
+    'clients idle %s do not block a new client, because the oldest idle connection is closed',
+    async (_, beginning) => {
+      const first = await occupy(beginning);
+      const closed = once(first, 'close');
+      const others = [];
+      for (let i = 1; i < MAX_CONNECTIONS; i++) others.push(await occupy(beginning));
+      await expectAlive();
+      await closed;
+      for (const socket of others) socket.destroy();
+    },
+  );
 
-  test('do not end a call that is being answered', async () => {
+  test('a connection with a review in progress is not evicted', async () => {
     const called = Promise.withResolvers<undefined>();
     const release = Promise.withResolvers<undefined>();
     reviewer = async () => {
@@ -224,7 +227,7 @@ describe('clients that occupy all connections', () => {
     for (const socket of others) socket.destroy();
   });
 
-  test('cannot stop the server by closing the connection during a review', async () => {
+  test('the server survives a client that disconnects during a review', async () => {
     const called = Promise.withResolvers<undefined>();
     const release = Promise.withResolvers<undefined>();
     reviewer = async () => {
@@ -241,7 +244,7 @@ describe('clients that occupy all connections', () => {
     await expectAlive();
   });
 
-  test('are not kept after a refusal', async () => {
+  test('the connection is closed after a 4xx response', async () => {
     const agent = new Agent({ keepAlive: true });
     expect((await call({ agent, path: '/' })).headers.connection).toBe('close');
     expect((await call({ agent, body: '{}' })).headers.connection).toBe('close');
@@ -250,7 +253,7 @@ describe('clients that occupy all connections', () => {
   });
 });
 
-test('during shutdown, calls in progress are answered, and new calls are refused', async () => {
+test('during shutdown, in-flight requests complete and new connections are refused', async () => {
   const called = Promise.withResolvers<undefined>();
   const release = Promise.withResolvers<undefined>();
   reviewer = async () => {
@@ -271,7 +274,7 @@ test('during shutdown, calls in progress are answered, and new calls are refused
   agent.destroy();
 });
 
-test('a new certificate is used from the next connection on', async () => {
+test('a new certificate takes effect for the next connection', async () => {
   const other = createAuthority('other ca');
   server.setCertificate(other.issue('webhook', ['127.0.0.1']));
   await expect(call()).rejects.toThrow(/certificate/);
@@ -279,14 +282,14 @@ test('a new certificate is used from the next connection on', async () => {
   await expectAlive();
 });
 
-test('an unusable certificate is refused, and the previous certificate stays', async () => {
+test('an unusable certificate is rejected, and the previous certificate stays in use', async () => {
   const other = authority.issue('webhook', ['127.0.0.1']);
   expect(() => server.setCertificate({ cert: certificate.cert, key: other.key })).toThrow(/key/);
   expect(() => server.setCertificate({ cert: 'x', key: 'y' })).toThrow();
   await expectAlive();
 });
 
-test('an address in use is an error', async () => {
+test('listening fails if the address is in use', async () => {
   const second = new WebhookServer({
     host: '127.0.0.1',
     port,

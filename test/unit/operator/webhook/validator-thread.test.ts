@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads';
 import { ValidatorThread } from '../../../../src/operator/webhook/validator-thread.ts';
 import { FakeClock } from '../../../support/fake-clock.ts';
 
-/** The code that a thread runs for a task. `answer` stands for the code of the program. */
+/** The code that a worker runs for a task. `answer` stands in for the real validator. */
 const BEHAVIOURS = {
   answer: 'parentPort.postMessage("validated")',
   hang: 'for (;;);',
@@ -15,12 +15,12 @@ const clock = new FakeClock();
 let validator: ValidatorThread;
 afterEach(() => validator.close());
 
-/** Starts a validator whose threads behave like this, in the order in which they start. */
-function startValidator(...does: (keyof typeof BEHAVIOURS | 'not start')[]): ValidatorThread {
+/** Starts a validator whose successive workers have the given behaviours. */
+function startValidator(...behaviours: (keyof typeof BEHAVIOURS | 'not start')[]): ValidatorThread {
   validator = new ValidatorThread({
     clock,
     startThread: () => {
-      const next = does.shift() ?? 'answer';
+      const next = behaviours.shift() ?? 'answer';
       if (next === 'not start') throw new Error('EAGAIN');
       const code = `const { parentPort } = require('node:worker_threads');
         parentPort.on('message', () => { ${BEHAVIOURS[next]} });`;
@@ -33,9 +33,9 @@ function startValidator(...does: (keyof typeof BEHAVIOURS | 'not start')[]): Val
 const BODY = Buffer.from('{}');
 
 test.each(['crash', 'exit', 'fill the memory'] as const)(
-  'a thread that would %s is replaced, and only its own request is refused',
-  async (does) => {
-    startValidator(does);
+  'a worker that fails (%s) is replaced, and only the current request is rejected',
+  async (behaviour) => {
+    startValidator(behaviour);
     const rejected = validator.read(BODY);
     const next = validator.read(BODY);
     await expect(rejected).rejects.toThrow('webhook: the check of the object failed. Shorten the object.');
@@ -43,7 +43,7 @@ test.each(['crash', 'exit', 'fill the memory'] as const)(
   },
 );
 
-test('a thread that cannot start is tried again with the next request', async () => {
+test('a worker that fails to start is retried on the next request', async () => {
   startValidator('not start', 'crash', 'not start');
   await expect(validator.read(BODY)).rejects.toThrow('EAGAIN');
   const requests = [validator.read(BODY), validator.read(BODY), validator.read(BODY)];
@@ -56,7 +56,7 @@ test('a thread that cannot start is tried again with the next request', async ()
   expect(validated).toEqual({ status: 'fulfilled', value: 'validated' });
 });
 
-test('a thread that takes too long is replaced, and only its own request is refused', async () => {
+test('a worker that exceeds its deadline is replaced, and only the current request fails', async () => {
   startValidator('hang');
   const rejected = validator.read(BODY);
   const next = validator.read(BODY);
@@ -65,7 +65,7 @@ test('a thread that takes too long is replaced, and only its own request is refu
   expect(await next).toBe('validated');
 });
 
-test('when sixteen requests wait, a new request is refused, but not a request already read', async () => {
+test('a full queue rejects new requests, but not requests that have already been parsed', async () => {
   startValidator('hang');
   const waiting = Array.from({ length: 17 }, () => validator.read(BODY));
   await expect(validator.read(BODY)).rejects.toThrow('too many objects wait for their check. Try again.');

@@ -8,7 +8,7 @@ import { createReviewers } from '../../../../src/operator/webhook/reviewers.ts';
 import { localValidator } from '../../../../src/operator/webhook/validator.ts';
 import { create, deployment, policyObject } from './requests.ts';
 
-/** Which Kubernetes version the policy webhook uses for a cluster, and how many requests that takes. */
+/** Tests which Kubernetes version the policy webhook uses for a cluster, and how many API requests that takes. */
 
 const REQUIRES_1_36 = [{ level: 'Metadata', resources: [{ group: '*' }] }];
 
@@ -37,7 +37,7 @@ function addClusters(count: number, prefix = 'c', metadata = {}): void {
   }
 }
 
-/** @param version of every control plane; without one, the reads fail */
+/** @param version the version that every control plane reports; if omitted, the reads fail */
 async function admit(version?: string, rules: object[] = REQUIRES_1_36, assumedMinor = 34) {
   const get = () => {
     reads += 1;
@@ -60,13 +60,13 @@ async function admit(version?: string, rules: object[] = REQUIRES_1_36, assumedM
   return response?.warnings;
 }
 
-test('a control plane that supports the policy gets no warning, although the assumed version is older', async () => {
+test('a control plane that supports the policy produces no warning, even if the assumed version is older', async () => {
   addClusters(1);
   expect(await admit('v1.36.1+k0s.0')).toEqual([]);
 });
 
 test.each(['1.30', '1.35'])(
-  'clusters of version %s are named, up to ten, although the assumed version is newer',
+  'up to ten clusters of version %s are listed, even if the assumed version is newer',
   async (version) => {
     addClusters(12);
     expect(await admit(`v${version}.1`, REQUIRES_1_36, 36)).toEqual([
@@ -77,7 +77,7 @@ test.each(['1.30', '1.35'])(
   },
 );
 
-test('newer clusters and clusters that are being deleted are not named', async () => {
+test('the warning omits newer clusters and clusters that are being deleted', async () => {
   addClusters(1, 'old', { annotations: { 'auditpolicy.dev/kubernetes-version': 'v1.34' } });
   addClusters(1, 'newer');
   addClusters(1, 'going', {
@@ -89,7 +89,7 @@ test('newer clusters and clusters that are being deleted are not named', async (
   ]);
 });
 
-test('a failed read leaves the version assumed, and the warning says so', async () => {
+test('a failed read falls back to the assumed version, and the warning says so', async () => {
   addClusters(1);
   expect(await admit()).toEqual([
     expect.stringContaining(
@@ -102,18 +102,18 @@ test('a failed read leaves the version assumed, and the warning says so', async 
 describe('a policy with thousands of clusters', () => {
   beforeEach(() => addClusters(5_000));
 
-  test('needs no request if every version accepts it', async () => {
+  test('no control plane is read if every version accepts the policy', async () => {
     expect([await admit('v1.36.0', [{ level: 'Metadata' }]), reads]).toEqual([[], 0]);
   });
 
-  test('needs a bounded number of requests otherwise', async () => {
+  test('the number of control-plane reads is bounded', async () => {
     expect(await admit('v1.36.0')).toEqual([
       expect.stringContaining(`may not be supported by ${5_000 - MAX_CONTROL_PLANE_READS} of 5000 clusters`),
     ]);
     expect(reads).toBe(MAX_CONTROL_PLANE_READS);
   });
 
-  test('needs no request if the reports have the versions', async () => {
+  test('no control plane is read if the reports contain the versions', async () => {
     for (const { name, namespace } of cache.deployments.list())
       cache.reports.upsert(
         readClusterAuditReport({
