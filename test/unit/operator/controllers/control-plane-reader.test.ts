@@ -47,7 +47,7 @@ function serve(plane: Plane, errors: Record<string, KubeErrorCode> = {}) {
   const reader = new ControlPlaneReader({ client, cache: new ClusterStore() });
   const read = async (given: Observed = cluster(plane), isBeforeWrite = false) =>
     (await reader.withCurrentStatus(given, isBeforeWrite, new AbortController().signal)).controlPlaneStatus;
-  return { asked: requested, read };
+  return { requested, read };
 }
 
 test.each([
@@ -56,7 +56,7 @@ test.each([
   [K0S, 'machines'],
   [HOSTED, 'statefulsets'],
 ] as const)('during a rollout, every reconcile reads the %s and its %s', async (kind, nodes) => {
-  const { asked: requested, read } = serve(broken(kind));
+  const { requested, read } = serve(broken(kind));
   await read();
   expect(await read()).toEqual(buildControlPlaneStatus(broken(kind)));
   const once = [`${kind.toLowerCase()}s`, nodes];
@@ -64,7 +64,7 @@ test.each([
 });
 
 test('a verified cluster is read once, and its nodes are read only before a write', async () => {
-  const { asked: requested, read } = serve(updated(K0S));
+  const { requested, read } = serve(updated(K0S));
   const verified = cluster(updated(K0S), { record: [`${NEW}/done`], annotations: { verified: NEW } });
   await read(verified);
   await read(verified);
@@ -74,7 +74,7 @@ test('a verified cluster is read once, and its nodes are read only before a writ
 });
 
 test('a rollout that an older operator marked as done is polled until the provider confirms it', async () => {
-  const { asked: requested, read } = serve(broken(K0S));
+  const { requested, read } = serve(broken(K0S));
   const done = cluster(broken(K0S), { record: [`${NEW}/done`] });
   await read(done);
   await read(done);
@@ -128,7 +128,7 @@ test.each<[string, Record<string, KubeErrorCode>, object]>([
 test('the StatefulSet is not read if the control plane is hosted in a remote cluster', async () => {
   const plane = updated(HOSTED);
   const spec = { ...plane.desired.spec, remoteHostCluster: { kubeconfigRef: { name: 'host' } } };
-  const { asked: requested, read } = serve({ ...plane, desired: { ...plane.desired, spec } });
+  const { requested, read } = serve({ ...plane, desired: { ...plane.desired, spec } });
   expect(await read()).toMatchObject({ nodes: 'unknown' });
   expect(requested).toEqual(['k0smotroncontrolplanes']);
 });

@@ -98,25 +98,34 @@ export class EverydayInvariants {
   /** Detects a control plane that still has its policy, but will lose it at the next Flux upgrade. */
   #checkAudited(cluster: SimulatedCluster): void {
     const model = this.#model;
-    const { name, mountedHash: names, values } = cluster;
-    if (values !== NONE || names === NONE || !cluster.ran.has(names) || this.#cleared.has(cluster)) return;
+    const { name, mountedHash, values } = cluster;
+    if (
+      values !== NONE ||
+      mountedHash === NONE ||
+      !cluster.ran.has(mountedHash) ||
+      this.#cleared.has(cluster)
+    )
+      return;
     const { message, reason } = model.condition(cluster);
     // Skip clusters where a user has told the operator not to write, or keeps reverting its writes.
     if (model.getDesiredHash(name) === NONE || reason === 'Paused' || model.countReapplies(cluster) >= 2)
       return;
-    if (model.now <= (model.unreadableUntil.get(name) ?? 0) || cluster.isBrokenBy(model.getFault(names)))
+    if (
+      model.now <= (model.unreadableUntil.get(name) ?? 0) ||
+      cluster.isBrokenBy(model.getFault(mountedHash))
+    )
       return;
     // Removing a revision that was halted before it finished may be intentional.
     if (
-      model.isHalted(names) &&
+      model.isHalted(mountedHash) &&
       cluster.flux.generation > 0 &&
       !['done', 'applied'].includes(model.record(cluster).state)
     )
       return;
     const isReadable = cluster.traits.kind !== 'dark' && cluster.traits.kind !== 'other';
     const [isStored, isRecorded] = [
-      model.hasRevisionContent(cluster, names),
-      model.record(cluster).hash === names,
+      model.hasRevisionContent(cluster, mountedHash),
+      model.record(cluster).hash === mountedHash,
     ];
     const isRecreated = cluster.flux.generation === 0 && model.record(cluster).state !== 'failed';
     const isFindable = isReadable ? isStored || isRecorded : isStored && isRecorded && isRecreated;
@@ -124,7 +133,7 @@ export class EverydayInvariants {
       isFindable
         ? 'an audited cluster loses its policy'
         : 'an audited cluster loses its policy, because its revision cannot be found after a rebuild',
-      `${name} runs ${names}: ${reason} ${message}`,
+      `${name} runs ${mountedHash}: ${reason} ${message}`,
     );
   }
 }

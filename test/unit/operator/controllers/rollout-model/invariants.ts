@@ -165,7 +165,7 @@ export class Invariants {
 
   #checkReport(cluster: SimulatedCluster): void {
     const model = this.#model;
-    const { deadNode, name, mountedHash: names, plane, values } = cluster;
+    const { deadNode, name, mountedHash, plane, values } = cluster;
     const { message, reason } = model.condition(cluster);
     const { hash, state } = model.record(cluster);
     const detail = () => `${name}: ${hash}/${state} ${reason} ${message}`;
@@ -179,7 +179,7 @@ export class Invariants {
     );
     const isVisible =
       model.isUp && model.now > Math.max(hiddenUntil, this.upSince) && plane.pause === undefined;
-    const isSettled = isVisible && names === values && hash === values && !plane.hasMissedSpec;
+    const isSettled = isVisible && mountedHash === values && hash === values && !plane.hasMissedSpec;
     const hasLasted = (fact: string, isTrue: boolean, minutes: number): boolean => {
       const key = `${name} ${fact}`;
       const since = this.#since.get(key) ?? model.now;
