@@ -40,7 +40,7 @@ const HELP_GROUPS: Readonly<Record<string, readonly (keyof typeof COMMANDS)[]>> 
 /** Loads the named command, or all commands if the name is unknown. */
 export async function loadCommands(name = ''): Promise<AddCommand[]> {
   const loaders = Object.entries(COMMANDS);
-  const chosen = loaders.filter(([each]) => each === name);
+  const chosen = loaders.filter(([commandName]) => commandName === name);
   return await Promise.all((chosen.length > 0 ? chosen : loaders).map(([, load]) => load()));
 }
 
@@ -110,7 +110,7 @@ function createProgram(io: Io, finish: Finish, commands: readonly AddCommand[]):
     .addHelpText('after', `\nExample:\n  $ ${io.programName} validate policies/\n`);
   for (const add of commands) add(program, io, finish);
   for (const [heading, names] of Object.entries(HELP_GROUPS))
-    for (const name of names) program.commands.find((each) => each.name() === name)?.helpGroup(heading);
+    for (const name of names) program.commands.find((command) => command.name() === name)?.helpGroup(heading);
   // Set this last so that it applies only to the root command. The subcommands have already copied the earlier text.
   return program.showHelpAfterError('(Options follow the command. --help shows the options and an example)');
 }

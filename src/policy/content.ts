@@ -146,7 +146,7 @@ function validateDecoded(
     };
   const invalid = toProblems(validatePolicy(policy, NEWEST_TESTED), policy, locate);
   const warnings = findWarnings(policy, locate).filter(
-    ({ path }) => !invalid.some((one) => one.path === path),
+    ({ path }) => !invalid.some((problem) => problem.path === path),
   );
   if (invalid.length > 0) return { problems: limitProblems([...decoding, ...invalid, ...warnings]) };
   const rendered = renderPolicy(policy);

@@ -43,8 +43,8 @@ export function fixGroup({ group = '', resources = [], resourceNames }: GroupRes
     return {
       advice: `swap the group and the resource: ${formatEntries([{ group: resources.join(), resources: [group] }], true)}`,
     };
-  const entries = inferEntries(resources, [group]).map((one) => ({
-    ...one,
+  const entries = inferEntries(resources, [group]).map((inferred) => ({
+    ...inferred,
     ...(resourceNames && { resourceNames }),
   }));
   if (entries.length < 2) return withFix(suggestGroup(group, entries[0]), at, () => isCertain);

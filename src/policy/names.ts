@@ -36,11 +36,16 @@ const NAME_FIELDS = ['users', 'userGroups', 'verbs', 'namespaces', 'nonResourceU
 export function* findInvalidNames({ rules = [] }: AuditPolicy): Generator<InvalidName> {
   for (const [i, rule] of rules.entries()) {
     for (const field of NAME_FIELDS) yield* checkNameList(rule[field], field, ['rules', i, field]);
-    for (const [entry, one] of (rule.resources ?? []).entries()) {
-      const { resources, resourceNames } = one;
+    for (const [entry, groupResources] of (rule.resources ?? []).entries()) {
+      const { resources, resourceNames } = groupResources;
       const at = ['rules', i, 'resources', entry];
       yield* checkNameList(resources, 'resources', [...at, 'resources']);
-      yield* checkNameList(resourceNames, 'resourceNames', [...at, 'resourceNames'], getNamingGroup(one));
+      yield* checkNameList(
+        resourceNames,
+        'resourceNames',
+        [...at, 'resourceNames'],
+        getNamingGroup(groupResources),
+      );
     }
   }
 }

@@ -30,8 +30,8 @@ export function findClosest(word: string, candidates: Iterable<string>): string 
  * must match and at most one extra letter is allowed.
  */
 export function isTypo(word: string, intended: string): boolean {
-  const [one, other] = [normalise(stripLookalikes(word)), normalise(intended)];
-  return one.startsWith(other.charAt(0)) && one.length <= other.length + 1 && distance(one, other) <= 2;
+  const [first, other] = [normalise(stripLookalikes(word)), normalise(intended)];
+  return first.startsWith(other.charAt(0)) && first.length <= other.length + 1 && distance(first, other) <= 2;
 }
 
 export function normalise(word: string): string {

@@ -11,11 +11,11 @@ import type { AuditPolicy } from '../../src/policy/types.ts';
  * evaluates a grid of concrete requests, and compares the events that kube-apiserver would write.
  */
 export function checkAutomaticFixes(text: string, options: LintOptions): { fixes: number; faults: string[] } {
-  const { text: fixed, fixes: corrections } = fixText(text, (one) => readPolicyFile(one), options);
+  const { text: fixed, fixes: applied } = fixText(text, (one) => readPolicyFile(one), options);
   if (fixed === text) return { fixes: 0, faults: [] };
   const { accepted, running } = readPolicyFile(text);
   const [before, after] = [accepted?.policy ?? running, readPolicyFile(fixed).accepted?.policy];
-  const ids = corrections.map(({ finding }) => finding.id);
+  const ids = applied.map(({ finding }) => finding.id);
   const faults = after === undefined ? ['is invalid'] : before ? compareEvents(before, after, options) : [];
   return { fixes: ids.length, faults: faults.map((fault) => `--fix (${ids.join(', ')}) ${fault}`) };
 }

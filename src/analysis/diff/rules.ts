@@ -128,10 +128,10 @@ function pairSimilarRules(
   if (pairs > work.left) return [];
   work.left -= pairs;
   const others = gap.after.map((index) => ({ index, conditions: listConditions(after[index]) }));
-  const candidates = gap.before.flatMap((one, i) => {
-    const own = listConditions(before[one]);
+  const candidates = gap.before.flatMap((ruleIndex, i) => {
+    const own = listConditions(before[ruleIndex]);
     return others.map(({ index, conditions }, j) => ({
-      before: one,
+      before: ruleIndex,
       after: index,
       similarity: computeSimilarity(own, conditions),
       distance: Math.abs(i - j),
@@ -154,9 +154,9 @@ function pairSimilarRules(
 }
 
 /** Returns the fraction of conditions that two rules share, from 0 to 1. The level is ignored. */
-function computeSimilarity(one: ReadonlySet<string>, other: ReadonlySet<string>): number {
-  const common = [...one].filter((condition) => other.has(condition)).length;
-  const all = one.size + other.size - common;
+function computeSimilarity(first: ReadonlySet<string>, other: ReadonlySet<string>): number {
+  const common = [...first].filter((condition) => other.has(condition)).length;
+  const all = first.size + other.size - common;
   return all === 0 ? 1 : common / all;
 }
 

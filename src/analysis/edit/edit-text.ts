@@ -183,7 +183,7 @@ function insertItem(target: Target, index: number, value: unknown, comments: str
     const edit = insert(target, index, [formatInline(value, style)]);
     return edit && withComments(text, entries[index] ?? edit, edit, comments);
   }
-  const isOneLine = isObject(value) && entries.every((one) => isMap(one.value) && !isBlock(one.value));
+  const isOneLine = isObject(value) && entries.every((entry) => isMap(entry.value) && !isBlock(entry.value));
   const lines = isOneLine ? [`- ${formatInline(value, style)}`] : formatItem(value, style);
   return insert(target, index, [...comments, ...lines]);
 }
@@ -191,7 +191,7 @@ function insertItem(target: Target, index: number, value: unknown, comments: str
 /** Adds a field. `apiVersion` and `kind` go first, and any other field goes before `rules` or at the end. */
 function addField(target: Target, key: string, value: unknown): Edit | undefined {
   const { owner, entries, style } = target;
-  const findField = (name: string) => entries.findIndex((one) => String(one.key) === name);
+  const findField = (name: string) => entries.findIndex((entry) => String(entry.key) === name);
   const head = { apiVersion: 0, kind: findField('apiVersion') + 1 }[key];
   const index = head ?? (findField('rules') < 0 ? entries.length : findField('rules'));
   const lines = isBlock(owner)
@@ -239,6 +239,6 @@ function move({ text, owner, entries }: Target, from: number, to: number): Edit 
   texts.splice(to, 0, ...texts.splice(from, 1));
   const gaps = spans.map(({ end }, i) => text.slice(end, spans[i + 1]?.start ?? end));
   const [first, last] = [spans[0], spans.at(-1)];
-  const content = texts.map((one, i) => one + (gaps[i] ?? '')).join('');
+  const content = texts.map((itemText, i) => itemText + (gaps[i] ?? '')).join('');
   return first && last && { start: first.start, end: last.end, text: content };
 }

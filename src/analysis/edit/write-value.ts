@@ -18,7 +18,7 @@ export function formatInline(value: unknown, style: Style): string {
   if (Array.isArray(value)) return `[${value.map((item) => formatInline(item, style)).join(', ')}]`;
   if (!isObject(value)) return JSON.stringify(value);
   const fields = Object.entries(value).map(
-    ([key, one]) => `${formatKey(key, style)}: ${formatInline(one, style)}`,
+    ([key, item]) => `${formatKey(key, style)}: ${formatInline(item, style)}`,
   );
   return `{${fields.join(', ')}}`;
 }
@@ -38,7 +38,7 @@ export function formatItem(value: unknown, style: Style): string[] {
   const fields = isObject(value) ? Object.entries(value) : [];
   if (fields.length === 0) return [`- ${formatInline(value, style)}`];
   return fields
-    .flatMap(([key, one]) => formatField(key, one, style))
+    .flatMap(([key, item]) => formatField(key, item, style))
     .map((line, i) => `${i === 0 ? '-' : ' '} ${line}`);
 }
 

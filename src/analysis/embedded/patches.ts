@@ -24,11 +24,14 @@ export function traceValue<S>(
   path: Path = [],
 ): Traced<S> {
   const origin = { source, locate: (part: 'key' | 'value') => object.findPosition(path, part) };
-  const inner = (key: string | number, one: unknown) =>
-    traceValue(source, object, one ?? null, [...path, key]);
+  const inner = (key: string | number, child: unknown) =>
+    traceValue(source, object, child ?? null, [...path, key]);
   if (Array.isArray(value)) return { ...origin, items: value.map((item, index) => inner(index, item)) };
   if (!isObject(value)) return { ...origin, scalar: value };
-  return { ...origin, fields: new Map(Object.entries(value).map(([key, one]) => [key, inner(key, one)])) };
+  return {
+    ...origin,
+    fields: new Map(Object.entries(value).map(([key, child]) => [key, inner(key, child)])),
+  };
 }
 
 export function toPlainValue({ fields, items, scalar }: Traced<unknown>): unknown {

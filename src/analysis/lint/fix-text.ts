@@ -63,7 +63,7 @@ export function fixText(text: string, read: PolicyReader, options: FixOptions): 
   let state: FixState = { text, content, findings, fixes: [], origins };
   let best = state;
   const finish = (reason: string, skipped: SkippedFix[] = []): FixResult => {
-    const undone = state.fixes.slice(best.fixes.length).map((one) => ({ ...one, reason }));
+    const undone = state.fixes.slice(best.fixes.length).map((applied) => ({ ...applied, reason }));
     return { text: best.text, fixes: best.fixes, skipped: undone.length > 0 ? undone : skipped };
   };
   const countLintedRules = () => best.fixes.length * (best.content.accepted?.rules ?? 0);

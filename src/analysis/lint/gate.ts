@@ -27,7 +27,7 @@ export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawF
   const [guard] = LINT_RULES.flatMap(({ guardFix }) => guardFix?.(context, fixed) ?? []);
   if (guard === undefined) return finding;
   const { names, guards } = guard;
-  const getWitnessLevel = (one: AuditPolicy) => witness && evaluate(one, witness.request).level;
+  const getWitnessLevel = (candidate: AuditPolicy) => witness && evaluate(candidate, witness.request).level;
   // Drop the fix if the guard rules would violate the minimum again.
   if (rule.isMandatory && getWitnessLevel(withChanges(fixed, guards)) !== getWitnessLevel(fixed))
     return {
@@ -44,8 +44,8 @@ export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawF
 /** Extends a fix to remove the rules that it leaves unreachable: unnecessary new rules, and old rules that the new ones replace. */
 export function withoutDeadRules(context: LintContext, finding: RawFinding): RawFinding {
   const { fix, witness, ...unfixed } = finding;
-  const added = fix?.changes.flatMap((one) =>
-    one.kind === 'insert' && one.at.length === 2 ? [one.value] : [],
+  const added = fix?.changes.flatMap((change) =>
+    change.kind === 'insert' && change.at.length === 2 ? [change.value] : [],
   );
   if (!fix || !added?.length) return finding;
   const after = analyzePolicy(withChanges(context.policy, fix.changes));

@@ -230,8 +230,8 @@ const NO_POSITION: Position = { line: 0, column: 0 };
 export function compareFindings(a: Finding, b: Finding): number {
   const weight = SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity);
   if (weight !== 0) return weight;
-  const [one, other] = [a.position ?? NO_POSITION, b.position ?? NO_POSITION];
-  const place = one.line - other.line || one.column - other.column;
+  const [first, other] = [a.position ?? NO_POSITION, b.position ?? NO_POSITION];
+  const place = first.line - other.line || first.column - other.column;
   return place || (a.ruleIndex ?? -1) - (b.ruleIndex ?? -1) || (a.id < b.id ? -1 : Number(a.id > b.id));
 }
 

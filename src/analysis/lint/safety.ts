@@ -31,7 +31,7 @@ export function findSideEffect(
         if (a.end !== b.end || !isSameRule) continue;
       }
       for (const { describe, except = [] } of listViolations(a.decision, b.decision, exemption)) {
-        const excluded = [...a.before, ...b.before, ...except.map((one) => solver.compile(one))];
+        const excluded = [...a.before, ...b.before, ...except.map((pattern) => solver.compile(pattern))];
         const request = solver.find([...a.own, ...b.own], excluded);
         if (request === 'undecided') return 'has an unknown effect, because the policy is too large';
         if (request !== undefined) return describe(describeRequest(request));
@@ -52,7 +52,7 @@ function listViolations(old: Decision, now: Decision, exemption: Exemption): Vio
   const isRecorded = old.level !== 'None';
   if (now.level === 'None') return isRecorded ? [{ describe: (request) => `drops ${request}` }] : [];
   const violations: Violation[] = [];
-  const stage = now.omitStages.find((one) => !old.omitStages.includes(one));
+  const stage = now.omitStages.find((omitted) => !old.omitStages.includes(omitted));
   if (isRecorded && stage !== undefined)
     violations.push({ describe: (request) => `omits the stage ${stage} of ${request}` });
   if (levelRank(now.level) < levelRank(old.level))

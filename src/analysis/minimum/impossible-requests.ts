@@ -39,7 +39,7 @@ export function findImpossibleRequests(
   rule: RequestPattern = {},
 ): RequestPattern[] {
   const entries = [requirement, rule].flatMap(({ resources = [] }) => resources);
-  const namespaces = [requirement, rule].flatMap((each) => each.namespaces ?? []);
+  const namespaces = [requirement, rule].flatMap((source) => source.namespaces ?? []);
   const patterns: RequestPattern[] = [
     WRITES_TO_READ_ONLY_URLS,
     // A requirement that lists URLs may refer to another server, whose methods are unknown.
@@ -73,7 +73,7 @@ function selectWrongResources({ group = '', resources = [] }: GroupResources): G
   if (toMatchable({ level: '', resources: [{ group }] }) === undefined) return [{ group }];
   const wrong = resources.filter((written) => {
     const name = written.replace(/\/\*$/, '');
-    const isKnown = [name, `${name}s`].some((one) => findGroups(one).length > 0);
+    const isKnown = [name, `${name}s`].some((spelling) => findGroups(spelling).length > 0);
     const isMistake =
       isKnown || findRemovalVersion(group, name) !== undefined || !WELL_FORMED_RESOURCE.test(written);
     return isMistake && !isValidResource(group, written);

@@ -35,7 +35,7 @@ export function findMissingRules(
   violated: readonly number[],
 ): MissingRule[] {
   const solver = new Solver({});
-  const prepare = (patterns: readonly RequestPattern[]) => patterns.map((one) => solver.compile(one));
+  const prepare = (patterns: readonly RequestPattern[]) => patterns.map((pattern) => solver.compile(pattern));
   const scope: Scope = {
     rules,
     index,

@@ -203,10 +203,10 @@ function dump(line: KubectlCommand): Step[] {
   return [
     step(line, 'list', collection('nodes')),
     ...namespaces.split(',').flatMap((namespace) => {
-      const each = { ...collection('pods', namespace), name: ANY_NAME };
+      const eachPod = { ...collection('pods', namespace), name: ANY_NAME };
       return [
         ...DUMPED_RESOURCES.map((word) => step(line, 'list', collection(word, namespace))),
-        step(line, 'get', each, { subresource: 'log', note: 'for each pod of the list' }),
+        step(line, 'get', eachPod, { subresource: 'log', note: 'for each pod of the list' }),
       ];
     }),
   ];
@@ -405,15 +405,15 @@ function forEachNode(line: KubectlCommand, steps: (node: Target) => Step[]): Ste
 
 function drain(line: KubectlCommand): Step[] {
   const pods = collection('pods');
-  const each = { ...pods, name: ANY_NAME };
+  const eachPod = { ...pods, name: ANY_NAME };
   const note = 'for each pod of the node';
   return forEachNode(line, (node) => [
     ...getAndPatch(line, node),
     prerequisite({ ...line, flags: new Map([['all-namespaces', ['true']]]) }, 'list', pods),
     isFlagSet(line, 'disable-eviction')
-      ? step(line, 'delete', each, { note })
-      : step(line, 'create', each, { subresource: 'eviction', note }),
-    prerequisite(line, 'get', each, 'while kubectl waits for the deletion'),
+      ? step(line, 'delete', eachPod, { note })
+      : step(line, 'create', eachPod, { subresource: 'eviction', note }),
+    prerequisite(line, 'get', eachPod, 'while kubectl waits for the deletion'),
   ]);
 }
 

@@ -142,14 +142,18 @@ export function prerequisite(line: KubectlCommand, verb: string, target: Target,
 }
 
 /** Builds the steps for one object, or for each object of a list if `--all` or a selector replaces the name. */
-export function forEachObject(line: KubectlCommand, target: Target, steps: (one: Target) => Step[]): Step[] {
+export function forEachObject(
+  line: KubectlCommand,
+  target: Target,
+  steps: (object: Target) => Step[],
+): Step[] {
   if (target.name !== '') return steps(target);
   const { flags } = line;
   if (!['all', 'selector', 'field-selector'].some((flag) => flags.has(flag)))
     throw new UnclearRequest(`no name given for ${target.word}. Name an object, or use --all or -l`);
   return [
     prerequisite(line, 'list', target),
-    ...steps({ ...target, name: ANY_NAME }).map((one) => ({ ...one, note: one.note ?? EACH_OBJECT_NOTE })),
+    ...steps({ ...target, name: ANY_NAME }).map((step) => ({ ...step, note: step.note ?? EACH_OBJECT_NOTE })),
   ];
 }
 

@@ -55,10 +55,10 @@ export function suggestAccount(
 ): { field: AccountField; name: string } | undefined {
   const whole = written.replace(/^(?=serviceaccounts?(?::|$))/, 'system:');
   if (!/^(?:system|kubeadm):/.test(whole)) return undefined;
-  const [pattern, right = ''] = MISSPELLINGS.find(([one]) => one.test(whole)) ?? [];
+  const [pattern, right = ''] = MISSPELLINGS.find(([regex]) => regex.test(whole)) ?? [];
   const name = pattern === undefined ? whole : whole.replace(pattern, right);
   const isGroup = RESERVED_GROUP.test(name) || OPEN_GROUP.test(name);
-  if (!isGroup && !KUBERNETES_ACCOUNTS.some(([one]) => one.test(name))) return undefined;
+  if (!isGroup && !KUBERNETES_ACCOUNTS.some(([regex]) => regex.test(name))) return undefined;
   const rightField = isGroup ? 'userGroups' : 'users';
   return rightField === field && name === written ? undefined : { field: rightField, name };
 }
@@ -88,7 +88,8 @@ export function findAccount(user: string): Account | undefined {
     const [name, groups] = account;
     return {
       groups: groups.map((group) => user.replace(name, group)),
-      mayJoin: (group) => EXTRA_GROUPS.some(([one, extra]) => one.test(user) && extra.test(group)),
+      mayJoin: (group) =>
+        EXTRA_GROUPS.some(([userPattern, extra]) => userPattern.test(user) && extra.test(group)),
     };
   }
   if (suggestAccount('users', user) !== undefined || user.includes('*')) return undefined;
@@ -106,7 +107,8 @@ export function canBeMember(users: readonly string[], groups: readonly string[])
   return users.some((user) => {
     const account = findAccount(user);
     return (
-      account !== undefined && groups.some((one) => account.groups.includes(one) || account.mayJoin(one))
+      account !== undefined &&
+      groups.some((group) => account.groups.includes(group) || account.mayJoin(group))
     );
   });
 }

@@ -14,10 +14,10 @@ import {
  * if neither group list contains the other, the groups of `inner` are used and the result matches more requests.
  */
 export function narrowPattern(outer: RequestPattern, inner: RequestPattern): RequestPattern | undefined {
-  const [one, other] = [compileCondition(outer), compileCondition(inner)];
-  if (one.kind !== undefined && other.kind !== undefined && one.kind !== other.kind) return undefined;
-  const targets = one.targets.flatMap((target) =>
-    other.targets.flatMap((each) => intersect(target, each) ?? []),
+  const [first, other] = [compileCondition(outer), compileCondition(inner)];
+  if (first.kind !== undefined && other.kind !== undefined && first.kind !== other.kind) return undefined;
+  const targets = first.targets.flatMap((target) =>
+    other.targets.flatMap((otherTarget) => intersect(target, otherTarget) ?? []),
   );
   const hasResources = [outer, inner].some(({ resources = [] }) => resources.length > 0);
   const lists = {
@@ -46,9 +46,9 @@ function narrowGroups(
 
 function toEntries(targets: readonly Target[]): GroupResources[] {
   const byEntry = Map.groupBy(targets, ({ apiGroup, names }) => JSON.stringify([apiGroup, names]));
-  return [...byEntry.values()].map((some) => {
-    const { apiGroup: group = '*', names } = some[0] ?? {};
-    const resources = [...new Set(some.map(formatTarget))];
+  return [...byEntry.values()].map((entryTargets) => {
+    const { apiGroup: group = '*', names } = entryTargets[0] ?? {};
+    const resources = [...new Set(entryTargets.map(formatTarget))];
     if (names !== undefined) return { group, resources, resourceNames: [...names] };
     return resources.includes('*') ? { group } : { group, resources };
   });
@@ -61,11 +61,11 @@ function formatTarget({ resource = '*', subresource = '*' }: Target): string {
 }
 
 function intersectUrls(
-  one: readonly string[] = [],
+  first: readonly string[] = [],
   other: readonly string[] = [],
 ): readonly string[] | undefined {
-  if (one.length === 0 || other.length === 0) return intersectLists([one, other]);
+  if (first.length === 0 || other.length === 0) return intersectLists([first, other]);
   const isCoveredBy = (urls: readonly string[]) => (url: string) =>
     urls.some((wide) => wide === url || (wide.endsWith('*') && url.startsWith(trimWildcards(wide))));
-  return [...new Set([...one.filter(isCoveredBy(other)), ...other.filter(isCoveredBy(one))])];
+  return [...new Set([...first.filter(isCoveredBy(other)), ...other.filter(isCoveredBy(first))])];
 }

@@ -76,7 +76,9 @@ export class PolicyPair {
   find(within: Limits, isRelevant: (a: number, b: number) => boolean): Answer<Overlap> {
     // Most rules do not overlap with a given pattern.
     const overlapsLimits = ({ own }: Decider) =>
-      within.any.some((one) => this.#solver.findAny([...own, this.#solver.compile(one)], []) !== undefined);
+      within.any.some(
+        (pattern) => this.#solver.findAny([...own, this.#solver.compile(pattern)], []) !== undefined,
+      );
     const overlapping = this.#b.filter(overlapsLimits);
     return findFirst(this.#a.filter(overlapsLimits), (a) =>
       this.#solver.spend(overlapping.length)
@@ -90,8 +92,8 @@ export class PolicyPair {
 
   /** Finds a request within the limits that these two rules decide. */
   findBetween(a: number, b: number, within: Limits): Answer<Overlap> {
-    const [one, other] = [this.#a.find(({ rule }) => rule === a), this.#b.find(({ rule }) => rule === b)];
-    return one && other && this.#findOverlap(one, other, within);
+    const [first, other] = [this.#a.find(({ rule }) => rule === a), this.#b.find(({ rule }) => rule === b)];
+    return first && other && this.#findOverlap(first, other, within);
   }
 
   #findOverlap(
@@ -99,9 +101,17 @@ export class PolicyPair {
     b: Decider,
     { any, all = [], none = [] }: Limits = { any: [{}] },
   ): Answer<Overlap> {
-    const excluded = [...a.before, ...b.before, ...none.map((one) => this.#solver.compile(one))];
+    const excluded = [
+      ...a.before,
+      ...b.before,
+      ...none.map((excludedPattern) => this.#solver.compile(excludedPattern)),
+    ];
     return findFirst(any, (pattern) => {
-      const required = [...a.own, ...b.own, ...[...all, pattern].map((one) => this.#solver.compile(one))];
+      const required = [
+        ...a.own,
+        ...b.own,
+        ...[...all, pattern].map((requiredPattern) => this.#solver.compile(requiredPattern)),
+      ];
       const request = this.#solver.find(required, excluded);
       return typeof request === 'object' ? { a: a.rule, b: b.rule, request } : request;
     });
@@ -114,7 +124,9 @@ export class PolicyPair {
       const { own, before } = selectConditions(conditions, rule);
       if (keepsAll) return [{ rule, own, before }];
       if (this.#solver.isExhausted) return [{ rule, own, before: [] }];
-      const overlapping = before.filter((one) => this.#solver.findAny([...own, one], []) !== undefined);
+      const overlapping = before.filter(
+        (condition) => this.#solver.findAny([...own, condition], []) !== undefined,
+      );
       return this.#solver.findAny(own, overlapping) === undefined ? [] : [{ rule, own, before: overlapping }];
     });
   }

@@ -78,5 +78,5 @@ function* suggestResources(
 function suggestUrls({ path }: RequestAttributes): Partial<RequestAttributes>[] {
   const prefix = path.replace(OTHER, '');
   const paths = [prefix, '/version', '/metrics', '/healthz', `${prefix}/other`, `${prefix}other`];
-  return paths.filter((one) => one !== '').map((one) => ({ path: one }));
+  return paths.filter((path) => path !== '').map((path) => ({ path: path }));
 }

@@ -74,12 +74,12 @@ function parseResource(text: string): Target[] {
   return [...(subresource === '*' ? [{ resource }] : []), ...(resource === '*' ? [{ subresource }] : [])];
 }
 
-export function intersect(one: Target, other: Target): Target | undefined {
+export function intersect(first: Target, other: Target): Target | undefined {
   const differs = (key: 'apiGroup' | 'resource' | 'subresource') =>
-    one[key] !== undefined && other[key] !== undefined && one[key] !== other[key];
+    first[key] !== undefined && other[key] !== undefined && first[key] !== other[key];
   if (differs('resource') || differs('apiGroup') || differs('subresource')) return undefined;
-  const names = intersectLists([one.names, other.names]);
-  return names?.length === 0 ? undefined : { ...one, ...other, ...(names && { names }) };
+  const names = intersectLists([first.names, other.names]);
+  return names?.length === 0 ? undefined : { ...first, ...other, ...(names && { names }) };
 }
 
 /** Returns the values common to all lists. A missing or empty list allows any value. Returns undefined if every list does. */

@@ -105,8 +105,8 @@ export class Solver {
     if (!this.spend(MIN_STEPS + countCombinations(required))) return 'undecided';
     const lists = (key: 'namespaces' | 'verbs') => required.map(({ pattern }) => pattern[key]);
     const namespaces = (intersectLists(lists('namespaces')) ?? [OTHER]).map((namespace) => ({ namespace }));
-    const verbs = (verb === undefined ? (intersectLists(lists('verbs')) ?? [OTHER]) : [verb]).map((one) => ({
-      verb: one,
+    const verbs = (verb === undefined ? (intersectLists(lists('verbs')) ?? [OTHER]) : [verb]).map((name) => ({
+      verb: name,
     }));
     // Check these lists first: most pairs of rules differ in one of them, and the requesters are the slowest to compute.
     if (namespaces.length === 0 || verbs.length === 0 || generateTargets(required).next().done)
@@ -117,7 +117,7 @@ export class Solver {
     const fit =
       verb === undefined
         ? targets
-        : [...targets].filter((one) => hasVerb({ ...EMPTY_REQUEST, ...one, verb }));
+        : [...targets].filter((target) => hasVerb({ ...EMPTY_REQUEST, ...target, verb }));
     return this.#search([fit, ...choices], 0, EMPTY_REQUEST, excluded, used);
   }
 
@@ -140,7 +140,7 @@ export class Solver {
       const next = { ...request, ...option };
       const left = excluded.filter(({ parts }) => parts[part]?.(next));
       // Skip this option if a search with a subset of these conditions has already failed.
-      if (failed.some((few) => few.every((one) => left.includes(one)))) continue;
+      if (failed.some((few) => few.every((condition) => left.includes(condition)))) continue;
       const found = this.#search(choices, part + 1, next, left, used);
       if (found !== undefined) return found;
       failed.push(left);
@@ -165,7 +165,7 @@ export function findFirst<Item, Found extends object>(
 
 function countCombinations(required: readonly RequestCondition[]): number {
   const products = required.reduce<readonly number[]>(
-    (some, { sizes }) => sizes.map((size, i) => size * (some[i] ?? 1)),
+    (totals, { sizes }) => sizes.map((size, i) => size * (totals[i] ?? 1)),
     [],
   );
   return products.reduce((sum, product) => sum + product, 0);
@@ -174,8 +174,8 @@ function countCombinations(required: readonly RequestCondition[]): number {
 function* generateTargets(required: readonly RequestCondition[]): Generator<Choice> {
   if (!required.some(({ kind }) => kind === 'url')) {
     const open = { isResourceRequest: true, apiGroup: OTHER, resource: OTHER, subresource: OTHER };
-    const targets = product<Target, RequestCondition>({}, required, (one, { targets }) =>
-      targets.flatMap((other) => intersect(one, other) ?? []),
+    const targets = product<Target, RequestCondition>({}, required, (target, { targets }) =>
+      targets.flatMap((other) => intersect(target, other) ?? []),
     );
     for (const { names = [OTHER], ...target } of targets)
       for (const name of names) yield { ...open, ...target, name };
@@ -193,9 +193,9 @@ function listRequesters(required: readonly RequestCondition[]): Choice[] {
   const patterns = required.map(({ pattern }) => pattern);
   const lists = patterns.flatMap(({ userGroups = [] }) => (userGroups.length > 0 ? [userGroups] : []));
   const named = intersectLists(patterns.map(({ users }) => users));
-  const needsUser = named !== undefined || lists.length > 0 || patterns.some((one) => one.hasUser);
+  const needsUser = named !== undefined || lists.length > 0 || patterns.some((pattern) => pattern.hasUser);
   const withoutUser = needsUser ? [] : [NO_USER];
-  if (patterns.some((one) => one.isUnauthenticated)) return withoutUser;
+  if (patterns.some((pattern) => pattern.isUnauthenticated)) return withoutUser;
   const members = lists.flat().flatMap((group) => inventMember(group, OTHER) ?? []);
   const users = (named ?? [OTHER, ANONYMOUS, ...members]).flatMap((user) => {
     const account = findAccount(user);
@@ -211,6 +211,10 @@ function listRequesters(required: readonly RequestCondition[]): Choice[] {
 }
 
 /** Builds a Cartesian product by applying `step` to every partial result for each item in turn. */
-function product<T, Item>(start: T, items: readonly Item[], step: (one: T, item: Item) => readonly T[]): T[] {
-  return items.reduce<T[]>((some, item) => some.flatMap((one) => step(one, item)), [start]);
+function product<T, Item>(
+  start: T,
+  items: readonly Item[],
+  step: (value: T, item: Item) => readonly T[],
+): T[] {
+  return items.reduce<T[]>((values, item) => values.flatMap((value) => step(value, item)), [start]);
 }

@@ -79,7 +79,7 @@ export class RequestSpace {
     const { own, before } = selectConditions(this.#rules, rule);
     const request = this.#solver.find(
       [...own, this.#solver.compile(pattern)],
-      [...before, ...except.map((one) => this.#solver.compile(one))],
+      [...before, ...except.map((exception) => this.#solver.compile(exception))],
     );
     if (typeof request !== 'object') return request;
     return { request, rule, level: this.#levels[rule] ?? 'None' };
@@ -87,11 +87,11 @@ export class RequestSpace {
 
   /** Reduces the shadowing rules to a minimal set. */
   #minimizeCover(own: readonly RequestCondition[], used: ReadonlySet<RequestCondition>): number[] {
-    let needed = this.#rules.filter((one) => used.has(one));
-    for (const one of needed.toReversed()) {
-      const others = needed.filter((other) => other !== one);
+    let needed = this.#rules.filter((condition) => used.has(condition));
+    for (const candidate of needed.toReversed()) {
+      const others = needed.filter((other) => other !== candidate);
       if (this.#solver.findAny(own, others) === undefined) needed = others;
     }
-    return needed.map((one) => this.#rules.indexOf(one));
+    return needed.map((condition) => this.#rules.indexOf(condition));
   }
 }

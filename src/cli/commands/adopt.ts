@@ -132,7 +132,7 @@ async function forecast(session: Session, options: Options, io: Io): Promise<For
   for (const key of rejected) io.err(`${printableLine(explainRejectedEdit(key))}\n`);
   const keys = await listSelectedKeys(session, CLUSTER_DEPLOYMENTS, namespace, options.selector);
   const settings = buildForecastSettings(options);
-  const { isReferencePruned: referenceIsPruned } = cache;
+  const { isReferencePruned } = cache;
   const selected = [...cache.deployments.keys()]
     .filter((key) => keys === undefined || keys.has(key))
     .filter((key) => namespace === undefined || key.startsWith(`${namespace}/`))
@@ -141,7 +141,7 @@ async function forecast(session: Session, options: Options, io: Io): Promise<For
     (observed) =>
       forecastImpact(observed, {
         settings,
-        referenceIsPruned,
+        isReferencePruned,
         isChanged: changed.has(observed.deployment.key),
       }) ?? [],
   );

@@ -42,7 +42,7 @@ export async function complete(program: Command, words: readonly string[], io: I
   const current = words.at(-1) ?? '';
   const before = words.slice(0, -1);
   const command = program.commands.find(
-    (each) => each.name() === before.find((word) => !word.startsWith('-')),
+    (subcommand) => subcommand.name() === before.find((word) => !word.startsWith('-')),
   );
   if (command === undefined)
     return formatCompletions(current, current.startsWith('-') ? [] : listCommands(program), NO_FILES);

@@ -29,7 +29,7 @@ export interface ClusterImpact {
 
 export interface ForecastOptions {
   settings: PlanSettings;
-  referenceIsPruned: boolean;
+  isReferencePruned: boolean;
   /** The files change the cluster's reference or policy, so KCM would act if it manages the cluster. */
   isChanged: boolean;
 }
@@ -71,10 +71,10 @@ export function forecastImpact(
 
 function forecastEffect(
   cluster: Assessment,
-  { isChanged, referenceIsPruned }: ForecastOptions,
+  { isChanged, isReferencePruned }: ForecastOptions,
 ): Effect | undefined {
   const hasReference = cluster.deployment.auditPolicy !== undefined;
-  if (referenceIsPruned) return hasReference ? PRUNED : undefined;
+  if (isReferencePruned) return hasReference ? PRUNED : undefined;
   const byKcm = isChanged && cluster.isObserver ? forecastKcm(cluster) : undefined;
   if (byKcm !== undefined) return byKcm;
   const plan = planWithReason(cluster);

@@ -75,7 +75,7 @@ function evaluatePolicyState(
     cache.kcmPresent && all.every(isObserver) ? withoutDelays(policy) : policy,
   );
   const { accepted } = policy.content;
-  const annotated = cache.revisions.byIndex('markedInNamespace', policy.namespace);
+  const annotated = cache.revisions.byIndex('annotatedInNamespace', policy.namespace);
   const halt = accepted && findRevisionState(accepted.hash, annotated).halt;
   const { status, reason, message } = evaluatePolicyRollout(policy, all, halt);
   return {

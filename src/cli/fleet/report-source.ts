@@ -109,7 +109,7 @@ export function deriveReportedState(
 function evaluate({ auditPolicy }: ClusterDeployment, report: ClusterAuditReport | undefined): StateVerdict {
   const conditions = readConditions(report);
   const [agrees, rolledOut] = [REPORT_CONDITION, ROLLED_OUT].map((type) =>
-    conditions.find((each) => each.type === type),
+    conditions.find((condition) => condition.type === type),
   );
   if (agrees === undefined || rolledOut === undefined) {
     const message =

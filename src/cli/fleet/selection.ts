@@ -31,11 +31,11 @@ export async function selectClusters(
   const found = cache.deployments.list().filter(isSelected(selection, keys)).sort(compareByKey);
   const observed = await fleet.observe(found.map(({ key }) => key));
   return observed
-    .map((each) => evaluateClusterState(each, settings, cache.isReferencePruned))
+    .map((observation) => evaluateClusterState(observation, settings, cache.isReferencePruned))
     .map((state) => {
       const hash = state.policy?.hash;
       if (state.state !== 'ChangeHalted' || !hash) return state;
-      const annotated = cache.revisions.byIndex('markedWithHash', hash).sort(compareByKey);
+      const annotated = cache.revisions.byIndex('annotatedWithHash', hash).sort(compareByKey);
       return {
         ...state,
         message: joinSentences(state.message, describeForeignHalt(state.namespace, hash, annotated)),

@@ -50,7 +50,7 @@ export class KustomizationReader {
     }
     const found: (Kustomization | undefined)[] = [];
     for (const folder of folders.values()) found.push(await this.readFolder(folder));
-    return found.filter((one) => one !== undefined);
+    return found.filter((item) => item !== undefined);
   }
 
   async readFolder(folder: string): Promise<Kustomization | undefined> {
@@ -81,12 +81,12 @@ export class KustomizationReader {
             resolvePath(folder, isText ? entry : (getString(entry, 'path') ?? '')),
           );
           if (file === undefined) continue;
-          for (const one of readObjects(file.text))
-            patches.push({ source: file, path: '', field, object: one, target });
+          for (const object of readObjects(file.text))
+            patches.push({ source: file, path: '', field, object: object, target });
         } else {
           const start = object.findPosition([field, index, ...(isText ? [] : ['patch'])], 'value');
-          for (const one of readObjects(inline, locateText(inline, splitLines(source), start)))
-            patches.push({ source, path: `${field}[${index}]`, field, object: one, target });
+          for (const object of readObjects(inline, locateText(inline, splitLines(source), start)))
+            patches.push({ source, path: `${field}[${index}]`, field, object: object, target });
         }
       }
     }

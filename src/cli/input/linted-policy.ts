@@ -21,7 +21,7 @@ export function lintInput(policies: readonly CheckedPolicy[], options: LintOptio
   // A comment could refer to any of the policies, so only count lint rules that were checked for all of them.
   const [first] = results;
   const checked = new Set(
-    [...(first?.checked ?? [])].filter((id) => results.every((one) => one.checked.has(id))),
+    [...(first?.checked ?? [])].filter((id) => results.every((result) => result.checked.has(id))),
   );
   const suppressed = applySuppressions(policies[0]?.source.text ?? '', all, checked);
   const unsuppressed = new Set(suppressed.findings);

@@ -63,7 +63,7 @@ export async function readOverlays(inputs: readonly Input[]): Promise<Overlays> 
   const kustomizations = await reader.findNearInputs();
   const given = new Set(inputs);
   const isRelevant = (patch: Patch) => given.has(patch.source) && isPolicyPatch(patch);
-  const patches = kustomizations.flatMap((one) => one.patches.filter(isRelevant));
+  const patches = kustomizations.flatMap((kustomization) => kustomization.patches.filter(isRelevant));
   const policies: PatchedPolicy[] = [];
   const obstacles = new Map<Patch, string | undefined>();
   const add = ({ object, id, obstacle }: Resource, applied: readonly Patch[], { source }: Kustomization) => {
@@ -86,7 +86,9 @@ export async function readOverlays(inputs: readonly Input[]): Promise<Overlays> 
       return obstacle === undefined ? [] : [describeSkip(patch, obstacle)];
     }),
   );
-  const files = kustomizations.flatMap((one) => [one, ...one.patches].map(({ source }) => source));
+  const files = kustomizations.flatMap((kustomization) =>
+    [kustomization, ...kustomization.patches].map(({ source }) => source),
+  );
   return { files: new Set(files), patches, policies, skipped: [...new Set(skipped)] };
 }
 
@@ -102,7 +104,7 @@ function isPolicyPatch({ object, target }: Patch): boolean {
   if (matchesKind !== undefined) return matchesKind;
   return (
     Array.isArray(object.value) &&
-    object.value.some((one) => /^\/spec\/policy\b/.test(getString(one, 'path') ?? ''))
+    object.value.some((operation) => /^\/spec\/policy\b/.test(getString(operation, 'path') ?? ''))
   );
 }
 
@@ -185,11 +187,11 @@ function selects({ object, target }: Patch, { id, formerIds }: Resource): boolea
   const getNamespace = ({ namespace }: Id) => namespace || 'default';
   if (target === undefined) {
     const own = readId(object.value);
-    const isSame = (one: Id) => one.name === own.name && getNamespace(one) === getNamespace(own);
+    const isSame = (id: Id) => id.name === own.name && getNamespace(id) === getNamespace(own);
     return findKnownKind(object) === KIND && ids.some(isSame);
   }
   const allows = (field: string, ...values: string[]) =>
-    values.some((one) => matches(getString(target, field) ?? '', one) !== false);
+    values.some((value) => matches(getString(target, field) ?? '', value) !== false);
   const [group = '', version = ''] = K0RDENT_API_VERSION.split('/');
   const [original = id] = formerIds;
   return (

@@ -38,7 +38,7 @@ export function wrapInManifest(text: string, locate: Locate, metadata: ManifestN
     field = key ?? field;
     if (HEAD_FIELDS.has(field)) {
       const comment = COMMENT.exec(line)?.[1];
-      heading.push(...comments.map((one) => one.trim()));
+      heading.push(...comments.map((text) => text.trim()));
       if (comment !== undefined && key !== undefined) inlineComments.set(key, ` ${comment}`);
       else if (comment !== undefined) heading.push(comment);
     } else body.push(...comments, line);

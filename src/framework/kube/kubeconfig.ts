@@ -193,7 +193,7 @@ function withTokenFiles(config: KubeConfig, text: string, dir: string): KubeConf
 
 function uniqueByName<T extends { readonly name: string }>(all: readonly T[]): T[] {
   const byName = new Map<string, T>();
-  for (const one of all) if (!byName.has(one.name)) byName.set(one.name, one);
+  for (const entry of all) if (!byName.has(entry.name)) byName.set(entry.name, entry);
   return [...byName.values()];
 }
 
@@ -202,9 +202,9 @@ function selectContext(config: KubeConfig, source: KubeConfigSource, description
   const { context: requested, overrides = {} } = source;
   const name = requested ?? config.getCurrentContext();
   if (!name) throw new KubeConfigError(`${description}: current-context is missing. Select a context`);
-  const found = config.getContexts().find((one) => one.name === name);
+  const found = config.getContexts().find((candidate) => candidate.name === name);
   if (found === undefined) {
-    const known = config.getContexts().map((one) => one.name);
+    const known = config.getContexts().map((candidate) => candidate.name);
     throw new KubeConfigError(
       `${description}: context "${name}" does not exist. Available contexts: ${known.join(', ') || 'none'}`,
     );
@@ -214,14 +214,16 @@ function selectContext(config: KubeConfig, source: KubeConfigSource, description
     cluster: overrides.cluster ?? found.cluster,
     user: overrides.user ?? found.user,
   };
-  const known = config.getClusters().find((one) => one.name === context.cluster);
+  const known = config.getClusters().find((candidate) => candidate.name === context.cluster);
   if (known === undefined) {
     throw new KubeConfigError(
       `${description}: cluster "${context.cluster}" of context "${name}" does not exist`,
     );
   }
   const hasUser = Boolean(context.user);
-  const user = hasUser ? config.getUsers().find((one) => one.name === context.user) : { name: 'anonymous' };
+  const user = hasUser
+    ? config.getUsers().find((candidate) => candidate.name === context.user)
+    : { name: 'anonymous' };
   if (user === undefined) {
     throw new KubeConfigError(`${description}: user "${context.user}" of context "${name}" does not exist`);
   }

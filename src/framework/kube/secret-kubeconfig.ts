@@ -25,7 +25,9 @@ export function loadSecretConnection(text: string, source: string): Connection {
     new KubeError({ code: 'InvalidResponse', message: `${source}: ${why}. Use --child-kubeconfig` });
   const config = parseYaml(text);
   const findEntry = (kind: string, name: string | undefined): unknown => {
-    const entry = getList(config, `${kind}s`).find((each) => name && getString(each, 'name') === name);
+    const entry = getList(config, `${kind}s`).find(
+      (candidate) => name && getString(candidate, 'name') === name,
+    );
     if (entry === undefined) throw invalid(`its current context has no ${kind}`);
     return at(entry, kind);
   };

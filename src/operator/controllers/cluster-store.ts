@@ -51,8 +51,8 @@ export class ClusterStore {
   });
   readonly revisions = new Store<StoredRevision>({
     namespace: byNamespace,
-    markedInNamespace: (revision) => (isAnnotated(revision) ? [revision.namespace] : []),
-    markedWithHash: (revision) => (isAnnotated(revision) ? [revision.sha256.slice(0, 8)] : []),
+    annotatedInNamespace: (revision) => (isAnnotated(revision) ? [revision.namespace] : []),
+    annotatedWithHash: (revision) => (isAnnotated(revision) ? [revision.sha256.slice(0, 8)] : []),
   });
   readonly clusters = new Store<CapiCluster>({
     deployment: ({ deploymentKey }) => (deploymentKey ? [deploymentKey] : []),

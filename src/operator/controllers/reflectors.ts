@@ -67,14 +67,14 @@ export class Reflectors {
       this.#reflectors.every(
         ({ reflector, sink }) => reflector.state !== 'starting' || this.#forbidden.has(sink),
       ) &&
-      (namespaces.length === 0 || namespaces.some((each) => this.isSynced(each)))
+      (namespaces.length === 0 || namespaces.some((watched) => this.isSynced(watched)))
     );
   }
 
   /** Reports whether every kind has been listed once in the namespace. Until then, an object missing from the cache may still exist. */
   isSynced(namespace: string): boolean {
     return this.#reflectors.every(
-      (each) => each.reflector.state !== 'starting' || (each.namespace ?? namespace) !== namespace,
+      (entry) => entry.reflector.state !== 'starting' || (entry.namespace ?? namespace) !== namespace,
     );
   }
 
@@ -120,7 +120,8 @@ export class Reflectors {
     const [only] = namespaces;
     if (namespaces.length < 2) this.#reflect(name, watch(only), store, store, project, only);
     else
-      for (const each of namespaces) this.#reflect(name, watch(each), store, store.part(each), project, each);
+      for (const namespace of namespaces)
+        this.#reflect(name, watch(namespace), store, store.part(namespace), project, namespace);
   }
 
   /** Watches a single CRD by name, because a management cluster has hundreds of CRDs and some are large. */

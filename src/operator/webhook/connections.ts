@@ -21,7 +21,7 @@ export class ConnectionLimit {
     this.#open.set(peer, socket);
     socket.once('close', () => this.#remove(peer, socket));
     if (this.#open.size <= this.#max) return;
-    const [idlest] = [...this.#open].filter(([each]) => !this.#busy.has(each));
+    const [idlest] = [...this.#open].filter(([candidate]) => !this.#busy.has(candidate));
     if (idlest === undefined) return;
     this.#remove(...idlest);
     idlest[1].destroy();

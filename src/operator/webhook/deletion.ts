@@ -37,7 +37,9 @@ export function admitDeletion(
   if (!isInUse(facts) || facts.isNamespaceTerminating === true) return allow();
   if (facts.isNamespaceTerminating === undefined)
     return allow([formatUncheckedWarning(name, `namespace "${namespace}" could not be read`)]);
-  const names = summarizeNames(facts.references.filter(({ deleting }) => !deleting).map((each) => each.name));
+  const names = summarizeNames(
+    facts.references.filter(({ deleting }) => !deleting).map((reference) => reference.name),
+  );
   // This is KCM's message verbatim, followed by the cluster names:
   // https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/util/validation/clusterauditpolicy.go#L52
   return denyAsForbidden(

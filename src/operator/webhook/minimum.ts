@@ -76,7 +76,9 @@ export function admitByMinimums(request: AdmissionRequest, minimums: Minimums): 
   const hidden = unmet.length - MAX_REQUIREMENT_WARNINGS;
   return allow([
     ...minimums.problems.map((problem) => `minimum: ${problem}`),
-    ...unmet.slice(0, MAX_REQUIREMENT_WARNINGS).map((each) => `${BELOW_MINIMUM}: ${describeShortfall(each)}`),
+    ...unmet
+      .slice(0, MAX_REQUIREMENT_WARNINGS)
+      .map((shortfall) => `${BELOW_MINIMUM}: ${describeShortfall(shortfall)}`),
     ...(hidden > 0 ? [`minimum: the policy fails ${count(hidden, 'more requirement')}`] : []),
     ...([enforced, added, advised].some(({ isUndecided }) => isUndecided) ? [UNDECIDED_WARNING] : []),
   ]);

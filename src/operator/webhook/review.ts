@@ -108,7 +108,7 @@ export function hasMoreValuesThan(root: unknown, limit: number): boolean {
     const children: unknown[] = Array.isArray(value) ? value : Object.values(value);
     count += children.length;
     if (count > limit) return true;
-    for (const each of children) queue.push(each);
+    for (const child of children) queue.push(child);
   }
   return false;
 }

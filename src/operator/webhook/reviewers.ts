@@ -75,7 +75,8 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
     if (!cache.kcmPresent || request.newDelays.length === 0) return allow();
     const references = cache.deployments.byIndex('policy', toKey(request));
     // The annotations do take effect if the operator, rather than KCM, delivers the policy to all of its clusters.
-    if (references.length > 0 && !references.some((each) => isKcmManaged(cache, each))) return allow();
+    if (references.length > 0 && !references.some((reference) => isKcmManaged(cache, reference)))
+      return allow();
     return allow(warnAboutIgnoredDelays(`ClusterAuditPolicy "${request.name}"`, request.newDelays));
   };
 

@@ -51,18 +51,16 @@ export class ValidatorThread implements Validator {
 
   read(body: Buffer): Promise<RequestSummary | undefined> {
     if (this.#queue.length >= MAX_QUEUE_LENGTH) return Promise.reject(new QueueFullError());
-    return this.#submit({ body }, (each) => this.#queue.push(each)) as Promise<RequestSummary | undefined>;
+    return this.#submit({ body }, (job) => this.#queue.push(job)) as Promise<RequestSummary | undefined>;
   }
 
   admitPolicy(body: Buffer, facts: PolicyFacts): Promise<PolicyResponse> {
     // This request already waited its turn in `read`, so it goes to the front of the queue.
-    return this.#submit({ body, facts }, (each) => this.#queue.unshift(each)) as Promise<AdmissionResponse>;
+    return this.#submit({ body, facts }, (job) => this.#queue.unshift(job)) as Promise<AdmissionResponse>;
   }
 
   admitByMinimums(body: Buffer, minimums: Minimums): Promise<AdmissionResponse> {
-    return this.#submit({ body, minimums }, (each) =>
-      this.#queue.unshift(each),
-    ) as Promise<AdmissionResponse>;
+    return this.#submit({ body, minimums }, (job) => this.#queue.unshift(job)) as Promise<AdmissionResponse>;
   }
 
   /** Terminates the worker. Queued requests get no response. */

@@ -27,7 +27,8 @@ export function inferValue(value: unknown, shape: Shape, path: Path): InferredVa
   if (typeof value !== 'string' && typeof value !== 'number') return {};
   const word = stripLookalikes(String(value));
   if (shape === GROUP_RESOURCES) return typeof value === 'string' ? inferResourceEntries([word]) : {};
-  const level = shape === POLICY_RULE && (LEVELS.find((one) => one === word) ?? findClosest(word, LEVELS));
+  const level =
+    shape === POLICY_RULE && (LEVELS.find((candidate) => candidate === word) ?? findClosest(word, LEVELS));
   if (typeof level === 'string')
     return { values: [{ level }], isSure: isTypo(word, level), advice: `write level: ${level}` };
   const flag = shape.type === 'bool' ? BOOLEAN.exec(word) : null;
@@ -98,7 +99,7 @@ function inferItems(value: unknown, item: Shape, path: Path): InferredValue {
   const values = value.split(',').map(stripLookalikes);
   // A comma can be part of a name, as in `CN=jane,O=dev`. Brackets and dashes suggest a malformed list.
   const doubtful = values[0] === value ? /^-|[[\]\n]/ : /^-|^$|[[\]\s=]/;
-  return { values, isSure: !values.some((one) => doubtful.test(one)) };
+  return { values, isSure: !values.some((item) => doubtful.test(item)) };
 }
 
 /** Converts resource names such as `pods/log`, `apps/deployments` or `deployments.apps` to `resources` entries. */

@@ -65,6 +65,6 @@ function matchesShape(value: unknown, { type }: Shape): boolean {
   if (type === 'int64') return Number.isSafeInteger(value);
   if (type === 'time') return typeof value === 'string' && isRfc3339(value);
   if (type === 'stringMap')
-    return isObject(value) && Object.values(value).every((one) => one === null || typeof one === 'string');
+    return isObject(value) && Object.values(value).every((item) => item === null || typeof item === 'string');
   return type === 'any';
 }

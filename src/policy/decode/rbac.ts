@@ -22,7 +22,7 @@ export function findRbacResources(
   path: Path,
 ): RbacResources | undefined {
   if (shape !== POLICY_RULE && shape !== GROUP_RESOURCES) return undefined;
-  const key = Object.keys(value).find((one) => /^api_?groups?$/i.test(one));
+  const key = Object.keys(value).find((field) => /^api_?groups?$/i.test(field));
   if (key === undefined) return undefined;
   const [groups, names, resourceNames] = [value[key], value.resources ?? [], value.resourceNames ?? []].map(
     toStringList,
@@ -39,8 +39,8 @@ export function findRbacResources(
     return { key, advice: `write ${texts.join(' and ')}`, ...(changes && { changes }) };
   }
   const removed = [key, 'resourceNames']
-    .filter((one) => one in value)
-    .map((one) => replaceAt([...path, one]));
+    .filter((field) => field in value)
+    .map((field) => replaceAt([...path, field]));
   const changes = [replaceAt([...path, 'resources'], entries), ...removed];
   return { key, entries, advice: `write resources: [${texts.join(', ')}]`, ...(isSure && { changes }) };
 }
@@ -56,7 +56,7 @@ function fixEntry(
   const at = [...path, key];
   if (more.length === 0 && JSON.stringify(resources) === JSON.stringify(value.resources))
     return [{ kind: 'rename', at, name: 'group' }, replaceAt([...path, 'group'], group)];
-  const hasOthers = Object.keys(value).some((one) => one !== key && !GROUP_RESOURCES.fields.has(one));
+  const hasOthers = Object.keys(value).some((field) => field !== key && !GROUP_RESOURCES.fields.has(field));
   return hasOthers ? undefined : [replaceAt(path, ...entries)];
 }
 

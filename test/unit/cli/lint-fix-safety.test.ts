@@ -111,14 +111,14 @@ test.each([
   const stdin = `${HEAD}rules:\n${rules}`;
   const { out } = await run(['lint', '--profile', 'allow-list', '-'], { stdin });
   const { err } = await fix(stdin, '--profile', 'allow-list');
-  const counts = [/--fix makes (\d+) corrections?\n/.exec(out), /: (\d+) corrections?\n/.exec(err)];
+  const counts = [/--fix makes (\d+) fix(?:es)?\n/.exec(out), /: (\d+) fix(?:es)?\n/.exec(err)];
   expect(counts.map((match) => Number(match?.[1]))).toEqual([expected, expected]);
 });
 
 test('lint says that more fixes may follow when the policy is too long to preview', async () => {
   const rules = Array.from({ length: 50 }, (_, i) => `${REST}  users: [u${i}]\n  verbs: [LIST]\n`).join('');
   const { out } = await run(['lint', '--profile', 'allow-list', '-'], { stdin: `${HEAD}rules:\n${rules}` });
-  expect(out).toContain('--fix makes 2 corrections, and more may follow\n');
+  expect(out).toContain('--fix makes 2 fixes, and more may follow\n');
 });
 
 describe.each(['lint', 'validate'])('%s', (command) => {

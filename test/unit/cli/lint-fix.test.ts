@@ -28,7 +28,7 @@ test('--fix rewrites the file, reports its fixes and exits with 0 if no findings
   expect(read(file)).toBe(RIGHT);
   expect(code).toBe(0);
   expect(out).toMatch(
-    /^\S+fixed\.yaml: 2 corrections\n {2}line 5: .*\[AP003\]\n {3}fixed: write Metadata\n {2}line 6: /,
+    /^\S+fixed\.yaml: 2 fixes\n {2}line 5: .*\[AP003\]\n {3}fixed: write Metadata\n {2}line 6: /,
   );
   expect(out).toContain('no findings');
 });
@@ -75,7 +75,7 @@ test('--fix on standard input prints the fixed text and sends the report to stan
     onData: (data) => chunks.push(data),
   });
   expect({ out, text: Buffer.concat(chunks).toString() }).toEqual({ out: '', text: windows(RIGHT) });
-  expect(err).toContain('standard input: 2 corrections');
+  expect(err).toContain('standard input: 2 fixes');
   expect((await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: RIGHT })).out).toBe(RIGHT);
 });
 

@@ -107,7 +107,7 @@ test('a large number of other findings does not block the fixes for the minimum'
   const robots = Array.from({ length: 22 }, (_, i) => `- level: None\n  users: [robot-${i}]\n`).join('');
   const stdin = `${HEAD}rules:\n${robots}- level: Metadata\n`;
   const { code, err } = await run(['lint', '--fix', '--minimum', MINIMUM, '-'], { stdin });
-  expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining(': 22 corrections') as string });
+  expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining(': 22 fixes') as string });
 });
 
 test('a fix for the minimum does not lower the level of any request', async () => {

@@ -26,7 +26,10 @@ export const rule: LintRule = {
 - level: Metadata`,
   },
   check: ({ rules }) =>
-    rules.flatMap((one, index) => [...checkLists(one, index), ...checkResourceNames(one, index)]),
+    rules.flatMap((policyRule, index) => [
+      ...checkLists(policyRule, index),
+      ...checkResourceNames(policyRule, index),
+    ]),
 };
 
 const LITERAL_FIELDS = ['verbs', 'users', 'userGroups', 'namespaces'] as const;

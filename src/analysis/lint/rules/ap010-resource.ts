@@ -43,8 +43,8 @@ export const rule: LintRule = {
 - level: Metadata`,
   },
   check: (context) =>
-    context.rules.flatMap((one, index) =>
-      (one.resources ?? []).flatMap((_, entry) => checkEntry(context, one, index, entry)),
+    context.rules.flatMap((policyRule, index) =>
+      (policyRule.resources ?? []).flatMap((_, entry) => checkEntry(context, policyRule, index, entry)),
     ),
 };
 
@@ -75,11 +75,11 @@ function checkEntry({ version }: LintContext, rule: PolicyRule, index: number, e
       'or',
     );
     const toPath = (name: number) => ['rules', index, 'resources', entry, 'resources', name];
-    const place = { at: toPath(i), alsoAt: related.map((one) => toPath(one.i)) };
+    const place = { at: toPath(i), alsoAt: related.map((occurrence) => toPath(occurrence.i)) };
     const removal = removeNames(
       rule,
       [index, entry],
-      related.map((one) => one.i),
+      related.map((occurrence) => occurrence.i),
     );
     if (mistake.removed !== undefined) {
       const message = `Kubernetes ${formatVersion(mistake.removed)} removed ${names}, so this matches no request`;
@@ -88,8 +88,8 @@ function checkEntry({ version }: LintContext, rule: PolicyRule, index: number, e
     const where = group === '' ? 'the core group' : group === '*' ? 'any group' : `group ${group}`;
     const message = `${where} has no ${names}, so this matches no request`;
     if (mistake.hint !== undefined) return { ...place, message, hint: mistake.hint };
-    const right = related.flatMap((one) => one.mistake.right ?? []);
-    if (right.every((one) => isListed(rule, one))) {
+    const right = related.flatMap((occurrence) => occurrence.mistake.right ?? []);
+    if (right.every((rightName) => isListed(rule, rightName))) {
       const hint = `${removal.hint}, because the rule has the right name already`;
       return { ...place, message, hint, fix: { changes: removal.changes }, severity: 'info' };
     }
@@ -133,8 +133,8 @@ function fixNames(
   const at = ['rules', index, 'resources', entry];
   if (groups.includes(group)) return replaceValues([...at, 'resources'], resources, intended);
   const names = [...new Set([...intended.values()].flat())];
-  const right = groups.map((one) => ({
-    group: one,
+  const right = groups.map((apiGroup) => ({
+    group: apiGroup,
     resources: names,
     ...(resourceNames && { resourceNames }),
   }));
@@ -143,7 +143,9 @@ function fixNames(
   const own = isWhole
     ? [replaceAt([...at, 'group'], groups[0]), ...(isRenamed ? [replaceAt([...at, 'resources'], names)] : [])]
     : removeItems([...at, 'resources'], resources, [...intended.keys()]);
-  const added = right.slice(isWhole ? 1 : 0).map((one, i) => insertAt(at.with(-1, entry + 1 + i), one));
+  const added = right
+    .slice(isWhole ? 1 : 0)
+    .map((newEntry, i) => insertAt(at.with(-1, entry + 1 + i), newEntry));
   return { hint: `write ${formatEntries(right, isWhole)}`, changes: [...own, ...added] };
 }
 

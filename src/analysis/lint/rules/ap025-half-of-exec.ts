@@ -71,10 +71,10 @@ function buildAdvice(
   { rules, formatRule }: LintContext,
   { rule, lost, pattern, witness }: StreamGap,
 ): Pick<RawFinding, 'hint' | 'fix'> {
-  const one = rules[rule] ?? { level: 'None' };
-  const { verbs = [], omitStages } = one;
+  const policyRule = rules[rule] ?? { level: 'None' };
+  const { verbs = [], omitStages } = policyRule;
   // An entry with resourceNames never matches a create, but it would match the added get.
-  const { resources = [] } = toMatchable({ ...one, verbs: [...verbs, lost] }) ?? {};
+  const { resources = [] } = toMatchable({ ...policyRule, verbs: [...verbs, lost] }) ?? {};
   const names = resources.flatMap((entry) => (entry.resources?.length ? entry.resources : ['*']));
   const isOnlyStreams = names.length > 0 && names.every((name) => STREAMS.includes(name));
   const isDroppedEarlier = witness.rule >= 0 && witness.rule < rule;
@@ -112,7 +112,9 @@ export function findStreamGap(context: LintContext): StreamGap | undefined {
     if (gap === undefined || gap.examples.some((example) => example.level !== 'None')) continue;
     // If an earlier rule lists resources, assume that it drops these requests on purpose.
     const isAccidental = (example: Witness) => isAllowList && !context.rules[example.rule]?.resources?.length;
-    const witness = gap.examples.find((one) => isAccidental(one) || listLaterExamples(gap).includes(one));
+    const witness = gap.examples.find(
+      (example) => isAccidental(example) || listLaterExamples(gap).includes(example),
+    );
     if (witness !== undefined) return { ...gap, taken, lost, streams, witness };
   }
   return undefined;

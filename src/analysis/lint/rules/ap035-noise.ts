@@ -62,9 +62,9 @@ function reportNoise({ formatRule }: LintContext, recorded: readonly [Noise, ...
   const [rule, kinds] = byRule.toSorted(([, a], [, b]) => b.length - a.length)[0] ?? [first, recorded];
   const others = byRule
     .filter(([other]) => other !== rule)
-    .map(([other, some]) => `; ${formatRule(other)} logs ${formatNames(some)}`);
-  const dropping = [dropHealthChecks(), ...dropInternalTraffic()].filter((one) =>
-    recorded.some(({ witness }) => compileRule(one.rule)(witness.request)),
+    .map(([other, entries]) => `; ${formatRule(other)} logs ${formatNames(entries)}`);
+  const dropping = [dropHealthChecks(), ...dropInternalTraffic()].filter((part) =>
+    recorded.some(({ witness }) => compileRule(part.rule)(witness.request)),
   );
   return {
     at: ['rules', rule],
@@ -73,7 +73,7 @@ function reportNoise({ formatRule }: LintContext, recorded: readonly [Noise, ...
     commandHint: ', as the preset baseline does',
     witness: (recorded.find(({ witness }) => witness.rule === rule) ?? recorded[0]).witness,
     fix: {
-      changes: dropping.map((one, i) => insertAt(['rules', first + i], one.rule, one.why)),
+      changes: dropping.map((part, i) => insertAt(['rules', first + i], part.rule, part.why)),
     },
   };
 }

@@ -46,7 +46,7 @@ export const rule: LintRule = {
     context.minimums.flatMap((minimum) => {
       const { shortfalls, isUndecided } = checkMinimum(minimum, context.policy);
       return [
-        ...[...Map.groupBy(shortfalls, (one) => one.rule)].flatMap(([index, group]) =>
+        ...[...Map.groupBy(shortfalls, (shortfall) => shortfall.rule)].flatMap(([index, group]) =>
           describeShortfalls(context, minimum, index, group),
         ),
         ...(isUndecided ? [UNDECIDED] : []),
@@ -76,8 +76,8 @@ function describeShortfalls(
   const { request, found } = example;
   const { level = 'None' } = context.rules[index] ?? {};
   const required = [...Map.groupBy(shortfalls, ({ requiredLevel }) => requiredLevel)].map(
-    ([requiredLevel, some]) =>
-      `${requiredLevel} for ${[...new Set(some.map(({ reason }) => `"${reason}"`))].join(', ')}`,
+    ([requiredLevel, atLevel]) =>
+      `${requiredLevel} for ${[...new Set(atLevel.map(({ reason }) => `"${reason}"`))].join(', ')}`,
   );
   const drops = `drops ${shortfalls.length > 1 ? 'them' : 'it'}`;
   const effect =
@@ -118,12 +118,13 @@ function buildAdvice(
   const count = missing.length > 1 ? 'rules' : 'a rule';
   const hint = `record these requests at ${levels} in ${count} ${index < 0 ? 'at the end' : 'before this one'}`;
   // A rule cannot re-enable a stage that is omitted at the policy level.
-  const isMoved = omitStages.includes(FIRST_STAGE) && missing.some((one) => needsFirstStage(context, one));
-  const inserted = missing.map((one, i) =>
+  const isMoved =
+    omitStages.includes(FIRST_STAGE) && missing.some((newRule) => needsFirstStage(context, newRule));
+  const inserted = missing.map((newRule, i) =>
     insertAt(
       ['rules', (index < 0 ? rules.length : index) + i],
-      buildRule(context, index, one, isMoved),
-      buildComment(context, one),
+      buildRule(context, index, newRule, isMoved),
+      buildComment(context, newRule),
     ),
   );
   if (!isMoved) return { hint, fix: { changes: inserted } };
@@ -173,7 +174,10 @@ function buildRule(context: LintContext, index: number, missing: MissingRule, is
 function isOmittedByAllRules({ rules }: LintContext): boolean {
   const recording = rules.filter(({ level }) => level !== 'None');
   const omits = ({ omitStages }: PolicyRule) => omitStages?.includes(FIRST_STAGE) === true;
-  return recording.some(omits) && recording.every((one) => omits(one) || recordsBodies(one.level));
+  return (
+    recording.some(omits) &&
+    recording.every((policyRule) => omits(policyRule) || recordsBodies(policyRule.level))
+  );
 }
 
 function buildComment(context: LintContext, missing: MissingRule): string {

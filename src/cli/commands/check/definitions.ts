@@ -199,7 +199,7 @@ export async function checkKcm(client: KubeClient, { hasManagements }: Definitio
       {},
       (raw) => getString(raw, 'status', 'release') ?? getString(raw, 'spec', 'release') ?? '',
     );
-    const name = names.find((one) => one !== '');
+    const name = names.find((candidate) => candidate !== '');
     if (name === undefined) return reportUnknownVersion('no Management references a Release');
     const version = getString(await client.find(kinds.RELEASES, { name }), 'spec', 'version');
     if (version === undefined) return reportUnknownVersion(`Release "${name}" has none`);

@@ -13,16 +13,15 @@ interface RequestSummary {
 export function groupByRequest(explained: readonly ExplainedRequest[]): RequestSummary[] {
   return [...Map.groupBy(explained, ({ policy }) => policy).values()]
     .flatMap((samePolicy) => [
-      ...Map.groupBy(samePolicy, ({ input: asked }) =>
-        asked.auditID === undefined ? asked : `${asked.auditID} ${describeRequest(asked.request)}`,
+      ...Map.groupBy(samePolicy, ({ input }) =>
+        input.auditID === undefined ? input : `${input.auditID} ${describeRequest(input.request)}`,
       ).values(),
     ])
     .flatMap((events) => {
-      const stages = STAGES.filter((stage) =>
-        events.some(({ input: asked }) => asked.recorded?.stage === stage),
-      );
-      const shown = events.find((one) => findPolicyMismatch(one) !== undefined) ?? events[0];
-      if (stages.length < 2 || shown === undefined) return events.map((one) => ({ shown: one, notes: [] }));
+      const stages = STAGES.filter((stage) => events.some(({ input }) => input.recorded?.stage === stage));
+      const shown = events.find((event) => findPolicyMismatch(event) !== undefined) ?? events[0];
+      if (stages.length < 2 || shown === undefined)
+        return events.map((event) => ({ shown: event, notes: [] }));
       const note = `${events.length} events of one request, with the same auditID: it was recorded at ${formatList(stages)}`;
       return [
         { shown, notes: [note, ...(stages.includes('RequestReceived') ? suggestOmitStages(shown) : [])] },

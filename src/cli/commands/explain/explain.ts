@@ -97,10 +97,12 @@ export function addExplain(program: Command, io: Io, finish: Finish): void {
       for (const policy of policies) {
         const evaluated = resolveRunningPolicy(policy, io);
         if (evaluated === undefined) continue;
-        for (const one of inputs.requests)
-          explained.push({ policy, input: one, explanation: explain(evaluated, one.request) });
+        for (const input of inputs.requests)
+          explained.push({ policy, input: input, explanation: explain(evaluated, input.request) });
       }
-      const hints = explained.some((one) => findPolicyMismatch(one) !== undefined) ? [RESTART_HINT] : [];
+      const hints = explained.some((result) => findPolicyMismatch(result) !== undefined)
+        ? [RESTART_HINT]
+        : [];
       for (const note of [...inputs.notes, ...hints]) io.err(`note: ${printableLine(note)}\n`);
       io.out(
         options.output === 'json'

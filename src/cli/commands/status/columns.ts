@@ -6,7 +6,7 @@ import { formatState } from '../../../operator/plan/status/state-names.ts';
 /** Returns the table columns. `-o wide` does not extend the default columns, because scripts rely on its column order. */
 export function listColumns(isWide: boolean, now: () => number): Column<ClusterState>[] {
   const cluster: Column<ClusterState> = { header: 'CLUSTER', cell: ({ name }) => name };
-  const state: Column<ClusterState> = { header: 'STATE', cell: (each) => formatState(each.state) };
+  const state: Column<ClusterState> = { header: 'STATE', cell: (cluster) => formatState(cluster.state) };
   const age = ({ since }: ClusterState) => (since === null ? '-' : formatAge(now() - Date.parse(since)));
   if (!isWide)
     return [
@@ -56,7 +56,7 @@ function formatDelivered({ delivered, helmRelease }: ClusterState): string {
 /** Formats an age like kubectl does: `4d`, `3h`, `12m` or `5s`. */
 function formatAge(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1000));
-  const [size, unit] = AGES.find(([each]) => seconds >= each) ?? [1, 's'];
+  const [size, unit] = AGES.find(([unitSeconds]) => seconds >= unitSeconds) ?? [1, 's'];
   return `${Math.floor(seconds / size)}${unit}`;
 }
 

@@ -50,11 +50,11 @@ function formatFailures(
   const place = `${source.name}:${test.line}`;
   if (results.length === 0) return failures.map((failure) => `${place}: ${failure}`);
   return results
-    .filter((one) => one.failures.length > 0)
-    .flatMap((one) => [
-      `${place}: ${printableLine(describeRequest(one.request))}`,
-      ...one.failures.map(printableLine),
-      `→ ${formatDecision(policy, one.explanation)}`,
+    .filter((check) => check.failures.length > 0)
+    .flatMap((check) => [
+      `${place}: ${printableLine(describeRequest(check.request))}`,
+      ...check.failures.map(printableLine),
+      `→ ${formatDecision(policy, check.explanation)}`,
     ]);
 }
 

@@ -29,7 +29,7 @@ export interface Desired {
 export function evaluateCluster(apiServers: readonly Verdict[], live: number): Verdict {
   const all = Math.max(live, apiServers.length);
   const worst = (result: Result): Verdict | undefined => {
-    const found = apiServers.filter((each) => each.result === result);
+    const found = apiServers.filter((server) => server.result === result);
     const subject = all === 1 ? 'kube-apiserver' : `${found.length} of ${all} API servers`;
     return found[0] && { result, reason: `${subject}: ${found[0].reason}` };
   };

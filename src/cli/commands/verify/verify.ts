@@ -154,7 +154,7 @@ function formatNote(
 ): string {
   if (result === 'enforced') return '';
   const cluster = isAcrossNamespaces ? `${namespace}/${name}` : name;
-  const others = apiServers.length === 1 ? [] : apiServers.filter((each) => each.result !== 'enforced');
+  const others = apiServers.length === 1 ? [] : apiServers.filter((server) => server.result !== 'enforced');
   const lines = others.map(
     ({ startTime, auditPolicyFile }) =>
       `  started ${formatTime(Date.parse(startTime), 'seconds')}: ${orDash(auditPolicyFile)}`,

@@ -27,7 +27,7 @@ export async function executeActions(
   actions: readonly Action[],
   signal: AbortSignal,
 ): Promise<WriteFailure | undefined> {
-  const values = actions.find((each) => each.type === 'SetPolicyRef');
+  const values = actions.find((candidate) => candidate.type === 'SetPolicyRef');
   let action: Action | undefined = values;
   try {
     if (values) await applier.dryRun(values, deployment, signal);

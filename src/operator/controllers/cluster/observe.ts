@@ -32,7 +32,7 @@ export function observe(cache: ClusterStore, key: string, now: number): Observed
     ...(capiCluster ? { capiCluster } : {}),
     ...(report ? { report } : {}),
     storedRevisions: cache.listStoredRevisions(namespace),
-    annotatedRevisions: cache.revisions.byIndex('markedInNamespace', namespace),
+    annotatedRevisions: cache.revisions.byIndex('annotatedInNamespace', namespace),
   };
 }
 

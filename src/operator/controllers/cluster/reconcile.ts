@@ -156,7 +156,7 @@ export class ClusterReconciler {
     const { cache, limiter, settings } = this.#options;
     const fleet = limiter.observeFleet(observed);
     // A halt may have begun since the cache was read. If only `fleet` showed the halt, the plan would overwrite it with a copy.
-    const annotatedRevisions = cache.revisions.byIndex('markedInNamespace', observed.deployment.namespace);
+    const annotatedRevisions = cache.revisions.byIndex('annotatedInNamespace', observed.deployment.namespace);
     return planCluster({ ...observed, fleet, annotatedRevisions }, settings);
   }
 

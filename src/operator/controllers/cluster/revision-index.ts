@@ -39,7 +39,7 @@ export class RevisionIndex implements FleetIndex {
     const entry = this.#byRevision.get(this.#toScopedKey(namespace, hash));
     if (entry?.summary) return entry.summary;
     const annotated = this.#revisions
-      .byIndex('markedWithHash', hash)
+      .byIndex('annotatedWithHash', hash)
       .filter(
         (revision) => this.#toScopedKey(revision.namespace, hash) === this.#toScopedKey(namespace, hash),
       )

@@ -9,7 +9,8 @@ const GC_DEBOUNCE_MS = 5_000;
 export function enqueueRevisions(cache: ClusterStore, namespaces: WorkQueue, until: AbortSignal): void {
   const add = ({ namespace }: { namespace: string }): void =>
     namespaces.addAfter(namespace, cache.scaleDelay(GC_DEBOUNCE_MS));
-  const addAnnotated = (hash: string): void => cache.revisions.byIndex('markedWithHash', hash).forEach(add);
+  const addAnnotated = (hash: string): void =>
+    cache.revisions.byIndex('annotatedWithHash', hash).forEach(add);
   cache.revisions.follow(({ before, after }) => {
     if (after !== undefined && (before === undefined || isAnnotated(before))) add(after);
     if (before?.halt !== undefined && after?.halt === undefined) addAnnotated(before.sha256.slice(0, 8));

@@ -43,7 +43,7 @@ export function hasActiveAnnotation(
   return (
     halt !== undefined ||
     (haltEndedMs !== undefined &&
-      cache.revisions.byIndex('markedWithHash', hash).some((copy) => copy.halt !== undefined)) ||
+      cache.revisions.byIndex('annotatedWithHash', hash).some((copy) => copy.halt !== undefined)) ||
     (canary !== undefined && cache.policies.byIndex('hash', hash).length > 0)
   );
 }

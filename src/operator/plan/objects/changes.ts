@@ -34,7 +34,7 @@ export function parseRolloutEntries(text: string): RolloutEntry[] {
     .split(' ', MAX_ENTRIES)
     .flatMap((entry) => {
       const [, hash = '', found, time = ''] = ENTRY_PATTERN.exec(entry) ?? [];
-      const state = PHASES.find((each) => each === found);
+      const state = PHASES.find((phase) => phase === found);
       const sinceMs = Date.parse(time);
       return Number.isNaN(sinceMs) || state === undefined ? [] : [{ hash, state, sinceMs }];
     });

@@ -82,7 +82,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
           if (!isInDirectory(path, mountPath)) return [];
           return [`${hostPath}/${path.slice(mountPath.length)}`.replace(/\/+/g, '/')];
         });
-        return onHost.some((each) => hasFile(getList(spec, 'kubeadmConfigSpec', 'files'), each));
+        return onHost.some((path) => hasFile(getList(spec, 'kubeadmConfigSpec', 'files'), path));
       },
       nodes: 'conditions',
     },
@@ -109,7 +109,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
       files: (spec, path) =>
         getList(spec, 'apiServer', 'extraVolumeMounts').some((mount) => {
           const volume = getList(spec, 'deployment', 'extraVolumes').find(
-            (each) => getString(each, 'name') === getString(mount, 'name'),
+            (volume) => getString(volume, 'name') === getString(mount, 'name'),
           );
           return mountsFile(getString(mount, 'mountPath'), volume, path);
         }),

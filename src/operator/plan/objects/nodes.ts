@@ -222,7 +222,7 @@ function mountsPolicy(pod: unknown, policyFile: string | undefined): boolean {
   return getList(pod, 'containers')
     .flatMap((container) => getList(container, 'volumeMounts'))
     .some((mount) => {
-      const volume = volumes.find((each) => getString(each, 'name') === getString(mount, 'name'));
+      const volume = volumes.find((candidate) => getString(candidate, 'name') === getString(mount, 'name'));
       return mountsFile(getString(mount, 'mountPath'), volume, policyFile);
     });
 }

@@ -48,7 +48,8 @@ function deriveSpecSignal(
   if (object === undefined) return 'unknown';
   // After a removal, the chart may fall back to its own default policy.
   const delivered = [facts.configMap?.sha256?.slice(0, 8), ...earlier.map((entry) => entry.hash)];
-  const isReferenced = (each?: string) => each && each !== NO_POLICY && object.policyFile?.includes(each);
+  const isReferenced = (candidateHash?: string) =>
+    candidateHash && candidateHash !== NO_POLICY && object.policyFile?.includes(candidateHash);
   return delivered.some(isReferenced) ? 'other' : 'revision';
 }
 

@@ -140,7 +140,7 @@ export function getStateByKind(summary: RevisionSummary, kind: string | undefine
     halt,
     haltEndedMs,
     hasCandidate: pendingKinds.has(kind ?? ''),
-    isPromoted: isPromoted && kinds.every((each) => provenKinds.has(each)),
+    isPromoted: isPromoted && kinds.every((kind) => provenKinds.has(kind)),
   };
 }
 

@@ -39,7 +39,7 @@ export function evaluatePolicyRollout(
       'Not delivered: the policy is invalid (see condition Ready)',
     );
   const all = clusters.flatMap((observed) => readProgress(observed) ?? []);
-  const inState = (state: Progress['state']) => all.filter((each) => each.state === state);
+  const inState = (state: Progress['state']) => all.filter((cluster) => cluster.state === state);
   const waiting = all.filter(({ isRemoval, isWritten }) => !isRemoval && !isWritten);
   const failed = inState('RolloutFailed');
   if (halt !== undefined && waiting.length + failed.length > 0) {

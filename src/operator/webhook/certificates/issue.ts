@@ -98,8 +98,8 @@ export function provideReflectMetadata(): void {
   const registry = new WeakMap<object, Metadata>();
   const getOwnMetadata = (key: unknown, target: object): unknown => registry.get(target)?.get(key);
   const getMetadata = (key: unknown, target: object): unknown => {
-    for (let each: unknown = target; canHoldMetadata(each); each = Object.getPrototypeOf(each)) {
-      const found = getOwnMetadata(key, each);
+    for (let current: unknown = target; canHoldMetadata(current); current = Object.getPrototypeOf(current)) {
+      const found = getOwnMetadata(key, current);
       if (found !== undefined) return found;
     }
     return undefined;

@@ -35,7 +35,7 @@ test('lint reports each validation problem exactly once', () => {
       const content = readPolicyFile(text);
       const { findings } = lintPolicy(content, { profiles: ALL });
       const isRefused = content.accepted === undefined;
-      const messageOf = findings.filter(({ id }) => (isRefused ? id !== 'AP006w' : VALIDATION_IDS.test(id)));
+      const messages = findings.filter(({ id }) => (isRefused ? id !== 'AP006w' : VALIDATION_IDS.test(id)));
       const formatLocation = ({ path, severity }: { path: string; severity: string }) =>
         `${severity} ${path}`;
       // Unlike lint, kube-apiserver accepts names, groups and URLs that match nothing.
@@ -47,7 +47,7 @@ test('lint reports each validation problem exactly once', () => {
             ? { ...problem, severity: 'error' }
             : problem,
         );
-      expect(messageOf.map(formatLocation).sort()).toEqual(problems.map(formatLocation).sort());
+      expect(messages.map(formatLocation).sort()).toEqual(problems.map(formatLocation).sort());
     }),
     { numRuns: 300 },
   );
