@@ -122,6 +122,11 @@ function tryFix(
   return { text, content, findings, fixes, origins: remapLines(from, text) };
 }
 
+/** A fix must not replace a shell variable such as `$name`, because its value is unknown. */
+export function countVariables(text: string): number {
+  return text.match(/\$[\w({]/g)?.length ?? 0;
+}
+
 function shiftsItems(change: Change): boolean {
   return typeof change.at.at(-1) === 'number' && (change.kind !== 'replace' || change.values.length !== 1);
 }
