@@ -68,19 +68,28 @@ test('the table and the page show the unmet requirement, its rule, and the clust
   const page = folder.write('audit.html', '');
   const { code, out, err } = await status('--report', page);
   expect({ code, err }).toEqual({ code: 1, err: `report: ${page}\n` });
-  const text = out.replaceAll(s.namespace, 'ns').replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d/g, '2026-01-01 00:00');
-  expect(text)
-    .toBe(`FAIL: 1 of 3 clusters meets the minimum (only namespace ns). 1 records too little, 1 has no policy.
+  const text = out
+    .replaceAll(s.namespace, 'ns')
+    .replaceAll(/\d{4}-\d\d-\d\d/g, '2026-01-01')
+    .replaceAll(/\d\d:\d\d UTC/g, '00:00 UTC');
+  expect(text).toBe(`Audit coverage, 2026-01-01: 1 of 3 clusters meets the minimum
+Fail: 2, Not verified: 0, Pass: 1. Limited to namespace ns.
 
-RESULT  PASSING  SINCE                 REQUIREMENT
-fail    2 of 3   2026-01-01 00:00 UTC  Access to secrets
-fail    1 of 3   2026-01-01 00:00 UTC  Shells in <containers>
-    ns/shop: policy quiet (hash ${quiet}), rule 1
+FAIL  NOT VERIFIED  PASS  PASSING SINCE         REQUIREMENT
+1     0             2     2026-01-01 00:00 UTC  R1 Access to secrets
+2     0             1     2026-01-01 00:00 UTC  R2 Shells in <containers>
+
+Fail: ns/lab
+  No audit policy is delivered to the cluster.
+
+Fail: ns/shop
+  Policy quiet (${quiet}) records too little.
+  R2: violated by rule 1 of the policy. For example:
     user=jane verb=create pods/exec namespace=default name=example → None, not Metadata
 
-no policy: ns/lab
+Pass: ns/edge
 `);
-  expect(readFileSync(page, 'utf8')).toContain(`<h1>${out.split('\n')[0]}</h1>`);
+  expect(readFileSync(page, 'utf8')).toContain(`<title>${out.split('\n')[0]}</title>`);
   expect(readFileSync(page, 'utf8')).toContain('Shells in &#60;containers&#62;');
 });
 
@@ -90,10 +99,10 @@ test('the exit code is 0 only if every selected cluster meets every requirement'
 });
 
 test("without a file, the minimum is read from the webhook's ConfigMap", async () => {
-  const fromCluster = (...names: string[]) =>
+  const fromCluster = (...args: string[]) =>
     runOn(sharedKubeconfig(), [
       'status',
-      ...names,
+      ...args,
       '--minimum',
       '-n',
       s.namespace,
@@ -104,15 +113,15 @@ test("without a file, the minimum is read from the webhook's ConfigMap", async (
   expect(await fromCluster()).toMatchObject(failure(`${s.namespace}/audit-policy-minimum not found`));
   const path = `/api/v1/namespaces/${s.namespace}/configmaps`;
   await s.api.create(path, { metadata: { name: 'audit-policy-minimum' }, data: { refuse: MINIMUM } });
-  expect(await fromCluster()).toEqual(await status());
+  expect(await fromCluster('-o', 'json')).toEqual(await status('-o', 'json'));
   expect((await fromCluster('edge')).code).toBe(0);
   await s.api.mergePatch(`${path}/audit-policy-minimum`, { data: { refuze: MINIMUM } });
   expect(await fromCluster()).toMatchObject(failure('only the keys "warn" and "refuse" are read'));
 });
 
-test('a cluster name that is not found counts as unknown', async () => {
+test('a cluster name that is not found is not verified', async () => {
   const { out } = await status('edge', 'typo');
-  expect(out).toMatch(/^UNKNOWN: 1 of 2 clusters .*\/typo: it was not found\n$/s);
+  expect(out).toMatch(/: 1 of 2 clusters .*\nNot verified: \S+\/typo\n {2}It was not found\.\n/s);
 });
 
 test('a fixed policy counts only once all nodes run it', async () => {
@@ -158,7 +167,27 @@ test('control-plane changes made after a finished rollout affect the result', as
   await expectCluster('broken', 'its API servers have neither a log file nor an audit webhook');
 });
 
-test('a Cluster API Cluster without a ClusterDeployment counts as unknown', async () => {
+test('a Cluster API Cluster without a ClusterDeployment is not verified', async () => {
   await planes.create('by-hand', KIND);
-  expect((await status()).out).toContain(`unknown: ${s.namespace}/by-hand: it has no ClusterDeployment`);
+  expect((await status()).out).toContain(
+    `Not verified: ${s.namespace}/by-hand\n  It has no ClusterDeployment.`,
+  );
+});
+
+test('a cluster whose API server is down is not verified', async () => {
+  await s.fleet.createPolicy('strict', METADATA_RULES);
+  await createCluster('dead', 'strict');
+  expect((await status('dead')).code).toBe(0);
+  await planes.takeDown('dead');
+  const reason = 'Cluster API reports that its API server is down';
+  const page = folder.write('down.html', '');
+  const [text, json] = await Promise.all([status('dead', '--report', page), status('dead', '-o', 'json')]);
+  expect({ code: json.code, ...parseOutput(json) }).toMatchObject({
+    code: 1,
+    summary: { result: 'unknown', kept: 0 },
+    clusters: [{ evidence: 'unknown', note: reason }],
+  });
+  expect(text.out).toContain(`Not verified: ${s.namespace}/dead\n  ${reason}.`);
+  expect(readFileSync(page, 'utf8')).toContain(reason);
+  expect(readFileSync(page, 'utf8')).toContain('0 of 1 cluster meets the minimum</title>');
 });

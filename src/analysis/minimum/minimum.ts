@@ -11,6 +11,8 @@ export interface Minimum {
   policy: AuditPolicy;
   /** The comment above each rule, which messages quote as the reason for the requirement. */
   reasons: readonly string[];
+  /** The comment lines at the top of the file, if any. The built-in minimums use them to say what a log cannot prove. */
+  preamble?: readonly string[];
   /** Whether the minimum comes from the ConfigMap's `warn` key. */
   isWarning?: boolean;
 }
@@ -35,7 +37,11 @@ export function toMinimum(content: PolicyContent, text: string): Minimum | undef
       ? `rule ${index + 1} of the minimum`
       : printableLine(cutString(reason, MAX_REASON_LENGTH));
   });
-  return { policy: content.accepted.policy, reasons };
+  const preamble = lines.slice(
+    0,
+    lines.findIndex((line) => !line.startsWith('#')),
+  );
+  return { policy: content.accepted.policy, reasons, ...(preamble.length > 0 && { preamble }) };
 }
 
 /** The keys that are read from the platform's minimum ConfigMap. */

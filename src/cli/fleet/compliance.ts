@@ -83,7 +83,7 @@ function listFindings(
 }
 
 /** Merges findings that differ only in their cluster, and sorts the result from worst to best. */
-export function mergeFindings(findings: readonly Finding[]): Finding[] {
+function mergeFindings(findings: readonly Finding[]): Finding[] {
   const groups = Map.groupBy(findings, ({ result, message, cause }) =>
     JSON.stringify([result, message, cause]),
   );

@@ -18,7 +18,7 @@ export interface RunningPolicy {
   /**
    * - `confirmed`: every node runs one of `hashes`
    * - `unconfirmed`: Flux has applied the values, but the nodes cannot be observed
-   * - `unknown`: a node may run a different policy or no policy
+   * - `unknown`: a node may run a different policy or no policy, or the API server is down
    * - `none`: no policy was delivered to the cluster
    * - `noLog`: the API servers read a policy but have no audit backend
    */
@@ -35,17 +35,24 @@ export interface RunningPolicy {
 export interface NodeStatus {
   nodes: 'current' | 'outdated' | 'unseen';
   hasLog: boolean;
+  isApiServerDown: boolean;
   /** Reports whether the control plane mounts the policy file with this hash. */
   reads: (hash: string) => boolean;
 }
 
 function readNodeStatus(observed: Observed | undefined): NodeStatus {
-  if (observed === undefined) return { nodes: 'unseen', hasLog: true, reads: () => false };
+  if (observed === undefined)
+    return { nodes: 'unseen', hasLog: true, isApiServerDown: false, reads: () => false };
   const controlPlane = deriveControlPlaneState(observed);
   const nodes = controlPlane.reportsPolicy ? controlPlane.nodes : undefined;
+  // Providers that the operator does not read may always report their availability as Unknown, which is not an outage.
+  const { ControlPlaneAvailable, RemoteConnectionProbe } = observed.capiCluster?.conditions ?? {};
+  const isReliable =
+    controlPlane.isReadable || [ControlPlaneAvailable, RemoteConnectionProbe].includes(false);
   return {
     nodes: nodes === undefined ? 'unseen' : nodes.hasOutdated ? 'outdated' : 'current',
     hasLog: controlPlane.backendProblem === undefined,
+    isApiServerDown: controlPlane.isApiServerLost && isReliable,
     reads: (hash) => checkPolicyMounted(controlPlane, hash) === 'reads',
   };
 }
@@ -86,6 +93,8 @@ export function determineRunningPolicy(
   const last = changes.findIndex((change) => isFinished(change.state));
   const hashes = [...new Set(changes.slice(0, last < 0 ? undefined : last + 1).map((each) => each.hash))];
   const policies = hashes.filter((each) => each !== NO_POLICY);
+  if (status.isApiServerDown)
+    return running('unknown', 'Cluster API reports that its API server is down', policies);
   if (last < 0 || policies.length < hashes.length)
     return running('unknown', `not all nodes are known to have a policy yet (${state})`, policies);
   if (state === CONTROL_PLANE_UNREADABLE.state)

@@ -1,6 +1,7 @@
 import { checkMinimum } from '../../../src/analysis/minimum/search.ts';
 import { evaluateClusterState, type ClusterState } from '../../../src/operator/plan/status/cluster-state.ts';
-import { buildMinimumTable } from '../../../src/cli/fleet/compliance-table.ts';
+import { buildCoverage } from '../../../src/cli/fleet/audit-coverage/coverage.ts';
+import { formatCoverage } from '../../../src/cli/fleet/audit-coverage/terminal.ts';
 import { evaluateRequirements, summarizeCompliance } from '../../../src/cli/fleet/compliance.ts';
 import {
   determineRunningPolicy,
@@ -9,6 +10,7 @@ import {
 } from '../../../src/cli/fleet/running-policy.ts';
 import type { Phase } from '../../../src/operator/plan/objects/changes.ts';
 import type { AuditPolicy } from '../../../src/policy/types.ts';
+import { SCOPE } from '../../support/coverage.ts';
 import { edited, metadata, observed, request, settings, steady } from '../operator/plan/fixtures.ts';
 import { run } from './run.ts';
 
@@ -19,7 +21,12 @@ describe('determineRunningPolicy', () => {
   const changes = (...entries: [string, Phase][]) => ({
     changes: entries.map(([each, state]) => ({ hash: each, state, since: JUNE })),
   });
-  const seen: NodeStatus = { nodes: 'current', hasLog: true, reads: (each) => each === hash };
+  const seen: NodeStatus = {
+    nodes: 'current',
+    hasLog: true,
+    isApiServerDown: false,
+    reads: (each) => each === hash,
+  };
   const applied = evaluateClusterState(steady, settings, false);
   const done: ClusterState = { ...applied, consumed: 'yes', rolledOut: 'yes', ...changes([hash, 'done']) };
   const rolling = (...earlier: [string, Phase][]): ClusterState => ({
@@ -64,6 +71,7 @@ describe('determineRunningPolicy', () => {
   test.each<[string, Partial<NodeStatus>, string]>([
     ['the user cannot see the nodes', { nodes: 'unseen' }, 'unconfirmed'],
     ['the provider has outdated nodes', { nodes: 'outdated' }, 'unknown'],
+    ['the API server is down', { isApiServerDown: true }, 'unknown'],
     ['the API servers write no log', { hasLog: false }, 'noLog'],
   ])('a finished rollout is not confirmed if %s', (_, status, evidence) =>
     expect(determineRunningPolicy(done, { ...seen, ...status })).toMatchObject({ evidence, since: null }),
@@ -105,8 +113,7 @@ describe('minimum requirements', () => {
     ...{ namespace: 'ns', name, evidence: 'confirmed', since: MAY, note: '', revisions: [good] },
     ...parts,
   });
-  const headline = (...clusters: RunningCluster[]) =>
-    buildMinimumTable(evaluateRequirements(minimum, clusters), clusters, '').headline;
+  const cover = (...clusters: RunningCluster[]) => buildCoverage([minimum], clusters, Date.parse(JUNE));
 
   test('exemptions are not requirements, and a requirement counts as met since the latest rollout', () => {
     expect(evaluateRequirements(minimum, [cluster('a', { since: JUNE }), cluster('b')])).toEqual([
@@ -142,29 +149,43 @@ describe('minimum requirements', () => {
     });
   });
 
-  test.each<[Partial<RunningCluster>, string]>([
-    [{}, 'PASS: 2 of 2 clusters meet the minimum.'],
-    [{ revisions: [bad] }, 'FAIL: 1 of 2 clusters meets the minimum. 1 records too little.'],
-    [{ evidence: 'noLog' }, 'FAIL: 1 of 2 clusters meets the minimum. 1 records too little.'],
-    [{ evidence: 'none' }, 'FAIL: 1 of 2 clusters meets the minimum. 1 has no policy.'],
-    [{ evidence: 'unknown' }, 'UNKNOWN: 1 of 2 clusters meets the minimum. 1 is unknown.'],
-    [{ evidence: 'unconfirmed' }, 'NOT VERIFIED: 1 of 2 clusters meets the minimum. 1 is not verified.'],
+  test.each<[Partial<RunningCluster>, string, string]>([
+    [{ revisions: [bad] }, 'Fail', 'Revision bad records too little.'],
+    [{ evidence: 'noLog', note: 'it has no log' }, 'Fail', 'It has no log.'],
+    [{ evidence: 'none' }, 'Fail', 'No audit policy is delivered to the cluster.'],
+    [{ evidence: 'unknown', note: 'it is down' }, 'Not verified', 'It is down.'],
     [
-      { revisions: [{ ...good, policy: undefined }] },
-      'UNKNOWN: 1 of 2 clusters meets the minimum. 1 is unknown.',
+      { evidence: 'unknown', note: 'it is down', revisions: [bad] },
+      'Fail',
+      'Revision bad records too little; it is down.',
     ],
-  ])('the headline shows the worst result for a cluster with %j', (parts, line) =>
-    expect(headline(cluster('a'), cluster('b', parts))).toBe(line),
+    [{ evidence: 'unconfirmed', note: 'it is hidden' }, 'Not verified', 'It is hidden.'],
+    [{ revisions: [{ ...good, policy: undefined }] }, 'Not verified', 'Revision good cannot be read.'],
+  ])('a cluster with %j is listed first as %s, with its reason', (parts, verdict, text) =>
+    expect(cover(cluster('a'), cluster('b', parts))).toMatchObject({
+      title: 'Audit coverage, 2026-06-01: 1 of 2 clusters meets the minimum',
+      rows: [
+        { name: 'ns/b', verdict, cells: [verdict], reason: { text } },
+        { name: 'ns/a', verdict: 'Pass', cells: ['Pass'] },
+      ],
+    }),
   );
 
-  test('a compliant cluster with a pending change gets a note', () => {
-    const clusters = [cluster('a'), cluster('b', { note: 'its rollout has not finished' })];
-    expect(buildMinimumTable(evaluateRequirements(minimum, clusters), clusters, '').notes).toEqual([
-      'ns/b: pass, its rollout has not finished',
+  test('the requirements of the warn and refuse keys get distinct ids and share a reason', () => {
+    const minimums = [minimum, { ...minimum, isWarning: true }];
+    const { reasons } = buildCoverage(minimums, [cluster('a', { revisions: [bad] })], 0);
+    expect(reasons).toMatchObject([
+      { violations: [{ requirement: { id: 'R1' } }, { requirement: { id: 'R2', isWarning: true } }] },
     ]);
   });
 
-  test('the result for an empty fleet is UNKNOWN', () => expect(headline()).toMatch(/^UNKNOWN: 0 of 0 /));
+  test('a compliant cluster with a pending change gets a note', () =>
+    expect(
+      formatCoverage(cover(cluster('a'), cluster('b', { note: 'its rollout has not finished' })), SCOPE),
+    ).toContain('\nPass: ns/a\n\nPass: ns/b\n  Its rollout has not finished.\n'));
+
+  test('the result for an empty fleet is unknown', () =>
+    expect(summarizeCompliance(cover().results, 0).result).toBe('unknown'));
 });
 
 test.each([

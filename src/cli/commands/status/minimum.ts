@@ -4,10 +4,12 @@ import type { Minimum } from '../../../analysis/minimum/minimum.ts';
 import { CAPI_CLUSTER_VERSIONS, CONFIG_MAPS } from '../../../api/kinds.ts';
 import { MINIMUM_CONFIG_MAP } from '../../../api/names.ts';
 import { formatBareProblem } from '../../../policy/problem.ts';
-import { renderMinimum } from '../../../logs/report/minimum.ts';
 import { summarize } from '../../../text/format.ts';
-import { buildMinimumTable, formatMinimumTable } from '../../fleet/compliance-table.ts';
 import { evaluateRequirements, summarizeCompliance } from '../../fleet/compliance.ts';
+import { buildCoverage } from '../../fleet/audit-coverage/coverage.ts';
+import { renderCoverageReport } from '../../fleet/audit-coverage/report.ts';
+import type { Scope } from '../../fleet/audit-coverage/scope.ts';
+import { formatCoverage } from '../../fleet/audit-coverage/terminal.ts';
 import type { ClusterState } from '../../../operator/plan/status/cluster-state.ts';
 import { DEFAULT_OPERATOR_NAMESPACE } from '../../fleet/operator.ts';
 import type { Fleet } from '../../fleet/read-fleet.ts';
@@ -28,7 +30,7 @@ export interface MinimumOptions extends ShowOptions {
   report?: string;
 }
 
-/** Prints the compliance table and returns whether the clusters pass. */
+/** Prints the result and returns whether the clusters pass. */
 type ShowMinimum = (fleet: Fleet, states: readonly ClusterState[], selection: Selection) => Promise<boolean>;
 
 /** Reads the `--minimum` file up front, so that mistakes are reported before the fleet is read. Undefined without `--minimum`. */
@@ -47,27 +49,32 @@ export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<S
       ...(await readRunningPolicies(fleet, states)),
       ...listUnmanaged(fleet, states, selection),
     ];
-    const requirements = minimums.flatMap((minimum) => evaluateRequirements(minimum, running));
-    const summary = summarizeCompliance(requirements, running.length);
-    const table = buildMinimumTable(requirements, running, describeScope(fleet, selection));
+    const coverage = buildCoverage(minimums, running, fleet.session.clock.now());
+    const summary = summarizeCompliance(coverage.results, running.length);
+    const scope: Scope = {
+      server: fleet.session.address,
+      source: path === '-' ? 'standard input' : source,
+      selection,
+      canListClusters: !fleet.unreadable.includes(CAPI_CLUSTER_VERSIONS[0].plural),
+      program: `audit-policy-operator ${VERSION}`,
+    };
     const clusters = running.map(({ revisions, ...cluster }) => ({
       ...cluster,
       revisions: revisions.map(({ name, hash }) => ({ policy: name, hash })),
     }));
-    const result = { summary, demands: requirements, clusters };
+    const result = { summary, demands: coverage.results, clusters };
     io.out(
-      output === 'json' ? toJson(result) : output === 'yaml' ? toYaml([result]) : formatMinimumTable(table),
+      output === 'json'
+        ? toJson(result)
+        : output === 'yaml'
+          ? toYaml([result])
+          : formatCoverage(coverage, scope),
     );
     if (report !== undefined) {
-      const { address, clock } = fleet.session;
-      const about = { program: `audit-policy-operator ${VERSION}`, atMs: clock.now() };
-      await writeAtomically(
-        report,
-        renderMinimum(table, `Minimum ${source}, management cluster ${address}`, about),
-      );
+      await writeAtomically(report, renderCoverageReport(coverage, scope));
       io.err(`report: ${printableLine(report)}\n`);
     }
-    // As in plain `status`, a policy that Flux has applied passes if the nodes cannot be observed.
+    // As in plain `status`, the exit code is 0 if Flux has applied a policy and the nodes cannot be observed.
     return summary.result === 'kept' || summary.result === 'unconfirmed';
   };
 }
@@ -116,15 +123,4 @@ function listUnmanaged(
     })),
     ...listMissingNames(names, states).map((name) => ({ namespace, name, note: 'it was not found' })),
   ].map((cluster) => ({ ...cluster, evidence: 'unknown', since: null, revisions: [] }));
-}
-
-/** Describes which clusters were read, so that a partial result is not mistaken for the whole fleet. */
-function describeScope({ unreadable }: Fleet, { namespace, selector, names }: Selection): string {
-  const limits = [
-    namespace !== undefined && `namespace ${namespace}`,
-    selector !== undefined && `labels ${selector}`,
-    names.length > 0 && `names ${names.join(' ')}`,
-    unreadable.includes(CAPI_CLUSTER_VERSIONS[0].plural) && 'those with a ClusterDeployment',
-  ].filter((limit) => limit !== false);
-  return limits.length === 0 ? '' : printableLine(` (only ${limits.join(', ')})`);
 }

@@ -48,9 +48,9 @@ Exit code: 0 every cluster has the policy that it references, 1 a policy is not
 in place, a removal has not finished, a name was not found, or there are no
 clusters, 2 usage error, or the management cluster cannot be read.
 --minimum checks the policy that each cluster is running, or both policies
-during a rollout. "not verified" means that Flux has applied a compliant policy
-but the nodes are not visible. The exit code is 1 for FAIL and UNKNOWN. If you
-omit the file, put cluster names before --minimum.`;
+during a rollout. The exit code is 1 if a cluster is "Fail" or "Not verified",
+unless the only reason is that its nodes are not visible. If you omit the file,
+put cluster names before --minimum.`;
 
 const HALTS_UNREADABLE =
   'note: you have no permission to read ControllerRevisions. A halt is shown only if a cluster waits for it.\n';

@@ -1,0 +1,75 @@
+import { html, type Html, type Value } from '../../../logs/report/html.ts';
+import {
+  capitalize,
+  type ClusterRow,
+  type Coverage,
+  formatSince,
+  type Requirement,
+  type Verdict,
+} from './coverage.ts';
+
+/** More requirements do not fit side by side on A4, so each row wraps onto several lines, as it does on a phone. */
+const MAX_COLUMNS = 8;
+const MAX_HEADING_LENGTH = 48;
+/** A longer heading loses its subordinate clause. */
+const MAX_UNCUT_HEADING_LENGTH = 36;
+
+export const VERDICT_CLASSES: Readonly<Record<Verdict, string>> = {
+  Fail: 'fail',
+  'Not verified': 'unverified',
+  Pass: 'pass',
+};
+
+export function renderMatrix({ requirements, rows, reasons }: Coverage): Html {
+  if (rows.length === 0) return html`<p>No cluster is in scope, so nothing was verified.</p>`;
+  const renderRow = ({ name, verdict, cells, policy, since, note, reason }: ClusterRow): Html => {
+    const badge = renderBadge(verdict);
+    const time = since !== null && html` since ${renderDates(formatSince(since))}`;
+    return html`<tr>
+      <th scope="row"><b>${name}</b> <small>${policy}${time}${note && `; ${note}`}</small></th>
+      <td>${reason ? html`<a href="#reason-${reasons.indexOf(reason) + 1}">${badge}</a>` : badge}</td>
+      ${cells.map((cell) => html`<td class="${VERDICT_CLASSES[cell]}">${cell}</td>`)}
+    </tr>`;
+  };
+  const layout = requirements.length > MAX_COLUMNS ? 'wrapped' : 'columns';
+  return html`<table id="matrix" class="${layout}" aria-label="Clusters against requirements">
+    <thead>
+      <tr>
+        <th scope="col">Cluster and policy</th>
+        <th scope="col">Result</th>
+        ${requirements.map(renderHeading)}
+      </tr>
+    </thead>
+    <tbody>
+      ${rows.map(renderRow)}
+    </tbody>
+  </table>`;
+}
+
+export function renderBadge(verdict: Verdict): Html {
+  return html`<span class="badge ${VERDICT_CLASSES[verdict]}">${verdict}</span>`;
+}
+
+/** Keeps a line from breaking at the hyphens of a date. */
+export function renderDates(text: string): Value {
+  return text
+    .split(/(\d{4}-\d\d-\d\d)/)
+    .map((part, index) => (index % 2 === 0 ? part : html`<time>${part}</time>`));
+}
+
+function renderHeading({ id, reason, isWarning }: Requirement): Html {
+  return html`<th scope="col">
+    <a href="#${id}"><b>${id}${isWarning && ' (warn)'}</b> ${shortenReason(reason)}</a>
+  </th>`;
+}
+
+/** Shortens `PCI DSS 10.2.1.1: access to secrets, which may unlock…` to `Access to secrets`. */
+function shortenReason(reason: string): string {
+  const [control = '', ...rest] = reason.split(': ');
+  const hasControlNumber = rest.length > 0 && /\d$/.test(control);
+  const text = hasControlNumber ? capitalize(rest.join(': ')) : reason;
+  const [clause = ''] = text.length > MAX_UNCUT_HEADING_LENGTH ? text.split(/[,.;] /) : [text];
+  if (clause.length <= MAX_HEADING_LENGTH) return clause;
+  const space = clause.lastIndexOf(' ', MAX_HEADING_LENGTH);
+  return `${clause.slice(0, space > 0 ? space : MAX_HEADING_LENGTH).toWellFormed()}…`;
+}

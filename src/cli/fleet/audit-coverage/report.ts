@@ -1,0 +1,146 @@
+import { createHash } from 'node:crypto';
+import { html, Html } from '../../../logs/report/html.ts';
+import { STYLE } from '../../../logs/report/style.ts';
+import { count, formatTime } from '../../../text/format.ts';
+import { countVerdicts, type Coverage, type Reason } from './coverage.ts';
+import { renderBadge, renderDates, renderMatrix, VERDICT_CLASSES } from './matrix.ts';
+import { renderMinimumText } from './minimum-text.ts';
+import { describeLimits, type Scope } from './scope.ts';
+import { COVERAGE_STYLE } from './style.ts';
+
+/** A longer list of clusters is folded on screen. */
+const MAX_UNFOLDED_CLUSTERS = 12;
+
+const LIMITS = [
+  [
+    'That logs are kept.',
+    'It shows what the policies record, not that events are stored, protected or reviewed.',
+  ],
+  [
+    'What happened earlier.',
+    'It shows one moment. A “since” time is when all nodes were confirmed to run the policy. It does not reflect manual changes to a control plane, and is missing where it is unknown.',
+  ],
+  [
+    'What is on the nodes.',
+    'It relies on the objects in the management cluster, and no API server of a listed cluster was queried. A change made directly on a node is not visible.',
+  ],
+  [
+    'That the list is complete.',
+    'Clusters outside the scope, or unknown to the management cluster, are missing.',
+  ],
+  [
+    'That the minimum is sufficient.',
+    'It compares policies with the rules above, not with a law or standard. No rule can require failed logins, or what a user types in a shell.',
+  ],
+] as const;
+
+/** Renders the report for auditors as one HTML file without scripts. No list is truncated, because the report serves as evidence. */
+export function renderCoverageReport(coverage: Coverage, scope: Scope): string {
+  const { title, rows, reasons, minimums } = coverage;
+  const counts = countVerdicts(rows.map(({ verdict }) => verdict));
+  const sections = [
+    reasons.length > 0 && (['reasons', 'Reasons', reasons.map(renderReason)] as const),
+    [
+      'minimum',
+      'The minimum',
+      html`<p>
+          The first rule that matches a request sets the lowest level at which a policy must record it.
+        </p>
+        ${minimums.map((minimum) => renderMinimumText(minimum, coverage))}`,
+    ] as const,
+    ['scope', 'Scope', renderScope(scope, coverage.atMs)] as const,
+    [
+      'limits',
+      'What this report cannot prove',
+      html`<ul>
+        ${LIMITS.map(([claim, text]) => html`<li><b>${claim}</b> ${text}</li>`)}
+      </ul>`,
+    ] as const,
+  ].filter((section) => section !== false);
+  const body = html`<header>
+      <h1>${renderDates(title)}</h1>
+      <p class="counts">
+        ${counts.map(([verdict, number]) => html`<span class="${VERDICT_CLASSES[verdict]}">${verdict}: <b>${number}</b></span> `)}
+        ${describeLimits(scope)}
+      </p>
+      <nav>${sections.map(([id, heading]) => html`<a href="#${id}">${heading}</a> `)}</nav>
+    </header>
+    <main>
+      ${renderMatrix(coverage)}
+      <p class="note verdicts">
+        <b>Pass:</b> the policy on all control-plane nodes meets the requirement. <b>Fail:</b> the policy
+        records too little, or there is no policy or no log. <b>Not verified:</b> the evidence is incomplete,
+        and the cluster does not count as meeting the minimum.
+      </p>
+      ${sections.map(
+        ([id, heading, content]) =>
+          html`<section id="${id}">
+            <h2>${heading}</h2>
+            ${content}
+          </section>`,
+      )}
+    </main>`;
+  return renderDocument(title, body);
+}
+
+function renderReason({ verdict, text, clusters, violations }: Reason, index: number): Html {
+  const names = html`<p class="names">${[...clusters].map((name) => html`<span>${name}</span> `)}</p>`;
+  const folded = html`<details>
+    <summary>${count(clusters.size, 'cluster')}</summary>
+    ${names}
+  </details>`;
+  return html`<div class="reason" id="reason-${index + 1}">
+    <h3>${renderBadge(verdict)} <span>${text}</span></h3>
+    ${clusters.size > MAX_UNFOLDED_CLUSTERS ? folded : names}
+    ${violations.map(
+      ({ requirement: { id, reason }, cause, example }) =>
+        html`<p class="violation">
+          <a href="#${id}">${id} ${reason}</a>: ${cause}. For example: <code>${example}</code>
+        </p>`,
+    )}
+  </div>`;
+}
+
+function renderScope({ server, source, selection, canListClusters, program }: Scope, atMs: number): Html {
+  const { namespace = 'all', selector = 'none', names } = selection;
+  const facts = [
+    ['Management cluster', server],
+    ['Namespaces', namespace],
+    ['Label selector', selector],
+    ['Cluster names', names.length > 0 && names.join(', ')],
+    [
+      'Not read',
+      !canListClusters && 'Cluster API Clusters, so clusters without a ClusterDeployment are missing',
+    ],
+    ['Minimum', source],
+    ['Time', formatTime(atMs)],
+    ['Version', program],
+  ] as const;
+  return html`<dl>
+    ${facts.map(
+      ([term, value]) =>
+        value !== false &&
+        html`<dt>${term}</dt>
+          <dd>${value}</dd>`,
+    )}
+  </dl>`;
+}
+
+function renderDocument(title: string, body: Html): string {
+  const style = `${STYLE}${COVERAGE_STYLE}`;
+  const hash = createHash('sha256').update(style).digest('base64');
+  const policy = `default-src 'none'; style-src 'sha256-${hash}'; base-uri 'none'; form-action 'none'`;
+  const document = html`<html lang="en">
+    <head>
+      <meta charset="utf-8" />
+      <meta http-equiv="Content-Security-Policy" content="${policy}" />
+      <meta name="viewport" content="width=device-width, initial-scale=1" />
+      <title>${title}</title>
+      ${new Html(`<style>${style}</style>`)}
+    </head>
+    <body>
+      ${body}
+    </body>
+  </html>`;
+  return `<!doctype html>\n${document.toString()}\n`;
+}

@@ -1,0 +1,28 @@
+import type { Selection } from '../selection.ts';
+
+/** What was read to produce the result. */
+export interface Scope {
+  /** The address of the management cluster. */
+  server: string;
+  /** The file or ConfigMap that contains the minimum. */
+  source: string;
+  selection: Pick<Selection, 'namespace' | 'selector' | 'names'>;
+  /** False if the user may not list Cluster API Clusters, so that clusters without a ClusterDeployment are missing. */
+  canListClusters: boolean;
+  /** The program's name and version. */
+  program: string;
+}
+
+/** Describes which clusters were read, so that a partial result is not mistaken for the whole fleet. Empty if all were read. */
+export function describeLimits({
+  selection: { namespace, selector, names },
+  canListClusters,
+}: Scope): string {
+  const limits = [
+    namespace !== undefined && `namespace ${namespace}`,
+    selector !== undefined && `labels ${selector}`,
+    names.length > 0 && `names ${names.join(' ')}`,
+    !canListClusters && 'clusters with a ClusterDeployment',
+  ].filter((limit) => limit !== false);
+  return limits.length === 0 ? '' : `Limited to ${limits.join(', ')}.`;
+}

@@ -1,0 +1,51 @@
+import { formatList } from '../../../text/format.ts';
+import { Table } from '../../output/table.ts';
+import { printableLine } from '../../output/terminal.ts';
+import { wrap } from '../../output/wrap.ts';
+import { COLUMN_GAP } from '../overview.ts';
+import { capitalize, countVerdicts, type Coverage, formatSince, type Reason, VERDICTS } from './coverage.ts';
+import { describeLimits, type Scope } from './scope.ts';
+
+/** Formats the result for a terminal, which is too narrow for the matrix: counts per requirement, then the clusters by reason. */
+export function formatCoverage(coverage: Coverage, scope: Scope): string {
+  const { title, rows, reasons } = coverage;
+  const counts = countVerdicts(rows.map(({ verdict }) => verdict)).map((pair) => pair.join(': '));
+  return [
+    `${title}\n${wrap(`${counts.join(', ')}. ${describeLimits(scope)}`.trim())}`,
+    formatRequirements(coverage),
+    ...reasons.map(formatReason),
+    ...formatPassing(coverage),
+  ].join('\n');
+}
+
+function formatRequirements({ requirements, rows }: Coverage): string {
+  const headers = [...VERDICTS.map((verdict) => verdict.toUpperCase()), 'PASSING SINCE', 'REQUIREMENT'];
+  return new Table(headers, COLUMN_GAP).withHeader(
+    requirements.map(({ id, reason, isWarning, kept, since }, column) => [
+      ...countVerdicts(rows.map(({ cells }) => cells[column])).map(([, number]) => number),
+      kept === 0 ? '-' : formatSince(since),
+      `${id} ${reason}${isWarning ? ' (warn)' : ''}`,
+    ]),
+  );
+}
+
+function formatReason({ verdict, text, clusters, violations }: Reason): string {
+  const details = violations.map(
+    ({ requirement, cause, example }) =>
+      `  ${requirement.id}: ${cause}. For example:\n    ${printableLine(example)}\n`,
+  );
+  return `${wrap(`${verdict}: ${[...clusters].join(', ')}`, '    ')}${formatDetail(text)}${details.join('')}`;
+}
+
+function formatPassing({ rows }: Coverage): string[] {
+  const passing = rows.filter(({ verdict }) => verdict === 'Pass');
+  return [...Map.groupBy(passing, ({ note }) => note)].map(([note, group]) => {
+    const names = group.map(({ name }) => name);
+    if (note === '') return wrap(`Pass: ${formatList(names)}`, '    ');
+    return `${wrap(`Pass: ${names.join(', ')}`, '    ')}${formatDetail(`${capitalize(note)}.`)}`;
+  });
+}
+
+function formatDetail(text: string): string {
+  return wrap(`  ${text}`, '  ');
+}
