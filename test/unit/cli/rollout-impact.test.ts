@@ -29,7 +29,7 @@ const byKcm = (hash: string, parts: Partial<Observed> = {}, nodes = 3): Observed
 });
 const desiredHash = accepted(policy([{ level: 'Request' }])).hash;
 const forecast = (cluster: Observed) =>
-  forecastEditImpact({ ...cluster, unread: [] }, { settings, referenceIsPruned: false, isChanged: true });
+  forecastEditImpact({ ...cluster, unread: [] }, { settings, isReferencePruned: false, isChanged: true });
 const withNodes = (nodes: number): Observed => ({
   ...edited,
   deployment: deployment({ auditPolicy: 'p', config: { controlPlaneNumber: nodes } }),

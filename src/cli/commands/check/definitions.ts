@@ -16,7 +16,7 @@ export interface Definitions {
   kcmPresent: boolean;
   /** Some version of KCM is installed. */
   hasManagements: boolean;
-  referenceIsPruned: boolean;
+  isReferencePruned: boolean;
   hasPolicies: boolean;
   hasDeployments: boolean;
   hasHelmReleases: boolean;
@@ -69,7 +69,7 @@ export async function checkDefinitions(client: KubeClient, acceptsOldKcm = false
     findings,
     hasManagements: managements.isServed,
     kcmPresent: managements.isServed && keeps,
-    referenceIsPruned: deployments.isServed && !keeps,
+    isReferencePruned: deployments.isServed && !keeps,
     hasPolicies: policies.isServed,
     hasDeployments: deployments.isServed,
     hasHelmReleases: helmReleases.isServed,

@@ -56,17 +56,17 @@ export const IN_PLACE: StateVerdict = { ok: true, state: 'InPlace', message: '' 
 export function evaluateClusterState(
   observed: Observed,
   settings: PlanSettings,
-  referenceIsPruned: boolean,
+  isReferencePruned: boolean,
 ): ClusterState {
   const { deployment, helmRelease, configMap } = observed;
   const cluster = assessCluster(withHalts(observed), settings);
-  const verdict = evaluate(cluster, referenceIsPruned);
+  const verdict = evaluate(cluster, isReferencePruned);
   const { auditPolicy, name, namespace } = deployment;
   const { version } = cluster.isObserver ? cluster.settledTarget : cluster.target;
   return {
     namespace,
     name,
-    mode: determineMode(observed, referenceIsPruned),
+    mode: determineMode(observed, isReferencePruned),
     ...verdict,
     ready: auditPolicy === undefined ? null : determineReadiness(verdict, cluster),
     kubernetesVersion: formatVersion(version),
@@ -116,15 +116,15 @@ export function buildOrphanState({ name, namespace, policyRef }: HelmRelease): C
 
 export function determineMode(
   observed: Pick<Observed, 'kcmPresent' | 'helmRelease'>,
-  referenceIsPruned: boolean,
+  isReferencePruned: boolean,
 ): Mode {
-  if (referenceIsPruned) return 'impossible';
+  if (isReferencePruned) return 'impossible';
   return isObserver(observed) ? 'observer' : 'writer';
 }
 
-function evaluate(cluster: Assessment, referenceIsPruned: boolean): StateVerdict {
+function evaluate(cluster: Assessment, isReferencePruned: boolean): StateVerdict {
   if (cluster.deployment.auditPolicy === undefined) return evaluateCleared(cluster);
-  if (referenceIsPruned) {
+  if (isReferencePruned) {
     const message = 'The ClusterDeployment CRD drops spec.auditPolicy (KCM before 1.10): upgrade KCM.';
     return { ok: false, state: 'Impossible', message };
   }
