@@ -284,8 +284,8 @@ ChangeHalted (deaf, edge-4 and edge-5), for example deaf: ClusterAuditPolicy
 ChangeHalted (single): ClusterAuditPolicy "baseline" (hash 61d03756) is halted,
   because it broke cluster "edge-3" (its API server has not answered since
   2026-01-01 00:00 UTC). This cluster has no audit policy, so it records
-  nothing. Fix the policy. If the policy was not the cause, end the halt:
-  repair that cluster, or retry here with
+  nothing. Fix the policy. If the policy was not the cause, end the halt: repair
+  that cluster, or retry here with
   "kubectl annotate --overwrite clusterdeployment -n fleet single auditpolicy.dev/change-now=61d03756".
 RollingOut: Policy "baseline" (hash 61d03756) is delivered. Not all
   control-plane nodes use it yet. The provider waits for Machine "edge-2-m6"
