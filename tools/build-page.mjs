@@ -4,15 +4,14 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { build } from 'esbuild';
-import { generateAuditLog } from '../bench/simulate/cluster/audit-log.ts';
-import { loadPageExamples } from './page-examples.ts';
+import { build, transform } from 'esbuild';
+import { generateExampleLog, loadPageExamples } from './page-examples.ts';
 import { thirdPartyLicenses } from './third-party-licenses.mjs';
 import { STYLE } from '../src/logs/report/style.ts';
 
 const root = join(import.meta.dirname, '..');
 const here = join(root, 'src/page');
-const exampleLog = gzipSync([...generateAuditLog(1).take(800)].join('\n'), { level: 9 }).toString('base64');
+const pack = (text) => JSON.stringify(gzipSync(text, { level: 9 }).toString('base64'));
 const { outputFiles, metafile } = await build({
   absWorkingDir: root,
   entryPoints: [join(here, 'main.ts')],
@@ -23,9 +22,12 @@ const { outputFiles, metafile } = await build({
   minify: true,
   format: 'iife',
   target: 'es2024',
-  // An end of the element would end the script, too.
+  // Escape `</script`, which would end the inline script.
   supported: { 'inline-script': false },
-  define: { __EXAMPLE_LOG__: JSON.stringify(exampleLog), __EXAMPLES__: JSON.stringify(loadPageExamples()) },
+  define: {
+    __EXAMPLE_LOG__: pack(generateExampleLog()),
+    __EXAMPLES__: pack(JSON.stringify(loadPageExamples())),
+  },
   inject: [join(here, 'node/buffer.ts')],
   alias: Object.fromEntries(
     ['node:crypto', 'node:util', 'object-hash'].map((name) => [name, join(here, 'node/modules.ts')]),
@@ -34,7 +36,8 @@ const { outputFiles, metafile } = await build({
 });
 
 const script = outputFiles[0].text;
-const style = STYLE + readFileSync(join(here, 'page.css'), 'utf8');
+const css = STYLE + readFileSync(join(here, 'page.css'), 'utf8');
+const { code: style } = await transform(css, { loader: 'css', minify: true });
 const hash = (text) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 const policy = [
   "default-src 'none'",

@@ -1,11 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { generateAuditLog } from '../bench/simulate/cluster/audit-log.ts';
 import { PRESETS } from '../src/analysis/presets/all.ts';
 import { KUBERNETES_APIS } from '../src/analysis/presets/preset.ts';
 import { formatPreset } from '../src/cli/commands/generate.ts';
 import { readPolicy } from '../src/page/read-policy.ts';
 
 const SHOWN_PRESETS = ['baseline', 'minimal', 'cis'];
+const EXAMPLE_EVENTS = 800;
+const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, '..', path), 'utf8');
 
@@ -35,4 +38,18 @@ export function loadPageExamples(): Record<string, string> {
     'Kubernetes docs': readPolicyFile('examples/policies/kubernetes-docs-example.yaml'),
     GKE: readPolicyFile('examples/policies/gke-configure-helper.yaml'),
   };
+}
+
+/** Returns the first minute of an audit log. Its UUIDs are numbered and its events are grouped, which makes it three times smaller gzipped. */
+export function generateExampleLog(): string {
+  const numbers = new Map<string, number>();
+  const toNumbered = (uuid: string): string => {
+    if (!numbers.has(uuid)) numbers.set(uuid, numbers.size);
+    return `00000000-0000-4000-8000-${String(numbers.get(uuid)).padStart(12, '0')}`;
+  };
+  const lines = generateAuditLog(1)
+    .take(EXAMPLE_EVENTS)
+    .map((line) => line.replaceAll(UUID, toNumbered));
+  const groups = Map.groupBy(lines, (line) => /"verb":.*?"username":".*?"/.exec(line)?.[0]);
+  return [...groups.values()].flat().join('\n');
 }

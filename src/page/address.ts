@@ -25,7 +25,7 @@ export function connectAddress({ read, restore, showExample }: Page): () => void
     const isLink = saved === undefined && location.hash.startsWith(LINK_PREFIX);
     const state = isLink ? await decodeLink(location.hash) : saved;
     if (state === undefined) fallback?.();
-    else restore(state, isLink ? 'the policy of the link' : 'the policy as this page reopened it');
+    else restore(state, isLink ? 'the linked policy' : 'the restored policy');
     linkedState = JSON.stringify(read());
     if (isLink && state === undefined)
       status.textContent = 'This link is incomplete or too large, so its policy is not shown.';
@@ -50,7 +50,7 @@ export function connectAddress({ read, restore, showExample }: Page): () => void
     history.replaceState(state, '', fragment);
     try {
       await navigator.clipboard.writeText(location.href);
-      status.textContent = 'Link copied. It holds the policy and the question, and no log.';
+      status.textContent = 'Link copied. It contains the policy and the request, but no log.';
     } catch {
       // The Clipboard API is unavailable without HTTPS.
       status.textContent = 'Copy the link from the address bar.';

@@ -37,15 +37,15 @@ interface SentRequest {
   when?: string | undefined;
 }
 
-const METADATA = 'who did what and when, without the content';
+const METADATA = 'who did what and when, without bodies';
 const WITH_BODIES: Readonly<Record<string, string>> = {
-  Request: 'who did what and when, and the content that was sent',
-  RequestResponse: 'who did what and when, and the content of both request and answer',
+  Request: 'who did what and when, and the request body',
+  RequestResponse: 'who did what and when, and the request and response bodies',
 };
 
 const HINTS = {
-  user: 'Name that user above',
-  apiGroup: 'Write its group behind it, as in widgets.example.com',
+  user: 'Enter that user above',
+  apiGroup: 'Append its API group, as in widgets.example.com',
 };
 
 /** Explains which rule decides a request and why the earlier rules do not match. */
@@ -57,15 +57,14 @@ export function renderDecisionView(content: PolicyContent, form: RequestForm): D
     rule: -1,
   });
   const policy = content.accepted?.policy ?? content.running;
-  if (policy === undefined)
-    return toNotice('No rule yet: this policy cannot be loaded. Fix its errors first.');
+  if (policy === undefined) return toNotice('kube-apiserver cannot load this policy. Fix its errors first.');
   try {
     const { requests, notes, args } = parseRequestForm(form);
     const explained = requests.map((sent) => ({ ...sent, explanation: explain(policy, sent.request) }));
     const answers = explained.map((sent) => renderExplanation(sent, (rule) => renderRuleLink(content, rule)));
     return {
       decision:
-        html`${!content.accepted && html`<p class="note">As kube-apiserver would run this policy, with its errors:</p>`}
+        html`${!content.accepted && html`<p class="note">This is how kube-apiserver would run the policy despite its errors.</p>`}
         ${answers} ${notes.map((note) => html`<p class="note">${asSentence(note)}</p>`)}`.toString(),
       verdict: explained.map(({ explanation }) => formatVerdict(explanation)).join('. '),
       command: html`explain -f policy.yaml ${args.map(quoteShellWord).join(' ')}`.toString(),
@@ -80,7 +79,7 @@ export function renderDecisionView(content: PolicyContent, form: RequestForm): D
 /** Renders the answers to the standard investigation questions, or an empty string if the policy cannot be loaded. */
 export function renderPolicyQuestions(content: PolicyContent): string {
   const policy = content.accepted?.policy ?? content.running;
-  const subject = content.accepted ? 'This policy' : 'With its errors, this policy';
+  const subject = content.accepted ? 'this policy' : 'this policy and its errors';
   return policy
     ? renderQuestions(answerQuestions(policy), (rule) => renderRuleLink(content, rule), subject).toString()
     : '';
@@ -106,7 +105,7 @@ function parseRequestForm(form: RequestForm): { requests: SentRequest[]; notes: 
     const isNamed = user !== '' || groups.length > 0;
     return {
       requests: [{ request: toEventRequest(event).request }],
-      notes: isNamed ? ['user and groups are those of the event, not those above'] : [],
+      notes: isNamed ? ['the user and groups come from the event, not from the fields above'] : [],
       args: ['--event', 'event.json'],
     };
   }
@@ -155,17 +154,16 @@ function renderExplanation(
       ${describeRequest(request)}.
       ${
         isRecorded(explanation)
-          ? `The log will say ${(whyNoBody === undefined ? WITH_BODIES[decision.level] : undefined) ?? METADATA}.`
-          : 'The log will not say that this happened.'
+          ? `The log shows ${(whyNoBody === undefined ? WITH_BODIES[decision.level] : undefined) ?? METADATA}.`
+          : 'The log has no trace of this request.'
       }
     </p>
     ${renderHtmlTable('Why', evaluated, [
       { title: 'Rule', cell: ({ rule, level }) => html`${link(rule)} ${level}` },
       {
         title: 'Why',
-        cell: ({ mismatch }) =>
-          mismatch ? mismatch.text : html`<b>decides: it is the first that matches</b>`,
+        cell: ({ mismatch }) => (mismatch ? mismatch.text : html`<b>first match</b>`),
       },
     ])}
-    ${renderOmitted(rules.length - evaluated.length, 'rule that is not asked', 'rules that are not asked')}`;
+    ${renderOmitted(rules.length - evaluated.length, 'rule that is not evaluated', 'rules that are not evaluated')}`;
 }

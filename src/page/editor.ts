@@ -1,115 +1,156 @@
+import { autocompletion, type CompletionContext, type CompletionResult } from '@codemirror/autocomplete';
+import { defaultKeymap, history, historyKeymap, isolateHistory, redo, undo } from '@codemirror/commands';
+import { yaml } from '@codemirror/lang-yaml';
+import { type Diagnostic, lintGutter, nextDiagnostic, setDiagnostics } from '@codemirror/lint';
+import { EditorState, type Extension, type Line, StateEffect, StateField } from '@codemirror/state';
+import { Decoration, type DecorationSet, EditorView, keymap, lineNumbers } from '@codemirror/view';
+import { applyEdit, editBetween } from '../analysis/edit/edit-text.ts';
+import { findCompletions } from './completion.ts';
+import { EDITOR_THEME } from './editor-theme.ts';
 import { getElement } from './elements.ts';
-import { type Note, SEVERITY_LABELS } from './findings.ts';
-import type { Edit } from '../analysis/edit/edit-text.ts';
+import type { Note } from './findings.ts';
+
+const DECIDING_LINE = Decoration.line({ class: 'deciding' });
+const SET_DECIDING_LINES = StateEffect.define<DecorationSet>();
+const DECIDING_LINES = StateField.define<DecorationSet>({
+  create: () => Decoration.none,
+  update: (lines, { effects, changes }) =>
+    effects.find((effect): effect is StateEffect<DecorationSet> => effect.is(SET_DECIDING_LINES))?.value ??
+    lines.map(changes),
+  provide: (field) => EditorView.decorations.from(field),
+});
 
 /**
- * The policy editor. A list behind the textarea has one item per line, which shows the line number, highlight and advice. Each item
- * contains an invisible copy of its line, so that the advice starts where the line ends, whatever the character widths.
+ * The policy editor. It is mounted in a shadow root, where CodeMirror uses a constructed stylesheet. Anywhere else it adds a `<style>`
+ * element, which the Content-Security-Policy blocks: https://github.com/marijnh/style-mod/blob/master/src/style-mod.js
  */
 export class Editor {
-  readonly #text = getElement('text', HTMLTextAreaElement);
-  readonly #lines = getElement('lines', HTMLOListElement);
-  #before = '';
+  readonly element = getElement('text', HTMLElement);
+  readonly #view = new EditorView({ parent: this.element.attachShadow({ mode: 'open' }) });
+  readonly #extensions: Extension;
+  readonly #onChange: () => void;
 
   constructor(onChange: () => void) {
-    this.#text.addEventListener('input', () => {
-      moveEdits(this.#before, this.text);
-      this.#before = this.text;
-      this.#layOut();
-      onChange();
-    });
+    this.#onChange = onChange;
+    this.#extensions = [
+      lintGutter(),
+      lineNumbers(),
+      history(),
+      yaml(),
+      autocompletion({ override: [complete], icons: false, activateOnCompletion: () => true }),
+      // Tab is not bound, so that it moves the focus out of the editor.
+      keymap.of([...defaultKeymap, ...historyKeymap, { key: 'F8', run: nextDiagnostic }]),
+      EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
+      EditorView.lineWrapping,
+      EditorView.contentAttributes.of({ 'aria-label': 'Policy', tabindex: '0' }),
+      EditorView.updateListener.of(({ docChanged }) => {
+        if (docChanged) onChange();
+      }),
+      DECIDING_LINES,
+      EDITOR_THEME,
+    ];
   }
 
   get text(): string {
-    return this.#text.value;
+    return this.#view.state.doc.toString();
   }
 
   get isSelected(): boolean {
-    return this.#text.selectionStart === 0 && this.#text.selectionEnd === this.text.length;
+    const { selection, doc } = this.#view.state;
+    return selection.main.from === 0 && selection.main.to === doc.length;
   }
 
-  /** Replaces a part of the text as if the user had typed it, so that undo works. */
-  write({ start, end, text }: Edit): void {
-    const { scrollY } = window;
-    this.#text.focus();
-    this.#text.setSelectionRange(start, end);
-    const markup = text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
-    // Only execCommand preserves a textarea's undo history. Try insertHTML first, because insertText takes seconds for many lines in
-    // Chromium. Firefox does not support insertHTML here.
-    // eslint-disable-next-line @typescript-eslint/no-deprecated
-    if (!document.execCommand('insertHTML', false, markup)) document.execCommand('insertText', false, text);
-    window.scrollTo(0, scrollY);
+  /** Changes the text from `base` to `text` in one undo step. Returns false, and changes nothing, if the text is no longer `base`. */
+  write(base: string, text: string): boolean {
+    if (this.text !== base) return false;
+    const { start: from, end: to, text: insert } = editBetween(base, text);
+    this.#view.dispatch({ changes: { from, to, insert }, annotations: isolateHistory.of('full') });
+    return true;
   }
 
-  /** Sets the text without adding an undo step or moving the focus, so that the first Tab still starts at the top of the page. */
+  /** Sets the text and clears the undo history. */
   reset(text: string): void {
-    this.#text.value = text;
-    this.#text.dispatchEvent(new Event('input'));
+    this.#view.setState(EditorState.create({ doc: text, extensions: this.#extensions }));
+    this.#onChange();
   }
 
   /** Replaces the text without moving the focus, because the on-screen keyboard would cover the findings on a phone. */
   replaceAll(text: string): void {
-    const focused = document.activeElement;
-    this.write({ start: 0, end: this.text.length, text });
-    this.#text.blur();
-    this.#text.setSelectionRange(0, 0);
-    if (focused instanceof HTMLElement) focused.focus({ preventScroll: true });
-    this.#lines.parentElement?.scrollTo(0, 0);
+    this.#view.dispatch({
+      changes: { from: 0, to: this.#view.state.doc.length, insert: text },
+      selection: { anchor: 0 },
+      annotations: isolateHistory.of('full'),
+    });
+    this.#view.scrollDOM.scrollTo(0, 0);
+  }
+
+  undo(): void {
+    undo(this.#view);
+  }
+
+  redo(): void {
+    redo(this.#view);
   }
 
   select(line: number): void {
-    const lines = this.text.split('\n');
-    const start = lines.slice(0, line - 1).join('\n').length + (line > 1 ? 1 : 0);
-    this.#text.focus({ preventScroll: true });
-    this.#text.setSelectionRange(start, start + (lines[line - 1]?.length ?? 0));
-    this.#lines.children[line - 1]?.scrollIntoView({ block: 'nearest', inline: 'start' });
+    const { from, to } = this.#findLine(line);
+    this.#view.focus();
+    this.#view.dispatch({
+      selection: { anchor: from, head: to },
+      effects: EditorView.scrollIntoView(from, { yMargin: 80 }),
+    });
   }
 
-  /** Highlights the most severe finding on each line, and the lines of the deciding rule. */
-  mark(notes: readonly Note[], [first, last]: readonly [number, number] = [0, 0]): void {
-    const worst = new Map(notes.toReversed().map((note) => [note.line, note]));
-    for (const [index, item] of [...this.#lines.children].entries()) {
-      const note = worst.get(index + 1);
-      const isDeciding = index + 1 >= first && index < last;
-      item.className = [note?.severity, isDeciding && 'deciding'].filter(Boolean).join(' ');
-      item.replaceChildren(...item.querySelectorAll('code'), ...(note ? [createNoteElement(note)] : []));
-    }
+  /** Underlines the findings and highlights the lines of the deciding rule, unless the text is no longer `base`. */
+  mark(base: string, notes: readonly Note[], [first, last]: readonly [number, number] = [1, 0]): void {
+    if (this.text !== base) return;
+    const lines = Array.from({ length: last - first + 1 }, (_, index) => this.#findLine(first + index));
+    const deciding = Decoration.set(lines.map(({ from }) => DECIDING_LINE.range(from)));
+    const diagnostics = notes.map((note) => this.#toDiagnostic(base, note));
+    this.#view.dispatch(setDiagnostics(this.#view.state, diagnostics), {
+      effects: SET_DECIDING_LINES.of(deciding),
+    });
   }
 
-  #layOut(): void {
-    const lines = this.text.split('\n');
-    while (this.#lines.children.length > lines.length) this.#lines.lastElementChild?.remove();
-    while (this.#lines.children.length < lines.length) {
-      const item = document.createElement('li');
-      item.append(document.createElement('code'));
-      this.#lines.append(item);
-    }
-    for (const [index, code] of this.#lines.querySelectorAll('code').entries())
-      if (code.textContent !== lines[index]) code.textContent = lines[index] ?? '';
+  #toDiagnostic(base: string, note: Note): Diagnostic {
+    const { from, to, text } = this.#findLine(note.line);
+    const { edit, severity, sentence } = note;
+    return {
+      from: from + Math.max(0, text.search(/[^\s-]/)),
+      to,
+      severity,
+      message: sentence,
+      renderMessage: () => createHoverText(note),
+      actions: edit ? [{ name: note.action, apply: () => void this.write(base, applyEdit(base, edit)) }] : [],
+    };
+  }
+
+  #findLine(line: number): Line {
+    const { doc } = this.#view.state;
+    return doc.line(Math.min(line, doc.lines));
   }
 }
 
-/** The note is hidden from the keyboard and from screen readers, because it duplicates the list of findings. */
-function createNoteElement({ severity, advice, edit }: Note): HTMLElement {
-  const note = document.createElement(edit ? 'button' : 'span');
-  note.textContent = `← ${SEVERITY_LABELS[severity]}: ${advice}`;
-  note.ariaHidden = 'true';
-  note.tabIndex = -1;
-  if (edit) Object.assign(note.dataset, { ...edit, text: encodeURIComponent(edit.text) });
-  return note;
+/** Chromium would give the new text the inline style of the selected text, which violates the Content-Security-Policy. */
+function typeOverSelection({ inputType, data }: InputEvent, view: EditorView): boolean {
+  if (inputType !== 'insertText' || data === null || view.state.selection.main.empty) return false;
+  view.dispatch(view.state.replaceSelection(data), { userEvent: 'input.type', scrollIntoView: true });
+  return true;
 }
 
-/** Shifts the offsets of the offered edits to match the changed text. */
-function moveEdits(before: string, now: string): void {
-  const added = now.length - before.length;
-  let start = 0;
-  while (start < before.length && before[start] === now[start]) start++;
-  let end = before.length;
-  while (end > start && end + added > start && before[end - 1] === now[end + added - 1]) end--;
-  for (const { dataset } of document.querySelectorAll<HTMLElement>('[data-start]')) {
-    const [from, to] = [Number(dataset.start), Number(dataset.end)];
-    if (from >= end) Object.assign(dataset, { start: from + added, end: to + added });
-    // Disable the edit, because the text that it would replace has changed.
-    else if (to > start) delete dataset.start;
-  }
+function createHoverText({ sentence, details }: Note): Node {
+  const fragment = new DocumentFragment();
+  for (const textContent of [sentence, ...details])
+    fragment.append(Object.assign(document.createElement('p'), { textContent }));
+  return fragment;
+}
+
+function complete({ state, pos, explicit }: CompletionContext): CompletionResult | null {
+  // Stay closed after other characters, so that Enter starts a new line.
+  const isStarted = /(?:\w|\[|level: )$/.test(state.sliceDoc(state.doc.lineAt(pos).from, pos));
+  const found = explicit || isStarted ? findCompletions(state.doc.toString(), pos) : undefined;
+  if (found === undefined) return null;
+  // Keep the order of the schema among equally good matches.
+  const options = found.options.map((option, index) => ({ ...option, boost: -index }));
+  return { ...found, options, validFor: /^\w*$/ };
 }

@@ -16,7 +16,9 @@ const MAX_CHANGES = 50;
 /** Renders the requests that two policies record differently, with leaks and losses first. */
 export function renderPolicyDiff({ before, after }: PolicyVersions): string {
   if (before === after)
-    return html`<p>Nothing yet. Change a line, and see which requests the log loses.</p>`.toString();
+    return html`<p>
+      Nothing yet. Edit the policy to see which requests the log would lose or gain.
+    </p>`.toString();
   const { accepted, running, problems } = readPolicy(before);
   const [old, now] = [accepted?.policy ?? running, readPolicy(after).accepted?.policy];
   if (old === undefined || now === undefined)
@@ -24,22 +26,21 @@ export function renderPolicyDiff({ before, after }: PolicyVersions): string {
       ${
         now === undefined
           ? 'Your policy has errors. Fix them to see the difference.'
-          : 'The policy that yours is compared with has errors. Press “Compare from here on”, and go on with yours.'
+          : 'The earlier policy has errors. Press “Compare from now on” to start from your current policy.'
       }
     </p>`.toString();
   const { changes, undecided } = diffPolicies(old, now).requests;
   const errorNote =
     running !== undefined &&
     html`<p class="note">
-      The policy that yours is compared with counts as kube-apiserver would run it, with its errors:
-      ${formatErrors(problems)}
+      The earlier policy has errors, and is compared as kube-apiserver would run it: ${formatErrors(problems)}
     </p>`;
   if (changes.length + undecided.length === 0)
     return html`${errorNote}
       <p><b>Nothing</b>: every request is recorded as before.</p>`.toString();
   return html`${errorNote}${renderHtmlTable('Changes', changes.slice(0, MAX_CHANGES), [
     {
-      title: 'For example',
+      title: 'Example request',
       cell: ({ kind, leaked, request }) =>
         leaked === undefined
           ? html`<b class="${kind}">${kind}</b> ${describeRequest(request)}`

@@ -4,14 +4,29 @@ export function getElement<T extends HTMLElement>(id: string, type: new () => T)
   return found;
 }
 
-/** Sets the HTML content of each element, keyed by element ID. */
-export function showParts(parts: Readonly<Record<string, string | undefined>>): void {
+const baseTexts = new WeakMap<HTMLElement, string>();
+
+/**
+ * Sets the HTML content of each element, keyed by element ID.
+ * @param base the text of the policy that the content was computed from
+ */
+export function showParts(parts: Readonly<Record<string, string | undefined>>, base = ''): void {
   for (const [id, markup] of Object.entries(parts)) {
+    if (markup === undefined) continue;
     const box = getElement(id, HTMLElement);
+    baseTexts.set(box, base);
     // Skip unchanged markup, because replacing it would reset the focus and the selection.
-    if (markup === undefined || box.dataset.shown === markup) continue;
+    if (box.dataset.shown === markup) continue;
+    const opened = Array.from(box.querySelectorAll('[open] > summary'), ({ textContent }) => textContent);
     box.innerHTML = box.dataset.shown = markup;
+    for (const summary of box.querySelectorAll('summary'))
+      if (opened.includes(summary.textContent)) summary.parentElement?.setAttribute('open', '');
   }
+}
+
+/** Returns the text of the policy that an element's content was computed from. */
+export function getBaseText(box: HTMLElement): string {
+  return baseTexts.get(box) ?? '';
 }
 
 export function onFiles(id: string, onChosen: (files: readonly File[]) => unknown): void {

@@ -5,6 +5,7 @@ import { findRule } from '../analysis/lint/registry.ts';
 import { SEVERITIES, type Severity } from '../analysis/lint/rule.ts';
 import { findSideEffect } from '../analysis/lint/safety.ts';
 import { readMinimumFile } from '../analysis/minimum/config-map.ts';
+import type { Minimum } from '../analysis/minimum/minimum.ts';
 import { describeWitness } from '../analysis/request-space/describe.ts';
 import type { PolicyContent } from '../policy/content.ts';
 import { trimReportedField, formatErrors } from '../policy/problem.ts';
@@ -12,17 +13,20 @@ import { html, type Html } from '../logs/report/html.ts';
 import { count, formatList } from '../text/format.ts';
 import { computeEdit, readPolicy } from './read-policy.ts';
 
-/** A finding's advice, shown at the end of the affected line. */
+/** A finding in plain text, for both the list and the editor. */
 export interface Note {
   line: number;
   severity: Severity;
-  advice: string;
+  /** What is wrong, in one sentence. */
+  sentence: string;
+  /** The advice, and the side effect of the edit if `lint --fix` would not apply it. */
+  details: string[];
   edit?: Edit;
-  /** The reason why `lint --fix` would not apply the edit. Completes a sentence that starts with "This change". */
-  sideEffect?: string;
+  /** The label of the button that applies the edit. */
+  action: string;
 }
 
-export const SEVERITY_LABELS: Readonly<Record<Severity, string>> = {
+const SEVERITY_LABELS: Readonly<Record<Severity, string>> = {
   error: 'error',
   warning: 'warning',
   info: 'hint',
@@ -32,19 +36,29 @@ const MAX_EDITS = 20;
 /** Advice longer than this is shown above the button instead of on it. */
 const MAX_BUTTON_LENGTH = 70;
 
+/** Returns the findings that the page shows. A loaded log replaces the findings that guess at the traffic. */
+export function listFindings(
+  text: string,
+  content: PolicyContent,
+  minimums: readonly Minimum[],
+  hasLog: boolean,
+): Finding[] {
+  const { findings, checked } = lintPolicy(content, { minimums });
+  return applySuppressions(text, findings, checked)
+    .findings.filter((finding) => !hasLog || !findRule(finding)?.assumesTraffic)
+    .sort(compareFindings);
+}
+
 /** Lints a policy and returns the findings both as HTML and as notes for the editor. */
 export function renderLintResult(
   text: string,
   content: PolicyContent,
   minimumYaml?: string,
   hasLog = false,
-): { findings: string; count: string; notes: Note[]; minimum: string } {
+): { findings: string; count: string; notes: Note[]; minimum: string; hasFixes: boolean } {
   const { minimums = [], problems = [] } = minimumYaml === undefined ? {} : readMinimumFile(minimumYaml);
   const hasMinimum = minimums.length > 0;
-  const { findings, checked } = lintPolicy(content, { minimums });
-  const visible = applySuppressions(text, findings, checked)
-    .findings.filter((finding) => !hasLog || !findRule(finding)?.assumesTraffic)
-    .sort(compareFindings);
+  const visible = listFindings(text, content, minimums, hasLog);
   // Lint has already checked its fixes for leaks, but not against the minimum.
   const countErrors = (policy: PolicyContent): number => {
     const all =
@@ -56,28 +70,30 @@ export function renderLintResult(
   const errors = countErrors(content);
   let triesLeft = MAX_EDITS;
   const before = content.accepted?.policy ?? content.running;
-  const notes = visible.map(({ severity, hint, position, fix, exemption }): Note => {
-    const note = { line: position?.line ?? 1, severity, advice: hint };
+  const notes = visible.map((finding): Note => {
+    const { fix, exemption } = finding;
     const edit = fix && triesLeft-- > 0 ? computeEdit(text, content, fix.changes) : undefined;
     const result = edit && readPolicy(applyEdit(text, edit));
-    if (edit === undefined || result === undefined || countErrors(result) > errors) return note;
+    if (edit === undefined || result === undefined || countErrors(result) > errors) return toNote(finding);
     const after = result.accepted?.policy ?? result.running;
     const sideEffect = before && after && findSideEffect(before, after, exemption);
-    return { ...note, advice: fix?.summary ?? hint, edit, ...(sideEffect && { sideEffect }) };
+    return toNote(finding, edit, sideEffect);
   });
   const found = SEVERITIES.flatMap((severity) => {
     const { length } = visible.filter((finding) => finding.severity === severity);
     return length === 0 ? [] : [count(length, SEVERITY_LABELS[severity])];
   });
   return {
-    findings: html`<h2>What is wrong? ${found.length === 0 ? 'Nothing' : formatList(found)}</h2>
-      ${visible.length === 0 && html`<p>kube-apiserver accepts this policy, and lint has nothing to add.</p>`}
-      <ul class="findings">
-        ${visible.map((finding, index) => renderFinding(finding, notes[index]))}
-      </ul>`.toString(),
+    findings: (visible.length === 0
+      ? html`<p>kube-apiserver accepts this policy, and lint found no problems.</p>`
+      : html`<ul class="findings">
+          ${notes.map((note, index) => renderFinding(note, visible[index]))}
+        </ul>`
+    ).toString(),
+    hasFixes: visible.some(({ fix }) => fix !== undefined),
     count: found.length === 0 ? 'No findings' : formatList(found),
     notes,
-    minimum: html`${hasMinimum && 'The findings include it.'}${
+    minimum: html`${hasMinimum && 'The findings now include the minimum.'}${
       minimumYaml !== undefined &&
       !hasMinimum &&
       `That file is not a valid minimum: ${formatErrors(problems)}`
@@ -85,22 +101,45 @@ export function renderLintResult(
   };
 }
 
-function renderFinding(finding: Finding, { edit, sideEffect }: Partial<Note> = {}): Html {
-  const { severity, message, isFieldNamed, hint, witness, position, ignoreLines, fix } = finding;
+function toNote(finding: Finding, edit?: Edit, sideEffect?: string): Note {
+  const { severity, message, isFieldNamed, hint, position, ignoreLines, fix } = finding;
   const path = trimReportedField(finding.path, message);
   // Drop the rule index, because the link already shows the line. Also drop `level` if the finding is about the whole rule.
   const place = path.replace(/^(?:spec\.policy\.)?rules\[\d+\]\.?/, '');
   const field = place === 'level' && ignoreLines.length > 0 ? '' : place;
   const text =
     field === '' ? asSentence(message) : withFullStop(isFieldNamed ? message : `${field}: ${message}`);
-  const advice = asSentence(hint);
-  const isOnButton = edit !== undefined && !fix?.summary && hint.length <= MAX_BUTTON_LENGTH;
-  const title = (isOnButton ? advice : asSentence(fix?.summary ?? 'apply this advice')).replace(/\.$/, '');
+  const [sentence = text, ...rest] = text.split(/(?<=[.?]) (?=[A-Z])/);
+  const change = fix?.summary ?? hint;
+  const isOnButton = edit !== undefined && change.length <= MAX_BUTTON_LENGTH;
+  const details = [
+    rest.join(' '),
+    !(isOnButton && change === hint) && asSentence(hint),
+    edit && !isOnButton && change !== hint && asSentence(`fix: ${change}`),
+    sideEffect && `This fix ${sideEffect}.`,
+  ];
+  return {
+    line: position?.line ?? 1,
+    severity,
+    sentence,
+    details: details.filter((detail): detail is string => Boolean(detail)),
+    action: isOnButton ? asSentence(change).replace(/\.$/, '') : 'Apply this fix',
+    ...(edit && { edit }),
+  };
+}
+
+function renderFinding(
+  { line, severity, sentence, details, edit, action }: Note,
+  { witness }: Partial<Finding> = {},
+): Html {
   return html`<li class="${severity}">
-    <span class="severity">${SEVERITY_LABELS[severity]}</span> ${renderLineLink(position?.line ?? 1)}: ${text}
-    ${!isOnButton && html`<b>${advice}</b>`}${edit && renderEditButton(edit, title)}
-    ${sideEffect && html`<p class="note">This change ${sideEffect}.</p>`}
-    ${witness && html`<p class="note">For example: ${describeWitness(witness)}</p>`}
+    <span class="severity">${SEVERITY_LABELS[severity]}</span>
+    <details>
+      <summary>${sentence}</summary>
+      ${witness && html`<p class="note">Example: ${describeWitness(witness)}</p>`}
+      ${details.map((detail) => html`<p>${detail}</p>`)} ${edit && renderEditButton(edit, action)}
+    </details>
+    ${renderLineLink(line)}
   </li>`;
 }
 

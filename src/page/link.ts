@@ -8,7 +8,7 @@ export interface PageState extends RequestForm {
 export const LINK_PREFIX = '#policy=';
 /** The maximum URL length varies by browser. This value is below the limit of all common browsers. */
 const MAX_LINK_LENGTH = 32_000;
-/** A short link can decompress to a thousand times its size, and the editor creates one element per line. */
+/** A short link can decompress to a thousand times its size. */
 const MAX_UNPACKED_BYTES = 256 * 1024;
 const MAX_LINES = 10_000;
 

@@ -1,6 +1,7 @@
 import type { PolicyVersions } from './edits.ts';
 import { getElement, onFiles, showParts } from './elements.ts';
 import type { LogTaskOutput } from './log.ts';
+import { selectTab } from './tabs.ts';
 import { TaskWorker } from './task-worker.ts';
 
 /** The first minute of an audit log, gzipped and base64-encoded. The build injects this value. */
@@ -13,7 +14,6 @@ export interface EditedPolicy extends PolicyVersions {
 
 /** The panel that accepts an audit log and shows its figures. */
 export class LogBox {
-  readonly #box = getElement('log-box', HTMLElement);
   readonly #stop = getElement('stop', HTMLButtonElement);
   readonly #price = getElement('price', HTMLInputElement);
   readonly #worker: TaskWorker<'log'>;
@@ -28,20 +28,13 @@ export class LogBox {
   constructor(onBusy: (name: string, isBusy: boolean) => void, onLog: () => void) {
     this.#onLog = onLog;
     this.#worker = new TaskWorker('log', (answer) => this.#show(answer), onBusy);
-    this.#stop.onclick = () => this.#reset([], 'Stopped. Open the log again for new figures.');
+    this.#stop.onclick = () => this.#reset([], 'Stopped. Open the log again to analyze it.');
     this.#price.oninput = () => this.#requestAnalysis();
     onFiles('open-log', (files) => this.open(files));
     getElement('try-log', HTMLButtonElement).onclick = () =>
       this.open([new File([Buffer.from(__EXAMPLE_LOG__, 'base64')], 'example.log.gz')]);
-    this.#box.addEventListener('click', scrollToTarget);
-    this.#box.addEventListener('drop', (event) => {
-      const files = [...(event.dataTransfer?.files ?? [])];
-      if (files.length === 0) return;
-      event.preventDefault();
-      // The page's own drop handler would mistake a small file without audit events for a policy.
-      event.stopPropagation();
-      this.open(files);
-    });
+    getElement('log-box', HTMLElement).addEventListener('click', scrollToTarget);
+    getElement('show-policy', HTMLButtonElement).onclick = () => selectTab('policy');
   }
 
   get hasLog(): boolean {
@@ -50,12 +43,13 @@ export class LogBox {
 
   open(files: readonly File[]): void {
     this.#reset(files, 'Reading the log');
-    this.#box.scrollIntoView();
+    selectTab('log');
   }
 
   /** Must be called whenever the policy or its baseline changes. */
   setPolicy(policy: EditedPolicy): void {
     this.#policy = policy;
+    getElement('show-policy', HTMLElement).hidden = policy.isExample;
     if (policy.isExample) this.#example = policy.after;
     this.#requestAnalysis();
   }
@@ -83,8 +77,8 @@ export class LogBox {
     });
   }
 
-  #show(answer: LogTaskOutput): void {
-    showParts({ ...answer });
+  #show({ base, ...answer }: LogTaskOutput): void {
+    showParts(answer, base);
     const isReading = answer.headline === undefined;
     this.#stop.hidden = !isReading;
     if (isReading) return;

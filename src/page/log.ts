@@ -30,6 +30,8 @@ export interface LogTaskOutput {
   headline?: string;
   report?: string;
   suggestions?: string;
+  /** The text of the policy that the suggestions edit. */
+  base?: string;
 }
 
 /** Uses a no-break space, because `shortenTitles` drops everything before a title's last space. */
@@ -60,11 +62,14 @@ export async function analyzeLog(input: LogTaskInput, emit: (output: LogTaskOutp
   const simulate = createSimulator(log, { pricePerGb });
   if (isExample) {
     const [alone, noise] = [simulate({ policies: [] }), suggestNoisePolicy(simulate)];
-    emit(renderOutput(alone, [], renderNoiseOffer(noise, alone.log, text), renderNoiseHeadline(noise)));
+    const offer = renderNoiseOffer(noise, alone.log, text);
+    emit({ ...renderOutput(alone, [], offer, renderNoiseHeadline(noise)), base: text });
     return;
   }
   if (policy === undefined) {
-    const notice = html`<p>Your policy has errors. Fix them to see what it writes.</p>`;
+    const notice = html`<p>
+      Your policy has errors. Fix them in the tab “Check a policy” to see what the policy would record.
+    </p>`;
     emit(renderOutput(simulate({ policies: [] }), [], notice));
     return;
   }
@@ -78,7 +83,7 @@ export async function analyzeLog(input: LogTaskInput, emit: (output: LogTaskOutp
   emit({ status: '', headline, report });
   const suggestions = html`${old && renderEditSaving(simulate({ policies: [old, policy] }))}
   ${renderSuggestions(policy, content, text, simulate)}`;
-  emit({ status: '', headline, suggestions: suggestions.toString() });
+  emit({ status: '', headline, suggestions: suggestions.toString(), base: text });
 }
 
 function renderEditSaving({ policies, comparisons: [comparison] }: Simulation): Html | undefined {
@@ -93,7 +98,7 @@ function renderOutput(
   texts: PolicyText[],
   suggestions: Html,
   lead?: Html,
-): Required<LogTaskOutput> {
+): Required<Omit<LogTaskOutput, 'base'>> {
   const { header, sections } = renderReportParts(simulation, texts, { hasOptions: false, lead });
   const demoteHeadings = (part: Html): string =>
     part

@@ -1,14 +1,19 @@
-import { applyEdit } from '../analysis/edit/edit-text.ts';
+import { gunzipSync, strFromU8 } from 'fflate';
 import { connectAddress } from './address.ts';
 import type { RequestForm } from './decision.ts';
+import { handleResultClicks } from './edit-buttons.ts';
 import { Editor } from './editor.ts';
 import { getElement, onFiles, showParts } from './elements.ts';
 import { LogBox } from './log-box.ts';
+import { connectTabs, isTabSelected, selectTab } from './tabs.ts';
 import { TaskWorker } from './task-worker.ts';
 
-/** The example policies, keyed by name. The build injects this value. */
-declare const __EXAMPLES__: Readonly<Record<string, string>>;
-const EXAMPLES = __EXAMPLES__;
+/** The example policies by name, as gzipped and base64-encoded JSON. The build injects this value. */
+declare const __EXAMPLES__: string;
+const EXAMPLES = JSON.parse(strFromU8(gunzipSync(Buffer.from(__EXAMPLES__, 'base64')))) as Record<
+  string,
+  string
+>;
 
 /** The number of bytes to read in order to distinguish a log from a policy. */
 const HEAD_BYTES = 64 * 1024;
@@ -23,6 +28,7 @@ export function startPage(): void {
   const main = getElement('main', HTMLElement);
   const example = getElement('example', HTMLSelectElement);
   const copy = getElement('copy', HTMLButtonElement);
+  const fixAll = getElement('fix-all', HTMLButtonElement);
   const compared = getElement('compared', HTMLElement);
   const request = getElement('request', HTMLInputElement);
   const user = getElement('user', HTMLInputElement);
@@ -40,18 +46,33 @@ export function startPage(): void {
   };
   const checker = new TaskWorker(
     'check',
-    ({ parts, notes, deciding }) => {
-      showParts(parts);
-      editor.mark(notes, deciding);
+    ({ base, parts, notes, deciding, hasFixes }) => {
+      showParts(parts, base);
+      fixAll.hidden = !hasFixes;
+      editor.mark(base, notes, deciding);
+    },
+    onBusy,
+  );
+  const fixer = new TaskWorker(
+    'fix',
+    ({ base, text, summary }) => {
+      if (!editor.write(base, text)) {
+        showParts({ fixed: 'The policy changed in the meantime, so nothing was fixed. Try again.' });
+        return;
+      }
+      showParts({ fixed: summary });
+      // Move the focus, because the button disappears when nothing is left to fix.
+      if (document.activeElement === fixAll) getElement('fixed', HTMLElement).focus({ preventScroll: true });
     },
     onBusy,
   );
   const comparer = new TaskWorker('compare', (changes) => showParts({ changes }), onBusy);
   const logBox = new LogBox(onBusy, () => check());
 
+  const readInput = () => ({ text: editor.text, minimum: minimumYaml, hasLog: logBox.hasLog });
   const check = (): void => {
     saveState();
-    checker.submit({ text: editor.text, asked: readForm(), minimum: minimumYaml, hasLog: logBox.hasLog });
+    checker.submit({ ...readInput(), asked: readForm() });
   };
   const compare = (): void => {
     const after = editor.text;
@@ -60,8 +81,10 @@ export function startPage(): void {
   };
   const editor = new Editor(() => {
     copy.textContent = 'Copy';
+    showParts({ fixed: '' });
     // Deselect an example once it is edited, so that the user can select it again.
-    example.value = Object.keys(EXAMPLES).find((name) => EXAMPLES[name] === editor.text) ?? '';
+    const { text } = editor;
+    example.value = Object.keys(EXAMPLES).find((name) => EXAMPLES[name] === text) ?? '';
     check();
     compare();
   });
@@ -74,8 +97,14 @@ export function startPage(): void {
     setBaseline(text, name);
     compare();
   };
-  const load = (text: string, name: string): void => editor.replaceAll(setBaseline(text, name));
-  const start = (text: string, name: string): void => editor.reset(setBaseline(text, name));
+  const load = (text: string, name: string): void => {
+    selectTab('policy');
+    editor.replaceAll(setBaseline(text, name));
+  };
+  const start = (text: string, name: string): void => {
+    selectTab('policy');
+    editor.reset(setBaseline(text, name));
+  };
   const saveState = connectAddress({
     read: () => ({ text: editor.text, ...readForm() }),
     restore: (state, name) => {
@@ -91,17 +120,19 @@ export function startPage(): void {
       return;
     }
     request.value = text.trim().replaceAll('\n', ' ');
+    selectTab('policy');
     request.focus();
     check();
   };
   /** Loads the files that look like policies, and opens the remaining files as a log. */
   const open = async (files: readonly File[], onPolicy = load): Promise<void> => {
-    const arePolicies = await Promise.all(files.map((file) => isPolicy(file, files.length === 1)));
+    const isExpected = files.length === 1 && isTabSelected('policy');
+    const arePolicies = await Promise.all(files.map((file) => isPolicy(file, isExpected)));
     const [policy, other] = files.filter((_, index) => arePolicies[index]);
     const logs = files.filter((_, index) => !arePolicies[index]);
     if (policy) {
       onPolicy(await readTextFile(policy), policy.name);
-      main.firstElementChild?.scrollIntoView({ block: 'nearest' });
+      editor.element.scrollIntoView({ block: 'nearest' });
     }
     if (other) compareWith(await readTextFile(other), other.name);
     if (logs.length > 0) logBox.open(logs);
@@ -117,15 +148,26 @@ export function startPage(): void {
   });
   onFiles('compare-file', (files) => open(files, compareWith));
   getElement('compare-now', HTMLButtonElement).onclick = () =>
-    compareWith(editor.text, 'the text of a moment ago');
+    compareWith(editor.text, 'an earlier version of your policy');
+  fixAll.onclick = () => fixer.submit(readInput());
+  getElement('undo', HTMLButtonElement).onclick = () => editor.undo();
   copy.onclick = async () => {
     await navigator.clipboard.writeText(editor.text);
     copy.textContent = 'Copied';
   };
 
-  handleClicks(main, editor);
+  connectTabs();
+  handleResultClicks(editor);
+  // Undo also works outside the editor, because fixes and examples leave the focus elsewhere.
+  document.addEventListener('keydown', (event) => {
+    const isUndoKey = (event.ctrlKey || event.metaKey) && event.key.toLowerCase() === 'z';
+    if (!isUndoKey || event.target === editor.element || event.target instanceof HTMLInputElement) return;
+    event.preventDefault();
+    if (event.shiftKey) editor.redo();
+    else editor.undo();
+  });
   // A pasted policy replaces the editor's text, because inserting it into the middle of an example would produce invalid YAML.
-  document.addEventListener('paste', (event) => {
+  const onPaste = (event: ClipboardEvent): void => {
     const text = event.clipboardData?.getData('text/plain').replace(/\r\n?/g, '\n') ?? '';
     const events = text.match(EVENT_IDS)?.length ?? 0;
     if (events > 0 && !(event.target instanceof HTMLInputElement)) {
@@ -135,65 +177,35 @@ export function startPage(): void {
     }
     const isPart =
       event.target instanceof HTMLInputElement ||
-      (event.target instanceof HTMLTextAreaElement && !editor.isSelected && editor.text !== before);
+      (event.target === editor.element && !editor.isSelected && editor.text !== before);
     if (isPart || !MANIFEST_HEADER.test(text)) return;
     event.preventDefault();
     load(text, 'the pasted policy');
-  });
-  document.addEventListener('dragover', (event) => event.preventDefault());
-  document.addEventListener('drop', (event) => {
+  };
+  const onDrop = (event: DragEvent): void => {
     const files = [...(event.dataTransfer?.files ?? [])];
     if (files.length === 0) return;
     event.preventDefault();
     void open(files);
-  });
-}
-
-/** Handles clicks in the rendered results: links select a line of the policy, and buttons edit the policy. */
-function handleClicks(main: HTMLElement, editor: Editor): void {
-  /** Applies the buttons' edits as a single undo step. */
-  const write = (buttons: readonly HTMLElement[]): void => {
-    const edits = buttons.map(({ dataset: { start, end, text = '' } }) => ({
-      start: Number(start),
-      end: Number(end),
-      text: decodeURIComponent(text),
-    }));
-    for (const { dataset } of buttons) delete dataset.start;
-    // Apply the edits in reverse, because each insertion lands before earlier insertions at the same offset.
-    const after = edits.reduceRight(applyEdit, editor.text);
-    const start = Math.min(...edits.map((edit) => edit.start));
-    const end = Math.max(...edits.map((edit) => edit.end));
-    editor.write({ start, end, text: after.slice(start, after.length - editor.text.length + end) });
-    for (const button of buttons) {
-      if (button.closest('#suggestions') === null) continue;
-      button.textContent = 'Added';
-      button.focus({ preventScroll: true });
-    }
   };
-  main.addEventListener('click', (event) => {
-    const target = event.target instanceof Element ? event.target : main;
-    const line = target.closest<HTMLElement>('[data-line]')?.dataset.line;
-    if (line !== undefined) {
-      event.preventDefault();
-      editor.select(Number(line));
-    }
-    const button = target.closest<HTMLElement>('[data-start]');
-    const offered = document.querySelectorAll<HTMLElement>('#suggestions [data-start]');
-    if (button !== null) write([button]);
-    else if (target.id === 'add-all' && offered.length > 0) write([...offered]);
-  });
+  // Capture these events, because the editor would otherwise insert a log into the policy.
+  document.addEventListener('paste', onPaste, { capture: true });
+  document.addEventListener('drop', onDrop, { capture: true });
+  document.addEventListener('dragover', (event) => event.preventDefault());
 }
 
-/** Whether a file is small, readable and free of audit events. If other files accompany it, it must also look like a manifest. */
-async function isPolicy(file: File, isAlone: boolean): Promise<boolean> {
+/** Whether a file is small, readable and free of audit events. Unless a policy is expected, the file must also look like a manifest. */
+async function isPolicy(file: File, isExpected: boolean): Promise<boolean> {
   const head = await file
     .slice(0, HEAD_BYTES)
     .text()
     .catch(() => '\0');
-  return file.size <= MAX_POLICY_BYTES && !LOG_MARKER.test(head) && (isAlone || MANIFEST_HEADER.test(head));
+  return (
+    file.size <= MAX_POLICY_BYTES && !LOG_MARKER.test(head) && (isExpected || MANIFEST_HEADER.test(head))
+  );
 }
 
-/** Normalizes line endings in the same way as a textarea. */
+/** Normalizes line endings in the same way as the editor. */
 async function readTextFile(file: File): Promise<string> {
   return (await file.text()).replace(/\r\n?/g, '\n');
 }

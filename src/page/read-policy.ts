@@ -42,7 +42,7 @@ function warnAboutNext(content: PolicyContent, nextLine: number | undefined): Po
     code: 'MultipleDocuments',
     severity: 'warning',
     message: 'this page checks only the first policy of the text',
-    advice: 'paste the others by themselves',
+    advice: 'paste the other policies separately',
   });
   return { ...content, problems: [...content.problems, more] };
 }

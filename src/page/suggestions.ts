@@ -57,7 +57,7 @@ export function renderNoiseOffer(
   const saved = formatPolicySaving(left.atFirst, left.withoutBodies);
   if (rules.length === 0 || saved === undefined)
     return html`<p class="note">
-      No harmless activity makes 1 % of this log. Paste a policy to see what it writes.
+      No routine activity reaches 1 % of this log. Paste a policy to see what it would record.
     </p>`;
   const rows = rules.map((rule) => buildRuleRow(rule, left.atFirst, log));
   const head = { apiVersion: POLICY_API_VERSION, kind: POLICY_KIND };
@@ -65,10 +65,11 @@ export function renderNoiseOffer(
 ${stringify({ ...head, ...policy, rules: policy.rules?.slice(rules.length) })}`;
   const changes = rules.map(({ suggestion }, i) => insertAt(['rules', i], suggestion.rule, rows[i]?.comment));
   const text = editText(base, readPolicy(base), changes);
-  return html`<p>
-      ${text !== undefined && renderEditButton({ start: 0, end: replaced.length, text }, 'Write a policy against this noise')}
+  return html`<h3>${count(rows.length, 'rule')} would drop this noise</h3>
+    <p>A policy that records all other requests once, without bodies, saves ${saved}. ${SUGGESTION_RISK}</p>
+    <p>
+      ${text !== undefined && renderEditButton({ start: 0, end: replaced.length, text }, 'Generate this policy')}
     </p>
-    <p>It records all other requests once, without bodies, and saves ${saved}. ${SUGGESTION_RISK}</p>
     ${renderRows(rows)}`;
 }
 
@@ -122,25 +123,26 @@ function buildRuleRow({ suggestion, saved }: VerifiedSuggestion, whole: PolicyRe
 function renderSuggestionList(rows: readonly Row[]): Html {
   if (rows.length === 0)
     return html`<p class="note">
-      Nothing to leave out: no harmless activity makes 1 % of what your policy writes.
+      Nothing to drop: no routine activity reaches 1 % of what your policy records.
     </p>`;
   const isWritable = rows.some(({ edit }) => edit);
   return html`<h3>${count(rows.length, 'change')} would make the log smaller</h3>
     <p>
-      They drop what machines repeat, and keep what people do and all access to secrets. ${SUGGESTION_RISK}
+      They drop repetitive machine traffic, and keep user activity and all access to secrets.
+      ${SUGGESTION_RISK}
     </p>
     <p>
       ${
         isWritable
           ? html`<button id="add-all">Add all to the policy</button>`
-          : 'This page can write them only into a policy in YAML whose rules have lines of their own.'
+          : 'To add them automatically, write the policy in YAML with each rule on its own lines.'
       }
     </p>
     ${renderRows(rows)}`;
 }
 
 function renderRows(rows: readonly Row[]): Html {
-  return renderHtmlTable('What to leave out', rows, [
+  return renderHtmlTable('What to drop', rows, [
     { title: 'Drops', cell: ({ drops }) => drops },
     { title: 'Saves', isNumber: true, cell: ({ saves }) => saves },
     rows.some(({ edit }) => edit) && {

@@ -12,7 +12,8 @@ export class TaskWorker<Name extends TaskName> {
   readonly #name: Name;
   readonly #onOutput: (output: TaskOutput<Name>) => void;
   readonly #onBusy: (name: Name, isBusy: boolean) => void;
-  #worker: Worker;
+  /** Started on first use, because each worker has to parse the whole script. */
+  #worker: Worker | undefined;
   #isBusy = false;
   #next: TaskInput<Name> | undefined;
 
@@ -24,22 +25,21 @@ export class TaskWorker<Name extends TaskName> {
     this.#name = name;
     this.#onOutput = onOutput;
     this.#onBusy = onBusy;
-    this.#worker = this.#start();
   }
 
   submit(input: TaskInput<Name>): void {
     if (this.#isBusy) this.#next = input;
-    else this.#worker.postMessage(input);
+    else (this.#worker ??= this.#start()).postMessage(input);
     this.#isBusy = true;
     this.#onBusy(this.#name, true);
   }
 
-  /** Cancels the running task by replacing the worker. */
+  /** Cancels the running task by terminating the worker. */
   stop(): void {
     if (!this.#isBusy) return;
     this.#next = undefined;
-    this.#worker.terminate();
-    this.#worker = this.#start();
+    this.#worker?.terminate();
+    this.#worker = undefined;
     this.#end();
   }
 

@@ -1,17 +1,18 @@
 import { type RequestForm, renderDecisionView, renderPolicyQuestions } from './decision.ts';
 import { renderPolicyDiff, type PolicyVersions } from './edits.ts';
 import { renderLintResult, type Note } from './findings.ts';
+import { fixAll, type FixInput, type FixOutput } from './fix-all.ts';
 import { analyzeLog } from './log.ts';
 import { findRuleLines, readPolicy } from './read-policy.ts';
 
-interface CheckInput {
-  text: string;
+interface CheckInput extends FixInput {
   asked: RequestForm;
-  minimum?: string | undefined;
-  hasLog: boolean;
 }
 
 export interface CheckOutput {
+  /** The text that was checked. */
+  base: string;
+  hasFixes: boolean;
   /** Rendered HTML, keyed by element ID. */
   parts: Record<string, string>;
   notes: Note[];
@@ -23,9 +24,11 @@ export const TASKS = {
   check: ({ text, asked, minimum, hasLog }: CheckInput, emit: (output: CheckOutput) => void): void => {
     const content = readPolicy(text);
     const { rule, ...decided } = renderDecisionView(content, asked);
-    const { notes, ...found } = renderLintResult(text, content, minimum, hasLog);
+    const { notes, hasFixes, ...found } = renderLintResult(text, content, minimum, hasLog);
     const deciding = findRuleLines(content, text, rule);
     emit({
+      base: text,
+      hasFixes,
       parts: { ...found, ...decided, questions: renderPolicyQuestions(content) },
       notes,
       ...(deciding && { deciding }),
@@ -33,6 +36,7 @@ export const TASKS = {
   },
   compare: (versions: PolicyVersions, emit: (changes: string) => void): void =>
     emit(renderPolicyDiff(versions)),
+  fix: (input: FixInput, emit: (output: FixOutput) => void): void => emit(fixAll(input)),
   log: analyzeLog,
 };
 export type TaskName = keyof typeof TASKS;

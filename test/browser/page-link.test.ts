@@ -2,7 +2,16 @@ import { deflateSync } from 'node:zlib';
 import { jest } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { startServer, type TestServer } from '../support/http-server.ts';
-import { waitUntilIdle, browser, html, openBuiltPage, TYPO, typePolicy } from './built-page.ts';
+import {
+  waitUntilIdle,
+  browser,
+  html,
+  openBuiltPage,
+  readEditor,
+  TYPO,
+  typePolicy,
+  waitForPolicy,
+} from './built-page.ts';
 
 jest.setTimeout(120_000);
 
@@ -24,6 +33,9 @@ const waitUntilSaved = (page: Page, text: string) =>
   page.waitForFunction((expected) => (history.state as { text: string } | null)?.text === expected, text);
 const buildLink = (value: unknown) =>
   `${server.url.href}#policy=${deflateSync(JSON.stringify(value)).toString('base64url')}`;
+/** Copied from the page of version 0.3.0 with "Copy link". */
+const LINK_0_3_0 =
+  '#policy=eJxVjj0KAjEUBq_yeBY264qd5A6KlYXGIrv5kLjhJeZnVcQTeQwvJgs2tsMwzJML7oUVz-gQPu95phi86x9aTHR7pOyCKDLVutIO69y6sBxXWgYnVtHup6bqkZUWogV5jPCKtkEwAaKakRQdL0Zw-lM2KMaaYrRwwwnXijyNDLVDXzxZeBRQDJZu6LjhKcSKpxA3fE6hxsyKLUZ-fQEvJkQ7';
 const QUESTION = { request: 'kubectl get pods', user: '', groups: '' };
 
 test('a shared link restores the policy and the request as plain text, without sending them to the server', async () => {
@@ -37,12 +49,19 @@ test('a shared link restores the policy and the request as plain text, without s
   expect(link.length).toBeLessThan(3000);
 
   const other = await visit(link);
-  expect(await other.inputValue('#text')).toBe(await page.inputValue('#text'));
+  expect(await readEditor(other)).toBe(await readEditor(page));
   expect(await other.innerText('#decision')).toContain(markup);
   expect(await other.locator('img').count()).toBe(0);
   expect(new Set(server.received.map(({ url }) => url).filter((url) => url !== '/favicon.ico'))).toEqual(
     new Set(['/']),
   );
+});
+
+test('a link made by version 0.3.0 opens its policy and its request', async () => {
+  const page = await visit(server.url.href + LINK_0_3_0);
+  expect(await readEditor(page)).toBe(`# Zoë's policy\n${TYPO}`);
+  expect(await page.innerText('#decision')).toContain('user=jane groups=dev verb=delete pods');
+  expect(await page.innerText('#count')).toContain('1 error');
 });
 
 test('a shared link includes the request of a pasted event, but not its bodies or source IPs', async () => {
@@ -77,7 +96,7 @@ test('an edit survives reload and Back without using web storage, and removes th
   for (const leave of [() => page.reload(), () => page.goto('about:blank').then(() => page.goBack())]) {
     await leave();
     await waitUntilIdle(page);
-    expect(await page.inputValue('#text')).toBe(TYPO);
+    expect(await readEditor(page)).toBe(TYPO);
     expect(await page.inputValue('#request')).toBe(QUESTION.request);
   }
   expect(await page.evaluate(() => localStorage.length + sessionStorage.length)).toBe(0);
@@ -86,12 +105,12 @@ test('an edit survives reload and Back without using web storage, and removes th
   await page.goto(buildLink({ ...QUESTION, text: '# second' }));
   await waitUntilSaved(page, '# second');
   await page.goBack();
-  await page.waitForFunction((text) => document.querySelector('textarea')?.value === text, TYPO);
+  await waitForPolicy(page, TYPO);
 });
 
 test('rejects truncated, malformed and oversized links, and creates no link for an oversized policy', async () => {
   const page = await visit();
-  const example = await page.inputValue('#text');
+  const example = await readEditor(page);
   for (const link of [
     buildLink({ ...QUESTION, text: TYPO }).slice(0, -20),
     buildLink({ ...QUESTION, text: { length: 1 } }),
@@ -101,7 +120,7 @@ test('rejects truncated, malformed and oversized links, and creates no link for 
     await page.goto('about:blank');
     await page.goto(link);
     expect(await readLinkStatus(page)).toMatch(/^This link is incomplete or too large/);
-    expect(await page.inputValue('#text')).toBe(example);
+    expect(await readEditor(page)).toBe(example);
   }
   await typePolicy(page, `# ${Array.from({ length: 5000 }, (_, at) => Math.sin(at)).join()}`);
   await page.click('#copy-link');
@@ -115,5 +134,5 @@ test('a page opened from a file hides "Copy link" and keeps its policy across a 
   await waitUntilSaved(page, TYPO);
   await page.reload();
   await waitUntilIdle(page);
-  expect(await page.inputValue('#text')).toBe(TYPO);
+  expect(await readEditor(page)).toBe(TYPO);
 });

@@ -8,7 +8,15 @@ import { generateAuditLog } from '../../bench/simulate/cluster/audit-log.ts';
 import { readPolicyFile } from '../../src/policy/content.ts';
 import type { Simulation } from '../../src/logs/simulate/model/result.ts';
 import { formatBytes } from '../../src/text/format.ts';
-import { waitUntilIdle, folder, openBuiltPage, TYPO, typePolicy } from './built-page.ts';
+import {
+  waitUntilIdle,
+  folder,
+  openBuiltPage,
+  readEditor,
+  TYPO,
+  typePolicy,
+  waitForPolicy,
+} from './built-page.ts';
 import { findLowContrasts, findStructuralFaults } from './probes.ts';
 
 jest.setTimeout(120_000);
@@ -26,8 +34,7 @@ const createFile = (name: string, text: string) => ({ name, mimeType: '', buffer
 
 async function openPolicy(page: Page, text: string): Promise<void> {
   await page.setInputFiles('#open', createFile('policy.yaml', text));
-  await page.waitForFunction((opened) => document.querySelector('textarea')?.value === opened, text);
-  await waitUntilIdle(page);
+  await waitForPolicy(page, text);
 }
 
 async function openLog(page: Page, ...files: ReturnType<typeof createFile>[]): Promise<void> {
@@ -57,9 +64,9 @@ test('without a policy, shows the size, noise and cost of a log and offers the "
     encoding: 'utf8',
   });
   const renderRules = (text: string) => readPolicyFile(text).accepted?.yaml.replaceAll(/group: ""\s+/g, '');
-  expect(renderRules(await page.inputValue('#text'))).toBe(renderRules(suggested) ?? 'no valid policy');
+  expect(renderRules(await readEditor(page))).toBe(renderRules(suggested) ?? 'no valid policy');
   expect(await page.innerText('#headline')).toMatch(
-    /Your\spolicy saves .* of this log[^]*Saves about [\d.]+ a month at [\d.]+ per GB/,
+    /Your\spolicy saves .* of this log[^]*Saves about [\d.]+ per month at [\d.]+ per GB/,
   );
   expect(consoleMessages).toEqual([]);
 });
@@ -71,7 +78,7 @@ test('reports losses relative to the log, including losses that predate the edit
   await openLog(page);
   await typePolicy(page, `${blind}# edited\n`);
   expect(await page.innerText('#headline')).toMatch(/would miss \d+ requests/);
-  expect(await page.innerText('#lost')).toContain('get secrets');
+  expect(await page.textContent('#lost')).toContain('get secrets');
 
   await typePolicy(page, USER_POLICY.replace('Metadata', 'RequestResponse'));
   expect(await page.innerText('#headline')).toContain('would miss nothing');
@@ -107,31 +114,35 @@ test('links in the report scroll to their target without changing the URL', asyn
   expect(await page.evaluate(() => document.activeElement?.id)).toBe('log');
 });
 
-test('dropping a small file without events on the log panel does not replace the policy', async () => {
+test('dropping a small file without events on the log tab does not replace the policy', async () => {
   const { page } = await openBuiltPage();
-  const policy = await page.inputValue('#text');
+  const policy = await readEditor(page);
+  await page.click('#log-tab');
   await page.locator('.drop').evaluate((box) => {
     const dataTransfer = new DataTransfer();
     dataTransfer.items.add(new File(['hello\n'], 'audit.log'));
     box.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true }));
   });
+  await page.waitForSelector('#status b');
   await waitUntilIdle(page);
   expect(await page.innerText('#status')).toMatch(/^No audit event found/);
-  expect(await page.inputValue('#text')).toBe(policy);
+  expect(await readEditor(page)).toBe(policy);
 });
 
 test('once a log is loaded, lint stops guessing about noise, and notes mention no CLI options', async () => {
   const { page } = await openBuiltPage();
   await typePolicy(page, USER_POLICY);
-  expect(await page.innerText('#findings')).toMatch(/logs routine traffic/i);
+  expect(await page.textContent('#findings')).toMatch(/logs routine traffic/i);
   const later = LOG.slice(0, 50)
     .join('')
     .replaceAll(/(?<=Timestamp":")\d{4}/g, '2099');
   await openLog(page, createFile('later.log', later), createFile('policy.yaml', USER_POLICY));
-  expect(await page.innerText('#findings')).not.toMatch(/logs routine traffic/i);
+  expect(await page.textContent('#findings')).not.toMatch(/logs routine traffic/i);
   const text = await page.textContent('#log-box');
-  expect(text).toContain('These are separate times: simulate each alone.');
-  expect(text).toContain('policy.yaml: no audit event found. This is an audit policy. Open it above.');
+  expect(text).toContain('These are separate periods: simulate them separately.');
+  expect(text).toContain(
+    'policy.yaml: no audit event found. This is an audit policy. Open it in the other tab.',
+  );
   expect(text).not.toMatch(/[ (]--?[a-z]/);
 });
 
@@ -142,7 +153,7 @@ test('reads a multi-member gzip log, matches the figures of "simulate", and appl
   await page.setInputFiles('#open-log', { name: 'audit.log.gz', mimeType: '', buffer: log });
   await waitUntilIdle(page);
   const [policy, file] = [join(folder, 'policy.yaml'), join(folder, 'audit.log')];
-  writeFileSync(policy, await page.inputValue('#text'));
+  writeFileSync(policy, await readEditor(page));
   writeFileSync(file, LOG.join(''));
   const simulate = (...options: string[]) =>
     execFileSync(process.execPath, ['src/main.ts', 'simulate', '-f', policy, ...options, file], {
@@ -159,13 +170,14 @@ test('reads a multi-member gzip log, matches the figures of "simulate", and appl
   await page.click('#add-all');
   await waitUntilIdle(page);
   expect(await page.innerText('#headline')).toMatch(/saves .* per day of this log/);
-  expect(await page.innerText('#edits-save')).toMatch(/saves .* per day against the loaded policy/);
+  expect(await page.innerText('#edits-save')).toMatch(/saves .* per day compared with the loaded policy/);
   expect(await page.locator('#changes .lost').count()).toBe(rows.length);
   expect((await page.evaluate(findLowContrasts)).low).toEqual([]);
   expect(await page.evaluate(findStructuralFaults)).toEqual([]);
-  await page.focus('#text');
+  await page.click('#show-policy');
+  await page.focus('.cm-content');
   await page.keyboard.press('Control+z');
-  expect(await page.inputValue('#text')).toBe(readFileSync(policy, 'utf8'));
+  expect(await readEditor(page)).toBe(readFileSync(policy, 'utf8'));
   expect({ consoleMessages, requests }).toEqual({ consoleMessages: [], requests: [] });
 });
 
@@ -183,7 +195,8 @@ test('dropping several files at once compares the policies and reads the log', a
   }, files);
   await page.waitForSelector('#headline h2');
   await waitUntilIdle(page);
-  expect(await page.inputValue('#text')).toBe(files[1]?.[1]);
+  expect(await readEditor(page)).toBe(files[1]?.[1]);
+  await page.click('#policy-tab');
   expect(await page.innerText('#compared')).toBe('old.yaml');
   expect(await page.innerText('#changes')).toMatch(/lost user=jane/);
 });
@@ -205,6 +218,7 @@ test('shows savings without buttons for a single-line policy, and only the log s
     page,
     '{"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "rules": [{"level": "Metadata"}]}',
   );
+  await page.click('#log-tab');
   await page.click('#try-log');
   await waitUntilIdle(page);
   expect(await page.locator('#suggestions tbody tr').count()).toBeGreaterThan(0);
@@ -221,7 +235,7 @@ test('escapes HTML in names from a log, and reports files that are not audit log
   const log = LOG.join('').replaceAll('system:serviceaccount:ci:deployer', name);
   await page.setInputFiles('#open-log', { name: `${name}.log`, mimeType: '', buffer: Buffer.from(log) });
   await waitUntilIdle(page);
-  expect(await page.innerText('#report')).toContain('<img src=x');
+  expect(await page.textContent('#report')).toContain('<img src=x');
   expect(await page.locator('main img').count()).toBe(0);
 
   for (const [text, message] of [
@@ -230,9 +244,9 @@ test('escapes HTML in names from a log, and reports files that are not audit log
       '\x1f\x8b\x08\x00'.padEnd(30, 'x'),
       `No audit event found. ${name}:1: its gzip data is damaged: it was read up to about there.`,
     ],
-    ['hello\n', 'No audit event found. It has 1 line of other programs.'],
-    [TYPO, 'No audit event found. This is an audit policy. Open it above.'],
-    ['\x28\xb5\x2f\xfd', `${name} is compressed by zstd. Unpack it first, for example by: zstd -dc FILE`],
+    ['hello\n', 'No audit event found. It has 1 line from other programs.'],
+    [TYPO, 'No audit event found. This is an audit policy. Open it in the other tab.'],
+    ['\x28\xb5\x2f\xfd', `${name} is compressed with zstd. Unpack it first, for example with: zstd -dc FILE`],
   ] as const) {
     await page.setInputFiles('#open-log', { name, mimeType: '', buffer: Buffer.from(text, 'latin1') });
     await waitUntilIdle(page);

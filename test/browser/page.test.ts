@@ -2,7 +2,18 @@ import { readFileSync } from 'node:fs';
 import { jest } from '@jest/globals';
 import axe from 'axe-core';
 import { startServer } from '../support/http-server.ts';
-import { waitUntilIdle, browser, html, openBuiltPage, TYPO, typePolicy } from './built-page.ts';
+import {
+  applyFix,
+  findEditorView,
+  waitUntilIdle,
+  browser,
+  html,
+  openBuiltPage,
+  readEditor,
+  TYPO,
+  typePolicy,
+  waitForPolicy,
+} from './built-page.ts';
 import { findBrokenWords, findLowContrasts, findOverflowing, findStructuralFaults } from './probes.ts';
 
 jest.setTimeout(120_000);
@@ -12,9 +23,8 @@ test('one click fixes a policy inside a ConfigMap, and a ConfigMap without a pol
   const head = 'apiVersion: v1\nkind: ConfigMap\ndata:\n  policy: |\n';
   const text = head + TYPO.replaceAll(/^(?=.)/gm, '    ');
   await typePolicy(page, text);
-  await page.click('text=Write users');
-  await waitUntilIdle(page);
-  expect(await page.inputValue('#text')).toBe(text.replace('user:', 'users:'));
+  await applyFix(page, 'Write users');
+  expect(await readEditor(page)).toBe(text.replace('user:', 'users:'));
 
   await typePolicy(page, `${head}    kind: Policy\n`);
   expect(await page.locator('#findings').innerText()).toContain('This is a ConfigMap');
@@ -23,21 +33,18 @@ test('one click fixes a policy inside a ConfigMap, and a ConfigMap without a pol
 test('one click fixes a misspelled field, and the deciding rule is highlighted', async () => {
   const { page, consoleMessages, requests } = await openBuiltPage();
   await typePolicy(page, TYPO);
-  expect(await page.locator('#findings').innerText()).toContain('1 error');
-  expect(await page.locator('#lines .error').innerText()).toBe('← error: write users');
+  expect(await page.innerText('#count')).toContain('1 error');
+  expect(await page.innerText('.cm-lintRange-error')).toBe('user: [jane]');
 
-  await page.click('text=Write users');
-  await waitUntilIdle(page);
-  expect(await page.inputValue('#text')).toBe(TYPO.replace('user:', 'users:'));
-  expect(await page.locator('#findings').innerText()).not.toContain('error');
+  await applyFix(page, 'Write users');
+  expect(await readEditor(page)).toBe(TYPO.replace('user:', 'users:'));
+  expect(await page.innerText('#count')).not.toContain('error');
   expect(await page.locator('#decision').innerText()).toMatch(/Recorded at level Metadata: rule 2 decides/);
   expect(await page.locator('#decision').innerText()).toContain('"someone" is not among "jane"');
-  expect(
-    await page.locator('#lines li').evaluateAll((all) => all.findIndex((li) => li.matches('.deciding'))),
-  ).toBe(5);
+  expect(await page.locator('.deciding').allInnerTexts()).toEqual(['  - level: Metadata']);
 
   await page.keyboard.press('Control+z');
-  expect(await page.inputValue('#text')).toBe(TYPO);
+  expect(await readEditor(page)).toBe(TYPO);
   expect({ consoleMessages, requests }).toEqual({ consoleMessages: [], requests: [] });
 });
 
@@ -49,16 +56,19 @@ test('a lint fix can be reached and applied using only the keyboard', async () =
   );
   await typePolicy(page, text);
   const readFocusedLabel = () => page.evaluate(() => document.activeElement?.textContent.trim());
-  await page.focus('#text');
+  await page.focus('.cm-content');
   for (
     let tabs = 0;
-    (await readFocusedLabel()) !== 'Add omitManagedFields: true to the policy' && tabs < 20;
+    (await readFocusedLabel()) !== 'Add omitManagedFields: true to the policy' && tabs < 30;
     tabs++
-  )
+  ) {
     await page.keyboard.press('Tab');
+    if (await page.evaluate(() => document.activeElement?.matches('summary')))
+      await page.keyboard.press('Enter');
+  }
   await page.keyboard.press('Enter');
   await waitUntilIdle(page);
-  expect(await page.inputValue('#text')).toBe(text.replace('rules:', 'omitManagedFields: true\nrules:'));
+  expect(await readEditor(page)).toBe(text.replace('rules:', 'omitManagedFields: true\nrules:'));
 });
 
 test('an audit event can be entered as the request', async () => {
@@ -79,7 +89,7 @@ test('an audit event can be entered as the request', async () => {
   await page.fill('#user', 'bob');
   await waitUntilIdle(page);
   expect(await page.locator('#decision').innerText()).toMatch(
-    /user=jane[^]*User and groups are those of the event/,
+    /user=jane[^]*The user and groups come from the event/,
   );
 });
 
@@ -97,63 +107,46 @@ test('a pasted policy replaces the example and becomes the baseline for edits', 
     await page.keyboard.press('Control+v');
     await waitUntilIdle(page);
   };
-  await page.click('#text');
+  await page.focus('.cm-content');
   await paste(TYPO);
-  expect(await page.inputValue('#text')).toBe(TYPO);
+  expect(await readEditor(page)).toBe(TYPO);
   expect(await page.innerText('#changes')).toMatch(/^Nothing yet/);
   expect(await page.inputValue('#example')).toBe('');
 
   // A pasted fragment of a policy is inserted at the cursor.
   await page.keyboard.press('Control+End');
   await paste('  - level: Request\n');
-  expect(await page.inputValue('#text')).toBe(`${TYPO}  - level: Request\n`);
+  expect(await readEditor(page)).toBe(`${TYPO}  - level: Request\n`);
 });
 
-test('a 1,600-line policy can be opened and undone, and a rule link scrolls to the start of its line', async () => {
+test('a 1,600-line policy with CRLF can be opened and undone, and a rule link scrolls to its line', async () => {
   const { page } = await openBuiltPage();
-  const example = await page.inputValue('#text');
+  const example = await readEditor(page);
   const rule = `  - level: None\n    users: [jane]\n    resources:\n      - group: ''\n${'        # <b>&amp;\n'.repeat(4)}`;
   const text = `apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n${rule.repeat(200)}  - level: Metadata\n`;
-  await page.setInputFiles('#open', { name: 'policy.yaml', mimeType: '', buffer: Buffer.from(text) });
-  await page.waitForFunction(
-    (length) => document.querySelector('textarea')?.value.length === length,
-    text.length,
-  );
-  await waitUntilIdle(page);
-  expect(await page.inputValue('#text')).toBe(text);
+  await page.setInputFiles('#open', {
+    name: 'policy.yaml',
+    mimeType: '',
+    buffer: Buffer.from(text.replaceAll('\n', '\r\n')),
+  });
+  await waitForPolicy(page, text);
 
   await page.click('#decision .lead a');
-  const places = await page.evaluate(() =>
-    ['.editor', '.deciding'].map(
-      (selector) => document.querySelector(selector)!.getBoundingClientRect().toJSON() as DOMRect,
-    ),
-  );
-  const [editor, line] = places as [DOMRect, DOMRect];
-  expect(line.left).toBeGreaterThanOrEqual(editor.left);
-  expect(line.bottom).toBeLessThan(editor.bottom);
+  await page.waitForSelector('.deciding');
+  const [editor, line] = [
+    (await page.locator('#text').boundingBox())!,
+    (await page.locator('.deciding').boundingBox())!,
+  ];
+  expect(line.y).toBeGreaterThan(Math.max(0, editor.y));
+  expect(line.y).toBeLessThan(editor.y + editor.height);
 
   await page.keyboard.press('Control+z');
-  expect(await page.inputValue('#text')).toBe(example);
-});
-
-test('advice is positioned at the end of its line, even when the line contains tabs', async () => {
-  const { page } = await openBuiltPage();
-  const measureNotePosition = async (indent: string) => {
-    await typePolicy(
-      page,
-      `{"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "rules": [{"level": "None",\n${indent}"user": ["jane"]}]}`,
-    );
-    return (await page.locator('#lines .error button').boundingBox())?.x;
-  };
-  expect(await measureNotePosition('\t\t')).toBeCloseTo((await measureNotePosition(' '.repeat(16))) ?? 0, 0);
+  expect(await readEditor(page)).toBe(example);
 });
 
 test('lists the requests that are lost and gained after a policy is edited', async () => {
   const { page } = await openBuiltPage();
-  await typePolicy(
-    page,
-    (await page.inputValue('#text')).replace('verbs: [get, list, watch]', 'verbs: [delete]'),
-  );
+  await typePolicy(page, (await readEditor(page)).replace('verbs: [get, list, watch]', 'verbs: [delete]'));
   const rows = await page.locator('#changes tbody tr').allInnerTexts();
   expect(rows[0]).toMatch(/^lost .*verb=delete/);
   expect(rows.at(-1)).toMatch(/^gained/);
@@ -194,7 +187,7 @@ test('the Content-Security-Policy blocks network requests from the page and from
     const isDone = new Promise((resolve) => (worker.onmessage = resolve));
     return Promise.all([isDone, fetch(address, { mode: 'no-cors' }).catch(() => undefined)]);
   };
-  const { page } = await openBuiltPage();
+  const { page } = await browser.open(html);
   await page.evaluate(connect, url);
   expect(server.received.length).toBe(0);
 
@@ -218,6 +211,9 @@ test.each(['light', 'dark'] as const)('text has sufficient contrast in %s mode',
 
 test('on a phone, nothing overflows the page and no word is split across lines', async () => {
   const { page } = await openBuiltPage({ viewport: { width: 390, height: 844 } });
+  expect(await page.evaluate(findOverflowing)).toEqual([]);
+  expect(await page.evaluate(findBrokenWords)).toEqual([]);
+  await page.click('#log-tab');
   await page.click('#try-log');
   await waitUntilIdle(page);
   expect(await page.evaluate(findOverflowing)).toEqual([]);
@@ -232,9 +228,9 @@ test('long names do not overflow their columns, and printing shows the whole pol
   const isClipped = (selector: string, side: 'Width' | 'Height') =>
     page.locator(selector).evaluate((box, by) => box[`scroll${by}`] > box[`client${by}`], side);
   expect(await isClipped('#decision', 'Width')).toBe(false);
-  expect(await isClipped('.editor', 'Height')).toBe(true);
+  expect(await isClipped('.cm-scroller', 'Height')).toBe(true);
   await page.emulateMedia({ media: 'print' });
-  expect(await isClipped('.editor', 'Height')).toBe(false);
+  expect(await isClipped('.cm-scroller', 'Height')).toBe(false);
 });
 
 test('the page has no structural accessibility problems', async () => {
@@ -242,28 +238,37 @@ test('the page has no structural accessibility problems', async () => {
   expect(await page.evaluate(findStructuralFaults)).toEqual([]);
 });
 
-test.each(['light', 'dark'] as const)('axe-core reports no violations in %s mode', async (colorScheme) => {
-  const { page } = await openBuiltPage({ colorScheme });
-  await page.evaluate(axe.source);
-  const findViolations = () =>
-    page.evaluate(async () => {
-      const results = await (window as unknown as { axe: typeof axe }).axe.run({
-        resultTypes: ['violations'],
+test.each(['light', 'dark'] as const)(
+  'axe-core reports no violations on either tab in %s mode',
+  async (colorScheme) => {
+    const { page } = await openBuiltPage({ colorScheme });
+    await page.evaluate(axe.source);
+    const findViolations = () =>
+      page.evaluate(async () => {
+        const results = await (window as unknown as { axe: typeof axe }).axe.run({
+          resultTypes: ['violations'],
+        });
+        return results.violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html}`));
       });
-      return results.violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html}`));
-    });
-  await page.selectOption('#example', 'Three typos');
-  await page.fill('#request', 'kubectl exec web -- sh');
-  await waitUntilIdle(page);
-  expect(await findViolations()).toEqual([]);
-  await page.selectOption('#example', { index: 0 });
-  await typePolicy(page, (await page.inputValue('#text')).replace('get, list, watch', 'delete'));
-  await page.click('#try-log');
-  await waitUntilIdle(page);
-  expect(await findViolations()).toEqual([]);
-});
+    await page.selectOption('#example', 'Three typos');
+    await page.fill('#request', 'kubectl exec web -- sh');
+    await waitUntilIdle(page);
+    expect(await findViolations()).toEqual([]);
+    await page.selectOption('#example', { index: 0 });
+    await typePolicy(page, (await readEditor(page)).replace('get, list, watch', 'delete'));
+    await page.click('#fix-all');
+    await waitUntilIdle(page);
+    for (const summary of await page.locator('#policy-box summary').all()) await summary.click();
+    expect(await findViolations()).toEqual([]);
+    await page.click('#log-tab');
+    expect(await findViolations()).toEqual([]);
+    await page.click('#try-log');
+    await waitUntilIdle(page);
+    expect(await findViolations()).toEqual([]);
+  },
+);
 
-test('on load, shows three answers with their rules, announces a short summary, and focuses the menu on the first Tab', async () => {
+test('on load, shows three answers with their rules, announces a short summary, and focuses the tabs on the first Tab', async () => {
   const { page } = await openBuiltPage();
   expect(await page.locator('#questions li').allInnerTexts()).toEqual([
     'who read a secret: no, because rule 1 drops it',
@@ -272,14 +277,15 @@ test('on load, shows three answers with their rules, announces a short summary, 
   ]);
   expect(await page.textContent('#count[role=status]')).toMatch(/^\d+ warnings? and \d+ hints?$/);
   expect(await page.locator('#findings[aria-live], #decision[aria-live]').count()).toBe(0);
-  expect(await page.locator('#findings li').first().innerText()).toMatch(/^Warning Line/);
+  expect(await page.locator('#findings li').first().innerText()).toMatch(
+    /^Warning\s+This rule drops [^.]+\.\s+Line 7$/,
+  );
   await page.keyboard.press('Tab');
-  expect(await page.evaluate(() => document.activeElement?.id)).toBe('example');
+  expect(await page.evaluate(() => document.activeElement?.id)).toBe('policy-tab');
 
   await page.click('#questions >> text=rule 3');
-  const selected = await page
-    .locator('#text')
-    .evaluate((box: HTMLTextAreaElement) => box.value.slice(box.selectionStart));
+  const editor = await findEditorView(page);
+  const selected = await editor.evaluate(({ state }) => state.sliceDoc(state.selection.main.from));
   expect(selected).toBe('  - level: Metadata\n');
 });
 
@@ -287,19 +293,20 @@ test('buttons apply the fixes for bare resource names and for long advice', asyn
   const { page } = await openBuiltPage();
   const text = TYPO.replace('user: [jane]', 'resources: ["secrets"]');
   await typePolicy(page, text);
-  await page.click('#findings button');
-  await waitUntilIdle(page);
-  expect(await page.inputValue('#text')).toMatch(/group: "",\s+resources: \["?secrets"?\]/);
+  await applyFix(page, /./);
+  expect(await readEditor(page)).toMatch(/group: "",\s+resources: \["?secrets"?\]/);
   expect(await page.textContent('#count')).not.toContain('error');
 
   await typePolicy(
     page,
     TYPO.replace(/ +- level: None\n.*\n/, '').replace('Metadata', 'Metadata\n    verbs: [create]'),
   );
-  const advice = await page.locator('#findings li:has-text("Apply this advice") b').first().innerText();
-  await page.click('text=Apply this advice');
-  await waitUntilIdle(page);
-  expect(await page.innerText('#findings')).not.toContain(advice);
+  const advice = await page
+    .locator('#findings li:has-text("Apply this fix") p:not(.note)')
+    .first()
+    .textContent();
+  await applyFix(page, 'Apply this fix');
+  expect(await page.textContent('#findings')).not.toContain(advice);
   expect(await page.textContent('#count')).not.toContain('error');
 });
 
@@ -325,25 +332,26 @@ test('for kubectl exec, shows one result per kubectl version with the deciding r
 
 test('pasting one audit event into the editor fills the request field, and pasting several opens them as a log', async () => {
   const { page } = await openBuiltPage({ permissions: ['clipboard-read', 'clipboard-write'] });
-  const example = await page.inputValue('#text');
+  const example = await readEditor(page);
   const [first = '', second = ''] = readFileSync('examples/audit.jsonl', 'utf8').split('\n');
   for (const text of [first, `${first}\n${second}\n`]) {
     await page.evaluate((copied) => navigator.clipboard.writeText(copied), text);
-    await page.click('#text');
+    await page.focus('.cm-content');
     await page.keyboard.press('Control+v');
     await waitUntilIdle(page);
   }
-  expect(await page.inputValue('#text')).toBe(example);
+  expect(await readEditor(page)).toBe(example);
   expect(await page.inputValue('#request')).toBe(first);
-  expect(await page.innerText('#report')).toContain('alice@example.com get /version');
+  expect(await page.textContent('#report')).toContain('alice@example.com get /version');
 });
 
 test('loading a minimum adds its findings, and one click meets a requirement', async () => {
   const { page } = await openBuiltPage();
   await page.setInputFiles('#open-minimum', 'examples/minimum.yaml');
-  await page.waitForSelector('#minimum >> text=The findings include it');
+  await page.waitForSelector('#minimum >> text=The findings now include the minimum');
   const demands = page.locator('#findings li', { hasText: 'The minimum requires' });
   const before = await demands.count();
+  await demands.locator('summary').first().click();
   await demands.locator('button').first().click();
   await waitUntilIdle(page);
   expect(await demands.count()).toBeLessThan(before);

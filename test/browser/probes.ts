@@ -58,7 +58,7 @@ export function findOverflowing(): string[] {
   const width = document.documentElement.clientWidth;
   const isWide = document.documentElement.scrollWidth > width;
   return [...document.querySelectorAll('body *')]
-    .filter((element) => !element.closest('.scroll table, .editor > *'))
+    .filter((element) => !element.closest('.scroll table'))
     .filter((element) => element.getBoundingClientRect().right > width + 1)
     .map((element) => `${element.tagName} ${element.textContent.trim().slice(0, 40)}`)
     .concat(isWide ? ['the page'] : []);
@@ -108,4 +108,39 @@ export function findStructuralFaults(): string[] {
     ...findFaulty('tbody > tr', (row) => !row.querySelector(':scope > th[scope=row]')),
     ...findFaulty('summary', (summary) => summary.textContent.trim() === ''),
   ];
+}
+
+/**
+ * Returns the controls and findings that are cut off: by an ancestor that hides or scrolls its overflow, by the side of the window, or
+ * because their own text does not fit. Scrolling the page itself is allowed.
+ */
+export function findClipped(): string[] {
+  const context = document.createElement('canvas').getContext('2d');
+  if (!context) throw new Error('no canvas');
+  const isCutBy = (box: DOMRect, ancestor: Element | null): boolean => {
+    if (ancestor === null) return box.left < 0 || box.right > document.documentElement.clientWidth;
+    const { left, right, top, bottom } = ancestor.getBoundingClientRect();
+    const isOutside =
+      box.left < left - 1 || box.right > right + 1 || box.top < top - 1 || box.bottom > bottom + 1;
+    return (
+      (isOutside && getComputedStyle(ancestor).overflow !== 'visible') || isCutBy(box, ancestor.parentElement)
+    );
+  };
+  const isTooSmall = (element: Element): boolean => {
+    if (!(element instanceof HTMLSelectElement))
+      return element.scrollWidth > element.clientWidth + 1 || element.scrollHeight > element.clientHeight + 1;
+    // A select does not report its overflow. Its padding and its arrow take about 40 pixels.
+    context.font = getComputedStyle(element).font;
+    return [...element.options].some(
+      ({ text }) => context.measureText(text).width + 40 > element.clientWidth,
+    );
+  };
+  const controls = 'button, select, a, summary, label, input:not([type=file]), #text, .findings li';
+  const editor = document.getElementById('text')?.shadowRoot?.querySelectorAll('.cm-scroller') ?? [];
+  return [...document.querySelectorAll(controls), ...editor]
+    .filter((element) => element.checkVisibility())
+    .filter(
+      (element) => isTooSmall(element) || isCutBy(element.getBoundingClientRect(), element.parentElement),
+    )
+    .map((element) => `${element.tagName} ${element.id || element.textContent.trim().slice(0, 40)}`);
 }

@@ -6,21 +6,23 @@ import { readPolicy } from '../../../src/page/read-policy.ts';
 const HEAD = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n';
 
 test.each([
-  ['an empty editor', '', 'There is no policy yet.\n<b>Paste one, or choose an example.</b>'],
+  ['an empty editor', '', 'There is no policy yet.</summary>'],
   ['a missing field', HEAD.replace(/api.*\n/, ''), 'apiVersion is missing'],
   ['a missing level', `${HEAD}- users: [jane]\n`, 'level: Required value'],
   ['a level that is too low', `${HEAD}- level: Metadata\n`, 'Changes of RBAC are recorded'],
 ])('the finding for %s is a sentence that preserves the spelling of field names', (_, text, expected) => {
-  expect(renderLintResult(text, readPolicy(text)).findings).toContain(`</a>: ${expected}`);
+  expect(renderLintResult(text, readPolicy(text)).findings).toContain(`<summary>${expected}`);
 });
 
 test('advice never mentions a preset or a CLI option', () => {
   const secretsOnly = `${HEAD}- level: Metadata\n  resources: [{group: '', resources: [secrets]}]\n`;
   const advice = [`${HEAD}- level: Metadata\n`, secretsOnly].flatMap((text) =>
-    renderLintResult(text, readPolicy(text)).notes.map((note) => note.advice),
+    renderLintResult(text, readPolicy(text)).notes.flatMap(({ details, action }) => [...details, action]),
   );
-  expect(advice).toContain('add rules with level: None above this rule');
-  expect(advice).toContainEqual(expect.stringMatching(/^record them in rules at the end.*nonResourceURLs$/));
+  expect(advice).toContain('Add rules with level: None above this rule');
+  expect(advice).toContainEqual(
+    expect.stringMatching(/^Record them in rules at the end.*nonResourceURLs\.$/),
+  );
   expect(advice.filter((text) => /preset|--/.test(text))).toEqual([]);
 });
 
@@ -45,8 +47,12 @@ test('the minimum can be provided as a ConfigMap manifest', () => {
     };
     return renderLintResult(text, readPolicy(text), stringify(manifest));
   };
-  expect(withKey('refuse').findings).toMatch(/>error<.*The minimum requires Metadata/);
-  expect(withKey('warn').findings).toMatch(/>warning<.*The minimum requires Metadata/);
+  expect(withKey('refuse').findings).toMatch(
+    />error<.*\s*<details>\s*<summary>.*The minimum requires Metadata/,
+  );
+  expect(withKey('warn').findings).toMatch(
+    />warning<.*\s*<details>\s*<summary>.*The minimum requires Metadata/,
+  );
   expect(withKey('minimum.yaml').minimum).toContain('the webhook would ignore this minimum');
 });
 
@@ -57,16 +63,16 @@ test('one button fixes a field that is both misspelled and not a list', () => {
 });
 
 test.each([
-  ['user: [a]', ['write users', 'give the rule its condition back: rename user to users'], true],
+  ['user: [a]', ['Write users', 'Give the rule its condition back: rename user to users'], true],
   [
     'users: [a]\n  users: [b]',
-    ['keep one of the two fields, and move the entries of the other into it'],
+    ['Keep one of the two fields, and move the entries of the other into it.'],
     false,
   ],
 ])('gives actionable advice for %j', (field, advice, hasButton) => {
   const text = `${HEAD}- level: None\n  ${field}\n- level: Metadata\n`;
   const { notes } = renderLintResult(text, readPolicy(text));
-  expect(notes.map((note) => [note.advice, note.edit !== undefined])).toEqual(
+  expect(notes.map((note) => [note.edit ? note.action : note.details[0], note.edit !== undefined])).toEqual(
     advice.map((expected) => [expected, hasButton]),
   );
 });
@@ -83,6 +89,6 @@ test('offers no button for a fix that would violate the minimum', () => {
 test('describes the side effect of a fix that --fix would not apply', () => {
   const text = `${HEAD}- level: Metadata\n`;
   expect(renderLintResult(text, readPolicy(text)).findings).toMatch(
-    /<\/button>\s*<p class="note">This change omits the stage RequestReceived of user=/,
+    /<p>This fix omits the stage RequestReceived of user=.*<\/p>\s*<button/,
   );
 });

@@ -26,7 +26,7 @@ const applyFixes = (text: string): string[] =>
 
 test('for a policy in a ConfigMap, advice points to the correct line and a fix changes only the policy', () => {
   expect(listNotes(configMap(TYPO))).toContainEqual(
-    expect.objectContaining({ line: 10, severity: 'error', advice: 'write users' }),
+    expect.objectContaining({ line: 10, severity: 'error', action: 'Write users' }),
   );
   // The error and the warning about the lost condition offer the same fix.
   expect(applyFixes(configMap(TYPO))).toEqual([configMap(POLICY), configMap(POLICY)]);
