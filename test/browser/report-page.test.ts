@@ -1,14 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { jest } from '@jest/globals';
+import axe from 'axe-core';
 import type { Page } from 'playwright-core';
-import { readMinimum } from '../../src/analysis/minimum/minimum.ts';
-import { buildMinimumTable } from '../../src/cli/fleet/compliance-table.ts';
-import { evaluateRequirements } from '../../src/cli/fleet/compliance.ts';
-import type { RunningCluster } from '../../src/cli/fleet/running-policy.ts';
-import { renderMinimum } from '../../src/logs/report/minimum.ts';
 import { renderReport } from '../../src/logs/report/report.ts';
 import { hostileSimulation, policyTexts, simulation } from '../support/simulation.ts';
 import { startServer } from '../support/http-server.ts';
+import { run, TestFolder } from '../unit/cli/run.ts';
 import {
   findBrokenWords,
   findLowContrasts,
@@ -30,6 +27,37 @@ beforeAll(async () => {
   browser = await ReportBrowser.start();
 });
 afterAll(() => browser.stop());
+
+const folder = new TestFolder();
+afterAll(() => folder.remove());
+
+const LOST = 'Security-relevant requests lost';
+const NO_READS = `apiVersion: audit.k8s.io/v1
+kind: Policy
+omitStages: [RequestReceived]
+rules:
+  - level: None
+    verbs: [get, list, watch]
+  - level: Metadata
+`;
+
+/** Returns the report for a log from a real kubeadm node, with zero, one or two policies. */
+async function simulateKubeadmLog(policies: number): Promise<string> {
+  const files = [
+    folder.write('running.yaml', readFileSync('examples/hosts/kubeadm/policy-1.yaml', 'utf8')),
+    folder.write('no-reads.yaml', NO_READS),
+  ];
+  const report = folder.write('report.html', '');
+  const options = files.slice(0, policies).flatMap((file) => ['-f', file]);
+  await run([
+    'simulate',
+    ...options,
+    '--report',
+    report,
+    'test/corpus/logs/recorded/kubeadm-baseline.log.gz',
+  ]);
+  return readFileSync(report, 'utf8');
+}
 
 async function expandDetails(page: Page): Promise<void> {
   await page.evaluate(() => {
@@ -69,6 +97,84 @@ test('the Content-Security-Policy blocks markup that was injected into the repor
   expect(await hasRunScript(bare.page)).toBe(true);
   expect(server.received.length).toBeGreaterThan(0);
   await server.close();
+});
+
+const SIMULATIONS = [
+  ['a log', 0, 'Audit log analysis', ['Volume', 'Events', 'Largest account']],
+  ['one policy', 1, 'Audit policy simulation: running.yaml', ['Volume', 'running.yaml saves', LOST]],
+  [
+    'a comparison',
+    2,
+    'Audit policy comparison: running.yaml and no-reads.yaml',
+    ['Volume with no-reads.yaml', 'no-reads.yaml saves', LOST],
+  ],
+] as const;
+
+describe.each(SIMULATIONS)('the report for %s, from a kubeadm log', (_, policies, title, labels) => {
+  let report: string;
+  beforeAll(async () => {
+    report = await simulateKubeadmLog(policies);
+  });
+
+  test.each([
+    [1366, 768],
+    [390, 844],
+  ])('starts with its title, three figures and caveats, unclipped at %i×%i', async (width, height) => {
+    const { page } = await browser.open(report, { viewport: { width, height } });
+    expect((await page.innerText('body')).split('\n')[0]).toBe(title);
+    expect(await page.locator('h1 + p + .key-figures dt').allInnerTexts()).toEqual(labels);
+    expect(await page.innerText('.key-figures + .caveats')).toContain('extrapolated from 7 min');
+    const clipped = await page.locator('h1, .key-figures :is(dt, dd), .caveats li').evaluateAll((all) =>
+      all
+        .filter((element) => {
+          const { right, bottom } = element.getBoundingClientRect();
+          return right > innerWidth || bottom > innerHeight || element.scrollWidth > element.clientWidth;
+        })
+        .map(({ textContent }) => textContent),
+    );
+    expect(clipped).toEqual([]);
+  });
+
+  test('collapses the long tables, and every link leads to a visible heading', async () => {
+    const { page } = await browser.open(report, { viewport: { width: 1366, height: 768 } });
+    expect(await page.locator(':is(#who, #what, #rules) :is(table, pre):visible').count()).toBe(0);
+    expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBeLessThan(3500);
+    for (const link of await page.locator('a').all()) {
+      await link.click();
+      expect(await page.locator(':target > h2').isVisible()).toBe(true);
+    }
+    const summary = page.locator('#what summary').first();
+    expect(await summary.innerText()).toMatch(/heat map of 30 resources and \d+ verbs/);
+    await summary.click();
+    expect(await page.locator('#what table:visible').count()).toBe(1);
+  });
+});
+
+test('lower bounds and security-relevant losses are visible without expanding anything', async () => {
+  const { page } = await browser.open(await simulateKubeadmLog(2));
+  expect(await page.innerText('header')).toMatch(
+    /≥ [\d.]+ MB per day[^]*requests lost\s+≥ [\d,]+[^]*All figures are lower bounds/,
+  );
+  expect(await page.locator('#lost tbody tr:visible').count()).toBe(5);
+  expect(await page.innerText('#lost')).toMatch(/More security-relevant losses\s+[\d,]+ requests in/);
+});
+
+test.each([
+  ['light', 1366],
+  ['dark', 390],
+] as const)('axe-core reports no violations in %s mode at a width of %i px', async (colorScheme, width) => {
+  const { page } = await browser.open(REPORT, { colorScheme, viewport: { width, height: 844 } });
+  await page.evaluate(axe.source);
+  const findViolations = () =>
+    page.evaluate(async () => {
+      const { violations } = await (window as unknown as { axe: typeof axe }).axe.run({
+        resultTypes: ['violations'],
+      });
+      return violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html}`));
+    });
+  expect(await findViolations()).toEqual([]);
+  await expandDetails(page);
+  expect(await findViolations()).toEqual([]);
 });
 
 test('every account name is searchable while all details elements are closed', async () => {
@@ -147,43 +253,3 @@ test('the report has no structural accessibility problems', async () => {
   const { page } = await browser.open(REPORT);
   expect(await page.evaluate(findStructuralFaults)).toEqual([]);
 });
-
-test.each([390, 1280])(
-  "at a width of %i px, the auditor's report is readable and escapes names",
-  async (width) => {
-    const cluster = (name: string, parts: Partial<RunningCluster> = {}): RunningCluster => ({
-      namespace: 'fleet',
-      name,
-      evidence: 'confirmed',
-      since: '2026-05-01T00:00:00Z',
-      note: '',
-      revisions: [{ hash: 'b4dfc723', name: 'baseline', policy: { rules: [{ level: 'Request' }] } }],
-      ...parts,
-    });
-    const user = '<img src=x onerror="window.hurt=1">';
-    const rules = [{ level: 'None', users: [user], verbs: ['get'] }, { level: 'Request' }];
-    const clusters = [
-      cluster('edge-1'),
-      cluster('edge-2', { revisions: [{ hash: '5321b167', name: 'quiet', policy: { rules } }] }),
-      cluster('lab', { evidence: 'none', revisions: [] }),
-    ];
-    const minimum = readMinimum(readFileSync('examples/minimum.yaml', 'utf8')).minimum!;
-    const html = renderMinimum(
-      buildMinimumTable(evaluateRequirements(minimum, clusters), clusters, ''),
-      'minimum.yaml',
-      ABOUT,
-    );
-    const { page, consoleMessages } = await browser.open(html, {
-      viewport: { width, height: 844 },
-    });
-    expect(await page.locator('h1').innerText()).toMatch(/^FAIL: 1 of 3 clusters/);
-    expect(await page.locator('body').innerText()).toContain('<img src=x');
-    expect({ consoleMessages, hasRunScript: await hasRunScript(page) }).toEqual({
-      consoleMessages: [],
-      hasRunScript: false,
-    });
-    expect(await page.evaluate(findOverflowing)).toEqual([]);
-    expect(await page.evaluate(findStructuralFaults)).toEqual([]);
-    expect((await page.evaluate(findLowContrasts)).low).toEqual([]);
-  },
-);

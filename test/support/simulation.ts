@@ -278,7 +278,7 @@ function next(): PolicyResult {
   const policy = buildPolicyResult('policies/next.yaml', NEXT, 31.2);
   const estimated = ESTIMATED;
   const bodies =
-    'The log does not tell how large these bodies are: create pods. They count with usual sizes.';
+    'The log does not show the size of these bodies: create pods. They are counted at typical sizes.';
   const unreachable = 'No request reaches this rule: extensions/v1beta1 was removed in Kubernetes 1.22.';
   const changed: Readonly<Record<number, Partial<RuleResult>>> = {
     2: { estimated, usualBodies: 214, unknown: [{ reason: 'bodies', message: bodies }] },

@@ -146,7 +146,7 @@ async function filterLogs(
     event: (line: EventLine, place: string): void => {
       const event = toRecordedEvent(line);
       if (event === undefined) {
-        reader.damaged(`${place}: the audit event has no stage, or no level of Kubernetes`, [
+        reader.damaged(`${place}: the audit event has no stage or no valid level`, [
           formatEventLine(line),
           'utf8',
         ]);
@@ -172,7 +172,7 @@ async function filterLogs(
         computeOutcome(event, decision) ?? {};
       const { verb, resource } = event.request;
       if (lacksRequestBody || lacksResponseBody)
-        bodyWarning = `The recording policy omits bodies that ${formatRule(decision.rule)} of ${title} wants, such as those of ${verb} ${resource}.`;
+        bodyWarning = `The recording policy omits bodies that ${formatRule(decision.rule)} of ${title} records, such as those of ${verb} ${resource}.`;
     },
     damaged: (problem: string, [text, encoding]: Decoded = ['', 'utf8']): void => {
       if (damaged++ === 0) first = problem;
@@ -208,7 +208,9 @@ async function filterLogs(
   if (printed === 0) io.err(emptyResult.describe());
   if (bodyWarning !== '') io.err(`${printableLine(bodyWarning)}\n`);
   if (damaged === 0) return EXIT.ok;
-  const cutOffNote = hasCutOff ? ` Cut-off events ${passesDamaged ? 'pass unchanged' : 'are skipped'}.` : '';
+  const cutOffNote = hasCutOff
+    ? ` Truncated events ${passesDamaged ? 'pass unchanged' : 'are skipped'}.`
+    : '';
   io.err(`${count(damaged, 'audit event')} could not be read.${cutOffNote} The first: ${first}.\n`);
   return EXIT.problems;
 }

@@ -16,7 +16,7 @@ export interface EventSink<Place> {
   other(hint: Hint | undefined): void;
 }
 
-const TOO_LARGE = `the JSON value is larger than ${MAX_VALUE_BYTES / 1024 / 1024} MiB; write one event a line, as jq -c does`;
+const TOO_LARGE = `the JSON value is larger than ${MAX_VALUE_BYTES / 1024 / 1024} MiB; write one event per line, as jq -c does`;
 /** Computing a hint takes several regex searches, and the first 1,000 lines are enough to identify a file. */
 const MAX_HINTS = 1000;
 /** The `FragmentBuffer` stream that collects multi-line JSON. */

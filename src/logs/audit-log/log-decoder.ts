@@ -5,10 +5,10 @@ const UTF_16 = new Map([
 /** Archive formats that are detected but not supported, with the command that unpacks each one. */
 const ARCHIVES: readonly (readonly [magic: string, at: number, name: string, command: string])[] = [
   ['PK\x03\x04', 0, 'a zip archive', 'unzip -p'],
-  ['\xfd7zXZ', 0, 'compressed by xz', 'xz -dc'],
-  ['\x1f\x8b', 0, 'compressed by gzip twice', 'gzip -dc'],
-  ['BZh', 0, 'compressed by bzip2', 'bzip2 -dc'],
-  ['\x28\xb5\x2f\xfd', 0, 'compressed by zstd', 'zstd -dc'],
+  ['\xfd7zXZ', 0, 'compressed with xz', 'xz -dc'],
+  ['\x1f\x8b', 0, 'compressed with gzip twice', 'gzip -dc'],
+  ['BZh', 0, 'compressed with bzip2', 'bzip2 -dc'],
+  ['\x28\xb5\x2f\xfd', 0, 'compressed with zstd', 'zstd -dc'],
   ['ustar', 257, 'a tar archive', 'tar -xOf'],
 ];
 
@@ -31,7 +31,7 @@ export class LogDecoder {
         ([magic, at]) => chunk.toString('latin1', at, at + magic.length) === magic,
       );
       if (archive !== undefined)
-        throw new UnsupportedArchive(`${archive[2]}. Unpack it first, for example by: ${archive[3]} FILE`);
+        throw new UnsupportedArchive(`${archive[2]}. Unpack it first, for example with: ${archive[3]} FILE`);
       const encoding = UTF_16.get(chunk.toString('hex', 0, 2));
       // Windows PowerShell writes UTF-16 when a command's output is redirected to a file.
       if (encoding !== undefined) this.#decoder = new TextDecoder(encoding);

@@ -1,4 +1,4 @@
-const AUDIT_LOG = 'kube-apiserver writes its audit log to the file that --audit-log-path names.';
+const AUDIT_LOG = 'kube-apiserver writes its audit log to the file set by --audit-log-path.';
 
 /** Matches the header of a table that has one column per event field. */
 export const TABLE_HEADER = /(?:^|[,;|│\t]) *"?\w*audit_?id"? *(?:[,;|│\t]|$)/i;
@@ -15,9 +15,9 @@ export interface Hint {
 const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string, code?: Hint['code']])[] = [
   [
     /\bprotoPayload\b/,
-    'These are entries of Google Cloud Logging, and GKE hands out no audit events. Record on a cluster whose audit policy you control.',
+    'These are Google Cloud Logging entries, and GKE does not expose raw audit events. Record on a cluster whose audit policy you control.',
   ],
-  [/\bawslogs\b/, 'Its events are compressed. Take them out by: jq -r .awslogs.data | base64 -d | gunzip'],
+  [/\bawslogs\b/, 'Its events are compressed. Extract them with: jq -r .awslogs.data | base64 -d | gunzip'],
   [/k\p{Cc}i\p{Cc}n\p{Cc}d/u, 'This is UTF-16 without a byte order mark. Save it as UTF-8.'],
   [TABLE_HEADER, 'This is a table with a column for each field of an event. Export it as JSON.'],
   [
@@ -26,20 +26,20 @@ const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string, code?: H
   ],
   [
     /\bclass_uid\b/,
-    'These are events in OCSF, the format of Amazon Security Lake, which omits fields that policies match. Take the audit log of EKS from CloudWatch Logs.',
+    'These are events in OCSF, the format of Amazon Security Lake, which omits fields that policies match. Export the EKS audit log from CloudWatch Logs.',
   ],
   [
     /\beventSource\W{1,6}\w[\w.]*\.amazonaws\.com\b/,
-    'These are events of AWS CloudTrail, which has requests to AWS, not to Kubernetes. Take the audit log of EKS from CloudWatch Logs.',
+    'These are AWS CloudTrail events, which record requests to AWS, not to Kubernetes. Export the EKS audit log from CloudWatch Logs.',
   ],
   // Check for Kubernetes Events before policies, because an Event can refer to a policy.
   [
     /\b(?:involvedObject|regarding)\W{1,3}(?:\s|$|\{|\w)|\bLAST SEEN\b|\s(?:Normal|Warning) +\w+ +[\w.]+\/\w/,
-    `These are the events of kubectl get events, which tell what happened to objects, not who asked for it. ${AUDIT_LOG}`,
+    `This is the output of kubectl get events, which shows what happened to objects, not who requested it. ${AUDIT_LOG}`,
   ],
   [
     /\baudit(?:\(\d|\[\d+\]:)|\bauditd\b|^At [\d:]+ [\d/]+ |\bEVENT_KIND\b/,
-    `This is the audit log of Linux, not that of Kubernetes. ${AUDIT_LOG}`,
+    `This is a Linux audit log, not a Kubernetes audit log. ${AUDIT_LOG}`,
   ],
   [
     /kind\W{1,6}(?:ClusterAudit)?Policy\b/,
@@ -48,7 +48,7 @@ const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string, code?: H
   ],
   [
     /\b[IWEF]\d{4} [\d:.]{15} +\d+ [^ ]+:\d+\]|"caller":"[^"]+\.go:\d/,
-    `These are messages of Kubernetes itself. ${AUDIT_LOG} Without this flag and --audit-policy-file, auditing is off.`,
+    `These are Kubernetes component logs. ${AUDIT_LOG} Without this flag and --audit-policy-file, auditing is off.`,
   ],
 ];
 

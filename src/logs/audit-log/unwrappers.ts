@@ -55,7 +55,7 @@ const CLIENT_CONTROLLED = /(?:request|response)object|user.?agent|ur[il]$/i;
 /** Matches `auditID` as a JSON key, including when it is escaped inside a string or a CSV cell. */
 const AUDIT_ID = /auditID[\\"]+ ?:/i;
 const DAMAGED = 'the audit event is damaged or cut off';
-const OMITTED_BY_JOURNALCTL = 'journalctl left out a long message, perhaps an event; add --all';
+const OMITTED_BY_JOURNALCTL = 'journalctl omitted a long message that may be an event; add --all';
 
 /** Returns whether the text contains an event or a line fragment. */
 export function unwrapString(text: string, source: Source): boolean {

@@ -2,7 +2,7 @@ import { sumVolumes } from '../simulate/model/outcome.ts';
 import type { Cell, Volume } from '../simulate/model/result.ts';
 import { formatBytes, formatCount } from '../../text/format.ts';
 import { html, type Html } from './html.ts';
-import { clip, MAX_POLICIES, renderOmitted, renderName, type ReportEntry } from './parts.ts';
+import { clip, MAX_POLICIES, renderFold, renderOmitted, renderName, type ReportEntry } from './parts.ts';
 
 const MAX_RESOURCES = 30;
 const MAX_VERBS = 12;
@@ -11,21 +11,17 @@ const MAX_VERBS = 12;
 export function renderHeatMaps(entries: readonly ReportEntry[]): Html {
   const shown = entries.slice(0, MAX_POLICIES);
   const max = Math.max(0, ...shown.flatMap(({ result }) => result.cells.map(({ written }) => written.bytes)));
-  return html`${shown.map(
-      ({ name, result }, index) =>
-        html`<details ${index === 0 && html` open`}>
-          <summary><b>${name}</b></summary>
-          ${renderGrid(name, result.cells, max)}
-        </details>`,
-    )}
-    ${renderOmitted(entries.length - MAX_POLICIES, 'policy', 'policies')}
-    <p class="note">
-      Sizes are of the whole log. “–” stands for events that are in the log but not written.
-    </p>`;
+  return html`${shown.map(({ name, result }) => renderHeatMap(name, result.cells, max))}
+  ${renderOmitted(entries.length - MAX_POLICIES, 'policy', 'policies')}`;
 }
 
-function renderGrid(name: string, all: readonly Cell[], max: number): Html {
-  const { verbs, rows, left } = buildHeatMap(all);
+function renderHeatMap(name: string, cells: readonly Cell[], max: number): Html {
+  const map = buildHeatMap(cells);
+  const size = `${formatCount(map.rows.length, 'resource')} and ${formatCount(map.verbs.length, 'verb')}`;
+  return renderFold(name, `heat map of ${size}`, renderGrid(name, map, max));
+}
+
+function renderGrid(name: string, { verbs, rows, left }: HeatMap, max: number): Html {
   return html`<div class="scroll" role="region" aria-label="Verbs and resources, ${name}" tabindex="0">
       <table class="heat">
         <thead>
@@ -45,7 +41,10 @@ function renderGrid(name: string, all: readonly Cell[], max: number): Html {
         </tbody>
       </table>
     </div>
-    ${left.events > 0 && html`<p class="note">Not in this table: ${formatCount(left.events, 'event')} with ${formatBytes(left.bytes)}.</p>`}`;
+    <p class="note">
+      Sizes are totals for the whole log. “–” marks events that are in the log but would not be written.
+    </p>
+    ${left.events > 0 && html`<p class="note">Not shown: ${formatCount(left.events, 'event')}, ${formatBytes(left.bytes)}.</p>`}`;
 }
 
 function renderCell({ seen, written }: HeatCell, max: number): Html {

@@ -2,7 +2,7 @@ import { listLogNotes, describeRecordingPolicy } from '../simulate/evaluate/log-
 import type { LogSummary, Simulation } from '../simulate/model/result.ts';
 import { formatBytes, formatCount, formatDuration, formatTime } from '../../text/format.ts';
 import { html, type Html } from './html.ts';
-import { clip, renderOmitted } from './parts.ts';
+import { clip, renderFold, renderOmitted } from './parts.ts';
 
 const MAX_FILES = 20;
 
@@ -18,24 +18,15 @@ export function renderLogDetails({ log, policies }: Simulation, hasOptions: bool
     ...(policies.length > 0 ? [describeRecordingPolicy(log, hasOptions)] : []),
     ...listLogNotes(log, hasOptions),
   ];
-  return html`<ul>
-      ${notes.map((text) => html`<li>${clip(text, 600)}</li>`)}
+  const fileList = html`<ul>
+      ${files.slice(0, MAX_FILES).map((file) => html`<li>${clip(file)}</li>`)}
     </ul>
-    <details>
-      <summary>${formatCount(files.length, 'file')}, ${formatBytes(log.bytes)}</summary>
-      <ul>
-        ${files.slice(0, MAX_FILES).map((file) => html`<li>${clip(file)}</li>`)}
-      </ul>
-      ${renderOmitted(files.length - MAX_FILES, 'file')}
-    </details>
-    ${
-      problems.count > 0 &&
-      html`<details>
-        <summary>${formatCount(problems.count, 'part')} could not be read</summary>
-        <ul>
-          ${problems.first.map(({ file, line, message }) => html`<li>${clip(file)}:${line}: ${clip(message, 600)}</li>`)}
-        </ul>
-        ${renderOmitted(problems.count - problems.first.length, 'part')}
-      </details>`
-    }`;
+    ${renderOmitted(files.length - MAX_FILES, 'file')}`;
+  const problemList = html`<ul>
+      ${problems.first.map(({ file, line, message }) => html`<li>${clip(file)}:${line}: ${clip(message, 600)}</li>`)}
+    </ul>
+    ${renderOmitted(problems.count - problems.first.length, 'part')}`;
+  return html`${notes.map((text) => html`<p>${clip(text, 600)}</p>`)}
+  ${renderFold('Files', `${formatCount(files.length, 'file')}, ${formatBytes(log.bytes)}`, fileList)}
+  ${problems.count > 0 && renderFold('Errors', `${formatCount(problems.count, 'part')} could not be read`, problemList)}`;
 }

@@ -4,6 +4,7 @@ import {
   isAsRecorded,
   selectLosses,
   choosePrecision,
+  type Precision,
   writesMissingRequests,
 } from '../simulate/evaluate/reliability.ts';
 import type { Change, Comparison, DetectionChange } from '../simulate/model/result.ts';
@@ -13,6 +14,7 @@ import { html, type Html, type Value } from './html.ts';
 import {
   clip,
   MAX_POLICIES,
+  renderFold,
   renderOmitted,
   renderName,
   sum,
@@ -21,13 +23,15 @@ import {
 } from './parts.ts';
 
 const MAX_ROWS = 100;
+/** Security-relevant losses beyond this number of rows are collapsed. */
+const MAX_VISIBLE_ROWS = 5;
 
 /** Lists what an investigation would miss with each policy, compared with the first. */
 export function renderLosses(entries: readonly ReportEntry[], comparisons: readonly Comparison[]): Html {
   const shown = comparisons.slice(0, MAX_POLICIES);
   return html`${shown.map(
     (comparison) =>
-      html`<h3>${entries[comparison.to]?.name} instead of ${entries[comparison.from]?.name}</h3>
+      html`<h3>${entries[comparison.to]?.name} compared with ${entries[comparison.from]?.name}</h3>
         ${renderComparison(entries, comparison)}`,
   )}
   ${renderOmitted(comparisons.length - shown.length, 'policy', 'policies')}`;
@@ -41,44 +45,76 @@ function renderComparison(entries: readonly ReportEntry[], comparison: Compariso
   const gained = comparison.changes.filter(isGain);
   const routine = comparison.changes.filter((change) => !isGain(change) && !lost.includes(change));
   return html`<p>${describeLoss(entries, comparison)}</p>
-    ${weakened.length > 0 && renderLossTable('Detection of Falco', weakened.map(toDetectionRow))}
-    ${lost.length > 0 && renderLossTable('Request', lost.map(toChangeRow))}
-    ${others.length > 0 && html`<p class="note">Falco's rules that lose none of this log, but could on another day: ${formatList(others)}.</p>`}
-    ${renderCollapsed('Routine that is recorded less', routine)}
-    ${renderCollapsed('Recorded in more detail', gained)}`;
+    ${lost.length > 0 && renderLossTable('Request', lost.slice(0, MAX_VISIBLE_ROWS).map(toChangeRow))}
+    ${renderCollapsed('More security-relevant losses', lost.slice(MAX_VISIBLE_ROWS))}
+    ${
+      weakened.length > 0 &&
+      renderFold(
+        'Falco rules that lose events',
+        formatCount(weakened.length, 'rule'),
+        renderLossTable('Falco rule', weakened.map(toDetectionRow)),
+      )
+    }
+    ${renderCollapsed('Routine requests dropped or recorded in less detail', routine)}
+    ${renderCollapsed('Requests added or recorded in more detail', gained)}
+    ${others.length > 0 && html`<p class="note">Falco rules that lose no events in this log, but could in other traffic: ${formatList(others)}.</p>`}`;
 }
 
 function isWeakened({ requestsBefore, requestsAfter }: DetectionChange): boolean {
   return requestsAfter < requestsBefore;
 }
 
+export function hasLosses(comparison: Comparison): boolean {
+  const { detections, changes } = selectLosses(comparison);
+  return changes.length > 0 || detections.some(isWeakened);
+}
+
 export function describeLoss(entries: readonly ReportEntry[], comparison: Comparison): string {
-  const before = entries[comparison.from]?.result;
-  // Check the second entry, because the first may be the log itself, which has no rules and therefore no request counts.
-  const after = entries[comparison.to]?.result;
-  if (after && !hasCompletedRequests(after))
-    return 'The log does not say how requests ended, so it cannot show what is lost.';
+  if (!canShowLosses(entries, comparison))
+    return 'The log has no completed requests, so it cannot show what is lost.';
   const { detections, changes: lost } = selectLosses(comparison);
-  // Requests that are missing from the log cannot be counted as lost, so the count may be a lower bound.
-  const precision = choosePrecision(before !== undefined && writesMissingRequests(before), false);
   const missed =
-    lost.length === 0 ? 'nothing that is in this log' : `${precision}${formatRequestCount(lost)}`;
+    lost.length === 0
+      ? 'nothing in this log'
+      : getLossPrecision(entries, comparison) + formatRequestCount(lost);
   const weakened = detections.filter(isWeakened);
-  const falco = formatCount(weakened.length, "of Falco's rules sees", "of Falco's rules see");
-  return `An investigation would miss ${missed}${weakened.length > 0 ? `, and ${falco} less` : ''}.`;
+  const falco = formatCount(weakened.length, 'Falco rule');
+  return `An investigation would miss ${missed}${weakened.length > 0 ? `, and ${falco} would lose events` : ''}.`;
+}
+
+/** Formats the number of security-relevant requests that are dropped or lose a body. */
+export function formatLostRequests(entries: readonly ReportEntry[], comparison: Comparison): string {
+  if (!canShowLosses(entries, comparison)) return 'unknown';
+  const lost = countRequests(selectLosses(comparison).changes);
+  return lost === 0 ? 'none' : getLossPrecision(entries, comparison) + formatNumber(lost);
+}
+
+/** Checks the second entry, because the first may be the log itself, which has no rules and therefore no request counts. */
+function canShowLosses(entries: readonly ReportEntry[], { to }: Comparison): boolean {
+  return entries[to] === undefined || hasCompletedRequests(entries[to].result);
+}
+
+/** Requests that are missing from the log cannot be counted as lost, so the count may be a lower bound. */
+function getLossPrecision(entries: readonly ReportEntry[], { from }: Comparison): Precision {
+  return choosePrecision(entries[from] !== undefined && writesMissingRequests(entries[from].result), false);
+}
+
+function countRequests(changes: readonly Change[]): number {
+  return sum(changes.map(({ requests }) => requests));
 }
 
 function formatRequestCount(changes: readonly Change[]): string {
-  return formatCount(sum(changes.map(({ requests }) => requests)), 'request');
+  return formatCount(countRequests(changes), 'request');
 }
 
 function renderCollapsed(title: string, changes: readonly Change[]): Html | false {
   return (
     changes.length > 0 &&
-    html`<details>
-      <summary><span>${title}</span> <span class="num">${formatRequestCount(changes)}</span></summary>
-      ${renderLossTable('Request', changes.map(toChangeRow))}
-    </details>`
+    renderFold(
+      title,
+      `${formatRequestCount(changes)} in ${formatCount(changes.length, 'row')}`,
+      renderLossTable('Request', changes.map(toChangeRow)),
+    )
   );
 }
 
@@ -104,10 +140,17 @@ function toChangeRow(change: Change): Row {
   };
 }
 
+const COVERAGE = { sees: 'covered', partly: 'partly covered', blind: 'not covered', undecided: 'unknown' };
+
 function toDetectionRow(change: DetectionChange): Row {
   const { name, before, after, witness, requestsBefore, requestsAfter } = change;
   return {
-    ...{ name: clip(name), example: witness ?? 'no example', before, after },
+    ...{
+      name: clip(name),
+      example: witness ?? 'no example',
+      before: COVERAGE[before],
+      after: COVERAGE[after],
+    },
     requests: `${formatNumber(requestsBefore)} → ${formatNumber(requestsAfter)}`,
   };
 }
@@ -119,7 +162,7 @@ function renderLossTable(title: string, rows: readonly Row[]): Html {
       cell: ({ name, example }) => html`${name}<br /><code class="note">${renderName(example, 400)}</code>`,
     },
     { title: 'Before', cell: ({ before }) => before },
-    { title: 'Now', cell: ({ after }) => after },
+    { title: 'After', cell: ({ after }) => after },
     { title: 'Requests', isNumber: true, cell: ({ requests }) => requests },
   ])}
   ${renderOmitted(rows.length - MAX_ROWS, 'row')}`;

@@ -6,24 +6,26 @@ import {
   isInconclusive,
   describeLogSaving,
   describeSaving,
+  type Sentence,
 } from '../simulate/evaluate/saving-text.ts';
 import { formatBytes, formatDays } from '../../text/format.ts';
 import { html, type Html } from './html.ts';
 import { describeLoss } from './losses.ts';
 import { renderOmitted, renderHtmlTable, type ReportEntry } from './parts.ts';
 
-/** Renders the headline: the saving if there is a comparison, or else the log volume. Any caveats are part of the sentence. */
+/** Renders the headline of an embedded report: the saving if there is a comparison, or else the log volume, including any caveats. */
 export function renderHeadline(
   entries: readonly ReportEntry[],
   comparisons: readonly Comparison[],
   isAgainstLog: boolean,
 ): Html {
-  const writesNothing = ({ to }: Comparison): boolean => !entries[to] || totalBytes(entries[to].result) === 0;
-  // Prefer a certain saving to a larger but uncertain one. A policy that writes nothing is ranked last.
-  const [best] = comparisons.toSorted(
-    (a, b) => Number(writesNothing(a)) - Number(writesNothing(b)) || b.saving.lowBytes - a.saving.lowBytes,
-  );
-  if (best !== undefined) return renderSaving(best, entries, isAgainstLog);
+  const best = selectBestComparison(entries, comparisons);
+  if (best !== undefined) {
+    const { before, amount, after, cost } = describeComparison(best, entries, isAgainstLog);
+    return html`<h1>${before}<strong>${amount}</strong>${after}</h1>
+      ${cost !== undefined && html`<p class="lead">${cost}</p>`}
+      <p><a href="#lost">${describeLoss(entries, best)}</a></p>`;
+  }
   const last = entries.at(-1);
   const amount = html`<strong>${last && formatVolume(last.result)}</strong>`;
   return entries.length > 1
@@ -34,10 +36,26 @@ export function renderHeadline(
     : html`<h1>The log ${last?.result.perDay ? 'grows by' : 'has'} ${amount}</h1>`;
 }
 
-function renderSaving(best: Comparison, entries: readonly ReportEntry[], isAgainstLog: boolean): Html {
+/** Prefers a certain saving to a larger but uncertain saving. A policy that writes nothing is ranked last. */
+export function selectBestComparison(
+  entries: readonly ReportEntry[],
+  comparisons: readonly Comparison[],
+): Comparison | undefined {
+  const writesNothing = ({ to }: Comparison): boolean => !entries[to] || totalBytes(entries[to].result) === 0;
+  return comparisons.toSorted(
+    (a, b) => Number(writesNothing(a)) - Number(writesNothing(b)) || b.saving.lowBytes - a.saving.lowBytes,
+  )[0];
+}
+
+/** Describes the saving in bytes and, if a price is known and the saving is conclusive, in money. */
+export function describeComparison(
+  best: Comparison,
+  entries: readonly ReportEntry[],
+  isAgainstLog: boolean,
+): Sentence & { cost: string | undefined } {
   const [results, names] = [entries.map(({ result }) => result), entries.map(({ name }) => name)];
   const [from, to] = [results[best.from], results[best.to]];
-  const { before, amount, after } =
+  const sentence =
     isAgainstLog && to
       ? describeLogSaving(best, to, names[best.to] ?? '')
       : describeSaving(best, results, names);
@@ -45,9 +63,7 @@ function renderSaving(best: Comparison, entries: readonly ReportEntry[], isAgain
     best.saving,
     isAgainstLog ? best.saving.costPerDay : (from?.costPerDay ?? NaN) - (to?.costPerDay ?? NaN),
   );
-  return html`<h1>${before}<strong>${amount}</strong>${after}</h1>
-    ${cost !== undefined && !isInconclusive(best.saving) && html`<p class="lead">${cost}</p>`}
-    <p><a href="#lost">${describeLoss(entries, best)}</a></p>`;
+  return { ...sentence, cost: isInconclusive(best.saving) ? undefined : cost };
 }
 
 const MAX_BARS = 60;
@@ -56,25 +72,25 @@ export function renderBars(entries: readonly ReportEntry[]): Html {
   const shown = entries.slice(0, MAX_BARS);
   const results = shown.map(({ result }) => result);
   const max = Math.max(...results.map(totalBytes));
-  return html`${renderHtmlTable('What each policy writes', shown, [
+  return html`${renderHtmlTable('Volume by policy', shown, [
       { title: 'Policy', cell: ({ name }) => name },
-      { title: 'Size', cell: ({ result }) => renderBar(result, max, isPolicyLowerBound(result)) },
-      { title: 'Writes', isNumber: true, cell: ({ result }) => formatVolume(result) },
+      { title: 'Relative size', cell: ({ result }) => renderBar(result, max, isPolicyLowerBound(result)) },
+      { title: 'Volume', isNumber: true, cell: ({ result }) => formatVolume(result) },
       results.some(({ costPerDay }) => costPerDay !== undefined) && {
-        title: 'Price per day',
+        title: 'Cost per day',
         isNumber: true,
         cell: ({ result }) =>
           result.costPerDay !== undefined && `${getPolicyPrecision(result)}${result.costPerDay.toFixed(2)}`,
       },
       results.some(({ retentionDays }) => retentionDays !== undefined) && {
-        title: 'Files last',
+        title: 'Retention',
         isNumber: true,
         cell: ({ result }) =>
           result.retentionDays !== undefined &&
           `${isPolicyLowerBound(result) ? '≤ ' : getPolicyPrecision(result)}${formatDays(result.retentionDays)}`,
       },
       results.some(({ keep }) => keep !== undefined) && {
-        title: 'Disk to keep it',
+        title: 'Disk required',
         isNumber: true,
         cell: ({ result }) =>
           result.keep &&
@@ -83,9 +99,9 @@ export function renderBars(entries: readonly ReportEntry[]): Html {
     ])}
     ${renderOmitted(entries.length - shown.length, 'policy', 'policies')}
     <ul class="legend">
-      ${renderLegendKey('sure', 'counted in the log')}
+      ${renderLegendKey('sure', 'measured')}
       ${results.some(({ estimated }) => estimated.bytes > 0) && renderLegendKey('guess', '≈ estimated')}
-      ${results.some(isPolicyLowerBound) && renderLegendKey('open', '≥ and more, which the log does not show')}
+      ${results.some(isPolicyLowerBound) && renderLegendKey('open', '≥ lower bound: the log does not show the rest')}
     </ul>`;
 }
 
@@ -96,7 +112,7 @@ export function renderLegendKey(kind: string, text: string): Html {
 }
 
 /** Formats the daily volume, or the total volume if the log has no timestamps. */
-function formatVolume(result: PolicyResult): string {
+export function formatVolume(result: PolicyResult): string {
   const amount = `${getPolicyPrecision(result)}${formatBytes(result.perDay?.bytes ?? totalBytes(result))}`;
   return result.perDay === undefined ? amount : `${amount} per day`;
 }

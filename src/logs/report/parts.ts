@@ -65,6 +65,14 @@ export function renderOmitted(omitted: number, singular: string, plural?: string
   return html`<p class="note">and ${formatCount(omitted, singular, plural).replace(' ', ' more ')}</p>`;
 }
 
+/** Renders collapsed content. The summary has a title and says what is inside. */
+export function renderFold(title: Value, contents: Value, body: Value, isOpen = false): Html {
+  return html`<details class="fold" ${isOpen && html` open`}>
+    <summary><b>${title}</b> <span class="note">${contents}</span></summary>
+    ${body}
+  </details>`;
+}
+
 export interface Column<T> {
   title: string;
   cell: (row: T) => Value;

@@ -6,9 +6,9 @@ import { html, type Html, type Value } from './html.ts';
 export function renderQuestions(
   answers: readonly Answer[],
   renderRule: (rule: number) => Value,
-  subject = 'This policy',
+  subject = 'this policy',
 ): Html {
-  return html`<p>${subject} tells</p>
+  return html`<p>With ${subject}, does the log show…</p>
     <ul class="questions">
       ${answers.map((item) => html`<li>${item.question}: <b>${item.answer}</b>${renderReason(item, renderRule)}</li>`)}
     </ul>`;

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { createActivityLabels } from '../simulate/evaluate/groups.ts';
 import { listDailyCaveats } from '../simulate/evaluate/log-notes.ts';
-import type { Simulation } from '../simulate/model/result.ts';
+import type { Comparison, Simulation } from '../simulate/model/result.ts';
 import { formatRule, formatTime } from '../../text/format.ts';
 import { renderHeatMaps } from './heat-map.ts';
 import { html, Html } from './html.ts';
@@ -13,6 +13,7 @@ import { renderQuestions } from './questions.ts';
 import { renderRequesters } from './requesters.ts';
 import { type PolicyText, renderRules } from './rules.ts';
 import { STYLE } from './style.ts';
+import { formatTitle, renderSummary } from './summary.ts';
 import { renderTimelines } from './timeline.ts';
 
 export type { PolicyText };
@@ -31,16 +32,17 @@ export interface ReportInfo {
  * @throws RangeError if there is not exactly one text per policy
  */
 export function renderReport(simulation: Simulation, texts: readonly PolicyText[], info: ReportInfo): string {
-  const { header, sections } = renderReportParts(simulation, texts);
-  const { answers, ruleLines = [] } = texts.at(-1) ?? {};
-  const subject = listPolicyNames(simulation.policies).at(-1);
-  const questions = answers && renderQuestions(answers, (rule) => formatRule(rule, ruleLines[rule]), subject);
-  const body = html`<header>${questions}${header}</header>
-    <main>${sections}</main>
+  const sections = listSections(simulation, texts, true);
+  const body = html`<header class="masthead">
+      ${renderSummary(simulation, listReportEntries(simulation), listComparisons(simulation))}
+      ${renderNavigation(sections)}
+    </header>
+    <main class="simulation">${sections.map(renderSection)}</main>
     <footer class="note">
-      Made ${formatTime(info.atMs)} by ${info.program}. It has names from the log: treat it like the log.
+      Generated ${formatTime(info.atMs)} by ${info.program}. This report contains user and object names from
+      the audit log. Protect it as you would the log.
     </footer>`;
-  return renderDocument('Audit policy simulation', body);
+  return renderDocument(formatTitle(simulation), body);
 }
 
 interface ReportOptions {
@@ -56,39 +58,55 @@ export function renderReportParts(
   texts: readonly PolicyText[],
   { hasOptions = true, lead }: ReportOptions = {},
 ): { header: Html; sections: Html } {
-  const { log, policies, logComparison } = simulation;
-  // With a single policy, entry 0 is the log and entry 1 is the policy.
-  const comparisons = logComparison ? [{ ...logComparison, from: 0, to: 1 }] : simulation.comparisons;
+  const { log, logComparison } = simulation;
+  const sections = listSections(simulation, texts, hasOptions);
+  const header = html`<p class="note">Audit log: ${summarizeLogSize(log)}</p>
+    ${lead ?? renderHeadline(listReportEntries(simulation), listComparisons(simulation), logComparison !== undefined)}
+    ${listDailyCaveats(log, hasOptions).map((text) => html`<p class="note">${text}</p>`)}
+    ${renderNavigation(sections)}`;
+  return { header, sections: html`${sections.map(renderSection)}` };
+}
+
+/** With a single policy, entry 0 is the log and entry 1 is the policy. */
+function listComparisons({ comparisons, logComparison }: Simulation): readonly Comparison[] {
+  return logComparison ? [{ ...logComparison, from: 0, to: 1 }] : comparisons;
+}
+
+type Section = readonly [id: string, title: string, content: Html];
+
+function listSections(simulation: Simulation, texts: readonly PolicyText[], hasOptions: boolean): Section[] {
+  const { log, policies } = simulation;
   if (texts.length !== policies.length)
     throw new RangeError(`${policies.length} policies were simulated, but there are ${texts.length} texts`);
   const entries = listReportEntries(simulation);
+  const comparisons = listComparisons(simulation);
   const names = createActivityLabels(log);
-  const sections: readonly (readonly [id: string, title: string, content: Html] | false)[] = [
+  const hasBars = entries.length > 1 || (log.keep ?? log.costPerDay ?? log.retentionDays) !== undefined;
+  const { answers, ruleLines = [] } = texts.at(-1) ?? {};
+  const subject = listPolicyNames(policies).at(-1);
+  const questions = answers && renderQuestions(answers, (rule) => formatRule(rule, ruleLines[rule]), subject);
+  const sections: readonly (Section | false)[] = [
+    ['volume', 'Volume', html`${hasBars && renderBars(entries)} ${renderTimelines(entries, names)}`],
+    comparisons.length > 0 && ['lost', 'What is lost', renderLosses(entries, comparisons)],
+    questions !== undefined && ['coverage', 'Coverage', questions],
     ['who', 'Who did what', renderRequesters(simulation)],
     ['what', 'Verbs and resources', renderHeatMaps(entries)],
-    comparisons.length > 0 && ['lost', 'What is lost', renderLosses(entries, comparisons)],
     policies.length > 0 && ['rules', 'Rules', renderRules(policies, texts, names)],
-    ['log', 'The log', renderLogDetails(simulation, hasOptions)],
+    ['log', 'About the log', renderLogDetails(simulation, hasOptions)],
   ];
-  const shown = sections.filter((section) => section !== false);
-  const hasDailyFigures = (log.keep ?? log.costPerDay ?? log.retentionDays) !== undefined;
-  const header = html`<p class="note">Audit log: ${summarizeLogSize(log)}</p>
-    ${lead ?? renderHeadline(entries, comparisons, logComparison !== undefined)}
-    ${listDailyCaveats(log, hasOptions).map((text) => html`<p class="note">${text}</p>`)}
-    <nav>${shown.map(([id, title]) => html`<a href="#${id}">${title}</a> `)}</nav>`;
-  const overview = html`<section>
-    ${(entries.length > 1 || hasDailyFigures) && renderBars(entries)}
-    <h2>Who writes it</h2>
-    ${renderTimelines(entries, names)}
+  return sections.filter((section) => section !== false);
+}
+
+function renderNavigation(sections: readonly Section[]): Html {
+  return html`<nav>${sections.map(([id, title]) => html`<a href="#${id}">${title}</a> `)}</nav>`;
+}
+
+/** The heading stays outside the collapsed parts, so that a link to the section works in every browser. */
+function renderSection([id, title, content]: Section): Html {
+  return html`<section id="${id}">
+    <h2>${title}</h2>
+    ${content}
   </section>`;
-  const others = shown.map(
-    ([id, title, content]) =>
-      html`<section id="${id}">
-        <h2>${title}</h2>
-        ${content}
-      </section>`,
-  );
-  return { header, sections: html`${overview} ${others}` };
 }
 
 /** Wraps a body in an HTML document whose Content-Security-Policy allows only the built-in stylesheet. */

@@ -6,12 +6,20 @@ import { limitActivities } from '../simulate/evaluate/limits.ts';
 import type { Activity, PolicyResult, Requester, Simulation, Volume } from '../simulate/model/result.ts';
 import { formatBytes, formatCount, formatNumber, formatShare } from '../../text/format.ts';
 import { html, type Html, type Value } from './html.ts';
-import { clip, MAX_POLICIES, renderOmitted, listPolicyNames, renderName, renderHtmlTable } from './parts.ts';
+import {
+  clip,
+  MAX_POLICIES,
+  renderFold,
+  renderOmitted,
+  listPolicyNames,
+  renderName,
+  renderHtmlTable,
+} from './parts.ts';
 
 /** The key order is the display order, with human users first. */
 export const REQUESTER_TITLES: Readonly<Record<Requester, string>> = {
   person: 'People',
-  unauthenticated: 'Not authenticated',
+  unauthenticated: 'Unauthenticated',
   workload: 'ServiceAccounts',
   node: 'Nodes',
   'control-plane': 'Control plane',
@@ -20,10 +28,11 @@ export const REQUESTER_TITLES: Readonly<Record<Requester, string>> = {
 /** An account with at least this share of the log is listed even if each of its activities is too small to be listed. */
 const MIN_LISTED_SHARE = 0.01;
 
-/**
- * Lists who did what, largest accounts first. Account names stay visible when `details` elements are closed, because some browsers do not
- * search closed elements, and a reader could wrongly conclude that an account did nothing.
- */
+/** The list of human users starts expanded if it has at most this many accounts. */
+const MAX_EXPANDED_PEOPLE = 10;
+const MAX_PREVIEWED = 3;
+
+/** Lists who did what, with one collapsible group per type of account and the largest accounts first. */
 export function renderRequesters({ log, policies }: Simulation): Html {
   const { activities, otherActivities: rest } = limitActivities(log.activities);
   const listed = new Set(activities);
@@ -37,40 +46,53 @@ export function renderRequesters({ log, policies }: Simulation): Html {
       .map((all) => ({ ...toActivityGroup(all), rows: all.filter((activity) => listed.has(activity)) }))
       .filter(({ rows, seen }) => rows.length > 0 || seen.bytes >= log.recorded.bytes * MIN_LISTED_SHARE)
       .sort((a, b) => b.seen.bytes - a.seen.bytes);
-    const isOpen = requester === 'person';
+    const isPerson = requester === 'person';
     return (
       accounts.length > 0 &&
-      html`<h3>${title}</h3>
-        ${accounts.map((account) => renderAccount(account, log.recorded, isOpen, describeOmission))}`
+      renderFold(
+        title,
+        summarizeAccounts(accounts, log.recorded),
+        accounts.map((account) => renderAccount(account, log.recorded, isPerson, describeOmission)),
+        isPerson && accounts.length <= MAX_EXPANDED_PEOPLE,
+      )
     );
   })}
   ${rest && html`<p class="note">and ${formatCount(rest.rows, 'more row')}, ${formatCount(rest.seen.events, 'event')}</p>`}
-  ${missing > 0 && html`<p><b>The list is not complete:</b> it has no names for ${formatCount(missing, 'event')}. A name that is missing here proves nothing.</p>`}`;
+  ${missing > 0 && html`<p><b>This list is incomplete:</b> it does not cover ${formatCount(missing, 'event')}. An account that is not listed may still have sent requests.</p>`}`;
+}
+
+/**
+ * Summarizes a group of accounts. Some browsers do not search closed `details` elements, so a reader could wrongly conclude that an account
+ * did nothing. The summary therefore contains every name as visually hidden text, which leads a search to the right group.
+ */
+function summarizeAccounts(accounts: readonly ActivityGroup[], whole: Volume): Html {
+  const { events, bytes } = sumVolumes(accounts.map(({ seen }) => seen));
+  const names = accounts.flatMap(({ activities: [first] }) => (first ? clip(formatActor(first)) : []));
+  return html`${formatCount(accounts.length, 'account')}, ${formatCount(events, 'event')},
+    ${formatShare(bytes, whole.bytes)} of the volume
+    <span class="hidden searchable" aria-hidden="true">${names.join(' ')}</span>`;
 }
 
 function renderAccount(
   { activities, rows, seen: { events, bytes } }: ActivityGroup & { rows: readonly Activity[] },
   whole: Volume,
-  isOpen: boolean,
+  isPerson: boolean,
   describeOmission: (activity: Activity) => string,
 ): Html {
   const who = activities[0] ? formatActor(activities[0]) : '';
-  return html`<details ${isOpen && html` open`}>
+  return html`<details>
     <summary>
-      <span
-        ><b>${renderName(who)}</b>
-        ${!isOpen && html`<span class="note">${renderPreview(activities)}</span>`}</span
-      >
+      <span><b>${renderName(who)}</b> <span class="note">${renderPreview(activities)}</span></span>
       <span class="num">${formatShare(bytes, whole.bytes)}</span>
       <span class="num">${formatCount(events, 'event')}</span>
       <span class="num">${formatBytes(bytes)}</span>
     </summary>
-    ${renderHtmlTable(`Requests of ${clip(who)}`, rows, [
+    ${renderHtmlTable(`Requests by ${clip(who)}`, rows, [
       { title: 'Request', cell: renderRequest },
       {
         title: 'Not recorded by',
         cell: (activity) =>
-          html`<span class="${isOpen ? 'warning' : 'note'}">${describeOmission(activity)}</span>`,
+          html`<span class="${isPerson ? 'warning' : 'note'}">${describeOmission(activity)}</span>`,
       },
       { title: 'Events', isNumber: true, cell: ({ seen }) => formatNumber(seen.events) },
       { title: 'Size', isNumber: true, cell: ({ seen }) => formatBytes(seen.bytes) },
@@ -81,8 +103,8 @@ function renderAccount(
 
 function renderPreview(activities: readonly Activity[]): Value {
   return [
-    activities.slice(0, 3).map((activity, at) => [at > 0 && ', ', renderRequest(activity)]),
-    activities.length > 3 && `, and ${activities.length - 3} more`,
+    activities.slice(0, MAX_PREVIEWED).map((activity, at) => [at > 0 && ', ', renderRequest(activity)]),
+    activities.length > MAX_PREVIEWED && `, and ${activities.length - MAX_PREVIEWED} more`,
   ];
 }
 

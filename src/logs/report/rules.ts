@@ -7,9 +7,9 @@ import { isLowerBound, getRulePrecision, totalBytes } from '../simulate/evaluate
 import type { PolicyResult, RuleResult } from '../simulate/model/result.ts';
 import { describeRules } from '../simulate/evaluate/spread.ts';
 import { formatBytes, formatCount, formatNumber, formatRule } from '../../text/format.ts';
-import { html, escapeLines, type Html } from './html.ts';
+import { html, escapeLines, type Html, type Value } from './html.ts';
 import { renderBar } from './overview.ts';
-import { clip, MAX_POLICIES, renderOmitted, listPolicyNames, renderName } from './parts.ts';
+import { clip, MAX_POLICIES, renderFold, renderOmitted, listPolicyNames, renderName } from './parts.ts';
 import { extractRuleSources } from './rule-source.ts';
 
 export interface PolicyText {
@@ -21,7 +21,7 @@ export interface PolicyText {
   undecided?: readonly string[];
   /** The number of findings that are suppressed by comments. */
   ignored?: number;
-  /** Answers to the standard investigation questions. The report opens with the answers for the last policy. */
+  /** Answers to the standard investigation questions. The report shows the answers for the last policy. */
   answers?: readonly Answer[] | undefined;
 }
 
@@ -38,12 +38,23 @@ export function renderRules(
 ): Html {
   const titles = listPolicyNames(policies);
   const shown = texts.slice(0, MAX_POLICIES);
-  return html`${shown.map(
-    (text, index) =>
-      html`<h3>${titles[index]}</h3>
-        ${renderRuleList(policies[index], text, names)}`,
+  return html`${shown.map((text, index) =>
+    renderFold(
+      titles[index],
+      summarizeRules(policies[index], text),
+      renderRuleList(policies[index], text, names),
+    ),
   )}
   ${renderOmitted(policies.length - shown.length, 'policy', 'policies')}`;
+}
+
+function summarizeRules(policy: PolicyResult | undefined, { findings }: PolicyText): Value {
+  const rules = policy?.rules.filter(({ rule }) => rule >= 0) ?? [];
+  const counts = (['error', 'warning'] as const).map((level) => {
+    const { length } = findings.filter(({ severity }) => severity === level);
+    return length > 0 && html`, <b class="${level}">${formatCount(length, `lint ${level}`)}</b>`;
+  });
+  return [`volume and source of ${formatCount(rules.length, 'rule')}`, counts];
 }
 
 /** Renders the rules in policy order. For a long policy, only the largest rules are shown. */
@@ -63,7 +74,7 @@ function renderRuleList(policy: PolicyResult | undefined, about: PolicyText, nam
       renderRule(rule, mostly(rule.rule), max, sources[rule.rule] ?? [], selectFindings(rule.rule)),
     )}
   ${renderOmitted(all.length - largest.size, 'rule')}
-  ${renderOmitted(about.findings.length - findings.length, 'finding of lint', 'findings of lint')}
+  ${renderOmitted(about.findings.length - findings.length, 'lint finding')}
   ${undecided.length > 0 && html`<p class="note">The policy is too large for lint to check ${undecided.join(', ')}.</p>`}
   ${ignored > 0 && html`<p class="note">Comments in the file suppress ${formatCount(ignored, 'finding')}.</p>`}`;
 }
@@ -89,7 +100,7 @@ function renderRule(
         ${level !== 'None' && renderBar(rule, max, isLowerBound(rule))}
         <span class="note">${mostly !== '' && renderName(mostly)}</span>
       </span>
-      <span class="num">${isAlreadyApplied ? 'already applied' : rule.isDead ? 'no event' : amount}</span>
+      <span class="num">${isAlreadyApplied ? 'already applied' : rule.isDead ? 'no events' : amount}</span>
     </summary>
     ${source.length > 0 && html`<pre tabindex="0">${escapeLines(source)}</pre>`}
     <p>${describeEvents(rule)}</p>
@@ -102,9 +113,9 @@ function describeEvents(rule: RuleResult): string {
   const { isAlreadyApplied, isDead, whyDead, seen, written } = rule;
   if (isAlreadyApplied) return `This rule is ${describeApplied(rule)}`;
   if (!isDead)
-    return `It decides ${formatCount(seen.events, 'event')} of the log and writes ${formatNumber(written.events)}.`;
+    return `This rule matches ${formatCount(seen.events, 'event')} in the log and writes ${formatNumber(written.events)}.`;
   const why = whyDead === undefined ? '.' : ` (${clip(whyDead, 600)}).${describeCaveat(rule)}`;
-  return `No event of the log reaches this rule${why}`;
+  return `No event in the log reaches this rule${why}`;
 }
 
 function renderFindings(findings: readonly Finding[]): Html | false {

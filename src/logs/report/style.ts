@@ -111,6 +111,13 @@ export const STYLE = css`
   #lost td {
     width: 11rem;
   }
+  #lost td.num {
+    width: 6rem;
+  }
+  #lost code {
+    display: inline-block;
+    font-size: 0.75rem;
+  }
   #who .num {
     width: 6.5rem;
   }
@@ -128,7 +135,7 @@ export const STYLE = css`
     border-bottom: 1px solid var(--line);
     cursor: pointer;
   }
-  #rules summary {
+  #rules .fold details > summary {
     grid-template-columns: 0.5rem 10rem 13rem minmax(0, 1fr) 8rem;
   }
   summary::before {
@@ -144,6 +151,110 @@ export const STYLE = css`
   }
   details > table {
     margin-top: 0;
+  }
+
+  .fold > summary {
+    grid-template-columns: 0.5rem minmax(0, auto) minmax(0, auto);
+    padding: 0.55rem 0;
+  }
+  .fold > summary > .note {
+    text-align: right;
+  }
+  .fold > summary:hover > b {
+    color: var(--accent);
+  }
+  .fold[open] {
+    margin-bottom: 1rem;
+  }
+  .fold > details {
+    margin-top: 0;
+  }
+  .fold + p {
+    margin-top: 0.75rem;
+  }
+  .searchable {
+    left: 0;
+    height: 1px;
+    white-space: nowrap;
+  }
+
+  .masthead h1 {
+    font-size: clamp(1.375rem, 4vw, 1.875rem);
+  }
+  .masthead nav {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.25rem 0.5rem;
+    margin: 1.25rem 0 0;
+    padding-bottom: 0.75rem;
+    border-bottom: 1px solid var(--line);
+  }
+  .masthead nav a:not(:hover) {
+    text-decoration: none;
+  }
+  .key-figures {
+    display: grid;
+    grid-template-columns: repeat(3, minmax(0, 1fr));
+    gap: 0 1rem;
+    margin: 1.25rem 0 1rem;
+  }
+  .key-figures > div {
+    display: grid;
+    grid-row: span 2;
+    grid-template-rows: subgrid;
+    grid-template-columns: minmax(0, 1fr);
+    padding: 1rem 1.25rem;
+    border: 1px solid var(--line);
+    border-radius: 0.5rem;
+    background: color-mix(in srgb, var(--accent) 4%, var(--ground));
+  }
+  .key-figures dt {
+    font-weight: 600;
+  }
+  .key-figures dd {
+    margin: 0;
+    color: var(--muted);
+    font-size: 0.8125rem;
+  }
+  .key-figures b {
+    display: block;
+    margin: 0.125rem 0 0.25rem;
+    font-size: clamp(1.5rem, 2.4vw, 1.875rem);
+    line-height: 1.2;
+    letter-spacing: -0.02em;
+  }
+  .key-figures b:not(.warning) {
+    color: var(--accent);
+  }
+  .key-figures small {
+    font-size: 0.9375rem;
+    letter-spacing: 0;
+    white-space: nowrap;
+  }
+  .key-figures a {
+    color: inherit;
+  }
+  .caveats {
+    padding: 0.125rem 0 0.125rem 0.75rem;
+    border-left: 3px solid var(--warm);
+    list-style: none;
+    font-size: 0.8125rem;
+  }
+  .simulation h2 {
+    margin: 2.25rem 0 0.5rem;
+    font-size: 1.25rem;
+  }
+  .simulation section:has(.days) + section h2 {
+    margin-top: 0.75rem;
+  }
+  .simulation h3 {
+    margin-top: 0.75rem;
+  }
+  .simulation .fold ~ h3 {
+    margin-top: 1.75rem;
+  }
+  .simulation + footer {
+    margin-top: 2.5rem;
   }
 
   .bar {
@@ -198,7 +309,10 @@ export const STYLE = css`
     grid-template-columns: repeat(auto-fit, minmax(min(100%, 20rem), 1fr));
     gap: 0 2rem;
   }
-  /* A long name moves all diagrams of a row, so that they can be compared. */
+  .legend + .days {
+    margin-top: 1.5rem;
+  }
+  /* The charts in a row stay aligned even if a long name wraps. */
   .days figure {
     display: grid;
     grid-row: span 5;
@@ -310,11 +424,31 @@ export const STYLE = css`
       margin-left: -1.5rem;
     }
     summary > :first-child,
-    #rules summary > :nth-child(3) {
+    #rules .fold details > summary > :nth-child(3) {
       display: block;
     }
     summary > .num {
       margin-right: 1rem;
+    }
+    .fold > summary {
+      padding-left: 1.5rem;
+    }
+    .fold > :not(summary) {
+      width: calc(100% - 0.75rem);
+      margin-left: 0.75rem;
+    }
+    #lost td:not(.num)::before {
+      content: attr(data-title) ' ';
+      color: var(--muted);
+      font-size: 0.8125rem;
+    }
+    .key-figures {
+      display: block;
+    }
+    .key-figures > div {
+      display: block;
+      margin-bottom: 0.5rem;
+      padding: 0.625rem 0.875rem;
     }
   }
   @page {
@@ -329,7 +463,8 @@ export const STYLE = css`
       padding: 0;
       print-color-adjust: exact;
     }
-    nav {
+    nav,
+    .masthead nav {
       display: none;
     }
     .heat :is(th, td) {
@@ -345,6 +480,9 @@ export const STYLE = css`
     }
     :is(tr, figure, pre, details) {
       break-inside: avoid;
+    }
+    .fold {
+      break-inside: auto;
     }
   }
 `;

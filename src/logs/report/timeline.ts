@@ -12,7 +12,7 @@ const ORDER = Object.keys(REQUESTER_TITLES) as readonly Requester[];
 /** Charts each policy's output over time, stacked by requester, and lists its largest activities. All charts share one scale. */
 export function renderTimelines(entries: readonly ReportEntry[], names: ActivityLabels): Html {
   const max = Math.max(0, ...entries.flatMap(({ result }) => result.timeline.bytes));
-  return html`${max === 0 && html`<p class="note">The events have no timestamps, so the page cannot show a day.</p>`}
+  return html`${max === 0 && html`<p class="note">The events have no timestamps, so there is no timeline.</p>`}
     <div class="days">
       ${entries
         .slice(0, MAX_POLICIES)
@@ -50,7 +50,7 @@ function renderChart({ name, result }: ReportEntry, max: number): Html {
   const precision = endMs - startMs < 600_000 ? 'seconds' : 'minutes';
   return html`<figcaption>
       <b>${name}</b>
-      <span class="note">up to ${formatBytes(Math.max(...bytes))} in ${formatDuration(bucketMs)}</span>
+      <span class="note">peak: ${formatBytes(Math.max(...bytes))} in ${formatDuration(bucketMs)}</span>
     </figcaption>
     <svg class="day" viewBox="0 0 ${bytes.length} 100" preserveAspectRatio="none" aria-hidden="true">
       ${renderLayers(result.timeline, max)}

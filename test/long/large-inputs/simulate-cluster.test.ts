@@ -16,11 +16,11 @@ function sumMatches(text: string, pattern: RegExp): number {
 }
 
 test.each([10, 1000, 15_000])(
-  "with %d namespaces, the output tables add up to the log's totals, within the memory limit",
+  "with %d namespaces, the output tables add up to the log's totals, and memory use stays within the limit",
   async (namespaces) => {
     const { events, output, peakMegabytes } = await simulateLargeCluster(program.path, namespaces);
     const extractTable = (header: string): string => output.split(header)[1]?.split('\n\n')[0] ?? '';
-    const [rules, activities] = [extractTable('MOSTLY'), extractTable('WHO DOES WHAT')];
+    const [rules, activities] = [extractTable('MAIN ACTIVITY'), extractTable('WHO DOES WHAT')];
     const dropped = sumMatches(rules, / None +([\d,]+) /g);
     const shown = sumMatches(activities, /^ +([\d,]+) /gm);
     const rest = sumMatches(activities, /more rows, ([\d,]+) events/g);

@@ -82,7 +82,7 @@ test.each([
   ['of brackets', '['],
   ['inside a string', 'x'],
 ])(
-  'a 1 GiB line %s is skipped and reported within the memory limit',
+  'a 1 GiB line %s is skipped and reported without exceeding the memory limit',
   async (_, fill) => {
     const start = fill === 'x' ? '{"kind":"Event","requestObject":{"a":"' : '';
     const stdin = repeatChunk(Buffer.alloc(MIB, fill), 1024, `\n${good()}`);
@@ -92,7 +92,7 @@ test.each([
     );
     expect({ code, err }).toEqual({
       code: 1,
-      err: '1 line could not be read as audit events and was left out:\n  standard input:2: the line is longer than 128 MiB\n',
+      err: 'Skipped 1 unreadable line:\n  standard input:2: the line is longer than 128 MiB\n',
     });
     expect((JSON.parse(out) as Simulation).log.recorded.events).toBe(3);
     expect(rssMib).toBeLessThan(MAX_RSS_MIB);
@@ -105,7 +105,7 @@ function* prepend(before: string, rest: Iterable<Buffer>): Generator<Buffer> {
   yield* rest;
 }
 
-test('an unclosed 256 MiB list is rejected within the memory limit', async () => {
+test('an unclosed 256 MiB list is rejected without exceeding the memory limit', async () => {
   const { code, err, rssMib } = await simulate(
     ['-'],
     prepend('[\n', repeatChunk(Buffer.alloc(MIB, `  {"auditID": "${'x'.repeat(100)}",\n`), 256)),
@@ -119,7 +119,7 @@ test.each([
   ['spaces', ' '],
   ['braces', '{'],
 ])(
-  'a gzip file that expands to a 1 GiB line of %s is skipped within the memory limit',
+  'a gzip file that expands to a 1 GiB line of %s is skipped without exceeding the memory limit',
   async (_, fill) => {
     const member = gzipSync(Buffer.alloc(64 * MIB, fill));
     const bomb = Buffer.concat([
@@ -151,7 +151,7 @@ test('output and memory stay bounded for eighty events with 1 MiB names', async 
   expect(rssMib).toBeLessThan(MAX_RSS_MIB);
 }, 120_000);
 
-test('every event in a 130 MiB log is counted, and damaged lines are reported by number', async () => {
+test('every event in a 130 MiB log is counted, and malformed lines are reported by line number', async () => {
   const verbs = ['get', 'create', 'list', 'watch', 'update'];
   const body = { data: 'x'.repeat(6000) };
   let size = 0;

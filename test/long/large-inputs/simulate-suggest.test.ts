@@ -22,12 +22,12 @@ const LOG = toJsonLines([
 
 test('--suggest rereads the file if a rule has a folded name, and counts everything that the rule drops', async () => {
   const { out } = await run(['simulate', '--suggest', folder.write('accounts.log', LOG)]);
-  expect(out).toMatch(/ops:poller get pods: saves .* It also drops 1 denied request of this log/);
+  expect(out).toMatch(/ops:poller get pods: saves .* It also drops 1 denied request in this log/);
 });
 
-test('--suggest notes that the rules may drop more if it cannot reread the log', async () => {
+test('--suggest warns that its rules may drop more events than reported if the log cannot be reread', async () => {
   const { out } = await run(['simulate', '--suggest', '-'], { stdin: LOG });
   expect(out).toContain('ops:poller get pods: saves');
   expect(out).not.toContain('It also drops');
-  expect(out).toContain('these rules can drop more. For exact figures, save it to a file.');
+  expect(out).toContain('these rules may drop more than shown. For exact figures, save the log to a file.');
 });

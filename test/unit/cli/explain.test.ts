@@ -270,7 +270,7 @@ describe('audit events', () => {
       JSON.stringify({ auditID: 'a', ...EVENT }).slice(0, 99),
       'standard input:1: the audit event is damaged or cut off.',
     ],
-    ['an unrelated object', '{"kind":"Pod"}', 'It has 1 line of other programs.'],
+    ['an unrelated object', '{"kind":"Pod"}', 'It has 1 line from other programs.'],
     ['empty input', '', ''],
   ])('explain --event exits with 2 for %s', async (_, text, message) => {
     const err = `error: standard input: no audit event found.${message && ` ${message}`}\n`;

@@ -85,7 +85,7 @@ describe('input', () => {
       'standard input can be a policy or a log, not both.',
     ],
     ['a missing log', ['missing.log'], 'missing.log: no such file or folder.'],
-    ['a log without events', [], 'standard input: no audit event found. It has 1 line of other programs.'],
+    ['a log without events', [], 'standard input: no audit event found. It has 1 line from other programs.'],
   ])('%s is a usage error', async (_, args, message) => {
     folder.write('some.yaml', `${HEAD}rules: [{level: Metadata}]\n`);
     const { code, data, err } = await filter(args, { stdin: 'hello\n' });
@@ -124,7 +124,7 @@ describe('unreadable lines', () => {
     const { code, data, err } = await filter(['-f', none], { stdin });
     expect({ code, data }).toEqual({ code: 1, data: Buffer.concat([cut, Buffer.from('\n')]) });
     expect(err).toBe(
-      '1 audit event could not be read. Cut-off events pass unchanged. The first: standard input:2: the audit event is damaged or cut off.\n',
+      '1 audit event could not be read. Truncated events pass unchanged. The first: standard input:2: the audit event is damaged or cut off.\n',
     );
   });
 
@@ -209,7 +209,7 @@ describe('filtering by policy', () => {
     const { code, err } = await filter(['-f', bodies], { stdin });
     expect({ code, err }).toEqual({
       code: 0,
-      err: `The recording policy omits bodies that rule 1 of ${bodies} wants, such as those of create configmaps.\n`,
+      err: `The recording policy omits bodies that rule 1 of ${bodies} records, such as those of create configmaps.\n`,
     });
     expect((await filter(['-f', METADATA], { stdin })).err).toBe('');
   });

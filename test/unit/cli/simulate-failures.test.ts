@@ -88,7 +88,8 @@ describe('denied and failed requests', () => {
   test('the HTML report labels denied requests in the top rows, the losses and the accounts', async () => {
     const report = await readReport('-f', NOTHING, DENIED);
     expect(report).toContain('ops:backup list volumesnapshots (denied: 403)');
-    expect(report.match(/>delete namespaces \(denied: 403\)</g)).toHaveLength(2);
+    // The request appears in the losses, in the summary of the account, and in the table of the account.
+    expect(report.match(/>delete namespaces \(denied: 403\)</g)).toHaveLength(3);
   });
 });
 

@@ -66,7 +66,7 @@ describe('an account with one large activity and many small activities', () => {
   test("the large activity keeps its own row, and the table shows the account's total and still adds up", async () => {
     const out = await simulate('-f', folder.write('all.yaml', JSON.stringify(CATCH_ALL)), SPREAD);
     const [rules, table = ''] = out.split('WHO DOES WHAT');
-    expect(rules).toMatch(/MOSTLY\n.* ops:syncer .* 301 kinds\n/);
+    expect(rules).toMatch(/MAIN ACTIVITY\n.* ops:syncer .* 301 kinds\n/);
     expect(table).toMatch(
       /^\n +600 .* ops:syncer .* 300 kinds \(75 % in total\)\n +300 .* ops:syncer list widgets\n/,
     );

@@ -63,7 +63,7 @@ test('simulate groups similar ServiceAccounts and lists human users by name', as
     expect.stringMatching(
       /^40 \| .* kB \| 2\d % \| 0\.244\/s \| ci:deployer get deployments, mostly shop\/web$/,
     ),
-    'and people:',
+    'other activity by people:',
     expect.stringMatching(/^4 \| .* \| carol get pods\/exec, 1 more$/),
     expect.stringMatching(/^1 \| .* \| dave get secrets$/),
   ]);
@@ -144,7 +144,7 @@ test('--suggest first advises which stage to omit, and reports denied requests t
   expect(out).toMatch(
     /^ *# First, set omitStages: \[RequestReceived\] in .*, at line 3\.\n *# It saves .* per day, 49 %/,
   );
-  expect(out).toMatch(/ci:bot get deployments: saves .* 51 %\. It also drops 1 denied request of this log\./);
+  expect(out).toMatch(/ci:bot get deployments: saves .* 51 %\. It also drops 1 denied request in this log\./);
   expect(out).not.toContain('drop no denied request');
 });
 
@@ -172,7 +172,7 @@ test('--suggest has no suggestions for a log that contains only human users', as
   );
   expect({ code, out }).toEqual({
     code: 0,
-    out: '# No suggestion: no harmless activity makes 1 % of the output.\n',
+    out: '# No suggestion: no routine activity accounts for 1 % or more of the output.\n',
   });
 });
 

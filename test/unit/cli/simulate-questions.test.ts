@@ -72,12 +72,12 @@ describe('comparing a single policy with the log', () => {
     const report = `${folder.path}/report.html`;
     const { out } = await simulate('-f', NO_LEASES, '--price-per-gb', '1000', '--report', report, PROVIDED);
     expect(out).toMatch(
-      /no-leases\.yaml saves 1\.\d+ MB per day of this log, 9\d %\n {2}Saves about 5\d\.\d\d a month/,
+      /no-leases\.yaml saves 1\.\d+ MB per day of this log \(9\d %\)\n {2}Saves about 5\d\.\d\d per month/,
     );
     expect(out).toMatch(/would miss:\n.*\n +3 +patch deployments\.apps +Request → Metadata \(rule 2\)/);
     const page = readFileSync(report, 'utf8').replace(/<[^>]*>/g, '');
     expect(page).toMatch(
-      /no-leases\.yaml saves 1\.\d+ MB per day of this log, 9\d %\s+Saves about 5\d\.\d\d a month/,
+      /no-leases\.yaml saves\s+1\.\d+ MB per day of this log \(9\d %\)\s+Saves about 5\d\.\d\d per month/,
     );
     expect(page).toContain('An investigation would miss 3 requests');
   });
@@ -89,7 +89,7 @@ describe('comparing a single policy with the log', () => {
       { level: 'RequestResponse' },
     );
     expect((await simulate('-f', policy, PROVIDED)).out).toMatch(
-      /of this log, \d+ %, in a collector; an API server would also write ≈ .* missing from the log/,
+      /of this log \(\d+ %\) if applied in a collector; an API server would also write ≈ .* missing from the log/,
     );
   });
 });
@@ -103,7 +103,7 @@ describe('--suggest without a policy', () => {
       new RegExp(`This policy saves .* per day, ${(share * 100).toFixed(0)} % of this log`),
     );
     expect(out).toMatch(/ci:operator update leases: saves .* per day, 8\d %/);
-    expect(out).toMatch(/records no bodies.*\n# +patch deployments\.apps, 3 requests: an investigation/);
+    expect(out).toMatch(/records no bodies.*\n# +patch deployments\.apps, 3 requests: security-relevant/);
   });
 
   test('--suggest reads the log from standard input', async () => {
@@ -118,7 +118,9 @@ describe('dry runs', () => {
   test('dropping dry runs is not a loss, but dropping real changes is', async () => {
     const { out } = await simulate('-f', METADATA, '-f', NO_PATCHES, log);
     expect(out).toMatch(/would miss:\n.*\n +2 +patch deployments/);
-    expect(out).toContain('left out as routine: 30 requests, such as patch deployments.apps (dry run)');
+    expect(out).toContain(
+      'routine, no longer recorded: 30 requests, such as patch deployments.apps (dry run)',
+    );
   });
 
   test('--suggest counts dry runs and explains why no rule drops them', async () => {

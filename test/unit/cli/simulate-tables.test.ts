@@ -31,7 +31,7 @@ const LONG_LIST = folder.write(
 test('the table shows even the smallest row if it is security-relevant, and totals the rest', async () => {
   const { out } = await simulate('--top', '2', LONG_LIST);
   expect(out.trimEnd().split('\n').slice(-3)).toEqual([
-    expect.stringContaining('and of interest to an investigation:'),
+    expect.stringContaining('other security-relevant activity:'),
     expect.stringMatching(/^ +1 .* ops:thief delete secrets$/),
     '  and 599 more rows, 1,197 events (--top 602 shows them)',
   ]);
@@ -55,7 +55,7 @@ test("simulate warns if the API servers' logs cover different periods", async ()
   const [whole, alike] = [folder.write('cp-0-audit.log', since(0)), folder.write('cp-1-audit.log', since(5))];
   const short = folder.write('cp-2-audit.log', since(1380));
   expect((await simulate(whole, short)).out).toMatch(
-    /The files of the API servers reach back unequally, from 1 \w+ to .*\. Each server is measured over its own time\./,
+    /The logs of the API servers differ in length, from 1 \w+ to .*\. Each server is measured over its own period\./,
   );
   expect((await simulate(whole, alike)).out).not.toContain('unequally');
 });

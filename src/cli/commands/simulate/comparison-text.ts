@@ -52,11 +52,11 @@ function formatLosses(comparison: Comparison, policy: PolicyResult, maxRows: num
     ? [
         missed.length > 0
           ? `  an investigation would miss:\n${formatMissedTable(missed, maxRows)}`
-          : '  an investigation would miss nothing that is in this log',
+          : '  an investigation would miss nothing in this log',
         ...formatOtherChanges(comparison, missed),
         ...formatDetections(detections),
       ]
-    : ['  the log does not say how requests ended (ResponseComplete), so it cannot show what is lost'];
+    : ['  the log has no completed requests (ResponseComplete), so it cannot show what is lost'];
 }
 
 function formatMissedTable(missed: readonly Change[], maxRows: number): string {
@@ -68,7 +68,7 @@ function formatMissedTable(missed: readonly Change[], maxRows: number): string {
       `${formatSide(change.before)} → ${formatSide(change.kind === 'lost' ? { ...change.after, level: 'None' } : change.after)}`,
       describeRequest({ ...change.example, groups: [] }),
     ]);
-  const table = new Table(['REQUESTS', 'OF', 'FROM → TO', 'SUCH AS']).indented(rows);
+  const table = new Table(['REQUESTS', 'ACTION', 'FROM → TO', 'EXAMPLE']).indented(rows);
   return table + formatMoreRows(missed.length, maxRows);
 }
 
@@ -82,10 +82,10 @@ function formatSide({ rule, level }: Change['before']): string {
 }
 
 const OTHER_CHANGES = [
-  ['lost', 'lost', 'left out as routine'],
-  ['less-body', 'lessBody', 'recorded with less of their bodies'],
-  ['more-body', 'moreBody', 'recorded with more of their bodies'],
-  ['gained', 'gained', 'recorded in addition'],
+  ['lost', 'lost', 'routine, no longer recorded'],
+  ['less-body', 'lessBody', 'recorded in less detail'],
+  ['more-body', 'moreBody', 'recorded in more detail'],
+  ['gained', 'gained', 'newly recorded'],
 ] as const;
 
 /** Summarizes the changes that are not security-relevant, with one line per kind of change. */
@@ -105,10 +105,10 @@ function formatDetections(losing: readonly DetectionChange[]): string[] {
     .filter((one) => !others.includes(one))
     .map(
       ({ name, requestsBefore, requestsAfter }) =>
-        `  Falco's rule "${name}" loses ${formatNumber(requestsBefore - requestsAfter)} of ${count(requestsBefore, 'request')}`,
+        `  Falco rule "${name}" loses ${formatNumber(requestsBefore - requestsAfter)} of ${count(requestsBefore, 'request')}`,
     );
   const names = formatList(others.map(({ name }) => name));
   return others.length === 0
     ? reported
-    : [...reported, `  Falco's rules that lose none of this log, but could on another day: ${names}`];
+    : [...reported, `  Falco rules that lose no events in this log, but could in other traffic: ${names}`];
 }

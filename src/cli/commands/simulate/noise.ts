@@ -117,12 +117,12 @@ function formatNoiseTable(all: readonly Activity[], { whole, top, names, hasRule
   const table = new Table(header, GAP).indented([
     ...largest.shown.map(topRow),
     ...section(
-      'and people:',
+      'other activity by people:',
       people.map((some) =>
         row(toActivityGroup(some), `${names.who(some)} ${formatActions(some, top, names)}`, false),
       ),
     ),
-    ...section('and of interest to an investigation:', machines.map(groupRow)),
+    ...section('other security-relevant activity:', machines.map(groupRow)),
   ]);
   const rest = others.filter((group) => !shown.has(group));
   if (rest.length === 0) return table;
@@ -165,7 +165,9 @@ function formatRulesTable(policy: PolicyResult, names: ActivityLabels): string {
         describeRule(rule.rule),
       ];
     });
-  return new Table(['RULE', 'LEVEL', 'EVENTS', 'BYTES', 'SHARE', 'PER DAY', 'MOSTLY'], GAP).indented(rows);
+  return new Table(['RULE', 'LEVEL', 'EVENTS', 'BYTES', 'SHARE', 'PER DAY', 'MAIN ACTIVITY'], GAP).indented(
+    rows,
+  );
 }
 
 /** Lists the None rules that match no events because their requests were already dropped when the log was recorded. */
@@ -182,7 +184,7 @@ function describeAppliedRules(rules: readonly RuleResult[]): string[] {
 function listRuleNotes(rules: readonly RuleResult[]): string[] {
   return rules
     .filter(({ rule, isDead, isAlreadyApplied }) => (rule >= 0 || !isDead) && !isAlreadyApplied)
-    .flatMap(({ rule, line, unknown, level, isDead, whyDead = 'no event of the log' }) => {
+    .flatMap(({ rule, line, unknown, level, isDead, whyDead = 'no event in the log' }) => {
       const isUnreachable = unknown.some(({ reason }) => reason === 'unreachable');
       const messages = unknown
         .filter(({ reason }) => isUnreachable || (reason !== 'recorder' && level !== 'None'))

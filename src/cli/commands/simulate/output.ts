@@ -102,7 +102,7 @@ export function exceedsBudget({ policies, log }: Simulation, budget: number | un
     const { title, perDay } = writer;
     const warn = (message: string): void => io.err(`${printableLine(title)}: AP043: ${message}.\n`);
     if (perDay === undefined) {
-      const why = log.fromMs === undefined ? 'has no timestamps' : 'has events of one moment only';
+      const why = log.fromMs === undefined ? 'has no timestamps' : 'covers only a single instant';
       warn(`the log ${why}, so --budget-gb-day cannot be checked`);
       return true;
     }
@@ -110,17 +110,19 @@ export function exceedsBudget({ policies, log }: Simulation, budget: number | un
     const written = `${(perDay.bytes / GB).toPrecision(3)} GB per day`;
     if (perDay.bytes > maxBytes) {
       warn(
-        `writes ${precision === '≈ ' ? precision : ''}${written}, more than the ${budget} of --budget-gb-day`,
+        `writes ${precision === '≈ ' ? precision : ''}${written}, which exceeds --budget-gb-day ${budget}`,
       );
       return true;
     }
     if (log.covered < MIN_COVERED_SHARE && perDay.bytes > maxBytes * log.covered) {
-      warn('the log has gaps. If they were as busy as the rest, a day would have more than --budget-gb-day');
+      warn(
+        'the log has gaps. If they were as busy as the rest of the log, the daily volume would exceed --budget-gb-day',
+      );
       return true;
     }
     if (precision === '≥ ' || ('rules' in writer && estimateMaxDailyBytes(writer) > maxBytes))
       warn(
-        `writes ${precision === '≥ ' ? 'at least ' : precision}${written}. The log cannot show whether it is more than the ${budget} of --budget-gb-day`,
+        `writes ${precision === '≥ ' ? 'at least ' : precision}${written}. The log cannot show whether the real volume exceeds --budget-gb-day ${budget}`,
       );
     return false;
   });

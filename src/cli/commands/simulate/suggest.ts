@@ -34,7 +34,7 @@ import { toCommentedYaml, withExplicitCoreGroup } from '../../output/policy-yaml
 import { printableLine } from '../../output/terminal.ts';
 import type { SimulatedPolicy } from './output.ts';
 
-const NO_NOISE = 'no harmless activity makes 1 % of the output';
+const NO_NOISE = 'no routine activity accounts for 1 % or more of the output';
 
 /** Returns YAML for a complete policy that drops the noise in a log. */
 export function formatSuggestedPolicy(
@@ -49,10 +49,10 @@ export function formatSuggestedPolicy(
   const saved = formatPolicySaving(atFirst, withoutBodies);
   if (saved === undefined) return `# No suggestion: ${NO_NOISE}.\n${retained}`;
   const heading = [
-    'Records every request, except the noise of this log.',
+    'Records every request, except the noise found in this log.',
     `This policy saves ${saved}${atFirst.perDay ? ' of this log' : ''}.`,
     ...describeOtherSavings(found).map(printableLine),
-    found.rules.length > 0 ? formatTotalSaving(found.rules, atFirst) : `It drops no request: ${NO_NOISE}.`,
+    found.rules.length > 0 ? formatTotalSaving(found.rules, atFirst) : `It drops no requests: ${NO_NOISE}.`,
   ].join('\n');
   const comments = [...commentRules(found.rules, atFirst, names), commentLastRule(found.policy, version)];
   const policy = {
@@ -94,7 +94,7 @@ export function formatSuggestedRules(
   const all = formatTotalSaving(tried, given);
   // List insertions from the end of the file backwards, so that line numbers stay valid while the user pastes.
   const order = once
-    ? '# Paste these rules before you do that, so that their line numbers stay right.\n'
+    ? '# Paste the rules below before making that change, or their line numbers will shift.\n'
     : '';
   return [...Map.groupBy(comments, ({ recordedBy }) => recordedBy)]
     .reverse()
@@ -119,7 +119,7 @@ function commentRules(tried: readonly VerifiedSuggestion[], whole: PolicyResult,
 function formatTotalSaving(tried: readonly VerifiedSuggestion[], whole: PolicyResult): string {
   const saved = tried.map((one) => one.saved);
   const dropsDenied = tried.some(({ suggestion }) => describeDroppedDenials(suggestion) !== '');
-  return `Together, these rules save ${formatRuleSavings(saved, whole)}.\n${SUGGESTION_RISK}${dropsDenied ? '' : '\nIn this log, they drop no denied request.'}`;
+  return `Together, these rules save ${formatRuleSavings(saved, whole)}.\n${SUGGESTION_RISK}${dropsDenied ? '' : '\nIn this log, they drop no denied requests.'}`;
 }
 
 /** Explains how to omit RequestReceived so that each request is recorded only once. */
@@ -135,9 +135,9 @@ function formatOmitStagesAdvice(
     ruleNames
       ? `First, add RequestReceived to omitStages in ${formatList(ruleNames)} of ${printableLine(title)}.`
       : `First, set omitStages: [${policy.omitStages?.join(', ') ?? ''}] in ${printableLine(title)}${place}.`,
-    `It saves ${saved}: each request is recorded when it arrives, and again when it is answered.`,
+    `It saves ${saved}: each request is currently recorded twice, on arrival and on completion.`,
     ...(rules
-      ? ['Changes of RBAC need that stage, so do not omit it in the whole policy.']
+      ? ['RBAC changes need that stage, so do not omit it for the whole policy.']
       : describeLostGrants(policy)),
   ];
   return advice.map((text) => `# ${text}\n`).join('');
@@ -164,7 +164,7 @@ function formatRetainedNoise(
     const name = `${describeRow(names, row)}, ${share}${describeAccountTotal(row.items, whole)}`;
     return `#   ${printableLine(`${name}: ${row.reason}.`)}\n`;
   });
-  return lines.length === 0 ? '' : `\n# No rule drops these:\n${lines.join('')}`;
+  return lines.length === 0 ? '' : `\n# Still recorded:\n${lines.join('')}`;
 }
 
 /** Indents text to match the rules in the policy file, so that it can be pasted as is. */

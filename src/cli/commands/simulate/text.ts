@@ -53,7 +53,7 @@ export function formatSimulation(
   ].join('\n');
 }
 
-const BODIES_ADVICE = `To know how large bodies are in this cluster, record some minutes with the only rule "level: RequestResponse", and add that log by --bodies. Protect it: it has the content of secrets.
+const BODIES_ADVICE = `To measure body sizes in this cluster, record a few minutes with the single rule "level: RequestResponse", and pass that log to --bodies. Protect that log, because it contains Secret data.
 `;
 
 function formatLogSummary(log: LogSummary, hasPolicy: boolean): string {
@@ -127,5 +127,5 @@ export function formatLogProblems({ problems }: LogSummary): string {
   if (problems.count === 0) return '';
   const first = problems.first.map((one) => `  ${formatLogProblem(one)}\n`).join('');
   const rest = problems.count - problems.first.length;
-  return `${formatCount(problems.count, 'line')} could not be read as audit events and ${problems.count === 1 ? 'was' : 'were'} left out:\n${first}${rest > 0 ? `  and ${formatNumber(rest)} more\n` : ''}`;
+  return `Skipped ${formatCount(problems.count, 'unreadable line')}:\n${first}${rest > 0 ? `  and ${formatNumber(rest)} more\n` : ''}`;
 }

@@ -120,7 +120,7 @@ export class LogReader {
     if (wrapper !== undefined) this.#countWrapper(wrapper);
     const event = toRecordedEvent(found);
     if (event === undefined) {
-      this.#report(file, line, 'the audit event has no stage, or no level of Kubernetes');
+      this.#report(file, line, 'the audit event has no stage or no valid level');
       return undefined;
     }
     const entry = toTableEntry(event);

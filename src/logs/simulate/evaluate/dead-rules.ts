@@ -41,7 +41,7 @@ function isRecorderUnknown({ unknown }: Pick<RuleResult, 'unknown'>): boolean {
 export function describeApplied(rule: RuleResult): string {
   return isRecorderUnknown(rule)
     ? 'probably already applied. The log looks as if it was recorded without these requests.'
-    : 'already applied. The recording policy drops these requests, so the log cannot have them.';
+    : 'already applied. The recording policy drops these requests, so they cannot be in the log.';
 }
 
 /** Returns a caveat to append to `whyDead` if the rule may already have been in effect, or an empty string otherwise. */
@@ -94,7 +94,7 @@ function explainDeadRule(rule: PolicyRule, index: number, logged: readonly Logge
   ];
   const shadowed = remaining.find(({ firstRule }) => firstRule < index);
   if (shadowed !== undefined)
-    return `${formatRule(shadowed.firstRule)} takes ${shadowed.what} first${places.length > 0 ? ', or it happens elsewhere' : ''}`;
+    return `${formatRule(shadowed.firstRule)} matches ${shadowed.what} first${places.length > 0 ? ', or those requests target other namespaces or objects' : ''}`;
   if (places.length > 0) text += ` in ${formatShortList(places)}`;
   return describeNearest();
 }

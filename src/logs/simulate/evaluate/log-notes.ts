@@ -28,22 +28,22 @@ export function listDailyCaveats(
   const lengthsMs = spans.map((span) => span.toMs - span.fromMs);
   const [shortestMs, longestMs] = [Math.min(...lengthsMs), Math.max(...lengthsMs)];
   return [
-    spanMs === 0 && 'All events have the same time, so there are no daily figures.',
+    spanMs === 0 && 'All events have the same timestamp, so there are no daily figures.',
     spanMs > 0 &&
       spanMs < DAY_MS * MIN_COVERED_SHARE &&
       `Daily figures are extrapolated from ${formatDuration(spanMs)}.`,
     spanMs >= 0 &&
       covered < MIN_COVERED_SHARE &&
-      `The log has gaps: no event in ${formatShare(1 - covered, 1)} of its time. If a part is missing, or a clock was wrong, daily figures are too low.`,
+      `The log has gaps: ${formatShare(1 - covered, 1)} of its period has no events. If files are missing or a clock was wrong, daily figures are too low.`,
     gaps.length > 0 &&
-      `${summarize(gaps.map(describeGap))} These are separate times: simulate each alone${hasOptions ? ', or compare them (--compare-with)' : ''}.`,
+      `${summarize(gaps.map(describeGap))} These are separate periods: simulate them separately${hasOptions ? ', or compare them (--compare-with)' : ''}.`,
     joinedFiles.length > 0 &&
-      `Time jumps back at ${formatList(joinedFiles.map(({ file, line }) => `${file}:${line}`))}, so one file seems to join the logs of several API servers. If these logs differ in length, daily figures are too low. Save one file for each API server.`,
+      `Time jumps back at ${formatList(joinedFiles.map(({ file, line }) => `${file}:${line}`))}, so one file appears to concatenate the logs of several API servers. If these logs differ in length, daily figures are too low. Save one file for each API server.`,
     log.isMeasuredApart === true &&
       longestMs > 2 * shortestMs &&
-      `The files of the API servers reach back unequally, from ${formatDuration(shortestMs)} to ${formatDuration(longestMs)}. Each server is measured over its own time.`,
+      `The logs of the API servers differ in length, from ${formatDuration(shortestMs)} to ${formatDuration(longestMs)}. Each server is measured over its own period.`,
     isStaggered &&
-      'The files of the API servers cover different times. If one server replaced another, daily figures are too high.',
+      'The logs of the API servers cover different periods. If one server replaced another, daily figures are too high.',
   ].filter((text) => text !== false);
 }
 
@@ -57,20 +57,20 @@ export function listLogNotes(log: LogSummary, hasOptions = true): string[] {
   const fields = Object.keys(wrappers).map((field) => `"${field}"`);
   const skipped = foreign - otherFiles.reduce((sum, { lines }) => sum + lines, 0);
   const counts: readonly [number, string][] = [
-    [duplicates, 'came twice and counted once'],
-    [ambiguous, 'had an objectRef that contradicts the URI. The URI counts'],
+    [duplicates, 'repeated an earlier event and did not count'],
+    [ambiguous, 'had an objectRef that contradicts the URI. The URI takes precedence'],
     [truncated, 'had no bodies because the bodies were too large for the API server or a collector'],
   ];
   return [
-    fields.length > 0 && `Events were taken out of ${formatList(fields)}.`,
+    fields.length > 0 && `Events were extracted from ${formatList(fields)}.`,
     ...otherFiles.map(
       (other) => `${formatList(other.files)}: no audit event found. ${formatHint(other, hasOptions)}`,
     ),
-    skipped > 0 && `${formatCount(skipped, 'line')} of other programs skipped.`,
+    skipped > 0 && `Skipped ${formatCount(skipped, 'line')} from other programs.`,
     ...counts.map(([events, text]) => events > 0 && `${formatCount(events, 'event')} ${text}.`),
     apiServers > 1 &&
       `Counted as the log of ${apiServers} API servers${hasOptions ? ' (--api-servers)' : ''}.`,
-    bodiesFrom.length > 0 && `Sizes of missing bodies are estimated by those in ${formatList(bodiesFrom)}.`,
+    bodiesFrom.length > 0 && `Sizes of missing bodies are estimated from ${formatList(bodiesFrom)}.`,
   ].filter((text) => text !== false);
 }
 
@@ -80,7 +80,7 @@ export function describeRecordingPolicy({ recordedWith, recorded }: LogSummary, 
   const { title, disagreeing, example } = recordedWith;
   if (disagreeing === 0) return `Recorded with ${title}.`;
   const where = example === undefined ? '' : `, the first at ${example.file}:${example.line}`;
-  return `Not recorded with ${title}, which would write ${formatCount(disagreeing, 'event')} of ${formatNumber(recorded.events)} otherwise${where}. All figures are lower bounds.`;
+  return `Not recorded with ${title}, which would write ${formatNumber(disagreeing)} of ${formatCount(recorded.events, 'event')} differently${where}. All figures are lower bounds.`;
 }
 
 export function formatLogProblem({ file, line, message }: LogProblem): string {
@@ -96,12 +96,12 @@ export interface OtherLines {
 
 /** Explains why a log has no audit events and what to do. The result is appended to another sentence and may be empty. */
 export function explainMissingEvents({ damaged, others, hint }: OtherLines, hasOptions = true): string {
-  const found = others > 0 ? `It has ${formatCount(others, 'line')} of other programs.` : undefined;
+  const found = others > 0 ? `It has ${formatCount(others, 'line')} from other programs.` : undefined;
   return [damaged && `${damaged}.`, hint ? formatHint(hint, hasOptions) : found]
     .map((text) => (text ? ` ${text}` : ''))
     .join('');
 }
 
 function formatHint({ answer, code }: Hint, hasOptions: boolean): string {
-  return code === 'policy' && !hasOptions ? 'This is an audit policy. Open it above.' : answer;
+  return code === 'policy' && !hasOptions ? 'This is an audit policy. Open it in the other tab.' : answer;
 }

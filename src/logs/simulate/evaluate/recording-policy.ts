@@ -40,7 +40,10 @@ export class RecordingPolicy {
     if (rule < 0) return undefined;
     const reach = this.#space.reach(rule);
     if (reach.state === 'empty')
-      return { reason: 'unreachable', message: 'No request matches this rule, whatever stands before it.' };
+      return {
+        reason: 'unreachable',
+        message: 'No request matches this rule, regardless of the rules before it.',
+      };
     if (reach.state !== 'unreachable') return undefined;
     const earlier = formatList(reach.coveredBy.map((index) => formatRule(index)));
     return { reason: 'unreachable', message: `No request reaches this rule, because of ${earlier}.` };
@@ -112,7 +115,7 @@ function listUnrecordedParts(desired: Decision, recorded: Decision): [Unknown['r
   const recordedDepth = LEVELS.indexOf(recorded.level as Level);
   if (depth <= 0)
     return recordedDepth <= 0 ? [['unrecorded', 'some of the requests that this rule drops']] : [];
-  if (recordedDepth <= 0) return [['unrecorded', 'some of the requests that this rule takes']];
+  if (recordedDepth <= 0) return [['unrecorded', 'some of the requests that this rule matches']];
   const stages = recorded.omitStages.filter((stage) => !desired.omitStages.includes(stage));
   const hasBodies = depth >= LEVELS.indexOf('Request');
   return [
@@ -129,7 +132,7 @@ function listUnrecordedParts(desired: Decision, recorded: Decision): [Unknown['r
 export const UNKNOWN_RECORDING_POLICY: Unknown = {
   reason: 'recorder',
   message:
-    'The policy that recorded the log is not known (--recorded-with). The log is missing what that policy omitted, so the figures are lower bounds.',
+    'The policy that recorded the log is unknown (--recorded-with). The log is missing what that policy omitted, so the figures are lower bounds.',
 };
 
 /** @param isCounted whether the bodies are counted at typical sizes */
@@ -137,6 +140,6 @@ export function describeUnknownBodies(kinds: readonly string[], isCounted: boole
   const named = kinds.slice(0, 3).join(', ') + (kinds.length > 3 ? ` and ${kinds.length - 3} more` : '');
   return {
     reason: 'bodies',
-    message: `The log does not tell how large these bodies are: ${named}. They ${isCounted ? 'count with usual sizes' : 'are not counted'}.`,
+    message: `The log does not show the size of these bodies: ${named}. They ${isCounted ? 'are counted at typical sizes' : 'are not counted'}.`,
   };
 }

@@ -26,14 +26,15 @@ export function describeSaving(
   const [name, other] = [names[to] ?? '', names[from] ?? ''];
   const [usual, cut] = [usualBodies.from + usualBodies.to, unknownBodies.from + unknownBodies.to];
   const addsRequests = !isComplete && isKnownToAddRequests(policies[to]);
-  const caveat = addsRequests ? ', without requests missing from the log' : ', as far as this log shows';
+  const caveat = addsRequests ? ', excluding requests missing from the log' : ', as far as this log shows';
   const missing = isComplete ? '' : caveat;
   // Avoid "saves 100 %", which would make a policy that disables auditing look good.
   if (policies[to] !== undefined && totalBytes(policies[to]) === 0)
     return { before: `${name} writes `, amount: 'nothing', after: missing };
   const limits = `${describeBodyCaveats(0, cut)}${missing}`;
   const end = describeBodyCaveats(usual, 0) + limits;
-  if (bytes === 0) return { before: `${name} writes `, amount: 'as much', after: ` as ${other}${end}` };
+  if (bytes === 0)
+    return { before: `${name} writes `, amount: 'the same amount', after: ` as ${other}${end}` };
 
   const mark = choosePrecision(false, isEstimated);
   const size = (part: number): string =>
@@ -47,9 +48,9 @@ export function describeSaving(
     };
   const before = policies[from];
   const isAtMost = before !== undefined && isPolicyLowerBound(before) && isComplete;
-  const part = `${share === 0 ? '' : `, ${isAtMost ? 'up to ' : ''}${formatShare(Math.abs(share), 1)}`}${end}`;
+  const part = `${share === 0 ? '' : ` (${isAtMost ? 'up to ' : ''}${formatShare(Math.abs(share), 1)})`}${end}`;
   if (bytes > 0 && usualBodies.to + unknownBodies.to === 0 && !addsRequests)
-    return { before: `${name} saves `, amount: size(bytes), after: ` against ${other}${part}` };
+    return { before: `${name} saves `, amount: size(bytes), after: ` compared with ${other}${part}` };
   return {
     before: `${name} writes `,
     amount: `${size(Math.abs(bytes))} ${bytes > 0 ? 'less' : 'more'}`,
@@ -59,13 +60,13 @@ export function describeSaving(
 
 const DAYS_PER_MONTH = 30;
 
-/** Formats a daily saving (negative for an increase) as `Saves about 14.50 a month at 0.50 per GB`, if a price is known. */
+/** Formats a daily saving (negative for an increase) as `Saves about 14.50 per month at 0.50 per GB`, if a price is known. */
 export function formatCostSaving({ perDayBytes = 0 }: Saving, costPerDay = NaN): string | undefined {
   const pricePerGb = Math.abs(costPerDay / (perDayBytes / 1e9));
   if (!Number.isFinite(pricePerGb) || pricePerGb === 0) return undefined;
   const amount = Math.abs(costPerDay * DAYS_PER_MONTH).toFixed(2);
   const price = pricePerGb.toFixed(4).replace(/0{1,2}$/, '');
-  return `${costPerDay > 0 ? `Saves about ${amount}` : `Costs about ${amount} more`} a month at ${price} per GB`;
+  return `${costPerDay > 0 ? `Saves about ${amount}` : `Costs about ${amount} more`} per month at ${price} per GB`;
 }
 
 function isKnownToAddRequests(policy: PolicyResult | undefined): boolean {
@@ -83,8 +84,8 @@ export function isInconclusive({ lowBytes, highBytes }: Saving): boolean {
 
 /** Returns a clause noting that `usual` bodies are counted at typical sizes and that `cut` truncated bodies are not counted. */
 export function describeBodyCaveats(usual: number, cut: number): string {
-  const assumed = `, if ${count(usual, 'body', 'bodies')} of unknown size ${usual === 1 ? 'is' : 'are'} as large as usual`;
-  return `${usual > 0 ? assumed : ''}${cut > 0 ? `, without ${count(cut, 'body', 'bodies')} missing from the log` : ''}`;
+  const assumed = `, assuming typical sizes for ${count(usual, 'body', 'bodies')}`;
+  return `${usual > 0 ? assumed : ''}${cut > 0 ? `, excluding ${count(cut, 'body', 'bodies')} missing from the log` : ''}`;
 }
 
 /**
@@ -94,7 +95,8 @@ export function describeBodyCaveats(usual: number, cut: number): string {
 export function describeLogSaving({ saving }: Comparison, policy: PolicyResult, name: string): Sentence {
   const { bytes, perDayBytes, share } = saving;
   const added = describeAddedOutput(policy);
-  const limit = added === undefined ? '' : ` in a collector; an API server would also write ${added}`;
+  const limit =
+    added === undefined ? '' : ` if applied in a collector; an API server would also write ${added}`;
   // Avoid "saves 100 %", which would make a policy that disables auditing look good.
   if (policy.written.events === 0)
     return { before: `${name} keeps `, amount: 'nothing', after: ` of this log${limit}` };
@@ -102,7 +104,7 @@ export function describeLogSaving({ saving }: Comparison, policy: PolicyResult, 
   return {
     before: `${name} saves `,
     amount: perDayBytes === undefined ? formatBytes(bytes) : `${formatBytes(perDayBytes)} per day`,
-    after: ` of this log, ${formatShare(share, 1)}${added === undefined ? '' : ','}${limit}`,
+    after: ` of this log (${formatShare(share, 1)})${limit}`,
   };
 }
 

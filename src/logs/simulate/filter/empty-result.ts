@@ -2,7 +2,7 @@ import { count, formatList, formatTime } from '../../../text/format.ts';
 import { compileSelectors, type LoggedRequest, type Selectors } from './selectors.ts';
 
 const HINTS: Readonly<Record<string, string>> = {
-  user: ' --user takes the whole name, such as alice@example.com.',
+  user: ' --user takes the full name, such as alice@example.com.',
   resource: ' --resource takes a type, such as secrets, deployments.apps or pods/exec.',
 };
 

@@ -5,12 +5,13 @@ import type { PolicyResult, RuleResult } from '../model/result.ts';
 import { formatChangedRequest } from '../evaluate/saving-text.ts';
 import type { Suggestion } from './suggestions.ts';
 
-export const SUGGESTION_RISK = 'These rules also drop denied requests, and requests from a stolen account.';
+export const SUGGESTION_RISK =
+  'These rules also drop denied requests, and requests from a compromised account.';
 
 /** Returns a warning if a suggestion would drop denied requests from this log, or an empty string otherwise. */
 export function describeDroppedDenials({ activities }: Suggestion): string {
   const denied = activities.reduce((sum, { evidence }) => sum + evidence, 0);
-  return denied === 0 ? '' : ` It also drops ${count(denied, 'denied request')} of this log.`;
+  return denied === 0 ? '' : ` It also drops ${count(denied, 'denied request')} in this log.`;
 }
 
 /** Formats the rules' savings as `1.05 GB per day, 76 %`, relative to the policy's output without these rules. */
@@ -45,8 +46,7 @@ const MAX_BODIES = 10;
 export function describeOtherSavings({ left, bodies }: NoisePolicy): string[] {
   const whole = totalBytes(left.atFirst);
   const once = formatPolicySaving(left.withRules, left.withOneEvent, whole);
-  const lines =
-    once === undefined ? [] : [`It records each request once, not also when it arrives: saves ${once}.`];
+  const lines = once === undefined ? [] : [`It omits the RequestReceived stage: saves ${once}.`];
   if (bodies.length === 0) return lines;
   const saved = formatPolicySaving(left.withOneEvent, left.withoutBodies, whole) ?? 'less than 1 %';
   const kinds = [
@@ -57,12 +57,12 @@ export function describeOtherSavings({ left, bodies }: NoisePolicy): string[] {
       changes.reduce((sum, change) => sum + change.requests, 0),
       'request',
     );
-    const loss = changes[0]?.isRoutine === false ? ': an investigation would miss them' : '';
+    const loss = changes[0]?.isRoutine === false ? ': security-relevant' : '';
     return `  ${changes[0] ? formatChangedRequest(changes[0]) : ''}, ${requests}${loss}`;
   });
   return [
     ...lines,
-    `It records no bodies: saves ${saved}. These requests stay, but their bodies go:`,
+    `It records no bodies: saves ${saved}. These requests are still recorded, without their bodies:`,
     ...named,
     ...(kinds.length > MAX_BODIES ? ['  and more: "simulate -f" with this policy lists the losses'] : []),
   ];

@@ -26,8 +26,8 @@ export interface Suggestion {
 const MAX_DENIED_SHARE = 0.05;
 
 const WRITE_REASONS = {
-  evidence: 'it changes objects, so an investigation asks for it',
-  routine: 'it is routine, but it changes objects',
+  evidence: 'these writes are security-relevant',
+  routine: 'these requests are routine, but they modify objects',
 };
 
 /** Returns a function that gives the reason to keep recording an activity, or undefined if the activity is noise. */
@@ -41,14 +41,14 @@ function createKeepCheck(activities: readonly Activity[]): (activity: Activity) 
     const { who, requester, resource, evidence, seen } = activity;
     const request = toSampleRequest(activity);
     if ([who, resource].some((name) => name.includes(OTHER)))
-      return 'there are too many names to tell them apart';
-    if (impersonating.has(toActivityKey(activity))) return 'the account acts for others';
+      return 'the log has too many distinct names to track';
+    if (impersonating.has(toActivityKey(activity))) return 'the account impersonates other users';
     if (requester === 'person')
       return (
         findReason({ ...activity, requester: 'workload' }) ??
-        `this may be a human user. If it is a program, add - ${JSON.stringify(buildDropRule([activity]))}`
+        `this may be a human user. If it is automation, add - ${JSON.stringify(buildDropRule([activity]))}`
       );
-    if (request.user === null) return 'these are failed logins';
+    if (request.user === null) return 'these requests failed authentication';
     // For an account that accesses many kinds of resources, even one denial shows the limit of its permissions.
     const isSpread = (byAccount.get(who)?.length ?? 0) >= MANY_ACTIVITIES;
     if (evidence > (isSpread ? 0 : seen.events * MAX_DENIED_SHARE))
@@ -56,8 +56,8 @@ function createKeepCheck(activities: readonly Activity[]): (activity: Activity) 
     const significance = classifyRequest(request, requester);
     if (significance === 'noise') return undefined;
     if (significance === 'evidence' && (!isChange(request) || isSensitive(request)))
-      return 'an investigation asks for it';
-    if (!isChange(request)) return 'it shows who explores the API';
+      return 'these requests are security-relevant';
+    if (!isChange(request)) return 'these requests can reveal reconnaissance';
     return significance === 'evidence' ? WRITE_REASONS.evidence : WRITE_REASONS.routine;
   };
   return findReason;
@@ -302,7 +302,7 @@ export function listRetainedActivities(
   const findReason = (activity: Activity): string =>
     findKeepReason(activity) ??
     (activity.rules.length > 1
-      ? 'several rules decide about it'
+      ? 'these requests match several rules'
       : suggestions.length >= MAX_RULES
         ? 'the rules above save more'
         : 'a rule would save too little, be invalid, or drop more');

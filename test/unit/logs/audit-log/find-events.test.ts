@@ -133,7 +133,7 @@ const PODS = '2m  Warning  BackOff  pod/web-1  Back-off restarting failed contai
 test.each<[string, RegExp, string[]]>([
   [
     'a Linux audit log',
-    /audit log of Linux/,
+    /This is a Linux audit log/,
     [
       'type=SYSCALL msg=audit(1793700000.123:42): arch=c000003e syscall=59',
       '----\ntime->Tue Nov  3 10:00:00 2026\nnode=cp-0 type=EOE msg=audit(1793700000.123:42):',

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { renderReport, type PolicyText } from '../../../../src/logs/report/report.ts';
+import { renderReport, renderReportParts, type PolicyText } from '../../../../src/logs/report/report.ts';
 import type { LogSummary, Simulation } from '../../../../src/logs/simulate/model/result.ts';
 import { hostileSimulation, policyTexts, withNames, simulation } from '../../../support/simulation.ts';
 
@@ -55,36 +55,49 @@ test('throws if the source text of a policy is missing', () => {
   expect(() => render({}, [NO_TEXT])).toThrow('2 policies were simulated, but there are 1 texts');
 });
 
-describe('the report headline', () => {
-  test('shows the difference, its uncertainty, the cost and the lost requests for a comparison', () => {
-    expect(stripMarkup(render())).toMatch(
-      /next\.yaml writes ≈ 1\.16 GB per day less than now\.yaml, 73 %, if 214 bodies of unknown size are as large as usual Saves about 17\.\d\d a month at 0\.50 per GB An investigation would miss [\d,]+ requests, and 1 of Falco's rules sees less\./,
+describe('the title and the main figures', () => {
+  test('show the difference, its uncertainty, the cost and the lost requests for a comparison', () => {
+    expect(stripMarkup(render().split('<body>')[1] ?? '')).toMatch(
+      /^ Audit policy comparison: now\.yaml and next\.yaml Audit log: [^≈]* Volume with next\.yaml ≈ \d+ MB per day .* next\.yaml writes ≈ 1\.16 GB less per day than now\.yaml \(73 %\), assuming typical sizes for 214 bodies Saves about 17\.\d\d per month at 0\.50 per GB Security-relevant requests lost ([\d,]+) An investigation would miss \1 requests, and 1 Falco rule would lose events\./,
     );
-    expect(render()).toMatch(/<h1>next\.yaml writes <strong>[^<]*<\/strong>[^<]*unknown size[^<]*<\/h1>/);
   });
 
-  test('shows the added volume for a policy that writes more', () => {
+  test('are replaced by one sentence with its caveats when the report is embedded', () => {
+    expect(renderReportParts(simulation(), policyTexts()).header.toString()).toMatch(
+      /<h1>next\.yaml writes <strong>[^<]*<\/strong>[^<]*assuming typical sizes[^<]*<\/h1>/,
+    );
+  });
+
+  test('are followed by the caveats about the recording policy and unreadable parts', () => {
+    const changes = { recordedWith: undefined, problems: { count: 2, first: [] } };
+    const log = { ...simulation().log, ...changes } as unknown as LogSummary;
+    expect(stripMarkup(render({ log }).split('</header>')[0] ?? '')).toMatch(
+      /All figures are lower bounds.* The figures exclude 2 unreadable parts of the log\./,
+    );
+  });
+
+  test('show the added volume for a policy that writes more', () => {
     const [comparison] = simulation().comparisons;
     if (comparison === undefined) throw new Error('nothing compared');
     const more = { bytes: -2e9, share: -0.5, perDayBytes: -1e9, isEstimated: false };
     const saving = { ...comparison.saving, ...more, usualBodies: { from: 0, to: 0 } };
     expect(stripMarkup(render({ comparisons: [{ ...comparison, saving }] }))).toContain(
-      'next.yaml writes 1 GB per day more than now.yaml, 50 %',
+      'next.yaml writes 1 GB more per day than now.yaml (50 %)',
     );
   });
 
-  test('shows a range and no cost for a policy that may write either more or less', () => {
+  test('show a range and no cost for a policy that may write either more or less', () => {
     const comparisons = simulation().comparisons.map((comparison) => ({
       ...comparison,
       saving: { ...comparison.saving, bytes: 2e8, perDayBytes: 2e8, lowBytes: -1e9, highBytes: 5e8 },
     }));
     const text = stripMarkup(render({ comparisons }));
     expect(text).toMatch(
-      /next\.yaml writes between ≈ 1 GB per day more and ≈ 500 MB per day less than now\.yaml, depending on the size of 214 bodies An investigation/,
+      /next\.yaml writes between ≈ 1 GB more per day and ≈ 500 MB less per day than now\.yaml, depending on the size of 214 bodies Security-relevant/,
     );
   });
 
-  test('does not present a policy that writes nothing as a saving', () => {
+  test('do not present a policy that writes nothing as a saving', () => {
     const nothing = { events: 0, bytes: 0, lowBytes: 0, highBytes: 0 };
     const [now, next] = simulation().policies;
     if (now === undefined || next === undefined) throw new Error('nothing compared');
@@ -98,21 +111,21 @@ describe('the report headline', () => {
     const all = { ...comparison, to: 2, saving: { ...comparison.saving, lowBytes: 1e12 } };
     const texts = [...policyTexts(), NO_TEXT];
     const page = render({ policies: [now, next, silent], comparisons: [comparison, all] }, texts);
-    expect(page).toContain('<h1>next.yaml writes');
+    expect(page).toContain('<dt>next.yaml writes');
   });
 
-  test('shows the volume of a single policy next to the volume of the log', () => {
+  test('show the volume of a single policy next to the volume of the log', () => {
     expect(renderFirstPolicies(1)).toMatch(
-      /now\.yaml writes 1\.59 GB per day .* the log as recorded 1\.59 GB per day/,
+      /Audit policy simulation: now\.yaml .* Volume 1\.59 GB per day .* the log as recorded 1\.59 GB per day/,
     );
   });
 
-  test("shows the log's growth, not marked as a lower bound, when there is no policy", () => {
+  test("show the log's volume, not marked as a lower bound, when there is no policy", () => {
     const unknown = { recordedWith: undefined } as unknown as Partial<LogSummary>;
     expect(renderFirstPolicies(1, unknown)).toContain('All figures are lower bounds');
     expect(renderFirstPolicies(0, unknown)).not.toContain('All figures are lower bounds');
     expect(renderFirstPolicies(0)).toMatch(
-      /The log grows by 1\.59 GB per day .* carol@example\.org < 0\.1 % 4 events/,
+      /Volume 1\.59 GB per day .* Events [\d,]+ per day .* Largest account 44 % of the volume comes from system:kube-controller-manager .* carol@example\.org [^%]* < 0\.1 % 4 events/,
     );
   });
 });
@@ -123,20 +136,18 @@ test('reports that an investigation would miss nothing when a policy loses no re
     changes: [],
     detections: [],
   }));
-  expect(stripMarkup(render({ comparisons }))).toContain(
-    'An investigation would miss nothing that is in this log.',
-  );
+  expect(stripMarkup(render({ comparisons }))).toContain('An investigation would miss nothing in this log.');
 });
 
 test('lists each account with its requests and the policies that do not record them', () => {
   expect(stripMarkup(render())).toMatch(
-    /jane@example\.org 0\.1 % 1,864 events .* get pods\/exec not recorded by next\.yaml 38 .* patch pods 14 /,
+    /jane@example\.org [^%]* 0\.1 % 1,864 events .* get pods\/exec not recorded by next\.yaml 38 .* patch pods 14 /,
   );
 });
 
 test("sorts accounts by total size and shows each account's share", () => {
   expect(renderFirstPolicies(0)).toMatch(
-    / ServiceAccounts system:\S+:kustomize-controller .* 14 % 131,614 events .* system:\S+:replicaset-controller .* 9\.1 % /,
+    / ServiceAccounts \d+ accounts, .* system:\S+:kustomize-controller .* 14 % 131,614 events .* system:\S+:replicaset-controller .* 9\.1 % /,
   );
 });
 
@@ -149,14 +160,16 @@ test('lists the largest activities under each chart and the main activity of eac
 test('the Falco table lists only rules that lose events, and a note lists the remaining rules', () => {
   const text = stripMarkup(render());
   expect(text).not.toContain(' 0 → 0 ');
-  expect(text).toContain('lose none of this log, but could on another day: EphemeralContainers Created.');
+  expect(text).toContain(
+    'lose no events in this log, but could in other traffic: EphemeralContainers Created.',
+  );
 });
 
 test('marks an incomplete list of accounts as incomplete', () => {
   const { activities } = simulation().log;
-  expect(renderFirstPolicies(0)).not.toContain('The list is not complete');
+  expect(renderFirstPolicies(0)).not.toContain('This list is incomplete');
   expect(renderFirstPolicies(0, { activities: activities.slice(1) })).toContain(
-    'The list is not complete: it has no names for 300,221 events.',
+    'This list is incomplete: it does not cover 300,221 events.',
   );
 });
 
@@ -166,7 +179,7 @@ test('the report warns about a short log and about gaps in the log', () => {
     'Daily figures are extrapolated from 3 s',
   );
   expect(renderFirstPolicies(0, { covered: 0.4 })).toContain(
-    'The log has gaps: no event in 60 % of its time',
+    'The log has gaps: 60 % of its period has no events',
   );
 });
 
@@ -175,7 +188,7 @@ test('a log without timestamps has no daily figures', () => {
   for (const key of ['fromMs', 'toMs', 'perDay']) Reflect.deleteProperty(log, key);
   const timeline = { ...log.timeline, bytes: [] };
   const text = stripMarkup(render({ log: { ...log, timeline }, policies: [], comparisons: [] }, []));
-  expect(text).toContain('The log has 1.59 GB');
+  expect(text).toContain('Volume 1.59 GB over the period of the log');
   expect(text).toContain('The events have no timestamps');
   expect(text).not.toContain('per day,');
 });

@@ -61,6 +61,6 @@ test('a rule without events reports the earlier rule that shadows it', () => {
     { level: 'Metadata' },
   );
   const [result] = simulate(LOG, { policies: [policy] }).policies;
-  const why = 'rule 1 takes system:nodes get nodes first';
+  const why = 'rule 1 matches system:nodes get nodes first';
   expect(result?.rules.map(({ whyDead }) => whyDead)).toEqual([undefined, why, why, undefined, undefined]);
 });

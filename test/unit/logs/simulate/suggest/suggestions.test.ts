@@ -117,17 +117,17 @@ function listRetained(log: readonly Json[], policy: AuditPolicy = CATCH_ALL): st
 }
 
 test.each<[string, Json, string]>([
-  ['a program with a certificate', { user: { username: 'jenkins' } }, 'If it is a program, add - {"level"'],
+  ['a program with a certificate', { user: { username: 'jenkins' } }, 'If it is automation, add - {"level"'],
   [
     'secrets that are read with a certificate',
     { user: { username: 'eve' }, requestURI: api('secrets') },
-    'an investigation asks for it',
+    'these requests are security-relevant',
   ],
-  ['secrets', { user: bot, requestURI: api('secrets') }, 'an investigation asks for it'],
-  ['deletions', { user: bot, verb: 'delete' }, 'an investigation asks for it'],
-  ['new pods', { user: bot, verb: 'create' }, 'it changes objects'],
+  ['secrets', { user: bot, requestURI: api('secrets') }, 'these requests are security-relevant'],
+  ['deletions', { user: bot, verb: 'delete' }, 'these writes are security-relevant'],
+  ['new pods', { user: bot, verb: 'create' }, 'these writes are security-relevant'],
   ['denied requests', { user: bot, responseStatus: { code: 403 } }, '30 requests were denied'],
-  ['a proxy', { user: bot, impersonatedUser: { username: 'jane' } }, 'the account acts for others'],
+  ['a proxy', { user: bot, impersonatedUser: { username: 'jane' } }, 'the account impersonates other users'],
 ])('explains why no rule is suggested for %s', (_, fields, reason) => {
   expect(listRetained(times(30, { requestURI: api('pods'), ...fields }))).toEqual([
     expect.stringContaining(reason),
@@ -138,7 +138,7 @@ test('no rule is suggested for an account that also impersonates a user', () => 
   const poll = { user: bot, requestURI: api('pods') };
   const log = [...times(100, poll), event({ ...poll, impersonatedUser: { username: 'jane' } })];
   expect(suggest(log)).toEqual([]);
-  expect(listRetained(log)).toEqual(['the account acts for others']);
+  expect(listRetained(log)).toEqual(['the account impersonates other users']);
 });
 
 test.each<[string, AuditPolicy, AuditPolicy['omitStages']]>([
