@@ -47,9 +47,11 @@ export function generateExampleLog(): string {
     if (!numbers.has(uuid)) numbers.set(uuid, numbers.size);
     return `00000000-0000-4000-8000-${String(numbers.get(uuid)).padStart(12, '0')}`;
   };
-  const lines = generateAuditLog(1)
-    .take(EXAMPLE_EVENTS)
-    .map((line) => line.replaceAll(UUID, toNumbered));
+  const lines: string[] = [];
+  for (const line of generateAuditLog(1)) {
+    if (lines.length === EXAMPLE_EVENTS) break;
+    lines.push(line.replaceAll(UUID, toNumbered));
+  }
   const groups = Map.groupBy(lines, (line) => /"verb":.*?"username":".*?"/.exec(line)?.[0]);
   return [...groups.values()].flat().join('\n');
 }
