@@ -19,7 +19,7 @@ interface RuleVerdict {
 export interface Explanation {
   decision: Decision;
   stages: readonly string[];
-  /** Explains why the request has no body at any level, or no object at level Request. */
+  /** Explains why no audit level records a body for this request, or why the Request level does not record an object. */
   whyNoBody?: string;
   rules: readonly RuleVerdict[];
 }
@@ -104,7 +104,7 @@ function describeMismatch(field: Mismatch['field'], rule: PolicyRule, request: R
   }
 }
 
-/** Describes the closest match: the right group but the wrong resource, or the right resource but the wrong name. */
+/** Explains the nearest miss: either the group matches but the resource does not, or the resource matches but the name does not. */
 function describeResourceMismatch(entries: readonly GroupResources[], request: RequestAttributes): string {
   const { apiGroup, resource, subresource, name } = request;
   const groupEntries = entries.filter(({ group = '' }) => group === '*' || group === apiGroup);

@@ -22,14 +22,14 @@ export const WITHOUT_BODIES: readonly RequestPattern[] = [
   { resources: AGGREGATED_GROUPS.map((group) => ({ group })) },
 ];
 
-/** Requests whose body is an object. Reads have no body and deletes send at most their options, so level Request records no object. */
+/** Requests that send an object. Reads have no body and deletes only send options, so the Request level logs no object for them. */
 export const SENDS_OBJECT: RequestPattern = {
   verbs: ['create', 'update', 'patch'],
   resources: [{ group: '*' }],
 };
 export const sendsObject = compileRule({ level: '', ...SENDS_OBJECT });
 
-/** Explains why no level records a body for this request. Returns undefined if some level does. */
+/** Explains why this request's body is never logged at any level. Returns undefined if the body can be logged. */
 export function explainMissingBody(request: RequestAttributes): string | undefined {
   const { isResourceRequest, apiGroup, subresource, verb } = request;
   if (!isResourceRequest) return isDiscovery(request) ? undefined : 'only the URLs of discovery have one';

@@ -12,7 +12,7 @@ export interface Condition {
   observedGeneration?: number;
 }
 
-/** A condition without its timestamp, which `transition` adds. */
+/** A condition without `lastTransitionTime`, which is added by `stampCondition`. */
 export type ConditionContent = Omit<Condition, 'lastTransitionTime'>;
 
 /** Reports whether two conditions are equal, ignoring their transition times. */
@@ -43,7 +43,7 @@ export function readCondition(raw: unknown): Condition | undefined {
     type: getShortString(raw, 'type') ?? '',
     status: status === 'True' || status === 'False' ? status : 'Unknown',
     reason: getShortString(raw, 'reason') ?? '',
-    // Keep one character more than our own messages can have, so that a truncated message never equals one of them.
+    // Keep one character more than the operator's longest message, so that a truncated message never compares equal to one of ours.
     message: cutString(getString(raw, 'message') ?? '', MAX_MESSAGE_LENGTH + 1),
     lastTransitionTime: getShortString(raw, 'lastTransitionTime') ?? '',
     ...(observedGeneration !== undefined ? { observedGeneration } : {}),

@@ -1,5 +1,5 @@
 /**
- * The reasons of Events on ClusterDeployments and ClusterAuditPolicies. The first five are defined by k0rdent. `npm run generate` writes
+ * The Event reasons for ClusterDeployments and ClusterAuditPolicies. The first five are defined by k0rdent. `npm run generate` writes
  * docs/reference/events.md from this table.
  */
 const table = {

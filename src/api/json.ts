@@ -32,7 +32,7 @@ export function getShortString(value: unknown, ...path: string[]): string | unde
   return text && cutString(text, MAX_SHORT_STRING);
 }
 
-/** Returns undefined for a list or map that is too large to cache. The value then counts as missing, so the next write replaces it. */
+/** Returns undefined if a list or map is too large to cache. The value is then treated as missing, so the next write replaces it. */
 export function dropIfLarge<T>(value: T, maxLength = 2048): T | undefined {
   return JSON.stringify(value).length <= maxLength ? value : undefined;
 }

@@ -91,7 +91,7 @@ function withoutEmptyOptions(args: readonly string[]): readonly string[] {
   return isRunByCharts ? args.filter((arg) => !/^--[a-z-]+=$/.test(arg)) : args;
 }
 
-/** Allows every command's help to be wrapped to 80 columns. */
+/** This value is low enough for the help of every command to be wrapped at 80 columns. */
 export const MIN_HELP_COLUMNS = 30;
 
 function createProgram(io: Io, finish: Finish, commands: readonly AddCommand[]): Command {
@@ -111,7 +111,7 @@ function createProgram(io: Io, finish: Finish, commands: readonly AddCommand[]):
   for (const add of commands) add(program, io, finish);
   for (const [heading, names] of Object.entries(HELP_GROUPS))
     for (const name of names) program.commands.find((command) => command.name() === name)?.helpGroup(heading);
-  // Set this last so that it applies only to the root command. The subcommands have already copied the earlier text.
+  // Set this hint last so that it applies only to the root command. The subcommands have already inherited the earlier hint.
   return program.showHelpAfterError('(Options follow the command. --help shows the options and an example)');
 }
 

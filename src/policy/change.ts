@@ -2,7 +2,7 @@ type Path = readonly (string | number)[];
 
 /** One step of a fix. Paths are relative to the policy, such as `['rules', 2, 'verbs', 0]`, and steps are applied in order. */
 export type Change =
-  /** Sets a field, or replaces a list item with any number of items. Empty `values` removes the field or item. */
+  /** Sets a field, or replaces a list item with any number of items. If `values` is empty, the field or item is removed. */
   | { kind: 'replace'; at: Path; values: readonly unknown[]; comment?: string }
   /** Inserts a list item at the given index, with an optional comment above it. */
   | { kind: 'insert'; at: Path; value: unknown; comment?: string }

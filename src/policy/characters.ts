@@ -61,7 +61,7 @@ function toAscii(character: string): string {
   return /[\uff01-\uff5e]/.test(character) ? character.normalize('NFKC') : replacement;
 }
 
-/** Reports whether a character is whitespace, invisible or a typographic quote, none of which can start or end a name. */
+/** Reports whether a character is whitespace, an invisible character or a typographic quote. A name cannot start or end with these. */
 export function isBlankOrQuote(character: string): boolean {
   return /\s/.test(character) || LOOKALIKES.slice(0, 3).some(([, pattern]) => pattern.test(character));
 }

@@ -26,8 +26,8 @@ import type { PositionMapper } from './yaml/text-location.ts';
 export const MAX_RENDERED_BYTES = 1024 * 1024;
 
 /**
- * The size limit for a stored revision, which is JSON, so quotes, backslashes and newlines take two bytes each. etcd accepts 1.5 MiB per
- * request (`--max-request-bytes`), including the rest of the object.
+ * The size limit for a stored revision. Revisions are stored as JSON, where quotes, backslashes and newlines take two bytes each. etcd
+ * accepts 1.5 MiB per request (`--max-request-bytes`), including the rest of the object.
  */
 export const MAX_STORED_BYTES = 1536 * 1024 - 16 * 1024;
 
@@ -41,13 +41,13 @@ export interface AcceptedPolicy {
   /** The first 8 digits of `sha256`, as used in `policyRef.hash`. */
   hash: string;
   rules: number;
-  /** Returns a digest that is the same for all equivalent spellings of the policy. */
+  /** Returns a digest that does not depend on how the policy is formatted or how its order-independent lists are sorted. */
   fingerprint(): string;
   /** Returns the errors that the given kube-apiserver version would report, if any. */
   checkVersion(version: KubernetesVersion): readonly Problem[];
 }
 
-/** Either `accepted` is set, or there is at least one error. Warnings are possible in both cases. */
+/** The result of reading a policy. Either `accepted` is set or `problems` contains an error. There may be warnings in either case. */
 export interface PolicyContent {
   accepted?: AcceptedPolicy;
   problems: readonly Problem[];
@@ -71,15 +71,12 @@ export function readPolicySpec(spec: unknown, locate?: Locate): PolicyContent {
   const inPolicy =
     locate && ((path: (string | number)[], part: 'key' | 'value') => locate(['policy', ...path], part));
   const content = validateDecoded(decoded, inPolicy);
-  // The operator has no source text and does not need `running`.
+  // Skip computing `running`, because the operator has no source text and does not use that field.
   if (inPolicy === undefined) return content;
   return withRunning({ ...content, locate: inPolicy }, () => loadFieldLeniently(at(spec, 'policy')));
 }
 
-/**
- * Returns the exact error from the upstream validator, or "" if the policy is valid. If decoding fails, only misspelled values are
- * reported.
- */
+/** Returns the upstream validator's exact error, or "" for a valid policy. If decoding fails, reports only misspelled values. */
 export function getUpstreamError(spec: unknown): string {
   const { policy, draft } = decodePolicyManifestSpec(spec);
   return aggregate(policy ? validatePolicy(policy, NEWEST_TESTED) : findMisspellings(draft));
@@ -95,7 +92,7 @@ export function readPolicyFile(text: string, place?: PositionMapper): PolicyCont
   return withRunning(content, () => loadLeniently(parseLeniently(text)));
 }
 
-/** Decodes and validates a policy that is a field of another object. apiVersion and kind may be omitted, but only together. */
+/** Decodes and validates a policy that is embedded in another object. apiVersion and kind must be both set or both omitted. */
 export function readPolicyField(value: unknown, locate: Locate): PolicyContent {
   const embedded = at(value, 'apiVersion') === undefined && at(value, 'kind') === undefined;
   const decoded = decodePolicyObject(value, { basePath: '', embedded, findPosition: locate });
@@ -110,7 +107,7 @@ function withRunning(content: PolicyContent, load: () => AuditPolicy | undefined
   return running === undefined ? content : { ...content, running };
 }
 
-/** Marks a policy as invalid because of errors in the enclosing document. Duplicate keys alone do not stop it from running. */
+/** Marks a policy as invalid because of errors in the enclosing document. It can still run if the only errors are duplicate keys. */
 export function markInvalid(errors: readonly Problem[], content: PolicyContent): PolicyContent {
   if (errors.length === 0) return content;
   const { accepted, running = accepted?.policy, ...rest } = content;
@@ -118,7 +115,7 @@ export function markInvalid(errors: readonly Problem[], content: PolicyContent):
   return { ...rest, ...(accepted && { draft: accepted.policy }), ...(canRun && { running }) };
 }
 
-/** Returns the line on which each rule of an accepted or running policy starts, where known. */
+/** Returns the starting line of each rule, where known, for a policy that is valid or that kube-apiserver would still load. */
 export function locateRules({
   accepted,
   running,
@@ -175,7 +172,7 @@ function validateDecoded(
   return { accepted: accept(policy, rendered.yaml, locate), problems: [...decoding, ...warnings] };
 }
 
-/** Warns about values that match nothing. Invalid policies are checked too, so that users can fix everything in one pass. */
+/** Warns about values that can never match. Invalid policies are checked too, so that users can fix everything in one pass. */
 function findWarnings(policy: AuditPolicy, locate: Locate | undefined): Problem[] {
   return [checkGroups, checkUrls, checkNames].flatMap((find) => find(policy, locate));
 }

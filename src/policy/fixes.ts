@@ -1,4 +1,4 @@
-/** Decides which suggestions for invalid values are safe to apply automatically. */
+/** This module decides which suggested fixes for invalid values are safe to apply automatically. */
 import { API_GROUPS } from './api-groups.ts';
 import { replaceAt } from './change.ts';
 import { stripLookalikes } from './characters.ts';
@@ -18,7 +18,7 @@ import { isTypo, findClosest, normalise } from './suggest.ts';
 import type { GroupResources, PolicyRule } from './types.ts';
 import type { Path } from './yaml/tree.ts';
 
-/** Turns a suggestion into an automatic fix at the given path, if the suggestion is certain. */
+/** Converts a suggestion to an automatic fix at the given path, provided that the suggestion is unambiguous. */
 export function withFix(
   remedy: Remedy,
   at: Path,
@@ -52,14 +52,14 @@ export function fixGroup({ group = '', resources = [], resourceNames }: GroupRes
   return isCertain ? { advice, changes: [replaceAt(at.slice(0, -1), ...entries)] } : { advice };
 }
 
-/** Reports whether the group and resource look swapped. `certificates.cert-manager.io` starts with a plural, so it is not a group. */
+/** Reports whether the group and resource look swapped. A name like `certificates.cert-manager.io` is a resource, not a group. */
 export function isSwapped({ group = '', resources = [] }: GroupResources): boolean {
   const [name = '', ...others] = resources;
   const isGroup = API_GROUPS.includes(name) || /^[a-z0-9-]*[a-rt-z0-9](?:\.[a-z0-9-]+)+$/.test(name);
   return isGroup && others.length === 0 && /^[a-z0-9-]+s$/.test(group) && !isUnambiguousGroup(group);
 }
 
-/** Fixes a `nonResourceURLs` entry. A wildcard in the middle is left to the author, because the fix would match more URLs. */
+/** Fixes a `nonResourceURLs` entry. A wildcard in the middle is not fixed automatically, because the fix would match more URLs. */
 export function fixUrl(original: string, at: Path): Remedy {
   const isCertain = (url: string) =>
     /^\/[\w./-]+\*?$/.test(url) && !/\*(?!\$?$)/.test(original) && inferResource(original, '') === undefined;

@@ -41,7 +41,7 @@ const TABLE = [
 ];
 // table ends
 
-/** The code points at which printable and unprintable runs alternately begin. */
+/** The code points at which the table switches between printable and unprintable ranges. */
 const BOUNDARIES = TABLE.flatMap((line) => line.split(' ')).reduce<number[]>((ends, length) => {
   ends.push((ends.at(-1) ?? 0) + Number.parseInt(length, 36));
   return ends;

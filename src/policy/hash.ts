@@ -8,8 +8,8 @@ export function sha256Hex(text: string): string {
 }
 
 /**
- * Returns a SHA-256 digest that is the same for all equivalent spellings of a policy (see `normalizePolicy`), and differs for policies that
- * could behave differently. Use it to detect no-op edits. `policyRef.hash`, by contrast, covers the rendered bytes.
+ * Returns a SHA-256 digest of the normalized policy (see `normalizePolicy`). Policies that could behave differently have different digests,
+ * so use this to detect no-op edits. In contrast, `policyRef.hash` is computed from the rendered bytes.
  */
 export function fingerprint(policy: AuditPolicy): string {
   return objectHash(normalizePolicy(policy), { algorithm: 'sha256', respectType: false });

@@ -135,7 +135,7 @@ export interface KnownResource {
   /** Empty for the core API group. */
   group: string;
   resource: string;
-  /** Empty for the main resource. */
+  /** The subresource, or "" for the main resource. */
   subresource: string;
   isNamespaced: boolean;
   verbs: readonly string[];
@@ -152,8 +152,8 @@ const UPDATE = ['update'];
 const GET = ['get'];
 
 /**
- * API discovery from the tested versions with all APIs and feature gates enabled, plus metrics.k8s.io from metrics-server. nodes/log exists
- * only in kubelet authorization. test/long/resources.ts reports any missing resources.
+ * The resources that API discovery reports on the tested versions with all APIs and feature gates enabled, plus metrics.k8s.io from
+ * metrics-server. nodes/log exists only in kubelet authorization. test/long/resources.ts reports any missing resources.
  */
 const SERVED_RESOURCES: readonly (readonly [
   group: string,

@@ -26,7 +26,7 @@ export interface InvalidName extends Pick<Remedy, 'changes'> {
   message: string;
   /** The names that the author probably intended. */
   meant: readonly string[];
-  /** Explains what to do if there is no replacement name to suggest. */
+  /** Advice for the user in case there is no replacement name to suggest. */
   advice?: string;
 }
 
@@ -170,7 +170,7 @@ function findInvalidCharacter(name: string, field: Field, group?: string): strin
   return [name.charAt(0), name.slice(-1), ...inner].find(isBlankOrQuote) ?? pair;
 }
 
-/** Resources whose names are as unrestricted as role names, as verified against a real kube-apiserver. */
+/** Resources whose names may contain the same characters as RBAC role names. This was verified against a real kube-apiserver. */
 const FREE_FORM_RESOURCES: readonly string[] = [
   'certificatesigningrequests',
   'events',
@@ -190,7 +190,7 @@ function requiresLowerCase(field: Field, group = ''): boolean {
 const QUOTED = /^(["'`]).*\1$/s;
 /** Matches users and groups that are derived from the names of ServiceAccounts or Nodes. */
 const OBJECT_SUBJECT = /^system:(?:serviceaccounts?|node):/;
-/** Matches placeholders that documentation expects the reader to fill in. */
+/** Matches placeholders that were copied from documentation without being filled in. */
 const PLACEHOLDER = /<[\w .-]+>|\$[A-Z_]{2,}|\bNAMESPACE\b/;
 
 /** Reports whether a user or group name can be arbitrary text. Names that start with `system:` are assigned by Kubernetes. */

@@ -44,7 +44,7 @@ export function parseRequest(method: string, uri: string): RequestTarget {
 
 /**
  * Parses the URI of an audit event, whose verb is already known. A list or watch can take its name from a field selector. This is a hot
- * path for large logs, so a URI without a query or `%` is only split.
+ * path for large logs, so URIs without a query or percent-encoding skip decoding.
  */
 export function parseEventUri(verb: string, uri: string): RequestTarget {
   const { path, query } = splitUri(uri);

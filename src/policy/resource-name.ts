@@ -6,7 +6,7 @@ export interface NamedResource {
   group: string;
   version: string;
   isNamespaced: boolean;
-  /** True if the resource is built in. Otherwise, its name is used as given. */
+  /** True if the resource is a built-in one. The names of other resources are used exactly as given. */
   isKnown: boolean;
 }
 

@@ -26,8 +26,8 @@ export function findClosest(word: string, candidates: Iterable<string>): string 
 }
 
 /**
- * Reports whether a word is certainly a typo. Similar words can mean the opposite, like `emitStages` or `noNamespaces`, so the first letter
- * must match and at most one extra letter is allowed.
+ * Reports whether a word is clearly a typo. Similar words such as `emitStages` or `noNamespaces` can have the opposite meaning, so the
+ * first letter must match and at most one extra letter is allowed.
  */
 export function isTypo(word: string, intended: string): boolean {
   const [first, other] = [normalise(stripLookalikes(word)), normalise(intended)];

@@ -9,10 +9,10 @@ import type { Path } from './yaml/tree.ts';
 const JINJA_DELIMITER = /\{[{%#]/;
 
 /**
- * Reports a Jinja delimiter in the rendered bytes of a policy.
+ * Reports any Jinja delimiter in the rendered policy.
  *
- * The kubeadm, RKE2 and k0s providers copy these bytes into cloud-init user data that starts with `## template: jinja`. cloud-init
- * evaluates a complete expression as root, and configures nothing on the node if an expression is incomplete. See for example
+ * The kubeadm, RKE2 and k0s providers copy the policy into cloud-init user data that starts with `## template: jinja`. cloud-init evaluates
+ * a complete expression as root, and fails to configure the node at all if an expression is incomplete. See for example
  * https://github.com/rancher/cluster-api-provider-rke2/blob/c8a3286ad22366f17faaab9c8fefb7eb80c52221/bootstrap/internal/cloudinit/cloudinit.go#L49
  */
 export function findTemplateSyntax(policy: AuditPolicy, yaml: string, locate?: Locate): Problem | undefined {

@@ -18,7 +18,7 @@ export interface PolicyRule {
   namespaces?: string[];
   nonResourceURLs?: string[];
   omitStages?: string[];
-  /** Overrides the policy's setting if present, even when false. */
+  /** If set, this overrides the policy-level setting, even if the value is false. */
   omitManagedFields?: boolean;
 }
 

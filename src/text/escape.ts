@@ -27,7 +27,7 @@ export function cutString(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : copyString(text.slice(0, maxLength));
 }
 
-/** The API server accepts 32,768 characters in a condition message, but that is far more than is readable. */
+/** The API server accepts condition messages of up to 32,768 characters, but nobody could read a message that long. */
 export const MAX_MESSAGE_LENGTH = 4096;
 
 /** Formats a condition or Event message as one escaped line of at most 4,096 characters. */

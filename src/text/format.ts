@@ -1,4 +1,4 @@
-/** Human-readable formatting. Numbers that are not finite are printed as "unknown". */
+/** Helpers for human-readable output. Non-finite numbers are printed as "unknown". */
 
 const UNKNOWN = 'unknown';
 
@@ -80,7 +80,7 @@ export function formatShortTime(ms: number, to: 'minutes' | 'seconds' = 'minutes
   return formatInstant(ms, to)?.slice(5) ?? UNKNOWN;
 }
 
-/** Returns undefined unless the year has four digits, since any other year comes from a faulty clock. */
+/** Returns undefined unless the year has four digits, since any other year indicates a faulty clock. */
 function formatInstant(ms: number, to: 'minutes' | 'seconds'): string | undefined {
   if (!Number.isFinite(ms) || Math.abs(ms) > 8.64e15) return undefined;
   const text = new Date(ms).toISOString();

@@ -66,7 +66,7 @@ describe.each([
 ] as const)('a %s', (kind, path, manifest, own, others) => {
   const collection = () => path(s.namespace);
 
-  test(`the operator may write and delete ${own} with the label`, async () => {
+  test(`the operator may write and delete ${own} if it has the operator's label`, async () => {
     await thief.create(collection(), manifest(own));
     await s.api.mergePatch(path(s.namespace, own), { metadata: { annotations: { theirs: 'stays' } } });
     if (kind === 'ConfigMap') await thief.mergePatch(path(s.namespace, own), { data: { policy: 'y' } });
@@ -74,13 +74,13 @@ describe.each([
     expect(await s.api.find(path(s.namespace, own))).toBeUndefined();
   });
 
-  test.each([...others])('the operator may not create %s, even with the label', async (name) => {
+  test.each([...others])("the operator may not create %s, even with the operator's label", async (name) => {
     await expectDenied(thief.create(collection(), manifest(name)), 'may write only ConfigMaps named');
     expect(await s.api.find(path(s.namespace, name))).toBeUndefined();
   });
 
   test.each([...others])(
-    "the operator may not delete another writer's %s, even with the label",
+    "the operator may not delete another writer's %s, even if it has the operator's label",
     async (name) => {
       await s.api.create(collection(), manifest(name));
       await expectDenied(thief.delete(path(s.namespace, name)), 'may write only ConfigMaps named');
@@ -88,7 +88,7 @@ describe.each([
     },
   );
 
-  test('the operator may not create an object without the label', async () => {
+  test("the operator may not create an object that is missing the operator's label", async () => {
     await expectDenied(
       thief.create(collection(), manifest(own, {})),
       'may write only objects with the label',
@@ -99,7 +99,7 @@ describe.each([
     );
   });
 
-  test('the operator may not delete an object without the label', async () => {
+  test("the operator may not delete an object that is missing the operator's label", async () => {
     await s.api.create(collection(), manifest(own, {}));
     await expectDenied(thief.delete(path(s.namespace, own)), 'may write only objects with the label');
     await s.api.delete(path(s.namespace, own));
@@ -117,7 +117,7 @@ describe('updating a ConfigMap', () => {
     );
   });
 
-  test('the operator may add the label, but neither omit nor remove it', async () => {
+  test('the operator may add its label to a ConfigMap, but may not omit or remove the label', async () => {
     await s.api.create(configMaps(s.namespace), configMap('b-audit-policy', {}));
     await expectDenied(
       thief.mergePatch(path('b-audit-policy'), { data: { policy: 'y' } }),
@@ -130,7 +130,7 @@ describe('updating a ConfigMap', () => {
     );
   });
 
-  test('other users may change a ConfigMap without the label', async () => {
+  test("other users may change a ConfigMap that does not have the operator's label", async () => {
     await s.api.create(configMaps(s.namespace), configMap('theirs', {}));
     const after = await s.api.mergePatch(path('theirs'), { data: { policy: 'y' } });
     expect(after.data).toEqual({ policy: 'y' });

@@ -92,7 +92,7 @@ const FIRING = `count by (alertname, ${NAMING_LABELS.join()}) (ALERTS{alertstate
 const buildFiringQuery = (minutes: number): string =>
   `count_over_time(ALERTS{alertstate="firing"}[${minutes}m])`;
 
-test('every alert has a case that fires and a near miss that does not', () => {
+test('every alert has one test case that triggers it and one that narrowly does not', () => {
   const tested = Object.entries(ALERT_CASES)
     .filter(([, { fires, isSilent }]) => fires.length > 0 && isSilent.length > 0)
     .map(([alert]) => alert);
@@ -108,11 +108,11 @@ test('alert annotations use only labels that the alert has', () => {
 });
 
 describe.each(Object.entries(ALERT_CASES))('%s', (alertname, { fires, isSilent }) => {
-  test.each(fires)('fires when $when', async (each) => {
+  test.each(fires)('the alert fires when $when', async (each) => {
     expect(await runPromtool(each, FIRING, [{ alertname, ...each.labels }])).toBe('SUCCESS');
   });
 
-  test.each(isSilent)('does not fire when $when', async (each) => {
+  test.each(isSilent)('the alert does not fire when $when', async (each) => {
     expect(await runPromtool(each, buildFiringQuery(each.minutes - (each.silentFrom ?? 0)), [])).toBe(
       'SUCCESS',
     );
@@ -135,7 +135,7 @@ describe('cluster states', () => {
     expect(await runPromtool({ series, minutes }, firing, [{ alertname }], '5m')).toBe('SUCCESS');
   });
 
-  test('non-alerting states and states with no clusters raise no alert within three hours', async () => {
+  test('non-alerting states and states with no clusters do not raise an alert within three hours', async () => {
     const series = Object.fromEntries(
       CLUSTER_STATES.map((state) => [clusters(state), state in SILENT_STATES ? '1x200' : '0x200']),
     );

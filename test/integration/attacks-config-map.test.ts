@@ -88,7 +88,7 @@ describe('a foreign ConfigMap occupies the name that the operator needs', () => 
     expect(after?.metadata).toEqual(before.metadata);
   }
 
-  test('reports NameConflict before the first delivery, and never modifies the foreign ConfigMap', async () => {
+  test('the operator reports NameConflict before the first delivery, and never modifies the foreign ConfigMap', async () => {
     const before = await createForeignConfigMap('first');
     await s.fleet.createRelease('first');
     await s.fleet.createDeployment('first', { auditPolicy: 'metadata' });
@@ -102,7 +102,7 @@ describe('a foreign ConfigMap occupies the name that the operator needs', () => 
     await expectUntouched('first', before);
   });
 
-  test('reports NameConflict after the managed ConfigMap is removed, and leaves the foreign ConfigMap unchanged', async () => {
+  test('the operator reports NameConflict for a foreign ConfigMap created after its own was removed, and leaves it unchanged', async () => {
     await s.restartOperator({ settings: { configMapRetentionMs: 1 } });
     await s.deliver('later', 'metadata');
     await s.fleet.setReference('later', null);
@@ -138,7 +138,7 @@ describe('the operator repairs its ConfigMap after a tenant edits it', () => {
       { metadata: { labels: null, annotations: null, ownerReferences: null }, data: { policy: BLIND } },
     ],
     ['changed content that was made immutable', { data: { policy: BLIND }, immutable: true }],
-  ])('repairs %s', async (what, patch) => {
+  ])('the operator repairs %s', async (what, patch) => {
     await expectRepaired('edited', what, () => tenant.mergePatch(path('edited'), patch));
   });
 
@@ -148,7 +148,7 @@ describe('the operator repairs its ConfigMap after a tenant edits it', () => {
     ['another API version', { apiVersion: 'helm.toolkit.fluxcd.io/v9' }],
     ['controller set', { controller: true }],
     ['blockOwnerDeletion set', { blockOwnerDeletion: true }],
-  ])('repairs an owner reference with %s', async (what, change) => {
+  ])('the operator repairs an owner reference with %s', async (what, change) => {
     const [owner] = (await expectIntact('edited')).metadata.ownerReferences ?? [];
     const ownerReferences = [{ ...owner, ...change }];
     await expectRepaired('edited', what, () =>
@@ -156,7 +156,7 @@ describe('the operator repairs its ConfigMap after a tenant edits it', () => {
     );
   });
 
-  test('repairs a ConfigMap that was made immutable and given a finalizer', async () => {
+  test('the operator repairs a ConfigMap that was made immutable and given a finalizer', async () => {
     await expectRepaired('edited', 'immutable with a finalizer', () =>
       tenant.mergePatch(path('edited'), {
         metadata: { finalizers: ['example.com/keep'] },
@@ -166,7 +166,7 @@ describe('the operator repairs its ConfigMap after a tenant edits it', () => {
     );
   });
 
-  test("repairs an immutable ConfigMap that has lost the operator's label and annotations", async () => {
+  test('the operator repairs an immutable ConfigMap that has lost its label and annotations', async () => {
     await expectRepaired('edited', 'immutable without a mark', () =>
       tenant.mergePatch(path('edited'), {
         metadata: {
@@ -181,7 +181,7 @@ describe('the operator repairs its ConfigMap after a tenant edits it', () => {
     );
   });
 
-  test("repairs a ConfigMap whose annotations leave no room for the operator's annotations", async () => {
+  test("the operator repairs a ConfigMap whose annotations leave no room for the operator's own", async () => {
     const full = { filler: 'x'.repeat(256 * 1024 - 'filler'.length) };
     await expectRepaired('edited', 'full annotations', () =>
       tenant.mergePatch(path('edited'), {
@@ -208,21 +208,21 @@ describe('a tampered ConfigMap is restored even when no new policy can be deploy
   const tamperWithPolicy = (cluster: string) =>
     expectRepaired(cluster, cluster, () => tenant.mergePatch(path(cluster), { data: { policy: BLIND } }));
 
-  test('restores the ConfigMap while the policy is invalid', async () => {
+  test('a tampered ConfigMap is restored even while the policy is invalid', async () => {
     await deliverOwnPolicy('refused');
     await s.fleet.editPolicy('refused', [{ level: 'Nothing' }]);
     await s.waitFor('refused', 'False', 'PolicyRefused');
     await tamperWithPolicy('refused');
   });
 
-  test('restores the ConfigMap after the policy is deleted', async () => {
+  test('a tampered ConfigMap is restored even after the policy is deleted', async () => {
     await deliverOwnPolicy('orphaned');
     await s.api.delete(auditPolicies(s.namespace, 'orphaned'));
     await s.waitFor('orphaned', 'False', 'PolicyNotFound');
     await tamperWithPolicy('orphaned');
   });
 
-  test('restores the deployed policy, not the desired policy, while a change is waiting', async () => {
+  test('while a change is pending, a tampered ConfigMap is restored to the deployed policy, not the desired policy', async () => {
     await deliverOwnPolicy('waiting');
     await s.suspend('waiting');
     await s.fleet.editPolicy('waiting', REQUEST_RULES);
@@ -230,7 +230,7 @@ describe('a tampered ConfigMap is restored even when no new policy can be deploy
     await tamperWithPolicy('waiting');
   });
 
-  test('restores the ConfigMap while a suspended HelmRelease delays clearing the reference', async () => {
+  test('a tampered ConfigMap is restored while a suspended HelmRelease delays the removal of the reference', async () => {
     await deliverOwnPolicy('leaving');
     await s.suspend('leaving');
     await s.fleet.setReference('leaving', null);

@@ -96,19 +96,19 @@ describe('the operator does not touch a foreign ConfigMap with forged metadata',
     await expectConflict('kcm', await forgeConfigMap('kcm-audit-policy', { labels }));
   });
 
-  test("a ConfigMap with a forged label, digest and owner but another ClusterDeployment's UID is left unchanged", async () => {
+  test("a ConfigMap that forges the operator's metadata but has another ClusterDeployment's UID is left unchanged", async () => {
     await prepare('uid');
     const { annotations, ...marks } = await buildForgedMetadata('uid');
     const other = { ...annotations, 'auditpolicy.dev/cluster-deployment-uid': 'another' };
     await expectConflict('uid', await forgeConfigMap('uid-audit-policy', { ...marks, annotations: other }));
   });
 
-  test('a ConfigMap with fully forged metadata and the correct UID is not overwritten', async () => {
+  test("a ConfigMap that forges all of the operator's metadata, including the ClusterDeployment's UID, is not overwritten", async () => {
     await prepare('all');
     await expectConflict('all', await forgeConfigMap('all-audit-policy', await buildForgedMetadata('all')));
   });
 
-  test('a ConfigMap with fully forged metadata and the digest of a stored revision is not overwritten', async () => {
+  test("a ConfigMap that forges the operator's metadata and the digest of a stored revision is not overwritten", async () => {
     await s.deliver('kept', 'metadata');
     const annotations = (await s.configMap('kept'))?.metadata.annotations;
     await prepare('digest');
@@ -116,7 +116,7 @@ describe('the operator does not touch a foreign ConfigMap with forged metadata',
     await expectConflict('digest', await forgeConfigMap('digest-audit-policy', marks));
   });
 
-  test('a ConfigMap with fully forged metadata and an expired retention period is not deleted', async () => {
+  test("a ConfigMap that forges the operator's metadata is not deleted when its retention period has expired", async () => {
     await s.restartOperator({ settings: { configMapRetentionMs: 1 } });
     await prepare('due');
     const marks = await buildForgedMetadata('due');
@@ -125,7 +125,7 @@ describe('the operator does not touch a foreign ConfigMap with forged metadata',
     await s.restartOperator();
   });
 
-  test('a ConfigMap with fully forged metadata that belongs to no cluster is left unchanged', async () => {
+  test("a ConfigMap that forges the operator's metadata but does not belong to any cluster is left unchanged", async () => {
     await prepare('some');
     const marks = await buildForgedMetadata('some');
     const found = [
@@ -165,7 +165,7 @@ describe('a tenant gains nothing by forging metadata on a ConfigMap with the cor
     expect(await s.hash('adopted')).toBe(METADATA_HASH);
   });
 
-  test('a forged future release time does not keep a cleared ConfigMap forever', async () => {
+  test('forging a future released-at time does not prevent the deletion of an unused ConfigMap', async () => {
     await s.restartOperator({ settings: { configMapRetentionMs: 1 } });
     await s.deliver('ahead', 'metadata');
     await s.pauseFlux();

@@ -48,7 +48,7 @@ function expectOwnPaths(): void {
   expect(strange).toEqual([]);
 }
 
-describe('a reference that is not a valid object name', () => {
+describe('a policy reference that is not a valid object name', () => {
   const REFERENCES = [
     'other/secret',
     '../metadata',
@@ -218,7 +218,7 @@ describe("a cluster is named after another cluster's ConfigMap", () => {
     await s.restartOperator();
   });
 
-  test("values that reference another cluster's ConfigMap cause a FieldConflict and leave it unchanged", async () => {
+  test("values that reference another cluster's ConfigMap cause a FieldConflict, and that ConfigMap is not modified", async () => {
     await s.deliver('victim', 'metadata');
     const before = await s.configMap('victim');
     const policyRef = { name: 'victim-audit-policy', key: 'policy', hash: METADATA_HASH };
@@ -232,7 +232,7 @@ describe("a cluster is named after another cluster's ConfigMap", () => {
     expect(await s.configMap('thief')).toBeUndefined();
   });
 
-  test('a foreign ConfigMap blocks only the cluster that needs its name', async () => {
+  test('a foreign ConfigMap blocks only the cluster whose ConfigMap name it occupies', async () => {
     const name = 'b-audit-policy-audit-policy';
     const before = await s.api.create(configMaps(s.namespace), {
       apiVersion: 'v1',

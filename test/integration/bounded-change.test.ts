@@ -103,7 +103,7 @@ describe('while the concurrency limit is reached', () => {
     expect(await s.hash(name)).toBe(METADATA);
   });
 
-  test('a failed rollout halts its own policy, but lets another policy roll out', async () => {
+  test('a failed rollout halts only the affected policy, and other policies can still roll out', async () => {
     const [first = '', second = ''] = await listWaiting();
     const failed = clusterNames(3).find((name) => name !== first && name !== second) ?? '';
     const planes = new ControlPlanes(s.api, s.namespace);
@@ -130,7 +130,7 @@ describe('while the concurrency limit is reached', () => {
   });
 });
 
-test('a half-written change is reverted, and does not count towards the concurrency limit', async () => {
+test('a partially written change is reverted, and does not count towards the concurrency limit', async () => {
   const s = await start('half-written', 1, 12);
   try {
     await s.api.mergePatch(clusterDeployments(s.namespace, 'c-11'), {
@@ -228,7 +228,7 @@ describe('auditpolicy.dev/propagation', () => {
   });
   afterAll(() => s.stop());
 
-  test('Hold: an edit reaches only new clusters, and the policy status reports the hold', async () => {
+  test('with Hold propagation, an edit reaches only new clusters, and the policy status reports the hold', async () => {
     await propagate(s, 'Hold');
     await s.fleet.editPolicy('p', REQUEST_RULES);
     for (const name of clusterNames(3)) {
@@ -243,20 +243,20 @@ describe('auditpolicy.dev/propagation', () => {
     });
   });
 
-  test('Hold: a deleted ConfigMap is restored with the deployed policy', async () => {
+  test('with Hold propagation, a deleted ConfigMap is restored with the deployed policy', async () => {
     await s.api.delete(`/api/v1/namespaces/${s.namespace}/configmaps/c-00-audit-policy`);
     await s.waitForContent('c-00', 'level: Metadata\n');
     await s.waitFor('c-00', 'False', 'ChangeHeld');
   });
 
-  test('Hold: a reference that another writer removes is restored to the deployed policy', async () => {
+  test('with Hold propagation, a reference that another writer removes is restored to the deployed policy', async () => {
     await s.api.mergePatch(helmReleases(s.namespace, 'c-01'), { spec: { values: { audit: null } } });
     await s.waitForHash('c-01', METADATA);
     await s.waitFor('c-01', 'False', 'ChangeHeld', `Hash ${METADATA} stays deployed.`);
     await s.waitUntilSettled('c-01');
   });
 
-  test('Immediate: all clusters change at the same time, ignoring the concurrency limit', async () => {
+  test('with Immediate propagation, all clusters are updated at the same time, ignoring the concurrency limit', async () => {
     await s.pauseFlux();
     await propagate(s, 'Immediate');
     for (const name of clusterNames(3)) await s.waitForHash(name, REQUEST);
@@ -267,7 +267,7 @@ describe('auditpolicy.dev/propagation', () => {
     });
   });
 
-  test('an edit that also changes the propagation annotation follows the new value', async () => {
+  test('an edit that also changes the propagation annotation is rolled out according to the new annotation', async () => {
     await propagate(s, 'Hold');
     await s.api.mergePatch(auditPolicies(s.namespace, 'p'), {
       metadata: { annotations: { 'auditpolicy.dev/propagation': 'Immediate' } },

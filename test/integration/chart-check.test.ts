@@ -52,7 +52,7 @@ describe('the post-install check', () => {
   });
 });
 
-describe("the check, run with the Job's arguments", () => {
+describe("the post-install check, run with the Job's arguments", () => {
   let controlPlane: ControlPlane;
   let api: Api;
   let release: HelmRelease;
@@ -73,7 +73,7 @@ describe("the check, run with the Job's arguments", () => {
     ['all namespaces', {}],
     ['one namespace', { 'watchNamespaces[0]': 'fleet' }],
   ])(
-    "the Job has the permissions it needs and verifies the operator's permissions when watching %s",
+    "the post-install Job has the permissions it needs, and verifies the operator's permissions when watching %s",
     async (_, values) => {
       await release.install({
         'crds.standaloneClusterDeployment': true,
@@ -122,7 +122,7 @@ describe("the check, run with the Job's arguments", () => {
     },
   );
 
-  test('Helm waits for the Job, and removes its ServiceAccount and role once it succeeds', async () => {
+  test('Helm waits for the post-install Job, and removes its ServiceAccount and role once it succeeds', async () => {
     const account = serviceAccounts(NAMESPACE, `${RELEASE}-check`);
     const job = `/apis/batch/v1/namespaces/${NAMESPACE}/jobs/${RELEASE}-check`;
     const flags = ['--namespace', NAMESPACE, ...set({ 'crds.standaloneClusterDeployment': true })];

@@ -121,7 +121,7 @@ describe('CRD ownership', () => {
     expect(await readOwner(REPORTS)).toBe(RELEASE);
   });
 
-  test('the install fails and names the value to set if the k0rdent CRDs have another owner', async () => {
+  test('the install fails with a hint about which value to set if the k0rdent CRDs have another owner', async () => {
     const belongs = 'belongs to the Helm release kcm-system/kcm';
     await expect(release.install({ 'crds.k0rdent': 'always' })).rejects.toThrow(
       `CRD ${POLICIES}: ${belongs}. Set crds.k0rdent=auto or crds.k0rdent=never`,
@@ -181,7 +181,7 @@ describe('webhook.enabled=false', () => {
   const dryRun = (content: object): Promise<KubeObject> =>
     api.create(auditPolicies(NAMESPACE), policy('dry', content), { ...strict, dryRun: true });
 
-  test('installs the strict CRD, so a misspelled field is pruned or rejected by strict validation', async () => {
+  test('with webhooks disabled, the chart installs the strict CRD, so a misspelled field is pruned or rejected', async () => {
     await release.upgrade(off);
     // The API server serves a changed CRD a moment later.
     await eventually(() =>
@@ -212,7 +212,7 @@ describe('webhook.enabled=false', () => {
         expect([file, (await dryRun(extractPolicy(example))).spec]).toEqual([file, example.spec]);
   });
 
-  test('upgrading to the strict CRD fails while a stored policy is not accepted', async () => {
+  test('upgrading to the strict CRD fails while an existing policy is not accepted', async () => {
     await release.upgrade();
     await eventually(() => dryRun(TYPO));
     await createPolicy('fine');

@@ -88,7 +88,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRD set "%s"', (crds) =>
 
   /** Declares the tests that must pass with either value. */
   function testExemptions(prefix: string): void {
-    test('an explicit policy reference takes precedence', async () => {
+    test('an explicit policy reference takes precedence over the default policy', async () => {
       expect(await readPolicyName(create(cluster(`${prefix}-own`, OWN)))).toBe('own');
     });
 
@@ -113,7 +113,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRD set "%s"', (crds) =>
       expect(await api.find(clusterDeployments('fleet', name))).toBeUndefined();
     });
 
-    test('a namespace that the operator does not watch is left alone', async () => {
+    test("the chart's admission policies ignore namespaces that the operator does not watch", async () => {
       expect(await readPolicyName(probe('unwatched'))).toBeUndefined();
     });
   }
@@ -124,7 +124,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRD set "%s"', (crds) =>
       await waitUntilDenied('fleet');
     });
 
-    test('denies a cluster that references no policy or drops its reference', async () => {
+    test('requirePolicy denies a cluster that does not reference a policy or removes its reference', async () => {
       await expect(create(cluster('empty', { auditPolicy: '' }))).rejects.toThrow(REFUSAL);
       await create(cluster('keeps', OWN));
       await expect(clear('keeps')).rejects.toThrow(REFUSAL);
@@ -132,7 +132,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRD set "%s"', (crds) =>
 
     testExemptions('required');
 
-    test('check does not mention a default policy', async () => {
+    test('with only requirePolicy set, the check command does not mention a default policy', async () => {
       expect(await check()).not.toContain('default policy');
     });
   });
@@ -144,7 +144,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRD set "%s"', (crds) =>
       await eventually(() => probe('bare'));
     });
 
-    test('defaults the policy of a new cluster without owning the field, so reapplying changes nothing', async () => {
+    test('defaultPolicy sets the policy of a new cluster without owning the field, so reapplying the cluster is a no-op', async () => {
       const first = await apply('new');
       expect(dig(first, 'spec', 'auditPolicy')).toBe('baseline');
       expect(JSON.stringify(dig(first, 'metadata', 'managedFields'))).not.toContain('auditPolicy');
@@ -152,7 +152,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRD set "%s"', (crds) =>
       expect(await readPolicyName(create(cluster('empty', { auditPolicy: '' })))).toBe('baseline');
     });
 
-    test('leaves the rest of the spec unchanged', async () => {
+    test('defaultPolicy leaves the rest of the ClusterDeployment spec unchanged', async () => {
       const config = { workers: [{ name: 'a' }, { name: 'a' }], unset: null, empty: {} };
       expect(dig(await create(cluster('configured', { config })), 'spec')).toEqual({
         ...asRecord(dig(await create(cluster('configured', { config }), 'unwatched'), 'spec'), 'spec'),
@@ -173,20 +173,20 @@ describe.each(['standalone', 'kcm'] as const)('with the CRD set "%s"', (crds) =>
 
     testExemptions('default');
 
-    test('does not default to a policy that does not exist, and check reports the namespace', async () => {
+    test('defaultPolicy is not applied if the policy does not exist, and the check command reports the namespace', async () => {
       expect(await readPolicyName(create(cluster('early'), 'bare'))).toBeUndefined();
       const warning = '► warning: default policy "baseline" is missing in 1 namespace: bare. ';
       expect(await check()).toContain(warning);
       expect(await check('-A')).toContain(warning);
     });
 
-    test('combined with requirePolicy, denies a cluster only in namespaces without the default policy', async () => {
+    test('with both defaultPolicy and requirePolicy, a cluster is denied only in namespaces without the default policy', async () => {
       await release.upgrade({ ...VALUES, defaultPolicy: 'baseline', requirePolicy: true });
       await waitUntilDenied('bare');
       expect(await readPolicyName(probe('fleet'))).toBe('baseline');
     });
 
-    test('does not backfill a default policy that is created after the cluster', async () => {
+    test('a default policy that is created after a cluster is not applied retroactively', async () => {
       await api.create(auditPolicies('bare'), policyManifest('baseline', METADATA_RULES));
       await waitUntilDefaulted('bare');
       const edited = api.mergePatch(clusterDeployments('bare', 'early'), { spec: { template: 'newer' } });

@@ -110,7 +110,7 @@ describe('install, upgrade, rollback, uninstall', () => {
     expect(dig(webhooks, 0, 'timeoutSeconds')).toBe(1);
   });
 
-  test('an upgrade with the same values changes neither the Deployment nor the CRD', async () => {
+  test('an upgrade with the same values does not change the Deployment or the CRD', async () => {
     const before = await api.get(deployments(NAMESPACE, RELEASE));
     const definition = await api.get(crds(CRDS[0]));
     await release.upgrade({ 'webhook.timeoutSeconds': 1 });
@@ -120,7 +120,7 @@ describe('install, upgrade, rollback, uninstall', () => {
     expect((await api.get(crds(CRDS[0]))).metadata.generation).toBe(definition.metadata.generation);
   });
 
-  test("with no Pod running, deletions, Helm and policies in the operator's namespace still work", async () => {
+  test("while no operator Pod is running, deletions, Helm commands and policy writes in the operator's namespace still work", async () => {
     const fleet = await createNamespace(api, 'fleet');
     const values = { replicaCount: 0, 'webhook.timeoutSeconds': 1, 'webhook.failurePolicy': 'Fail' };
     await release.upgrade(values);

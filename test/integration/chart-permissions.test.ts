@@ -61,7 +61,7 @@ test('without leader election, the operator has no access to Leases', async () =
   ).toEqual([]);
 });
 
-test('rbac.create=false creates no role and no binding', async () => {
+test('with rbac.create=false, the chart does not create any roles or bindings', async () => {
   const kinds = (await renderChart(set({ 'rbac.create': false }))).map(({ kind }) => String(kind));
   expect(kinds.filter((kind) => kind.includes('Role'))).toEqual([]);
 });

@@ -55,13 +55,13 @@ describe('the chart', () => {
   test.each([
     ['by default', []],
     ['with every option enabled', EVERYTHING],
-  ])('passes helm lint --strict %s', async (_, args) => {
+  ])('the chart passes helm lint --strict %s', async (_, args) => {
     expect(await runHelm(['lint', '--strict', CHART, ...args])).toMatch(
       /1 chart\(s\) linted, 0 chart\(s\) failed/,
     );
   });
 
-  test('has the package version and the Artifact Hub annotations', async () => {
+  test('the chart has the package version and the Artifact Hub annotations', async () => {
     const { version } = asRecord(parse(await readFile(join(REPO_ROOT, 'package.json'), 'utf8')), 'package');
     const chart = await readChartFile('Chart.yaml');
     expect([dig(chart, 'version'), dig(chart, 'appVersion')]).toEqual([version, version]);
@@ -125,7 +125,7 @@ describe('the chart', () => {
   });
 });
 
-test('manager.dryRun=true: the chart registers no webhook', async () => {
+test('with manager.dryRun=true, the chart does not register any webhooks', async () => {
   const renderKinds = async (values = {}) => (await renderChart(set(values))).map(({ kind }) => kind);
   expect(await renderKinds()).toContain('ValidatingWebhookConfiguration');
   expect(await renderKinds({ 'manager.dryRun': true })).not.toContain('ValidatingWebhookConfiguration');
@@ -154,17 +154,17 @@ describe('values.schema.json', () => {
     ['webhook.lint=null', /webhook'.*missing property 'lint'/],
     ['manager.workers=null', /manager'.*missing property 'workers'/],
     ['webhook.lint.profiles[0]=sic', /webhook\/lint\/profiles\/0'.*'baseline', 'cis', 'stig'/],
-  ])('rejects %s and names the value', async (value, message) => {
+  ])('the values schema rejects %s and identifies the offending value', async (value, message) => {
     await expect(renderChart(['--set', value])).rejects.toThrow(message);
   });
 
-  test('lists the same profiles as lint', async () => {
+  test('the values schema lists the same profiles as the lint command', async () => {
     const schema = await readChartFile('values.schema.json');
     const path = ['webhook', 'properties', 'lint', 'properties', 'profiles', 'items', 'enum'];
     expect(dig(schema, 'properties', ...path)).toEqual(Object.keys(PROFILES));
   });
 
-  test('the schema describes exactly the values in values.yaml, and allows no unknown values', async () => {
+  test('the values schema describes exactly the values in values.yaml, and rejects unknown values', async () => {
     const described = listSchemaPaths(await readChartFile('values.schema.json'));
     const written = listKeyPaths(await readChartFile('values.yaml'));
     // Helm itself passes `global` to every chart, and `issuerRef` is a map with the user's own keys.
@@ -176,7 +176,7 @@ describe('values.schema.json', () => {
 });
 
 test.each(readdirSync(RELEASED))(
-  'helm upgrade --reuse-values from release %s defaults new values, and the program accepts all flags',
+  'helm upgrade --reuse-values from release %s uses defaults for new values, and the operator accepts all flags',
   async (file) => {
     const values = join(RELEASED, file);
     // Helm renders the current templates with the released values.yaml instead of the current file.
@@ -199,7 +199,7 @@ test.each(readdirSync(RELEASED))(
 describe.each(readdirSync(join(RELEASED, '../program')))('with image.tag=%s', (version) => {
   const pinned = [...SERVED, ...set({ 'image.tag': version })];
 
-  test('the released program accepts the arguments and environment variables of the Deployment and the Job', async () => {
+  test('the released operator accepts the arguments and environment variables of the Deployment and the Job', async () => {
     const changed = set({
       'manager.canary': false,
       'manager.rolloutScope': 'namespace',
@@ -236,7 +236,7 @@ describe.each(readdirSync(join(RELEASED, '../program')))('with image.tag=%s', (v
   });
 });
 
-test('only images before 0.3.0 may read k0smotron Clusters', async () => {
+test('permission to read k0smotron Clusters is granted only for images older than 0.3.0', async () => {
   for (const tag of ['', '0.3.0', '0.10.0'])
     expect(listPermissions(await renderChart(set({ 'image.tag': tag })))).not.toContain(
       'get clusters.k0smotron.io',
@@ -297,7 +297,7 @@ function listKeyPaths(value: unknown, prefix = ''): string[] {
 }
 
 describe('config/default', () => {
-  test("matches the chart's objects, apart from Helm's labels, annotations and hooks", async () => {
+  test("config/default matches the chart's objects, apart from Helm's labels, annotations and hooks", async () => {
     const chart = (await renderChart()).filter(
       (each) => dig(each, 'metadata', 'annotations', 'helm.sh/hook') === undefined,
     );
@@ -306,13 +306,13 @@ describe('config/default', () => {
     expect(Object.keys(indexById(chart)).length).toBeGreaterThan(10);
   });
 
-  test('contains the namespace, which enforces Pod Security "restricted"', async () => {
+  test('config/default contains a namespace that enforces the "restricted" Pod Security level', async () => {
     const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
     const namespace = findOnly(await kustomizeBuild('config/default'), 'Namespace');
     expect(namespace).toMatchObject({ metadata: { name: NAMESPACE, labels } });
   });
 
-  test("alongside KCM, omits the ClusterAuditPolicy CRD and sets the webhook's failurePolicy to Fail", async () => {
+  test("config/beside-kcm omits the ClusterAuditPolicy CRD and sets the webhook's failurePolicy to Fail", async () => {
     const all = (await kustomizeBuild('config/default')).map(formatId);
     const policies = 'CustomResourceDefinition clusterauditpolicies.k0rdent.mirantis.com';
     expect(all).toContain(policies);
@@ -392,7 +392,7 @@ describe('chart values', () => {
     });
   });
 
-  test('rejects more than one replica without leader election', async () => {
+  test('the chart rejects more than one replica if leader election is disabled', async () => {
     const off = set({ 'leaderElection.enabled': false });
     await expect(renderChart(off)).rejects.toThrow(/replicaCount: more than 1 without leader election/);
     expect(await renderManagerArgs([...off, ...set({ replicaCount: 1 })])).not.toContain(
@@ -483,7 +483,7 @@ describe('chart values', () => {
       expect([await count(set(on)), await count([...set(on), ...served])]).toEqual([0, 1]);
     });
 
-    test('failIfMissing fails and names the missing kind', async () => {
+    test('failIfMissing fails the render with an error that identifies the missing kind', async () => {
       const values = set({ ...on, [`metrics.${value}.renderMode`]: 'failIfMissing' });
       await expect(renderChart(values)).rejects.toThrow(
         new RegExp(`metrics\\.${value}: this cluster has no ${kind}`),
@@ -536,7 +536,7 @@ describe('chart values', () => {
     expect(dig(findOnly(all, 'Deployment'), 'spec', 'replicas')).toBe(2);
   });
 
-  test('the NetworkPolicy allows only webhook, metrics, probes, DNS and the API server', async () => {
+  test('the NetworkPolicy allows only webhook, metrics, probe, DNS and API server traffic', async () => {
     const all = await renderChart(SERVED);
     const ports = (rule: unknown): unknown[] =>
       asArray(dig(rule, 'ports'), 'ports').map((each) => dig(each, 'port'));

@@ -128,7 +128,7 @@ spec: {auditPolicy: p}
 describe('CRDs', () => {
   const CRD = 'clusterauditpolicies.k0rdent.mirantis.com';
 
-  test('check reports the schema and the writer of each CRD', async () => {
+  test('the check command reports the schema of each CRD and who wrote it', async () => {
     const ended = await kubectl(['check']);
     expect(filterLines(ended, CRD)).toEqual([
       `✔ CRD ${CRD}: served; this project's schema, written by "install-crds"`,
@@ -399,12 +399,12 @@ describe('the webhook', () => {
     );
   }
 
-  test('a missing webhook fails the check only with --require-webhook', async () => {
+  test('a missing webhook fails the check command only if --require-webhook is set', async () => {
     expect((await waitForOutput(`► webhook ${WEBHOOK}: not installed`)).code).toBe(0);
     expect((await waitForOutput(`✗ webhook ${WEBHOOK}: not installed`, ['--require-webhook'])).code).toBe(1);
   });
 
-  test('check passes with a working webhook, and creates no policy', async () => {
+  test('the check command passes with a working webhook, and does not create a policy', async () => {
     await configure();
     const ended = await waitForOutput(
       `✔ webhook ${WEBHOOK}: denies an invalid policy and allows a valid one`,
@@ -422,7 +422,7 @@ describe('the webhook', () => {
     expect(ended.code).toBe(1);
   });
 
-  test('check names another webhook that denies the dry run', async () => {
+  test('the check command identifies a third-party webhook that denies the dry run', async () => {
     await configure('somebody.else.example');
     const ended = await waitForOutput(
       `► webhook ${WEBHOOK}: not found. Something else denied an invalid policy: admission webhook "somebody.else.example"`,
@@ -533,7 +533,7 @@ describe('the operator itself', () => {
 });
 
 describe('output', () => {
-  test('-o json prints ok, findings and modes', async () => {
+  test('check -o json prints the fields ok, findings and modes', async () => {
     const json = parseOutput(await kubectl(['check', '-o', 'json']));
     expect(json).toMatchObject({
       ok: true,

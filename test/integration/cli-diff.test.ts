@@ -43,7 +43,7 @@ const diffInNamespace = (stdin: string, args: readonly string[] = []): Promise<R
   diff(stdin, ['-n', s.namespace, ...args]);
 const NONE_FOR_BOB = '[{level: None, users: [bob]}, {level: Metadata}]';
 
-test('diff lists changed rules, affected clusters and clusters at risk for an edit, and exits with code 1', async () => {
+test('diff lists the rules that an edit changes and the clusters that are affected or at risk, and exits with code 1', async () => {
   const { code, out, err } = await diff(manifest('p', NONE_FOR_BOB), ['--all']);
   expect({ code, err }).toEqual({ code: 1, err: '' });
   const [text = '', table = '', sum = ''] = out.split('\n\n');
@@ -78,7 +78,7 @@ test('diff predicts no rollout for an unchanged policy, and exits with code 0', 
   });
 });
 
-test('for an equivalent policy, diff exits with 0 if no cluster uses it, and with 1 if a cluster would roll out', async () => {
+test('for an equivalent policy, diff exits with 0 if the policy is unused, and with 1 if it would trigger a rollout', async () => {
   const buildReorderedPolicy = (name: string) => manifest(name, '[{level: None, users: [b, a]}]');
   const unused = await diffInNamespace(buildReorderedPolicy('unused'));
   expect(unused.code).toBe(0);
@@ -102,7 +102,7 @@ test('for an equivalent policy, diff exits with 0 if no cluster uses it, and wit
   await s.waitForHash('words', String(told));
 });
 
-test('a plain policy file is compared with the named policy, or reported as new', async () => {
+test('diff compares a plain policy file with the named policy, or reports it as new', async () => {
   const file = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Request}]\n';
   const { code, out } = await diffInNamespace(file, ['p']);
   expect(code).toBe(1);
@@ -160,13 +160,13 @@ test('diff reports rollouts as "later" when an annotation holds the edit', async
   ]);
 });
 
-test('diff reports the problems in an invalid file, and compares nothing', async () => {
+test('diff reports the problems in an invalid file, and skips the comparison', async () => {
   const { code, out, err } = await diffInNamespace(manifest('p', '[{level: Metadata, user: [x]}]'));
   expect({ code, out }).toEqual({ code: 2, out: '' });
   expect(err).toContain('rule 1: unknown field "user", did you mean "users"?');
 });
 
-test('a policy in another namespace, or a name missing from the files, is a usage error', async () => {
+test('diff reports a usage error for a policy in another namespace, or for a name that is not in the files', async () => {
   const outside = await diffInNamespace(manifest('p', '[{level: None}]', other));
   expect(outside).toMatchObject({ code: 2, out: '' });
   expect(outside.err).toContain(
@@ -204,7 +204,7 @@ test('for changed references, diff compares the policies and lists only the clus
   ]);
 });
 
-test('a ClusterDeployment in another namespace is reported as not compared', async () => {
+test('diff reports that it did not compare a ClusterDeployment in another namespace', async () => {
   const file = { ...deploymentManifest('three'), metadata: { name: 'three', namespace: other } };
   expect(await diffInNamespace(JSON.stringify(file))).toEqual({
     code: 0,
@@ -265,7 +265,7 @@ describe('a policy that requires Kubernetes 1.36, when only the control plane re
   });
 });
 
-test('diff writes nothing', async () => {
+test('diff does not send any write requests', async () => {
   const snapshotObjects = async () =>
     JSON.stringify(
       await Promise.all(

@@ -92,12 +92,12 @@ describe('get', () => {
     expect(one).toEqual({ code: 0, out: 'clusterauditpolicy.k0rdent.mirantis.com/typo\n', err: '' });
   });
 
-  test('an unknown name is reported, with exit code 1', async () => {
+  test('get reports an unknown name and exits with code 1', async () => {
     const { code, err } = await kubectl(['get', 'policies', 'p', 'q']);
     expect({ code, err }).toEqual({ code: 1, err: `policies "q" not found in namespace "${s.namespace}"\n` });
   });
 
-  test('get prints no table for an empty namespace, and suggests other namespaces', async () => {
+  test('get does not print a table for an empty namespace, and suggests other namespaces', async () => {
     const empty = await createNamespace(s.api, 'cli-empty');
     const { code, out, err } = await runOn(sharedKubeconfig(), ['get', '-n', empty]);
     expect({ code, out }).toEqual({ code: 0, out: '' });
@@ -139,7 +139,7 @@ describe('get', () => {
     ['status', ['status'], 'in', 'in-place'],
     ['get clusters', ['get', 'clusters'], 'in', 'in-place'],
     ['get policies', ['get', 'policies'], 'ty', 'typo'],
-  ])('completes names after %s', async (_, command, begin, name) => {
+  ])('shell completion suggests names after %s', async (_, command, begin, name) => {
     const words = [...command, '--kubeconfig', sharedKubeconfig(), '-n', s.namespace, begin];
     expect(await run(['__complete', ...words])).toEqual({ code: 0, out: `${name}\n:4\n`, err: '' });
   });
@@ -155,7 +155,7 @@ describe('get', () => {
     expect(err).toContain('Other namespaces have some: ');
   });
 
-  test('rejected credentials are reported, with exit code 2', async () => {
+  test('the CLI reports rejected credentials and exits with code 2', async () => {
     const { server } = await readKubeconfig(sharedKubeconfig());
     const login = ['--kubeconfig', sharedKubeconfig(), '--token', 'outdated'];
     expect(await run(['get', ...login])).toEqual({
@@ -165,7 +165,7 @@ describe('get', () => {
     });
   });
 
-  test('-A lists all namespaces, with a NAMESPACE column', async () => {
+  test('get -A lists objects in all namespaces, with a NAMESPACE column', async () => {
     const { out } = await runOn(sharedKubeconfig(), ['get', 'policies', 'typo', '-A']);
     expect(parseTable(out)).toContainEqual(
       expect.objectContaining({ NAMESPACE: s.namespace, NAME: 'typo', READY: 'False' }),
@@ -199,7 +199,7 @@ describe('get', () => {
     expect(parse((await kubectl(['get', 'policies', 'p', '-o', 'yaml'])).out)).toEqual(json);
   });
 
-  test('an unknown kind is a usage error', async () => {
+  test('get reports a usage error for an unknown kind', async () => {
     const { code, err } = await kubectl(['get', 'pods']);
     expect({ code, err }).toEqual({
       code: 2,
@@ -209,7 +209,7 @@ describe('get', () => {
 });
 
 describe('status', () => {
-  test("status shows each cluster's progress and state and a summary, and exits with code 1", async () => {
+  test('status shows the progress and state of each cluster, followed by a summary, and exits with code 1', async () => {
     const { code, out } = await kubectl(['status']);
     expect(code).toBe(1);
     expect(out).toMatch(/^no-such-policy \(no hash\): 0 of 1 cluster done\.$/m);
@@ -239,7 +239,7 @@ describe('status', () => {
     expect(out).toContain('1 cluster: 1 done\n');
   });
 
-  test('a single cluster is shown as a tree of its objects', async () => {
+  test('status shows a single cluster as a tree of its objects', async () => {
     const { code, err, out } = await kubectl(['status', 'in-place']);
     expect({ code, err }).toEqual({ code: 0, err: '' });
     expect(out.replace(/20\d\d-.* UTC/, 'TIME'))
@@ -404,7 +404,7 @@ describe('users and contexts', () => {
     expect({ code, err }).toEqual({ code: 2, err: 'error: --as-group needs --as.\n' });
   });
 
-  test('an unknown context is an error', async () => {
+  test('an unknown kubeconfig context is an error', async () => {
     const context = await kubectl(['get', '--context', 'nowhere']);
     expect(context).toMatchObject({ code: 2, out: '' });
     expect(context.err).toContain('context "nowhere" does not exist');
@@ -513,7 +513,7 @@ describe('adopt --check', () => {
     );
   });
 
-  test('adopt --check writes nothing, not even a condition', async () => {
+  test('adopt --check does not write anything, not even a condition', async () => {
     const snapshotObjects = async () =>
       JSON.stringify(
         await Promise.all([
@@ -607,13 +607,13 @@ rules: [{level: Metadata}]
     expect((await runAdoptCheck()).code).toBe(0);
   });
 
-  test('a missing condition is reported as the only change, without a rollout', async () => {
+  test('adopt --check reports a missing condition as the only change, and does not predict a rollout', async () => {
     await s.api.patchStatus(clusterDeployments(own, 'new'), { conditions: [] });
     expect(await readOutlooks(['-o', 'json'])).toMatchObject({ new: 'condition' });
     expect((await runAdoptCheck()).code).toBe(0);
   });
 
-  test('adopt without --check is a usage error that explains why', async () => {
+  test('adopt without --check fails with a usage error that explains why the flag is required', async () => {
     const { code, err } = await runOn(sharedKubeconfig(), ['adopt']);
     expect({ code, err }).toEqual({
       code: 2,

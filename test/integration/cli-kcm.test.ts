@@ -178,7 +178,7 @@ describe('alongside KCM 1.10 or newer', () => {
     ]);
   });
 
-  test('release keeps the values that KCM wrote, and explains how to remove the policy', async () => {
+  test('the release command keeps the values that KCM wrote, and explains how to remove the policy', async () => {
     const advice = 'KCM delivers policy "p". Clear spec.auditPolicy, and KCM removes the policy\n';
     expect(await run('release agrees --dry-run')).toMatchObject({
       code: 0,
@@ -208,7 +208,7 @@ describe('alongside KCM before 1.10', () => {
     await installCrdFiles(api, [join(REPO_ROOT, 'test/crds/kcm-1.9/clusterdeployments.yaml')]);
   });
 
-  test('check fails because no cluster can reference a policy, and recommends upgrading KCM', async () => {
+  test('with an old KCM, the check command fails because clusters cannot reference a policy, and recommends upgrading', async () => {
     const { code, out } = await run('check');
     expect(code).toBe(1);
     expect(out).toContain(
@@ -223,7 +223,7 @@ describe('alongside KCM before 1.10', () => {
     expect(out).toContain('► 3 clusters: 0 written by the operator, 0 by KCM, 3 cannot reference a policy\n');
   });
 
-  test('release refuses to run', async () => {
+  test('the release command refuses to run alongside KCM before 1.10', async () => {
     expect(await run('release --all --yes')).toMatchObject({
       code: 2,
       err: 'error: the ClusterDeployment CRD drops spec.auditPolicy (KCM before 1.10): upgrade KCM.\n',

@@ -121,7 +121,7 @@ describe('a new policy and changed references', () => {
     },
   );
 
-  test('a reference to a missing policy is reported as freezing the cluster', async () => {
+  test('diff reports that a reference to a missing policy would freeze the cluster', async () => {
     const { out } = await run('diff -f -', reference('three', 'typo'));
     expect(out).toContain('not compared, because ClusterAuditPolicy "typo" does not exist\n');
     expect(out).toContain('KCM applies no change to this cluster');
@@ -132,7 +132,7 @@ describe('an in-place edit', () => {
   const edit = policyManifest('v1', NONE_FOR_BOB);
   const advice = /will reject this edit, because the spec is immutable\. Create the policy under a new name/;
 
-  test('diff predicts that the API server will reject the edit, and that nothing rolls out', async () => {
+  test('diff predicts that the API server will reject an in-place edit, so no rollout will start', async () => {
     const { code, out } = await run('diff -f -', edit);
     expect(code).toBe(1);
     expect(out).toMatch(advice);
@@ -147,7 +147,7 @@ describe('an in-place edit', () => {
     expect(ended.out).toContain('2 clusters: 2 observer; no rollout\n');
   });
 
-  test('diff predicts the rejection for a user who may not read CRDs', async () => {
+  test('diff predicts that an in-place edit will be rejected, even if the user is not allowed to read CRDs', async () => {
     forbid('customresourcedefinitions');
     expect(parseOutput(await run('diff -f - -o json', edit))).toMatchObject({
       policies: [{ state: 'different', isRejected: true }],
@@ -155,7 +155,7 @@ describe('an in-place edit', () => {
     });
   });
 
-  test('diff predicts no rejection for an unchanged policy', async () => {
+  test('diff does not predict a rejection for an unchanged policy', async () => {
     expect(await run('diff -f -', policyManifest('v1', METADATA_RULES))).toMatchObject({ code: 0 });
   });
 });
@@ -174,12 +174,12 @@ describe('status', () => {
     return watch;
   }
 
-  test('--watch evaluates nothing until the Clusters are listed', async () => {
+  test('status --watch does not evaluate anything until the Clusters have been listed', async () => {
     silenceClusters();
     expect((await watchRepair('1s')).code).toBe(1);
   });
 
-  test('--watch does not wait for reports that the user may not read', async () => {
+  test('status --watch does not wait for reports that the user is not allowed to read', async () => {
     forbid('clusterauditreports');
     expect((await watchRepair('1m')).code).toBe(0);
   });
@@ -199,7 +199,7 @@ describe('status', () => {
     },
   );
 
-  test("--watch relies on the operator's report if the user may not read the control plane", async () => {
+  test("status --watch relies on the operator's report if the user is not allowed to read the control plane", async () => {
     forbid('clusters');
     const from = proxy.requests.length + 1;
     const watch = run('status one --watch --timeout 25s');
@@ -224,13 +224,16 @@ describe('status', () => {
       expect(policies).toMatchObject([{ rolledOut: { status: 'Unknown' } }]);
     }
 
-    test.each(['status three', 'status three --watch --timeout 1s'])('%s fails', async (command) => {
-      silenceClusters();
-      await expectFailure(command);
-    });
+    test.each(['status three', 'status three --watch --timeout 1s'])(
+      '%s fails while a control plane is down',
+      async (command) => {
+        silenceClusters();
+        await expectFailure(command);
+      },
+    );
 
     test.each(['clusters', 'kubeadmcontrolplanes'])(
-      'status fails for a user who may not read %s',
+      'while a control plane is down, status fails even for a user who is not allowed to read %s',
       async (kind) => {
         forbid(kind);
         await expectFailure('status three');

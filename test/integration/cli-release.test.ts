@@ -60,7 +60,7 @@ test("release --all announces the rollout, removes the operator's values, and fi
   });
 });
 
-test('release NAME releases only the named cluster', async () => {
+test('the release command releases only the cluster that is given by name', async () => {
   await start(['a', 'b']);
   expect((await release(['a', '--yes'])).code).toBe(0);
   expect(await s.hash('a')).toBeUndefined();
@@ -89,7 +89,7 @@ test('the ConfigMap is kept until Flux has finished, and a second run resumes an
   expect((await s.fleet.release('a')).metadata.generation).toBe(generation);
 });
 
-test('on --timeout, release reports the unfinished cluster, keeps the ConfigMap and exits with code 1', async () => {
+test('when --timeout expires, the release command reports the unfinished cluster, keeps the ConfigMap and exits with code 1', async () => {
   await start(['a']);
   await s.pauseFlux();
   const { code, out } = await release(['--all', '--yes', '--timeout', '1s']);
@@ -98,7 +98,7 @@ test('on --timeout, release reports the unfinished cluster, keeps the ConfigMap 
   expect(await s.configMap('a')).toBeDefined();
 });
 
-test('after a failed rollout, release keeps the ConfigMap and does not start on another cluster', async () => {
+test('after a failed rollout, the release command keeps the ConfigMap and does not proceed to the next cluster', async () => {
   await start(['a', 'b', 'c']);
   await s.pauseFlux();
   let seen = '';
@@ -131,7 +131,7 @@ test('--max-concurrent-changes limits how many clusters change at a time', async
   expect(await readHashes()).toBe(3);
 });
 
-test('--dry-run lists the steps, warns about a single-node control plane, and changes nothing', async () => {
+test('release --dry-run lists the steps and warns about a single-node control plane without changing anything', async () => {
   await start(['a'], { controlPlaneNumber: 1 });
   const before = (await s.fleet.release('a')).metadata.resourceVersion;
   const { code, out } = await release(['--all', '--dry-run']);
@@ -142,7 +142,7 @@ test('--dry-run lists the steps, warns about a single-node control plane, and ch
 });
 
 describe('confirmation', () => {
-  test('release prompts on a terminal, and changes nothing if the answer is "no"', async () => {
+  test('the release command prompts on a terminal, and does not change anything if the answer is "no"', async () => {
     await start(['a']);
     const no = await release(['--all'], { isInteractive: true, stdin: 'no\n' });
     expect({ code: no.code, err: no.err }).toEqual({
@@ -155,7 +155,7 @@ describe('confirmation', () => {
     expect(await s.hash('a')).toBeUndefined();
   });
 
-  test('without a terminal, --yes is required', async () => {
+  test('the release command requires --yes when there is no terminal', async () => {
     await start(['a']);
     const { code, err } = await release(['--all']);
     expect({ code, err }).toEqual({
@@ -241,7 +241,7 @@ describe('a running operator would restore the policy', () => {
     }
   });
 
-  test('release proceeds if the Lease is expired or released and there are no replicas', async () => {
+  test('the release command proceeds if the Lease is expired or released and the operator has no replicas', async () => {
     await start(['a', 'b']);
     await deployment(0);
     await lease(3_600_000);
@@ -333,7 +333,7 @@ test('a ConfigMap whose ClusterDeployment was deleted is reported, with the comm
 });
 
 describe('clusters that release must not change', () => {
-  test('release keeps a reference that another writer applied, names its owner, and exits with code 1', async () => {
+  test('the release command keeps a reference that another writer applied, reports its owner, and exits with code 1', async () => {
     await start(['a']);
     await s.api.apply(
       helmReleases(s.namespace, 'a'),
@@ -382,7 +382,7 @@ describe('clusters that release must not change', () => {
   });
 });
 
-test('release reports a usage error for no names, names with --all, or an unknown name', async () => {
+test('the release command reports a usage error if names are missing, unknown or combined with --all', async () => {
   s = await Scenario.start('cli-release');
   await s.fleet.createDeployment('a');
   const advice = 'given. Specify the clusters, or use --all.\n';

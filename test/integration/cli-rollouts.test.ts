@@ -104,7 +104,7 @@ async function start<const Names extends readonly string[]>(...names: Names) {
   return clusters as { [Index in keyof Names]: Cluster };
 }
 
-test('status -A shows which cluster halted another namespace, and the command that fixes it', async () => {
+test('status -A shows which cluster halted the rollout in another namespace, and the command that fixes it', async () => {
   const [canary, tenant] = await start('the-canary', 'the-tenant');
   const bad = await canary.apply(() => canary.fleet.editPolicy('p', buildRules('bad')));
   const isBad = (hash: string | undefined) => hash === bad;
@@ -136,7 +136,7 @@ test('status -A shows which cluster halted another namespace, and the command th
   ]);
 });
 
-describe('a halt that no cluster is waiting on', () => {
+describe('a halt that is not blocking any cluster', () => {
   /** Lets an edit break the canary, and waits until the operator has copied the halt to the other namespaces. */
   async function halt(user: string, canary: Cluster, ...tenants: Cluster[]): Promise<string> {
     const bad = String(await canary.apply(() => canary.fleet.editPolicy('p', buildRules(user))));
@@ -175,7 +175,7 @@ describe('a halt that no cluster is waiting on', () => {
 
   const unwrapLines = (text: string) => text.replaceAll(/\n +/g, ' ');
 
-  test('the halt is shown in a namespace without clusters, and its command also lifts the copy in another namespace', async () => {
+  test('status shows a halt in a namespace without clusters, and the suggested command also lifts its copy in another namespace', async () => {
     const [canary, tenant] = await start('broken', 'waiting');
     const hash = await halt('deleted', canary, tenant);
     const policies = [canary, tenant].map(({ namespace }) => ({ namespace, name: 'p' }));
@@ -212,7 +212,7 @@ describe('a halt that no cluster is waiting on', () => {
     await eventually(async () => expect(await listHalts(tenant)).toEqual([]));
   });
 
-  test('the halt is shown if only copies remain, and the command for one copy lifts them all', async () => {
+  test('status shows a halt if only its copies remain, and the suggested command for one copy lifts them all', async () => {
     const [canary, idle, tenant] = await start('broken', 'idle', 'waiting');
     const hash = await halt('copies', canary, idle, tenant);
     await remove(canary);
@@ -233,7 +233,7 @@ describe('a halt that no cluster is waiting on', () => {
     expect(await listFleetHalts(hash)).toEqual([]);
   });
 
-  test('the halt is a short note if no policy renders the revision, and its command allows the revision again', async () => {
+  test('status shows only a short note for a halted revision that no policy uses, with a command that lifts the halt', async () => {
     const [canary, tenant] = await start('moved-on', 'later');
     const hash = await halt('unused', canary);
     await canary.apply(() => canary.fleet.editPolicy('p', buildRules('unused-corrected')));
@@ -270,7 +270,7 @@ test('status never blames the policy for a rollout that is stuck waiting for a h
   }
 });
 
-test('status reports a change that is waiting on a pause or on Flux, and exits with code 1', async () => {
+test('status reports a change that is blocked by a pause or is waiting for Flux, and exits with code 1', async () => {
   const [c] = await start('c');
   await c.planes.pause('c', 'spec');
   await c.fleet.editPolicy('p', buildRules('second'));
@@ -290,7 +290,7 @@ test('status detects that a rollout has finished even if a stopped operator stil
   expect(await waitForStatus(c, 'InPlace')).toBe(0);
 });
 
-test('status shows a removal as Clearing or failed, with exit code 1, until the nodes run no policy', async () => {
+test('status shows a removal as Clearing or failed, and exits with code 1, until the nodes have stopped using the policy', async () => {
   const [c] = await start('c');
   const flux = createFluxStandIn(api);
   await c.fleet.setReference('c', null);
@@ -306,7 +306,7 @@ test('status shows a removal as Clearing or failed, with exit code 1, until the 
 });
 
 test.each(['stopped', 'running'])(
-  'release keeps the ConfigMap until the nodes run no policy, with a %s operator',
+  'with a %s operator, the release command keeps the ConfigMap until the nodes have stopped using the policy',
   async (state) => {
     const [c] = await start('c');
     if (state === 'stopped') await operator?.stop();

@@ -94,7 +94,7 @@ async function render(cluster: string, hash: string | undefined): Promise<void> 
   await s.flux.settle(s.namespace, cluster);
 }
 
-test('status shows the revision of a finished rollout, and tells a tenant the source of the result', async () => {
+test('status shows the revision of a finished rollout, and tells a tenant where the result came from', async () => {
   for (const name of ['broken', 'cleared'])
     await expectStatus(name, 0, { running: GOOD, desired: GOOD, state: 'InPlace' });
   const { code, err, out } = await runOn(tenant, ['status', '-n', s.namespace, 'cleared']);
@@ -111,7 +111,7 @@ test('an adopted cluster is not reported as done', async () => {
   ]);
 });
 
-test('changing workersNumber affects neither the age nor the history', async () => {
+test('changing workersNumber does not affect the age or the history that status shows', async () => {
   const readTimes = async () => {
     const json = parseOutput(await run('status', 'cleared', '-o', 'json'));
     return ['since', 'changes'].map((key) => dig(json, 'clusters', 0, key));
@@ -137,7 +137,7 @@ test('get policies does not claim that Hold delays anything', async () => {
   ]);
 });
 
-test('after the policy is cleared, --watch continues until the nodes have dropped it', async () => {
+test('after the policy is cleared, status --watch keeps running until the nodes have stopped using it', async () => {
   await s.pauseFlux();
   await s.fleet.setReference('cleared', null);
   await render('cleared', undefined);

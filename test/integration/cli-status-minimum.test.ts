@@ -64,7 +64,7 @@ afterAll(async () => {
   await s.stop();
 });
 
-test('the table and the page show the unmet requirement, its rule, and the cluster without a policy', async () => {
+test('the status table and HTML report show the unmet requirement, its rule, and the cluster without a policy', async () => {
   const page = folder.write('audit.html', '');
   const { code, out, err } = await status('--report', page);
   expect({ code, err }).toEqual({ code: 1, err: `report: ${page}\n` });
@@ -98,7 +98,7 @@ test('the exit code is 0 only if every selected cluster meets every requirement'
   expect(ended.map(({ code }) => code)).toEqual([0, 1, 1]);
 });
 
-test("without a file, the minimum is read from the webhook's ConfigMap", async () => {
+test("if no minimum file is given, the minimum is read from the webhook's ConfigMap", async () => {
   const fromCluster = (...args: string[]) =>
     runOn(sharedKubeconfig(), [
       'status',
@@ -119,12 +119,12 @@ test("without a file, the minimum is read from the webhook's ConfigMap", async (
   expect(await fromCluster()).toMatchObject(failure('only the keys "warn" and "refuse" are read'));
 });
 
-test('a cluster name that is not found is not verified', async () => {
+test('a cluster that cannot be found is reported as not verified', async () => {
   const { out } = await status('edge', 'typo');
   expect(out).toMatch(/: 1 of 2 clusters .*\nNot verified: \S+\/typo\n {2}It was not found\.\n/s);
 });
 
-test('a fixed policy counts only once all nodes run it', async () => {
+test('a corrected policy meets the minimum only once all nodes are running it', async () => {
   const expectSummary = async (result: string, findings: object[]) =>
     expect(parseOutput(await status('shop', '-o', 'json'))).toMatchObject({
       summary: { result },
@@ -137,7 +137,7 @@ test('a fixed policy counts only once all nodes run it', async () => {
   await eventually(() => expectSummary('kept', []), { intervalMs: 200 });
 });
 
-test('after its policy is deleted, a cluster is judged by the revision in its ConfigMap', async () => {
+test('after its policy is deleted, a cluster is evaluated against the revision in its ConfigMap', async () => {
   // Both policies now render to this revision.
   for (const name of ['baseline', 'quiet']) await s.api.delete(auditPolicies(s.namespace, name));
   expect(parseOutput(await status('edge', '-o', 'json'))).toMatchObject({
@@ -146,7 +146,7 @@ test('after its policy is deleted, a cluster is judged by the revision in its Co
   });
 });
 
-test('control-plane changes made after a finished rollout affect the result', async () => {
+test('control-plane changes made after a finished rollout affect whether the cluster meets the minimum', async () => {
   const expectCluster = async (result: string, note: string) =>
     expect(parseOutput(await status('edge', '-o', 'json'))).toMatchObject({
       summary: { result },
@@ -167,14 +167,14 @@ test('control-plane changes made after a finished rollout affect the result', as
   await expectCluster('broken', 'its API servers have neither a log file nor an audit webhook');
 });
 
-test('a Cluster API Cluster without a ClusterDeployment is not verified', async () => {
+test('a Cluster API Cluster without a ClusterDeployment is reported as not verified', async () => {
   await planes.create('by-hand', KIND);
   expect((await status()).out).toContain(
     `Not verified: ${s.namespace}/by-hand\n  It has no ClusterDeployment.`,
   );
 });
 
-test('a cluster whose API server is down is not verified', async () => {
+test('a cluster whose API server is down is reported as not verified', async () => {
   await s.fleet.createPolicy('strict', METADATA_RULES);
   await createCluster('dead', 'strict');
   expect((await status('dead')).code).toBe(0);

@@ -125,7 +125,7 @@ test('the policy history of a single cluster matches docs/rollouts.md', async ()
   expect(withoutAges(out).slice(-end.length - 1)).toBe(`\n${end}`);
 });
 
-test('-o json includes the state of each cluster and the rollouts', async () => {
+test('status -o json includes the rollouts and the state of each cluster', async () => {
   const json = parseOutput(await status('edge-1', 'edge-2', 'edge-3', 'edge-4', '-o', 'json'));
   expect(json.clusters).toEqual([
     expect.objectContaining({ ok: true, delivered: true, consumed: 'yes', rolledOut: 'yes', wave: 0 }),
@@ -150,7 +150,7 @@ test('-o json includes the state of each cluster and the rollouts', async () => 
   ]);
 });
 
-test('get policies shows the halt', async () => {
+test('get policies shows that a rollout is halted', async () => {
   const get = (...args: string[]) =>
     runOn(sharedKubeconfig(), ['get', 'policies', '-n', s.namespace, ...args]);
   const message = `Halted: broke edge-3; 3 clusters keep ${METADATA}; 2 clusters have no policy`;
@@ -210,7 +210,7 @@ describe('the exit code', () => {
     expect((await status('edge-1', '--require-policy')).code).toBe(0);
   });
 
-  test('status exits with 1 for a misspelled reference, even though the cluster references no policy', async () =>
+  test('status exits with 1 for a misspelled reference, even though the cluster does not reference a policy', async () =>
     expect((await status('typo')).code).toBe(1));
 
   test('status exits with 1 for an empty namespace', async () => {
@@ -228,7 +228,7 @@ describe('the exit code', () => {
       err: 'error: --timeout needs --watch.\n',
     }));
 
-  test('-w --timeout exits with 1 when the timeout expires, and reports the reason', async () => {
+  test('status -w --timeout exits with 1 when the timeout expires, and reports the reason', async () => {
     const { code, out } = await status('edge-3', '-w', '--timeout', '1s');
     expect(code).toBe(1);
     expect(out).toContain(
@@ -237,7 +237,7 @@ describe('the exit code', () => {
     expect(out).not.toContain('RollOutFailed');
   });
 
-  test('-w --timeout exits with 0 as soon as the policy is deployed', async () => {
+  test('status -w --timeout exits with 0 as soon as the policy is deployed', async () => {
     const ended = status('edge-2', '-w', '--timeout', '10m');
     await planes.setRolledOut('edge-2', KIND, true);
     expect(await ended).toMatchObject({ code: 0, err: '' });

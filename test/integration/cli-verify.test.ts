@@ -190,7 +190,7 @@ describe('a cluster with three API servers', () => {
     }
   });
 
-  test('the result is unknown if only one of the API servers responds', async () => {
+  test('verify reports an unknown result if only one of three API servers responds', async () => {
     reachable = [right];
     expect(await readResult('edge-1')).toMatchObject({
       result: 'unknown',
@@ -213,7 +213,7 @@ describe('a cluster with three API servers', () => {
     expect(maskStartTime(out)).toBe(maskStartTime(shown));
   });
 
-  test('the JSON record has every field when all API servers enforce the policy', async () => {
+  test('the JSON output of verify includes every field when all API servers enforce the policy', async () => {
     await restart(old, { auditPolicyFile: policyFile(METADATA) });
     const record = await eventually(async () => {
       const found = await readResult('edge-1');
@@ -302,7 +302,7 @@ const buildBinding = (kind: string, subject: object) => ({
   subjects: [subject],
 });
 
-test('the roles in config/verify are sufficient, and without them verify names the missing permission', async () => {
+test('the roles in config/verify are sufficient, and without them verify reports the missing permission', async () => {
   const [management, clusterWide, inKubeSystem] = await readShippedRoles();
   await createServiceAccount(s.api, s.namespace, 'auditor');
   const account = { kind: 'ServiceAccount', name: 'auditor', namespace: s.namespace };
@@ -379,7 +379,7 @@ test('verify gives a reason for each unreachable cluster, and still checks the o
   });
 });
 
-test('verify reports a usage error for no clusters, conflicting options, or an unknown cluster', async () => {
+test('verify reports a usage error if no cluster is given, the options conflict, or a cluster is unknown', async () => {
   expect(await verify()).toMatchObject({
     code: 2,
     err: 'error: no clusters given. Specify the clusters, or use --all.\n',

@@ -31,7 +31,7 @@ describe.each([
   const readLastWriteMs = async () =>
     Math.max(...readPolicyRefOwners(await s.fleet.release('c')).map(({ timeMs }) => timeMs));
 
-  test('waits for the deadline before reverting a change that Flux has not attempted', async () => {
+  test('despite clock skew, the operator waits for the deadline before reverting a change that Flux has not attempted', async () => {
     await s.pauseFlux();
     await s.fleet.setReference('c', 'request');
     await s.waitForHash('c', '61d03756');
@@ -45,7 +45,7 @@ describe.each([
     await s.waitUntilSettled('c');
   });
 
-  test('writes a correct release time, and the ConfigMap is removed after a failover', async () => {
+  test('despite clock skew, the operator writes the correct released-at time, and the ConfigMap is removed after a failover', async () => {
     await s.fleet.setReference('c', null);
     await s.waitForNoCondition('c');
     await s.settledWrites();
@@ -58,7 +58,7 @@ describe.each([
     await eventually(async () => expect(await s.configMap('c')).toBeUndefined());
   });
 
-  test('a settled fleet receives no writes after a failover to a machine with a skewed clock', async () => {
+  test('a failover to a machine with a skewed clock does not cause any writes to a settled fleet', async () => {
     await s.deliver('d', 'metadata');
     await s.restartOperator({ clock: createSkewedClock(-skewMs) });
     await s.settledWrites();
@@ -66,7 +66,7 @@ describe.each([
   });
 });
 
-test('a clock jump of several days expires neither a deadline nor a retention period', async () => {
+test('a clock jump of several days does not cause deadlines or retention periods to expire', async () => {
   let setMs = 0;
   const clock = new ServerClock({ ...systemClock, now: () => systemClock.now() + setMs });
   const settings = { rollDeadlineMs: 30 * MINUTE, configMapRetentionMs: 60 * MINUTE };
@@ -105,7 +105,7 @@ test('a clock jump of several days expires neither a deadline nor a retention pe
   }
 });
 
-test('an implausible release time is removed from a ConfigMap that is in use', async () => {
+test('an implausible released-at time is removed from a ConfigMap that is in use', async () => {
   const s = await Scenario.start('stamps', { settings: { configMapRetentionMs: 3_600_000 } });
   try {
     await s.fleet.createPolicy('metadata', METADATA_RULES);

@@ -166,7 +166,7 @@ const POLICY_VOLUME = {
   readOnly: true,
 };
 
-test("the user's topology, network and labels reach the Cluster, and the audit variable is appended to theirs", async () => {
+test("the user's topology, network and labels reach the Cluster, and the audit variable is appended to the user's variables", async () => {
   const own = { name: 'disk', value: { bytes: 10485760, zone: '01', encrypted: false } };
   const topology = {
     ...buildTopology('bare'),
@@ -184,7 +184,7 @@ test("the user's topology, network and labels reach the Cluster, and the audit v
   });
 });
 
-test('without a policy, the patches change nothing', async () => {
+test('the ClusterClass patches have no effect without a policy', async () => {
   expect(await applyClassPatches('bare', await render('bare', {}))).toEqual(BARE);
 });
 
@@ -208,7 +208,7 @@ test.each<[string, ClassName, object[], object[], object[]]>([
   });
 });
 
-test('a log file and a webhook backend get their flags, volume and file', async () => {
+test('the ClusterClass patches add the flags, volume and file for a log file and a webhook backend', async () => {
   const audit = { ...AUDIT, logPath: '/var/log/audit/a.log', logMaxAge: 30, webhook: WEBHOOK };
   const config = dig(await applyClassPatches('bare', await render('bare', { audit })), 'kubeadmConfigSpec');
   const secret = { name: 'collector', key: 'kubeconfig' };
@@ -245,7 +245,7 @@ test('kube-apiserver starts with the documented settings, and writes events to t
   }
 });
 
-test('the audit variable matches the one from chart 0.3.0, so an upgrade replaces no Machine', async () => {
+test('the audit variable matches the one from chart 0.3.0, so an upgrade does not replace any Machines', async () => {
   const audit = { ...AUDIT, logPath: '/var/log/audit/a.log', logMaxAge: 30, webhook: WEBHOOK };
   expect(dig(await render('bare', { audit }), 'spec', 'topology', 'variables', 0, 'value')).toEqual({
     enabled: true,
@@ -276,9 +276,12 @@ describe('the KubeadmControlPlane webhook denies removing clusterConfiguration',
   test.each([
     ['the template has a clusterConfiguration', 'all', 'audited'],
     ['the control plane never had a clusterConfiguration', 'bare', 'never-audited'],
-  ])('the Cluster gets no audit variable after clearing if %s', async (_, className, release) => {
-    expect((await render(className, {}, release)).spec).toEqual({ topology: buildTopology(className) });
-  });
+  ])(
+    'the Cluster does not have an audit variable after the policy is cleared if %s',
+    async (_, className, release) => {
+      expect((await render(className, {}, release)).spec).toEqual({ topology: buildTopology(className) });
+    },
+  );
 });
 
 test.each<[string, string, object, string]>([

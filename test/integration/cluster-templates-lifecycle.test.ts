@@ -74,7 +74,7 @@ async function deployNode(chart: string, name: string, settings: object): Promis
 describe('an upgrade from a released chart', () => {
   // The API server increments the generation on every spec change.
   test.each(RECORDINGS.filter(({ name }) => name !== 'k0s-none' && name !== SPINNING))(
-    'leaves every spec of $name unchanged',
+    'a chart upgrade leaves every spec of $name unchanged',
     async ({ chart, name, policy, values, objects }) => {
       if (policy !== undefined) await bench.deliver(name, policy);
       const before = await bench.apply(objects);
@@ -88,14 +88,14 @@ describe('an upgrade from a released chart', () => {
     },
   );
 
-  test('repairs a k0s cluster that had no policy and could not create Machines', async () => {
+  test('a chart upgrade repairs a k0s cluster that had no policy and could not create Machines', async () => {
     const { objects = [], values } = RECORDINGS.find(({ name }) => name === 'k0s-none') ?? {};
     const api = ['spec', 'k0sConfigSpec', 'k0s', 'spec', 'api'];
     expect(dig((await bench.apply(objects))[1], ...api)).toBeNull();
     expect(dig(await deploy('k0s', 'k0s-none', values), ...api)).toEqual({ port: 6443 });
   });
 
-  test('stops a busy-looping batch timer, and renames the policy file because k0smotron does not compare flags', async () => {
+  test('a chart upgrade stops a busy-looping batch timer, and renames the policy file because k0smotron does not compare flags', async () => {
     const { objects = [], values } = RECORDINGS.find(({ name }) => name === SPINNING) ?? {};
     await bench.deliver(SPINNING, POLICY);
     const [, released] = await bench.apply(objects);
@@ -118,7 +118,7 @@ test.each<[string, string, string, object]>([
   ['kubeadm', 'log', 'no wait', { logMode: 'batch', logBatch: { maxSize: 2 } }],
   ['rke2', 'log', 'a wait of 0', { logMode: 'batch', logBatch: { maxSize: 5, maxWait: '0m0s' } }],
   ['k0smotron', 'webhook', 'a wait of 0', { webhook: { ...DOCUMENTED.webhook, batch: { maxWait: '0s' } } }],
-])('the %s chart supplies a batch wait for a %s with %s', async (chart, backend, _, settings) => {
+])('the %s chart sets a batch wait time for a %s with %s', async (chart, backend, _, settings) => {
   const { flags } = await deployNode(chart, `${chart}-wait`, settings);
   expect(flags).toContain(`--audit-${backend}-batch-max-wait=1s`);
   expect(hasSpinningBatchTimer(flags)).toBe(false);
@@ -264,7 +264,7 @@ describe.each([
     expect(JSON.stringify(cleared.spec)).not.toContain('audit');
   });
 
-  test('clearing the policy removes every trace of it, and the next upgrade changes nothing', async () => {
+  test('clearing the policy removes every trace of it, and the next upgrade is a no-op', async () => {
     const name = `${chart}-cleared`;
     await deploy(chart, name, await withPolicy(name));
     const cleared = await deploy(chart, name);
@@ -292,12 +292,12 @@ describe('kubeadm', () => {
     });
   });
 
-  test('a single replica gets no MachineHealthCheck, because deleting a Machine can break etcd quorum', async () => {
+  test('a single-replica control plane does not get a MachineHealthCheck, because deleting a Machine can break etcd quorum', async () => {
     const objects = await render('kubeadm', 'single', { replicas: 1, machineHealthCheck: { enabled: true } });
     expect(objects.map(({ kind }) => kind)).toEqual(['Cluster', 'KubeadmControlPlane']);
   });
 
-  test("a policy above the CRD's size limit fails with its size in the message", async () => {
+  test("rendering fails for a policy above the CRD's size limit, and the error states its size", async () => {
     const values = await withPolicy('large', '#'.repeat(10241));
     await expect(render('kubeadm', 'large', values)).rejects.toThrow(
       'the policy has 10241 characters, and a KubeadmControlPlane accepts at most 10240',
@@ -319,7 +319,7 @@ describe('k0s', () => {
   const args = async (name: string, values?: object) =>
     dig(await deploy('k0s', name, values), 'spec', 'k0sConfigSpec', 'args');
 
-  test('spec.api is a map before the first policy and after clearing, because k0smotron creates no Machines otherwise', async () => {
+  test('spec.api is a map even when no policy is set, because k0smotron does not create Machines otherwise', async () => {
     const api = async () => dig(await deploy('k0s', 'map'), 'spec', 'k0sConfigSpec', 'k0s', 'spec', 'api');
     const installed = await api();
     await deploy('k0s', 'map', await withPolicy('map'));
@@ -332,7 +332,7 @@ describe('k0s', () => {
     expect(await args('worker', own({ k0sConfigSpec: { args: more } }))).toEqual(more);
   });
 
-  test('an existing cluster gets a kubelet on its controllers only with enableWorker', async () => {
+  test('an existing cluster runs a kubelet on its controllers only if enableWorker is set', async () => {
     expect(await args('isolated', { enableWorker: false })).toBeUndefined();
     expect(await args('isolated')).toBeUndefined();
     expect(await args('isolated', { enableWorker: true })).toEqual(['--enable-worker']);
@@ -358,7 +358,7 @@ describe('k0smotron', () => {
 });
 
 describe('user-supplied additions', () => {
-  test('additions reach the Cluster, and a numeric-looking name stays a string', async () => {
+  test('user-supplied additions are passed to the Cluster, and a name that looks like a number stays a string', async () => {
     const cluster = {
       metadata: { labels: { cni: 'calico' } },
       spec: { clusterNetwork: { pods: { cidrBlocks: ['192.168.0.0/16'] } } },
@@ -368,7 +368,7 @@ describe('user-supplied additions', () => {
     expect(dig(stored, 'spec', 'controlPlaneRef', 'name')).toBe('123');
   });
 
-  test('additions override a chart default, even with 0, but null does not remove it', async () => {
+  test('user-supplied additions override a chart default, even with 0, but null does not remove the default', async () => {
     const rolloutStrategy = { rollingUpdate: { maxSurge: 0 } };
     const values = { ...own({ rolloutStrategy, files: null }), ...(await withPolicy('surge')) };
     const { spec } = await deploy('rke2', 'surge', values);
@@ -402,7 +402,7 @@ describe('user-supplied additions', () => {
       'apiServer.extraArgs: must be a list',
     ],
     ['a second replica count', 'k0s', { replicas: 5 }, 'the value replicas sets it'],
-  ])('additions are rejected if they contain %s', async (_, chart, spec, message) => {
+  ])('user-supplied additions are rejected if they contain %s', async (_, chart, spec, message) => {
     const values = { ...own(spec), ...(await withPolicy('refused')) };
     await expect(render(chart, 'refused', values)).rejects.toThrow(message);
   });

@@ -214,14 +214,17 @@ describe('invalid or conflicting values are rejected with an explanation', () =>
     ['a log file in a pod', 'k0smotron', { logPath: '/var/log/audit/a.log' }, 'keep no files'],
     // Without a server, the chart finds no ConfigMap, and so no policy with this hash.
     ['a policy that does not exist', 'kubeadm', {}, 'has no policy with the hash 12345678'],
-  ])('rejects %s', async (_, chart, audit, message) => {
+  ])('the chart rejects %s', async (_, chart, audit, message) => {
     await expect(render(audit, chart)).rejects.toThrow(message);
   });
 });
 
-test.each(['k0s', 'rke2'])('without a server, the %s chart references the ConfigMap', async (chart) => {
-  expect(await render({}, chart)).toContain(`name: ${POLICY_REF.name}`);
-});
+test.each(['k0s', 'rke2'])(
+  'when rendered without an API server, the %s chart references the ConfigMap',
+  async (chart) => {
+    expect(await render({}, chart)).toContain(`name: ${POLICY_REF.name}`);
+  },
+);
 
 describe('Jinja cannot reach user data', () => {
   test.each<[string, object]>([
@@ -233,11 +236,11 @@ describe('Jinja cannot reach user data', () => {
     ['secretName', { webhook: { ...WEBHOOK, secretName: 'a{{6}}' } }],
     ['secretKey', { webhook: { ...WEBHOOK, secretKey: 'a{{6}}' } }],
     ['hash', { policyRef: { ...POLICY_REF, hash: '12345678{#' } }],
-  ])('rejects Jinja syntax in %s', async (name, audit) => {
+  ])('the chart rejects Jinja syntax in %s', async (name, audit) => {
     await expect(render(audit, 'rke2')).rejects.toThrow(`/${name}': `);
   });
 
-  test('rejects Jinja syntax in version', async () => {
+  test('the chart rejects Jinja syntax in the version value', async () => {
     await expect(render({}, 'rke2', 'v1.36.3+rke2r1{{6}}')).rejects.toThrow("/version': ");
   });
 });

@@ -62,14 +62,14 @@ describe('a policy counts as deployed when the control plane reads it', () => {
     await s.waitFor(name, 'True', 'Succeeded', 'The control plane reads it. Checked for Kubernetes 1.35.');
   });
 
-  test('a managed control plane gets no policy, and the condition explains why', async () => {
+  test('a policy is not delivered to a managed control plane, and the condition explains why', async () => {
     await createCluster('eks', 'AWSManagedControlPlane');
     await s.fleet.setReference('eks', 'p');
     await s.waitFor('eks', 'False', 'NotConsumed', 'its provider configures the API servers');
     expect(await s.hash('eks')).toBeUndefined();
   });
 
-  test('a chart that ignores the values is reported, and receives no further edits', async () => {
+  test('a cluster whose chart ignores the audit values is reported, and does not receive further edits', async () => {
     await createCluster('deaf', 'K0sControlPlane');
     await s.fleet.createPolicy('q', METADATA_RULES);
     await s.fleet.setReference('deaf', 'q');
@@ -95,7 +95,7 @@ describe('a policy counts as deployed when the control plane reads it', () => {
     await s.waitFor('own', 'False', 'NotConsumed', '"/etc/mine.yaml"');
   });
 
-  test('an operator restart changes no condition and writes nothing', async () => {
+  test('an operator restart does not change any condition or cause any writes', async () => {
     const names = [...READERS.map((kind) => kind.toLowerCase()), 'deaf', 'eks'];
     const before = await Promise.all(names.map((name) => s.condition(name)));
     await s.restartOperator();

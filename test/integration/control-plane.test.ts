@@ -23,12 +23,12 @@ describe('the shared control plane', () => {
     api.close();
   });
 
-  test('responds like a real API server', async () => {
+  test('the shared test control plane responds like a real API server', async () => {
     expect((await api.raw('GET', '/readyz')).text).toBe('ok');
     expect(dig((await api.raw('GET', '/version')).body, 'gitVersion')).toMatch(/^v1\.\d+\.\d+/);
   });
 
-  test('paginates lists, and sets the kind of each item', async () => {
+  test('the test control plane paginates lists, and sets the kind of each item', async () => {
     const names = ['a', 'b', 'c'];
     for (const name of names) await api.create(configMaps(namespace), { metadata: { name } });
     const items = await api.list(configMaps(namespace), { limit: 1 });
@@ -37,7 +37,7 @@ describe('the shared control plane', () => {
     );
   });
 
-  test('errors carry status, reason and message', async () => {
+  test('API errors include a status, reason and message', async () => {
     await api.create(configMaps(namespace), { metadata: { name: 'twice' } });
     const again = api.create(configMaps(namespace), { metadata: { name: 'twice' } });
     await expect(again).rejects.toBeInstanceOf(ApiError);
@@ -78,7 +78,7 @@ describe('the shared control plane', () => {
 });
 
 describe('a dedicated control plane', () => {
-  test('keeps its data and port across a restart, and leaves no process or folder behind', async () => {
+  test('a dedicated control plane keeps its data and port across a restart, and cleans up its processes and directories', async () => {
     const policy = join(await mkdtemp(join(tmpdir(), 'control-plane-test-')), 'policy.yaml');
     await writeFile(policy, 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Metadata}]\n');
     const controlPlane = await startControlPlane();
@@ -110,14 +110,14 @@ describe('a dedicated control plane', () => {
     }
   });
 
-  test('reports the tail of the log when the API server fails to start', async () => {
+  test('the test control plane reports the tail of the log when the API server fails to start', async () => {
     await expect(startControlPlane({ extraArgs: ['--no-such-flag'] })).rejects.toThrow(
       /kube-apiserver ended while starting; its log ends:[\s\S]*unknown flag: --no-such-flag/,
     );
   });
 
   test.each(['SIGKILL', 'SIGTERM', 'SIGINT'] as const)(
-    'exits when its parent process dies (%s)',
+    'the test control plane exits when its parent process dies (%s)',
     async (signal) => {
       const parent = spawn(process.execPath, ['test/control-plane/cli.ts', 'up'], {
         cwd: REPO_ROOT,

@@ -48,7 +48,7 @@ test.each(SCENARIOS.map((scenario, index) => ({ ...scenario, parity: index % 2 }
 );
 
 test.each(EDITED_WHILE_DOWN)(
-  '$name while the operator is down: no half-written change remains',
+  '$name while the operator is down: no partially written change remains',
   async (scenario) => {
     // These kills cover the writes from the first ConfigMap to the first values. `npm run test:long` covers more writes.
     const runs = await killAfterEach(labs, scenario, CLUSTERS, [2, 3, 4]);

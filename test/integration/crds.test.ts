@@ -126,7 +126,7 @@ describe('the CRDs of a fleet without KCM', () => {
   });
 
   test.each([[[]], [{ level: 'None' }], ['x'], [5]])(
-    'rules: %j is accepted by the API server',
+    'the API server accepts a policy whose rules are %j',
     async (rules) => {
       const body = policy('rules', { rules });
       const created = await api.create(auditPolicies(namespace), body, {
@@ -226,10 +226,10 @@ describe('the CRDs of a fleet without KCM', () => {
   });
 });
 
-describe('the stand-in CRDs for KCM >= 1.10', () => {
+describe('the fake CRDs for KCM >= 1.10', () => {
   const server = useOwnControlPlane('kcm');
 
-  test('are established, with structural schemas', async () => {
+  test('the fake CRDs for KCM >= 1.10 are established and have structural schemas', async () => {
     expect(await readEstablished(server.api())).toEqual(K0RDENT_CRDS);
     expect(await server.api().list(managements())).toEqual([]);
   });
@@ -269,14 +269,14 @@ describe('the stand-in CRDs for KCM >= 1.10', () => {
   });
 });
 
-describe('the stand-in CRDs for KCM < 1.10', () => {
+describe('the fake CRDs for KCM < 1.10', () => {
   const server = useOwnControlPlane('kcm-1.9');
 
-  test('are established, with structural schemas', async () => {
+  test('the fake CRDs for KCM < 1.10 are established and have structural schemas', async () => {
     expect(await readEstablished(server.api())).toEqual(K0RDENT_CRDS);
   });
 
-  test('ClusterDeployment prunes spec.auditPolicy', async () => {
+  test('the ClusterDeployment CRD of KCM < 1.10 prunes spec.auditPolicy', async () => {
     const created = await server
       .api()
       .create(clusterDeployments('default'), deployment('cd', { auditPolicy: 'p' }));
@@ -284,7 +284,7 @@ describe('the stand-in CRDs for KCM < 1.10', () => {
   });
 });
 
-test('fetches each locked upstream CRD, and rejects a file with the wrong checksum', async () => {
+test('each pinned upstream CRD is fetched, and a file with the wrong checksum is rejected', async () => {
   const paths = await fetchUpstreamCrds();
   const texts = await Promise.all(paths.map((path) => readFile(path, 'utf8')));
   expect(texts.map((text) => /^ {2}name: (.*)$/m.exec(text)?.[1]).sort()).toEqual([

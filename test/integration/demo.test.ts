@@ -108,7 +108,7 @@ function expectNoiseScene(out: string): void {
 }
 
 // A whole run starts nine API servers, so one run covers the scenes and the options.
-test('without Go or kubectl, the output matches the README, and --keep leaves the clusters running until Ctrl-C', async () => {
+test('without Go or kubectl, the demo output matches the README, and --keep leaves the clusters running until Ctrl-C', async () => {
   const cache = await mkdtemp(`${temp}-cache-`);
   const run = startDemo(['--keep'], {
     KUBEBUILDER_ASSETS: dirname((await ensureBinaries()).etcd),
@@ -173,7 +173,7 @@ test('without Go or kubectl, the output matches the README, and --keep leaves th
   await rm(cache, { recursive: true });
 });
 
-test('a failed assertion gets no check mark, and fails the demo', async () => {
+test('a failed assertion fails the demo and is not shown with a check mark', async () => {
   const assets = await mkdtemp(`${temp}-assets-`);
   const { etcd, kubeApiserver } = await ensureBinaries();
   await symlink(etcd, join(assets, 'etcd'));
@@ -233,7 +233,7 @@ describe('on a machine without kube-apiserver and etcd', () => {
     };
   }
 
-  test('the offline scene plays during the build, and Ctrl-C aborts the build', async () => {
+  test('the demo runs its offline part during the build, and Ctrl-C aborts the build', async () => {
     await mkdir(join(home, 'bin'));
     // Like the real `go`, this one has a child process, and leaves its temporary folder behind when it is interrupted.
     const go = `#!/bin/sh
@@ -256,7 +256,7 @@ tail -f "$0"
     await expectNothingLeft();
   });
 
-  test('without Go, the demo plays the offline scene and then recommends installing Go', async () => {
+  test('without Go, the demo runs its offline part and then recommends installing Go', async () => {
     const run = startDemo([], buildBareEnv());
     expect(await run.exit).toBe(1);
     expectNoiseScene(run.out());

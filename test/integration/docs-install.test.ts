@@ -70,7 +70,7 @@ test('the documented commands install the operator', async () => {
   expect(await reader.follow(PAGE, 'Install the operator')).toContain('No check has failed.');
 });
 
-test('adopting existing policies changes nothing until the ConfigMap is handed over', async () => {
+test('adopting existing policies does not change anything until the ConfigMap is handed over', async () => {
   const policy = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Request\n';
   const before = createHash('sha256').update(policy).digest('hex').slice(0, 8);
   const reference = { name: 'edge-1-audit-policy', key: 'policy', hash: before };
@@ -103,7 +103,7 @@ test('the documented commands deliver a first policy', async () => {
   expect(await readHash()).not.toBe('da099788');
 });
 
-test('upgrading and uninstalling restart no control plane, and keep the policies', async () => {
+test('upgrading and uninstalling keep the policies and do not restart any control plane', async () => {
   const before = await readGeneration();
   await reader.follow(PAGE, 'Upgrade');
   const [uninstall = '', deleteNamespace = '', release = '', clean = '', ...more] = readSectionCommands(
@@ -129,7 +129,7 @@ test('installing and uninstalling with kustomize keeps the policies', async () =
   expect(await api.find(auditPolicies('fleet', 'baseline'))).toBeDefined();
 });
 
-test('KCM installed later takes over the CRDs, an operator upgrade leaves them alone, and policies stay editable', async () => {
+test('if KCM is installed later, it takes over the CRDs, operator upgrades leave them alone, and policies stay editable', async () => {
   await reader.follow(PAGE, 'Install the operator');
   const spec = { auditPolicy: 'p' };
   await api.create(clusterDeployments('fleet'), { ...deploymentManifest('forgotten'), spec });

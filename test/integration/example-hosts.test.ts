@@ -122,7 +122,7 @@ describe('kubeadm', () => {
         'audit-webhook',
         '/etc/falco',
       ],
-    ])('the commands patch a manifest with %s', async (_, flags, name, path) => {
+    ])('the documented commands patch a manifest with %s', async (_, flags, name, path) => {
       const [, after] = await patchManifest(flags, name, path);
       expect(after).toContain('--audit-policy-file=/etc/kubernetes/audit/policy-1.yaml');
     });
@@ -132,10 +132,13 @@ describe('kubeadm', () => {
       ['a volume with the same name', [], 'audit-log', '/var/log/apiserver'],
       ['a mount of the policy folder', [], 'audit', '/etc/kubernetes/audit'],
       ['a mount of the log folder', [], 'logs', '/var/log/kubernetes/audit/'],
-    ])('the commands do not change a manifest that already has %s', async (_, flags, name, path) => {
-      const [before, after] = await patchManifest(flags, name, path);
-      expect(after).toBe(before);
-    });
+    ])(
+      'the documented commands do not change a manifest that already has %s',
+      async (_, flags, name, path) => {
+        const [before, after] = await patchManifest(flags, name, path);
+        expect(after).toBe(before);
+      },
+    );
   });
 });
 
@@ -152,7 +155,7 @@ describe('hasSpinningBatchTimer', () => {
     [false, LOG],
     [false, [...WEBHOOK, '--audit-webhook-batch-max-size=5']],
     [false, ['--audit-webhook-batch-max-wait=0s']],
-  ])('returns %s for %j', (isSpinning, flags) => {
+  ])('hasSpinningBatchTimer returns %s for %j', (isSpinning, flags) => {
     expect(hasSpinningBatchTimer(flags)).toBe(isSpinning);
   });
 });

@@ -42,7 +42,7 @@ const isOpen = async (promise: Promise<unknown>, ms = 300): Promise<boolean> => 
 };
 
 describe('requests', () => {
-  test('forwards requests unchanged, and records them', async () => {
+  test('the proxy forwards requests unchanged, and records them', async () => {
     await create(api, 'plain');
     expect(await api.get(configMaps(namespace, 'plain'))).toEqual(
       await direct.get(configMaps(namespace, 'plain')),
@@ -65,7 +65,7 @@ describe('requests', () => {
     expect(proxy.writes).toMatchObject([{ number: 1, method: 'POST', kind: 'configmaps', status: 201 }]);
   });
 
-  test('responds with an error Status a given number of times', async () => {
+  test('the proxy responds with an error Status a given number of times', async () => {
     const match = { kind: 'configmaps', isWrite: true };
     proxy.add({ match, fault: { do: 'answer', status: 429, retryAfterSeconds: 7 }, times: 1 });
     const answer = await api.raw('POST', configMaps(namespace), { body: configMap('refused') });
@@ -76,7 +76,7 @@ describe('requests', () => {
     await create(api, 'refused');
   });
 
-  test('drops the connection before or after the API server handles the request', async () => {
+  test('the proxy drops the connection before or after the API server handles the request', async () => {
     const match = { isWrite: true };
     proxy.add({ match, fault: { do: 'reset', when: 'after' }, times: 1 });
     proxy.add({ match, fault: { do: 'reset', when: 'before' }, times: 1 });
@@ -89,7 +89,7 @@ describe('requests', () => {
     ]);
   });
 
-  test('withholds the response before or after the API server handles the request', async () => {
+  test('the proxy withholds the response before or after the API server handles the request', async () => {
     const match = { isWrite: true };
     proxy.add({ match, fault: { do: 'silence', when: 'after' }, times: 1 });
     proxy.add({ match, fault: { do: 'silence', when: 'before' }, times: 1 });
@@ -101,7 +101,7 @@ describe('requests', () => {
     await Promise.allSettled(lost);
   });
 
-  test('delays requests until the rule is removed', async () => {
+  test('the proxy delays requests until the rule is removed', async () => {
     const right = proxy.add({ match: {}, fault: { do: 'delay', ms: 400 } });
     const slow = api.list(configMaps(namespace));
     expect(await isOpen(slow, 200)).toBe(true);
@@ -141,7 +141,7 @@ describe('watches', () => {
   });
   const watches = { kind: 'configmaps', isWatch: true };
 
-  test('drops only the selected watch events', async () => {
+  test('the proxy drops only the selected watch events', async () => {
     const { has } = await startWatching();
     const isTarget = ({ object }: WatchEvent) => dig(object, 'metadata', 'name') === 'dropped';
     proxy.add({ match: watches, fault: { do: 'dropEvents', event: isTarget } });
@@ -151,7 +151,7 @@ describe('watches', () => {
     expect(has('dropped')).toBe(false);
   });
 
-  test('delays watch events', async () => {
+  test('the proxy delays watch events', async () => {
     const { has } = await startWatching();
     proxy.add({ match: watches, fault: { do: 'delayEvents', ms: 500 } });
     await create(direct, 'late');
@@ -160,7 +160,7 @@ describe('watches', () => {
     await eventually(() => expect(has('late')).toBe(true));
   });
 
-  test('replays earlier watch events', async () => {
+  test('the proxy replays earlier watch events', async () => {
     const { changes, store, has } = await startWatching();
     await create(direct, 'replayed');
     await direct.mergePatch(configMaps(namespace, 'replayed'), { data: { a: 'b' } });
@@ -174,7 +174,7 @@ describe('watches', () => {
     expect(has('replayed')).toBe(false);
   });
 
-  test('silences a watch while keeping its connection open', async () => {
+  test('the proxy stops sending watch events while keeping the connection open', async () => {
     const { failures, has } = await startWatching();
     proxy.silenceWatches(watches);
     await create(direct, 'unheard');
@@ -184,7 +184,7 @@ describe('watches', () => {
     expect(proxy.openWatches(watches)).toHaveLength(1);
   });
 
-  test('ends a watch with status 410, then serves a stale list', async () => {
+  test('the proxy ends a watch with status 410, then serves a stale list', async () => {
     const { failures, has } = await startWatching();
     const snapshot = await proxy.takeSnapshot();
     await create(direct, 'newer');

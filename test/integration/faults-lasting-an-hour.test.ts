@@ -104,7 +104,7 @@ describe('an hour of rejected writes', () => {
     },
   );
 
-  test('errors that flap every minute cause few Events, and transition times change only with the status', async () => {
+  test('errors that flap every minute cause only a few Events, and transition times change only when the status does', async () => {
     const { proxy, scenario } = faulty;
     let removeFault: (() => void) | undefined;
     const seen = await runForAnHour(async (minute) => {

@@ -57,7 +57,7 @@ describe('watches and lists fail for five minutes', () => {
     },
   ];
   test.each(STORMS)(
-    '$of: retries are few and jittered, and the next edit is deployed afterwards',
+    '$of: the operator retries sparingly and with jitter, and deploys the next edit afterwards',
     async ({ fault, leastGapMs }) => {
       const { chronicle, clock, proxy, scenario } = faulty;
       const writes = await scenario.settledWrites();

@@ -69,7 +69,7 @@ describe('events that never arrive', () => {
 });
 
 describe('the operator sees stale objects', () => {
-  test('old events replayed on every watch change nothing', async () => {
+  test('replaying old events on every watch has no effect', async () => {
     const { chronicle, proxy, scenario } = faulty;
     await scenario.fleet.editPolicy('p', REQUEST_RULES);
     await scenario.waitFor('c', 'True', 'Succeeded', REQUEST);
@@ -243,7 +243,7 @@ describe('a watch hangs half-open', () => {
   });
 });
 
-test('an operator that cannot list HelmReleases writes nothing until the list succeeds', async () => {
+test('an operator that cannot list HelmReleases does not write anything until the list succeeds', async () => {
   const { clock, proxy, scenario } = faulty;
   await scenario.operator.stop();
   await scenario.fleet.editPolicy('p', REQUEST_RULES);

@@ -158,7 +158,7 @@ describe('cluster lifecycle', () => {
     expect((await readRollout('lives')).versions).toEqual(versions);
   });
 
-  test('an edit that does not change the rendered policy causes no upgrade', async () => {
+  test('an edit that does not change the rendered policy does not trigger an upgrade', async () => {
     const before = await readRollout('lives');
     const edited = await s.api.mergePatch(auditPolicies(s.namespace, 'lives'), {
       spec: { policy: { apiVersion: 'audit.k8s.io/v1', kind: 'Policy', omitStages: [] } },
@@ -280,7 +280,7 @@ describe('an upgrade that the API server rejects', () => {
     await s.waitFor('retried', 'True', 'Succeeded');
   });
 
-  test('the next edit waits while the fixed policy rolls out', async () => {
+  test('the next edit waits while the corrected policy rolls out', async () => {
     const other = await s.fleet.createPolicy('slow', NONE_FOR_BOB);
     const slowHash = await eventuallyRolled(async () => {
       const { status } = await s.api.get(auditPolicies(s.namespace, other.metadata.name));
@@ -498,7 +498,7 @@ test('if Flux gives up during a rollout, the nodes determine the outcome, and no
 });
 
 /** Must be the last test, because the operator is gone afterwards. */
-test('uninstalling the operator starts no rollout, and the deployed policy keeps working', async () => {
+test('uninstalling the operator does not start a rollout, and the deployed policy keeps working', async () => {
   const cluster = 'stays';
   await installCluster(cluster);
   const readObjects = (): Promise<KubeObject[]> =>

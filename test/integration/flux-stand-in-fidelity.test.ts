@@ -84,7 +84,7 @@ function pickComparable(release: KubeObject): Record<string, unknown> {
   };
 }
 
-test('the stand-in matches helm-controller: install, upgrade, suspend and resume', async () => {
+test('the fake helm-controller matches the real one for install, upgrade, suspend and resume', async () => {
   const pair = await create('lives');
   expect(await expectSameStatus(pair, 'succeeded')).toMatchObject({
     read: { settled: true, installed: true },
@@ -101,7 +101,7 @@ test('the stand-in matches helm-controller: install, upgrade, suspend and resume
   await expectSameStatus(pair, 'succeeded');
 });
 
-test('the stand-in matches helm-controller: an upgrade stalls, and new values succeed', async () => {
+test('the fake helm-controller matches the real one when an upgrade stalls and new values succeed', async () => {
   const pair = await create('stalled');
   await expectSameStatus(pair, 'succeeded');
   await change(pair, { values: withHash(REFUSED) });
@@ -112,7 +112,7 @@ test('the stand-in matches helm-controller: an upgrade stalls, and new values su
   expect(await expectSameStatus(pair, 'succeeded')).toMatchObject({ read: { settled: true } });
 });
 
-test('the stand-in matches helm-controller: a failed upgrade that Flux retries', async () => {
+test('the fake helm-controller matches the real one when a failed upgrade is retried', async () => {
   const pair = await create('failed', {
     upgrade: { strategy: { name: 'RetryOnFailure', retryInterval: '5m' } },
   });
@@ -125,7 +125,7 @@ test('the stand-in matches helm-controller: a failed upgrade that Flux retries',
   await expectSameStatus(pair, 'succeeded');
 });
 
-test('the stand-in matches helm-controller: an upgrade is rolled back, and new values succeed', async () => {
+test('the fake helm-controller matches the real one when an upgrade is rolled back and new values succeed', async () => {
   const pair = await create('remediated', {
     upgrade: { remediation: { retries: 0, remediateLastFailure: true } },
   });
@@ -139,7 +139,7 @@ test('the stand-in matches helm-controller: an upgrade is rolled back, and new v
   await expectSameStatus(pair, 'succeeded');
 });
 
-test('the stand-in matches helm-controller: an upgrade in progress after a failure', async () => {
+test('the fake helm-controller matches the real one while an upgrade is in progress after a failure', async () => {
   const pair = await create('begun');
   await expectSameStatus(pair, 'succeeded');
   await change(pair, { values: withHash(REFUSED) });

@@ -141,7 +141,7 @@ test('a rollback deploys the old values as a newer release version', async () =>
   expect(conditions(await flux.settle(namespace, 'remediated'))).not.toHaveProperty('Remediated');
 });
 
-test('a suspended release updates only observedGeneration', async () => {
+test('only observedGeneration is updated for a suspended HelmRelease', async () => {
   await createRelease('suspended');
   const before = await flux.settle(namespace, 'suspended');
   await change('suspended', { suspend: true, values: { a: 2 } });
@@ -152,7 +152,7 @@ test('a suspended release updates only observedGeneration', async () => {
   expect(checkSettled(await flux.settle(namespace, 'suspended'))).toBe(true);
 });
 
-test('run settles every unsettled release in its namespace until it is stopped', async () => {
+test('the fake helm-controller reconciles every pending HelmRelease in its namespace until it is stopped', async () => {
   const own = await createNamespace(api, 'flux-run');
   const body = {
     apiVersion: 'helm.toolkit.fluxcd.io/v2',

@@ -104,7 +104,7 @@ async function readResourceVersions(): Promise<Record<string, string | undefined
   );
 }
 
-test('an operator restart writes nothing', async () => {
+test('an operator restart does not cause any writes', async () => {
   const before = await readResourceVersions();
   expect(Object.keys(before).length).toBeGreaterThan(35);
   await s.restartOperator({ clock: createScaledClock(SPEED) });
@@ -113,7 +113,7 @@ test('an operator restart writes nothing', async () => {
   expect(await readResourceVersions()).toEqual(before);
 });
 
-test('an operator idle for 90 seconds writes nothing, and only watches and polls one foreign ConfigMap', async () => {
+test('during 90 idle seconds, the operator does not write, and only runs its watches and polls one foreign ConfigMap', async () => {
   const before = await readResourceVersions();
   const from = s.operator.exchanges.length;
   await sleep(IDLE_MS / SPEED);

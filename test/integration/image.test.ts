@@ -100,7 +100,7 @@ test('the image contains only the program and its licenses, and prints the versi
   ]);
 });
 
-test('the operator works without root, HOME or writable folders, and writes no files', async () => {
+test('the operator runs without root, HOME or writable directories, and does not write any files', async () => {
   const objects = fleet(api, await createNamespace(api, 'image'));
   await objects.createPolicy('p', METADATA_RULES);
   await objects.createRelease('c');

@@ -121,7 +121,7 @@ function pickComparable({ metadata, spec, data }: KubeObject): object {
 test.each([
   ['helm-release', () => helmReleases(namespace, 'git')],
   ['config-map', () => configMaps(namespace, 'git-audit-policy')],
-])('the stand-in writes the recorded %s', (name, path) =>
+])('the fake KCM writes the recorded %s', (name, path) =>
   eventually(async () =>
     expect(pickComparable(await api.get(path()))).toEqual(pickComparable(readObject(name))),
   ),
@@ -161,7 +161,7 @@ test('with a bad policy, Ready follows Flux and then the Cluster, while ClusterA
   await expectRow('clear.tsv', 'before');
 });
 
-test('on removal, the ConfigMap, the values and the condition are gone before Flux starts', async () => {
+test('when a policy is removed, the ConfigMap, the values and the condition are gone before Flux starts its upgrade', async () => {
   await clusters.setReference('git', null);
   await expectRow('clear.tsv', '0.3');
 });

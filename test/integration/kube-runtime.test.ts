@@ -54,31 +54,34 @@ describe('a reflector on a real API server', () => {
   test.each([
     ['one WatchList stream', true, 'watchList'],
     ['pages of 100', false, 'list'],
-  ])('case %#: reads 1,000 objects using %s, then watches for changes', async (_, isWatchList, by) => {
-    const before = test1.exchanges.length;
-    const whole = client.listWatcher(CONFIG_MAPS, { namespace });
-    const { changes, reflector, store, synced, failures } = startReflector({
-      listWatcher: isWatchList ? whole : withoutWatchList(withPageSize(100, whole)),
-    });
-    await reflector.ready;
-    expect(store.size).toBe(count);
-    expect(synced).toMatchObject([{ items: count, by }]);
-    const lists = test1.exchanges.slice(before).filter(({ isStream }) => !isStream);
-    expect(lists.length).toBe(isWatchList ? 0 : 10);
+  ])(
+    'case %#: the reflector reads 1,000 objects using %s, then watches for changes',
+    async (_, isWatchList, by) => {
+      const before = test1.exchanges.length;
+      const whole = client.listWatcher(CONFIG_MAPS, { namespace });
+      const { changes, reflector, store, synced, failures } = startReflector({
+        listWatcher: isWatchList ? whole : withoutWatchList(withPageSize(100, whole)),
+      });
+      await reflector.ready;
+      expect(store.size).toBe(count);
+      expect(synced).toMatchObject([{ items: count, by }]);
+      const lists = test1.exchanges.slice(before).filter(({ isStream }) => !isStream);
+      expect(lists.length).toBe(isWatchList ? 0 : 10);
 
-    changes.length = 0;
-    const key = `${namespace}/by-${by.toLowerCase()}`;
-    const name = { namespace, name: `by-${by.toLowerCase()}` };
-    const { object } = await client.create(CONFIG_MAPS, name, configMap(name.name));
-    await client.mergePatch(CONFIG_MAPS, name, { data: { value: 'y' } });
-    await client.delete(CONFIG_MAPS, name);
-    await eventually(() => expect(changes.length).toBe(3));
-    expect(changes[0]).toBe(`${key}:->${readIdentity(object).resourceVersion}`);
-    expect(changes[2]).toMatch(/>-$/);
-    expect([store.size, failures.length]).toEqual([count, isWatchList ? 0 : 1]);
-  });
+      changes.length = 0;
+      const key = `${namespace}/by-${by.toLowerCase()}`;
+      const name = { namespace, name: `by-${by.toLowerCase()}` };
+      const { object } = await client.create(CONFIG_MAPS, name, configMap(name.name));
+      await client.mergePatch(CONFIG_MAPS, name, { data: { value: 'y' } });
+      await client.delete(CONFIG_MAPS, name);
+      await eventually(() => expect(changes.length).toBe(3));
+      expect(changes[0]).toBe(`${key}:->${readIdentity(object).resourceVersion}`);
+      expect(changes[2]).toMatch(/>-$/);
+      expect([store.size, failures.length]).toEqual([count, isWatchList ? 0 : 1]);
+    },
+  );
 
-  test('does not report the watch event of its own write as a change', async () => {
+  test("the reflector does not report the watch event for the operator's own write as a change", async () => {
     const { changes, reflector, store } = startReflector({
       listWatcher: client.listWatcher(CONFIG_MAPS, { namespace, fieldSelector: 'metadata.name=cm-7' }),
     });
@@ -100,7 +103,7 @@ describe('a reflector on a real API server', () => {
     expect(store.upsert(readIdentity(again.object))).toBe(false);
   });
 
-  test('reports a kind that is not served, and a kind that it is forbidden to read', async () => {
+  test('the reflector reports a kind that is not served, and a kind that it is forbidden to read', async () => {
     const unknown: Resource = { ...HELM_RELEASES, group: 'nobody.example.com' };
     const missing = startReflector({ listWatcher: client.listWatcher(unknown) });
     await missing.reflector.ready;

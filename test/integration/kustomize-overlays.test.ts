@@ -92,7 +92,7 @@ test.each<[string, Record<string, string>]>([
       'prod/p.yaml': buildPatch('{omitStages: [ResponseStarted]}'),
     }),
   ],
-])('%s: validate checks what kubectl kustomize builds', async (title, files) => {
+])('%s: validate checks the output of kubectl kustomize', async (title, files) => {
   const root = title.replaceAll(/\W+/g, '-');
   for (const [name, text] of Object.entries(files)) folder.write(join(root, name), text);
   const { kubectl } = await ensureTools();

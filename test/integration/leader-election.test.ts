@@ -158,7 +158,7 @@ test('the standby takes over after the leader gets SIGKILL, and changes only the
   expect(touched).toHaveLength(1);
 });
 
-test('a leader that was frozen writes nothing when it wakes up, and can lead again later', async () => {
+test('a leader that was frozen does not write anything when it resumes, and can be re-elected later', async () => {
   const inFlight = 4;
   const proxy = await replicas.startProxy('stop-a');
   const answers = Promise.withResolvers<undefined>();

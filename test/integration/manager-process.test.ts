@@ -87,7 +87,7 @@ const waitQuietPeriod = () => new Promise((resolve) => setTimeout(resolve, QUIET
 const STOP_MS = 9000;
 
 describe('manager', () => {
-  test('manager delivers a policy, exits with 0 immediately on SIGTERM, and writes nothing on a second run', async () => {
+  test('the manager delivers a policy, exits with 0 immediately on SIGTERM, and does not write anything on a second run', async () => {
     await objects.createRelease('c');
     await objects.createDeployment('c', { auditPolicy: 'metadata' });
     const first = startManager();
@@ -121,7 +121,7 @@ describe('manager', () => {
     expect(await readResourceVersions()).toEqual(before);
   });
 
-  test('--dry-run sends no writes, and logs what it would write without the content', async () => {
+  test('with --dry-run, the manager logs each write, without its content, instead of sending it', async () => {
     await objects.createRelease('dry');
     await objects.createDeployment('dry', { auditPolicy: 'request' });
     const before = await readResourceVersions();
@@ -179,7 +179,7 @@ describe('manager', () => {
     expect((await stop(started)).code).toBe(0);
   });
 
-  test('without permissions, manager keeps running and logs the missing permission', async () => {
+  test('without permissions, the manager keeps running and logs the missing permission', async () => {
     await createServiceAccount(api, namespace, 'nobody');
     const kubeconfig = await createKubeconfig(api, namespace, 'nobody');
     try {
@@ -202,7 +202,7 @@ describe('manager', () => {
     }
   });
 
-  test('without an API server, manager logs the error, keeps retrying, and stops immediately on a signal', async () => {
+  test('without an API server, the manager logs the error, keeps retrying, and stops immediately on a signal', async () => {
     const kubeconfig = join(program.home, 'nobody-listens');
     writeFileSync(kubeconfig, renderKubeconfig({ server: 'https://127.0.0.1:9', ca: '', token: 'x' }));
     const started = startManager('--kubeconfig', kubeconfig);

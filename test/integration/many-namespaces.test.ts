@@ -4,7 +4,7 @@ import { fleet } from '../support/fleet.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { startOperator } from '../support/operator.ts';
 
-test('starting with many namespaces opens one watch per kind, and sends no per-namespace requests', async () => {
+test('with many namespaces, the operator opens one watch per kind and does not send per-namespace requests', async () => {
   const api = await sharedApi();
   const namespaces = await Promise.all(Array.from({ length: 20 }, () => createNamespace(api, 'many')));
   for (const each of namespaces.map((namespace) => fleet(api, namespace))) {

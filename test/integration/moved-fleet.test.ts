@@ -153,7 +153,7 @@ describe('a held edit', () => {
     writeStatus = await moveControlPlane('kubeadm');
   });
 
-  test('a held edit stays held after a move, and the printed resume command replaces no node', async () => {
+  test('a held edit stays on hold after a move, and the suggested resume command does not replace any nodes', async () => {
     await moveConfigMap('kubeadm');
     await applyFromGit('kubeadm');
     await s.waitForHash('kubeadm', METADATA);
@@ -172,7 +172,7 @@ describe('a held edit', () => {
     expect(await listNodes('kubeadm')).toEqual(nodes);
   });
 
-  test('a held edit needs the printed change-now command after a rebuild that lost the running revision', async () => {
+  test('after a rebuild that lost the running revision, a held edit is applied only by the suggested change-now command', async () => {
     await unpause('kubeadm');
     await writeStatus();
     await applyFromGit('kubeadm');

@@ -142,7 +142,7 @@ test('with Roles in two namespaces, the operator serves both and leaves a third 
   expect(await api.list(controllerRevisions(third.namespace))).toEqual([]);
 });
 
-test('an operator restart writes nothing in either namespace', async () => {
+test('an operator restart does not cause any writes in either namespace', async () => {
   const { outcomes, writes } = start();
   const keys = [first, second].map(({ namespace }) => `${namespace}/c`);
   await eventually(() => {

@@ -92,6 +92,6 @@ test.each<[string, NodeLayout, string]>([
     { flags: ['--audit-policy-file=/audit/other.yaml'], files: FILES, mounts: MOUNTS },
     'no such file or directory',
   ],
-])('rejects %s', async (_, layout, message) => {
+])('starting a node fails with %s', async (_, layout, message) => {
   await expect(startNode(layout)).rejects.toThrow(message);
 });

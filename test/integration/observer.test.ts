@@ -32,7 +32,7 @@ afterAll(async () => {
   await controlPlane.stop();
 });
 
-test('the operator writes nothing when KCM 1.10 or newer manages the HelmRelease', async () => {
+test('the operator does not write anything when KCM 1.10 or newer manages the HelmRelease', async () => {
   await s.fleet.createPolicy('p');
   await api.create(
     helmReleases(s.namespace),
@@ -86,7 +86,7 @@ describe('alongside a running KCM', () => {
       expect((await own.fleet.release('c')).metadata.resourceVersion).toBe(metadata.resourceVersion);
     });
 
-  test('KCM deploys, changes and clears a policy, and the operator writes nothing', async () => {
+  test('the operator does not write anything while KCM deploys, changes and clears a policy', async () => {
     await own.fleet.createDeployment('c', { auditPolicy: 'metadata', config: { workers: 3 } });
     await own.waitForHash('c', 'da099788');
     await own.waitUntilSettled('c');
@@ -122,7 +122,7 @@ describe('alongside a running KCM', () => {
     expect(own.operator.writes).toEqual([]);
   });
 
-  test("the operator changes none of KCM's objects while KCM reports an error and recovers", async () => {
+  test("the operator does not modify KCM's objects while KCM reports an error and recovers", async () => {
     await own.fleet.setReference('c', 'missing');
     await eventually(async () =>
       expect(await readReady()).toContainEqual(
@@ -146,7 +146,7 @@ describe('alongside a running KCM', () => {
   });
 });
 
-test('the operator soon stops writing its condition if a KCM that sets no label or owner keeps removing it', async () => {
+test('the operator soon stops rewriting its condition if KCM keeps removing it without setting a label or owner', async () => {
   const own = await Scenario.start('unlabelled', { kubeconfig: controlPlane.kubeconfig }, api);
   await own.fleet.createPolicy('metadata');
   const kcm = startKcm(api, { namespace: own.namespace, labels: false });
@@ -254,7 +254,7 @@ describe("a user removes KCM's label from a HelmRelease", () => {
     await own.waitUntilSettled('c');
   }
 
-  test('the operator writes nothing, even before KCM restores the label', async () => {
+  test("the operator does not write anything after KCM's label is removed, even before KCM restores it", async () => {
     await kcm.stop();
     await api.mergePatch(helmReleases(own.namespace, 'c'), { metadata: { labels: null } });
     await own.settledWrites();
@@ -281,7 +281,7 @@ describe("a user removes KCM's label from a HelmRelease", () => {
   });
 });
 
-test('when KCM before 1.10 prunes the reference, the operator logs advice to upgrade and writes nothing', async () => {
+test('when KCM before 1.10 prunes the reference, the operator logs a recommendation to upgrade and does not write anything', async () => {
   const older = await startControlPlane();
   const admin = await apiFromKubeconfig(older.kubeconfig);
   const operator = spawn(process.execPath, ['src/main.ts', 'manager', '--kubeconfig', older.kubeconfig]);

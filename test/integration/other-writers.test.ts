@@ -79,7 +79,7 @@ async function withKcm(
 }
 
 describe('KCM does not label its HelmReleases', () => {
-  test("when KCM drops the operator's key, the operator rewrites it twice, names the writer, and stops", async () => {
+  test("when KCM drops the operator's key, the operator rewrites it twice, reports the other writer, and stops", async () => {
     await withKcm({ knowsAudit: false }, async (own) => {
       await own.fleet.createDeployment('c', { auditPolicy: 'metadata', config: { workers: 3 } });
       await own.waitFor('c', 'False', 'Reverted', '"manager"');
@@ -146,7 +146,7 @@ describe('KCM does not label its HelmReleases', () => {
     });
   });
 
-  test('the operator names the writer and stops if KCM later overwrites its content', async () => {
+  test("the operator reports the other writer and stops if KCM later overwrites the operator's content", async () => {
     const own = await Scenario.start('usurped');
     await own.fleet.createPolicy('metadata', METADATA_RULES);
     await own.deliver('c', 'metadata');
@@ -217,7 +217,7 @@ describe('kustomize-controller force-applies the whole HelmRelease server-side',
     expect(await values('git-none')).toEqual(policyRef('git-none', METADATA));
   });
 
-  test('the operator reports a conflict while the repository sets its key to a different hash', async () => {
+  test("the operator reports a conflict while the Git repository sets the operator's key to a different hash", async () => {
     await deliverFromGit('git-other');
     await s.settledWrites();
     const writes = s.operator.writes.length;
@@ -235,7 +235,7 @@ describe('kustomize-controller force-applies the whole HelmRelease server-side',
     expect(await values('git-other')).toEqual(policyRef('git-other', METADATA));
   });
 
-  test('a key that the repository sets to the same hash outlives the policy reference, and is reported as a conflict', async () => {
+  test('a key that the Git repository sets to the same hash remains after the reference is cleared, and is reported as a conflict', async () => {
     await deliverFromGit('git-same');
     await s.settledWrites();
     const writes = s.operator.writes.length;
@@ -280,7 +280,7 @@ describe('client-side kubectl apply', () => {
     return s.api.mergePatch(releasePath(cluster), patch, { fieldManager });
   };
 
-  test("a manifest without the operator's key preserves it, and a manifest with a different hash is a conflict", async () => {
+  test("kubectl apply preserves the operator's key if the manifest omits it, and causes a conflict if the hash differs", async () => {
     await kubectlApply('kubectl', { workers: 1 });
     await s.fleet.createDeployment('kubectl', { auditPolicy: 'metadata' });
     await s.waitFor('kubectl', 'True', 'Succeeded');
@@ -313,7 +313,7 @@ function mergeDeep(a: Json, b: Json): Json {
   return result;
 }
 
-test('when Argo CD keeps replacing the values, the operator rewrites them twice, names Argo CD, and stops', async () => {
+test('when Argo CD keeps replacing the values, the operator rewrites them twice, reports Argo CD as the writer, and stops', async () => {
   const fieldManager = 'argocd-controller';
   await s.api.create(helmReleases(s.namespace), releaseManifest('argo', { workers: 3 }), { fieldManager });
   await s.fleet.createDeployment('argo', { auditPolicy: 'metadata' });
@@ -364,7 +364,7 @@ describe("the user's keys under audit are preserved when a policy is delivered, 
     await eventually(async () => expect(await values(cluster)).toEqual({ workers: 1, audit: theirs }));
   };
 
-  test('preserves keys that their owner set with server-side apply', async () => {
+  test('the operator preserves audit keys that the user set with server-side apply', async () => {
     await s.api.apply(releasePath('applied'), releaseManifest('applied', { workers: 1, audit: theirs }), {
       fieldManager: 'user',
     });
@@ -375,7 +375,7 @@ describe("the user's keys under audit are preserved when a policy is delivered, 
     expect(dig(owner, 'fieldsV1', 'f:spec', 'f:values', 'f:audit')).toHaveProperty('f:foo');
   });
 
-  test('preserves keys that were set when the HelmRelease was created', async () => {
+  test('the operator preserves audit keys that were set when the HelmRelease was created', async () => {
     await s.fleet.createRelease('created', { workers: 1, audit: theirs });
     await expectToStay('created');
   });

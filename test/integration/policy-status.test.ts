@@ -82,7 +82,7 @@ describe('cluster counts', () => {
     return { clusters: found?.clusters, inPlace: found?.clustersInPlace };
   };
 
-  test('the policy status counts the clusters that reference it, using few writes', async () => {
+  test('the policy status counts the clusters that reference the policy, and needs only a few writes to do so', async () => {
     const own = await Scenario.start('counts', { countIntervalMs: 3_000 });
     const startMs = performance.now();
     try {

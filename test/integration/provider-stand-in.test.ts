@@ -53,7 +53,7 @@ test.each(['KubeadmControlPlane', 'RKE2ControlPlane', 'K0sControlPlane'] as cons
   },
 );
 
-test('a paused KubeadmControlPlane does not observe its spec', async () => {
+test('a paused KubeadmControlPlane does not observe changes to its spec', async () => {
   const read = async () => {
     const object = await api.get(controlPlanePath('kubeadmcontrolplanes', 'paused'));
     return {

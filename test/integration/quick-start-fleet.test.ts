@@ -125,7 +125,7 @@ describe('k0rdent', () => {
   );
   afterAll(stopAll);
 
-  test("the quick start ends with the reader's request in the audit log", async () => {
+  test("after the k0rdent quick start, the user's request appears in the audit log", async () => {
     const kcm = startKcm(api, { namespace: 'fleet' });
     cleanups.push(() => kcm.stop());
     const planes = new ControlPlanes(api, 'fleet');
@@ -185,7 +185,7 @@ describe('Cluster API, with the real helm-controller', () => {
       expect(JSON.stringify((await api.get(planePath(KIND, name))).spec)).toContain('audit-policy-file');
     });
 
-  test("the quick start ends with the reader's request in the audit log", async () => {
+  test("after the Cluster API quick start, the user's request appears in the audit log", async () => {
     const planes = new ControlPlanes(api, 'fleet');
     async function startFirstNode(): Promise<void> {
       await expectPolicyInSpec('edge-1');

@@ -73,7 +73,7 @@ test("Rancher: the patch sets a policy that records an impersonated user's reque
 test.each([
   ['EKS: aws logs tail', 'aws logs tail '],
   ['AKS: Log Analytics, az monitor log-analytics query', 'az monitor log-analytics query '],
-])('%s: the reader finds their request in the fetched log', async (shapeName, fetchCommand) => {
+])("%s: the user's request appears in the fetched audit log", async (shapeName, fetchCommand) => {
   // Like the policy that AWS publishes for EKS, this policy records secrets at Metadata.
   controlPlane = await startControlPlane({ auditPolicyFile: resolve('examples/recording/metadata.yaml') });
   const reason = 'needs a cloud account';

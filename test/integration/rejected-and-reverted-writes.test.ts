@@ -26,7 +26,7 @@ const METADATA_HASH = 'da099788';
 const NONE = { policy: 'rules: [{level: None}]' };
 
 describe('the API server rejects a write', () => {
-  test('a rejection whose message keeps changing is reported, and not retried for 3 seconds', async () => {
+  test('a rejected write whose error message keeps changing is reported, and is not retried for 3 seconds', async () => {
     const allow = await deny(s.api, s.namespace, 'no-config-maps', {
       apiGroup: '',
       apiVersion: 'v1',
@@ -78,7 +78,7 @@ describe('the API server rejects a write', () => {
     await eventually(async () => expect(await s.events('mute')).toContain('Warning SingleControlPlane'));
   });
 
-  test('the condition names a field that another writer owns, and its owner', async () => {
+  test('the condition identifies the conflicting field and the manager that owns it', async () => {
     await s.fleet.createRelease('scalar', { audit: 'off' });
     await s.fleet.createDeployment('scalar', { auditPolicy: 'metadata' });
     await s.waitFor('scalar', 'False', 'FieldConflict', 'spec.values.audit is owned by "test"');
@@ -173,7 +173,7 @@ describe('damage by another writer', () => {
     );
   });
 
-  test('a ControllerRevision that lost its labels causes no repeated writes', async () => {
+  test('a ControllerRevision that lost its labels does not cause repeated writes', async () => {
     const sha256 = 'f'.repeat(64);
     await s.fleet.createPolicy('odd', [{ level: 'Metadata', users: ['odd'] }]);
     await s.deliver('odd', 'odd');
@@ -191,7 +191,7 @@ describe('damage by another writer', () => {
     expect(s.writesSince(from)).toEqual([]);
   });
 
-  test('an added owner is preserved, and two Clusters of one HelmRelease do not alternate as owner', async () => {
+  test('an added owner reference is preserved, and ownership does not flap between two Clusters of the same HelmRelease', async () => {
     await s.deliver('shared', 'metadata');
     const before = (await s.configMap('shared'))?.metadata.ownerReferences ?? [];
     const theirs = { apiVersion: 'v1', kind: 'Secret', name: 'x', uid: 'y' };
@@ -221,7 +221,7 @@ describe('damage by another writer', () => {
   });
 });
 
-test('the operator notices without a watch that a foreign ConfigMap was removed, and deploys the policy', async () => {
+test('the operator detects the removal of an unwatched foreign ConfigMap, and deploys the policy', async () => {
   const own = await Scenario.start('look-again', { settings: { pollIntervalMs: 500 } });
   try {
     await own.fleet.createPolicy('metadata');

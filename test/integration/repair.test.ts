@@ -16,7 +16,7 @@ afterAll(() => s.stop());
 const path = (cluster: string) => configMaps(s.namespace, `${cluster}-audit-policy`);
 
 describe('a deployed policy is kept and repaired', () => {
-  test('the ConfigMap and values survive deleting the policy, and repair still works after a restart', async () => {
+  test('the ConfigMap and values survive the deletion of the policy, and are still repaired after a restart', async () => {
     await s.fleet.createPolicy('doomed', METADATA_RULES);
     await s.deliver('orphan', 'doomed');
     await s.api.delete(auditPolicies(s.namespace, 'doomed'));

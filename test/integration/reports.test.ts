@@ -83,14 +83,14 @@ const reads = (from = 0) =>
     .map(({ path: at }) => at.split('/').at(-1));
 const countWritesWhenQuiet = () => s.writesAfterQuiet(600);
 
-test('without the report CRD, KCM delivers the policy and the operator writes nothing', async () => {
+test('without the report CRD, KCM delivers the policy and the operator does not write anything', async () => {
   await s.fleet.createDeployment('c', { auditPolicy: 'metadata' });
   await eventually(async () => expect(await s.hash('c')).toBe(METADATA));
   await countWritesWhenQuiet();
   expect(s.operator.writes).toEqual([]);
 });
 
-test('once the report CRD is installed, a report appears, named after and owned by its ClusterDeployment', async () => {
+test('once the report CRD is installed, a report is created that is named after and owned by its ClusterDeployment', async () => {
   await installCrdFiles(api, [REPORTS_CRD]);
   const report = await expectReport('c', 'True', 'Succeeded', 'hash da099788');
   const deployment = await s.fleet.deployment('c');
@@ -150,7 +150,7 @@ const chatter = {
   lastTransitionTime: '2026-11-01T00:00:00Z',
 };
 
-test('unrelated updates by KCM cause no writes and no ConfigMap reads', async () => {
+test('unrelated updates by KCM do not cause any writes or ConfigMap reads', async () => {
   await countWritesWhenQuiet();
   const [write, read, turns] = [s.operator.writes.length, s.operator.exchanges.length, kcm.turns];
   for (let round = 0; round < 8; round += 1) {
@@ -198,7 +198,7 @@ test('the report has the reason PolicyRefused if KCM writes a policy that kube-a
   expect(dig(report, 'status', 'policy')).toEqual({ name: 'none', generation: 1 });
 });
 
-test('the report names the version if kube-apiserver 1.34 does not support the policy', async () => {
+test('the report states the Kubernetes version if kube-apiserver 1.34 does not support the policy', async () => {
   await kcm.stop();
   kcm = startKcm(api, { namespace: s.namespace, k8sVersion: 'v1.34.2+k0s.0' });
   await s.fleet.createPolicy('any-group', [{ level: 'Metadata', resources: [{ group: '*' }] }]);
@@ -281,7 +281,7 @@ test('the operator restores a forged or deleted report with one write', async ()
   expect(writes(from)).toHaveLength(2);
 });
 
-test('after a restart, the operator writes nothing while the report is up to date', async () => {
+test('after a restart, the operator does not rewrite a report that is up to date', async () => {
   await countWritesWhenQuiet();
   await s.restartOperator();
   await new Promise((resolve) => setTimeout(resolve, 1500));
@@ -297,7 +297,7 @@ test('after a cluster drops its policy, the report is kept until KCM has removed
   expect(await s.configMap('c')).toBeUndefined();
 });
 
-test('a cluster without a policy has no report, but a cluster that is waiting for KCM does', async () => {
+test('a report is created for a cluster that is waiting for KCM, but not for a cluster without a policy', async () => {
   await api.create(clusterDeployments(s.namespace), deploymentManifest('bare'));
   await kcm.stop();
   await s.fleet.createDeployment('waits', { auditPolicy: 'metadata' });

@@ -89,7 +89,7 @@ test('without permission to annotate ControllerRevisions, a failed rollout is st
   s.resumeFlux();
 });
 
-test('after a rollback, the older release changes no paused cluster, and Hold blocks only edits', async () => {
+test('after an operator rollback, the older release does not change paused clusters, and Hold blocks only edits', async () => {
   await s.fleet.createPolicy('p');
   await s.fleet.createPolicy('other', NONE_FOR_BOB);
   const clusters = ['edited', 'moved', 'cleared', 'first'];
@@ -123,7 +123,7 @@ test('after a rollback, the older release changes no paused cluster, and Hold bl
   }
 });
 
-test('upgrading from the older release writes no HelmRelease and changes no ConfigMap content', async () => {
+test('upgrading from the older release does not modify any HelmRelease or ConfigMap content', async () => {
   const clusters = ['cleared', 'edited', 'moved'];
   const contents = () => Promise.all(clusters.map(async (name) => (await s.configMap(name))?.data));
   const before = await contents();

@@ -34,7 +34,7 @@ describe('a reflector whose API server goes away', () => {
   const create = (name: string): Promise<unknown> =>
     one.client.create(CONFIG_MAPS, { namespace, name }, { metadata: { name } });
 
-  test('resumes after the restart, and picks up changes that etcd has already compacted', async () => {
+  test('the reflector resumes after an API server restart, and picks up changes that etcd has already compacted', async () => {
     for (const name of ['stays', 'goes']) await create(name);
     const real = one.client.listWatcher(CONFIG_MAPS, { namespace });
     let isCutOff = false;
@@ -92,7 +92,7 @@ describe('a reflector whose API server goes away', () => {
     expect(changes.filter((change) => change.startsWith(`${namespace}/stays:`))).toHaveLength(0);
   });
 
-  test('falls back to lists when WatchList is disabled', async () => {
+  test('the reflector falls back to lists when WatchList is disabled', async () => {
     await controlPlane.restartApiserver({ extraArgs: ['--feature-gates=WatchList=false'] });
     const { failures, reflector, store, synced } = startReflector({
       listWatcher: withPageSize(3, one.client.listWatcher(CONFIG_MAPS, { namespace })),

@@ -79,7 +79,7 @@ test('every step of the recording has the expected status, stages and events', (
   expect(unwritten).toBe(LOST_WITH_BODIES.length);
 });
 
-test('every event of a request is parsed into the request that the audit rules saw', () => {
+test('every audit event is parsed into the request that the audit rules were evaluated against', () => {
   const events = readWrittenEvents(everything, EVERYTHING);
   // At this stage the objectRef has not been completed yet, so it is exactly what the API server's audit rules saw.
   for (const { event, request } of events.filter(({ event }) => event.stage === 'RequestReceived')) {
@@ -97,7 +97,7 @@ test('every event of a request is parsed into the request that the audit rules s
     expect(later.map(({ request }) => request)).toEqual(later.map(() => first?.request));
 });
 
-test('no audit level records the body of a stream or non-resource request, unless the request fails', () => {
+test('the body of a streaming or non-resource request is not recorded at any audit level, unless the request fails', () => {
   const events = readWrittenEvents(everything, EVERYTHING).filter(
     ({ event }) => Number(dig(event, 'responseStatus', 'code') ?? 0) < 400,
   );
@@ -152,7 +152,7 @@ describe('on a recording that is missing a stage and most bodies', () => {
   });
 
   test.each([...policies, ['everything', EVERYTHING], ['bodies of some', BODIES]] as [string, AuditPolicy][])(
-    '%s: the simulation makes no false claim about events and bodies',
+    '%s: the simulation does not report incorrect results for events or bodies',
     async (_, policy) => {
       const truth = sumVolumes(simulateEvents(withoutLost(everything), policy));
       const told = indexRules(await simulate(policy, usual, USUAL_RECORDING));

@@ -186,7 +186,7 @@ describe('alongside KCM', () => {
       await expect(push('baseline-v1', NONE_FOR_BOB)).rejects.toThrow('Spec is immutable');
     });
 
-    test("a wave waits while the report shows the old policy's success, and while the nodes are outdated", async () => {
+    test('a wave waits while the report still shows success for the old policy, and while the nodes are outdated', async () => {
       await push('baseline-v2', NONE_FOR_BOB);
       await expectReason('edge-1', 'Succeeded');
       expect(await checkHealth(waves[0])).toEqual(['InProgress']);

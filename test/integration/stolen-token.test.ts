@@ -165,7 +165,7 @@ test.each(FORBIDDEN)("the operator's token is denied access to %s", async (_, ve
   expect(answers).toEqual(verbs.map((verb) => `${verb}: false`));
 });
 
-test('as a control, the API server confirms two permissions that the operator does have', async () => {
+test('as a sanity check, the API server confirms two permissions that the operator does have', async () => {
   const group = 'helm.toolkit.fluxcd.io';
   expect(await isAllowed({ verb: 'patch', group, resource: 'helmreleases', namespace: ANYWHERE })).toBe(true);
   const secret = { resource: 'secrets', namespace: OPERATOR_NAMESPACE, name: WEBHOOK_SECRET };

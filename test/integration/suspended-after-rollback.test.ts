@@ -32,7 +32,7 @@ async function resumeCanary(desiredHash: string): Promise<void> {
   await s.flux.settle(s.namespace, 'canary');
 }
 
-test('if the policy caused the failure, its fix reaches all clusters after the printed resume command', async () => {
+test('if the policy caused the failure, the fix reaches all clusters once the suggested resume command is run', async () => {
   await s.fleet.editPolicy('p', NONE_FOR_BOB);
   // A suspended HelmRelease does not delay later waves.
   await rollOut(s, 'next', WITHOUT_BOB);
@@ -41,7 +41,7 @@ test('if the policy caused the failure, its fix reaches all clusters after the p
   expect(await listHalts(s)).toHaveLength(1);
 });
 
-test('if the policy did not cause the failure, the printed change-now command lifts the halt and the canary follows', async () => {
+test('if the policy did not cause the failure, the suggested change-now command lifts the halt and the canary is updated too', async () => {
   await runPrintedCommand(await s.waitFor('next', 'False', 'ChangeHalted'), 'change-now');
   await s.waitForHash('next', REQUEST);
   expect(await listHalts(s)).toHaveLength(1);

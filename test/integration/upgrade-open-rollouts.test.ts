@@ -65,7 +65,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('an upgrade from release %s', (versio
   });
   afterEach(() => s.stop());
 
-  test('does not halt an unedited policy while clusters are stuck in a Kubernetes upgrade', async () => {
+  test('an operator upgrade does not halt an unedited policy while clusters are stuck in a Kubernetes upgrade', async () => {
     const stuck = ['no-quota', 'dead-node'];
     await runRelease(s, version, async () => {
       await s.fleet.createPolicy('p');
@@ -95,7 +95,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('an upgrade from release %s', (versio
     await s.waitForHash('new', REQUEST);
   });
 
-  test("changes no HelmRelease while the canary's nodes are being replaced, and the rollout continues", async () => {
+  test("an operator upgrade does not modify any HelmRelease while the canary's nodes are being replaced, and the rollout continues", async () => {
     await runRelease(s, version, async (editPolicy) => {
       await beginEdit(s, 'p', REQUEST_RULES, REQUEST, editPolicy);
       await replaceFirstNode(s, 'p-canary', false);
@@ -110,7 +110,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('an upgrade from release %s', (versio
     await rollOut(s, 'p-next', REQUEST);
   });
 
-  test('changes no HelmRelease during a halt, and the halt remains in effect', async () => {
+  test('an operator upgrade during a halt does not modify any HelmRelease, and the halt remains in effect', async () => {
     await runRelease(s, version, async (editPolicy) => {
       await beginEdit(s, 'p', REQUEST_RULES, REQUEST, editPolicy);
       await replaceFirstNode(s, 'p-canary', true);

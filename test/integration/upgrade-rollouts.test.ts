@@ -69,7 +69,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
     ['rolled out', true],
     ['only verified', false],
   ])(
-    'across repeated upgrades, an unfinished return to a revision that the new version has %s is not reported as done',
+    'across repeated upgrades, an unfinished rollback to a revision that the new operator has %s is not reported as done',
     async (_, rollsOut) => {
       const edit = async (rules: unknown, hash: string) => {
         await s.fleet.editPolicy('p', rules);
@@ -100,7 +100,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
     },
   );
 
-  test('a downgrade lifts neither a halt nor its copy in another namespace', async () => {
+  test('a downgrade does not lift a halt or its copy in another namespace', async () => {
     await Promise.all([
       install(s, 'canary'),
       install(s, 'next', { wave: 1 }),

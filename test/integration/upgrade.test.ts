@@ -56,7 +56,7 @@ afterAll(async () => {
   latest.remove();
 });
 
-test('the same history produces the same ConfigMaps and values as the previous version', async () => {
+test('the same sequence of changes produces the same ConfigMaps and values as in the previous operator version', async () => {
   const namespace = await createNamespace(api, 'present');
   const operator = new OperatorProcess(present, kubeconfig, namespace, HISTORY_OPTIONS);
   try {
@@ -72,7 +72,7 @@ test('the same history produces the same ConfigMaps and values as the previous v
 });
 
 test.each(RELEASES)(
-  'an upgrade from $version during an edit writes each status at most once, and nothing else',
+  'an upgrade from $version during an edit writes each status at most once, and does not write anything else',
   async (previous) => {
     const namespace = await createNamespace(api, 'upgrade');
     await restore(api, namespace, previous.objects);
@@ -99,7 +99,7 @@ test.each(RELEASES)(
   },
 );
 
-test('an upgrade, a downgrade and another upgrade during an edit write no HelmRelease and no ConfigMap', async () => {
+test('upgrading, downgrading and upgrading again during an edit does not modify any HelmRelease or ConfigMap', async () => {
   const namespace = await createNamespace(api, 'switch');
   const f = fleet(api, namespace);
   const program = (which: BuiltProgram) => new OperatorProcess(which, kubeconfig, namespace, HISTORY_OPTIONS);

@@ -171,7 +171,7 @@ describe('without KCM', () => {
     await api.create(clusterDeployments(namespace), deploymentManifest('edge'));
   });
 
-  test("admin can reference a policy and run status, but cannot write a cluster's status", async () => {
+  test("the admin role can reference a policy and run the status command, but cannot write a cluster's status", async () => {
     const user = await createUser('admin');
     const path = clusterDeployments(namespace, 'mine');
     await user.create(clusterDeployments(namespace), deploymentManifest('mine'));

@@ -95,7 +95,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
     });
   }
 
-  test('an unreadable minimum blocks no request, and is reported by a warning, a metric and check', async () => {
+  test('an unreadable minimum does not block requests, and is reported by a warning, a metric and the check command', async () => {
     const problem = /key \\?"refuse\\?" of ConfigMap audit-policy-minimum is ignored: .*Metdata/;
     await setMinimum('refuse', MINIMUM.replace('Metadata', 'Metdata'));
     expect(await replica.metrics.render()).toContain('\naudit_policy_minimum_problems 1\n');

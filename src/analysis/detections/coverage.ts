@@ -9,7 +9,7 @@ import { RequestSpace, type Witness } from '../request-space/space.ts';
 import { type Detection, compileDetection } from './detection.ts';
 import { EXAMPLE_NAMES, buildCoverageQueries, collectNames } from './patterns.ts';
 
-/** How many of a detection's requests are recorded in enough detail: all, some or none. Part of `simulate -o json`. */
+/** Whether all, some or none of the requests that a detection needs are logged in enough detail. Appears in `simulate -o json`. */
 export type Coverage = 'sees' | 'partly' | 'blind' | 'undecided';
 
 /** Returns a predicate that tests whether a rule (-1: no rule) records enough detail for the detection. */
@@ -29,7 +29,7 @@ export function compileCoverageCheck(
     (isUnauthenticated ? coversFailedLogins : coversUsers)[rule] ?? false;
 }
 
-/** Derives the coverage from a covered and an uncovered example. An example is undefined if no such request exists. */
+/** Derives the coverage from an example of a covered request and an example of an uncovered one. Either may not exist. */
 function classifyCoverage(seen: Answer<object>, unseen: Answer<object>): Coverage {
   if (seen === 'undecided' || unseen === 'undecided') return 'undecided';
   if (unseen === undefined) return 'sees';
@@ -90,7 +90,7 @@ interface CoverageChange {
   gained: Answer<ChangeWitness>;
 }
 
-/** Compares two policies request by request, because a detection that stays `partly` can still lose and gain requests. */
+/** Compares two policies request by request, because the set of covered requests can change even if coverage stays `partly`. */
 export function compareDetections(
   before: AuditPolicy,
   after: AuditPolicy,
@@ -159,7 +159,7 @@ function listSimplifications({
     ...(user === null || user === ANONYMOUS ? [] : [{ user: EXAMPLE_NAMES.users[0] }]),
     ...(name === '' ? [] : [{ name: `system:${EXAMPLE_NAMES.names[0]}` }, { name: EXAMPLE_NAMES.names[0] }]),
     ...(namespace === '' ? [] : [{ namespace: EXAMPLE_NAMES.namespaces[0] }]),
-    // A request for a Namespace object has that object's name as its namespace.
+    // For a request to a Namespace object, kube-apiserver sets the namespace attribute to the object's name.
     ...(isNamespace
       ? [{ name: namespace }, { namespace: name }, { name: 'default', namespace: 'default' }]
       : []),

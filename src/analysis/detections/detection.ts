@@ -8,20 +8,20 @@ export interface Detection {
   name: string;
   /** The detection inspects requests that match any of these filters. */
   requests: readonly RequestFilter[];
-  /** The lowest level that records everything the condition reads. */
+  /** The lowest audit level that records every field that the detection's condition reads. */
   level: Exclude<Level, 'None'>;
   /** Set if the alert message prints body fields that require a higher level than the condition does. */
   alertLevel?: Level;
-  /** The stages that the detection reads. An event at any one of these stages is sufficient. */
+  /** The audit stages that the detection listens to. An event at any one of these stages is sufficient. */
   stages: readonly Stage[];
   /** Tests the HTTP status code of the response (0 if there is none). Omitted if the condition ignores the status. */
   firesOn?: (status: number) => boolean;
   /**
-   * Includes requests that failed to authenticate. They have no user and a single event, at stage ResponseStarted
-   * (`WithFailedAuthenticationAudit` in k8s.io/apiserver, pkg/endpoints/filters/authn_audit.go).
+   * Whether the detection also matches failed logins. These have no user and produce a single event, at the ResponseStarted stage (see
+   * `WithFailedAuthenticationAudit` in k8s.io/apiserver, pkg/endpoints/filters/authn_audit.go).
    */
   includesUnauthenticated?: boolean;
-  /** Whether the rule never fires until the user fills in a list or a macro. */
+  /** Whether the Falco rule is inactive until the user fills in a list or a macro. */
   isDisabled?: boolean;
   /** A note for the reference page that explains a surprising result. */
   note?: string;
@@ -34,7 +34,7 @@ export interface RequestFilter {
   resource?: string;
   users?: StringSet;
   namespaces?: StringSet;
-  /** Object names in the URL. A create request carries the name in its body, which audit rules cannot see. */
+  /** The object names to match in the URL. A create request carries the name in its body, which audit rules cannot see. */
   names?: StringSet;
   exceptPaths?: readonly string[];
 }
@@ -50,7 +50,7 @@ export function compileDetection({ requests, includesUnauthenticated = false }: 
   return includesUnauthenticated ? isRelevant : (request) => request.user !== null && isRelevant(request);
 }
 
-/** Checks the most selective condition first. */
+/** Compiles a filter into a predicate that checks the most selective condition first. */
 function compileFilter({ verbs, resource, users, namespaces, names, exceptPaths }: RequestFilter): Predicate {
   const conditions: Predicate[] = [];
   if (resource !== undefined) conditions.push(compileResourceFilter(resource, namespaces, names));

@@ -6,7 +6,7 @@ import type { RequestPattern } from '../request-space/request-condition.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { type Detection, pickRepresentatives, type RequestFilter, type StringSet } from './detection.ts';
 
-/** The names that a policy references. The policy cannot distinguish between any other names. */
+/** The names that a policy references. The policy treats all other names identically. */
 export interface ReferencedNames {
   users: readonly string[];
   namespaces: readonly string[];
@@ -56,7 +56,7 @@ export function buildCoverageQueries(
   });
 }
 
-/** Splits a filter into requests with and without an object name, because their verbs differ. */
+/** Splits a filter into patterns for named objects and patterns for collections, because the two use different verbs. */
 function splitFilter(
   { verbs = [], resource, namespaces = {}, names = {} }: RequestFilter,
   referenced: ReferencedNames,
@@ -84,7 +84,7 @@ function splitFilter(
         ];
   return [
     ...part(collectionVerbs, [''], found.isNamespaced),
-    // A request for a Namespace object has that object's name as its namespace.
+    // For a request to a Namespace object, kube-apiserver sets the namespace attribute to the object's name.
     ...part(
       objectVerbs,
       pickRepresentatives(withoutEmptyString(names), referenced.names, EXAMPLE_NAMES.names),

@@ -16,14 +16,14 @@ import {
   type RequestCategory,
 } from './outcome.ts';
 
-/** The deciding rule (-1: no rule) and what that rule records. */
+/** The index of the first matching rule (-1 if there is none), and what that rule records. */
 export interface RuleOutcome extends Outcome {
   rule: number;
   /** The level written in the rule. The effective `level` can be lower. */
   ruleLevel: string;
 }
 
-/** A change of outcome for one pair of deciding rules, with an example. */
+/** Describes how logging changes for requests that move from an old rule to a new rule, with an example request. */
 export interface RequestChange {
   kind: ChangeKind;
   /** The kind of credentials that the new policy starts writing to the log, such as `secrets`. */
@@ -34,9 +34,9 @@ export interface RequestChange {
 }
 
 export interface RequestChanges {
-  /** One entry per pair of rules and kind of change or leak. Leaks come first, followed by the largest losses. */
+  /** Contains one entry per rule pair and kind of change. Credential leaks come first, followed by the largest losses of detail. */
   changes: readonly RequestChange[];
-  /** Pairs of rules that exceeded the work limit. If `after` is omitted, this applies to every pair with this `before` rule. */
+  /** Rule pairs whose search exceeded the work limit. An entry without `after` covers every pair with that `before` rule. */
   undecided: readonly { before: number; after?: number }[];
 }
 
@@ -63,7 +63,7 @@ export function diffRequests(before: AuditPolicy, after: AuditPolicy, bounds: Bo
     within: () => WITHOUT_USER,
   });
   const undecided = [...withUser.undecided, ...withoutUser.undecided];
-  // Use a separate work limit, so that the pairs found so far are checked for leaks even if the first limit was reached.
+  // Use a fresh work limit, so that the pairs found so far are still checked for leaks if the first search ran out of budget.
   const details = new PolicyPair(before, after, bounds);
   const createSearch = ({ a, b }: Overlap): PairSearch => ({
     before: old(a).decision,
@@ -104,9 +104,7 @@ interface PairSearch {
   find: (within: Limits) => RequestAttributes | undefined;
 }
 
-/**
- * Returns the leaks for a pair of rules, plus one change of each other kind. `example` is any request with a user that the pair decides.
- */
+/** Returns a rule pair's credential leaks, plus one change of each other kind. `example` must match the pair and have a user. */
 function findPairChanges(
   search: PairSearch,
   example: RequestAttributes,
@@ -155,7 +153,7 @@ function toRuleOutcome(decision: Decision, category: RequestCategory): RuleOutco
   return { rule: decision.rule, ruleLevel: decision.level, ...computeOutcome(decision, category) };
 }
 
-/** Returns a lookup of each rule's decision (-1: no rule). Rules with equal keys record their requests identically. */
+/** Returns a function that looks up a rule's decision (-1: no rule). Rules with the same `key` record requests identically. */
 function indexDecisions(policy: AuditPolicy) {
   const { byRule, noMatch } = listDecisions(policy);
   const withKeys = (decision: Decision) => ({
@@ -188,7 +186,7 @@ function compareByUrgency(a: RequestChange, b: RequestChange): number {
   );
 }
 
-/** Sorts "no rule" last. */
+/** Returns a sort key that places "no matching rule" after all real rules. */
 function rankRule({ rule }: RuleOutcome): number {
   return rule < 0 ? Number.MAX_SAFE_INTEGER : rule;
 }

@@ -20,7 +20,7 @@ const EMPTY_DIFF: PolicyDiff = {
   requests: { changes: [], undecided: [] },
 };
 
-/** Compares both the text and the effect of two policies. The work is bounded, and the function never throws. */
+/** Compares both the text and the behavior of two policies. Runs in bounded time and never throws. */
 export function diffPolicies(before: AuditPolicy, after: AuditPolicy): PolicyDiff {
   if (fingerprint(before) === fingerprint(after)) return EMPTY_DIFF;
   return {

@@ -13,7 +13,7 @@ export interface PossibleLeak {
   within: Limits;
 }
 
-/** Returns the requests that expose credentials when they move between two rules. Both outcomes must be computed for a write request. */
+/** Returns the requests that would leak credentials if they moved from one rule to another. Both outcomes must be for a write. */
 export function findPossibleLeaks(
   kinds: readonly CredentialKind[],
   before: Outcome,
@@ -27,7 +27,7 @@ export function findPossibleLeaks(
     const verbs = listExposedVerbs(now).filter(
       (verb) => verb === 'patch' || !listExposedVerbs(old).includes(verb),
     );
-    // A delete response contains the object only if the deletion is deferred, so use delete as an example only as a last resort.
+    // A delete response contains the object only if the deletion is deferred, so prefer any other verb for the example.
     const any = verbs
       .toSorted((a, b) => Number(a === 'delete') - Number(b === 'delete'))
       .flatMap((verb) => credentials.resources.map((entry) => matchSuccessful(entry, verb)));
@@ -55,7 +55,7 @@ function matchSuccessful(entry: GroupResources, verb: string): RequestPattern {
   };
 }
 
-/** Matches impossible requests: only a list can span all namespaces. */
+/** Matches requests for a namespaced resource that omit the namespace. They are impossible, as only a list can span namespaces. */
 function matchMissingNamespace(entry: GroupResources): RequestPattern {
   return { resources: [entry], namespaces: [''], verbs: RESOURCE_VERBS.filter((verb) => verb !== 'list') };
 }

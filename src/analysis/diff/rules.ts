@@ -20,7 +20,7 @@ interface Pair {
 /** The fraction of conditions that two rules must share to count as one edited rule. The threshold is higher if the rule moved. */
 const MIN_SIMILARITY = 1 / 3;
 const MIN_SIMILARITY_IF_MOVED = 1 / 2;
-/** After this many comparisons, the remaining rules are reported as removed and added. */
+/** The maximum number of rule comparisons. Any rules left over are reported as removed and added. */
 const MAX_COMPARED = 200_000;
 
 /**
@@ -116,7 +116,7 @@ function groupByGap(stable: readonly Pair[], left: Indices): { before: number[];
   return gaps;
 }
 
-/** Pairs up old and new rules that are probably the same rule edited, most similar first. Pairs within a gap must not cross. */
+/** Pairs each old rule with the new rule that is probably its edited version, best match first. Pairs in a gap must keep their order. */
 function pairSimilarRules(
   before: readonly PolicyRule[],
   after: readonly PolicyRule[],
@@ -166,7 +166,7 @@ function listConditions(rule: PolicyRule = { level: '' }): Set<string> {
   );
 }
 
-/** Sorts edits by their new position. A removed rule stays after the `anchors` rule (one that did not move) that used to precede it. */
+/** Sorts edits by their new position. A removed rule is placed after the unmoved rule (from `anchors`) that used to precede it. */
 function sortEdits(edits: readonly RuleEdit[], anchors: readonly Pair[]): RuleEdit[] {
   const sorted = [...anchors].sort((a, b) => a.before - b.before);
   let next = 0;

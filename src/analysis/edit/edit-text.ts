@@ -53,14 +53,14 @@ export function editBetween(before: string, after: string): Edit {
   };
 }
 
-/** Applies changes to the source of a policy file. Returns undefined if the edit would give a different result or lose a comment. */
+/** Applies changes to the text of a policy file. Returns undefined if that would produce the wrong policy or lose a comment. */
 export function editText(
   text: string,
   { locate, problems }: PolicyContent,
   changes: readonly Change[],
 ): string | undefined {
   const position = locate?.([], 'value');
-  // A change sees only the last value of a duplicate field, and would discard the other values.
+  // If a field is duplicated, only its last value is visible here, so editing the field would discard the other values.
   if (position === undefined || problems.some(({ code }) => code === 'DuplicateField')) return undefined;
   const lineBreak = text.includes('\r\n') ? '\r\n' : '\n';
   const offset = toOffset(text, position);

@@ -24,7 +24,7 @@ export interface Entry extends Span {
   value: ParsedNode | null;
 }
 
-/** Twice the maximum size of a policy. */
+/** The maximum length of text to parse, which is twice the maximum size of a policy. */
 const MAX_LENGTH = 2 * 1024 * 1024;
 /** Matches an unindented line that is still part of the policy, unlike `EOF` or `---`. */
 const CONTINUATION_LINE = /^(?:[#\]}]|-(?:\s|$)|\S.*:(?:\s|$))/;

@@ -4,7 +4,7 @@ export type Gunzip = (bytes: Uint8Array) => Uint8Array;
 /** Ignition and Butane store file contents in data URLs (RFC 2397). */
 const DATA_URL = /^data:([^\s,]*),/;
 const NOT_BASE64 = /[^A-Za-z0-9+/=\s]/;
-/** The length of `- level: None` in base64. */
+/** The length of the shortest possible rule list, `- level: None`, when encoded in base64. */
 const MIN_ENCODED_LENGTH = 18;
 
 /**

@@ -12,7 +12,7 @@ import { CLUSTER_WIDE, toMatchable, NAMELESS_VERBS, needsNamespace } from './mat
 import type { LintContext, PolicyAnalysis } from './rule.ts';
 import { recordsBodies } from './sensitive.ts';
 
-/** Finds a real API request that matches the pattern and is decided by the rule (-1: no rule). Reports `undecided` at the work limit. */
+/** Finds a valid API request that matches the pattern and reaches the rule (-1: no rule). Calls `undecided` if the search gives up. */
 export function findWitness(
   context: PolicyAnalysis & Pick<LintContext, 'undecided'>,
   rule: number,
@@ -50,8 +50,8 @@ export function findBodyWitness(
 }
 
 /**
- * Checks whether a rule decides any request. A rule that only unauthenticated requests reach counts as unreachable, unless it is meant for
- * them: it has no conditions, matches URLs such as health checks, or repeats a rule for authenticated users.
+ * Checks whether any request reaches a rule. Unauthenticated requests count only if the rule appears to target them: that is, if it has no
+ * conditions, matches URLs such as health checks, or repeats an earlier rule for authenticated users.
  */
 export function checkReach(
   { space, rules }: PolicyAnalysis,
@@ -78,7 +78,7 @@ export function isReachable(analysis: PolicyAnalysis, index: number): boolean {
   return ['reachable', 'undecided'].includes(checkReach(analysis, index).state);
 }
 
-/** The cost of comparing rules is quadratic in their number. */
+/** Limits the number of rules to compare, because the cost of comparing them is quadratic. */
 const MAX_COMPARED = 500;
 
 /** Marks the lint rule as undecided if there are too many rules to compare. */
@@ -88,7 +88,7 @@ export function hasTooManyRules(context: LintContext): boolean {
   return true;
 }
 
-/** Returns the later rules that also match an example request and have an accepted level. */
+/** Returns the later rules that also match the example request and whose level passes `acceptsLevel`. */
 export function findLaterRules(
   { rules }: LintContext,
   { rule, request }: Witness,

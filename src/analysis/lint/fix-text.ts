@@ -21,14 +21,14 @@ export interface FixResult {
   text: string;
   fixes: readonly AppliedFix[];
   skipped: readonly SkippedFix[];
-  /** Whether fixing stopped early because a limit was reached. */
+  /** Whether `--fix` stopped early because it reached a limit. */
   isPartial?: boolean;
 }
 
 export interface FixOptions extends LintOptions {
-  /** Skips fixes that add, move or remove list items. */
+  /** If true, fixes that add, move or remove list items are skipped. */
   keepsIndices?: boolean;
-  /** Stops when the number of fixes times the number of rules reaches this limit. */
+  /** Fixing stops once the number of applied fixes multiplied by the number of rules reaches this limit. */
   maxLintedRules?: number;
 }
 
@@ -80,7 +80,7 @@ export function fixText(text: string, read: PolicyReader, options: FixOptions): 
   return { ...finish('is one of too many'), isPartial: true };
 }
 
-/** Applies the first automatic fix and returns the new state. If there is none, returns the reason why each fix was skipped. */
+/** Applies the first automatic fix and returns the new state. If no fix can be applied, returns the skipped fixes with reasons. */
 function applyNextFix(
   from: FixState,
   read: PolicyReader,
@@ -115,7 +115,7 @@ function tryFix(
   if (text === undefined || content === undefined) return 'cannot be written into this text';
   if (from.content.accepted && !content.accepted) return 'makes the policy invalid';
   const findings = lintText(text, content, options);
-  // The fix for an invalid policy can reveal an error, which the next fix may remove.
+  // Fixing an invalid policy can reveal a new error. Allow that, because a later fix may resolve the error.
   if (from.content.accepted && addsErrors(from.findings, findings)) return 'adds an error';
   if (findings.some((other) => isSameFinding(finding, other))) return 'does not remove the finding';
   const fixes = [...from.fixes, applied];

@@ -6,14 +6,14 @@ import { narrowPattern } from '../request-space/narrow.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 import { toMatchable } from './matchable.ts';
 
-/** The changes that carry out a hint. Every inserted rule comes with a comment that explains its purpose. */
+/** The edits that implement a finding's hint. Every inserted rule comes with a comment that explains its purpose. */
 export interface Fix {
   changes: readonly Change[];
-  /** Describes the changes if they carry out only part of the hint. */
+  /** A description of the edits, set only if they do not implement the entire hint. */
   summary?: string;
 }
 
-/** Trying a fix costs about as much as linting the policy again, so fixes are not tried on policies with more rules than this. */
+/** Fixes are not tested on policies with more rules than this, because each test costs about as much as a full lint run. */
 export const MAX_TRIED_RULES = 100;
 
 /** Appends values to a list, creating the list if necessary. */
@@ -53,7 +53,7 @@ export function replaceValues(
   };
 }
 
-/** Inserts a rule before the rule at `index` (-1: at the end), narrowed to that rule's requests so that later rules are unaffected. */
+/** Inserts a rule before `index` (-1: at the end), restricted to what the rule at `index` matches so later rules are unaffected. */
 export function insertRuleBefore(
   rules: readonly PolicyRule[],
   index: number,

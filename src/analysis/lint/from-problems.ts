@@ -11,7 +11,7 @@ export function fromProblems(
   return ({ problems }) =>
     problems.filter(isSelected).map((problem) => ({
       at: [],
-      // Unlike the message, the detail starts with the field name only if the sentence requires it.
+      // Prefer the detail to the message, because the detail omits the field name unless the sentence needs it.
       message: (problem.detail ?? problem.message).replace(/\.$/, ''),
       isFieldNamed: problem.predicate !== undefined,
       hint: buildHint(problem),
@@ -20,7 +20,7 @@ export function fromProblems(
     }));
 }
 
-/** Returns an empty hint if the only advice is on the lint rule's reference page. */
+/** Builds the hint for a problem, or returns "" if there is no advice beyond the lint rule's documentation. */
 function buildHint({ suggestion, advice, changes = [] }: Problem): string {
   if (advice !== undefined) return advice;
   const isPlain = changes.every(

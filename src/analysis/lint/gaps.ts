@@ -10,7 +10,7 @@ import { insertRuleBefore } from './fix.ts';
 import type { LintContext, RawFinding } from './rule.ts';
 import { recordsBodies } from './sensitive.ts';
 
-/** Policies drop these requests on purpose, regardless of what their other rules match. */
+/** Routine traffic that policies drop intentionally, even if their other rules would match it. */
 const NOISE: readonly RequestPattern[] = [
   { users: [ANONYMOUS] },
   ...dropInternalTraffic().map(({ rule }) => rule),
@@ -20,11 +20,11 @@ const NOISE: readonly RequestPattern[] = [
 export interface Gap {
   rule: number;
   pattern: RequestPattern;
-  /** One example for each rule that currently decides these requests, in rule order. */
+  /** One example request for each rule that currently matches these requests first, in rule order. */
   examples: readonly Witness[];
 }
 
-/** Finds out how the policy treats a recording rule's requests when their verbs or resources are replaced with `overrides`. */
+/** Checks how the policy handles the requests that a rule would match if its verbs or resources were replaced with `overrides`. */
 export function findGap(
   context: LintContext,
   rule: number,
@@ -44,7 +44,7 @@ export function findGap(
   return { rule, pattern, examples };
 }
 
-/** Returns the examples that the rule would decide if it matched them. */
+/** Returns the examples that fall through to a later rule or match no rule, and that extending this rule would therefore capture. */
 export function listLaterExamples({ rule, examples }: Gap): Witness[] {
   return examples.filter((example) => example.rule < 0 || example.rule > rule);
 }
@@ -78,8 +78,8 @@ export function adviseOnGap(
 }
 
 /**
- * Inserts a recording rule before the rule at `index`. Inheriting that rule's verbs would leave another gap, so the verbs are inherited
- * only if a later rule lists some of these resources or records their bodies.
+ * Inserts a recording rule before the rule at `index`. The new rule normally does not copy that rule's verbs, which would leave another
+ * gap. It copies them only if a later rule lists some of these resources or records their bodies.
  */
 export function insertRecordingRule(
   context: LintContext,

@@ -9,7 +9,7 @@ import { LINT_RULES } from './registry.ts';
 import type { LintContext, LintRule, RawFinding } from './rule.ts';
 import { findSideEffect } from './safety.ts';
 
-/** Whether a finding is worth reporting. For a rule that decides no request, only the findings that explain why are reported. */
+/** Whether a finding is worth reporting. If no request reaches a rule, only the findings that explain the cause are reported. */
 export function isRelevant(context: LintContext, rule: LintRule, { at }: RawFinding): boolean {
   const [field, index] = at;
   if (field !== 'rules' || typeof index !== 'number' || rule.explains === 'any') return true;
@@ -18,7 +18,7 @@ export function isRelevant(context: LintContext, rule: LintRule, { at }: RawFind
   return state !== 'unreachable';
 }
 
-/** Extends a fix that would write credentials to the log, for example because a misspelled `secret` starts to match. */
+/** Adds guard rules to a fix that would otherwise log credentials, for example by correcting `secret` to `secrets`. */
 export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawFinding): RawFinding {
   const { fix, ...unfixed } = finding;
   const { hint, witness } = finding;
@@ -28,7 +28,7 @@ export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawF
   if (guard === undefined) return finding;
   const { names, guards } = guard;
   const getWitnessLevel = (candidate: AuditPolicy) => witness && evaluate(candidate, witness.request).level;
-  // Drop the fix if the guard rules would violate the minimum again.
+  // Discard the fix if adding the guard rules would bring the policy below the minimum again.
   if (rule.isMandatory && getWitnessLevel(withChanges(fixed, guards)) !== getWitnessLevel(fixed))
     return {
       ...unfixed,
@@ -41,7 +41,7 @@ export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawF
   };
 }
 
-/** Extends a fix to remove the rules that it leaves unreachable: unnecessary new rules, and old rules that the new ones replace. */
+/** Extends a fix so that it also removes any rules that it makes unreachable, whether they are newly added or superseded. */
 export function withoutDeadRules(context: LintContext, finding: RawFinding): RawFinding {
   const { fix, witness, ...unfixed } = finding;
   const added = fix?.changes.flatMap((change) =>
@@ -62,7 +62,7 @@ export function withoutDeadRules(context: LintContext, finding: RawFinding): Raw
   // Anonymous requests can still reach a replaced rule, and only the author can decide whether that matters.
   const anonymousOnly = dead.some(({ index, old }) => old >= 0 && checkReach(after, index).anonymousOnly);
   if (anonymousOnly && findSideEffect(after.policy, withChanges(context.policy, changes)))
-    // Without the fix, an example that another rule decides is irrelevant, so drop it too.
+    // The fix is discarded, so also discard the example request unless it belongs to the rule in the finding.
     return witness && witness.rule === finding.at[1] ? { ...unfixed, witness } : unfixed;
   const replaced = formatList(dead.flatMap(({ old }) => (old < 0 ? [] : context.formatRule(old))));
   const removal = replaced && `. Then remove ${replaced}, which no request reaches any more`;

@@ -33,23 +33,23 @@ export interface Finding {
   /** The field path in upstream's notation, such as `rules[3].level`. */
   path: string;
   message: string;
-  /** Whether the message starts with the field name. */
+  /** Whether the message starts with the field name, as in "apiVersion is missing". */
   isFieldNamed?: boolean;
   hint: string;
-  /** A suffix for the hint that mentions presets or flags. Only the CLI shows it. */
+  /** Extra hint text that mentions presets or command-line flags. It is shown only by the CLI. */
   commandHint?: string;
   /** An example request that demonstrates the finding. */
   witness?: Witness;
   fix?: Fix;
   exemption?: Exemption;
-  /** Set only if the policy was parsed from text. */
+  /** The position in the source file, set only if the policy was parsed from text. */
   position?: Position;
   /** The lines on which a comment can suppress the finding. Empty for validation errors. */
   ignoreLines: readonly number[];
 }
 
 export interface LintResult {
-  /** Sorted by severity, then by position. */
+  /** The findings, sorted by severity and then by position. */
   findings: Finding[];
   /** Lint rules that reached the work limit. They may have missed a finding. */
   undecided: string[];
@@ -58,30 +58,30 @@ export interface LintResult {
 }
 
 export interface LintOptions {
-  /** Defaults to `baseline`. */
+  /** The profiles to check the policy against. Defaults to `baseline`. */
   profiles?: readonly Profile[];
   /** The oldest Kubernetes version that the policy must work with. Defaults to the oldest tested version. */
   version?: KubernetesVersion;
   /** Additional resources that contain credentials. */
   credentials?: readonly GroupResources[];
-  /** The platform's requirements for every policy. */
+  /** The minimum logging requirements that the platform imposes on every policy. */
   minimums?: readonly Minimum[];
-  /** Reports only validation problems. Used for a minimum, which is a policy that no cluster runs. */
+  /** If true, only validation problems are reported. This is used to lint a minimum, which is never deployed to a cluster. */
   validateOnly?: boolean;
   /** The work limits for the request search. */
   space?: Bounds;
   /** Skips checking fixes for side effects. This saves time for callers that do not show hints. */
   skipFixTrials?: boolean;
-  /** Tries only the fixes of mandatory rules, since `--fix` applies no other fixes when a minimum is given. */
+  /** If true, only fixes from mandatory lint rules are tested, since `--fix` ignores all other fixes when a minimum is given. */
   triesOnlyMandatory?: boolean;
 }
 
-/** Users are unlikely to follow more hints than this in one pass. */
+/** Limits how many fixes are tested, since users are unlikely to act on more hints than this in one pass. */
 const MAX_TRIED_FIXES = 20;
 
 /**
- * Lints a policy. The work is bounded, and the function never throws. An invalid policy may have been misread, so it gets only validation
- * findings. An outdated apiVersion is the exception, because the rules have the same meaning.
+ * Lints a policy in bounded time and never throws. Only validation findings are reported for an invalid policy, because it may have been
+ * parsed incorrectly. The exception is an outdated apiVersion, which does not change the meaning of the rules.
  */
 export function lintPolicy(content: PolicyContent, options: LintOptions = {}): LintResult {
   const profiles = new Set<Profile>(options.profiles ?? ['baseline']);
@@ -109,11 +109,11 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
     const isTried = advised.fix !== undefined && (rule.isMandatory ? triesForMinimum-- : triesLeft--) > 0;
     if (!isTried || context.rules.length > MAX_TRIED_RULES) return advised;
     const safe = withoutLeaks(context, rule, advised);
-    // A fix for the minimum only inserts rules, so it cannot drop any requests.
+    // A fix for a violation of the minimum only inserts rules, so it cannot cause any requests to be dropped.
     return rule.isMandatory ? safe : withoutDeadRules(context, withLossWarning(context, safe));
   };
-  // Validation explains an impossible name better than a lint rule can. Capital letters are left to the lint rules, unless the caller's
-  // validation problems already include them.
+  // Validation explains an invalid name better than a lint rule can. However, names with upper-case letters are left to the lint rules,
+  // unless the caller's validation problems already include them.
   const reportsCapitals = content.problems.some(({ code }) => code === 'CapitalLetter');
   const impossible = new Set(
     checkNames(context.policy)
@@ -235,7 +235,7 @@ export function compareFindings(a: Finding, b: Finding): number {
   return place || (a.ruleIndex ?? -1) - (b.ruleIndex ?? -1) || (a.id < b.id ? -1 : Number(a.id > b.id));
 }
 
-/** Returns the findings that `--fix` considers: only validation errors for an invalid policy, and only mandatory ones with a minimum. */
+/** Selects the findings for `--fix`: only validation errors if the policy is invalid, and only mandatory ones if there is a minimum. */
 export function selectFixable(
   findings: readonly Finding[],
   { accepted }: PolicyContent,
@@ -250,7 +250,7 @@ export function selectFixable(
   );
 }
 
-/** Returns the side effect of a fix on a valid policy. The fixes for an invalid policy are checked together in `fixText`. */
+/** Returns the side effect, if any, of applying a fix to a valid policy. `fixText` checks the fixes for an invalid policy together. */
 export function findFixSideEffect(
   { fix, exemption }: Finding,
   { accepted }: PolicyContent,

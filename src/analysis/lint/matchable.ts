@@ -10,7 +10,7 @@ export const NAMELESS_VERBS: readonly string[] = ['create', 'deletecollection'];
 /** Matches forms such as `*`, `pods`, `pods/log` and `pods/*`. */
 export const WELL_FORMED_RESOURCE = /^(?:\*|[^*/.]+)(?:\/(?:\*|[^*/]+))?$/;
 
-/** Excludes Namespace objects, because a request for a Namespace has the object's name as its namespace. */
+/** Matches cluster-scoped resources except Namespaces, whose requests use the object's name as the namespace. */
 export const CLUSTER_WIDE: RequestPattern = {
   resources: KNOWN_RESOURCES.filter(
     ({ isNamespaced, resource }) => !isNamespaced && resource !== 'namespaces',
@@ -63,7 +63,7 @@ export function isValidResource(group: string, input: string): boolean {
   return isWellFormed && (input.startsWith('*/') || names === undefined);
 }
 
-/** Whether a resource is cluster-scoped although the rule requires a namespace. */
+/** Whether the resource is cluster-scoped even though the rule only matches requests in a namespace. */
 export function isOutsideNamespaces(rule: RequestPattern, group: string, name: string): boolean {
   return needsNamespace(rule) && CLUSTER_WIDE_NAMES.has(`${group}/${name}`);
 }

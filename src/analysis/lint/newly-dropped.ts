@@ -7,15 +7,15 @@ import { UNPRIVILEGED_COMPONENTS, SYSTEM_COMPONENTS } from './sensitive.ts';
 import { UNAUTHENTICATED_REQUESTS } from './unauthenticated.ts';
 
 /**
- * Lists the security-relevant requests that a fix hands to a rule at level None, because that rule starts to match or moves up. Requests
- * that a corrected recording rule stops matching are ignored, since the author never meant to record them. A search that reaches its work
- * limit counts as a loss.
+ * Lists the security-relevant requests that a fix would cause a None rule to drop, because that rule now matches them or has moved up.
+ * Requests that a corrected recording rule no longer matches are ignored, since the author never intended to record them. If a search
+ * reaches its work limit, the requests are assumed to be dropped.
  */
 export function findNewlyDropped(before: AuditPolicy, after: AuditPolicy): string[] {
   const serializeRules = ({ rules = [] }: AuditPolicy) => rules.map((rule) => JSON.stringify(rule));
   const [old, now] = [serializeRules(before), serializeRules(after)];
   const records = (a: number): boolean => (before.rules?.[a]?.level ?? 'None') !== 'None';
-  // The rule at level None is new or was edited, or it has moved ahead of the recording rule.
+  // Checks whether the None rule was added, edited or moved ahead of the recording rule.
   const overtakes = (b: number, a: number): boolean => {
     const [oldPlace, newPlace] = [old.indexOf(now[b] ?? ''), now.indexOf(old[a] ?? '')];
     return after.rules?.[b]?.level === 'None' && (oldPlace < 0 || (oldPlace > a && newPlace > b));

@@ -2,11 +2,11 @@ import type { RawFinding } from './rule.ts';
 
 /** One of several problems that are reported in a single finding. */
 export interface FindingPart {
-  /** The policy rules at which a `lint-ignore` comment silences the finding. */
+  /** The policy rules on which a `lint-ignore` comment can be placed to suppress the finding. */
   rules: readonly number[];
 }
 
-/** Combines several parts into one finding. A `lint-ignore` comment on a rule of any part suppresses the whole finding. */
+/** Combines several problems into one finding. A `lint-ignore` comment on any of the rules involved suppresses the whole finding. */
 export function combineParts<T extends FindingPart>(
   parts: readonly T[],
   build: (parts: readonly [T, ...T[]]) => RawFinding,

@@ -12,7 +12,7 @@ import { UNPRIVILEGED_COMPONENTS, SYSTEM_COMPONENTS } from './sensitive.ts';
 export interface Answer {
   question: string;
   answer: 'yes' | 'no' | 'only in part' | 'unknown';
-  /** An example request and its deciding rule. Unless the answer is yes, the example is a request that is not recorded. */
+  /** An example request and the rule that it matches. If the answer is not "yes", the example is a request that is not logged. */
   example?: Witness;
 }
 

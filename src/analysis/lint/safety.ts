@@ -46,7 +46,7 @@ interface Violation {
   except?: readonly RequestPattern[];
 }
 
-/** Lists the safety violations that occur if requests move from one decision to another. */
+/** Lists the safety checks that would fail if requests received the new decision instead of the old one. */
 function listViolations(old: Decision, now: Decision, exemption: Exemption): Violation[] {
   const { lowerLevel = [], addBodies = [] } = exemption;
   const isRecorded = old.level !== 'None';
@@ -60,7 +60,7 @@ function listViolations(old: Decision, now: Decision, exemption: Exemption): Vio
   if (rankBodies(now) > rankBodies(old))
     violations.push({
       describe: (request) => `records new bodies of ${request}`,
-      // Streams have no bodies, and reads have only a response.
+      // Streaming requests have no bodies, and reads only have a response body.
       except: [...addBodies, ...LONG_RUNNING, ...(now.level === 'Request' ? [{ verbs: READS }] : [])],
     });
   return violations;
@@ -71,7 +71,7 @@ function rankBodies({ level, omitStages }: Decision): number {
   return recordsBodies(level) && !omitStages.includes('ResponseComplete') ? levelRank(level) : 0;
 }
 
-/** Lists the rules, followed by "no rule". `end` marks the leading and trailing rules that both policies have in common. */
+/** Lists the rules plus a final "no match" entry. `end` is set on the leading and trailing rules that both policies share. */
 function listDeciders(policy: AuditPolicy, { rules: others = [] }: AuditPolicy, solver: Solver) {
   const { rules = [] } = policy;
   const shorter = Math.min(rules.length, others.length);

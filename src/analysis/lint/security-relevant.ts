@@ -8,16 +8,16 @@ export interface RelevantRequests {
   isRequired?: boolean;
   /** Whether the credentials of a node or of the controller manager are enough to make these requests. */
   includesComponents?: boolean;
-  /** The kind of rule that records these requests: `access` covers all verbs, `changes` covers writes, and `rbac` also records bodies. */
+  /** Which kind of rule should log these requests: `access` covers all verbs, `changes` covers writes, and `rbac` also logs bodies. */
   recordedAs: 'access' | 'changes' | 'rbac';
   /** The request patterns by display name, most important first. A finding uses the name of the first pattern that is dropped. */
   parts: Readonly<Record<string, RequestPattern>>;
 }
 
-/** Excludes deletecollection, which few policies list and which is not an attack on its own. */
+/** The write verbs except deletecollection, which few policies list and which does not indicate an attack on its own. */
 const CHANGE_VERBS = WRITES.filter((verb) => verb !== 'deletecollection');
 
-/** Ordered from most to least important. */
+/** The classes of security-relevant requests, from most to least important. */
 export const SECURITY_RELEVANT: readonly RelevantRequests[] = [
   {
     isRequired: true,

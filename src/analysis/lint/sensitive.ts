@@ -34,9 +34,7 @@ export interface CredentialKind {
   response: boolean;
 }
 
-/**
- * Built-in kinds that contain credentials. CertificateSigningRequests contain none, and secret operators store references or ciphertext.
- */
+/** Built-in kinds that contain credentials. CSRs are not secret, and secret operators only store references or ciphertext. */
 const CREDENTIAL_KINDS: readonly CredentialKind[] = [
   { name: 'secrets', resources: [{ resources: ['secrets'] }], request: true, response: true },
   {

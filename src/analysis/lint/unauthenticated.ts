@@ -18,8 +18,8 @@ const HEALTH_PROBE: RequestAttributes = { ...ANONYMOUS_USER, ...parseRequest('ge
 const AUTHENTICATED_ONLY = `userGroups: [${AUTHENTICATED}]`;
 
 /**
- * Explains how to record failed logins. They have no user or group, so no rule can select them directly. Instead, the dropping rules must
- * be limited to authenticated users, while health checks stay dropped. `own` is the rule that the hint calls "this rule".
+ * Explains how to log failed logins. They have no user or group, so no rule can select them directly. Instead, the None rules must be
+ * limited to authenticated users, while still dropping health checks. `own` is the index of the rule that the hint calls "this rule".
  */
 export function adviseOnFailedLogins({ rules, decide, formatRule, space }: LintContext, own: number): string {
   const matching = [...rules.entries()].filter(([, rule]) => compileRule(rule)(FAILED_LOGIN));
@@ -45,7 +45,7 @@ export function adviseOnFailedLogins({ rules, decide, formatRule, space }: LintC
   return `${steps.join(', and ')}${losesProbes ? '. Keep dropping health checks by their nonResourceURLs' : ''}`;
 }
 
-/** Explains how to record anonymous requests that a rule drops explicitly. Most such rules are only meant to drop health checks. */
+/** Explains how to log anonymous requests that a rule drops explicitly. Such rules are usually only intended to drop health checks. */
 export function adviseOnAnonymous({ rules }: LintContext, index: number): string {
   const policyRule = rules[index] ?? { level: 'None' };
   const field = policyRule.users?.includes(ANONYMOUS) ? 'users' : 'userGroups';

@@ -10,7 +10,7 @@ import type { GroupResources } from '../../policy/types.ts';
 import { isValidResource, toMatchable, NAMELESS_VERBS, WELL_FORMED_RESOURCE } from '../lint/matchable.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 
-/** The list omits `/debug`, because `PUT /debug/flags/v` changes the verbosity of the API server. */
+/** Writes to read-only URLs. `/debug` is not listed, because `PUT /debug/flags/v` changes the API server's log verbosity. */
 const WRITES_TO_READ_ONLY_URLS: RequestPattern = {
   verbs: HTTP_METHODS.filter((method) => method !== 'get' && method !== 'head'),
   nonResourceURLs: [
@@ -18,7 +18,7 @@ const WRITES_TO_READ_ONLY_URLS: RequestPattern = {
     ...['/healthz*', '/livez*', '/readyz*', '/statusz*', '/flagz*', '/metrics*', '/logs*'],
   ],
 };
-/** These verbs are also HTTP methods, but kube-apiserver serves them only for resources. */
+/** patch and delete are also HTTP methods, but kube-apiserver does not support them on non-resource URLs. */
 const URL_MUTATIONS: RequestPattern = { verbs: ['patch', 'delete'], nonResourceURLs: ['*'] };
 /** Only a list or a watch can span all namespaces. */
 const MISSING_NAMESPACE: RequestPattern = {
@@ -31,8 +31,8 @@ const MISSING_NAMESPACE: RequestPattern = {
 };
 
 /**
- * Selects requests that both rules can match but that no API server serves. The search only uses the result to skip requests, so adding a
- * pattern can never make the webhook deny a policy.
+ * Selects requests that match both rules but that no API server would serve. The search only uses the result to skip requests, so adding a
+ * pattern here can never cause the webhook to deny a policy.
  */
 export function findImpossibleRequests(
   requirement: RequestPattern = {},
@@ -42,7 +42,7 @@ export function findImpossibleRequests(
   const namespaces = [requirement, rule].flatMap((source) => source.namespaces ?? []);
   const patterns: RequestPattern[] = [
     WRITES_TO_READ_ONLY_URLS,
-    // A requirement that lists URLs may refer to another server, whose methods are unknown.
+    // If a requirement lists specific URLs, they may belong to another server, whose supported methods are unknown.
     ...(requirement.nonResourceURLs?.some((url) => url !== '*') ? [] : [URL_MUTATIONS]),
     ...(namespaces.includes('') ? [MISSING_NAMESPACE] : []),
     { namespaces: namespaces.filter((name) => name.includes('*')) },
@@ -54,7 +54,7 @@ export function findImpossibleRequests(
     { verbs: [...NAMELESS_VERBS], resources: entries.flatMap(selectNamedObjects) },
     { resources: entries.flatMap(selectWrongResources) },
   ];
-  // An empty list would match every request.
+  // Drop patterns that have an empty list, because they would match every request.
   return patterns.filter(({ namespaces: some, resources }) => some?.length !== 0 && resources?.length !== 0);
 }
 
@@ -68,7 +68,7 @@ function selectNamedObjects({ group = '', resources = [], resourceNames = [] }: 
   return entry.resources.length > 0 && entry.resourceNames.length > 0 ? [entry] : [];
 }
 
-/** Selects definite mistakes, such as `secret` or `deployments` in the core group. Other unknown names may be new in Kubernetes. */
+/** Selects resources that are clearly wrong, such as `secret` or core `deployments`. Other unknown names may just be new resources. */
 function selectWrongResources({ group = '', resources = [] }: GroupResources): GroupResources[] {
   if (toMatchable({ level: '', resources: [{ group }] }) === undefined) return [{ group }];
   const wrong = resources.filter((written) => {

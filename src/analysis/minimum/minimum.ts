@@ -11,7 +11,7 @@ export interface Minimum {
   policy: AuditPolicy;
   /** The comment above each rule, which messages quote as the reason for the requirement. */
   reasons: readonly string[];
-  /** The comment lines at the top of the file, if any. The built-in minimums use them to say what a log cannot prove. */
+  /** The comment lines at the top of the file, if any. The built-in minimums use them to state the limits of audit logging. */
   preamble?: readonly string[];
   /** Whether the minimum comes from the ConfigMap's `warn` key. */
   isWarning?: boolean;

@@ -10,17 +10,17 @@ import type { Minimum } from './minimum.ts';
 export interface MissingRule {
   level: string;
   conditions: RequestPattern;
-  /** The requirements that the rule meets. Empty for an exemption, which keeps recording its requests as the violating rule does. */
+  /** The requirements that this rule satisfies. Empty for an exemption, which logs its requests the same way as the violating rule. */
   reasons: readonly string[];
 }
 
-/** The rule that violates a minimum, together with a search over all requests. */
+/** The rule that violates a minimum, and a function for searching the space of possible requests. */
 interface Scope {
   rules: readonly PolicyRule[];
   /** The index of the violating rule, or -1 if no rule matches. */
   index: number;
   own: RequestPattern;
-  /** Whether a request may match all patterns of `all` and no pattern of `none`. */
+  /** Whether some request could match every pattern in `all` without matching any pattern in `none`. */
   exists: (all: readonly RequestPattern[], none: readonly RequestPattern[]) => boolean;
 }
 
@@ -64,7 +64,7 @@ export function findMissingRules(
     const exempt = narrowToRequests(scope, requirement, (accounts) =>
       higher.some((later) => isDecided(i, accounts, later)),
     );
-    // An exemption must not take requests from later rules of the policy.
+    // An exemption must not capture requests that later rules in the policy currently handle.
     const groups = exempt?.userGroups?.filter((group) => isWithinOwnGroups(scope, group));
     if (exempt === undefined || groups?.length === 0 || violated.includes(i)) return [];
     const level = rules[index]?.level ?? 'None';
@@ -94,8 +94,9 @@ function narrowToRequests(
 }
 
 /**
- * A rule cannot require membership in two groups. By default the new rule uses the requirement's groups, and so takes requests from later
- * rules. It uses the violating rule's groups instead if a later rule records more, or drops requests that the minimum exempts.
+ * Chooses the groups for a new rule, which cannot require membership in two groups at once. The requirement's groups are the default,
+ * although they capture requests from later rules. The violating rule's groups are used instead if a later rule logs more or drops exempt
+ * requests.
  */
 function chooseGroups(scope: Scope, requirement: PolicyRule, earlier: readonly PolicyRule[]): RequestPattern {
   const { rules, index, own, exists } = scope;

@@ -15,9 +15,9 @@ export const TEST_KIND = 'PolicyTest';
 
 export interface Expectation {
   level: string;
-  /** The rule's one-based number, `none`, or a phrase from the comment above the rule. */
+  /** The expected rule, given as its one-based number, `none`, or a phrase from the comment above it. */
   rule?: number | string;
-  /** The exact set of stages, in any order. `Panic` is optional. */
+  /** The exact set of stages that the test expects, in any order. Listing `Panic` is optional. */
   stages?: readonly string[];
 }
 
@@ -39,7 +39,7 @@ export interface PolicyTest {
 }
 
 export interface DecodedTest {
-  /** Omitted if the file has errors. */
+  /** The decoded test, which is omitted if the file has errors. */
   test?: PolicyTest;
   problems: Problem[];
 }

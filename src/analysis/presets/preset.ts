@@ -15,7 +15,7 @@ export interface PresetPolicy {
 export interface PresetParameters {
   /** API groups whose bodies are safe to record. "" is the core group. */
   knownApis: readonly string[];
-  /** User groups as the API server sees them. */
+  /** The names of user groups, exactly as the API server's authenticator reports them. */
   groups: readonly string[];
 }
 
@@ -25,7 +25,7 @@ export interface Preset {
   name: string;
   summary: string;
   forWhom: string;
-  /** The lint profile that reports no findings for this preset. */
+  /** The lint profile that this preset passes without any findings. */
   profile: 'baseline' | 'cis' | 'allow-list';
   parameters: readonly ParameterName[];
   build(parameters: PresetParameters): PresetPolicy;

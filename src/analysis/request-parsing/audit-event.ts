@@ -75,7 +75,7 @@ function hasNameInBody(verb: string, subresource: string): boolean {
   return verb === 'create' && subresource === '';
 }
 
-/** A missing value is not a contradiction, since the API server may add values from the body and log collectors may remove them. */
+/** Whether the URI conflicts with the objectRef. Missing values are ignored, as the API server may add them and collectors strip them. */
 function contradicts(target: RequestTarget, reference: JsonObject): boolean {
   return (
     areDifferent(target.resource, readString(reference, 'resource')) ||

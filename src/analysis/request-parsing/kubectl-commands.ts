@@ -77,7 +77,7 @@ export const COMMANDS: Readonly<Record<string, Command>> = {
     line.args[0] === 'dump' ? dump(line) : [step(line, 'list', collection('services', 'kube-system'))],
 };
 
-/** Commands that send no requests of their own. */
+/** kubectl commands that do not send any API requests themselves. */
 export const COMMANDS_WITHOUT_REQUESTS: readonly string[] = [
   'config',
   'completion',
@@ -118,7 +118,7 @@ function get(line: KubectlCommand): Step[] {
   const selected = parseSelectedName(line.flags.get('field-selector')?.at(-1) ?? '');
   return listTargets(line).flatMap((target) => {
     const isCollection = target.name === '';
-    // As in kube-apiserver, a field selector for a single name sets the name of the list request.
+    // As in kube-apiserver, a field selector that selects a single name sets the request's name attribute.
     const request = isCollection ? withName(step(line, 'list', target), selected) : step(line, 'get', target);
     const watched = withName(step(line, 'watch', target), isCollection ? selected : target.name);
     return isWatch ? [request, watched] : [request];
@@ -236,7 +236,7 @@ function getAndPatch(line: KubectlCommand, object: Target): Step[] {
   return [...readObject(line, object), step(line, 'patch', object)];
 }
 
-/** Objects from a list are not fetched again. */
+/** Fetches the object, unless it has already been returned by a list request. */
 function readObject(line: KubectlCommand, object: Target): Step[] {
   return object.name === ANY_NAME ? [] : [prerequisite(line, 'get', object)];
 }
@@ -250,10 +250,7 @@ function waitForObject(line: KubectlCommand, object: Target): Step[] {
   ];
 }
 
-/**
- * Handles label, annotate and similar commands. The words `key=value`, `key-` and `key=value:Effect` are not object
- * names.
- */
+/** Handles label, annotate and similar commands, skipping arguments of the form `key=value`, `key-` and `key=value:Effect`. */
 function changeMetadata(line: KubectlCommand): Step[] {
   const args = line.args.filter((arg) => !/[=]|[^/]-$/.test(arg));
   const named = { ...line, args };
@@ -390,7 +387,7 @@ function rollout(line: KubectlCommand): Step[] {
   }
 }
 
-/** Returns the resource that stores a workload's earlier templates. */
+/** Returns the resource that stores a workload's revision history. */
 function getRevisionResource({ resource }: Target): Target {
   return collection(resource.resource === 'deployments' ? 'replicasets' : 'controllerrevisions');
 }

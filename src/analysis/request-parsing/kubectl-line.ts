@@ -67,7 +67,7 @@ export function withoutKubectl(line: readonly string[]): string[] {
   return /(?:^|\/)(?:kubectl|oc|k)$/.test(line[0] ?? '') ? line.slice(1) : [...line];
 }
 
-/** Parses a kubectl command line. Throws UnclearRequest for an unknown flag, because the next word may or may not be its value. */
+/** Parses a kubectl command line. Throws UnclearRequest on an unknown flag, since there is no way to tell if the flag takes a value. */
 export function parseKubectl(line: readonly string[]): KubectlLine {
   const all = withoutKubectl(line);
   const end = all.indexOf('--');

@@ -123,7 +123,7 @@ export function step(
     name: verb === 'create' && subresource === '' ? '' : name,
     isResourceRequest: true,
   };
-  // A request for the Namespace collection has no namespace, unlike a request for a single Namespace.
+  // A request for the collection of Namespaces has an empty namespace attribute, unlike a request for a single Namespace.
   if (isCollectionRequest(verb, subresource) && !resource.isNamespaced) attributes.namespace = '';
   return {
     target: { ...attributes, path: toRequestPath(attributes) },
@@ -132,7 +132,7 @@ export function step(
   };
 }
 
-/** Builds a request for a URL. With `--raw`, the URL may name a resource. */
+/** Builds a request for a URL. A URL that is passed with `--raw` may refer to a resource. */
 export function toUrlStep(method: string, url: string): Step {
   return { target: parseRequest(method, url), isMain: true };
 }
@@ -141,7 +141,7 @@ export function prerequisite(line: KubectlCommand, verb: string, target: Target,
   return step(line, verb, target, { isMain: false, ...(note === undefined ? {} : { note }) });
 }
 
-/** Builds the steps for one object, or for each object of a list if `--all` or a selector replaces the name. */
+/** Builds the steps for a single named object, or for each listed object if the command uses `--all` or a selector. */
 export function forEachObject(
   line: KubectlCommand,
   target: Target,

@@ -15,7 +15,7 @@ import { formatList } from '../../text/format.ts';
 
 /** A request as the user describes it in flags or in a test file. */
 export interface RequestSpec {
-  /** Defaults to a user that no rule references. */
+  /** The user name. The default is a placeholder that no rule references. */
   user?: string;
   groups?: readonly string[];
   /** Whether authentication failed, so that the request has no user and no groups. */
@@ -30,13 +30,13 @@ export interface RequestSpec {
   url?: string;
 }
 
-/** `notes` explain any surprising differences between the user's description and the resulting request. */
+/** A parsed request, with notes that explain any surprising differences from what the user described. */
 export interface DescribedRequest {
   request: RequestAttributes;
   notes: readonly string[];
 }
 
-/** A note about a request. Each user interface adds its own hint on how to supply the `missing` part. */
+/** A note about a request. Each front end appends its own hint on how to supply the value named in `missing`. */
 export interface RequestNote {
   message: string;
   missing?: 'user' | 'apiGroup';
@@ -52,10 +52,10 @@ export function formatNote({ message, missing }: RequestNote, hints = COMMAND_HI
   return missing === undefined ? message : `${message}. ${hints[missing]}`;
 }
 
-/** The description of a request is incomplete or contradictory. The message explains how to fix it. */
+/** Thrown if the description of a request is incomplete or contradictory. The message explains how to fix the description. */
 export class UnclearRequest extends Error {
   override readonly name = 'UnclearRequest';
-  /** A suffix for the message that mentions flags. Only the CLI shows it. */
+  /** Extra text for the message that mentions command-line flags. It is shown only by the CLI. */
   readonly commandHint: string;
 
   constructor(message: string, commandHint = '') {
@@ -81,7 +81,7 @@ export function toRequestUser({ user, groups = [], noUser = false }: RequestSpec
   return NO_USER;
 }
 
-/** These requests go to the collection URL, which has no object name. A create carries the name in its body. */
+/** These verbs use the collection URL, which has no object name. A create request carries the name in its body. */
 const NAMELESS_VERBS: readonly string[] = ['create', 'deletecollection'];
 
 interface DescribedTarget {
@@ -131,7 +131,7 @@ function fromResource(spec: RequestSpec): DescribedTarget {
   };
 }
 
-/** Explains why no rule matches a verb such as `GET` or `exec`. */
+/** Explains why an invalid verb such as `GET` or `exec` does not match any rule. */
 function noteInvalidVerb(verb: string, resource: string): string[] {
   if (RESOURCE_VERBS.includes(verb)) return [];
   const subresource = inferSubresource(verb);

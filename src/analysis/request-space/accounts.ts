@@ -113,7 +113,7 @@ export function canBeMember(users: readonly string[], groups: readonly string[])
   });
 }
 
-/** Makes up a member of a reserved group, using `word` as the variable part of the name. Returns undefined for other groups. */
+/** Generates an example user in a reserved group, using `word` as the variable part of the name. Returns undefined for other groups. */
 export function inventMember(group: string, word: string): string | undefined {
   if (!RESERVED_GROUP.test(group)) return undefined;
   const [, kind, namespace = word] = group.split(':');

@@ -3,7 +3,7 @@ import type { AuditPolicy } from '../../policy/types.ts';
 import { type RequestCondition, selectConditions, type RequestPattern } from './request-condition.ts';
 import { findFirst, Solver, type Answer, type Bounds } from './solver.ts';
 
-/** A request that is decided by rule `a` in policy A and by rule `b` in policy B. Rule -1 means that no rule matches. */
+/** A request that first matches rule `a` in policy A and rule `b` in policy B. An index of -1 means that no rule matches. */
 export interface Overlap {
   a: number;
   b: number;
@@ -13,7 +13,7 @@ export interface Overlap {
 export interface Overlaps {
   /** One request for each pair of rules that overlap, sorted by `a`, then by `b`; -1 comes last. */
   found: readonly Overlap[];
-  /** Pairs that reached the work limit. If `b` is omitted, this covers all relevant pairs with `a` that are not in `found`. */
+  /** Rule pairs whose search hit the work limit. An entry without `b` covers all relevant pairs with `a` that are not in `found`. */
   undecided: readonly { a: number; b?: number }[];
 }
 
@@ -31,14 +31,14 @@ export interface Limits {
   none?: readonly RequestPattern[];
 }
 
-/** A rule (-1: no rule) decides the requests that match every condition in `own` and no condition in `before`. */
+/** A rule (-1: no rule) applies to the requests that match every condition in `own` and none of the conditions in `before`. */
 interface Decider {
   rule: number;
   own: readonly RequestCondition[];
   before: readonly RequestCondition[];
 }
 
-/** The equivalent of `RequestSpace` for two policies: finds requests by their deciding rules. All queries share one work limit. */
+/** Like `RequestSpace`, but for two policies: finds requests by the rule that they match in each. Queries share one work limit. */
 export class PolicyPair {
   readonly #solver: Solver;
   readonly #a: readonly Decider[];
@@ -51,7 +51,7 @@ export class PolicyPair {
     this.#b = this.#buildDeciders(b, isASmall);
   }
 
-  /** Finds the pairs of rules that decide the same requests, with one example per pair. Each pair has its own work limit. */
+  /** Finds the rule pairs that handle some of the same requests, with one example per pair. Each pair has its own work limit. */
   overlaps({ isRelevant = () => true, within = () => undefined }: OverlapQuery = {}): Overlaps {
     const found: Overlap[] = [];
     const undecided: { a: number; b?: number }[] = [];
@@ -72,9 +72,9 @@ export class PolicyPair {
     return { found, undecided };
   }
 
-  /** Finds a request within the limits that is decided by any relevant pair of rules. */
+  /** Finds a request that satisfies `within` and is handled by any relevant pair of rules. */
   find(within: Limits, isRelevant: (a: number, b: number) => boolean): Answer<Overlap> {
-    // Most rules do not overlap with a given pattern.
+    // Filter the rules first, since most of them do not overlap with any given pattern.
     const overlapsLimits = ({ own }: Decider) =>
       within.any.some(
         (pattern) => this.#solver.findAny([...own, this.#solver.compile(pattern)], []) !== undefined,
@@ -90,7 +90,7 @@ export class PolicyPair {
     );
   }
 
-  /** Finds a request within the limits that these two rules decide. */
+  /** Finds a request that satisfies `within` and first matches rule `a` in policy A and rule `b` in policy B. */
   findBetween(a: number, b: number, within: Limits): Answer<Overlap> {
     const [first, other] = [this.#a.find(({ rule }) => rule === a), this.#b.find(({ rule }) => rule === b)];
     return first && other && this.#findOverlap(first, other, within);

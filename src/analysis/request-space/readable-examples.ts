@@ -2,7 +2,7 @@ import type { RequestAttributes } from '../../policy/evaluate.ts';
 import { ALL_VERBS, KNOWN_RESOURCES } from '../../policy/kubernetes-api.ts';
 import { isCollectionRequest, toRequestPath } from '../../policy/request-path.ts';
 
-/** Stands for any value that no rule references. No policy can contain this character, because it cannot be rendered. */
+/** A placeholder for any value that no rule references. A policy can never contain this character, because it cannot be rendered. */
 export const OTHER = '\uFFFF';
 
 /** Replacements for `OTHER`, most familiar first. */
@@ -16,7 +16,7 @@ const EXAMPLE_VALUES = {
 } as const;
 const FIELDS = Object.keys(EXAMPLE_VALUES) as (keyof typeof EXAMPLE_VALUES)[];
 
-/** Replaces `OTHER` with familiar values while `isEquivalent` holds. Optional improvements stop when `hasTime` returns false. */
+/** Replaces `OTHER` with familiar values that pass `isEquivalent`. Optional improvements are skipped once `hasTime` returns false. */
 export function makeReadable(
   found: RequestAttributes,
   isEquivalent: (request: RequestAttributes) => boolean,

@@ -17,7 +17,7 @@ export interface RequestCondition {
   /** Undefined if the condition matches both resource and non-resource requests. */
   kind: 'resource' | 'url' | undefined;
   targets: readonly Target[];
-  /** The number of values in each list. */
+  /** The number of values in each of the pattern's lists, used to estimate the cost of a search. */
   sizes: readonly number[];
   /** Matchers for target, namespace, verb and user. A request must pass all four. */
   parts: readonly RequestMatcher[];
@@ -46,7 +46,7 @@ export function compileCondition(pattern: RequestPattern): RequestCondition {
   };
 }
 
-/** Returns the conditions under which a rule (-1: no rule) decides a request: all of `own` must match, and none of `before`. */
+/** Returns the conditions for a request to reach a rule (-1: no rule): it must match all of `own` and none of `before`. */
 export function selectConditions(rules: readonly RequestCondition[], rule: number) {
   return {
     own: rule < 0 ? [] : rules.slice(rule, rule + 1),
@@ -82,7 +82,7 @@ export function intersect(first: Target, other: Target): Target | undefined {
   return names?.length === 0 ? undefined : { ...first, ...other, ...(names && { names }) };
 }
 
-/** Returns the values common to all lists. A missing or empty list allows any value. Returns undefined if every list does. */
+/** Intersects the lists, treating a missing or empty list as a wildcard. Returns undefined if all of the lists are wildcards. */
 export function intersectLists(
   lists: readonly (readonly string[] | undefined)[],
 ): readonly string[] | undefined {

@@ -29,8 +29,8 @@ const MIN_STEPS = 20;
 const EMPTY_REQUEST: RequestAttributes = { ...NO_USER, ...urlTarget('', '') };
 
 /**
- * Finds a request that matches all required conditions and no excluded condition. Rules can only list what they match, so an unlisted value
- * avoids the most rules. It is therefore enough to try the values in the required conditions, and `OTHER` for unconstrained fields.
+ * Finds a request that matches all of the required conditions and none of the excluded ones. Rules can only match values that they list, so
+ * an unlisted value is the best way to avoid them. It is therefore enough to try the required values, and `OTHER` for unconstrained fields.
  */
 export class Solver {
   readonly #maxPerQuestion: number;
@@ -61,7 +61,7 @@ export class Solver {
     return condition;
   }
 
-  /** Finds a request whose verb is supported by its resource, and makes the request readable. */
+  /** Finds a request whose verb is supported by its resource, and fills it in with readable example values. */
   find(required: readonly RequestCondition[], excluded: readonly RequestCondition[]): Answer {
     const found = this.findAny(required, excluded);
     if (typeof found !== 'object') return found;
@@ -108,7 +108,7 @@ export class Solver {
     const verbs = (verb === undefined ? (intersectLists(lists('verbs')) ?? [OTHER]) : [verb]).map((name) => ({
       verb: name,
     }));
-    // Check these lists first: most pairs of rules differ in one of them, and the requesters are the slowest to compute.
+    // Check these lists first, because most rule pairs differ in one of them and the candidate users are the slowest to compute.
     if (namespaces.length === 0 || verbs.length === 0 || generateTargets(required).next().done)
       return undefined;
     const choices = [namespaces, verbs, listRequesters(required)];

@@ -32,7 +32,7 @@ export type Reach =
   /** The rule would match no request even if it came first. */
   | { state: 'empty' };
 
-/** Answers queries about all possible requests, even unrealistic ones. An answer is exact, or 'undecided' at the work limit. */
+/** Answers queries about all possible requests, even unrealistic ones. Answers are exact, or 'undecided' if the work limit is hit. */
 export class RequestSpace {
   readonly #levels: readonly string[];
   readonly #rules: readonly RequestCondition[];

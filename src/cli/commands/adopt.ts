@@ -112,7 +112,7 @@ const BLOCKED_OUTLOOKS: ReadonlySet<ClusterImpact['outlook']> = new Set(['refuse
 interface Forecast {
   impacts: ClusterImpact[];
   references: ReferenceChange[];
-  /** The number of policies in files that are invalid, or whose edit the API server would reject. */
+  /** The number of policies in the input files that are invalid or whose update the API server would reject. */
   invalid: number;
   /** A hint about other namespaces, if the selected namespace has no clusters. */
   hint: string;

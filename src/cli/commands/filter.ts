@@ -215,7 +215,7 @@ async function filterLogs(
   return EXIT.problems;
 }
 
-/** Escapes only on a terminal. In a pipe, names are data and must pass through unchanged. */
+/** Escapes the output only on a terminal. Piped output is read by another program, so it must not be altered. */
 async function write(data: Buffer, io: Io): Promise<void> {
   if (io.outData === undefined) io.out(printableJson(data.toString()));
   else if (data.length > 0) await io.outData(data);

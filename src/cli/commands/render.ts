@@ -113,7 +113,7 @@ function writePolicy(
     return EXIT.problems;
   }
   const { yaml, policy } = accepted;
-  // Escaping unsafe characters for the terminal requires quoted strings, which the ConfigMap's YAML may not use.
+  // Unsafe characters can only be escaped inside quoted strings, so serialize the policy again if its YAML contains any.
   io.out(
     isPrintable(yaml) ? yaml : toYaml([{ apiVersion: POLICY_API_VERSION, kind: POLICY_KIND, ...policy }]),
   );
@@ -156,13 +156,13 @@ export interface RenderedCluster {
   documents: object[];
   /** Human-readable notes about problems, removals and risks. */
   notes: string[];
-  /** The policy is missing or invalid, or the cluster is not supported. */
+  /** True if the policy is missing or invalid, or if the cluster is not supported. */
   isInvalid: boolean;
   /** The invalid policy and the problems that affect this cluster. */
   cause?: { policy: SourcedPolicy; problems: readonly Problem[] };
 }
 
-/** Plans one cluster from the input files, assuming that its HelmRelease exists. */
+/** Computes the plan for one cluster from the input files, assuming that its HelmRelease exists. */
 function renderCluster(
   deployment: ClusterDeployment,
   manifests: Manifests,
@@ -205,7 +205,7 @@ function renderCluster(
   };
 }
 
-/** Files have no managed fields, so assume that the operator wrote any reference to its ConfigMap, and did so long ago. */
+/** Input files have no managed fields, so assume that the operator has long owned any reference to its ConfigMap. */
 function withAssumedOwner(
   { name, namespace }: ClusterDeployment,
   found: HelmRelease = readHelmRelease({ metadata: { name, namespace } }),

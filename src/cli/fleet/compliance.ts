@@ -17,7 +17,7 @@ export interface Finding {
   cause: { policy: string | null; hash: string; rule: number | null; example: string } | null;
 }
 
-/** The fleet-wide result for one rule of a minimum, as printed by `-o json`. */
+/** The fleet-wide result for one rule of the minimum policy, as printed by `-o json`. */
 export interface RequirementResult {
   rule: number;
   reason: string;
@@ -25,7 +25,7 @@ export interface RequirementResult {
   result: Result;
   /** The number of clusters that are known to meet the requirement. */
   kept: number;
-  /** The time (RFC 3339) since which every passing cluster has run its current policy, or null if unknown for any of them. */
+  /** The time (RFC 3339) since which all compliant clusters have run their current policy. Null if unknown for any of them. */
   since: string | null;
   findings: Finding[];
 }
@@ -82,7 +82,7 @@ function listFindings(
   return evidence === 'unconfirmed' ? finding('unconfirmed', note) : [];
 }
 
-/** Merges findings that differ only in their cluster, and sorts the result from worst to best. */
+/** Merges identical findings from different clusters, and sorts them from worst to best. */
 function mergeFindings(findings: readonly Finding[]): Finding[] {
   const groups = Map.groupBy(findings, ({ result, message, cause }) =>
     JSON.stringify([result, message, cause]),

@@ -8,7 +8,7 @@ import type { Fleet } from './read-fleet.ts';
 const DEBOUNCE_MS = 300;
 const SYNC_POLL_MS = 50;
 const RETRY_MS = 5000;
-/** Control planes are not watched, and no event signals the end of a soak, so the items are also re-evaluated periodically. */
+/** Re-evaluate periodically, because control planes are not watched and no event signals the end of a soak period. */
 const RECHECK_MS = 30_000;
 
 export interface NamespacedName {
@@ -66,7 +66,7 @@ export async function follow<T extends NamespacedName>(
   await watching;
 }
 
-/** Waits for the initial list of every readable kind, so that a current HelmRelease is never evaluated against a stale Cluster. */
+/** Waits for the caches of all readable kinds to sync, so that a current HelmRelease is never evaluated against a stale Cluster. */
 async function waitForFirstLists(fleet: Fleet, signal: AbortSignal): Promise<void> {
   const skipped = [...fleet.notServed, ...fleet.unreadable];
   const isPending = (): boolean =>

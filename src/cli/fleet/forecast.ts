@@ -9,12 +9,12 @@ import { classifyPlan, type Outlook } from '../../operator/plan/status/plan-impa
 import type { OptionalPart, Plan, PlanSettings } from '../../operator/plan/types.ts';
 import type { ObservedCluster } from './read-fleet.ts';
 
-/** The forecast effect of the current or proposed policies on one cluster, as printed by `-o json`. */
+/** The predicted effect of the current or proposed policies on one cluster, as printed by `-o json`. */
 export interface ClusterImpact {
   namespace: string;
   name: string;
   outlook: Outlook | 'impossible';
-  /** The control plane would roll, now or later. */
+  /** True if a control-plane rollout would be triggered, either immediately or later. */
   willRoll: boolean;
   policy: string | null;
   /** The short hashes of the deployed and the desired policy, or null if there is no such policy. */
@@ -23,14 +23,14 @@ export interface ClusterImpact {
   /** The condition reason if something prevents the change, otherwise null. */
   reason: string | null;
   message: string;
-  /** The parts of the cluster that the forecast depends on but that could not be read. */
+  /** The objects that the forecast depends on but that could not be read. */
   unread: readonly OptionalPart[];
 }
 
 export interface ForecastOptions {
   settings: PlanSettings;
   isReferencePruned: boolean;
-  /** The files change the cluster's reference or policy, so KCM would act if it manages the cluster. */
+  /** True if the input files change the cluster's policy or its reference, in which case KCM would update a cluster that it manages. */
   isChanged: boolean;
 }
 
@@ -43,7 +43,7 @@ const PRUNED: Effect = {
   message: 'The ClusterDeployment CRD drops spec.auditPolicy (KCM before 1.10): upgrade KCM first.',
 };
 
-/** Forecasts what the operator or KCM would do to a cluster. Returns undefined if the cluster has no policy to deliver or remove. */
+/** Predicts what the operator or KCM would do to a cluster. Returns undefined if there is no policy to deliver or remove. */
 export function forecastImpact(
   observed: ObservedCluster,
   options: ForecastOptions,
@@ -54,7 +54,7 @@ export function forecastImpact(
   if (effect === undefined) return undefined;
   const inPlace = cluster.deployed?.hash ?? null;
   const desired = cluster.desired?.hash ?? null;
-  // Unread parts only matter if the values change. The report never affects a write.
+  // Unreadable objects only matter if the Helm values would change. The ClusterAuditReport never affects what is written.
   const unread = inPlace === desired ? [] : observed.unread.filter((part) => part !== 'report');
   const caveat = `This forecast may be wrong, because ${unread.includes('controlPlane') ? 'the control plane' : 'the ControllerRevisions'} could not be read.`;
   return {
@@ -87,7 +87,7 @@ function forecastEffect(
   return { outlook, willRoll, reason, message: needsWarning ? `${description} ${warning}` : description };
 }
 
-/** Some waiting changes leave the existing condition in place. Planning again without that condition reveals why they wait. */
+/** A delayed change may keep the existing condition. To find the reason for the delay, plan again without that condition. */
 function planWithReason(cluster: Assessment): Plan {
   const plan = planAssessedCluster(cluster);
   if (plan.heldBy === undefined) return plan;
@@ -96,7 +96,7 @@ function planWithReason(cluster: Assessment): Plan {
   return planCluster({ ...cluster, deployment }, cluster.settings);
 }
 
-/** KCM writes a change immediately, without any rollout checks. Returns undefined if KCM would write nothing. */
+/** KCM applies a change immediately, without any rollout checks. Returns undefined if KCM would not change anything. */
 function forecastKcm(cluster: Assessment): Effect | undefined {
   const { deployed, deployment, desired, helmRelease, policy } = cluster;
   const { auditPolicy, deleting, dryRun } = deployment;

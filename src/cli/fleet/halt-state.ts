@@ -8,16 +8,16 @@ import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
 import type { NamespacedName } from './follow.ts';
 import type { Fleet } from './read-fleet.ts';
 
-/** An active halt, as printed by `-o json`. */
+/** A halted rollout, as printed by `-o json`. */
 export interface HaltState {
   hash: string;
-  /** Null if the halt was written by version 0.1.0, which recorded no time. */
+  /** Null if the halt was written by version 0.1.0, which did not record a timestamp. */
   since: string | null;
-  /** The policies that currently render the revision. */
+  /** The policies that currently render to the halted revision. */
   policies: readonly NamespacedName[];
   /** Null if only a copy of the halt was found, because the broken cluster's namespace was deleted or was not read. */
   broke: (NamespacedName & { error: string }) | null;
-  /** `repair` while the broken cluster still has the revision, `changeNow` if another cluster is waiting for it, otherwise `removal`. */
+  /** `repair` if the broken cluster still has the revision, `changeNow` if another cluster is waiting for the revision, else `removal`. */
   endsBy: 'repair' | 'changeNow' | 'removal';
   /** The command that ends the halt. Null if `endsBy` is `repair`. */
   command: string | null;
@@ -39,7 +39,7 @@ export async function listHalts(
   return Promise.all(halts);
 }
 
-/** Groups halts by time, because a copy has the same time as its original, and `--rollout-scope=namespace` allows several originals. */
+/** Groups halts by timestamp, which a copy shares with its original. With `--rollout-scope=namespace`, there can be several originals. */
 function findHalts(copies: readonly StoredRevision[]): Halt[] {
   const ends = copies.filter(({ haltEndedMs }) => haltEndedMs !== undefined);
   const byTime = Map.groupBy(copies, ({ halt }) => halt?.sinceMs);
@@ -86,8 +86,8 @@ async function findRemedy(
 }
 
 /**
- * Leaves the broke-at annotation in place, which ends the halt and its copies in other namespaces. The canary annotation is removed too:
- * otherwise, deleting the broken cluster would leave the others waiting with `CanaryDeleted`.
+ * The command leaves the broke-at annotation in place, which ends the halt and its copies in other namespaces. It also removes the canary
+ * annotation, because deleting the broken cluster would otherwise leave the other clusters waiting with `CanaryDeleted`.
  */
 function formatRemovalCommand({ cache }: Fleet, sha256: string, { cluster, namespace }: Halt): string {
   const name = revisionName(sha256);

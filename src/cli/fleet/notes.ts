@@ -5,7 +5,7 @@ import { FAILED_STATE, formatState } from '../../operator/plan/status/state-name
 import { count, formatList } from '../../text/format.ts';
 import { wrap } from '../output/wrap.ts';
 
-/** Clusters that share a policy and one of these states usually share the cause, so only the first cluster's message is printed. */
+/** Clusters with the same policy in one of these states usually have the same root cause, so only the first message is printed. */
 const SHARED_CAUSE: ReadonlySet<string> = new Set([
   ...([
     'CanaryDeleted',
@@ -28,7 +28,8 @@ const MAX_NOTES_PER_STATE = 10;
 
 /**
  * Formats one note per cause, with failures first.
- * @param hasStates whether a table shows the states. If not, or if a state has several messages, each note lists its clusters.
+ * @param hasStates whether the states are shown in a table. If they are not, or if a state has several messages, each note lists its
+ * clusters.
  */
 export function formatNotes(
   clusters: readonly ClusterState[],
@@ -58,7 +59,7 @@ export function formatNotes(
   return notes.map((note) => wrap(note, '  ')).join('');
 }
 
-/** A cluster that has no policy in its values gets its own note, because it records nothing while it waits. */
+/** A cluster whose Helm values have no policy gets a separate note, because it is not being audited while it waits. */
 function identifyCause({ helmRelease, message, policy, state, wave }: ClusterState): string {
   if (!SHARED_CAUSE.has(state)) return message;
   return JSON.stringify([policy, Boolean(helmRelease?.hash), state === 'ChangeQueued' ? wave : 0]);

@@ -14,7 +14,7 @@ import type { Fleet } from './read-fleet.ts';
 export interface Reference {
   name: string;
   policy: ClusterAuditPolicy | undefined;
-  /** Set if the policy comes from the files. */
+  /** Set if the policy comes from the input files. */
   file?: CheckedPolicy;
 }
 
@@ -30,7 +30,7 @@ export interface ChangedReference {
 
 /** Describes what applying the input files changes in a fleet. */
 export interface Overlay {
-  /** The keys of the policies whose edit the API server would reject because the spec is immutable. These policies are left unchanged. */
+  /** The keys of the policies whose update the API server would reject because the spec is immutable. They are left unchanged. */
   rejected: ReadonlySet<string>;
   references: readonly ChangedReference[];
   /** The keys of the clusters whose reference or policy content changes. */
@@ -38,9 +38,9 @@ export interface Overlay {
 }
 
 /**
- * Merges the policies and ClusterDeployments from files into a fleet, as if they had been applied. An existing object keeps its uid, its
- * status and any annotations that the file omits. HelmReleases in the files are ignored, because only the deployed ones determine what
- * rolls.
+ * Merges the policies and ClusterDeployments from files into a fleet, as if they had been applied. An existing object keeps its UID, its
+ * status and any annotations that the file omits. HelmReleases in the files are ignored, because only the deployed HelmReleases determine
+ * which clusters get a rollout.
  */
 export function applyOverlay(
   { cache }: Pick<Fleet, 'cache'>,
@@ -116,7 +116,7 @@ export interface DesiredPolicy {
   key: string;
   namespace: string;
   name: string;
-  /** The object after it is applied. A plain policy file only supplies the content. */
+  /** The object as it would be stored. For a plain policy file, only the policy content comes from the file. */
   object: ClusterAuditPolicy;
   checked: CheckedPolicy;
 }

@@ -13,8 +13,8 @@ import { formatRollout, groupByPolicy, summarizeRollout } from './rollout-state.
 export const COLUMN_GAP = 2;
 
 /**
- * Lists the clusters whose rollout has failed, followed by the halts.
- * @param halts the halts that the user could read. Any other halt is inferred from the halted clusters.
+ * Lists the clusters whose rollout has failed, followed by the halted rollouts.
+ * @param halts the halts that the user was allowed to read. Other halts are inferred from the state of the clusters.
  * @param hasMessages whether the cluster messages are printed next. If not, they are included here.
  */
 export function formatFailures(
@@ -41,7 +41,8 @@ export function formatFailures(
 
 /**
  * Formats a heading and a table for each policy, followed by the distinct messages.
- * @param columns the last column is the state. If it does not fit, it is dropped and the messages list their clusters instead.
+ * @param columns the table columns, ending with the state. If the state column does not fit, it is dropped and each message lists its
+ * clusters instead.
  */
 export function formatOverview(
   clusters: readonly ClusterState[],

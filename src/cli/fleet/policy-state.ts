@@ -16,13 +16,13 @@ export interface PolicyState {
   namespace: string;
   name: string;
   ready: boolean;
-  /** Null for an invalid policy, as are `sha256` and `rules`. */
+  /** Null if the policy is invalid. The same applies to `sha256` and `rules`. */
   hash: string | null;
   sha256: string | null;
   rules: number | null;
   /** The number of ClusterDeployments that reference the policy. */
   clusters: number;
-  /** The number of those clusters whose ConfigMap and values have the current revision. */
+  /** The number of referencing clusters whose ConfigMap and Helm values are up to date. */
   clustersInPlace: number;
   propagation: string;
   paused: boolean;
@@ -57,7 +57,7 @@ function withReportedCondition(cluster: Observed): Observed {
   return { ...cluster, deployment: { ...deployment, condition } };
 }
 
-/** KCM ignores the annotations that delay a rollout, so a message must not describe their effect. */
+/** KCM ignores the annotations that delay a rollout, so remove them to keep their effect out of the messages. */
 function withoutDelays(policy: ClusterAuditPolicy): ClusterAuditPolicy {
   const copy = { ...policy, soakMs: 0 };
   delete copy.propagation;

@@ -17,7 +17,7 @@ export interface View<T> {
 
 export interface Column<T> {
   header: string;
-  /** The column is only shown with `-o wide`. */
+  /** If true, the column is only shown with `-o wide`. */
   isWide?: true;
   cell: (item: T) => string;
 }

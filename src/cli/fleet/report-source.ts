@@ -59,7 +59,7 @@ export function createReportSource(
         await clock.sleep(POLL_MS, signal).catch(() => undefined);
         if (signal.aborted) return;
         const all = await read().catch((error: unknown) => {
-          // The next poll tries again.
+          // Ignore API errors, because the next poll retries the request.
           if (!isKubeError(error)) throw error;
           return before;
         });

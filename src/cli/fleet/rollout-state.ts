@@ -12,7 +12,7 @@ export interface RolloutState {
   /** The number of clusters that reference the policy. `done` counts those that have finished the rollout. */
   clusters: number;
   done: number;
-  /** The lowest wave that is still changing or soaking, or else the lowest unfinished wave. Null when all clusters are done. */
+  /** The earliest wave that is still rolling out or soaking, or else the earliest unfinished wave. Null if all clusters are done. */
   wave: number | null;
   lastWave: number | null;
   /** The clusters that block the others or need manual action, most severe first. */
@@ -23,7 +23,7 @@ const HALTED = 'ChangeHalted';
 const SOAKS = 'soaks';
 const STUCK = 'stuck';
 const CHANGING = ['RollingOut', 'RollInProgress'];
-/** These states resolve by themselves when other clusters finish. */
+/** Clusters in these states proceed automatically once other clusters have finished. */
 const QUEUED = ['ChangeQueued', 'Pending'];
 
 export function listRollouts(clusters: readonly ClusterState[]): RolloutState[] {
@@ -34,7 +34,7 @@ export function summarizeRollout(group: readonly ClusterState[]): RolloutState |
   const { namespace = '', policy = null } = group[0] ?? {};
   if (policy === null) return undefined;
   const done = group.filter(({ ok }) => ok).length;
-  // Once every cluster is done, a remaining soak no longer delays anything.
+  // Once every cluster is done, any remaining soak time no longer delays anything.
   const open = done === group.length ? [] : group.filter(({ ok, soaksUntil }) => !ok || soaksUntil !== null);
   const active = open.filter((cluster) =>
     [...CHANGING, ...QUEUED, 'CanaryDeleted', SOAKS].includes(getRolloutStatus(cluster)),
@@ -67,7 +67,7 @@ function listBlockers(open: readonly ClusterState[]): RolloutState['heldUpBy'] {
     .toSorted((a, b) => rank(a.state) - rank(b.state));
 }
 
-/** Failures come first, then clusters that need manual action, then those that finish by themselves. */
+/** Failures come first, then clusters that need manual action, then clusters that will finish on their own. */
 function rank(state: string): number {
   return state === FAILED_STATE ? 0 : [...CHANGING, SOAKS].indexOf(state) + 2;
 }
@@ -80,7 +80,7 @@ export function groupByPolicy(clusters: readonly ClusterState[]): ClusterState[]
   return [...groups].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, group]) => group);
 }
 
-/** Describes the progress of a rollout, and the clusters that the others wait for. */
+/** Describes the progress of a rollout and which clusters are blocking it. */
 export function formatRollout(rollout: RolloutState, isAcrossNamespaces = false): string {
   const { clusters, done, hash, heldUpBy, lastWave, namespace, policy, wave } = rollout;
   const name = isAcrossNamespaces ? `${namespace}/${policy}` : policy;

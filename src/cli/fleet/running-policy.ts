@@ -23,7 +23,7 @@ export interface RunningPolicy {
    * - `noLog`: the API servers read a policy but have no audit backend
    */
   evidence: 'confirmed' | 'unconfirmed' | 'unknown' | 'none' | 'noLog';
-  /** Newest first. There is more than one hash during a rollout. */
+  /** Sorted newest first. There is more than one hash during a rollout. */
   hashes: string[];
   /** When the operator confirmed the newest revision on all nodes (RFC 3339). */
   since: string | null;
@@ -31,7 +31,7 @@ export interface RunningPolicy {
   note: string;
 }
 
-/** The current state of the control plane. The rollout record alone would miss later changes by other writers. */
+/** The current state of the control plane. The rollout record does not reflect changes that others have made since. */
 export interface NodeStatus {
   nodes: 'current' | 'outdated' | 'unseen';
   hasLog: boolean;
@@ -45,7 +45,7 @@ function readNodeStatus(observed: Observed | undefined): NodeStatus {
     return { nodes: 'unseen', hasLog: true, isApiServerDown: false, reads: () => false };
   const controlPlane = deriveControlPlaneState(observed);
   const nodes = controlPlane.reportsPolicy ? controlPlane.nodes : undefined;
-  // Providers that the operator does not read may always report their availability as Unknown, which is not an outage.
+  // An unsupported control-plane provider may always report its availability as Unknown, which does not indicate an outage.
   const { ControlPlaneAvailable, RemoteConnectionProbe } = observed.capiCluster?.conditions ?? {};
   const isReliable =
     controlPlane.isReadable || [ControlPlaneAvailable, RemoteConnectionProbe].includes(false);
@@ -57,7 +57,7 @@ function readNodeStatus(observed: Observed | undefined): NodeStatus {
   };
 }
 
-/** Determines which revisions a cluster is running. `recorded` is the newest stored entry of its rollout record. */
+/** Determines which revisions a cluster is running. `recorded` is the latest entry in the cluster's stored rollout record. */
 export function determineRunningPolicy(
   cluster: ClusterState,
   status: NodeStatus,
@@ -80,7 +80,7 @@ export function determineRunningPolicy(
   if (hash === null)
     return running('none', policy === null ? '' : `policy ${policy.name} is not delivered (${state})`);
   if (consumed === null) return running('unknown', 'its policy does not come from a ClusterAuditPolicy');
-  // Until Flux has applied the values, the control plane reads the previous revision.
+  // Until Flux has applied the Helm values, the control plane still uses the previous revision.
   const isBehind = changes[0]?.state === 'rolling' && status.reads(changes[1]?.hash ?? NO_POLICY);
   if (consumed === 'no' && !isBehind)
     return running('unknown', 'its control plane does not read the delivered policy');
@@ -89,7 +89,7 @@ export function determineRunningPolicy(
   if (configMap?.hash !== hash || changes[0]?.hash !== hash)
     return running('unknown', 'its ConfigMap and its HelmRelease values disagree');
   if (policy === null) return running('none', `its policy is being removed (${state})`);
-  // Until a rollout finishes, a node may run any revision back to the last finished rollout.
+  // During a rollout, a node may be running the last fully rolled out revision or any later one.
   const last = changes.findIndex((change) => isFinished(change.state));
   const hashes = [...new Set(changes.slice(0, last < 0 ? undefined : last + 1).map((each) => each.hash))];
   const policies = hashes.filter((each) => each !== NO_POLICY);
@@ -134,7 +134,7 @@ export interface RunningCluster extends Omit<RunningPolicy, 'hashes'> {
   revisions: readonly Revision[];
 }
 
-/** Reads the revisions that each cluster is running from a policy with identical content, the ConfigMap or the stored revision. */
+/** Loads the revisions that each cluster is running. The content comes from a matching policy, the ConfigMap or a stored revision. */
 export async function readRunningPolicies(
   fleet: Fleet,
   states: readonly ClusterState[],

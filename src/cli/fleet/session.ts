@@ -22,7 +22,7 @@ import { UsageError, VERSION, type Io } from '../io.ts';
 export interface ConnectionOptions extends KubeconfigOptions, Overrides {
   as?: string;
   asGroup?: string[];
-  /** In milliseconds. 0 selects the built-in timeouts. */
+  /** The request timeout in milliseconds, or 0 to use the default timeouts. */
   requestTimeout?: number;
 }
 
@@ -51,7 +51,7 @@ export function addConnectionOptions(command: Command): Command {
     .option('--as-group <group>', 'impersonate this group, too; can be repeated', collect)
     .addOption(
       new Option('--request-timeout <duration>', 'give up on a request after this time').argParser((text) =>
-        // As in kubectl, a bare number is a number of seconds.
+        // As in kubectl, a number without a unit is interpreted as seconds.
         parseDuration(/^\d+$/.test(text) ? `${text}s` : text),
       ),
     )
@@ -162,7 +162,7 @@ export async function connect(
   }
 }
 
-/** Fails only for an unreadable credential file or a denied plugin. Other errors may be transient, so requests retry them. */
+/** Fails only if a credential file is unreadable or an exec plugin is denied. Other errors may be transient and are retried later. */
 async function requireCredentials(connection: Connection): Promise<void> {
   try {
     await connection.credentials(false);

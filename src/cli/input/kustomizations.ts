@@ -40,7 +40,7 @@ export class KustomizationReader {
     for (const input of inputs) if (input.identity !== undefined) this.#files.set(input.identity, input);
   }
 
-  /** Finds kustomizations in the inputs' folders and their ancestors, because the only input may be a patch in a subfolder. */
+  /** Finds kustomizations in the inputs' folders and their parent folders, because an input may be a patch in a subfolder. */
   async findNearInputs(): Promise<Kustomization[]> {
     const folders = new Map<string, string>();
     for (const { file } of this.#inputs) {

@@ -12,13 +12,13 @@ export interface LintedPolicy {
   undecided: readonly string[];
 }
 
-/** Lints all policies in one input. Suppression comments apply to the whole input, and findings about them go to the first policy. */
+/** Lints all policies in one input. Findings about suppression comments, which apply to the whole input, go to the first policy. */
 export function lintInput(policies: readonly CheckedPolicy[], options: LintOptions): LintedPolicy[] {
   const results = policies.map((policy) =>
     lintPolicy(policy, { ...options, validateOnly: policy.isMinimum === true }),
   );
   const all = results.flatMap(({ findings }) => findings);
-  // A comment could refer to any of the policies, so only count lint rules that were checked for all of them.
+  // A suppression comment could refer to any of the policies, so only count the lint rules that ran on all of them.
   const [first] = results;
   const checked = new Set(
     [...(first?.checked ?? [])].filter((id) => results.every((result) => result.checked.has(id))),
@@ -27,7 +27,7 @@ export function lintInput(policies: readonly CheckedPolicy[], options: LintOptio
   const unsuppressed = new Set(suppressed.findings);
   const known = new Set(all);
   const commentFindings = suppressed.findings.filter((finding) => !known.has(finding));
-  // A patched policy shares its base's lines and most of its findings, so report each finding only once.
+  // A patched policy shares its source lines and most findings with its base, so report each finding only once.
   const reported = new Set<string>();
   const isNew = ({ patchedBy }: CheckedPolicy, { id, position, message }: Finding): boolean => {
     const key = JSON.stringify([id, position, message]);

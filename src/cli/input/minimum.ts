@@ -5,7 +5,7 @@ import { type Io, UsageError } from '../io.ts';
 import { printableLine } from '../output/terminal.ts';
 import { type CheckedPolicy, readPolicies } from './policies.ts';
 
-/** Reads a minimum from a policy file, or one from each key of the `audit-policy-minimum` ConfigMap. Throws if any is invalid. */
+/** Reads minimum policies from a policy file or from each key of the `audit-policy-minimum` ConfigMap. Throws if any is invalid. */
 export async function readMinimums(path: string, io: Io): Promise<Minimum[]> {
   const found = await readPolicies([path], undefined, io);
   const policies = found.some(({ isMinimum }) => isMinimum)
@@ -21,7 +21,7 @@ export async function readMinimums(path: string, io: Io): Promise<Minimum[]> {
   });
 }
 
-/** Flags the policies that come from the minimum file itself, which may be among the files being linted. */
+/** Marks the policies that come from the `--minimum` file, because that file may also be among the files being linted. */
 export async function markMinimum(
   policies: readonly CheckedPolicy[],
   path: string | undefined,

@@ -9,8 +9,8 @@ import type { Input } from './files.ts';
 export type KnownKind = 'ClusterAuditPolicy' | 'ClusterDeployment' | 'HelmRelease';
 
 /**
- * Returns an object's kind if the commands read it. The API group must match, because other projects also define ClusterDeployment. A
- * missing apiVersion is accepted here and rejected by `qualifyObject`.
+ * Returns an object's kind if it is one that the commands read. The API group must match, because other projects also define a
+ * ClusterDeployment kind. A missing apiVersion is accepted here and rejected by `qualifyObject`.
  */
 export function findKnownKind({ value }: ParsedObject): KnownKind | undefined {
   const apiVersion = getString(value, 'apiVersion') ?? '';

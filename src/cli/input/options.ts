@@ -50,7 +50,7 @@ export function addAssumedVersionOption(command: Command): Command {
   );
 }
 
-/** Commands that do not warn about older Kubernetes versions pass their own `help` text. */
+/** Creates the `--kubernetes-version` option. Commands that do not warn about older versions pass their own `help` text. */
 export function createVersionOption(
   help = `check for this version (default: ${formatVersion(NEWEST_TESTED)}, with warnings for older ones)`,
 ): Option {
@@ -74,7 +74,7 @@ export function collect(value: string, before: readonly string[] | undefined): s
   return [...(before ?? []), value];
 }
 
-/* Option parsers for Commander. On invalid input, each throws an InvalidArgumentError that describes a valid value. */
+/* Like the other option parsers, throws an InvalidArgumentError that describes the expected format if the input is invalid. */
 
 function parseVersion(text: string): KubernetesVersion {
   const version = parseKubernetesVersion(text);
@@ -121,14 +121,14 @@ export function parseNamespaces(text: string, before: readonly string[] = []): s
   return [...new Set([...before, ...names])];
 }
 
-/** Accepts a DNS subdomain. */
+/** Parses an object name, which must be a DNS subdomain. */
 export function parseObjectName(text: string): string {
   if (!isObjectName(text))
     throw new InvalidArgumentError('Must be the name of an object: lower-case letters, digits, - and dots.');
   return text;
 }
 
-/** Accepts a DNS label. */
+/** Parses a namespace name, which must be a DNS label. */
 export function parseNamespace(text: string): string {
   if (!isObjectName(text) || text.length > 63 || text.includes('.'))
     throw new InvalidArgumentError('Must be the name of a namespace: lower-case letters, digits and -.');

@@ -32,10 +32,10 @@ interface Resource {
   /** Undefined if a patch has deleted the object. */
   object: Traced<Input> | undefined;
   id: Id;
-  /** A patch may also target the object by the name or namespace that it had in a lower layer. */
+  /** A patch may also target the object by the name or namespace that it had in a base. */
   formerIds: readonly Id[];
   patches: readonly Patch[];
-  /** The reason why the patched result cannot be computed. */
+  /** Explains why the result of the patches cannot be computed. */
   obstacle?: string;
 }
 
@@ -57,7 +57,7 @@ export interface Overlays {
   skipped: readonly string[];
 }
 
-/** Finds the inputs that are kustomize patches for a policy and applies them to their bases, which do not have to be inputs. */
+/** Finds the kustomize patches in the inputs that target a policy, and applies them. The bases do not have to be among the inputs. */
 export async function readOverlays(inputs: readonly Input[]): Promise<Overlays> {
   const reader = new KustomizationReader(inputs);
   const kustomizations = await reader.findNearInputs();
@@ -204,8 +204,8 @@ function selects({ object, target }: Patch, { id, formerIds }: Resource): boolea
 }
 
 /**
- * Matches text against a patch target field, which is a regular expression. An untrusted expression could run forever, so only literals,
- * `a|b` and one `.*` per alternative are supported. Returns undefined for any other expression.
+ * Matches text against a patch target field, which is a regular expression. Evaluating an untrusted expression could hang, so only
+ * literals, `a|b` and one `.*` per alternative are supported. Returns undefined for any other expression.
  */
 function matches(pattern: string, text: string): boolean | undefined {
   const choices = (pattern || '.*')
@@ -247,8 +247,8 @@ function applyPatch(resource: Resource, patch: Patch): Resource {
 }
 
 /**
- * Reads a merged policy. Positions can refer to only one file, so prefer a file that contains an error. Otherwise use the file that last
- * set the rules, because comments there can suppress findings.
+ * Reads a merged policy. All positions must refer to the same file, so prefer a file that contains an error. Otherwise, use the last file
+ * that set the rules, because its comments can suppress findings.
  */
 function readMergedPolicy(object: Traced<Input>): Pick<PatchedPolicy, 'source' | 'content'> {
   const spec = at(toPlainValue(object), 'spec');

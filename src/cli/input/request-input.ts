@@ -43,7 +43,7 @@ export function readSpecRequest(spec: RequestSpec): RequestInputs {
 }
 
 /**
- * Returns the requests that a kubectl command would send as the user in `spec`. Reads its `-f` files but does not run it.
+ * Returns the requests that a kubectl command would send as the user in `spec`. Reads the command's `-f` files but does not run kubectl.
  * @throws UnclearRequest, or UsageError if a file cannot be read
  */
 export async function readKubectlRequests(

@@ -4,7 +4,7 @@ import { formatProblems } from '../output/problems.ts';
 import { printableLine } from '../output/terminal.ts';
 import type { CheckedPolicy } from './policies.ts';
 
-/** Returns the policy as kube-apiserver would run it, or undefined if it would fail to start. Prints an invalid policy's problems. */
+/** Returns the policy that kube-apiserver would run, or undefined if it would fail to start. Prints any validation errors. */
 export function resolveRunningPolicy(
   { accepted, running, source, title, problems }: CheckedPolicy,
   io: Io,

@@ -13,7 +13,7 @@ const HCL_POLICY = /apiVersion"?\s*=\s*"audit\.k8s\.io/;
 /** Matches the start of a placeholder, variable or command substitution outside a comment. */
 const SUBSTITUTION = /^[^#]*?(?:\{[{%#]|[$%]\{|<%|\$[\w(]|`)/;
 
-/** Whether a file is a shell or Terraform script, which can only contain a literal policy in a here-document. */
+/** Whether a file is a shell script or Terraform code. In these files, a literal policy can only appear in a here-document. */
 export function isScript({ name }: Input): boolean {
   return TERRAFORM.test(name) || SHELL.test(name);
 }
@@ -24,11 +24,11 @@ export function buildsPolicy({ name, text }: Input, hasHereDocument: boolean): b
   return SHELL.test(name) && !hasHereDocument && isPolicyText(text);
 }
 
-/** Whether a policy found in a folder is invalid only because of unexpanded placeholders. Explicitly passed files never count. */
+/** Whether a policy is invalid only because of unexpanded placeholders. Always false for files that were passed explicitly. */
 export function isIncomplete(policy: PolicyContent & { source: Input; path?: string }): boolean {
   const { source, path = '', accepted, problems } = policy;
   if (source.isNamed) return false;
-  // A variable without braces is valid YAML, so a valid policy can still be incomplete.
+  // An unexpanded variable without braces is valid YAML, so even a valid policy can be incomplete.
   if (accepted !== undefined) return path.includes(HERE_DOCUMENT) && /\$[\w(]/.test(accepted.yaml);
   if (!TEMPLATE.test(source.name) && !path.includes(HERE_DOCUMENT)) return false;
   const lines = splitLines(source);

@@ -5,7 +5,7 @@ import { UsageError } from '../io.ts';
 import { printableLine } from './terminal.ts';
 
 export interface OutputFile {
-  /** The path relative to the output folder. Both parts are Kubernetes object names, so they cannot escape the folder. */
+  /** The path relative to the output folder. Both segments are Kubernetes object names, so path traversal is not possible. */
   path: readonly [folder: string, file: string];
   text: string;
 }
@@ -25,7 +25,7 @@ export async function writeFiles(folder: string, files: readonly OutputFile[]): 
       await writeFile(file, text);
     }
     for (const { path } of files) await mkdir(join(folder, path[0]), { recursive: true });
-    // Check all targets before the first rename, so that a folder with the same name cannot stop the renames halfway.
+    // Check all targets first, so that a folder with the same name as a target cannot cause a failure after some files were renamed.
     for (const { path } of files) await requireNotFolder(join(folder, ...path));
     for (const { path } of files) await rename(join(temporary, ...path), join(folder, ...path));
   } catch (error) {

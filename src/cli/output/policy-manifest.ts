@@ -12,7 +12,7 @@ const NO_CONTENT = /^\s*(?:#|$)/;
 const DOCUMENT_MARKER = /^(?:---|\.\.\.|%YAML \S+)(?:\s+|$)/;
 const FIELD = /^["']?(\w+)["']?\s*:/;
 const COMMENT = /(?:^|\s)(#.*)/;
-/** These fields are dropped from the policy, because the ClusterAuditPolicy has its own. */
+/** These fields are dropped from the policy, because the ClusterAuditPolicy provides them. */
 const HEAD_FIELDS: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
 
 export function buildPolicyManifest(metadata: ManifestName, policy: object | null): object {

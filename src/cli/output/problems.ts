@@ -2,13 +2,13 @@ import { formatBareProblem, type Position, type Problem } from '../../policy/pro
 import type { Input } from '../input/files.ts';
 import { displayWidth, printable, printableLine } from './terminal.ts';
 
-/** Wide enough to recognise the line, narrow enough for a terminal. */
+/** An excerpt must be wide enough to identify the line, but still fit in a terminal. */
 const EXCERPT_COLUMNS = 100;
 /** In a long line, this many characters are shown before the problem's column. */
 const LEAD_CHARACTERS = 50;
 const TAB = '    ';
 const LINE_BREAK = /\r\n|\r|\n/;
-/** More problems than this in one file indicate a repeated mistake or malicious input. */
+/** Limits the problems shown per file. A higher count indicates a repeated mistake or malicious input. */
 const MAX_SHOWN = 100;
 
 /** Formats each problem as `file:line:column: error: …`, followed by the source line and a caret. */

@@ -13,7 +13,7 @@ export function toJson(value: object): string {
   return `${printableJson(JSON.stringify(value, null, 2))}\n`;
 }
 
-/** Escapes unsafe characters in YAML. They must only occur inside double-quoted strings. */
+/** Escapes unsafe characters in YAML. The caller must ensure that they occur only inside double-quoted strings. */
 export function printableYaml(yaml: string): string {
   return escapeUnsafe(yaml, (character) =>
     character.length > 1 ? `\\U${hex(codePoint(character), 8)}` : `\\u${hex(codePoint(character), 4)}`,

@@ -19,7 +19,7 @@ export interface Agents {
 // https://github.com/kubernetes/apiserver/blob/24a394e516bfda066d7e2221d7d92c052de27c54/pkg/server/secure_serving.go#L174
 const IDLE_SOCKET_MS = 60_000;
 const CREDENTIALS_TTL_MS = 10_000;
-// Bounds the wait for an exec credential plugin, which can hang.
+// Limits how long to wait for an exec credential plugin, which can hang.
 const CREDENTIALS_TIMEOUT_MS = 30_000;
 
 /**
@@ -42,7 +42,7 @@ export class AgentCache {
   }
 
   /**
-   * @param rejected the agents whose credentials the server rejected; forces a reload
+   * @param rejected if set, the server rejected these agents' credentials, so they are reloaded
    * @throws KubeError Network if no credentials are available
    */
   get(rejected?: Agents): Agents | Promise<Agents> {

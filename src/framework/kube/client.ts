@@ -10,7 +10,7 @@ import type { ListWatcher } from '../runtime/list-watcher.ts';
 export interface WriteRequest {
   readonly verb: 'create' | 'mergePatch' | 'jsonPatch' | 'apply' | 'delete';
   readonly resource: Resource;
-  /** For a create request, this is the name in the object's metadata. */
+  /** For a create request, the name is taken from the object's metadata. */
   readonly name: ObjectName;
   readonly subresource: string | undefined;
   readonly body: unknown;

@@ -54,13 +54,13 @@ const MAX_MESSAGE_LENGTH = 1024;
 // Field conflicts and missing permissions need manual action, so frequent retries would only add noise.
 const FIELD_CONFLICT_RETRY_MS = 300_000;
 const WAIT_RETRY_MS = 60_000;
-// Retry sooner, because a freshly started API server returns 403 until its RBAC informers have synced.
+// Retry 403 errors sooner, because a freshly started API server returns them until its RBAC informers have synced.
 // https://github.com/kubernetes/kubernetes/issues/121635
 const PERMISSION_RETRY_MS = 30_000;
 
 /**
- * A failed request to the Kubernetes API. The message is the server's own, truncated. It never contains headers or bodies, so it is safe to
- * log and display. `retry` is the retry policy for controllers (see runtime/retry.ts).
+ * A failed request to the Kubernetes API. The message is a truncated copy of the server's. It never contains headers or bodies, so it is
+ * safe to log and display. `retry` is the retry policy for controllers (see runtime/retry.ts).
  */
 export class KubeError extends Error {
   override readonly name = 'KubeError';
@@ -91,7 +91,7 @@ export class KubeError extends Error {
   }
 }
 
-/** Matches any `KubeError` if no codes are given. */
+/** Reports whether `error` is a `KubeError` with one of the given codes, or with any code if none are given. */
 export function isKubeError(error: unknown, ...codes: readonly KubeErrorCode[]): error is KubeError {
   return error instanceof KubeError && (codes.length === 0 || codes.includes(error.code));
 }

@@ -25,7 +25,7 @@ export interface HttpTransportOptions {
   readonly userAgent: string;
   /** The maximum number of concurrent requests, excluding streams. Each uses its own keep-alive connection. Defaults to 32. */
   readonly maxInFlight?: number | undefined;
-  /** Overrides the timeout of every request except streams. If unset, each request's own timeout applies, or 30 seconds. */
+  /** Overrides the timeout of all requests except streams. If unset, each request uses its own timeout, which defaults to 30 seconds. */
   readonly timeoutMs?: number | undefined;
   /** Called after each HTTP round trip. Must not throw. */
   readonly onExchange?: ((info: ExchangeInfo) => void) | undefined;
@@ -197,7 +197,7 @@ function queryString(query: Query | undefined): string {
   return parameters.size === 0 ? '' : `?${parameters.toString()}`;
 }
 
-/** Converts an abort during a wait to the same error as an abort during a request. */
+/** Makes an abort while waiting fail with the same error as an abort during a request. */
 async function abortable<T>(waiting: Promise<T>): Promise<T> {
   try {
     return await waiting;

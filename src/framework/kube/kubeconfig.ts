@@ -12,7 +12,7 @@ import { at, getList, getString } from '../../api/json.ts';
 import type { Connection, Credentials, TlsSettings } from './connection.ts';
 import { findKuberc, readCredentialPolicy } from './kuberc.ts';
 
-/** An unusable kubeconfig. The message includes the file name and can be shown to users. */
+/** Thrown when a kubeconfig cannot be used. The message includes the file name and can be shown to users. */
 export class KubeConfigError extends Error {
   override readonly name = 'KubeConfigError';
 }
@@ -69,9 +69,9 @@ export function loadConnection(source: KubeConfigSource): Connection {
 }
 
 interface Loader {
-  /** Identifies the source in error messages. */
+  /** Identifies the kubeconfig source in error messages. */
   readonly description: string;
-  /** Reads and validates the configuration from scratch, so the result has no cached token. */
+  /** Reads and validates the configuration from scratch, which discards any cached token. */
   read(): KubeConfig;
   /** Returns a value that changes whenever the file contents change. */
   fingerprint(): string;

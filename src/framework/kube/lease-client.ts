@@ -24,7 +24,7 @@ export function createLeaseClient({
   fieldManager,
 }: KubeLeaseClientOptions): LeaseClient {
   const path = objectPath(LEASES, { namespace, name });
-  // The leader elector does its own retries.
+  // The leader elector handles retries itself.
   const call = { isRetried: false } as const;
   const write = async (
     request: { method: 'POST' | 'PUT'; path: string },

@@ -6,7 +6,7 @@ import type { Resource } from '../../api/kinds.ts';
 const PAGE_SIZE = 500;
 
 /**
- * Lists a whole collection page by page, keeping only the projection of each object.
+ * Lists a whole collection page by page, keeping only the result of `project` for each object.
  * @throws KubeError such as NotFound if the kind is not served
  */
 export async function listAll<T>(

@@ -16,7 +16,7 @@ export type ReadPage = (
   request: Omit<ListRequest, 'signal'> & Pick<KubeRequest, 'signal'>,
 ) => Promise<ListPage>;
 
-/** A typical page of 500 objects is 5 MB, but other clients can inflate a page to 750 MB. */
+/** A typical page of 500 objects is 5 MB, but oversized objects from other clients can inflate a page to 750 MB. */
 const MAX_PAGE_BYTES = 16 * 2 ** 20;
 // A busy API server can take a long time to return 500 large objects.
 const TIMEOUT_MS = 120_000;

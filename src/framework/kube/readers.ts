@@ -76,7 +76,7 @@ function isJson(headers: IncomingHttpHeaders): boolean {
   return headers['content-type']?.startsWith('application/json') === true;
 }
 
-/** Converts the Retry-After header, which is in seconds or a date, to a delay in milliseconds. `now` is in epoch milliseconds. */
+/** Converts a Retry-After header (seconds or an HTTP date) to a delay in milliseconds. `now` is in epoch milliseconds. */
 function readRetryAfter(headers: IncomingHttpHeaders, now: number): number | undefined {
   const value = headers['retry-after'];
   if (value === undefined) return undefined;

@@ -14,10 +14,10 @@ const MAX_OVERLOAD_RETRIES = 3;
 const MAX_WAIT_MS = 10_000;
 
 /**
- * Returns the delay in milliseconds before the next attempt and increments `count`, or returns undefined if the request is not retried.
+ * Returns the delay in milliseconds before the next attempt and increments `count`. Returns undefined if the request should not be retried.
  * - 429: any request is retried up to three times, because the API server rejected it before processing it. The delay is Retry-After, or an
  * exponential back-off from 1 s, plus jitter.
- * - 503 with Retry-After: the same, but only for idempotent requests.
+ * - 503 with Retry-After: handled like 429, but only for idempotent requests.
  * - Stale keep-alive connection: an idempotent request is retried once, immediately.
  * - Any other connection error: a GET is retried once, immediately.
  */

@@ -58,7 +58,7 @@ export interface Transport {
    * @throws KubeError if the stream cannot be opened or breaks, or any error that `onLine` throws
    */
   stream(request: KubeStreamRequest): Promise<void>;
-  /** Closes all connections, which fails any in-flight requests. */
+  /** Closes all connections, causing any in-flight requests to fail. */
   close(): void;
 }
 

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../runtime/clock.ts';
 
-/** Receives a message and the number of its occurrences since the last report. */
+/** A callback that receives a log message and the number of times it has occurred since the last report. */
 export type ReportRepeats = (message: string, count: number) => void;
 
 /**

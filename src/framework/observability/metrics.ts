@@ -7,9 +7,9 @@ import type { ReconcileOutcome } from '../runtime/controller.ts';
 export interface MetricSources {
   /** Returns the number of waiting keys in each work queue. */
   queueDepths(): Readonly<Record<string, number>>;
-  /** Returns the time in milliseconds since each kind's watch last received data. */
+  /** Returns, for each kind, the milliseconds since its watch last received data. */
   watchAges(): ReadonlyMap<string, number>;
-  /** Returns the watched namespaces that the operator has no permission to read. */
+  /** Returns the watched namespaces that the operator is not permitted to read. */
   unreadableNamespaces(): readonly string[];
   /** Returns the number of clusters in each of a fixed set of states. */
   clusters(): ReadonlyMap<string, number>;

@@ -59,7 +59,7 @@ export function abortReason(signal: AbortSignal | undefined): Error {
   return reason instanceof Error ? reason : new DOMException('The operation was aborted', 'AbortError');
 }
 
-/** Reads `signal.aborted` through a function, because TypeScript keeps the property narrowed across an await. */
+/** Wraps `signal.aborted` in a function, because TypeScript would otherwise keep the property narrowed across an await. */
 export function isAborted(signal: AbortSignal): boolean {
   return signal.aborted;
 }
@@ -114,7 +114,7 @@ export class ServerClock implements Clock {
     return this.#base.now() - this.#skewMs - this.#measureJumpMs();
   }
 
-  /** Returns how far the local clock has jumped since the last synchronization. The next response may be minutes away. */
+  /** Returns how far the local clock has jumped since the last synchronization, because the next one may be minutes away. */
   #measureJumpMs(): number {
     if (this.#offsetMs === undefined) return 0;
     const jumpMs = this.#base.now() - this.#base.monotonic() - this.#offsetMs;

@@ -1,12 +1,12 @@
 import { readIdentity } from './object-identity.ts';
 import type { StoreItem } from './store.ts';
 
-/** Accumulates the objects of a list. Each object is projected as it arrives, so that the raw JSON can be garbage-collected. */
+/** Accumulates the objects in a list response. Each is converted by `project` on arrival, so the raw JSON can be garbage-collected. */
 export class Collection<T extends StoreItem> {
   readonly #project: (raw: unknown) => T;
   readonly #hooks: ReflectorHooks | undefined;
   readonly #items = new Map<string, T>();
-  /** Keys of objects that exist but could not be projected. */
+  /** Keys of objects that exist but for which `project` threw an error. */
   readonly #skipped = new Set<string>();
 
   constructor(project: (raw: unknown) => T, hooks: ReflectorHooks | undefined) {
@@ -70,7 +70,7 @@ export interface SyncInfo {
 export interface ReflectorFailure {
   /**
    * The error from the list or watch request, or one of the errors in list-watch-errors.ts. A 400 or 422 in the `watchList` phase means
-   * that the server does not support WatchList, and the reflector falls back to paginated lists.
+   * that the server does not support WatchList, so the reflector falls back to paginated lists.
    */
   readonly error: unknown;
   readonly phase: 'list' | 'watch' | 'watchList';

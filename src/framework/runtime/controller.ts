@@ -2,7 +2,7 @@ import { abortReason, type Clock } from './clock.ts';
 import { type RetryClass, readRetryPolicy } from './retry.ts';
 import type { WorkQueue } from './workqueue.ts';
 
-/** The result of a reconcile. If there is no result, the key is not requeued until the next change. */
+/** The result of a reconcile. If a reconcile does not return one, the key is not requeued until the object changes. */
 export interface ReconcileResult {
   /** Requeues the key after this delay without counting a failure. */
   readonly requeueAfterMs?: number | undefined;
@@ -20,7 +20,7 @@ export interface ReconcileOutcome {
   readonly key: string;
   readonly durationMs: number;
   readonly outcome: 'done' | 'requeued' | 'failed' | 'aborted';
-  /** The delay that the reconcile requested. Undefined if it requested none or failed. */
+  /** The requeue delay that the reconcile requested. Undefined if the reconcile failed or did not request a requeue. */
   readonly requeueAfterMs: number | undefined;
 }
 

@@ -1,7 +1,7 @@
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
-/** This is several times what all in-flight requests need, so their garbage never reaches the old generation. */
+/** This is several times the memory that all in-flight requests need, so their garbage never reaches the old generation. */
 export const YOUNG_GENERATION_BYTES = 16 * 2 ** 20;
 
 // Collect the old generation after it has grown by 25%. By default, V8 lets it grow up to fourfold.

@@ -11,7 +11,7 @@ export interface LeaderElectorOptions {
   readonly identity: string;
   /** Other replicas may take over the lease after observing no renewal for this long. */
   readonly leaseDurationMs: number;
-  /** The leader stops writing after this long without a renewal. The margin to `leaseDurationMs` must be enough for one write. */
+  /** The leader stops writing after this long without a renewal. Keep it far enough below `leaseDurationMs` for one write to finish. */
   readonly renewDeadlineMs: number;
   /** The interval between attempts to renew or acquire the lease. */
   readonly retryPeriodMs: number;
@@ -47,7 +47,7 @@ export class LeaderElector {
   #observed: { readonly lease: StoredLease | undefined; readonly freeAt: number } | undefined;
   /** True if the observed lease may be stale, for example after a write that got no response. */
   #mustRead = true;
-  /** True while a write that acquires or renews the lease has had no response. */
+  /** True while a write that acquires or renews the lease is still awaiting a response. */
   #isWritePending = false;
   /** The monotonic time until which this process is allowed to write. */
   #heldUntil = Number.NEGATIVE_INFINITY;
@@ -57,14 +57,14 @@ export class LeaderElector {
     this.#options = options;
   }
 
-  /** Reports whether this process is the leader, so that a write sent now will arrive before another process can take over. */
+  /** Reports whether this process is the leader. If it is, a write sent now will arrive before another process can take over. */
   isHeld(): boolean {
     return this.#options.clock.monotonic() < this.#heldUntil;
   }
 
   /**
-   * Acquires the lease and calls `lead`, and repeats this after each loss of the lease until `signal` is aborted. The lease is renewed
-   * while `lead` runs and released afterwards. Errors from `lead` are rethrown.
+   * Acquires the lease and calls `lead`, starting over whenever the lease is lost, until `signal` is aborted. The lease is renewed while
+   * `lead` runs and released afterwards. Errors from `lead` are rethrown.
    */
   async run(lead: (leadership: Leadership) => Promise<void>, signal: AbortSignal): Promise<void> {
     for (;;) {
@@ -121,7 +121,7 @@ export class LeaderElector {
       try {
         await leases.watch((lease) => {
           const known = this.#observed?.lease;
-          // Ignore watch events that lag behind a read. Only reads may go backwards, which happens after an etcd restore.
+          // Ignore watch events that are older than the last read. Only a read may return an older version, as after an etcd restore.
           if (lease && known && isOlder(lease.resourceVersion, known.resourceVersion)) return;
           this.#observe(lease);
           if (this.#isFree()) this.#wake?.();
@@ -167,7 +167,7 @@ export class LeaderElector {
     }
   }
 
-  /** Ends the leadership at the renew deadline. `isHeld` stays correct even if the timer fires late, for example after SIGSTOP. */
+  /** Gives up leadership at the renew deadline. `isHeld` stays correct even if the timer fires late, for example after SIGSTOP. */
   async #enforceDeadline(lost: AbortController, ended: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     while (this.isHeld() && !ended.aborted) {
@@ -216,7 +216,7 @@ export class LeaderElector {
     const before = this.#observed?.lease;
     const isMine = this.#isHolder();
     const now = clock.now();
-    // Measure from before the request is sent, because other processes can only observe the renewal later.
+    // Start the deadline before the request is sent, because other processes cannot observe the renewal any earlier.
     const sentAt = clock.monotonic();
     this.#isWritePending = true;
     const lease = await this.#write(

@@ -13,7 +13,7 @@ export interface ListWatcher {
 
 export interface ListRequest {
   readonly limit: number;
-  /** The token from the previous page. Undefined for the first page, which the server reads from its latest state. */
+  /** The continue token from the previous page. Undefined for the first page, which is served from the most recent state. */
   readonly continueToken: string | undefined;
   readonly signal: AbortSignal;
 }

@@ -35,11 +35,11 @@ export interface EventRecorderOptions {
 export interface DroppedEvent {
   readonly event: EventContent;
   /**
-   * The reason why the event was dropped.
+   * Why the event was dropped.
    * - `spam`: the object exceeded its rate limit.
    * - `full`: the queue was full.
    * - `failed`: the API request failed.
-   * - `stopped`: the process shut down first.
+   * - `stopped`: the process shut down before the event was sent.
    */
   readonly why: 'spam' | 'full' | 'failed' | 'stopped';
   /** The total number of dropped events, including this one. */

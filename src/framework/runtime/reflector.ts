@@ -46,12 +46,12 @@ const RELIST_INTERVAL_MS = 3_600_000;
  */
 const STALL_TIMEOUT_MS = 150_000;
 const INITIAL_EVENTS_END = 'k8s.io/initial-events-end';
-// A WatchList that goes silent before its initial events have ended means that the server ignored `sendInitialEvents`.
+// If a WatchList goes silent before its initial events have ended, the server has ignored `sendInitialEvents`.
 const INITIAL_STALL_TIMEOUT_MS = 30_000;
 const MAX_FAILED_WATCH_LISTS = 2;
 // Relist after this many server errors, because the server may not know the resourceVersion that the watch resumes from.
 const MAX_FAILED_RESUMES = 3;
-// A lagging API server replica eventually catches up. Lists that stay stale beyond both limits indicate an etcd restore.
+// A lagging API server replica eventually catches up. If lists are still stale after both limits, etcd must have been restored.
 const MIN_STALE_LISTS = 3;
 const MIN_STALE_MS = 30_000;
 
@@ -238,7 +238,7 @@ export class Reflector<T extends StoreItem> {
   }
 
   /**
-   * Detects an etcd restore from a resourceVersion that stays older than the store's.
+   * Detects an etcd restore, which shows up as a list resourceVersion that stays older than the store's.
    * @returns true if the list must be accepted even though it is older than the store
    * @throws StaleListError if the older version might still come from a lagging replica
    */
@@ -277,7 +277,7 @@ export class Reflector<T extends StoreItem> {
     }
     const resourceVersion = readResourceVersion(object);
     if (resourceVersion === undefined) return;
-    // This must come after the upsert, because the store ignores unknown objects that are not newer than the observed version.
+    // Do this after the upsert, because the store ignores an uncached object unless it is newer than the last observed version.
     sink.observe(resourceVersion);
     this.#resumeFrom = pickNewer(this.#resumeFrom, resourceVersion);
   }

@@ -8,7 +8,7 @@ export interface StoreItem {
 }
 
 export interface ReplaceOptions<T extends StoreItem = StoreItem> {
-  /** Keys of listed objects that could not be projected. The store keeps their previous versions. */
+  /** Keys of listed objects for which `project` threw an error. The store keeps their previous versions. */
   readonly retain?: ReadonlySet<string>;
   /** Accepts the list regardless of its resourceVersion, because etcd was restored from a backup. */
   readonly reset?: boolean;

@@ -10,7 +10,7 @@ export interface StoreChange<T> {
   readonly after: T | undefined;
 }
 
-/** Computes an item's index values. The result must depend only on the item. */
+/** Computes the index values for an item. The result must not depend on anything but the item. */
 export type Indexer<T> = (item: T) => readonly string[];
 
 /** The read-only view of a store that controllers use. */
@@ -28,7 +28,7 @@ export interface ReadonlyStore<T extends StoreItem> {
    */
   byIndex(index: string, value: string): T[];
   /**
-   * Calls `listener` synchronously after each change. Listeners should do nothing but enqueue keys.
+   * Calls `listener` synchronously after each change. Listeners should only enqueue keys.
    * @returns a function that unsubscribes the listener
    */
   subscribe(listener: (change: StoreChange<T>) => void): () => void;
@@ -39,9 +39,9 @@ export interface ReadonlyStore<T extends StoreItem> {
 /**
  * Caches the last known state of one API collection, by key.
  *
- * An item is never replaced by an older version of itself, and a version that is already stored triggers no notification. A controller can
- * therefore store the response to its own write immediately with `upsert(project(body))`. The next reconcile sees that write, and the watch
- * event that echoes it enqueues nothing.
+ * An item is never replaced by an older version of itself, and storing the same version again does not notify listeners. A controller can
+ * therefore store the response to its own write immediately with `upsert(project(body))`. The next reconcile sees that write, and the
+ * resulting watch event does not enqueue anything.
  *
  * A write response can arrive after the watch has reported the object's deletion. It does not resurrect the object, because the store has
  * already observed a later resourceVersion. The controller's own deletions are left to the watch, since delete responses have no
@@ -79,7 +79,7 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
     return part;
   }
 
-  /** Returns the namespace part that owns `key`, or the store itself if it has no parts. */
+  /** Returns the per-namespace view that `key` belongs to, or the store itself if it is not split by namespace. */
   getSink(key: string): Store<T> | StorePart<T> {
     return this.#parts.size === 0 ? this : this.part(getNamespace(key));
   }
@@ -154,8 +154,8 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
   }
 
   /**
-   * Reports whether a list proves that etcd was restored from a backup. It does if the list is recent enough to include a cached object's
-   * version, but contains an older version of that object.
+   * Reports whether a list proves that etcd was restored from a backup. That is the case if the list is recent enough to include the cached
+   * version of an object, but contains an older version instead.
    */
   detectsRestore(items: Iterable<T>, resourceVersion: string): boolean {
     for (const { key, resourceVersion: listed } of items) {

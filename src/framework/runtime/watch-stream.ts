@@ -9,7 +9,7 @@ export interface WatchStreamOptions {
   /** The resourceVersion to resume from, or undefined to start with the initial events. */
   readonly resourceVersion: string | undefined;
   readonly timeoutSeconds: number;
-  /** Returns how long the stream may currently be silent before it is considered stalled. */
+  /** Returns the current stall timeout, which is how long the stream may go without receiving data. */
   readonly stallTimeoutMs: () => number;
   readonly onOpen: () => void;
   readonly onBytes: () => void;
@@ -17,7 +17,7 @@ export interface WatchStreamOptions {
   readonly onEvent: (type: string, object: unknown) => void;
 }
 
-// Treat a shorter watch without events as a failure, as client-go does, to avoid reconnecting in a hot loop.
+// Like client-go, treat a watch that closes this quickly without any events as a failure, to avoid reconnecting in a hot loop.
 // https://github.com/kubernetes/client-go/blob/32ce75a7d6bc6960fd048d3d1e3b34185418d8c8/tools/cache/reflector.go#L1303
 const MIN_WATCH_MS = 1000;
 
@@ -80,7 +80,7 @@ export async function runWatchStream(options: WatchStreamOptions): Promise<void>
         options.onEvent(type, object);
       }),
     });
-    // A watch that ignores its signal must not block the next one.
+    // Do not let a watch that ignores its abort signal block the next watch.
     await Promise.race([watch, broken.promise]);
   } finally {
     isLive = false;

@@ -140,8 +140,7 @@ export class WorkQueue {
 
   #startProcessing(key: string): void {
     this.#processing.add(key);
-    // This run replaces any scheduled retry. Otherwise a retry that fired during the run would follow immediately, bypassing the new
-    // back-off.
+    // Cancel any scheduled retry. If it fired while the key is being processed, it would run right afterwards and bypass the new back-off.
     const waiting = this.#delayed.get(key);
     if (waiting?.isRetry !== true) return;
     waiting.timer.cancel();

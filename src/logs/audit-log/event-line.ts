@@ -7,7 +7,7 @@ import { exceedsDepth, MAX_BODY_DEPTH, MAX_FIELD_DEPTH } from './nesting.ts';
 export interface EventLine {
   /** The event's fields, excluding the request and response bodies. */
   event: JsonObject;
-  /** The original JSON. Set only if that JSON contains nothing but the event. */
+  /** The original JSON text. Set only if the text contains just the event, without a wrapper. */
   text?: string;
   /** Size in bytes, including the newline. */
   bytes: number;
@@ -49,7 +49,7 @@ export const FIELDS: ReadonlyMap<string, FieldType> = new Map([
 const REQUEST = ',"requestObject":';
 const RESPONSE = ',"responseObject":';
 
-/** Parses a native log line without parsing its bodies. Returns undefined if the line needs `restoreEvent`. Throws on invalid JSON. */
+/** Parses a kube-apiserver log line, leaving its bodies unparsed. Returns undefined if `restoreEvent` is needed. Throws on bad JSON. */
 export function readEventLine(text: string): EventLine | undefined {
   if (isReformatted(text)) return undefined;
   // One search that starts with a rare letter is faster than two searches that start with a common character.
@@ -90,7 +90,7 @@ function findBodyEnd(text: string, start: number): number {
 }
 
 function parseEventLine(text: string, withoutBodies: string): EventLine | undefined {
-  // Table exports have a column for every field and write null for missing ones, so null means that the line is not native.
+  // kube-apiserver omits missing fields, whereas table exports write null for them, so a null means that the line was converted.
   if (withoutBodies.includes(':null')) return undefined;
   const event: unknown = JSON.parse(withoutBodies);
   if (!isObject(event) || !hasNativeShape(event)) return undefined;
@@ -139,7 +139,7 @@ export function matchesType(value: unknown, kind: FieldType | undefined): boolea
   return kind === 'list' ? Array.isArray(value) : kind === 'object' && isObject(value);
 }
 
-/** kube-apiserver writes no spaces between fields and escapes `<`, `>` and `&`. Tools such as jq format events differently. */
+/** kube-apiserver writes compact JSON and escapes `<`, `>` and `&`. Tools such as jq format events differently. */
 function isReformatted(text: string): boolean {
   // Three searches are much faster than a regular expression.
   return !/^\{"kind":"\w+","/.test(text) || text.includes('&') || text.includes('<') || text.includes('>');

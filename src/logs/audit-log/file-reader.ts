@@ -6,11 +6,11 @@ import type { LineSink } from './line-framer.ts';
 const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 
-/** Handles native log lines without parsing them. Each line is passed as the bytes of `block` from `start` to `end`. */
+/** Handles kube-apiserver log lines without parsing them. Each line is passed as the range `start` to `end` in `block`. */
 export interface FastPath {
   /** Returns true if the fast path handled the line, in which case the sink is not called. */
   take(block: Buffer, start: number, end: number, line: number): boolean;
-  /** Called for each line that `take` declined, after the sink has received the line's event. */
+  /** Called for each line that `take` did not handle, after the sink has received the line's event. */
   learn(block: Buffer, start: number, end: number, event: EventLine): void;
 }
 

@@ -12,7 +12,7 @@ export interface EventSink<Place> {
   event(event: EventLine, place: Place, wrapper: string | undefined): void;
   /** Reports an unreadable event. `message` never quotes the log. `text` is the raw event, or empty if it is unavailable. */
   damaged(place: Place, message: string, text: Decoded): void;
-  /** Reports a line that contains no audit event. The hint describes what the line contains instead. */
+  /** Reports a line that does not contain an audit event. The hint describes what the line contains instead. */
   other(hint: Hint | undefined): void;
 }
 
@@ -27,10 +27,10 @@ const OPENING_LINE = /^\s*(?:\[\s*)?[[{]\s*$/;
 /**
  * Finds the audit events in the lines of a file.
  *
- * The finder is in one of three states. When idle, it reads each line on its own and passes non-native lines to the unwrappers. A lone
- * opening bracket starts multi-line JSON, which is collected until the indentation returns to its first level. An event that starts but
- * does not end on a line is treated as hard-wrapped, and lines are appended until its brackets balance. If the joined text is not an event,
- * the lines are read again one by one.
+ * The finder is in one of three states. When idle, it reads each line on its own and passes lines that are not in kube-apiserver's format
+ * to the unwrappers. A line with only an opening bracket starts multi-line JSON, which is collected until the indentation returns to its
+ * initial level. An event that starts on a line but does not end there is treated as hard-wrapped, and lines are appended until its
+ * brackets balance. If the joined text is not an event, the lines are read again one by one.
  */
 export class EventFinder<Place> {
   readonly #sink: EventSink<Place>;
@@ -92,7 +92,7 @@ export class EventFinder<Place> {
     const ended = wrapped.add(line, place);
     if (ended === undefined) return;
     const { whole, rest } = ended;
-    // An event that fits on one line was not wrapped, and may be forged: a client can send an event as its user agent.
+    // An event that fits on one line was not wrapped. It may be forged, because a client can put an event in its User-Agent header.
     const isJoined = wrapped.lines.length > 1 && tryParse(whole) !== undefined;
     if (isJoined && unwrapJson(whole, this.#createSource(wrapped.place))) {
       this.#wrapped = undefined;

@@ -1,9 +1,9 @@
 import type { Decoded } from './json-text.ts';
 
-/** Limits the lines held in memory. Events that users paste from a terminal are shorter than this. */
+/** Limits the amount of text held in memory. Events that users paste from a terminal are shorter than this. */
 const MAX_LENGTH = 1024 * 1024;
 
-/** Matches an optional prompt before an event. It excludes quotes, which precede client-supplied names in kube-apiserver's logs. */
+/** Matches an optional shell prompt before an event. Quotes are excluded, because kube-apiserver logs quote client-supplied names. */
 const START = /^[^"{]{0,200}(?=\{"kind": ?"Event")/;
 
 interface Line<Place> {

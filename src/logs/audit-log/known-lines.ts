@@ -1,7 +1,7 @@
 import { serializeEvent, type EventLine } from './event-line.ts';
 import { toGoJson } from './json-text.ts';
 
-/** The payload of a matching known line, plus the fields that differ in the new line. */
+/** The payload cached for the matching line, and the fields that differ in the new line. */
 export interface LineMatch<Payload> {
   payload: Payload;
   auditID: string;
@@ -37,7 +37,7 @@ const PARAMETERS = /(?:\?|\\u0026)(?:resourceVersion|timeout|timeoutSeconds)=([\
 const VERSIONS = /"resourceVersion":"(\d+)"/dg;
 const UIDS = /"uid":"([\da-f-]{36})"/dg;
 
-/** An offset that is past the audit ID at every audit level. */
+/** A byte offset that falls after the audit ID, regardless of the audit level. */
 const AFTER_ID = 121;
 /** The verb and the username fall within this many bytes after the URI. */
 const USER_BYTES = 96;
@@ -48,9 +48,9 @@ const MAX_LINES_PER_HASH = 16;
 const SLOTS = 1 << 16;
 
 /**
- * Recognizes native log lines that differ from an earlier line only in IDs, timestamps, resource versions and digits in bodies. Most lines
- * qualify and can skip parsing. All other bytes must be identical, so a client cannot pass off one request as another, and every part of
- * the event has the same size.
+ * Recognizes kube-apiserver log lines that differ from an earlier line only in IDs, timestamps, resource versions and digits in bodies.
+ * This is true of most lines, which then do not need to be parsed. All other bytes must be identical, so a client cannot pass off one
+ * request as another, and every part of the event has the same size.
  */
 export class KnownLines<Payload> {
   readonly #byHash = new Map<number, KnownLine<Payload>[]>();
@@ -78,7 +78,7 @@ export class KnownLines<Payload> {
     return undefined;
   }
 
-  /** Considers caching a line that `find` did not recognize and that `readEventLine` has since parsed. */
+  /** Caches a parsed line that `find` did not recognize, if the line is worth caching. */
   learn(block: Buffer, start: number, end: number, event: EventLine, payload: Payload): void {
     if (!hasUsualLength(end - start)) return;
     const hash = hashLine(this.#getView(block), start, end);
@@ -96,7 +96,7 @@ export class KnownLines<Payload> {
     this.#byHash.set(hash, [{ ...layout, bytes, payload }, ...others]);
   }
 
-  /** Caching a line costs more than parsing it, and some lines never repeat, so cache only on the 4th, 8th, 16th, … miss. */
+  /** Caching a line costs more than parsing it and some lines never repeat, so only cache on the 4th, 8th, 16th miss and so on. */
   #isWorthLearning(hash: number): boolean {
     const slot = hash & (SLOTS - 1);
     const misses = this.#missedHashes[slot] === hash ? (this.#misses[slot] ?? 0) + 1 : 1;
@@ -137,7 +137,7 @@ function hashLine(view: DataView, start: number, end: number): number {
 function matchesKnownLine({ bytes, mask }: KnownLine<unknown>, view: DataView, start: number): boolean {
   const { length } = mask;
   for (let at = 0; at < length;) {
-    // Compare eight bytes at a time. Only 0 and -0 compare equal with different bytes, and JSON contains no zero bytes.
+    // Compare eight bytes at a time as doubles. This is safe: only 0 and -0 are equal with different bits, and JSON has no NUL bytes.
     while (at + 8 <= length && bytes.getFloat64(at, true) === view.getFloat64(start + at, true)) at += 8;
     for (const stop = Math.min(length, at + 8); at < stop; at++) {
       const byte = view.getUint8(start + at);
@@ -147,7 +147,7 @@ function matchesKnownLine({ bytes, mask }: KnownLine<unknown>, view: DataView, s
   return true;
 }
 
-/** Computes which bytes of a Latin-1 line may vary. Returns undefined for a non-native line, whose field offsets are unreliable. */
+/** Computes which bytes of a Latin-1 line may vary. Returns undefined if the line was reformatted, as its offsets are unreliable. */
 function getLayout(text: string, line: EventLine): Omit<KnownLine<never>, 'bytes' | 'payload'> | undefined {
   const { event, requestObject, responseObject } = line;
   const [, id, query] = HEAD.exec(text)?.indices ?? [];

@@ -20,7 +20,7 @@ export class LineFramer {
   }
 
   push(chunk: Buffer): void {
-    // With pieces of this size, only the first line can exceed the limit, because it may continue buffered bytes.
+    // With slices of this size, only the first line can exceed the limit, because it may continue a line that is already buffered.
     for (let from = 0; from < chunk.length; from += MAX_VALUE_BYTES) {
       const piece = chunk.subarray(from, from + MAX_VALUE_BYTES);
       const [second, rest] = [piece.indexOf(NEWLINE) + 1, piece.lastIndexOf(NEWLINE) + 1];

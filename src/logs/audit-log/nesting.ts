@@ -1,4 +1,4 @@
-/** Real event fields are only a few levels deep. JSON.stringify overflows the stack at a few thousand levels. */
+/** Real event fields are nested only a few levels deep, and JSON.stringify overflows the stack at a few thousand levels. */
 export const MAX_FIELD_DEPTH = 1000;
 /**
  * Clients control their request bodies, so a lower limit would let them hide a request. This value matches kube-apiserver's own decoder:

@@ -3,11 +3,11 @@ const AUDIT_LOG = 'kube-apiserver writes its audit log to the file set by --audi
 /** Matches the header of a table that has one column per event field. */
 export const TABLE_HEADER = /(?:^|[,;|│\t]) *"?\w*audit_?id"? *(?:[,;|│\t]|$)/i;
 
-/** Describes input that contains no audit events. */
+/** Describes an input that does not contain any audit events. */
 export interface Hint {
   /** Explains what the input is and what a command-line user should do. */
   answer: string;
-  /** Set when callers without a command line need to give different advice. */
+  /** Lets callers other than the CLI identify the input and give their own advice. */
   code?: 'policy';
 }
 

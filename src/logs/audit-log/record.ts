@@ -22,7 +22,7 @@ const FIELD_NAMES: ReadonlyMap<string, string> = new Map([
 /** Marks a user that was flattened into fields such as `user_username`. Flattening drops lists, so the groups are unknown. */
 const FLATTENED = Symbol('flattened');
 
-/** Extracts the event fields from a collector's record, including flattened ones such as `user.username`, if it is an event. */
+/** Extracts the event fields, including flattened ones such as `user.username`, from a log collector's record, if it is an event. */
 export function extractEvent(record: JsonObject): JsonObject | undefined {
   const event: Record<string, unknown> = {};
   const nested: Record<string, Record<string, unknown>> = {};
@@ -59,7 +59,7 @@ export function restoreEvent(found: JsonObject): EventLine {
     const value = decodeField(found[field], field, kind);
     // `az monitor log-analytics query` prints null as "None".
     const isEmpty = value === 'none' || ((value === '' || value === 'None') && kind !== 'text');
-    // Never skip an empty user, because an event without a user looks like an authentication failure.
+    // Never skip the user field, even if it is empty, because an event without a user looks like an authentication failure.
     if (value === undefined || value === null || (isEmpty && field !== 'user')) continue;
     if (kind === 'body') {
       // Accept arrays as well as objects, because a JSON patch is an array.
@@ -137,7 +137,7 @@ function toList(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : isObject(value) ? Object.values(value) : [value];
 }
 
-/** Converts a hit's `fields` from Kibana's Inspect view, such as `"kubernetes.audit.verb": ["get"]`, to plain event fields. */
+/** Converts the `fields` of a Kibana search hit (Inspect view), such as `"kubernetes.audit.verb": ["get"]`, to plain event fields. */
 export function fromKibana(record: JsonObject): JsonObject | undefined {
   const names = Object.keys(record);
   if (!names.every((name) => Array.isArray(record[name]))) return undefined;

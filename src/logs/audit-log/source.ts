@@ -2,7 +2,7 @@ import type { EventLine } from './event-line.ts';
 import { type Decoded, decodeBytes } from './json-text.ts';
 import { MAX_VALUE_BYTES } from './line-framer.ts';
 
-/** Tracks where a piece of content came from. Each unwrapper passes the source on with the content that it extracts. */
+/** Tracks where a piece of content came from. Each unwrapper passes it along with the extracted content. */
 export interface Source {
   /** The `EventSink` methods, bound to the line on which the content starts. */
   event: (event: EventLine, wrapper: string | undefined) => void;
@@ -29,7 +29,7 @@ export class FragmentBuffer {
     return this.#streams.has(stream);
   }
 
-  /** @param read ignored unless this is the stream's first fragment */
+  /** @param read the callback for the joined text; only used for the stream's first fragment */
   add(stream: string, fragment: Decoded, read: OnJoined): void {
     const text = this.#streams.get(stream) ?? { fragments: [], size: 0, read };
     this.#streams.set(stream, text);

@@ -36,7 +36,7 @@ const TEXT_UNWRAPPERS: readonly Unwrapper<string>[] = [
   unwrapJsonString,
   unwrapEmbeddedJson,
 ];
-/** Unwrappers that find the original line come first, because copies of its fields lose types and arrays. */
+/** Try the unwrappers that recover the original line first, because extracted copies of its fields lose their types and arrays. */
 const RECORD_UNWRAPPERS: readonly Unwrapper<JsonObject>[] = [
   unwrapLineField,
   unwrapLokiStream,
@@ -90,7 +90,7 @@ export function unwrapJson(untrimmed: string, source: Source): boolean {
   const parts = text.split(/(?<=\})\s*(?=\{\s*"[\w@])/);
   if (parts.length === 1) return false;
   for (const [index, part] of parts.entries())
-    // If the start of the line is missing, an event in the first part may come from inside a body.
+    // If the start of the line is missing, what looks like an event in the first part may actually be nested inside a body.
     if (index === 0 && tryParse(part) === undefined) source.damaged(DAMAGED, [part, source.encoding]);
     else if (!unwrapJson(part, source)) readLeftover([part, source.encoding], source);
   return true;
@@ -111,7 +111,7 @@ function unwrapValue(value: unknown, source: Source): boolean {
   return isObject(value) && unwrap(RECORD_UNWRAPPERS, value, source);
 }
 
-/** Reads the log line column of a Grafana CSV export. After `| json`, the other columns contain only copies of its fields. */
+/** Reads the log line column of a Grafana CSV export. Columns added by Loki's `| json` only duplicate the line's fields. */
 function unwrapGrafanaRow(text: string, source: Source): boolean | undefined {
   const { file, depth } = source;
   if (depth > 1) return undefined;
@@ -194,7 +194,7 @@ function unwrapLineField(record: JsonObject, source: Source): true | undefined {
     const [text, encoding] = decodeLineField(record[wrapper]) ?? [];
     if (text === undefined || encoding === undefined) continue;
     const inner = { ...source, stream, wrapper, encoding };
-    // Docker ends only the last fragment with a newline, but collectors also strip the newline from complete lines.
+    // Docker ends only the last fragment with a newline, but collectors may also strip the newline from complete lines.
     const isOpen = wrapper === 'log' && record.logtag !== 'F' && !text.endsWith('\n');
     const mayBeDocker = isOpen && 'stream' in record;
     // CRI marks a partial line with `logtag`, and journald marks it with `_LINE_BREAK`.
@@ -208,20 +208,20 @@ function unwrapLineField(record: JsonObject, source: Source): true | undefined {
   return undefined;
 }
 
-/** Docker splits lines at 16 KiB and replaces each of up to three bytes of a split character with U+FFFD. */
+/** Docker splits lines at 16 KiB. If that splits a character, each of its bytes (up to three) is replaced with U+FFFD. */
 function hasDockerSize(text: string): boolean {
   const excess = Buffer.byteLength(text) - 16 * 1024;
   return excess >= 0 && excess <= 6;
 }
 
-/** Reads the lines of a stream in a Loki query response. After `| json`, the labels contain only copies of the fields. */
+/** Reads the lines of a stream in a Loki query response. Labels added by `| json` only duplicate the line's fields. */
 function unwrapLokiStream(record: JsonObject, source: Source): true | undefined {
   if (!isObject(record.stream)) return undefined;
   const lines = getList(record, 'values').map((entry): unknown => (Array.isArray(entry) ? entry[1] : entry));
   return unwrapValue(lines, { ...source, wrapper: 'values' }) || undefined;
 }
 
-/** Reads the log line column of a Grafana data frame. The labels column contains only copies of the fields. */
+/** Reads the log line column of a Grafana data frame. The labels column only duplicates the line's fields. */
 function unwrapGrafanaFrame(record: JsonObject, source: Source): true | undefined {
   const fields = getList(record.schema ?? record, 'fields');
   const index = fields.findIndex((field) => isLineColumn(getString(field, 'name')));
@@ -246,7 +246,7 @@ function unwrapEventFields(record: JsonObject, source: Source): true | undefined
   return event && emitRestored(event, source);
 }
 
-/** Reads the first field that contains events, and later fields of the same shape (other query results). The rest are copies. */
+/** Reads the first field that contains events, and later fields of the same shape (more query results). Other fields are duplicates. */
 function unwrapAnyField(record: JsonObject, source: Source): boolean {
   const getShape = (value: unknown) =>
     isObject(value) ? Object.keys(value).sort().join() : Array.isArray(value);
@@ -309,13 +309,13 @@ const EVENT_START = /\{"kind":"Event","apiVersion":"audit\.k8s\.io\//g;
 /** Matches the few brackets that surround an array item. More brackets suggest that the event is inside a body. */
 const BEFORE_ITEM = /^(?:\{"kind":"EventList"[^[]{0,200})?[\s,[]{0,4}$/;
 const AFTER_ITEM = /^[\s,"}\]]{0,4}$/;
-/** A body can contain thousands of unterminated events, and each one costs a scan to the end of the line. */
+/** Limits the work per line: a body can contain thousands of unterminated events, each requiring a scan to the end of the line. */
 const MAX_DAMAGED = 3;
 
 /**
  * Handles text that no unwrapper recognized, and reports it as a damaged event or as another program's output. A complete event in the text
- * is accepted only if it is an array item or comes from two interleaved writes. Any other event may have been forged in a body or a user
- * agent.
+ * is accepted only if it is an array item or results from two interleaved writes. Any other event may have been forged by a client in a
+ * body or a User-Agent header.
  * @param shown the text to report instead of `line`
  */
 export function readLeftover(line: Decoded, source: Source, shown = line): void {

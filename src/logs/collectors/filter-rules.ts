@@ -1,7 +1,7 @@
 import { listDecisions, trimWildcards, type Decision } from '../../policy/evaluate.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from '../../policy/types.ts';
 
-/** A field of an event or of the event's `user` or `objectRef`. `target` is the resource with its subresource: `pods/exec`. */
+/** A field of an event, its `user` or its `objectRef`. `target` combines the resource and subresource, as in `pods/exec`. */
 type Field =
   | ('verb' | 'username' | 'groups' | 'path')
   | ('apiGroup' | 'namespace' | 'resource' | 'subresource' | 'target' | 'name');
@@ -19,7 +19,7 @@ interface AnyCondition {
 
 export type Condition = Comparison | AnyCondition | { all: readonly Condition[] };
 
-/** The first rule whose conditions all match decides an event. If no rule matches, the event is dropped. */
+/** The first rule whose conditions all match determines how an event is handled. If no rule matches, the event is dropped. */
 export interface FilterRule {
   conditions: readonly Condition[];
   decision: Decision;

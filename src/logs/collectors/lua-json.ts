@@ -1,4 +1,4 @@
-/** Fluent Bit ships no JSON library. `encode` copies unchanged values verbatim, which preserves field order and large numbers. */
+/** Fluent Bit does not include a JSON library. `encode` copies unchanged values verbatim to preserve field order and large numbers. */
 export const LUA_JSON = String.raw`local ESCAPES = { b = "\b", f = "\f", n = "\n", r = "\r", t = "\t" }
 
 local function utf8_of(code)

@@ -57,7 +57,7 @@ function renderCell({ seen, written }: HeatCell, max: number): Html {
   </td>`;
 }
 
-/** Returns a level from 1 to 5 on a base-10 logarithmic scale, or 0 if nothing is written. */
+/** Returns an intensity from 1 to 5 on a base-10 logarithmic scale, or 0 if `bytes` is zero. */
 export function computeHeatLevel(bytes: number, max: number): number {
   if (!(bytes > 0) || !(max > 0)) return 0;
   return Math.min(5, Math.max(1, 5 - Math.floor(Math.log10(max / bytes))));

@@ -26,7 +26,7 @@ const MAX_ROWS = 100;
 /** Security-relevant losses beyond this number of rows are collapsed. */
 const MAX_VISIBLE_ROWS = 5;
 
-/** Lists what an investigation would miss with each policy, compared with the first. */
+/** Lists what an investigation would miss under each policy, compared with the first policy. */
 export function renderLosses(entries: readonly ReportEntry[], comparisons: readonly Comparison[]): Html {
   const shown = comparisons.slice(0, MAX_POLICIES);
   return html`${shown.map(
@@ -82,14 +82,14 @@ export function describeLoss(entries: readonly ReportEntry[], comparison: Compar
   return `An investigation would miss ${missed}${weakened.length > 0 ? `, and ${falco} would lose events` : ''}.`;
 }
 
-/** Formats the number of security-relevant requests that are dropped or lose a body. */
+/** Formats the number of security-relevant requests that are dropped or are no longer recorded with a body. */
 export function formatLostRequests(entries: readonly ReportEntry[], comparison: Comparison): string {
   if (!canShowLosses(entries, comparison)) return 'unknown';
   const lost = countRequests(selectLosses(comparison).changes);
   return lost === 0 ? 'none' : getLossPrecision(entries, comparison) + formatNumber(lost);
 }
 
-/** Checks the second entry, because the first may be the log itself, which has no rules and therefore no request counts. */
+/** Checks the `to` entry, because the `from` entry may be the raw log, which has no rules and therefore no request counts. */
 function canShowLosses(entries: readonly ReportEntry[], { to }: Comparison): boolean {
   return entries[to] === undefined || hasCompletedRequests(entries[to].result);
 }

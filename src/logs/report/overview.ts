@@ -13,7 +13,7 @@ import { html, type Html } from './html.ts';
 import { describeLoss } from './losses.ts';
 import { renderOmitted, renderHtmlTable, type ReportEntry } from './parts.ts';
 
-/** Renders the headline of an embedded report: the saving if there is a comparison, or else the log volume, including any caveats. */
+/** Renders the headline of an embedded report: the savings if there is a comparison, or else the log volume, with any caveats. */
 export function renderHeadline(
   entries: readonly ReportEntry[],
   comparisons: readonly Comparison[],
@@ -36,7 +36,7 @@ export function renderHeadline(
     : html`<h1>The log ${last?.result.perDay ? 'grows by' : 'has'} ${amount}</h1>`;
 }
 
-/** Prefers a certain saving to a larger but uncertain saving. A policy that writes nothing is ranked last. */
+/** Prefers guaranteed savings to larger but uncertain savings. A policy that does not record anything is ranked last. */
 export function selectBestComparison(
   entries: readonly ReportEntry[],
   comparisons: readonly Comparison[],
@@ -47,7 +47,7 @@ export function selectBestComparison(
   )[0];
 }
 
-/** Describes the saving in bytes and, if a price is known and the saving is conclusive, in money. */
+/** Describes the savings in bytes, and also the cost savings if a price is known and the result is conclusive. */
 export function describeComparison(
   best: Comparison,
   entries: readonly ReportEntry[],
@@ -119,7 +119,7 @@ export function formatVolume(result: PolicyResult): string {
 
 const OPEN_END_PERCENT = 6;
 
-/** Draws the measured part, the estimated part and, if the figure is a lower bound, an open end. */
+/** Draws a bar with a measured and an estimated segment. The bar is open-ended if the figure is a lower bound. */
 export function renderBar(
   result: Pick<PolicyResult, 'written' | 'estimated'>,
   max: number,

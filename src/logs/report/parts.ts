@@ -4,7 +4,7 @@ import { printableLine } from '../../text/escape.ts';
 import { formatCount } from '../../text/format.ts';
 import { html, type Html, type Value } from './html.ts';
 
-/** The number of policies that get charts and details. The remaining policies get only a bar. */
+/** The number of policies shown with charts and details. The remaining policies are only shown as a bar. */
 export const MAX_POLICIES = 6;
 
 /** A policy, or the log as it was recorded. */
@@ -65,7 +65,7 @@ export function renderOmitted(omitted: number, singular: string, plural?: string
   return html`<p class="note">and ${formatCount(omitted, singular, plural).replace(' ', ' more ')}</p>`;
 }
 
-/** Renders collapsed content. The summary has a title and says what is inside. */
+/** Renders a collapsible section whose summary shows a title and a description of the contents. */
 export function renderFold(title: Value, contents: Value, body: Value, isOpen = false): Html {
   return html`<details class="fold" ${isOpen && html` open`}>
     <summary><b>${title}</b> <span class="note">${contents}</span></summary>

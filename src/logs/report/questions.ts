@@ -2,7 +2,7 @@ import type { Answer } from '../../analysis/lint/questions.ts';
 import { describeRequest } from '../../analysis/request-space/describe.ts';
 import { html, type Html, type Value } from './html.ts';
 
-/** Renders whether a policy records secret reads, shell sessions and permission changes, with the deciding rule for each. */
+/** Shows whether a policy records Secret reads, shell sessions and permission changes, and which rule matches each of them. */
 export function renderQuestions(
   answers: readonly Answer[],
   renderRule: (rule: number) => Value,

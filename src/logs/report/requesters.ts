@@ -16,7 +16,7 @@ import {
   renderHtmlTable,
 } from './parts.ts';
 
-/** The key order is the display order, with human users first. */
+/** The order of the keys determines the display order. Human users come first. */
 export const REQUESTER_TITLES: Readonly<Record<Requester, string>> = {
   person: 'People',
   unauthenticated: 'Unauthenticated',
@@ -63,7 +63,7 @@ export function renderRequesters({ log, policies }: Simulation): Html {
 
 /**
  * Summarizes a group of accounts. Some browsers do not search closed `details` elements, so a reader could wrongly conclude that an account
- * did nothing. The summary therefore contains every name as visually hidden text, which leads a search to the right group.
+ * was inactive. The summary therefore contains every name as visually hidden text, so that an in-page search finds the right group.
  */
 function summarizeAccounts(accounts: readonly ActivityGroup[], whole: Volume): Html {
   const { events, bytes } = sumVolumes(accounts.map(({ seen }) => seen));
@@ -113,7 +113,7 @@ function renderRequest(activity: Activity): Value {
   return [clip(activity.verb, 24), ' ', renderName(activity.resource), failures && renderName(failures, 200)];
 }
 
-/** Returns a function that lists the policies that record none of an activity's events. */
+/** Returns a function that lists the policies that drop all of an activity's events. */
 function createOmissionLookup(policies: readonly PolicyResult[]): (activity: Activity) => string {
   const toKey = (activity: Activity): string =>
     JSON.stringify([formatActor(activity), activity.verb, activity.resource]);

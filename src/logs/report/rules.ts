@@ -27,7 +27,7 @@ export interface PolicyText {
 
 const MAX_RULES = 100;
 const MAX_FINDINGS = 100;
-/** Does not mention `--recorded-with`, because the report's log section already does. */
+/** This message does not mention `--recorded-with`, because the log section of the report already does. */
 const LOWER_BOUNDS =
   'The log is missing the requests that its own policy omitted, so the figures are lower bounds.';
 
@@ -57,7 +57,7 @@ function summarizeRules(policy: PolicyResult | undefined, { findings }: PolicyTe
   return [`volume and source of ${formatCount(rules.length, 'rule')}`, counts];
 }
 
-/** Renders the rules in policy order. For a long policy, only the largest rules are shown. */
+/** Renders the rules in policy order. For a long policy, only the rules with the highest volume are shown. */
 function renderRuleList(policy: PolicyResult | undefined, about: PolicyText, names: ActivityLabels): Html {
   const { rules: all = [], activities = [] } = policy ?? {};
   const mostly = describeRules(names, activities);

@@ -1,6 +1,6 @@
 const css = String.raw;
 
-/** Text has a contrast ratio of at least 4.5 in both colour schemes (a test checks this). Machines are blue or grey, humans orange. */
+/** Text has a contrast ratio of at least 4.5 in both colour schemes (tested). Machine accounts are blue or grey, and users orange. */
 export const STYLE = css`
   :root {
     color-scheme: light dark;

@@ -6,7 +6,7 @@ import { isObserver } from '../plan/state/deployed-state.ts';
 import { isManaged } from '../plan/state/control-plane.ts';
 import type { Observed } from '../plan/types.ts';
 
-/** The values of the cluster state metric: every condition reason and report reason, plus the states that have no reason. */
+/** The label values of the cluster state metric: all condition and report reasons, plus the states that do not map to a reason. */
 export const CLUSTER_STATES: readonly string[] = [
   ...new Set([...Object.keys(REASONS), ...Object.keys(REPORT_REASONS)]),
   'Unassigned',
@@ -34,7 +34,7 @@ function readState(cluster: Cluster): string {
   // https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/controller/clusterdeployment_controller.go#L1074
   const reason = isObserver(cluster) ? readReportReason(cluster) : deployment.condition?.reason;
   if (reason === undefined) return deployment.auditPolicy === undefined ? 'Unassigned' : 'Pending';
-  // No chart change can fix a managed control plane, so the NotConsumed alert must not count such a cluster.
+  // A managed control plane cannot be fixed by changing the chart, so it must not trigger the NotConsumed alert.
   return reason === 'NotConsumed' && isManaged(cluster) ? 'Managed' : reason;
 }
 
@@ -43,10 +43,10 @@ function readReportReason({ deployment, report }: Cluster): string | undefined {
   const agrees = conditions.find(({ type }) => type === REPORT_CONDITION);
   const rolledOut = conditions.find(({ type }) => type === ROLLED_OUT);
   if (rolledOut?.status === 'False') return rolledOut.reason;
-  // KCM writes nothing during a dry run, so the alert about undelivered policies must not count the cluster.
+  // KCM does not write anything during a dry run, so the cluster must not trigger the alert for undelivered policies.
   if (deployment.dryRun && rolledOut?.reason === 'RollingOut' && agrees?.status === 'False') return 'DryRun';
   if (agrees?.status !== 'True') return agrees?.reason;
   if (rolledOut?.reason === 'RollingOut') return rolledOut.reason;
-  // Nodes that cannot be observed count as Succeeded, as they do without KCM.
+  // A cluster whose nodes cannot be observed counts as Succeeded, just as it does without KCM.
   return deployment.auditPolicy === undefined ? undefined : 'Succeeded';
 }

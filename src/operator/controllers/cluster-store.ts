@@ -59,7 +59,7 @@ export class ClusterStore {
   });
   readonly reports = new Store<ClusterAuditReport>();
   readonly crds = new Store<Crd>();
-  /** Increases with every initial list, which invalidates the live reads made before it. */
+  /** Incremented on every initial list, which invalidates any earlier uncached reads. */
   listEpoch = 0;
   /** One entry per HelmRelease watch. See `unreachableUntil`. */
   readonly outages: { readonly until: number | undefined }[] = [];
@@ -100,8 +100,8 @@ export class ClusterStore {
   }
 
   /**
-   * Scales the interval between fleet-wide passes with the fleet size, above 1,000 clusters. Rollouts also take longer in a larger fleet,
-   * so a fixed interval would make the total cost quadratic.
+   * Scales the interval between fleet-wide passes in proportion to the fleet size once it exceeds 1,000 clusters. Rollouts also take longer
+   * in a larger fleet, so a fixed interval would make the total cost quadratic.
    */
   scaleDelay(delayMs: number): number {
     return delayMs * Math.max(1, this.deployments.size / 1000);
@@ -126,7 +126,7 @@ export class ClusterStore {
     return known ?? accepted;
   }
 
-  /** When the last outage ended, in epoch milliseconds, or now if it is ongoing. An outage must affect every HelmRelease watch. */
+  /** When the last outage ended (epoch milliseconds), or now if it is ongoing. It only counts if all HelmRelease watches failed. */
   get unreachableUntil(): number | undefined {
     let first: number | undefined;
     for (const { until } of this.outages) {
@@ -169,9 +169,9 @@ export interface Crd {
   resourceVersion: string;
   /** Whether the API version that the operator uses is served. */
   served: boolean;
-  /** Whether the CRD has a status subresource. Without one, the operator writes no status. */
+  /** Whether the CRD has a status subresource. Without one, the operator does not write the status. */
   hasStatus: boolean;
-  /** Whether `status.conditions` is a map list, which lets server-side apply update a single condition. */
+  /** Whether `status.conditions` has `x-kubernetes-list-type: map`, which lets server-side apply update a single condition. */
   conditionsAreMap: boolean;
   /** Whether the schema declares `spec.auditPolicy` or preserves unknown fields. Otherwise the API server prunes the field. */
   keepsAuditPolicy: boolean;

@@ -33,7 +33,7 @@ export interface ControllerSettings {
   workers: number;
   /** The number of unused revisions kept in a namespace. */
   revisionHistoryLimit: number;
-  /** The minimum interval between updates of the counts in a policy's status. Default 30,000. A new result waits a fifteenth as long. */
+  /** The minimum interval between updates of a policy's cluster counts. Defaults to 30,000. A new rollout result waits 1/15 of this. */
   countIntervalMs?: number;
   /** Identifies this process in Events. */
   instance: string;
@@ -60,7 +60,7 @@ const UNSYNCED_RETRY_MS = 10_000;
 const POLICY_WORKERS = 4;
 const REPORT_WORKERS = 4;
 
-/** The controllers for one leadership term. They carry nothing over from earlier terms, and start by enqueuing every cached object. */
+/** The controllers for one leadership term. They start with fresh state and enqueue every cached object. */
 export class ControllerSet {
   readonly #queues: Record<'clusters' | 'policies' | 'revisions' | 'reports', WorkQueue>;
   readonly #controllers: readonly Controller[];
@@ -164,7 +164,7 @@ export class ControllerSet {
     return Object.fromEntries(Object.entries(this.#queues).map(([name, queue]) => [name, queue.length]));
   }
 
-  /** Whether no key is queued, no reconcile is running and no Event is waiting. Delayed keys do not count. */
+  /** True if the queues are empty, all reconciles have finished and all Events have been sent. Delayed keys are ignored. */
   get isIdle(): boolean {
     return (
       this.#recorder.isIdle && this.#controllers.every(({ active, queue }) => active + queue.length === 0)

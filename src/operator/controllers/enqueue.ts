@@ -46,8 +46,8 @@ export function enqueueOnChange(
     if (revision === undefined || (before !== undefined && after !== undefined)) return;
     const hash = revision.sha256.slice(0, 8);
     for (const { key, policyRef } of cache.helmReleases.byIndex('namespace', revision.namespace)) {
-      // A deleted revision is recreated if any values reference it. A new revision may be the one that a cluster without a `policyRef` is
-      // still running.
+      // A deleted revision is recreated if any Helm values reference it. A newly added revision may be the one still running on a cluster
+      // that has lost its `policyRef`.
       const isAffected =
         after === undefined ? policyRef?.hash === hash : !policyRef && desiresOtherRevision(cache, key, hash);
       if (isAffected) clusters.add(key);
@@ -74,7 +74,7 @@ export function isOwnRetryWrite(cluster: ClusterMemory | undefined, configMap?: 
 function hasSentCondition(cluster: ClusterMemory | undefined, { condition }: ClusterDeployment): boolean {
   const current = condition ?? 'removed';
   if (cluster === undefined || !isDeepStrictEqual(cluster.sentCondition, current)) return false;
-  // Share the cached object, so that a large fleet does not hold two copies of every condition.
+  // Reuse the cached object, so that the operator does not hold two copies of every condition in a large fleet.
   cluster.sentCondition = current;
   return true;
 }
@@ -92,7 +92,7 @@ function differsOnlyInCondition(before: ClusterDeployment, after: ClusterDeploym
   return isDeepStrictEqual({ ...before, ...ignored }, { ...after, ...ignored });
 }
 
-/** Reports whether two versions of a policy lead to the same cluster plans. Most updates change only the status. */
+/** Reports whether two versions of a policy would produce the same plan for every cluster. Most updates only change the status. */
 export function isEquivalentPolicy(before?: ClusterAuditPolicy, after?: ClusterAuditPolicy): boolean {
   if (before === undefined || after === undefined) return false;
   const fields = ['uid', 'content', 'deleting'] as const;
@@ -100,7 +100,7 @@ export function isEquivalentPolicy(before?: ClusterAuditPolicy, after?: ClusterA
   return [...fields, ...annotations].every((field) => before[field] === after[field]);
 }
 
-/** KCM makes several writes per change, and the delay lets one report update cover all of them. */
+/** KCM makes several writes per change. This delay batches them into a single report update. */
 export const REPORT_DEBOUNCE_MS = 1_000;
 
 /** Enqueues the reports that a change in the cache affects. Without KCM, only existing reports need to be reconciled. */

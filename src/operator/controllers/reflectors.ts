@@ -50,7 +50,7 @@ export class Reflectors {
     await Promise.all(this.#reflectors.map(({ reflector }) => reflector.run(signal)));
   }
 
-  /** Resolves as soon as `isReady` is true, with the kinds that the API server does not serve. */
+  /** Waits until `isReady` is true, and returns the kinds that the API server does not serve. */
   async waitUntilReady(): Promise<string[]> {
     await this.#ready.promise;
     const notServed = this.#reflectors.filter(({ reflector }) => reflector.state === 'notServed');
@@ -58,8 +58,8 @@ export class Reflectors {
   }
 
   /**
-   * Whether every kind has been listed once or is known not to be served. A forbidden namespace does not block readiness unless it is the
-   * only one, because its team may have deleted it.
+   * Whether every kind has been listed once or is known not to be served. A namespace that returns 403 may have been deleted by its team,
+   * so it does not block readiness unless it is the only watched namespace.
    */
   get isReady(): boolean {
     const { namespaces = [] } = this.#options;
@@ -83,7 +83,7 @@ export class Reflectors {
     return [...new Set(this.#forbidden.values())];
   }
 
-  /** Returns the milliseconds since the API server last responded, per served kind. If a kind has several watches, the oldest counts. */
+  /** Returns the milliseconds since the last API server response for each served kind. With several watches, the highest value is used. */
   watchAges(): ReadonlyMap<string, number> {
     const now = this.#options.clock.monotonic();
     const ages = new Map<string, number>();
@@ -124,7 +124,7 @@ export class Reflectors {
         this.#reflect(name, watch(namespace), store, store.part(namespace), project, namespace);
   }
 
-  /** Watches a single CRD by name, because a management cluster has hundreds of CRDs and some are large. */
+  /** Watches a single CRD by name, because a management cluster has hundreds of CRDs and some of them are large. */
   #reflectCrd(kind: kinds.Resource): void {
     const { crds } = this.#cache;
     const name = kinds.crdName(kind);

@@ -6,17 +6,17 @@ import { deriveFacts, type ClusterFacts } from './state/facts.ts';
 import { determineTargetVersion, type TargetVersion } from './state/version.ts';
 import type { Observed, PlanSettings } from './types.ts';
 
-/** The input to every planning decision: a cluster's facts, the phase of its rollout, and what the desired policy would run into. */
+/** The input to every planning decision: the cluster's derived state, its rollout phase, and any obstacles to the desired policy. */
 export interface Assessment extends ClusterFacts {
   settings: PlanSettings;
   rollout: Rollout;
-  /** The lowest Kubernetes version that could read the policy right now. */
+  /** The lowest Kubernetes version that might currently have to load the policy. */
   target: TargetVersion;
   /** The target version when no rollout is in progress. Messages use this version, so that they do not change with every rollout. */
   settledTarget: TargetVersion;
-  /** The other field managers that own keys which the desired policy has to change. */
+  /** The other field managers that own keys that must change in order to deliver the desired policy. */
   conflictingManagers: readonly PolicyRefOwner[];
-  /** How many times another writer has replaced the desired revision. Undefined unless it is currently replaced. */
+  /** How many times another writer has overwritten the desired revision. Undefined unless it is overwritten at the moment. */
   desiredReverts: Reverts | undefined;
 }
 
@@ -24,7 +24,7 @@ export function assessCluster(observed: Observed, settings: PlanSettings): Asses
   const facts = deriveFacts(observed);
   const { controlPlane, deployment, desired, helmRelease, replaced, reverted } = facts;
   const runningVersion = controlPlane.object?.version;
-  // Extends the new object in place, because copying it would cost more than deriving it.
+  // Extend the new object in place, because copying it would cost more than building it did.
   return Object.assign(facts, {
     settings,
     rollout: evaluateRollout(facts, settings),

@@ -176,7 +176,7 @@ function planRejectedValues(cluster: DeliverableCluster, { chart, message }: Sch
   return { ...plan, actions };
 }
 
-/** Reports a failed check in the condition and writes nothing else. */
+/** Reports a failed check in the condition, without making any other changes. */
 function planStop(cluster: Assessment, failed: FailedCheck): Plan {
   const { event, keepsReport, message, reason, requeueAfterMs } = failed;
   const { deployed } = cluster;

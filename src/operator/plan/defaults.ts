@@ -16,6 +16,6 @@ export const DEFAULT_SETTINGS: PlanSettings = {
 /** How many times the operator restores values that another writer has replaced. Each write rolls the control plane (ADR 5). */
 export const MAX_REWRITES = 2;
 
-/** How long an API server can be unreachable before it counts as down. A single node is always unreachable while being replaced. */
+/** How long an API server can be unreachable before it is considered down. A single node is always unreachable during replacement. */
 export const API_SERVER_DOWN_MS = 4 * MINUTE_MS;
 export const SINGLE_NODE_DOWN_MS = 15 * MINUTE_MS;

@@ -31,7 +31,7 @@ import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
 import { listForeignOwners, buildSecondOwner } from './state/deployed-state.ts';
 import type { ConfigMapWrite, RecordWrite } from './types.ts';
 
-/** Builds the request bodies for all writes. Objects read from files have no uid, so fields that require a uid are omitted for them. */
+/** This module builds the request bodies for all writes. Objects read from files lack a uid, so fields that require one are omitted. */
 
 export interface DesiredConfigMap extends Omit<ConfigMapWrite, 'content'> {
   yaml: string;
@@ -70,7 +70,7 @@ export function buildConfigMapPatch(
       annotations: {
         [ANNOTATION_RELEASED_AT]: null,
         [ANNOTATION_REVERTED]: null,
-        // A new rollout starts, so an earlier schema rejection no longer applies.
+        // A new rollout is starting, so an earlier schema validation error no longer applies.
         ...(desired.stateBefore === undefined ? {} : { [ANNOTATION_REFUSED_BY]: null }),
         ...clearOldRecord(configMap, desired),
         ...annotations,
@@ -85,7 +85,7 @@ export function buildConfigMapPatch(
 }
 
 /**
- * Builds a JSON patch that also drops everything that other writers have added, for use when they have made the ConfigMap too large. Only
+ * Builds a JSON patch that also drops everything added by other writers. It is used when their additions make the ConfigMap too large. Only
  * KCM's owner reference to the ClusterDeployment is preserved.
  */
 export function buildConfigMapReset(
@@ -111,7 +111,7 @@ export function buildLabelPatch({ uid, resourceVersion }: PolicyConfigMap): obje
   return { metadata: { uid, resourceVersion, labels: { [LABEL_MANAGED_BY]: FIELD_MANAGER } } };
 }
 
-/** Removes all finalizers from a ConfigMap that is being replaced. The uid precondition protects the replacement. */
+/** Removes all finalizers from a ConfigMap that is being replaced. The uid precondition keeps the patch off the new ConfigMap. */
 export function buildFinalizerRemoval({ uid }: PolicyConfigMap): object {
   return { metadata: { uid, finalizers: null } };
 }

@@ -36,7 +36,7 @@ export function planEventOnChange(
   return isNew ? [{ reason, message: condition.message }] : [];
 }
 
-/** Returns an Event when a rollout has just failed or the control plane is found to ignore the policy. */
+/** Returns an Event when a rollout has just failed or the control plane turns out to be ignoring the policy. */
 export function planProblemEvents(
   observed: Pick<Observed, 'deployment'>,
   condition: ClusterCondition | 'keep',
@@ -71,8 +71,8 @@ export function formatManagers(owners: readonly Pick<PolicyRefOwner, 'manager'>[
 }
 
 /**
- * Returns a warning if a rollout could cause etcd to lose quorum. A single node passes through a two-member cluster, and an even number of
- * nodes tolerates no more failures than one node fewer. Hosted control planes run etcd separately.
+ * Returns a warning if a rollout could cause etcd to lose quorum. Replacing a single node temporarily creates a two-member etcd cluster,
+ * and an even-sized cluster is no more fault-tolerant than the next smaller one. Hosted control planes run etcd separately.
  */
 export function describeQuorumRisk(
   observed: Pick<Observed, 'deployment' | 'helmRelease' | 'capiCluster' | 'controlPlaneStatus'>,

@@ -13,16 +13,16 @@ import type { HelmRelease, PolicyRef, Release } from './objects/helm-release.ts'
 import type { NodeReport } from './objects/nodes.ts';
 import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
 
-/** The objects and measurements that the planner receives for one cluster. state/facts.ts derives everything else from them. */
+/** The objects and timings that the planner receives for one cluster. state/facts.ts derives all other state from them. */
 export interface Observed {
   /** The current time in epoch milliseconds. */
   now: number;
   /** When the last API server outage ended (epoch milliseconds), or `now` during one. Outages do not count towards deadlines. */
   unreachableUntil?: number | undefined;
-  /** KCM 1.10 or newer, which implements `spec.auditPolicy` itself, is installed. */
+  /** True if KCM 1.10 or newer is installed. These versions implement `spec.auditPolicy` themselves. */
   kcmPresent: boolean;
   deployment: ClusterDeployment;
-  /** The CRD makes the policy spec immutable, as KCM's CRD does. */
+  /** True if the CRD makes the policy spec immutable, as KCM's CRD does. */
   arePoliciesImmutable?: boolean | undefined;
   policy?: ClusterAuditPolicy | undefined;
   helmRelease?: HelmRelease | undefined;
@@ -33,24 +33,24 @@ export interface Observed {
   report?: ClusterAuditReport | undefined;
   /** Undefined if the control plane was not read. */
   controlPlaneStatus?: ControlPlaneStatus | undefined;
-  /** Undefined if no time was measured, in which case no deadline is ever exceeded. */
+  /** Undefined if the rollout was not timed, in which case deadlines never expire. */
   elapsed?: Elapsed | undefined;
   /** The rest of the fleet. If undefined, the cluster is planned in isolation. */
   fleet?: OtherClusters | undefined;
-  /** This process has sent a write to the values and has not received a confirmation. */
+  /** True if this process has sent a Helm values update and has not received a confirmation. */
   isValuesWriteUnfinished?: boolean | undefined;
   /** The sha256 of each revision that is stored in the namespace. */
   storedRevisions: readonly string[];
-  /** The stored revisions that have a halt or a canary. */
+  /** The stored revisions that have a halt or canary annotation. */
   annotatedRevisions?: readonly StoredRevision[] | undefined;
   /**
-   * The parts that a CLI command could not read. They may exist even though their fields are undefined. The operator never sets this field,
-   * because it waits until it can list every kind, and reports control-plane read errors in `controlPlaneStatus`.
+   * The objects that a CLI command could not read. They may exist even though their fields are undefined. The operator never sets this
+   * field, because it waits until it can list every kind, and reports control-plane read errors in `controlPlaneStatus`.
    */
   unread?: readonly OptionalPart[] | undefined;
 }
 
-/** The parts that CLI commands can do without. `cluster` is the Cluster API Cluster, and `controlPlane` includes the nodes. */
+/** The objects that are optional for CLI commands. `cluster` is the Cluster API Cluster, and `controlPlane` includes the nodes. */
 export type OptionalPart = 'cluster' | 'controlPlane' | 'report' | 'revisions';
 
 /** The result of the last attempt to read a cluster's control plane. */
@@ -59,11 +59,11 @@ export interface ControlPlaneStatus {
   controlPlane?: ControlPlane;
   /** Undefined if the nodes were not read. */
   nodes?: NodeReport;
-  /** The request to the management cluster's API server failed. */
+  /** True if the request to the management cluster's API server failed. */
   isUnanswered?: true;
   /** The permission that was missing, such as `list machines.cluster.x-k8s.io`. */
   missingPermission?: string;
-  /** The kind is only served in API versions that the operator does not support. */
+  /** True if the kind is only served in API versions that the operator does not support. */
   isVersionUnknown?: true;
 }
 
@@ -71,23 +71,23 @@ export interface ControlPlaneStatus {
 export interface Elapsed {
   /** Time since the current values were first seen, or since the control plane started acting on them. */
   rolloutMs: number;
-  /** Time for which an unrelated problem has been blocking the rollout, or 0. */
+  /** How long an unrelated problem has been blocking the rollout, or 0. */
   obstructedMs: number;
   /** Time since Cluster API lost contact with the cluster's API server, or 0. */
   apiServerLostMs: number;
   /** Time since Flux reported success, or 0. */
   settledMs: number;
-  /** The highest number of nodes that have been ready with the revision at once. Each of these nodes extends the deadline. */
+  /** The peak number of ready nodes with the new revision. Each of these nodes extends the deadline. */
   updatedNodes: number;
-  /** When the node that the rollout is waiting for was first seen, in epoch milliseconds. */
+  /** When the operator first saw the node that is holding up the rollout, in epoch milliseconds. */
   waitingSinceMs?: number;
 }
 
-/** The facts about the rest of the fleet that determine whether a cluster can change now. */
+/** The state of the rest of the fleet, which determines whether a cluster can start its rollout now. */
 export interface OtherClusters {
   /** The total number of ClusterDeployments. */
   clusters: number;
-  /** The number of other clusters that are changing. */
+  /** The number of other clusters that are currently rolling out a change. */
   changing: number;
   gate?: Gate | undefined;
   /** The state of the revision that the cluster should run. `recorded` is the state of the revision in its rollout record. */
@@ -97,18 +97,18 @@ export interface OtherClusters {
 
 /**
  * What a cluster must wait for before it gets the desired revision.
- * - `wave`: clusters in a lower wave
- * - `canary`: the canary that has to promote the revision
+ * - `wave`: clusters in an earlier wave
+ * - `canary`: the canary that has to test the revision
  * - `stuckCanary`: a canary that has missed its deadline without a result
- * - `lostCanary`: a user choosing a replacement for a deleted canary
+ * - `lostCanary`: a user to choose a replacement for a deleted canary
  */
 export type Gate = 'wave' | 'canary' | 'stuckCanary' | 'lostCanary';
 
 /** The fleet-wide state of a policy revision. */
 export interface RevisionState {
-  /** A canary has finished the revision. When planning a cluster, the canary must also have the same control-plane kind. */
+  /** True if a canary has rolled out the revision. When planning for a cluster, only a canary of the same control-plane kind counts. */
   isPromoted: boolean;
-  /** A cluster with the same control-plane kind is waiting for the revision or rolling it out. */
+  /** True if a cluster with the same control-plane kind is waiting for the revision or rolling it out. */
   hasCandidate?: boolean;
   halt?: Halt | undefined;
   /** When the last halt ended, in epoch milliseconds. */
@@ -120,15 +120,15 @@ export interface PlanSettings {
   assumedVersion: KubernetesVersion;
   rollDeadlineMs: number;
   configMapRetentionMs: number;
-  /** How many clusters can change at once, or 0 for no limit. The default is 10 or 1% of the fleet, whichever is greater. */
+  /** How many clusters can roll out concurrently, or 0 for no limit. The default is 10 or 1% of the fleet, whichever is greater. */
   maxConcurrentChanges?: number;
-  /** One cluster must finish a new revision before the others get it. */
+  /** If true, one cluster must finish rolling out a new revision before the others receive it. */
   canary: boolean;
   /** Whether canaries, waves and halts apply across the whole fleet or within each namespace. */
   rolloutScope: 'fleet' | 'namespace';
-  /** With `consent`, a k0s control plane with one node or an even number of nodes only changes after a user approves it. */
+  /** With `consent`, a k0s control plane with one node or an even number of nodes is only rolled after a user approves the change. */
   singleControlPlane: 'consent' | 'warn';
-  /** How often to poll for changes that no watch reports. */
+  /** How often to poll for changes that are not covered by a watch. */
   pollIntervalMs: number;
 }
 
@@ -148,9 +148,9 @@ export type Action =
   | { type: 'MarkBroken'; sha256: string; yaml?: string; halt?: Required<Halt>; endedMs?: number }
   /** Sets or removes the canary annotation on a stored revision. */
   | { type: 'MarkCanary'; sha256: string; canary?: Canary }
-  /** With `toMakeRoom`, the ConfigMap is recreated immediately, so its finalizers are removed. */
+  /** If `toMakeRoom` is set, the ConfigMap is about to be recreated, so its finalizers are removed. */
   | { type: 'DeleteConfigMap'; configMap: PolicyConfigMap; toMakeRoom?: true }
-  /** With `overLeftBehind`, overwrites keys left behind by another field manager, unless they have changed since they were read. */
+  /** If `overLeftBehind` is set, overwrites keys left by another field manager, unless they have changed since they were read. */
   | { type: 'SetPolicyRef'; helmRelease: HelmRelease; hash: string; overLeftBehind: boolean }
   /** Removes only the keys that the operator owns. */
   | { type: 'ReleasePolicyRef'; helmRelease: HelmRelease }
@@ -167,7 +167,7 @@ export interface ConfigMapWrite extends RecordWrite {
   owner: Owner;
   /** The ClusterAuditPolicy that the content comes from, if it is known. */
   policy?: string;
-  /** The sha256 of the delivered revision if another writer has replaced it. It is preserved so that replacements can be counted. */
+  /** The sha256 of the delivered revision if another writer has overwritten it. It is kept so that overwrites can be counted. */
   delivered?: string;
 }
 
@@ -175,7 +175,7 @@ export interface ConfigMapWrite extends RecordWrite {
 export interface RecordWrite {
   /** The cluster's rollouts, newest first. */
   changes: readonly RolloutEntry[];
-  /** The provider has confirmed the newest rollout. */
+  /** True if the provider has confirmed the most recent rollout. */
   isVerified?: boolean;
   stateBefore?: NonNullable<PolicyConfigMap['stateBefore']>;
   /** A snapshot of the HelmRelease and its Helm release. Only set if the values are about to be written. */
@@ -185,7 +185,7 @@ export interface RecordWrite {
   reverts?: Reverts;
 }
 
-/** The content of a policy, either inline or to be read from the stored revision. */
+/** The content of a policy, given either inline or as a reference to a stored revision. */
 export type ConfigMapContent = { sha256: string; yaml: string } | { sha256: string; fromRevision: true };
 
 export interface PlannedEvent {
@@ -193,12 +193,12 @@ export interface PlannedEvent {
   message: string;
 }
 
-/** The reason why a policy cannot be delivered right now. */
+/** Describes why a policy cannot be delivered right now. */
 export interface FailedCheck {
   reason: Reason;
   message: string;
   event?: EventReason;
-  /** Preserves the existing condition, because it is more informative or the observation is inconclusive. */
+  /** If set, the existing condition is kept, because it is more informative or the new observation is inconclusive. */
   keepsReport?: true;
   /** When to requeue the cluster if no watch event will signal that the cause has cleared. */
   requeueAfterMs?: number;
@@ -207,9 +207,9 @@ export interface FailedCheck {
 /** The writes, the condition and the Events for one cluster. */
 export interface Plan {
   actions: readonly Action[];
-  /** `keep` leaves the existing condition unchanged. `remove` is for a cluster that references no policy. */
+  /** `keep` leaves the existing condition unchanged. `remove` is used when the cluster does not reference a policy. */
   condition: ClusterCondition | 'keep' | 'remove';
-  /** The reason why a change is waiting when `condition` is `keep`. */
+  /** Why the change is blocked. This is only needed if the plan keeps the existing condition. */
   heldBy?: Reason;
   /** The Events are emitted after the actions have run. */
   events: readonly PlannedEvent[];

@@ -10,9 +10,9 @@ import { determineTargetVersion, type TargetVersion } from '../plan/state/versio
 import { parseKubernetesVersion, type KubernetesVersion } from '../../policy/kubernetes-version.ts';
 import type { PolicyCluster } from './version-warnings.ts';
 
-/** The maximum number of control planes that one admission request reads. */
+/** The maximum number of control planes that are read for one admission request. */
 export const MAX_CONTROL_PLANE_READS = 50;
-/** The time limit for all reads of one request. The ClusterDeployment webhook times out after two seconds. */
+/** The time limit for all API reads during one admission request. The ClusterDeployment webhook times out after two seconds. */
 const READ_TIMEOUT_MS = 1_000;
 
 export interface VersionReaderOptions {
@@ -38,7 +38,7 @@ export async function readClusterVersion(
   return determineTargetVersion({ deployment, helmRelease, runningVersion }, assumedVersion);
 }
 
-/** Returns the clusters that reference a policy, with their versions. A version from a report is preferred, as it costs no request. */
+/** Returns the clusters that reference a policy, with their versions. The version in a report is preferred, since it is cached. */
 export function readPolicyClusters(options: VersionReaderOptions, policy: string): Promise<PolicyCluster[]> {
   const { cache, assumedVersion } = options;
   const signal = AbortSignal.timeout(READ_TIMEOUT_MS);

@@ -12,11 +12,11 @@ export interface DeletionFacts {
   isSynced: boolean;
   /** ClusterDeployments that reference the policy. */
   references: readonly ClusterDeployment[];
-  /** True if the policy's namespace is being deleted; undefined if it could not be read. */
+  /** True if the policy's namespace is being deleted. Undefined if the namespace could not be read. */
   isNamespaceTerminating?: boolean;
 }
 
-/** Reports whether a ClusterDeployment that is not being deleted references the policy. */
+/** Reports whether the policy is referenced by any ClusterDeployment that is not itself being deleted. */
 export function isInUse({ references }: Pick<DeletionFacts, 'references'>): boolean {
   return references.some(({ deleting }) => !deleting);
 }

@@ -21,7 +21,7 @@ export interface Minimums {
   problems: readonly string[];
 }
 
-/** Parses the ConfigMap's data. An invalid key is ignored, so that a broken minimum does not block anyone. */
+/** Parses the ConfigMap's data. Invalid keys are ignored, so that a mistake in the ConfigMap does not block any requests. */
 export function readMinimums(data: Readonly<Record<string, string>>): Minimums {
   const minimums: Minimums & { problems: string[] } = { problems: [] };
   for (const [name, text] of Object.entries(data)) {
@@ -34,7 +34,7 @@ export function readMinimums(data: Readonly<Record<string, string>>): Minimums {
   return minimums;
 }
 
-/** The cause in the Status of a denied request. */
+/** The value of `details.causes[].reason` in the Status of a denied request. */
 export const MINIMUM_CAUSE = 'BelowMinimum';
 const BELOW_MINIMUM = "the policy records less than the platform's minimum";
 export const UNDECIDED_WARNING =
@@ -49,8 +49,8 @@ const SEARCH_BOUNDS = { maxTotal: 10_000_000 };
 const MAX_REQUIREMENT_WARNINGS = 5;
 
 /**
- * Denies a policy that falls below the `refuse` minimum, and warns about a policy that falls below the `warn` minimum. An update is denied
- * only if it adds new shortfalls, because a partial fix must be allowed.
+ * Denies a policy that falls below the `refuse` minimum, and warns about a policy that falls below the `warn` minimum. An update is only
+ * denied if it introduces new violations, because a partial fix must be allowed.
  */
 export function admitByMinimums(request: AdmissionRequest, minimums: Minimums): AdmissionResponse {
   if (isBeingDeleted(request.object) || !isSpecChange(request)) return allow();

@@ -29,12 +29,12 @@ export interface PolicyResponse extends AdmissionResponse {
   rejections?: readonly Rejection[];
 }
 
-/** A policy with more rules measurably slows down every request to the API server. */
+/** A policy with more rules than this measurably slows down every request to the API server. */
 export const MAX_RULES_WITHOUT_WARNING = 1_000;
 
 const MAX_UPSTREAM_LENGTH = 2_500;
 
-/** Denies a policy that no supported kube-apiserver accepts. Otherwise returns lint warnings, and the versions that reject the policy. */
+/** Denies a policy that every supported kube-apiserver rejects. Otherwise returns lint warnings and any versions that reject it. */
 export function admitPolicy(request: AdmissionRequest, facts: PolicyFacts): PolicyResponse {
   const { object } = request;
   if (isBeingDeleted(object) || !isSpecChange(request)) return allow();
@@ -66,8 +66,8 @@ function warnAboutProblems(problems: readonly Problem[]): string[] {
 const DENIAL_PREFIX = 'the ClusterAuditPolicy is invalid: invalid audit policy provided: ';
 
 /**
- * Starts with KCM's message if the upstream validator rejects the policy, so that both webhooks give the same response. Any other problems
- * and suggestions follow.
+ * If the upstream validator rejects the policy, the denial starts with KCM's message, so that both webhooks give the same response. Any
+ * other problems and suggestions follow.
  */
 function formatDenial(spec: unknown, problems: readonly Problem[]): string {
   const errors = problems.filter(({ severity }) => severity === 'error');
@@ -96,7 +96,7 @@ function warnAboutRuleCount({ rules }: AcceptedPolicy): string[] {
   return [`policy: ${rules} rules slow down every request to an API server. Merge or remove rules.`];
 }
 
-/** The only sign that a misspelt field was pruned is a rule without conditions that shadows later rules. */
+/** When a misspelt field is pruned, the only symptom is a catch-all rule that shadows the rules after it. */
 function warnAboutDroppedFields({ policy: { rules = [] } }: AcceptedPolicy): string[] {
   const index = rules.slice(0, -1).findIndex((rule) => !hasConditions(rule));
   if (index < 0) return [];

@@ -18,9 +18,9 @@ export interface AdmissionRequest {
   oldObject: JsonObject;
 }
 
-/** The parts of a request that the main thread needs for cache lookups. The summary stays small however large the request is. */
+/** The parts of a request that the main thread needs for cache lookups. The summary stays small regardless of the request size. */
 export interface RequestSummary extends Omit<AdmissionRequest, 'object' | 'oldObject'> {
-  /** For other kinds, only the metadata is meaningful. */
+  /** If the object is not a ClusterDeployment, only the metadata is meaningful. */
   object: ClusterDeployment;
   oldObject: ClusterDeployment;
   /** The annotations that the request sets to pause or delay a rollout. */

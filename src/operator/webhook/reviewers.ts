@@ -29,7 +29,7 @@ export interface ReviewerOptions {
   assumedVersion: KubernetesVersion;
   /** Omit to disable linting. */
   lint?: AdmissionLint | undefined;
-  /** Returns the platform's current minimum, if there is one. */
+  /** Returns the current minimum audit requirements, if any are configured. */
   minimums?: (() => Minimums | undefined) | undefined;
   /** Reports whether the cache has synced for a namespace. */
   isSynced: (namespace: string) => boolean;
@@ -38,7 +38,7 @@ export interface ReviewerOptions {
 /** The deletion webhook times out after five seconds. */
 const NAMESPACE_TIMEOUT_MS = 3_000;
 
-/** Creates the four webhooks, keyed by URL path. Each webhook gathers facts from the cache and passes them to a pure function. */
+/** Creates the four webhooks, keyed by URL path. Each webhook reads its inputs from the cache and passes them to a pure function. */
 export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, Reviewer> {
   const { cache, client, validator, assumedVersion, lint, isSynced } = options;
   const validate = async (request: RequestSummary, body: Buffer): Promise<AdmissionResponse> => {
@@ -54,7 +54,7 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
     const validated = await validate(request, body);
     const minimums = options.minimums?.();
     if (!validated.allowed || minimums === undefined) return validated;
-    // Run the search as a separate task, so that exceeding the worker's deadline does not deny the policy.
+    // Run the comparison as a separate task, so that the policy is not denied if it exceeds the worker's deadline.
     const compared = await validator.admitByMinimums(body, minimums).catch(() => allow([UNDECIDED_WARNING]));
     if (!compared.allowed) return compared;
     return { ...compared, warnings: [...compared.warnings, ...validated.warnings] };

@@ -6,7 +6,7 @@ import {
 } from '../../api/names.ts';
 import { getAnnotation } from '../plan/objects/object-meta.ts';
 
-/** The annotations that pause or delay a rollout, each with a test for the values that do so. KCM ignores all of them. */
+/** The annotations that can pause or delay a rollout, each with a predicate for the values that do. KCM ignores all of them. */
 const DELAYS: Readonly<Record<string, (value: string) => boolean>> = {
   [ANNOTATION_PAUSED]: (value) => value === 'true',
   [ANNOTATION_PROPAGATION]: (value) => value !== 'Immediate',

@@ -18,9 +18,9 @@ export interface WebhookServerOptions {
   port: number;
   clock: Clock;
   logger: Logger;
-  /** The time limit for receiving a request. The headers must arrive within half of it. Default 10,000. */
+  /** The time limit for receiving a request. The headers must arrive within half of this time. Defaults to 10,000. */
   requestTimeoutMs?: number;
-  /** Above this limit, the connection that has been idle the longest is closed. Default 512. */
+  /** Above this limit, the connection that has been idle the longest is closed. Defaults to 512. */
   maxConnections?: number;
 }
 
@@ -32,8 +32,8 @@ const SHUTDOWN_GRACE_MS = 5_000;
 const MAX_BUFFERED_BYTES = 64 * 1024 * 1024;
 
 /**
- * Serves admission requests over HTTPS. The webhooks have no side effects, so a client other than the API server gets either a 4xx error or
- * a response about an object that it sent itself.
+ * Serves admission requests over HTTPS. The webhooks do not have side effects, so any client other than the API server only gets a 4xx
+ * error or a response about the object that it submitted.
  */
 export class WebhookServer {
   readonly #options: WebhookServerOptions;

@@ -21,7 +21,7 @@ export interface WebhookOptions {
   lint?: AdmissionLint | undefined;
   /** The directory in which the minimum ConfigMap is mounted. */
   minimumDir?: string | undefined;
-  /** The watched namespaces, by default all. In other namespaces, policies are validated but references are not checked. */
+  /** The watched namespaces. Defaults to all. In other namespaces, policies are validated but references are not checked. */
   namespaces?: readonly string[];
   certificates: SelfSignedCertificateNames | { dir: string };
   /** See `WebhookServerOptions`. */

@@ -10,7 +10,7 @@ const MAX_QUEUE_LENGTH = 16;
 /** The policy webhook times out after ten seconds. */
 const DEADLINE_MS = 5_000;
 
-/** A request could not be validated. The message is shown to the user. */
+/** Thrown when a request could not be validated. The message is shown to the user. */
 export class ValidationAbortedError extends Error {
   override readonly name: string = 'NotValidated';
 }
@@ -23,7 +23,7 @@ export class QueueFullError extends ValidationAbortedError {
 export interface ValidatorThreadOptions {
   startThread: () => Worker;
   clock: Clock;
-  /** The time limit for one task. Default 5,000. */
+  /** The time limit for one task. Defaults to 5,000. */
   deadlineMs?: number | undefined;
 }
 
@@ -55,7 +55,7 @@ export class ValidatorThread implements Validator {
   }
 
   admitPolicy(body: Buffer, facts: PolicyFacts): Promise<PolicyResponse> {
-    // This request already waited its turn in `read`, so it goes to the front of the queue.
+    // This request has already waited in the queue for `read`, so put it at the front.
     return this.#submit({ body, facts }, (job) => this.#queue.unshift(job)) as Promise<AdmissionResponse>;
   }
 
@@ -63,7 +63,7 @@ export class ValidatorThread implements Validator {
     return this.#submit({ body, minimums }, (job) => this.#queue.unshift(job)) as Promise<AdmissionResponse>;
   }
 
-  /** Terminates the worker. Queued requests get no response. */
+  /** Terminates the worker. Queued requests are left unanswered. */
   async close(): Promise<void> {
     const worker = this.#worker;
     this.#worker = undefined;

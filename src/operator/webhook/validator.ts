@@ -4,7 +4,7 @@ import { admitByMinimums, type Minimums } from './minimum.ts';
 import { admitPolicy, type PolicyFacts, type PolicyResponse } from './policy.ts';
 import { type AdmissionResponse, type RequestSummary, readReview, summarizeRequest } from './review.ts';
 
-/** Performs the parsing and validation whose cost depends on the request body. */
+/** Performs the parsing and validation steps whose cost grows with the size of the request body. */
 export interface Validator {
   /** Returns undefined if the body is not a v1 AdmissionReview. */
   read(body: Buffer): Promise<RequestSummary | undefined>;

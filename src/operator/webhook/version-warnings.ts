@@ -24,7 +24,7 @@ export interface PolicyCluster {
 
 export const KCM_DELIVERS_ANYWAY = 'KCM delivers it anyway, and such a kube-apiserver does not start.';
 
-/** Returns the tested versions that reject a policy. For most policies there are none, and no cluster version has to be read. */
+/** Returns the tested Kubernetes versions that reject a policy. Usually there are none, so cluster versions need not be read. */
 export function findRejections(policy: AcceptedPolicy): Rejection[] {
   const rejections: Rejection[] = [];
   for (let { minor } = OLDEST_TESTED; minor <= NEWEST_TESTED.minor; minor += 1) {
@@ -35,7 +35,7 @@ export function findRejections(policy: AcceptedPolicy): Rejection[] {
   return rejections;
 }
 
-/** Warns about clusters that are too old for a policy, and separately about those whose version is only assumed. */
+/** Warns about clusters that are too old for a policy. Clusters whose version is only assumed get a separate warning. */
 export function warnAboutVersions(
   policy: string,
   rejections: readonly Rejection[],

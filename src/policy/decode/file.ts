@@ -5,7 +5,7 @@ import { looksLikeJson } from '../yaml/read-json.ts';
 import { documentProblem, type Problem } from '../problem.ts';
 import type { PositionMapper } from '../yaml/text-location.ts';
 
-/** A valid policy is only six levels deep. */
+/** The depth limit is generous, since a valid policy is only six levels deep. */
 export const POLICY_FILE_LIMITS: DocumentLimits = { maxDepth: 32, maxBytes: 1024 * 1024 };
 
 /** A policy that was decoded from text, with the source positions of its fields. */
@@ -46,8 +46,8 @@ export function parseLeniently(text: string): unknown {
 }
 
 /**
- * Reports whether kube-apiserver parses the same value as we do despite a problem. In JSON, Go decodes a duplicate key into the existing
- * value, so list items are merged and null leaves the earlier value in place.
+ * Reports whether kube-apiserver would parse the same value as we do, in spite of the given problem. In JSON, Go decodes a duplicate key
+ * into the existing value, so list items are merged and null leaves the earlier value in place.
  */
 function preservesValue(
   { code, severity, path }: Problem,

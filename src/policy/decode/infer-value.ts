@@ -7,13 +7,13 @@ import type { Path } from '../yaml/tree.ts';
 import { quote } from './describe.ts';
 import { GROUP_RESOURCES, POLICY_RULE, type Shape } from './schema.ts';
 
-/** A guess at what the author intended with a value of the wrong type. */
+/** A guess at what the author intended by a value that has the wrong type. */
 export interface InferredValue {
   /** The value converted to the expected type. A single list item can expand to several. */
   values?: readonly unknown[];
   /** True if this is the only possible interpretation and it preserves all of the rule's conditions. */
   isSure?: boolean;
-  /** Replaces the default advice, which is to write the inferred values. */
+  /** Overrides the default advice, which tells the user to write the inferred values. */
   advice?: string;
 }
 
@@ -72,7 +72,7 @@ function inferName(value: JsonObject, field: string): InferredValue {
   const [joined, lookalike] = [stripLookalikes(`${key}:${inner}`), describeLookalike(key + inner)];
   return {
     values: [joined],
-    // Any other key may express a different intent, as in `except: jane`.
+    // Only these prefixes are safe to fix automatically. Other keys may mean something else, as in `except: jane`.
     isSure: /^(?:system|kubeadm|eks|oidc):/.test(joined),
     advice: `remove the space after the colon${lookalike === undefined ? '' : `, and ${lookalike}`}`,
   };

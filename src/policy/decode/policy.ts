@@ -23,7 +23,7 @@ export const POLICY_API_VERSION = 'audit.k8s.io/v1';
 export const POLICY_KIND = 'Policy';
 
 export interface DecodedPolicy {
-  /** Set only if there are no errors. */
+  /** The decoded policy, which is set only if there are no errors. */
   policy?: AuditPolicy;
   /** The part of an invalid policy that could be decoded. Use it only to find more errors. */
   draft?: AuditPolicy;
@@ -54,7 +54,7 @@ export function decodePolicyObject(value: unknown, options: DecodeOptions): Deco
   }
 }
 
-/** Sorts the problems, and returns the policy only as a draft if there are errors. */
+/** Builds the result with sorted problems. If there are any errors, the policy is returned as `draft` instead of `policy`. */
 export function toDecodedPolicy(policy: AuditPolicy | undefined, problems: Problem[]): DecodedPolicy {
   const sorted = problems.toSorted(byPosition);
   const isInvalid = policy === undefined || problems.some(({ severity }) => severity === 'error');
@@ -93,7 +93,7 @@ function reportNonObject(context: DecodeContext, value: unknown): AuditPolicy | 
   return undefined;
 }
 
-/** Reports whether apiVersion or kind has the expected value. Inside a ClusterAuditPolicy, even that value gets a warning. */
+/** Reports whether apiVersion or kind has the expected value. In a ClusterAuditPolicy, even the correct value triggers a warning. */
 function checkTypeMeta(
   context: DecodeContext,
   field: 'apiVersion' | 'kind',

@@ -10,7 +10,7 @@ interface RbacResources {
   key: string;
   /** The equivalent `resources` entries, if the RBAC fields appear directly in a rule. */
   entries?: readonly GroupResources[];
-  /** Spells out the whole entry, as in `write {group: apps, resources: [deployments]}`. */
+  /** Advice that shows the complete entry, such as `write {group: apps, resources: [deployments]}`. */
   advice: string;
   changes?: readonly Change[];
 }
@@ -45,7 +45,7 @@ export function findRbacResources(
   return { key, entries, advice: `write resources: [${texts.join(', ')}]`, ...(isSure && { changes }) };
 }
 
-/** Changes only the group where possible. Other fields of the entry are never dropped, because they may be conditions. */
+/** Fixes an entry by changing only its group, if possible. Other fields are never dropped, because they may be conditions. */
 function fixEntry(
   value: Readonly<Record<string, unknown>>,
   key: string,

@@ -24,7 +24,7 @@ const ESCAPES = new Map<number, string>([
  * Writes block-style YAML exactly like go.yaml.in/yaml/v2 v2.4.4, using the same three state variables to place line breaks.
  *
  * Mappings, sequences, scalars, `{}` and `[]` are supported; tags, anchors and other flow styles are not. Indents are measured in columns.
- * Strings must have been through `roundTripJson` first.
+ * Callers must pass strings through `roundTripJson` first.
  */
 export class YamlEmitter {
   #pieces: string[] = [];

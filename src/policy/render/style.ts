@@ -10,12 +10,10 @@ const BREAK_THEN_SPACE = /[\n\u2028\u2029] /;
 const INDICATOR = /^(?:---|\.\.\.|[#,[\]{}&*!|>'"%@`]|[?-](?: |$))|:(?: |$)| #/;
 
 /**
- * Chooses the scalar style like yaml.v2 (encode.go `stringv`, emitterc.go `analyze_scalar` and
- * `select_scalar_style`).
+ * Chooses the scalar style like yaml.v2 (encode.go `stringv`, emitterc.go `analyze_scalar` and `select_scalar_style`).
  *
- * The encoder prefers literal style for text with newlines, double quotes for text that reads as another type, and
- * plain style otherwise. If the style cannot hold the text, plain falls back to single quotes; single quotes and
- * literal fall back to double quotes.
+ * The encoder prefers literal style for multi-line text, double quotes for text that would parse as another type, and plain style
+ * otherwise. If a style cannot represent the text, plain falls back to single quotes, and the other styles to double quotes.
  */
 export function scalarStyle(text: string): ScalarStyle {
   // Fast path: YAML 1.1 always parses such a word as a string.

@@ -6,7 +6,7 @@ export type Path = readonly (string | number)[];
 export interface Tree {
   value: unknown;
   start: number;
-  /** Equal to `start` for list items, which have no key. */
+  /** The offset of the key. List items have no key, so for them this equals `start`. */
   keyStart: number;
   /** The children of the value, by key for objects and by index for lists. */
   parts?: ReadonlyMap<string | number, Tree>;

@@ -6,7 +6,7 @@ export type Node =
   | { kind: 'scalar'; text: string; isPlain: boolean; tag: string; start: number }
   | { kind: 'list'; items: Node[]; start: number }
   | { kind: 'map'; fields: (readonly [key: Node, value: Node])[]; start: number }
-  /** `target` is the anchored node, provided that it ends before the alias. */
+  /** `target` is the node that the alias refers to. It is set only if that node ends before the alias. */
   | { kind: 'alias'; start: number; target: Node | undefined };
 
 const CORE = 'tag:yaml.org,2002:';
@@ -83,7 +83,7 @@ class Parser {
     return anchored.node;
   }
 
-  /** @param anchored the slot that is registered under the value's anchor, if it has one */
+  /** @param anchored the entry in the anchor table that will receive this value, if the value has an anchor */
   #value(depth: number, isBlock: boolean, isAfterKey: boolean, anchored: { node?: Node }): Node {
     let tag = '';
     const { start: propertyStart } = this.#scanner.peek();

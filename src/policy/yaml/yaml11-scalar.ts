@@ -1,6 +1,6 @@
 import { isTime } from '../go-time.ts';
 
-/** The resolved value of an untagged plain scalar in YAML 1.1. `merge` is the key `<<`, which is an ordinary string as a value. */
+/** The resolved value of an untagged plain scalar in YAML 1.1. `merge` represents `<<`, which is only special when used as a key. */
 export type PlainScalar =
   | { kind: 'null'; value: null }
   | { kind: 'bool'; value: boolean }

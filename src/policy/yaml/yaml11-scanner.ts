@@ -9,10 +9,10 @@ export interface Token {
   text: string;
 }
 
-/** A token that turns out to be a mapping key if a colon follows on the same line. */
+/** A token that will be treated as a mapping key if a colon follows on the same line. */
 interface PossibleKey {
   isPossible: boolean;
-  /** True if only a key is valid in this column. */
+  /** True if the token must be a mapping key, because nothing else is valid in this column. */
   isRequired: boolean;
   /** The index of the token within the document. */
   token: number;
@@ -62,7 +62,11 @@ export class Scanner {
   readonly #keysByToken = new Map<number, PossibleKey>();
   #isKeyAllowed = true;
 
-  /** @param text with `\n`, `\r\n`, U+2028 or U+2029 for line breaks */
+  /**
+   * @param text the document, whose line breaks must be `
+   * `, `\r
+   * `, U+2028 or U+2029
+   */
   constructor(text: string, maxDepth: number, reporter: Reporter) {
     this.#text = text;
     this.#maxDepth = maxDepth;
@@ -210,7 +214,7 @@ export class Scanner {
     return false;
   }
 
-  /** Counts the code points since `start`, stopping once the text is certainly too long for a key. */
+  /** Counts the code points since `start`, stopping early once the text is too long to be a key. */
   #length(start: number): number {
     return Array.from(this.#text.slice(start, Math.min(this.#at, start + 3000))).length;
   }

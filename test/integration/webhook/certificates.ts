@@ -293,7 +293,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
         ...more,
       ]);
 
-    test('creates its certificate, serves until SIGTERM, and exits with code 0', async () => {
+    test('the operator creates its certificate, serves the webhook until SIGTERM, and exits with code 0', async () => {
       manager = run();
       await waitForWebhook();
       expect(await fromSecret('tls.crt')).toContain('BEGIN CERTIFICATE');
@@ -301,7 +301,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
       expect(await manager.stop()).toEqual({ code: 0, signal: null });
     });
 
-    test('also serves in a dry run, but writes neither the Secret nor a caBundle', async () => {
+    test('in a dry run, the operator serves the webhook but does not write the Secret or a caBundle', async () => {
       manager = run('--dry-run');
       await eventually(async () => expect(await fetchServedCertificate()).toContain('BEGIN CERTIFICATE'));
       const told = manager.log('dry run: not written').find(({ kind }) => kind === 'Secret');

@@ -44,7 +44,7 @@ export function describeCheckCommand(getStage: () => WebhookStage): void {
     );
   }
 
-  test('check passes with a running webhook, and creates no policy', async () => {
+  test('the check command passes with a running webhook, and does not create a policy', async () => {
     const ended = await waitForOutput(
       '✔ webhook policies.auditpolicy.dev: denies an invalid policy and allows a valid one\n',
     );
@@ -61,7 +61,7 @@ export function describeCheckCommand(getStage: () => WebhookStage): void {
     expect(ended.code).toBe(1);
   });
 
-  test('check fails with the reason while the webhook is stopped, and --wait succeeds once it runs again', async () => {
+  test('the check command fails with the reason while the webhook is down, and check --wait succeeds once it is back', async () => {
     await replica.stop();
     const ended = await waitForOutput('✗ webhook policies.auditpolicy.dev: the API server cannot call it. ');
     expect(ended.code).toBe(1);

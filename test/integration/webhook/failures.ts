@@ -136,7 +136,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
     });
   });
 
-  test('the operator revalidates an invalid policy that bypassed the webhook, and delivers nothing', async () => {
+  test('the operator revalidates an invalid policy that bypassed the webhook, and does not deliver it', async () => {
     await stage.installWebhooks(stage.port, (webhook) => ({ ...webhook, failurePolicy: 'Ignore' }));
     const s = await Scenario.start(
       'unseen',

@@ -95,7 +95,7 @@ export function describeLintWarnings(getStage: () => WebhookStage): void {
     );
   });
 
-  test('the webhook sends no lint warnings when only labels, annotations or the status change', async () => {
+  test('the webhook does not send lint warnings when only labels, annotations or the status change', async () => {
     await create('touched', POOR);
     const path = auditPolicies(namespace, 'touched');
     const labelled = await patch(path, { metadata: { labels: { a: 'b' }, annotations: { c: 'd' } } });
@@ -104,7 +104,7 @@ export function describeLintWarnings(getStage: () => WebhookStage): void {
     expect([counted.status, parseWarnings(counted)]).toEqual([200, []]);
   });
 
-  test('the webhook sends no lint warnings when lint is disabled', async () => {
+  test('the webhook does not send lint warnings when linting is disabled', async () => {
     await replica.stop();
     await start(undefined);
     const response = await create('off', POOR);

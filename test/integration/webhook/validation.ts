@@ -147,7 +147,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
     });
   });
 
-  test('a dry run is validated like a real request, and stores nothing', async () => {
+  test('a dry run is validated like a real request, but is not persisted', async () => {
     const query = { dryRun: 'All' };
     expect((await createPolicy('dry-run', METADATA_RULES, { query })).status).toBe(201);
     expect((await createPolicy('dry-run', BAD_RULES, { query })).status).toBe(422);
@@ -294,7 +294,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
       ]);
     });
 
-    test('an update that leaves the reference unchanged gets no warning', async () => {
+    test('an update that leaves the reference unchanged does not produce a warning', async () => {
       await createCluster('quiet', { auditPolicy: 'nowhere', config: { controlPlaneNumber: 1 } });
       const response = await patch(clusterDeployments(namespace, 'quiet'), {
         metadata: { labels: { a: 'b' } },

@@ -32,7 +32,7 @@ function buildHostileEvent(index: number): Json {
   });
 }
 
-test('the result stays bounded and the totals exact for a log with 100,000 users', () => {
+test('for a log with 100,000 users, the result size stays bounded and the totals stay exact', () => {
   const log = readTestLog(
     Array.from({ length: DISTINCT }, (_, index) => buildHostileEvent(index)),
     PLAN,

@@ -63,7 +63,7 @@ test.each<[string, string, Change, string]>([
     replaceAt(['rules', 0, 'resources', 0], { resources: ['secrets'] }),
     '  resources: [{resources: ["secrets"]}]\n',
   ],
-])('%s', (_, fields, change, expected) => {
+])('an edit to a policy file produces the expected text: %s', (_, fields, change, expected) => {
   const policy = (text: string) => `${HEAD}rules:\n- level: None\n${text}- level: Metadata\n`;
   expect(edit(policy(fields), change)).toBe(policy(expected));
 });
@@ -86,7 +86,7 @@ test('moving a rule also moves its comments', () => {
   );
 });
 
-test('editing neither removes a commented rule nor modifies a file with a duplicate field', () => {
+test('the editor does not remove a rule that has a comment, and does not modify a file that has a duplicate field', () => {
   expect(edit(TWO_RULES, replaceAt(['rules', 0]))).toBeUndefined();
   expect(edit(`${TWO_RULES}\n    level: None\n`, replaceAt(VERBS))).toBeUndefined();
 });

@@ -82,7 +82,7 @@ function isBelow(minimum: AuditPolicy, one: AuditPolicy, request: RequestAttribu
   );
 }
 
-test('the search finds exactly the requests below the minimum, also when limited to regressions from an older policy', () => {
+test('the minimum check finds exactly the requests that are recorded below the minimum, even when it is limited to regressions from an older policy', () => {
   let found = 0;
   fc.assert(
     fc.property(policy, policy, fc.option(policy, { nil: undefined }), (minimum, now, before) => {
@@ -104,7 +104,7 @@ test('the search finds exactly the requests below the minimum, also when limited
   expect(found).toBeGreaterThan(25);
 });
 
-test('RequestReceived does not satisfy a minimum, and ResponseStarted satisfies it only for streams', () => {
+test('the RequestReceived stage does not satisfy a minimum, and ResponseStarted satisfies it only for streaming requests', () => {
   const withOmittedStages = (...omitStages: string[]) => ({ omitStages, rules: [CATCH_ALL] });
   expect(
     findShortfalls({ ...CATCH_ALL, ...forResources('pods/exec') }, withOmittedStages('ResponseComplete')),
@@ -204,13 +204,13 @@ test.each<[string, string, Partial<PolicyRule>]>([
   ['minimum-pci', 'new debug containers', { verbs: ['patch'], ...forResources('pods/ephemeralcontainers') }],
   ['minimum-cis', 'new debug containers', forResources('pods/ephemeralcontainers')],
   ['minimum-cis', 'scaling', { resources: [{ group: 'apps', resources: ['deployments/scale'] }] }],
-])('%s requires %s by a ServiceAccount', (name, _, dropped) => {
+])('%s requires a policy to record %s by a ServiceAccount', (name, _, dropped) => {
   const { minimum } = readMinimum(STANDARD_MINIMUMS.get(name)!);
   const rules = [{ level: 'None', userGroups: ['system:serviceaccounts'], ...dropped }, { level: 'Request' }];
   expect(checkMinimum(minimum!, { rules }).shortfalls).toHaveLength(1);
 });
 
-test.each([...STANDARD_MINIMUMS])('every preset except humans meets %s', (_, text) => {
+test.each([...STANDARD_MINIMUMS])('every preset except "humans" meets the standard minimum %s', (_, text) => {
   const parameters = { knownApis: KUBERNETES_APIS, groups: ['admins'] };
   const failing = PRESETS.filter(
     (preset) =>
@@ -219,7 +219,7 @@ test.each([...STANDARD_MINIMUMS])('every preset except humans meets %s', (_, tex
   expect(failing.map(({ name }) => name)).toEqual(['humans']);
 });
 
-test('a requirement for a whole API group notes that its example resource is invented', () => {
+test('a violation of a requirement for a whole API group notes that the example resource is hypothetical', () => {
   const group = 'rbac.authorization.k8s.io';
   const resources = [{ group, resources: ['roles', 'rolebindings', 'clusterroles', 'clusterrolebindings'] }];
   const [shortfall] = findShortfalls(
@@ -231,21 +231,21 @@ test('a requirement for a whole API group notes that its example resource is inv
   );
 });
 
-test('a search that exceeds its work limit is undecided', () => {
+test('the minimum check is inconclusive if its search exceeds the work limit', () => {
   const rules = Array.from({ length: 300 }, (_, i) => ({ level: 'None', users: [`user-${i}`] }));
   expect(checkMinimum(buildMinimum(CATCH_ALL), { rules }, { bounds: { maxTotal: 1000 } }).isUndecided).toBe(
     true,
   );
 });
 
-test('the comment above a rule becomes its one-line reason', () => {
+test('the comment above a rule in a minimum becomes the one-line reason for that requirement', () => {
   const text =
     'apiVersion: audit.k8s.io/v1\r\nkind: Policy\r\nrules:\r\n# Who used\r\n# a secret.\r\n- level: Metadata\r\n- level: None\r\n';
   expect(readMinimum(text).minimum?.reasons).toEqual(['Who used a secret', 'rule 2 of the minimum']);
 });
 
 test.each([...STANDARD_MINIMUMS])(
-  '%s is valid, cites its controls and contains no name that matches nothing',
+  'the standard minimum %s is valid, cites its compliance controls and uses only names that can match a request',
   (_, text) => {
     const { minimum, problems } = readMinimum(text);
     const demands = minimum!.reasons.filter((_reason, i) => minimum!.policy.rules![i]!.level !== 'None');
@@ -280,20 +280,23 @@ const listLosses = (before: AuditPolicy, after: AuditPolicy) =>
 test.each([
   ['examples/minimum.yaml', readFileSync('examples/minimum.yaml', 'utf8')],
   ['minimum-pci', STANDARD_MINIMUMS.get('minimum-pci')!],
-])('the fixes make every corpus policy meet %s without losing events', (_, text) => {
-  const minimum = readMinimum(text).minimum!;
-  const broken = loadSamples().filter(
-    ({ name, policy: one }) => !name.startsWith('AP0') && checkMinimum(minimum, one).shortfalls.length > 0,
-  );
-  const faulty = broken.filter(({ policy: before }) => {
-    const after = repairPolicy(minimum, before);
-    return listLosses(before, after).length > 0 || checkMinimum(minimum, after).shortfalls.length > 0;
-  });
-  expect(broken.length).toBeGreaterThan(35);
-  expect(faulty.map(({ name }) => name)).toEqual([]);
-});
+])(
+  'applying the fixes makes every policy in the corpus meet %s without dropping any recorded events',
+  (_, text) => {
+    const minimum = readMinimum(text).minimum!;
+    const broken = loadSamples().filter(
+      ({ name, policy: one }) => !name.startsWith('AP0') && checkMinimum(minimum, one).shortfalls.length > 0,
+    );
+    const faulty = broken.filter(({ policy: before }) => {
+      const after = repairPolicy(minimum, before);
+      return listLosses(before, after).length > 0 || checkMinimum(minimum, after).shortfalls.length > 0;
+    });
+    expect(broken.length).toBeGreaterThan(35);
+    expect(faulty.map(({ name }) => name)).toEqual([]);
+  },
+);
 
-test('the fixes for an arbitrary minimum never lose events', () => {
+test('fixing a policy to meet an arbitrary minimum never drops events that the policy recorded', () => {
   fc.assert(
     fc.property(policy, policy, (demands, before) => {
       expect(listLosses(before, repairPolicy({ policy: demands, reasons: [] }, before))).toEqual([]);
@@ -302,7 +305,7 @@ test('the fixes for an arbitrary minimum never lose events', () => {
   );
 });
 
-test('the fixes do not start recording requests that the minimum exempts', () => {
+test('fixing a policy to meet a minimum does not start recording requests that the minimum exempts', () => {
   // A rule cannot require membership in two groups, so only the minimum has groups in this test.
   const withoutGroups = policy.map(({ rules = [] }) => ({
     rules: rules.map((rule) => ({ ...rule, userGroups: [] })),

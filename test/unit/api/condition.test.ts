@@ -17,7 +17,7 @@ const READY: Condition = {
 const { lastTransitionTime: since, ...content } = READY;
 
 describe('isSameCondition', () => {
-  test('ignores lastTransitionTime', () => {
+  test('isSameCondition ignores lastTransitionTime', () => {
     const later: Condition = { ...READY, lastTransitionTime: '2026-11-01T11:30:00Z' };
     expect(isSameCondition(READY, later)).toBe(true);
   });
@@ -28,7 +28,7 @@ describe('isSameCondition', () => {
     ['reason', { reason: 'Refused' }],
     ['message', { message: 'all is bad' }],
     ['observedGeneration', { observedGeneration: 3 }],
-  ])('returns false if the %s differs', (_field, change) =>
+  ])('isSameCondition returns false if the %s differs', (_field, change) =>
     expect(isSameCondition(READY, { ...READY, ...change })).toBe(false),
   );
 });
@@ -52,9 +52,9 @@ describe('transition', () => {
 });
 
 describe('parsing conditions', () => {
-  test('a complete condition keeps all known fields', () =>
+  test('parsing a complete condition preserves all known fields', () =>
     expect(readCondition({ ...READY, extra: 1 })).toStrictEqual(READY));
-  test.each(['True', 'False', 'Unknown'])('parses status %s', (status) =>
+  test.each(['True', 'False', 'Unknown'])('a condition with status %s is parsed', (status) =>
     expect(readCondition({ ...READY, status })?.status).toBe(status),
   );
   test.each([
@@ -64,7 +64,7 @@ describe('parsing conditions', () => {
   ])('a status of %s is parsed as Unknown', (_case, status) =>
     expect(readCondition({ ...READY, status })?.status).toBe('Unknown'),
   );
-  test('missing fields become empty, and observedGeneration stays absent', () =>
+  test('missing condition fields are parsed as empty, except that observedGeneration stays unset', () =>
     expect(readCondition({})).toStrictEqual({
       type: '',
       status: 'Unknown',
@@ -72,12 +72,12 @@ describe('parsing conditions', () => {
       message: '',
       lastTransitionTime: '',
     }));
-  test('preserves the order of conditions, and skips entries that are not objects', () =>
+  test('parsing preserves the order of conditions, and skips entries that are not objects', () =>
     expect(
       readConditions({ status: { conditions: ['x', READY, null, { type: 'Stalled' }] } }).map(
         ({ type }) => type,
       ),
     ).toStrictEqual(['Ready', 'Stalled']));
-  test('returns an empty list if the status has no conditions', () =>
+  test('a status without conditions is parsed as an empty list', () =>
     expect(readConditions({ status: {} })).toStrictEqual([]));
 });

@@ -60,7 +60,7 @@ test('generates the names of ConfigMaps and ControllerRevisions', () => {
 
 describe('isObjectName validates RFC 1123 subdomains like the API server', () => {
   test.each(['a', '0', 'a-b', 'a--b', 'a.b', 'a1.b2.c3', 'a.b-c', '1-2.3-4.5', 'a'.repeat(253)])(
-    'accepts %s',
+    'isObjectName accepts %s',
     (name) => expect(isObjectName(name)).toBe(true),
   );
   test.each([
@@ -80,5 +80,5 @@ describe('isObjectName validates RFC 1123 subdomains like the API server', () =>
     'a\n',
     'é',
     'a'.repeat(254),
-  ])('rejects %j', (name) => expect(isObjectName(name)).toBe(false));
+  ])('isObjectName rejects %j', (name) => expect(isObjectName(name)).toBe(false));
 });

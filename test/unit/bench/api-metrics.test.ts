@@ -17,7 +17,7 @@ apiserver_request_duration_seconds_count{resource="configmaps",verb="PATCH"} 77
 `;
 
 describe('readRequestCounts', () => {
-  test('parses completed requests and open watches, regardless of label contents', () => {
+  test('readRequestCounts parses completed requests and open watches, regardless of label contents', () => {
     expect(readRequestCounts(METRICS)).toEqual([
       { verb: 'PATCH', resource: 'configmaps', subresource: '', code: '200', count: 3 },
       { verb: 'PATCH', resource: 'configmaps', subresource: '', code: '200', count: 2 },
@@ -36,7 +36,7 @@ describe('diffRequestCounts', () => {
     count,
   });
 
-  test('sums counts that differ only in irrelevant labels, and omits unchanged counts', () => {
+  test('diffRequestCounts sums counts that differ only in irrelevant labels, and omits unchanged counts', () => {
     const before = [count('PATCH', 3), count('PATCH', 2), count('GET', 5)];
     const after = [count('PATCH', 4), count('PATCH', 6), count('GET', 5), count('POST', 1)];
     expect(diffRequestCounts(before, after)).toEqual([count('PATCH', 5), count('POST', 1)]);

@@ -6,14 +6,14 @@ import { validatePolicy } from '../../../src/policy/validate.ts';
 const policies = buildBenchPolicies(40);
 
 describe('buildBenchPolicies', () => {
-  test('the bench policies are valid for every tested Kubernetes version', () => {
+  test('the benchmark policies are valid for every tested Kubernetes version', () => {
     for (const { policy } of policies) {
       expect(validatePolicy(policy, OLDEST_TESTED)).toEqual([]);
       expect(validatePolicy(policy, NEWEST_TESTED)).toEqual([]);
     }
   });
 
-  test('the bench policies are all different, and have the expected sizes', () => {
+  test('the benchmark policies are all different, and have the expected sizes', () => {
     expect(new Set(policies.map(({ hash }) => hash)).size).toBe(policies.length);
     const sizes = policies.map(({ yaml }) => Buffer.byteLength(yaml));
     expect(Math.min(...sizes)).toBeGreaterThan(SMALLEST - 400);
@@ -21,7 +21,7 @@ describe('buildBenchPolicies', () => {
     expect(Math.max(...sizes)).toBeLessThanOrEqual(LARGEST);
   });
 
-  test('the bench policies are deterministic', () => {
+  test('the benchmark policies are deterministic', () => {
     expect(buildBenchPolicies(40)).toEqual(policies);
   });
 });

@@ -8,7 +8,7 @@ describe('percentile', () => {
     [99, 99],
     [100, 100],
     [0, 1],
-  ])('uses the nearest rank: percentile %d of 1 to 100 is %d', (p, expected) => {
+  ])('percentile uses the nearest rank, so percentile %d of 1 to 100 is %d', (p, expected) => {
     expect(percentile(hundred, p)).toBe(expected);
   });
 
@@ -17,7 +17,7 @@ describe('percentile', () => {
     expect(percentile([7], 50)).toBe(7);
   });
 
-  test('returns NaN for an empty list', () => {
+  test('percentile returns NaN for an empty list', () => {
     expect(percentile([], 50)).toBeNaN();
   });
 });

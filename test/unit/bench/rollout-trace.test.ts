@@ -50,7 +50,7 @@ test.each([
   expect(play(steps).violation).toBe(violation);
 });
 
-test('a HelmRelease that is Ready with another revision has not finished', () => {
+test('a HelmRelease that is Ready with a different revision has not finished its rollout', () => {
   const trace = play('+a');
   trace.observe(release('b', 'succeeded', 'old'));
   expect(trace.finished).toBe(0);

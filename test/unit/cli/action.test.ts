@@ -68,7 +68,7 @@ describe('action.yml', () => {
     ['lint', 'bad --profile allow-list', ['bad/policy.yaml:4: error: rule 1, level: Unsupported value']],
     ['test', 'failing', ['failing/a.audit-test.yaml:6: error: expected level None, found Metadata']],
   ])(
-    '%s annotates the lines that have errors, and malicious file content cannot add annotations',
+    'the GitHub action for %s annotates the lines that have errors, and malicious file content cannot add annotations',
     (command, args, expected) => {
       const { status, stdout } = runAction({ command, args });
       expect(status).toBe(1);
@@ -101,11 +101,11 @@ describe('action.yml', () => {
     [`it's.yaml that's.yaml * a\\b "open`, ["it's.yaml", "that's.yaml", '*', 'a\\b', '"open']],
     ['$(echo x) `echo x` "$HOME" ;', ['$(echo', 'x)', '`echo', 'x`', '$HOME', ';']],
     ['', []],
-  ])('the args input %j is split into %j', (args, expected) => {
+  ])('the GitHub action splits the args input %j into %j', (args, expected) => {
     expect(captureArguments(args)).toEqual(expected);
   });
 
-  test('the action accepts a folder name that contains a space', () => {
+  test('the GitHub action accepts a folder name that contains a space', () => {
     folder.write('my policies/policy.yaml', readFileSync(join(folder.path, 'good/policy.yaml'), 'utf8'));
     const { status, stdout } = runAction({ args: '"my policies"' });
     rmSync(join(folder.path, 'my policies'), { recursive: true });
@@ -113,7 +113,7 @@ describe('action.yml', () => {
     expect(status).toBe(0);
   });
 
-  test('the action validates all policies by default', () => {
+  test('the GitHub action validates all policies by default', () => {
     const { status, stdout } = runAction({});
     expect(status).toBe(1);
     expect(stdout).toContain('3 policies checked, 1 invalid');
@@ -154,7 +154,7 @@ describe('.pre-commit-hooks.yaml', () => {
   }[];
 
   test.each(hooks.map((hook) => [hook.id, hook] as const))(
-    'hook %s passes on valid input and fails on invalid input',
+    'the pre-commit hook %s passes on valid input and fails on invalid input',
     (_, { entry, args }) => {
       const [program = '', ...words] = entry.split(' ');
       const statuses = ['good', words[0] === 'test' ? 'failing' : 'bad'].map(
@@ -165,7 +165,7 @@ describe('.pre-commit-hooks.yaml', () => {
     },
   );
 
-  test('every command of the action has a pre-commit hook', () => {
+  test('every command that the GitHub action supports has a pre-commit hook', () => {
     expect(hooks.map(({ id }) => id)).toEqual(
       ['validate', 'lint', 'test'].map((name) => `audit-policy-${name}`),
     );

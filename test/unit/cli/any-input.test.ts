@@ -67,7 +67,7 @@ const COMMANDS = [
 ];
 
 describe.each(COMMANDS.map((args) => ({ name: args.join(' '), args })))('$name', ({ args }) => {
-  test('exits with 0, 1 or 2 on arbitrary input and never prints control characters', async () => {
+  test('the command exits with 0, 1 or 2 on arbitrary input and never prints control characters', async () => {
     const text = fc.oneof(
       { weight: 3, arbitrary: damaged },
       fc.string({ unit: anyCharacter, maxLength: 60 }),

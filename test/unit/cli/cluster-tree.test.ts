@@ -24,7 +24,7 @@ const good: ClusterState = {
   changes: [],
 };
 
-test('the tree marks the first failed step with a cross and later steps with an arrow', () => {
+test('the cluster tree marks the first failed step with a cross and later steps with an arrow', () => {
   const tree = formatTree({
     ...good,
     ok: false,
@@ -53,7 +53,7 @@ const rolling: ClusterState = {
 };
 
 test.each(['RollingOut', 'ChangeQueued', 'RollInProgress', 'Pending', 'Clearing', 'NotWritten', 'Paused'])(
-  'the tree shows no failure mark in state %s',
+  'the cluster tree does not mark any step as failed in state %s',
   (state) => {
     const tree = formatTree({ ...rolling, state, configMap: null });
     expect(tree).toContain(`► ns/c: ${state} `);
@@ -61,23 +61,23 @@ test.each(['RollingOut', 'ChangeQueued', 'RollInProgress', 'Pending', 'Clearing'
   },
 );
 
-test("a failed rollout uses the condition's reason and does not mark an in-progress upgrade as failed", () =>
+test("the cluster tree shows the condition's reason for a failed rollout and does not mark an in-progress upgrade as failed", () =>
   expect(formatTree({ ...rolling, state: 'RollOutFailed' }).match(/✗ [^ ]+ \w+/g)).toEqual([
     '✗ ns/c: RolloutFailed',
     '✗ control plane',
   ]));
 
-test('a rollout that has missed its deadline is marked as failed', () => {
+test('the cluster tree marks a rollout that has missed its deadline as failed', () => {
   const changes = [{ hash: '11111111', state: 'stuck', since: '2026-11-01T11:50:00.000Z' }] as const;
   expect(formatTree({ ...rolling, state: 'RollingOut', changes })).toMatch(/^✗ /);
 });
 
-test('the tree ends at the HelmRelease if it does not exist', () => {
+test('the cluster tree ends at the HelmRelease if the HelmRelease does not exist', () => {
   const tree = formatTree({ ...good, ok: false, consumed: null, configMap: null, helmRelease: null });
   expect(tree).toContain('├─ ✗ ConfigMap c-audit-policy: none\n└─ ► HelmRelease c: does not exist\n');
 });
 
-test('the tree omits the Flux upgrade until the values reference a policy', () => {
+test('the cluster tree omits the Flux upgrade until the Helm values reference a policy', () => {
   const helmRelease = { name: 'c', hash: null, rollOut: null };
   const tree = formatTree({ ...good, ok: false, consumed: null, configMap: null, helmRelease });
   expect(tree).toContain('└─ ► HelmRelease c: none in the values\n');
@@ -101,14 +101,14 @@ test.each([
   ['no', 'no', '└─ ✗ control plane: does not read the policy'],
   ['unknown', 'unknown', '└─ ► control plane: unknown whether it reads the policy'],
 ] as const)(
-  'the tree describes a control plane with consumed=%s and rolledOut=%s',
+  'the cluster tree describes a control plane with consumed=%s and rolledOut=%s',
   (consumed, rolledOut, line) =>
     expect(formatTree({ ...good, ok: false, state: 'RollOutFailed', consumed, rolledOut })).toContain(
       `${line}\n`,
     ),
 );
 
-test('the tree is followed by the change history, newest first', () => {
+test('the cluster tree is followed by the change history, newest first', () => {
   const changes = [
     { hash: '11111111', state: 'done', since: '2026-11-01T11:50:00.000Z' },
     { hash: '33333333', state: 'rolling', since: '2026-11-01T11:40:00.000Z' },

@@ -14,7 +14,7 @@ const complete = async (...words: string[]): Promise<string[]> => {
 };
 const listWords = (lines: readonly string[]): string[] => lines.map((line) => line.split('\t')[0] ?? '');
 
-test('commands are completed with their descriptions, in the order of --help', async () => {
+test('shell completion lists the commands with their descriptions, in the same order as --help', async () => {
   const lines = await complete('');
   expect(lines.at(-1)).toBe(':4');
   const { out } = await run(['--help']);
@@ -66,11 +66,11 @@ test.each<[string, string[], string[]]>([
   ['kinds', ['get', ''], ['policies', 'clusters', ':4']],
   ['a kubectl command after --', ['explain', '-f', 'x', '--', 'kubectl', '-'], [':4']],
   ['control characters', ['\u001b[2J', '\u202e'], [':4']],
-])('completion handles %s', async (_, words, expected) => {
+])('shell completion handles %s', async (_, words, expected) => {
   expect(listWords(await complete(...words))).toEqual(expected);
 });
 
-test('completion treats no arguments like one empty argument', async () => {
+test('shell completion treats an empty argument list like a single empty argument', async () => {
   expect(await complete()).toEqual(await complete(''));
 });
 

@@ -64,7 +64,7 @@ describe('determineRunningPolicy', () => {
     ['the HelmRelease is missing', { ...done, helmRelease: null }, 'unknown', []],
     ['the policy was never delivered', evaluateClusterState(observed(), settings, false), 'none', []],
     ['the policy is being removed', { ...done, policy: null }, 'none', []],
-  ])('determines the running revisions when %s', (_, cluster, evidence, hashes) =>
+  ])('determineRunningPolicy returns the running revisions when %s', (_, cluster, evidence, hashes) =>
     expect(determineRunningPolicy(cluster, seen)).toMatchObject({ evidence, hashes }),
   );
 
@@ -73,11 +73,11 @@ describe('determineRunningPolicy', () => {
     ['the provider has outdated nodes', { nodes: 'outdated' }, 'unknown'],
     ['the API server is down', { isApiServerDown: true }, 'unknown'],
     ['the API servers write no log', { hasLog: false }, 'noLog'],
-  ])('a finished rollout is not confirmed if %s', (_, status, evidence) =>
+  ])('the running policy is not confirmed after a finished rollout if %s', (_, status, evidence) =>
     expect(determineRunningPolicy(done, { ...seen, ...status })).toMatchObject({ evidence, since: null }),
   );
 
-  test('both revisions count until Flux has applied an edit', () => {
+  test('both the old and the new revision are considered to be running until Flux has applied an edit', () => {
     const cluster: ClusterState = { ...rolling(['a', 'done']), consumed: 'no' };
     const behind = { ...seen, reads: (each: string) => each === 'a' };
     expect(determineRunningPolicy(cluster, behind)).toMatchObject({
@@ -115,7 +115,7 @@ describe('minimum requirements', () => {
   });
   const cover = (...clusters: RunningCluster[]) => buildCoverage([minimum], clusters, Date.parse(JUNE));
 
-  test('exemptions are not requirements, and a requirement counts as met since the latest rollout', () => {
+  test('the compliance report does not list exemptions as requirements, and shows each requirement as met since the latest rollout', () => {
     expect(evaluateRequirements(minimum, [cluster('a', { since: JUNE }), cluster('b')])).toEqual([
       { rule: 2, reason: 'secrets', isWarning: false, result: 'kept', kept: 2, since: JUNE, findings: [] },
     ]);
@@ -134,7 +134,7 @@ describe('minimum requirements', () => {
     ]);
   });
 
-  test('an incomplete search never passes a requirement but still reports the violations it found', () => {
+  test('an incomplete search never reports a requirement as met, but still reports the violations that it found', () => {
     const undecided: typeof checkMinimum = (...args) => ({ ...checkMinimum(...args), isUndecided: true });
     const requirements = evaluateRequirements(
       minimum,
@@ -161,17 +161,19 @@ describe('minimum requirements', () => {
     ],
     [{ evidence: 'unconfirmed', note: 'it is hidden' }, 'Not verified', 'It is hidden.'],
     [{ revisions: [{ ...good, policy: undefined }] }, 'Not verified', 'Revision good cannot be read.'],
-  ])('a cluster with %j is listed first as %s, with its reason', (parts, verdict, text) =>
-    expect(cover(cluster('a'), cluster('b', parts))).toMatchObject({
-      title: 'Audit coverage, 2026-06-01: 1 of 2 clusters meets the minimum',
-      rows: [
-        { name: 'ns/b', verdict, cells: [verdict], reason: { text } },
-        { name: 'ns/a', verdict: 'Pass', cells: ['Pass'] },
-      ],
-    }),
+  ])(
+    'the compliance report lists a cluster with %j first, with the verdict "%s" and a reason',
+    (parts, verdict, text) =>
+      expect(cover(cluster('a'), cluster('b', parts))).toMatchObject({
+        title: 'Audit coverage, 2026-06-01: 1 of 2 clusters meets the minimum',
+        rows: [
+          { name: 'ns/b', verdict, cells: [verdict], reason: { text } },
+          { name: 'ns/a', verdict: 'Pass', cells: ['Pass'] },
+        ],
+      }),
   );
 
-  test('the requirements of the warn and refuse keys get distinct ids and share a reason', () => {
+  test('requirements from the minimum\'s "warn" and "refuse" keys have distinct IDs even when they share a reason', () => {
     const minimums = [minimum, { ...minimum, isWarning: true }];
     const { reasons } = buildCoverage(minimums, [cluster('a', { revisions: [bad] })], 0);
     expect(reasons).toMatchObject([
@@ -179,12 +181,12 @@ describe('minimum requirements', () => {
     ]);
   });
 
-  test('a compliant cluster with a pending change gets a note', () =>
+  test('the compliance report adds a note for a compliant cluster that has a pending change', () =>
     expect(
       formatCoverage(cover(cluster('a'), cluster('b', { note: 'its rollout has not finished' })), SCOPE),
     ).toContain('\nPass: ns/a\n\nPass: ns/b\n  Its rollout has not finished.\n'));
 
-  test('the result for an empty fleet is unknown', () =>
+  test('the compliance result is unknown if there are no clusters', () =>
     expect(summarizeCompliance(cover().results, 0).result).toBe('unknown'));
 });
 
@@ -193,7 +195,7 @@ test.each([
   [['--minimum', '-', '--watch'], 'cannot be used with'],
   [['--minimum', '-', '-o', 'name'], 'has no -o name'],
   [['--minimum', '-'], 'requires nothing'],
-])('status %j is a usage error', async (args, message) => {
+])('the status command reports a usage error for the arguments %j', async (args, message) => {
   const stdin = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]';
   const { code, err } = await run(['status', ...args], { stdin });
   expect(code).toBe(2);

@@ -27,18 +27,21 @@ function writeLog(depth: number): string {
 describe.each(COMMANDS.map((args) => [args.filter((arg) => arg !== POLICY).join(' '), args] as const))(
   '%s',
   (_, args) => {
-    test.each([1001, 200_000])('skips and reports an event that is nested %d levels deep', async (depth) => {
-      const { code, out, err } = await run([...args, writeLog(depth)]);
-      expect(code).toBe(args[0] === 'explain' ? 0 : 1);
-      expect(out).toContain('jane');
-      expect(out).not.toContain('mallory');
-      expect(out + err).toContain(
-        '.log:1: the audit event is skipped: its user is nested too deeply (more than 1000 levels)',
-      );
-      expect(err).not.toContain('pass unchanged');
-    });
+    test.each([1001, 200_000])(
+      'the command skips and reports an event that is nested %d levels deep',
+      async (depth) => {
+        const { code, out, err } = await run([...args, writeLog(depth)]);
+        expect(code).toBe(args[0] === 'explain' ? 0 : 1);
+        expect(out).toContain('jane');
+        expect(out).not.toContain('mallory');
+        expect(out + err).toContain(
+          '.log:1: the audit event is skipped: its user is nested too deeply (more than 1000 levels)',
+        );
+        expect(err).not.toContain('pass unchanged');
+      },
+    );
 
-    test('reads an event that is nested exactly to the depth limit', async () => {
+    test('the command reads an event that is nested exactly as deep as the limit allows', async () => {
       const { code, out } = await run([...args, writeLog(1000)]);
       expect(code).toBe(0);
       expect(out).toContain('mallory');

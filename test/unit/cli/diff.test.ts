@@ -83,7 +83,7 @@ test('diff exits with 0 for equivalent policies and notes that their rendered by
   expect(before).not.toBe(after);
 });
 
-test('merging two rules is reported as two edits that affect no requests', async () => {
+test('diff reports merging two rules as two edits that do not affect any request', async () => {
   const apart = file('apart.yaml', 'rules: [{level: None, users: [a]}, {level: None, users: [b]}]\n');
   const together = file('together.yaml', 'rules: [{level: None, users: [a, b]}]\n');
   const { code, out } = await diff(apart, together);
@@ -92,7 +92,7 @@ test('merging two rules is reported as two edits that affect no requests', async
   expect(out).toContain('different: 2 edits. Every request is recorded as before. Clusters');
 });
 
-test('changes to stages and managed fields are shown even if the level is unchanged', async () => {
+test('diff shows changes to stages and managed fields even if the level is unchanged', async () => {
   const before = file(
     'before.yaml',
     'rules: [{level: Request, verbs: [update], resources: [{resources: [pods]}]}]\n',
@@ -108,7 +108,7 @@ test('changes to stages and managed fields are shown even if the level is unchan
   expect((await diff(after, before)).out).toContain('; now also at RequestReceived; with managed fields\n');
 });
 
-test('a rule that omits every stage is shown as None, with the reason', async () => {
+test('diff shows a rule that omits every stage as level None and explains why', async () => {
   const before = file('recorded.yaml', 'rules: [{level: Metadata}]\n');
   const after = file(
     'omitted.yaml',
@@ -141,7 +141,7 @@ test('diff -o json lists edits and changed requests with 1-based rule numbers', 
   );
 });
 
-test('a policy on standard input can be compared with a manifest', async () => {
+test('diff can compare a policy on standard input with a manifest', async () => {
   const manifest = folder.write('manifest.yaml', policy('p', '[{level: Metadata}]'));
   const stdin = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Metadata}]\n';
   const { code, out } = await run(['diff', '-', manifest], { stdin });
@@ -166,7 +166,7 @@ describe('leaks', () => {
   const safe = file('safe.yaml', `rules:\n${secrets}${bodies}- level: Metadata\n`);
   const moved = file('moved.yaml', `rules:\n${bodies}${secrets}`);
 
-  test('leaks are listed before edits and losses, with an example request whose body is recorded', async () => {
+  test('diff lists credential leaks before edits and lost events, with an example request whose body is recorded', async () => {
     const { code, out } = await diff(safe, moved);
     expect(code).toBe(1);
     expect(out.split('\n').slice(1, 5)).toEqual([
@@ -181,7 +181,7 @@ describe('leaks', () => {
     });
   });
 
-  test('a wildcard resource reports secrets as a leak and lists the other resources separately', () => {
+  test('for a wildcard resource, diff reports Secrets as a leak and lists the other resources separately', () => {
     const side = (resources: string[]) => ({
       policy: { rules: [{ level: 'Request', resources: [{ resources }] }, { level: 'Metadata' }] },
       findLine: () => undefined,
@@ -205,7 +205,7 @@ describe('an invalid old policy', () => {
     `rules:\n- {level: None, ${field}: [system:kube-proxy], verbs: [watch]}\n- level: Metadata\n`;
   const corrected = file('corrected.yaml', rules('users'));
 
-  test('an invalid old policy is compared as kube-apiserver would run it, and its error is reported', async () => {
+  test('diff evaluates an invalid old policy as kube-apiserver would run it, and reports the error', async () => {
     const running = file('running.yaml', rules('user'));
     const { code, out, err } = await diff(running, corrected);
     expect(code).toBe(1);
@@ -218,7 +218,7 @@ describe('an invalid old policy', () => {
     });
   });
 
-  test('v1beta1 is equivalent to v1 with the same rules', async () => {
+  test('diff treats a v1beta1 policy as equivalent to a v1 policy with the same rules', async () => {
     const beta = folder.write(
       'beta.yaml',
       `apiVersion: audit.k8s.io/v1beta1\nkind: Policy\n${rules('users')}`,
@@ -236,7 +236,7 @@ describe('an invalid old policy', () => {
   });
 });
 
-test('diff prints the first 100 changes and counts the rest', async () => {
+test('diff prints the first 100 changes and the number of remaining changes', async () => {
   const many = (name: string, level: string) =>
     file(
       name,

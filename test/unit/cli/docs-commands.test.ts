@@ -25,13 +25,16 @@ describe.each(PAGES)('%s', (page) => {
   afterAll(() => folder.remove());
   symlinkSync(resolve('examples'), `${folder.path}/examples`);
 
-  test.each(prepare(page, folder))('$command', ({ command, output }) => {
-    const { stdout, stderr } = spawnSync('bash', ['-c', SHELL + command], {
-      cwd: folder.path,
-      encoding: 'utf8',
-    });
-    expect(stdout + stderr).toMatch(toOutputPattern(output));
-  });
+  test.each(prepare(page, folder))(
+    'the documented command $command prints the documented output',
+    ({ command, output }) => {
+      const { stdout, stderr } = spawnSync('bash', ['-c', SHELL + command], {
+        cwd: folder.path,
+        encoding: 'utf8',
+      });
+      expect(stdout + stderr).toMatch(toOutputPattern(output));
+    },
+  );
 });
 
 test('the README starts with the commands for the demo and the tests, and CI runs the tests', () => {

@@ -64,7 +64,7 @@ test.each<[string, string, string]>([
   expect(code).toBe(1);
 });
 
-test('a valid embedded policy is identified by its object and field', async () => {
+test('validate identifies a valid embedded policy by the object and field that contain it', async () => {
   const text = POLICY.replace('user:', 'users:');
   const stdin = nestUnder('kind: ConfigMap\napiVersion: v1\nmetadata: {name: a}\ndata:\n  policy: |', text);
   expect((await run(['validate', '-'], { stdin })).out).toContain(
@@ -122,7 +122,7 @@ test.each([
   ['an alias in the policy is an error', '    - users: *a\n      level: None\n', '5:14: error: YAML aliases'],
   ['a merge key in the policy is an error', '    - <<: *a\n      level: None\n', '5:11: error: YAML aliases'],
   ['aliases outside the policy are allowed', '    - level: None\n', '1 policy checked, 0 invalid'],
-])('in Helm values, %s', async (_, rule, expected) => {
+])('when validate checks a policy in Helm values, %s', async (_, rule, expected) => {
   const stdin = `x: &a [b]\ny: *a\naudit:\n    rules:\n${rule}z: *a\n`;
   expect((await run(['validate', '-'], { stdin })).out).toContain(expected);
 });
@@ -160,7 +160,7 @@ test('a policy file with leftover here-document markers is invalid', async () =>
   );
 });
 
-test('a file with only rules is accepted with a warning', async () => {
+test('a policy file that contains only rules is accepted with a warning', async () => {
   const { code, out } = await run(['validate', '-'], { stdin: '# mine\n- level: None\n  users: [a]\n' });
   expect(out).toContain('standard input:2:1: warning: the file has only rules. Unless an installer adds');
   expect(out).toContain('standard input: valid for Kubernetes');

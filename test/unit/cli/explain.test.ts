@@ -29,7 +29,7 @@ const verdict = async (...args: string[]): Promise<string[]> => {
   return out.split('\n').filter((line) => line !== '' && !line.startsWith(' '));
 };
 
-test('explain prints only the decision by default, and -v adds why rules do not match', async () => {
+test('explain prints only the decision by default, and -v also shows why rules do not match', async () => {
   const request = ['--', 'kubectl', 'get', 'pod', 'web'];
   const { out } = await explain(...request);
   expect(out).toMatch(/^user=.*\n→ None: no rule .*\n$/);
@@ -136,7 +136,7 @@ test.each(['--user=system:kube-proxy', '--user=eve', '--group=dev'])(
   },
 );
 
-test('explain lists one request per object in a kubectl -f file without printing its content', async () => {
+test("explain lists one request per object in a kubectl -f file without printing the file's content", async () => {
   const file = folder.write(
     'objects.yaml',
     'apiVersion: v1\nkind: Secret\nmetadata: {name: s, namespace: prod}\nstringData: {a: hunter2}\n---\napiVersion: example.com/v1\nkind: Widget\nmetadata: {name: w}\n',
@@ -190,24 +190,27 @@ describe('audit events', () => {
   test.each<[string, object, string]>([
     ['level', { level: 'Request', stage: 'ResponseComplete' }, 'level Request'],
     ['stage', { level: 'None', stage: 'RequestReceived' }, 'stage RequestReceived'],
-  ])("explain detects a different running policy from an event's %s", async (_, fields, sign) => {
-    const { code, out, err } = await event({ ...EVENT, ...fields });
-    expect(code).toBe(0);
-    expect(out).toContain(
-      `nothing is recorded\n! The event was recorded at ${sign}: the API server ran another policy at that time\n`,
-    );
-    expect(err).toMatch(/^note: kube-apiserver reads its policy file only when it starts\. .* verify /);
-    const json = await event({ ...EVENT, ...fields }, '-o', 'json');
-    expect(JSON.parse(json.out)).toMatchObject({
-      requests: [{ recorded: { ...fields, byOtherPolicy: true } }],
-    });
-  });
+  ])(
+    "explain detects from an event's %s that the cluster runs a different policy",
+    async (_, fields, sign) => {
+      const { code, out, err } = await event({ ...EVENT, ...fields });
+      expect(code).toBe(0);
+      expect(out).toContain(
+        `nothing is recorded\n! The event was recorded at ${sign}: the API server ran another policy at that time\n`,
+      );
+      expect(err).toMatch(/^note: kube-apiserver reads its policy file only when it starts\. .* verify /);
+      const json = await event({ ...EVENT, ...fields }, '-o', 'json');
+      expect(JSON.parse(json.out)).toMatchObject({
+        requests: [{ recorded: { ...fields, byOtherPolicy: true } }],
+      });
+    },
+  );
 
   test.each<[string, object]>([
     ['the expected level', { level: 'Metadata', stage: 'ResponseComplete' }],
     ['an unknown level', { level: '\u001b[31m', stage: 'x' }],
     ['another object in the URI', { level: 'Request', requestURI: '/api/v1/namespaces/a/secrets/t' }],
-  ])('explain does not suspect a different policy for an event with %s', async (_, fields) => {
+  ])('explain does not report a different running policy for an event with %s', async (_, fields) => {
     const eveEvent = { ...EVENT, user: { username: 'eve' }, ...fields };
     const { out, err } = await event(eveEvent);
     expect(out).toContain('→ Metadata by rule 2');
@@ -223,7 +226,7 @@ describe('audit events', () => {
     expect(out).toContain('users: the request has no user');
   });
 
-  test('events of the same request are explained once, with advice on omitting RequestReceived', async () => {
+  test('explain describes several events for the same request only once, and advises omitting RequestReceived', async () => {
     const file = folder.write('twice.yaml', policy('a', '[{level: Metadata}]'));
     const stdin = [
       ['a', 'RequestReceived'],
@@ -253,7 +256,7 @@ describe('audit events', () => {
     expect(out.match(/^→/gm)).toHaveLength(100);
   });
 
-  test('a truncated gzip file produces a note, and a missing path produces an error', async () => {
+  test('explain prints a note for a truncated gzip file and an error for a path that does not exist', async () => {
     folder.write('logs/audit.log', `${JSON.stringify(EVENT)}\n`);
     folder.write('logs/audit-1.log.gz', gzipSync(`${JSON.stringify(EVENT)}\n`).subarray(0, -9));
     const logs = join(folder.path, 'logs');
@@ -279,7 +282,7 @@ describe('audit events', () => {
 });
 
 describe('JSON output', () => {
-  test('JSON output contains the request, the decision and all rules with 1-based numbers', async () => {
+  test("explain's JSON output contains the request, the decision and all rules with 1-based numbers", async () => {
     const { out } = await explain('--verb', 'get', '--resource', 'secrets', '-o', 'json');
     expect(JSON.parse(out)).toEqual({
       requests: [
@@ -327,7 +330,7 @@ describe('JSON output', () => {
     });
   });
 
-  test('JSON output sets rule to null if no rule matches', async () => {
+  test('explain\'s JSON output sets "rule" to null if no rule matches', async () => {
     const { out } = await explain('--url', '/healthz', '-o', 'json');
     expect(JSON.parse(out)).toMatchObject({
       requests: [{ level: 'None', rule: null, line: null, stages: [] }],
@@ -352,7 +355,7 @@ test('explain prints only the problems and exits with 1 if kube-apiserver would 
 test.each([
   ['update', 'without managed fields'],
   ['delete', 'without a body: a deletion sends at most its options'],
-])('%s at level Request is recorded %s', async (verb, words) => {
+])('explain says that the verb %s at level Request is recorded %s', async (verb, words) => {
   const lines = await verdict(
     '--group',
     'dev',

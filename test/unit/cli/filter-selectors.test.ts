@@ -74,12 +74,15 @@ describe('selectors', () => {
     [['--since', '2026-01-02 10:00:00', '--until', '2026-01-02 10:00:00 UTC'], 'delete'],
     [['--since', '2026-01-02T11:00:00.501+01:00'], 'custom'],
     [['--verb', 'delete', '-f', POLICY], 'delete purge'],
-  ])('filter %j selects "%s" in both output formats', async (args, expected) => {
-    const selected = EVENTS.filter(({ auditID }) => expected.split(' ').includes(auditID));
-    const { code, out } = await run(['filter', ...args], { stdin: toJsonLines(EVENTS) });
-    expect({ code, out }).toEqual({ code: 0, out: selected.map((one) => toJsonLines([one])).join('') });
-    expect(await table(EVENTS, ...args)).toEqual(await table(selected));
-  });
+  ])(
+    'filter with the arguments %j selects the events "%s" in both output formats',
+    async (args, expected) => {
+      const selected = EVENTS.filter(({ auditID }) => expected.split(' ').includes(auditID));
+      const { code, out } = await run(['filter', ...args], { stdin: toJsonLines(EVENTS) });
+      expect({ code, out }).toEqual({ code: 0, out: selected.map((one) => toJsonLines([one])).join('') });
+      expect(await table(EVENTS, ...args)).toEqual(await table(selected));
+    },
+  );
 
   test('durations in --since and --until are relative to the current time', async () => {
     const events = [1, 3, 50].map((hours) =>
@@ -101,7 +104,7 @@ describe('selectors', () => {
     [['--since', '1h', '--until', '2h'], '--since is later than --until.'],
     [['-f', POLICY, '--for', 'otel', '--people'], '--for cannot be combined with --people'],
     [['-f', POLICY, '--for', 'otel', '-o', 'table'], '--for cannot be combined with --output'],
-  ])('filter %j is a usage error', async (args, message) => {
+  ])('filter reports a usage error for the arguments %j', async (args, message) => {
     const { code, out, err } = await run(['filter', ...args], { stdin: toJsonLines(EVENTS) });
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toContain(message);
@@ -132,7 +135,7 @@ describe('selectors', () => {
 });
 
 describe('table output', () => {
-  test('shows who deleted a pod in a recorded log', async () => {
+  test("filter's table output shows who deleted a pod in a recorded log", async () => {
     const args = 'filter examples/audit.jsonl --verb delete --resource pods -o table'.split(' ');
     expect((await run(args)).out).toBe(
       'TIME                 USER               SOURCE     CODE  VERB    OBJECT\n' +
@@ -151,11 +154,11 @@ describe('table output', () => {
     [request('patch', '/apis/apps/v1/namespaces/a/deployments/b/scale'), 'deployments.apps/scale a/b'],
     [request('patch', '/api/v1/nodes/a?dryRun=All'), 'nodes a (dry run)'],
     [request('get', `/${'a'.repeat(500)}`), `/${'a'.repeat(399)}…`],
-  ])('the table formats the cells of request %#', async (one, cells) => {
+  ])("filter's table output has the expected cells for request %#", async (one, cells) => {
     expect(`${(await table([one])).flat().join('|')}|`).toContain(`|${cells}|`);
   });
 
-  test('the table escapes control characters even when piped', async () => {
+  test("filter's table output escapes control characters even when it is piped", async () => {
     const stdin = toJsonLines([
       request('get', '/a%0Ab', { user: { username: '\u001b[2J\u009b\u202e\r\n\t\u2028' } }),
     ]);
@@ -186,11 +189,11 @@ describe('table output', () => {
       [complete, { ...complete, ...at('2026-01-01T00:00:00.000001Z') }],
       ['bob through jane 200', 'bob through jane 200'],
     ],
-  ])('the table has one row per request given %s', async (_, events, expected) => {
+  ])("filter's table output has one row per request given %s", async (_, events, expected) => {
     expect((await table(events)).map(([, user, , code]) => `${user} ${code}`)).toEqual(expected);
   });
 
-  test('the table lists a request once when log files overlap', async () => {
+  test("filter's table output lists a request only once when log files overlap", async () => {
     const first = folder.write('1.log', toJsonLines([received(complete), started]));
     const second = folder.write('2.log', toJsonLines([started, complete]));
     expect(await table([], first, second)).toHaveLength(1);
@@ -210,13 +213,13 @@ describe('table output', () => {
     return [...counts, splitCells(out).length];
   }
 
-  test('prints each row before reading more input', async () => {
+  test('filter prints each table row before it reads more input', async () => {
     expect(await countRows([[received(complete)], [started], [event()], [complete]])).toEqual([
       0, 1, 2, 2, 2,
     ]);
   });
 
-  test('prints the oldest pending request when too many are awaiting a response', async () => {
+  test('filter prints the oldest pending request when too many requests are awaiting a response', async () => {
     const others = Array.from({ length: MAX_PENDING_REQUESTS }, () => received(event()));
     const counts = await countRows([[received(complete), ...others], [complete]]);
     expect(counts).toEqual([1, 1, MAX_PENDING_REQUESTS + 1]);

@@ -86,7 +86,7 @@ describe('input', () => {
     ],
     ['a missing log', ['missing.log'], 'missing.log: no such file or folder.'],
     ['a log without events', [], 'standard input: no audit event found. It has 1 line from other programs.'],
-  ])('%s is a usage error', async (_, args, message) => {
+  ])('filter reports a usage error for %s', async (_, args, message) => {
     folder.write('some.yaml', `${HEAD}rules: [{level: Metadata}]\n`);
     const { code, data, err } = await filter(args, { stdin: 'hello\n' });
     expect({ code, size: data.length }).toEqual({ code: 2, size: 0 });
@@ -100,7 +100,7 @@ describe('input', () => {
     expect(out).toContain('"userAgent":"\\u202e\\u009b2J"');
   });
 
-  test('filter prints no events if the policy is invalid', async () => {
+  test('filter does not print any events if the policy is invalid', async () => {
     const { code, data, err } = await filter(['-f', INVALID], { stdin: PLAIN });
     expect({ code, size: data.length }).toEqual({ code: 1, size: 0 });
     expect(err).toContain(`${INVALID}:3`);
@@ -108,7 +108,7 @@ describe('input', () => {
 });
 
 describe('unreadable lines', () => {
-  test('filter counts lines that contain no event', async () => {
+  test('filter counts the lines that do not contain an event', async () => {
     const { code, data, err } = await filter([], { stdin: `I1124 hello\n${LINE}\n{"a":1}\n` });
     expect({ code, text: data.toString() }).toEqual({ code: 0, text: `${LINE}\n` });
     expect(err).toBe('2 lines without an audit event skipped.\n');
@@ -118,7 +118,7 @@ describe('unreadable lines', () => {
     ['within a character', Buffer.from(LINES[2]!).subarray(0, LINES[2]!.indexOf('ë') + 1)],
     ['at its beginning', Buffer.from(LINE.slice(LINE.indexOf('"verb"')))],
     ['in a record', Buffer.from(JSON.stringify({ log: `${LINE.slice(0, 300)}\n`, stream: 'stdout' }))],
-  ])('an event truncated %s is passed through regardless of the policy', async (_, cut) => {
+  ])('filter passes through an event that is truncated %s, regardless of the policy', async (_, cut) => {
     const none = folder.write('none.yaml', `${HEAD}rules: [{level: None}]\n`);
     const stdin = Buffer.concat([Buffer.from(`${LINE}\n`), cut, Buffer.from(`\n${LINES[1]!}\n`)]);
     const { code, data, err } = await filter(['-f', none], { stdin });
@@ -128,7 +128,7 @@ describe('unreadable lines', () => {
     );
   });
 
-  test('a line with both complete and truncated events yields each event once', async () => {
+  test('filter prints each event once when a line contains both complete and truncated events', async () => {
     const list = `{"kind":"EventList","apiVersion":"audit.k8s.io/v1","metadata":{},"items":[${LINE},`;
     const cut = LINES[1]!.slice(0, 400);
     const { data } = await filter([], { stdin: `${list}${cut}\n${cut}${LINES[2]!}\n` });
@@ -181,7 +181,7 @@ describe('filtering by policy', () => {
       ['rules: [{level: Metadata, userGroups: [dev]}]'],
       undefined,
     ],
-  ])('filter -f %s', async (_, before, rules, change) => {
+  ])('filter with a policy file %s', async (_, before, rules, change) => {
     expect(await filterEvents([before], ...rules)).toEqual(
       change === undefined ? [] : [{ ...before, ...change }],
     );
@@ -215,7 +215,7 @@ describe('filtering by policy', () => {
   });
 
   test.each(globSync('examples/policies/*.yaml'))(
-    'filter and simulate agree on the output size of %s',
+    'filter and simulate agree on the size of the log that the policy %s produces',
     async (policy) => {
       const log = folder.write('corpus.log', PLAIN);
       const { data } = await filter(['-f', policy, log]);

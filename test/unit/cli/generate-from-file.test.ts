@@ -99,7 +99,7 @@ test.each([
   [['gke', '-f', '-', '--name', 'a'], '-f replaces the preset'],
   [['-f', '-', '--name', 'a', '--group', 'b'], 'cannot be used with'],
   [['-f', '-', '--name', 'a'], '-: has 2 policies'],
-])('generate %j exits with 2', async (args, message) => {
+])('generate exits with 2 for the arguments %j', async (args, message) => {
   const { code, out, err } = await run(['generate', ...args], { stdin: `${MANIFEST}---\n${MANIFEST}` });
   expect({ code, out }).toEqual({ code: 2, out: '' });
   expect(err).toContain(message);

@@ -28,7 +28,7 @@ describe.each(PRESETS.map((preset) => ({ name: preset.name, preset })))('$name',
     expect(out.split('\n').filter((line) => line.length > 125)).toEqual([]);
   });
 
-  test('--name wraps the same policy in a ClusterAuditPolicy', async () => {
+  test("generate --name wraps the preset's policy in a ClusterAuditPolicy", async () => {
     const { code, out } = await run([
       'generate',
       name,
@@ -50,7 +50,7 @@ describe.each(PRESETS.map((preset) => ({ name: preset.name, preset })))('$name',
     expect(validated.out).toContain('1 policy checked, 0 invalid');
   });
 
-  test('the preset has no lint warnings under its own profile', async () => {
+  test('the generated preset has no lint warnings under its own profile', async () => {
     const { out: yaml } = await run(['generate', name, ...requiredFlags(name)]);
     const { code, out } = await run(['lint', '-', '--profile', preset.profile, '--fail-on', 'warning'], {
       stdin: yaml,
@@ -61,7 +61,7 @@ describe.each(PRESETS.map((preset) => ({ name: preset.name, preset })))('$name',
   });
 });
 
-test('--list shows all presets', async () => {
+test('generate --list shows all presets', async () => {
   const { code, out } = await run(['generate', '--list']);
   expect(code).toBe(0);
   expect(
@@ -123,7 +123,7 @@ test.each<[string, string[], string]>([
   expect(err).toContain(message);
 });
 
-test('control characters in a group name are escaped without changing the name', async () => {
+test('generate escapes control characters in a group name without changing the name', async () => {
   const group = 'a\u001b[2J\u202e\nb: # c';
   const { out } = await run(['generate', 'humans', '--group', group]);
   expect(out).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u202e]/);

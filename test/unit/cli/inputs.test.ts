@@ -18,7 +18,7 @@ describe.each(['validate', 'render', 'lint'])('%s with unusable input', (command
     ],
     ['empty standard input', ['-'], 'error: standard input is empty.\n'],
   ];
-  test.each(rows)('exits with 2 for %s', async (_, args, message) => {
+  test.each(rows)('the command exits with 2 when given %s', async (_, args, message) => {
     expect(await run([command, ...args])).toEqual({ code: 2, out: '', err: message });
   });
 
@@ -28,7 +28,7 @@ describe.each(['validate', 'render', 'lint'])('%s with unusable input', (command
     ['UTF-16', Buffer.from('\ufeffkind: Policy', 'utf16le'), 'UTF-16 text; save it as UTF-8.'],
     ['too large', Buffer.alloc(32 * 1024 * 1024 + 1, '#'), 'larger than 32 MiB.'],
   ];
-  test.each(contents)('rejects a file that is %s', async (what, content, message) => {
+  test.each(contents)('the command rejects a file that is %s', async (what, content, message) => {
     const file = folder.write(`${what}.yaml`, content);
     expect(await run([command, good, file])).toEqual({
       code: 2,
@@ -36,12 +36,12 @@ describe.each(['validate', 'render', 'lint'])('%s with unusable input', (command
       err: `error: ${file}: ${message}\n`,
     });
   });
-  test.each(contents)('rejects standard input that is %s', async (_, content, message) => {
+  test.each(contents)('the command rejects standard input that is %s', async (_, content, message) => {
     const result = await run([command, '-'], { stdin: content });
     expect(result).toEqual({ code: 2, out: '', err: `error: standard input: ${message}\n` });
   });
 
-  test('rejects a folder that contains only hidden manifests', async () => {
+  test('the command rejects a folder that contains only hidden manifests', async () => {
     const file = folder.write(`empty-${command}/notes.txt`, 'x');
     folder.write(`empty-${command}/.git/config.yaml`, 'x');
     const path = join(file, '..');
@@ -87,7 +87,7 @@ describe('reading input files', () => {
     expect(out).toContain('2 policies checked');
   });
 
-  test('a byte order mark is ignored', async () => {
+  test('a byte order mark in an input file is ignored', async () => {
     const { code, out } = await run(['validate', '-'], { stdin: `\ufeff${policy('marked')}` });
     expect({ code, out }).toEqual({
       code: 0,
@@ -95,7 +95,7 @@ describe('reading input files', () => {
     });
   });
 
-  test('each item of a List is checked separately', async () => {
+  test('each item in a Kubernetes List is checked separately', async () => {
     const list = `apiVersion: v1
 kind: List
 items:
@@ -115,7 +115,7 @@ items:
     expect(out).toContain('2 policies checked, 1 invalid');
   });
 
-  test('a List may be larger than 1 MiB', async () => {
+  test('an input file that contains a Kubernetes List may be larger than 1 MiB', async () => {
     const items = Array.from({ length: 3000 }, (_, i) => ({
       apiVersion: 'k0rdent.mirantis.com/v1beta1',
       kind: 'ClusterDeployment',

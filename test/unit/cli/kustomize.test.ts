@@ -21,7 +21,7 @@ async function check(files: Record<string, string>, path = '.', command = ['vali
   return { code, out: relative(out), err: relative(err) };
 }
 
-test('validate checks the base and the patched result, but not the patch itself', async () => {
+test('validate checks a kustomize base and the patched result, but not the patch itself', async () => {
   const files = buildRepository(FILE, { 'prod/p.yaml': SMALLER });
   const { code, out } = await check(files);
   expect(out).toContain('base/policy.yaml: ClusterAuditPolicy trail: valid');
@@ -33,14 +33,14 @@ test('validate checks the base and the patched result, but not the patch itself'
   expect((await check(files, '.', ['lint', '--fail-on', 'error'])).code).toBe(0);
 });
 
-test('a patch in a subfolder is applied to its base even when it is the only input', async () => {
+test('a kustomize patch in a subfolder is applied to its base even when the patch is the only input', async () => {
   const files = buildRepository('patchesStrategicMerge: [more/p.yaml]', { 'prod/more/p.yaml': SMALLER });
   const { code, out } = await check(files, 'prod/more/p.yaml');
   expect(out).toContain('1 policy checked, 0 invalid');
   expect(code).toBe(0);
 });
 
-test('a policy without rules is still invalid if it is not a patch', async () => {
+test('a policy without rules is still invalid unless it is a kustomize patch', async () => {
   const { code, out } = await check(
     buildRepository(FILE, { 'prod/p.yaml': SMALLER, 'prod/q.yaml': SMALLER }),
   );
@@ -77,12 +77,15 @@ test.each([
     'apiVersion: v1\nkind: ConfigMap\ndata:\n  policy: |\n    rules: [{level: None, user: [a]}]\n',
     /^prod\/p\.yaml:5:27: error: rule 1: unknown field "user"/m,
   ],
-])('the error for %s is reported at its position in the patch', async (_, kustomization, patch, error) => {
-  const { code, out } = await check(buildRepository(kustomization, { 'prod/p.yaml': patch }));
-  expect(out).toMatch(error);
-  expect(out).toContain('2 policies checked, 1 invalid');
-  expect(code).toBe(1);
-});
+])(
+  'the error for %s is reported at its position in the kustomize patch',
+  async (_, kustomization, patch, error) => {
+    const { code, out } = await check(buildRepository(kustomization, { 'prod/p.yaml': patch }));
+    expect(out).toMatch(error);
+    expect(out).toContain('2 policies checked, 1 invalid');
+    expect(code).toBe(1);
+  },
+);
 
 test.each([
   [FILE, buildPatch('{omitStages: []}', '{name: remote}'), 'no local ClusterAuditPolicy matches it'],
@@ -99,13 +102,19 @@ test.each([
   ],
   [WITH_TARGET, '- {op: move, from: /a, path: /b}', 'only add, replace and remove are evaluated'],
   [WITH_TARGET, '- {op: remove, path: /spec/policy/rules/7}', 'the base has no /spec/policy/rules/7'],
-])('%s with the patch %j is reported as skipped', async (kustomization, patch, reason) => {
-  const { code, err } = await check(buildRepository(kustomization, { 'prod/p.yaml': patch }), 'prod/p.yaml');
-  expect(err).toBe(
-    `skipped prod/p.yaml: a kustomize patch, and ${reason}. Check the output of "kubectl kustomize"\n`,
-  );
-  expect(code).toBe(0);
-});
+])(
+  'given the kustomization %s, the unsupported patch %j is reported as skipped',
+  async (kustomization, patch, reason) => {
+    const { code, err } = await check(
+      buildRepository(kustomization, { 'prod/p.yaml': patch }),
+      'prod/p.yaml',
+    );
+    expect(err).toBe(
+      `skipped prod/p.yaml: a kustomize patch, and ${reason}. Check the output of "kubectl kustomize"\n`,
+    );
+    expect(code).toBe(0);
+  },
+);
 
 test('a lint-ignore comment in the base also applies to the patched result', async () => {
   const base = BASE.replace('- level: Metadata', '- level: RequestResponse');

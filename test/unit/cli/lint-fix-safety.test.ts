@@ -41,7 +41,7 @@ test('--fix does not modify a valid policy in a here-document with escaped quote
 });
 
 test.each(['no-reads-and-bodies.yaml', 'no-reads-and-jobs.yaml'])(
-  '--fix on %s inserts one commented rule for exec and reports no other changes',
+  '--fix on %s inserts one rule for exec, with a comment, and does not report any other changes',
   async (name) => {
     const text = read(corpusFile(name));
     const { out, err } = await fix(text);
@@ -98,7 +98,7 @@ test('fixing a leak does not lower the level of other requests', async () => {
   expect(out).toContain(rule);
 });
 
-test('a rule inserted into a flow-style list also gets a comment', async () => {
+test('--fix also adds a comment to a rule that it inserts into a flow-style list', async () => {
   const { out } = await fix(`${HEAD}omitManagedFields: true\nrules: [{level: Request}]\n`);
   expect(out).toMatch(/\n# Keeps the content of secrets.*\nrules: \[\{level: Metadata, /);
 });
@@ -128,14 +128,17 @@ describe.each(['lint', 'validate'])('%s', (command) => {
     folder.write('Chart.yaml', 'apiVersion: v2\nname: a\nversion: 1.0.0\n'),
     folder.write('playbook.yaml', '- hosts: all\n  tasks: []\n'),
     folder.write('alerts.yaml', 'name: a\nrules: [{alert: Down, expr: up == 0}]\n'),
-  ])('reports a single error for an explicitly passed file that contains no policy (%#)', async (file) => {
-    const { code, out, err } = await run([command, file]);
-    expect(code).not.toBe(0);
-    expect(`${out}${err}`.match(/error: .*/g)).toEqual([expect.stringContaining('no audit policy found')]);
-  });
+  ])(
+    'the command reports a single error for an explicitly passed file that does not contain a policy (%#)',
+    async (file) => {
+      const { code, out, err } = await run([command, file]);
+      expect(code).not.toBe(0);
+      expect(`${out}${err}`.match(/error: .*/g)).toEqual([expect.stringContaining('no audit policy found')]);
+    },
+  );
 
   test.each(['kind: Policy\n', 'rules: []\n', 'rule:\n- level: Loud\n', 'level: Metadata\n'])(
-    'exits with 1 for the malformed policy %j',
+    'the command exits with 1 for the malformed policy %j',
     async (stdin) => expect((await run([command, '-'], { stdin })).code).toBe(1),
   );
 });

@@ -57,7 +57,7 @@ test('--fix reports which requests are recorded differently', async () => {
   expect(out).toMatch(/gained[^]*verb=patch \w+\.apps/);
 });
 
-test('--dry-run shows the changed lines and writes nothing', async () => {
+test('--fix --dry-run shows the changed lines without modifying the file', async () => {
   const file = folder.write('dry.yaml', WRONG);
   const { code, out } = await run(['lint', '--fix', '--dry-run', ...ALLOW_LIST, file]);
   expect({ code, text: read(file) }).toEqual({ code: 0, text: WRONG });
@@ -151,20 +151,26 @@ test.each([
     'GET',
   ],
   ['for all ServiceAccounts', `- level: None\n  userGroups: [system:serviceaccount]\n${REST}`, 'account]'],
-])('--fix does not let a misspelt None rule hide secrets from a rule %s', async (_, rules, typo) => {
-  const { out } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: `${HEAD}rules:\n${rules}` });
-  expect(out).toContain(typo);
-});
+])(
+  '--fix does not correct a misspelt None rule if it would then hide Secrets from a rule %s',
+  async (_, rules, typo) => {
+    const { out } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: `${HEAD}rules:\n${rules}` });
+    expect(out).toContain(typo);
+  },
+);
 
-test.each([21, 101])('%i rules that need a manual decision do not block a safe fix', async (length) => {
-  const robots = Array.from({ length }, (_, i) => `- level: None\n  users: [“robot-${i}”]\n`).join('');
-  const text = `${HEAD}rules:\n${robots}${REST}  resources: [{resources: [configmap]}]\n${REST}`;
-  const { out } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: text });
-  expect(out).toBe(text.replace('configmap', 'configmaps'));
-});
+test.each([21, 101])(
+  '--fix applies a safe fix even if %i other rules need a manual decision',
+  async (length) => {
+    const robots = Array.from({ length }, (_, i) => `- level: None\n  users: [“robot-${i}”]\n`).join('');
+    const text = `${HEAD}rules:\n${robots}${REST}  resources: [{resources: [configmap]}]\n${REST}`;
+    const { out } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: text });
+    expect(out).toBe(text.replace('configmap', 'configmaps'));
+  },
+);
 
 test.each(['events', 'secrets'])(
-  '--fix does not revive a suppressed unreachable rule or a later rule that drops %s',
+  "--fix does not make a shadowed rule that drops %s reachable if the rule's finding is suppressed",
   async (resource) => {
     const stdin = `${HEAD}rules:\n${REST}${IGNORED}${DROPS_SECRETS.replace('secrets', resource)}`;
     const { out, err } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin });

@@ -22,7 +22,7 @@ const repairCase = (name: string, file = 'policy.yaml', ...args: string[]) =>
   repair(`${CORPUS}/${name}/minimum.yaml`, readFileSync(`${CORPUS}/${name}/${file}`, 'utf8'), ...args);
 
 test.each(['rule.yaml', 'whole.yaml'])(
-  'an inserted rule with bodies keeps the only event of a YAML server-side apply: %s',
+  'a rule that --fix inserts to record bodies does not omit the only event of a YAML server-side apply (%s)',
   async (file) => {
     const { policy, rules, out, err } = await repairCase('yaml-apply', file, '--kubernetes-version', '1.34');
     expect([policy, ...rules].map(({ omitStages = [] }) => omitStages)).toEqual([
@@ -37,12 +37,12 @@ test.each(['rule.yaml', 'whole.yaml'])(
   },
 );
 
-test('--fix keeps omitting RequestReceived on Kubernetes 1.37 and later', async () => {
+test('a rule that --fix inserts still omits RequestReceived on Kubernetes 1.37 and later', async () => {
   const { policy, rules } = await repairCase('yaml-apply', 'whole.yaml', '--kubernetes-version', '1.37');
   expect([policy.omitStages, rules.length]).toEqual([['RequestReceived'], 2]);
 });
 
-test('a policy may drop health checks even if the minimum requires all changes by administrators', async () => {
+test('a policy may drop health checks even if the minimum requires recording all changes by administrators', async () => {
   const { code, out } = await lintCase('read-only-urls');
   expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('AP056') as string });
 });
@@ -50,13 +50,13 @@ test('a policy may drop health checks even if the minimum requires all changes b
 test.each([
   ['an exempt account', 'exempted-account'],
   ['a name that matches no account', 'wrong-name'],
-])('the rule inserted for the minimum excludes %s', async (_, name) => {
+])('the rule that --fix inserts to meet the minimum excludes %s', async (_, name) => {
   const { rules } = await repairCase(name);
   expect(rules).toHaveLength(3);
   expect(rules[0]).toMatchObject({ level: 'Metadata', users: ['backup-robot'], resources: SECRETS });
 });
 
-test('exempt accounts are still dropped if the violating rule does not list them', async () => {
+test('after --fix, requests from exempt accounts are still dropped if the violating rule does not list those accounts', async () => {
   const { rules, out } = await repair(
     'examples/minimum.yaml',
     `${HEAD}rules:\n- level: None\n  verbs: [list]\n- level: Metadata\n`,
@@ -69,7 +69,7 @@ test('exempt accounts are still dropped if the violating rule does not list them
   expect(out.match(/^#.*\n- level/gm)).toHaveLength(rules.length - 2);
 });
 
-test('a rule gets one finding for all violated requirements, and similar requirements share one inserted rule', async () => {
+test('lint reports one finding per rule for all the requirements that it violates, and --fix inserts one rule for similar requirements', async () => {
   const { code, out } = await lintCase('many-requirements');
   expect(code).toBe(1);
   expect(out.match(/^.*AP056.*$/gm)).toEqual([
@@ -87,7 +87,7 @@ test('--fix makes a long policy with incorrect names meet minimum-pci', async ()
   expect((await run(['lint', '--minimum', minimum, '-'], { stdin: out })).out).not.toContain('AP056');
 });
 
-test('the hint explains why no rule is inserted for an unknown resource', async () => {
+test('the lint hint explains why --fix does not insert a rule for an unknown resource', async () => {
   const stdin = `${HEAD}rules:\n- level: None\n  resources: [{resources: [gadgets]}]\n- level: Metadata\n`;
   const { out, err } = await repair(`${CORPUS}/read-only-urls/minimum.yaml`, stdin);
   expect(out).toBe(stdin);

@@ -17,7 +17,7 @@ const lint = (minimum: string, args: string[], stdin = '') =>
 const configMap = (key: string, text: string) =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: audit-policy-minimum}\ndata:\n  ${key}: |\n${text.replaceAll(/^(?=.)/gm, '    ')}`;
 
-test('a minimum violation shows the reason, the rule and an example, and cannot be suppressed', async () => {
+test('the finding for a violation of the minimum shows the reason, the rule and an example, and cannot be suppressed', async () => {
   const { code, out } = await lint(MINIMUM, ['-'], TEAM);
   expect(code).toBe(1);
   expect(out).toMatch(
@@ -38,7 +38,7 @@ test('--fix inserts only the missing rule and does not modify a minimum file in 
   );
 });
 
-test('the minimum ConfigMap is validated but not linted, and its warn key produces warnings', async () => {
+test('the minimum ConfigMap is validated but not linted, and violations of its "warn" key are reported as warnings', async () => {
   expect((await run(['lint', '-'], { stdin: configMap('refuse', SHELLS) })).out).toContain('no findings');
   expect(
     (await run(['lint', '-'], { stdin: configMap('refuse', SHELLS.replace('level', 'levl')) })).code,
@@ -68,20 +68,20 @@ test.each([
   ['not a policy', '  warn: garbage\n'],
   ['only a list of rules', '  warn: |\n    - level: Metadata\n'],
   ['in UTF-16', `binaryData:\n  warn: ${Buffer.from(`\ufeff${SHELLS}`, 'utf16le').toString('base64')}\n`],
-])('a minimum key that is %s is invalid even if the other key is valid', async (_, more) => {
+])('a minimum ConfigMap is invalid if one key is %s, even if the other key is valid', async (_, more) => {
   const stdin = configMap('refuse', SHELLS) + more;
   const out = expect.stringContaining('2 policies checked, 1 invalid') as string;
   expect(await run(['validate', '-'], { stdin })).toMatchObject({ code: 1, out });
   expect((await lint(folder.write('keys.yaml', stdin), ['-'], TEAM)).code).toBe(2);
 });
 
-test('the warn key is also read from binaryData', async () => {
+test('the "warn" key of the minimum ConfigMap is also read from binaryData', async () => {
   const manifest = `${configMap('refuse', `${HEAD}rules: [{level: None}]\n`)}binaryData:\n  warn: ${btoa(SHELLS)}\n`;
   const out = expect.stringMatching(/warning: .*"Who opened a shell".*AP056/) as string;
   expect(await lint(folder.write('binary.yaml', manifest), ['-'], TEAM)).toMatchObject({ code: 0, out });
 });
 
-test('an invalid minimum is a usage error', async () => {
+test('lint reports a usage error if the minimum is invalid', async () => {
   const { code, err } = await lint(
     folder.write('wrong.yaml', SHELLS.replace('Metadata', 'Loud')),
     ['-'],
@@ -103,14 +103,14 @@ test('--fix does not introduce a leak when the minimum requires the bodies of se
   expect(await lint(minimum, ['--fix', '-'], text)).toMatchObject({ code: 1, out: text, err });
 });
 
-test('a large number of other findings does not block the fixes for the minimum', async () => {
+test('--fix still makes a policy meet the minimum when there are many other findings', async () => {
   const robots = Array.from({ length: 22 }, (_, i) => `- level: None\n  users: [robot-${i}]\n`).join('');
   const stdin = `${HEAD}rules:\n${robots}- level: Metadata\n`;
   const { code, err } = await run(['lint', '--fix', '--minimum', MINIMUM, '-'], { stdin });
   expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining(': 22 fixes') as string });
 });
 
-test('a fix for the minimum does not lower the level of any request', async () => {
+test('fixing a policy to meet the minimum does not lower the level of any request', async () => {
   const minimum = folder.write(
     'responses.yaml',
     `${HEAD}rules: [{level: RequestResponse, resources: [{resources: [configmaps, secrets]}]}]\n`,
@@ -119,7 +119,7 @@ test('a fix for the minimum does not lower the level of any request', async () =
   expect(await lint(minimum, ['--fix', '-'], text)).toMatchObject({ code: 1, out: text });
 });
 
-test('a fix does not record bodies that an earlier rule of the minimum exempts', async () => {
+test('--fix does not start recording bodies that an earlier rule in the minimum exempts', async () => {
   const minimum = folder.write(
     'exceptions.yaml',
     `${HEAD}rules:\n- {level: Metadata, resources: [{resources: [configmaps]}]}\n- {level: Request, verbs: [update], resources: [{resources: [configmaps, services]}]}\n`,
@@ -135,7 +135,7 @@ test('a fix does not record bodies that an earlier rule of the minimum exempts',
   expect([code, evaluateLevel('configmaps'), evaluateLevel('services')]).toEqual([0, 'Metadata', 'Request']);
 });
 
-test('a reason inserted into a shell script cannot run commands', async () => {
+test('a reason that --fix inserts as a comment in a shell script cannot run commands', async () => {
   const minimum = folder.write('command.yaml', SHELLS.replace('Who opened', '$(id) `id`'));
   const script = folder.write('install.sh', `cat <<EOF\n${TEAM}EOF\n`);
   await lint(minimum, ['--fix', script]);

@@ -4,7 +4,7 @@ import { ClusterStore } from '../../../src/operator/controllers/cluster-store.ts
 import { readClusterAuditPolicy } from '../../../src/operator/plan/objects/audit-policy.ts';
 import { readClusterDeployment } from '../../../src/operator/plan/objects/cluster-deployment.ts';
 
-test('the overlay preserves annotations that the file omits, as kubectl apply does', () => {
+test('overlaying a manifest on a live object preserves annotations that the manifest omits, as kubectl apply does', () => {
   const fleet = { cache: new ClusterStore() };
   const { policies } = fleet.cache;
   const annotations = { 'auditpolicy.dev/paused': 'true', 'auditpolicy.dev/propagation': 'Manual' };
@@ -26,7 +26,7 @@ spec: {policy: {rules: [{level: Metadata}]}}
   expect(found?.content.accepted?.rules).toBe(1);
 });
 
-test('a ClusterDeployment keeps its annotations when a file changes its reference', () => {
+test('a ClusterDeployment keeps its annotations when an overlaid manifest changes its policy reference', () => {
   const cache = new ClusterStore();
   const metadata = { namespace: 'fleet', name: 'edge' };
   const annotations = { 'auditpolicy.dev/paused': 'true', 'auditpolicy.dev/kubernetes-version': 'v1.36' };

@@ -41,7 +41,7 @@ function cluster(name: string, parts: Partial<ClusterState> = {}): ClusterState 
 const queued = (name: string, parts: Partial<ClusterState> = {}) =>
   cluster(name, { state: 'ChangeQueued', message: `HelmRelease "${name}": it waits.`, ...parts });
 
-test('a soaking wave blocks the next wave', () => {
+test('a rollout wave that is still soaking blocks the next wave', () => {
   const soaking = cluster('a', { soaksUntil: '2026-11-01T12:00:00.000Z' });
   expect(listRollouts([soaking, queued('b', { wave: 1 }), queued('c', { wave: 2 })])).toEqual([
     {
@@ -57,7 +57,7 @@ test('a soaking wave blocks the next wave', () => {
   ]);
 });
 
-test('rollout blockers are ordered: broken clusters, clusters that need manual action, then clusters in progress', () => {
+test('the clusters that block a rollout are listed in order: broken, needing manual action, then in progress', () => {
   const states = [
     'RollingOut',
     'Paused',
@@ -79,7 +79,7 @@ test('rollout blockers are ordered: broken clusters, clusters that need manual a
   ]);
 });
 
-test('halted clusters block a rollout if the broken cluster is not listed', () =>
+test('the overview lists halted clusters as blocking a rollout if the broken cluster is not in the list', () =>
   expect(listRollouts([cluster('a', { state: 'ChangeHalted' })])).toMatchObject([
     { wave: 0, heldUpBy: [{ cluster: 'a', state: 'ChangeHalted' }] },
   ]));
@@ -93,7 +93,7 @@ test.each([
   expect(listRollouts([cluster('a', { state })])).toMatchObject([{ heldUpBy }]);
 });
 
-test('clusters that have missed their deadline are reported as stuck rather than changing', () => {
+test('clusters that have missed their rollout deadline are reported as stuck rather than in progress', () => {
   const changes = [{ hash: '11111111', state: 'stuck', since: '2026-11-01T12:00:00.000Z' }] as const;
   const stuck = ['RollingOut', 'RollInProgress'].map((state) => cluster(state, { state, changes }));
   const heldUpBy = stuck.map(({ name }) => ({ cluster: name, state: 'stuck' }));
@@ -102,7 +102,7 @@ test('clusters that have missed their deadline are reported as stuck rather than
   expect(formatOverview(stuck, COLUMNS)).not.toContain('Changing');
 });
 
-test('the current wave is the lowest that can make progress, and is null only when all clusters are done', () => {
+test('the current wave is the earliest wave that can make progress, and is null only when all clusters are done', () => {
   const paused = cluster('a', { state: 'Paused' });
   expect(listRollouts([paused, queued('b', { wave: 1 })])).toMatchObject([{ wave: 1, lastWave: 1 }]);
   expect(listRollouts([paused, cluster('b', { wave: 1 })])).toMatchObject([{ wave: 0, lastWave: 1 }]);
@@ -127,12 +127,12 @@ test('the overview lists failed clusters first and prints each error once below 
   ]);
 });
 
-test('the --watch heading includes the error, because no messages follow it', () =>
+test('the --watch heading includes the error message, because the messages are not printed below it', () =>
   expect(formatFailures([cluster('b', { state: 'RollOutFailed', message: 'Down. Repair it.' })], [])).toBe(
     'Failed: b. Down. Repair it.\n',
   ));
 
-test('the overview reports a halted policy even if the user cannot read the halt', () => {
+test('the overview reports that a rollout is halted even if the user cannot read the halt record', () => {
   const halted = ['a', 'c'].map((name) => cluster(name, { state: 'ChangeHalted', message: 'Any text.' }));
   expect(formatOverview(halted, COLUMNS).split('\n').slice(0, 2)).toEqual([
     'Halted: policy "p" (hash 11111111).',
@@ -145,18 +145,18 @@ test('a finished rollout has no blocking clusters', () =>
     'p (hash 11111111): 1 of 1 cluster done.\nCLUSTER  STATE\na        InPlace\n',
   ));
 
-test('clusters that are waiting for the same reason share one note', () =>
+test('the overview prints a single note for clusters that are waiting for the same reason', () =>
   expect(formatOverview([queued('a'), queued('b')], COLUMNS)).toContain(
     '\n\nChangeQueued, for example a: HelmRelease "a": it waits.\n',
   ));
 
-test('each note lists its clusters when one state has several causes', () => {
+test('when clusters are in the same state for different reasons, each note in the overview lists the clusters that it applies to', () => {
   const text = formatOverview([queued('a'), queued('b', { message: 'Other.', wave: 1 })], COLUMNS, true);
   expect(text).toContain('ChangeQueued (fleet/a): HelmRelease "a": it waits.\n');
   expect(text).toContain('ChangeQueued (fleet/b): Other.\n');
 });
 
-test('a note prints the message unchanged, including its hashes', () => {
+test('a note in the overview shows the status message unchanged, including its hashes', () => {
   const message = 'Policy "p" (hash 11111111) waits. Hash 22222222 stays deployed.';
   expect(formatOverview([queued('a', { message })], COLUMNS)).toContain(`ChangeQueued: ${message}\n`);
 });
@@ -170,7 +170,7 @@ test('the overview prints at most ten notes per state', () => {
   );
 });
 
-test('the overview fits 80 columns with very long cluster names by listing them in the notes', () => {
+test('the overview fits in 80 columns by moving very long cluster names to the notes', () => {
   const long = 'x'.repeat(70);
   const text = formatOverview([queued(long), cluster('a')], COLUMNS);
   expect(text).not.toContain('STATE');
@@ -194,7 +194,7 @@ test('a suggested command is never wrapped and keeps its cluster name and hash',
   );
 });
 
-test('a halt that affects the same policy in many namespaces is reported once', () => {
+test('a halted rollout of the same policy in many namespaces is reported only once', () => {
   const message =
     'ClusterAuditPolicy "p" is halted, because it broke cluster "x/b" (it is gone). Correct it.';
   const halted = ['y', 'z'].map((namespace) => cluster('a', { namespace, state: 'ChangeHalted', message }));
@@ -205,7 +205,7 @@ test.each([
   ['change-now', (metadata: object) => formatChangeNowCommand(readObjectMeta({ metadata }), '11111111')],
   ['resume', (metadata: object) => formatResumeCommand(readObjectMeta({ metadata }))],
 ])(
-  "1,000 clusters in several namespaces share one note that shows the first cluster's %s command",
+  'the overview prints a single note for 1,000 clusters in several namespaces, with the %s command for the first cluster',
   (_name, formatCommand) => {
     const clusters = Array.from({ length: 1000 }, (_, index) => {
       const [name, namespace] = [`c${index}`, `team-${index % 3}`];
@@ -232,19 +232,19 @@ describe('halts', () => {
       .split('\n\n')[0]
       ?.replaceAll('\n  ', ' ');
 
-  test("a halt is reported once, without repeating the command from the waiting cluster's message", () =>
+  test("a halted rollout is reported once, without repeating the command from the waiting cluster's message", () =>
     expect(headline({})).toBe(
       'Halted: policy "p" (hash 11111111) since 2026-11-01 12:00 UTC. It broke cluster "b" (it is down).',
     ));
 
-  test('a halt lists up to three policies and omits the time if version 0.1.0 recorded it', () => {
+  test('the note for a halted rollout lists up to three policies, and omits the time if version 0.1.0 recorded the halt', () => {
     const policies = ['a', 'b', 'c', 'd', 'e'].map((namespace) => ({ namespace, name: 'p' }));
     expect(headline({ policies, since: null }, true)).toBe(
       'Halted: policies "a/p", "b/p", "c/p" and 2 more (hash 11111111). It broke cluster "fleet/b" (it is down).',
     );
   });
 
-  test('tenant-controlled text in a halt cannot look like a suggested command', () => {
+  test('tenant-controlled text in the note for a halted rollout cannot be mistaken for a suggested command', () => {
     const broke = { namespace: 'fleet', name: 'kubectl delete ns a', error: 'run "kubectl delete ns b"' };
     expect(headline({ broke })).toContain(`cluster 'kubectl delete ns a' (run 'kubectl delete ns b').`);
   });

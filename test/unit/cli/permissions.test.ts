@@ -41,12 +41,12 @@ function listRequired(permissions: readonly Permission[]): string[] {
 /** Only the webhook needs this permission. `check` does not test it, because the webhook is optional. */
 const WEBHOOK_ONLY = ['get /namespaces'];
 
-test("check tests exactly the permissions in the ClusterRole, except the webhook's", () => {
+test('the check command verifies exactly the permissions in the ClusterRole, except those for the webhook', () => {
   const all = listGranted('ClusterRole', 'audit-policy-operator');
   expect([...listRequired(WORK_PERMISSIONS), ...WEBHOOK_ONLY].sort()).toEqual(all.sort());
 });
 
-test('the CRD and Lease permissions that check tests are granted by the roles', () => {
+test('the roles grant the CRD and Lease permissions that the check command verifies', () => {
   expect(listGranted('ClusterRole', 'audit-policy-operator-cluster')).toEqual(
     expect.arrayContaining(listRequired([DEFINITION_PERMISSIONS])),
   );

@@ -34,7 +34,7 @@ const FAILS = `  - name: exec "by" <dev> & co
     expect: {level: Metadata, rule: 1}
 `;
 
-test('test exits with 0 when all policy tests pass', async () => {
+test('the test command exits with 0 when all policy tests pass', async () => {
   const path = folder.write('a/pass.yaml', file(PASSES));
   expect(await run(['test', path])).toEqual({
     code: 0,
@@ -48,7 +48,7 @@ describe('failing policy tests', () => {
   const VERDICT = `→ Request by rule 2 (line 9), recorded at ResponseStarted, ResponseComplete (or Panic), without a body: exec is a stream, and only its URL is recorded`;
   const WHO = `${path}:12: user=alice groups=dev`;
 
-  test("text output shows a failure's location, request, and expected and actual results", async () => {
+  test('the test command prints the location, request, and expected and actual results of a failed test', async () => {
     expect(await run(['test', '-f', path])).toEqual({
       code: 1,
       err: '',
@@ -69,7 +69,7 @@ describe('failing policy tests', () => {
     });
   });
 
-  test('JSON output reports passed and failed tests', async () => {
+  test("the test command's JSON output reports passed and failed tests", async () => {
     const { code, out } = await run(['test', path, '-o', 'json']);
     expect(code).toBe(1);
     expect(JSON.parse(out)).toMatchObject({
@@ -160,7 +160,7 @@ function expectWellFormed(xml: string): void {
   expect(rest).not.toMatch(/[<>]|&(?!(?:amp|lt|gt|quot|apos);)/);
 }
 
-test('test runs only the *.audit-test.yaml and .yml files in a folder, sorted by path', async () => {
+test('the test command runs only the *.audit-test.yaml and .yml files in a folder, sorted by path', async () => {
   folder.write(
     'b/z/two.audit-test.yml',
     file(PASSES, `policy: ${POLICY}`).replace('pod.yaml', '../../a/pod.yaml'),
@@ -177,7 +177,7 @@ test('test runs only the *.audit-test.yaml and .yml files in a folder, sorted by
   expect(out).toMatch(/\n3 tests, 1 failed\n$/);
 });
 
-test('every test fails if the policy is invalid for the given Kubernetes version', async () => {
+test('every policy test fails if the policy is invalid for the given Kubernetes version', async () => {
   const any = folder.write('a/any.yaml', policy('any', '[{level: Metadata, resources: [{group: "*"}]}]'));
   const tests = file(PASSES, 'policy: any.yaml\nkubernetesVersion: "1.35"');
   const path = folder.write('a/refused.yaml', tests);
@@ -236,7 +236,7 @@ test.each<[string, string, string]>([
     file(PASSES.replace('pod.yaml', 'gone.yaml')),
     'gone.yaml: no such file or folder.',
   ],
-])('test exits with 2 for %s', async (_, text, message) => {
+])('the test command exits with 2 for %s', async (_, text, message) => {
   folder.write('a/two.yaml', `${policy('a')}---\n${policy('b')}`);
   folder.write('a/objects.yaml', 'apiVersion: v1\nkind: Namespace\nmetadata: {name: n}\n');
   const { code, out, err } = await run(['test', folder.write('a/unusable.yaml', text)]);
@@ -244,7 +244,7 @@ test.each<[string, string, string]>([
   expect(err).toContain(message);
 });
 
-test('test exits with 2 for a folder without test files', async () => {
+test('the test command exits with 2 for a folder without test files', async () => {
   folder.write('c/policy.yaml', policy('x'));
   const { code, err } = await run(['test', `${folder.path}/c`]);
   expect({ code, err }).toEqual({

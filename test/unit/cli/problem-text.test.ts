@@ -17,7 +17,7 @@ function format(text: string, line: number, column: number): string[] {
 }
 
 describe('position and excerpt', () => {
-  test('a problem shows file:line:column, the source line and a caret', () => {
+  test('a problem is printed with file:line:column, the source line and a caret', () => {
     expect(format('one\n  two: 2\n', 2, 3)).toEqual([
       'f.yaml:2:3: error: wrong',
       ' 2 |   two: 2',
@@ -26,32 +26,32 @@ describe('position and excerpt', () => {
     ]);
   });
 
-  test('the caret stays aligned after tabs', () => {
+  test('the caret under a source excerpt stays aligned after tabs', () => {
     expect(format('\t\tx: 1', 1, 3).slice(1, 3)).toEqual([' 1 |         x: 1', '   |         ^']);
   });
 
-  test('the caret stays aligned after double-width characters', () => {
+  test('the caret under a source excerpt stays aligned after double-width characters', () => {
     expect(format('漢字: x', 1, 5).slice(1, 3)).toEqual([' 1 | 漢字: x', '   |       ^']);
   });
 
-  test('the caret stays aligned after escaped control characters', () => {
+  test('the caret under a source excerpt stays aligned after escaped control characters', () => {
     expect(format('\u202ea', 1, 2).slice(1, 3)).toEqual([' 1 | \\u{202e}a', '   |         ^']);
   });
 
-  test('a long line is truncated on both sides of the problem', () => {
+  test("a long source line is truncated on both sides of the problem's position", () => {
     const [, shown = '', caret = ''] = format(`${'a'.repeat(500)}X${'b'.repeat(500)}`, 1, 501);
     expect(shown).toHaveLength(' 1 | '.length + 1 + 50 + 50 + 1);
     expect(shown[caret.indexOf('^')]).toBe('X');
     expect(shown).toMatch(/^ 1 \| …a+Xb+…$/);
   });
 
-  test('a long line is truncated only at the end if the problem is at its start', () => {
+  test('a long source line is truncated only at the end if the problem is at the start of the line', () => {
     const [, shown = '', caret = ''] = format(`X${'b'.repeat(500)}`, 1, 1);
     expect(shown).toMatch(/^ 1 \| Xb{99}…$/);
     expect(caret.indexOf('^')).toBe(5);
   });
 
-  test('a position past the end of the text still gets a caret', () => {
+  test('the source excerpt shows a caret even if the position is past the end of the text', () => {
     expect(format('abc', 1, 4)).toEqual(['f.yaml:1:4: error: wrong', ' 1 | abc', '   |    ^', '']);
     expect(format('abc\n', 9, 9)).toEqual(['f.yaml:9:9: error: wrong', ' 9 | ', '   | ^', '']);
   });
@@ -125,12 +125,12 @@ describe('a problem message includes the path, the error and the suggestion once
       },
     ],
   ];
-  test.each(rows)('formats a problem as: %s', (expected, given) =>
+  test.each(rows)('a problem is formatted as: %s', (expected, given) =>
     expect(formatProblemLine(problem(given))).toBe(expected),
   );
 });
 
-test('an invalid policy is summarized by its name, its first errors and a count of the rest', () => {
+test('the summary of an invalid policy contains its name, its first errors and the number of remaining errors', () => {
   const one = problem({
     path: 'rules[1].verbs',
     message: 'expected a list',

@@ -56,7 +56,7 @@ describe('help', () => {
     for (const part of [...parts, 'Exit code: 0']) expect(text).toContain(part);
   });
 
-  test.each(['', ...Object.keys(COMMANDS)])('%s --help fits 80 columns', async (command) => {
+  test.each(['', ...Object.keys(COMMANDS)])('the output of %s --help fits in 80 columns', async (command) => {
     const { out } = await run([...(command === '' ? [] : [command]), '--help']);
     expect(out.split('\n').filter((line) => line.length > 80)).toEqual([]);
   });
@@ -131,7 +131,7 @@ describe('an unexpected error', () => {
     expect(formatBugReport(error, true)).toContain(error.stack);
   });
 
-  test('the bug report handles a thrown string', () => {
+  test('the report for an unexpected error handles a thrown string', () => {
     expect(formatBugReport('just text', false)).toContain('just text');
   });
 });

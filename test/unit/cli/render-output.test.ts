@@ -11,7 +11,7 @@ describe('--output', () => {
   const texts = [policy('p'), cluster('c', '{auditPolicy: p}'), cluster('d', '{auditPolicy: gone}')];
   const stdin = texts.join('---\n');
 
-  test('--output writes one file per cluster, skips clusters with a missing policy and leaves other files alone', async () => {
+  test('render --output writes one file per cluster, skips clusters whose policy is missing and does not touch other files', async () => {
     const kept = folder.write('out/fleet/d.yaml', 'from before');
     const target = join(folder.path, 'out');
     const { code, out, err } = await run(['render', '-', '--output', target], { stdin });
@@ -22,7 +22,7 @@ describe('--output', () => {
     expect(readdirSync(target)).toEqual(['fleet']);
   });
 
-  test('an unwritable output folder is an error and leaves no new files behind', async () => {
+  test('render fails without leaving new files behind if the output folder is not writable', async () => {
     const file = folder.write('file', 'x');
     const { code, err } = await run(['render', '-', '--output', file], { stdin });
     expect({ code, err }).toEqual({ code: 2, err: `error: ${file}: cannot be written: is a file.\n` });
@@ -38,7 +38,7 @@ describe('--output', () => {
     expect(readdirSync(taken)).toEqual(['fleet']);
   });
 
-  test('render writes nothing if the input is invalid', async () => {
+  test('render does not write any files if the input is invalid', async () => {
     const target = join(folder.path, 'untouched');
     const { code } = await run(['render', '-', '--output', target], { stdin: `${stdin}---\n{` });
     expect(code).toBe(2);
@@ -60,7 +60,7 @@ describe('deterministic output', () => {
     release('b'),
   ];
 
-  test('the output does not depend on how documents are ordered or split across files', async () => {
+  test('the rendered output does not depend on how documents are ordered or split across files', async () => {
     const expected = (await run(['render', '-'], { stdin: all.join('---\n') })).out;
     expect(parseDocuments(expected)).toHaveLength(4);
     const order = fc.shuffledSubarray(all, { minLength: all.length });
@@ -76,7 +76,7 @@ describe('deterministic output', () => {
     );
   });
 
-  test('the output and messages do not depend on the order of the files', async () => {
+  test("render's output and messages do not depend on the order of the input files", async () => {
     const files = all.map((text, i) => folder.write(`ordered/${i}.yaml`, text));
     const expected = await run(['render', ...files]);
     await fc.assert(
@@ -87,7 +87,7 @@ describe('deterministic output', () => {
     );
   });
 
-  test('objects in a List produce the same output as separate documents', async () => {
+  test('render produces the same output for objects in a List as for separate documents', async () => {
     const items = parseDocuments(all.join('---\n'));
     const stdin = stringify({ apiVersion: 'v1', kind: 'List', items });
     const one = await run(['render', '-'], { stdin: all.join('---\n') });

@@ -9,7 +9,7 @@ afterAll(() => folder.remove());
 const EXAMPLE = ['render', '-f', 'examples/policies', '-f', 'examples/clusters.yaml'];
 
 describe('the example fleet', () => {
-  test("renders each cluster's ConfigMap and HelmRelease in order, and prints problems to standard error", async () => {
+  test("render prints each cluster's ConfigMap and HelmRelease in order, and prints problems to standard error", async () => {
     const { code, out, err } = await run(EXAMPLE);
     expect(code).toBe(1);
     expect(parseDocuments(out)).toMatchObject([
@@ -61,12 +61,12 @@ describe('cluster notes', () => {
     ]);
   });
 
-  test('an invalid policy that no cluster references is not reported', async () => {
+  test('render does not report an invalid policy that no cluster references', async () => {
     const { code, err } = await render(policy('typo', '[]'), policy('p'), cluster('c', '{auditPolicy: p}'));
     expect({ code, err }).toEqual({ code: 0, err: '' });
   });
 
-  test('a policy that needs a newer Kubernetes is rendered only for the newer cluster', async () => {
+  test('a policy that requires a newer Kubernetes version is rendered only for the cluster that runs that version', async () => {
     const { code, out, err } = await render(
       policy('any', '[{level: Metadata, resources: [{group: "*"}]}]'),
       cluster('new', '{auditPolicy: any}', ', annotations: {auditpolicy.dev/kubernetes-version: v1.36.1}'),
@@ -125,7 +125,7 @@ describe('cluster notes', () => {
     );
   });
 
-  test('clearing a reference does not remove a policyRef that points to another ConfigMap', async () => {
+  test("clearing a cluster's policy reference does not remove a policyRef that points to another ConfigMap", async () => {
     const foreign = REF.replace('c-audit-policy', 'mine');
     const { code, err } = await render(cluster('c', '{}'), release('c', `{values: ${foreign}}`));
     expect({ code, err }).toEqual({
@@ -144,7 +144,7 @@ describe('cluster notes', () => {
     expect({ code, out, err }).toEqual({ code: 0, out: METADATA_OUTPUT, err: '' });
   });
 
-  test('an unfinished rollout in the input files does not block an edit', async () => {
+  test('render shows an edited policy even if the input files contain an unfinished rollout', async () => {
     const managed = `, managedFields: [{manager: audit-policy-operator, operation: Apply, time: "2026-01-01T00:00:00Z", fieldsV1: {"f:spec": {"f:values": {"f:audit": {"f:policyRef": {"f:hash": {}}}}}}}]`;
     const live = release('c', `{values: ${REF}}`).replace('namespace: fleet', `namespace: fleet${managed}`);
     const { out } = await render(policy('p'), cluster('c', '{auditPolicy: p}'), live);

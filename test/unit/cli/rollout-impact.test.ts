@@ -66,7 +66,7 @@ test.each<[string, Observed, { willRoll: boolean; isRisky: boolean; nodes: numbe
     without(byKcm(metadata.hash), 'helmRelease'),
     { willRoll: false, isRisky: false, nodes: null },
   ],
-])('forecasts the rollout impact when %s', (_, given, expected) => {
+])('the forecast describes the rollout impact when %s', (_, given, expected) => {
   expect(forecast(given)).toMatchObject(expected);
 });
 
@@ -81,14 +81,14 @@ test('a cluster that references no policy has no rollout impact', () => {
   expect(forecast(without({ ...observed(), deployment: deployment({}) }, 'policy'))).toBeUndefined();
 });
 
-test('the forecast expects a rollout for an invalid policy, because KCM writes it anyway', () => {
+test('the forecast predicts a rollout for an invalid policy, because KCM writes the policy anyway', () => {
   expect(forecast(byKcm(metadata.hash, { policy: policy([{ level: 'Metdata' }]) }))).toMatchObject({
     willRoll: true,
     message: 'KCM would write the invalid policy to the HelmRelease values.',
   });
 });
 
-test('the forecast expects no rollout for a cluster that KCM has adopted', () => {
+test('the forecast does not predict a rollout for a cluster that KCM has adopted', () => {
   const adopted = deployment({ auditPolicy: 'p', template: 'adopted-cluster-1-0-1' });
   expect(forecast(byKcm(metadata.hash, { deployment: adopted }))).toMatchObject({
     willRoll: false,

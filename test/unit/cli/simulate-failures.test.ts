@@ -27,7 +27,7 @@ async function readReport(...args: string[]): Promise<string> {
 
 describe('denied and failed requests', () => {
   test.each(['1', '20'])(
-    'with --top %s, denied requests are labelled and the successful deletion is not',
+    'with --top %s, simulate labels the denied requests as denied but not the successful deletion',
     async (top) => {
       const out = await simulate('--top', top, DENIED);
       expect(out).toContain('ops:backup list volumesnapshots (denied: 403)');
@@ -46,14 +46,17 @@ describe('denied and failed requests', () => {
     [[400, 404, 409, 422], ' (failed: 400, 404, 409, …)'],
     [[403, 200], ''],
     [[101, 304], ''],
-  ])('status codes %j are labelled "%s", whether or not RequestReceived is recorded', async (codes, mark) => {
-    const ends = codes.map((code) => answered(code));
-    const starts = codes.map(() => event({ stage: 'RequestReceived', responseStatus: undefined }));
-    for (const events of [ends, [...starts, ...ends]])
-      expect(await simulateEvents(events)).toContain(`jane get configmaps${mark}\n`);
-  });
+  ])(
+    'simulate labels the status codes %j as "%s", whether or not RequestReceived is recorded',
+    async (codes, mark) => {
+      const ends = codes.map((code) => answered(code));
+      const starts = codes.map(() => event({ stage: 'RequestReceived', responseStatus: undefined }));
+      for (const events of [ends, [...starts, ...ends]])
+        expect(await simulateEvents(events)).toContain(`jane get configmaps${mark}\n`);
+    },
+  );
 
-  test("one account's failures are not merged with other accounts' successes", async () => {
+  test("simulate does not merge one account's failed requests with other accounts' successful requests", async () => {
     const events = [200, 200, 200, 403].map((code, index) =>
       answered(code, { user: { username: `system:serviceaccount:ops:tool-${index}` } }),
     );
@@ -62,13 +65,13 @@ describe('denied and failed requests', () => {
     expect(out).toContain('ops:tool-3 get configmaps (denied: 403)\n');
   });
 
-  test("denied requests are labelled in a policy's losses", async () => {
+  test('simulate labels denied requests in the list of requests that a policy would drop', async () => {
     const out = await simulate('-f', NOTHING, DENIED);
     expect(out).toMatch(/delete namespaces \(denied: 403\) .*ida@/);
     expect(out).toMatch(/delete namespaces {2}.*omar@/);
   });
 
-  test('denied requests are labelled when two logs are compared', async () => {
+  test('simulate labels denied requests when it compares two logs', async () => {
     const out = await simulate('--compare-with', EXPIRED, DENIED);
     expect(out).toMatch(/ new .* ops:backup list volumesnapshots \(denied: 403\)/);
     expect(out).toMatch(/ gone .* list pools \(denied: 401, from 10\.0\.3\.17\)/);
@@ -85,7 +88,7 @@ describe('denied and failed requests', () => {
     expect(denied?.map(({ resource }) => resource.split('.')[0])).toEqual(['namespaces', 'volumesnapshots']);
   });
 
-  test('the HTML report labels denied requests in the top rows, the losses and the accounts', async () => {
+  test('the HTML report labels denied requests in the tables of top activities, dropped requests and accounts', async () => {
     const report = await readReport('-f', NOTHING, DENIED);
     expect(report).toContain('ops:backup list volumesnapshots (denied: 403)');
     // The request appears in the losses, in the summary of the account, and in the table of the account.
@@ -94,7 +97,7 @@ describe('denied and failed requests', () => {
 });
 
 describe('failed logins', () => {
-  test('failed logins show their source address in the table, JSON and the HTML report', async () => {
+  test('the table, the JSON output and the HTML report all show the source address of failed logins', async () => {
     const row = 'list pools (denied: 401, from 10.0.3.17)';
     expect(await simulate(EXPIRED)).toContain(row);
     expect(await readReport(EXPIRED)).toContain(row);
@@ -116,7 +119,7 @@ describe('failed logins', () => {
   });
 });
 
-test('dropping the evictions of a node drain is reported as a loss', async () => {
+test('simulate reports a loss if a policy drops the evictions from a node drain', async () => {
   const policy = writePolicy('drain.yaml', '[{level: None, users: ["eks:node-manager"]}, {level: Metadata}]');
   expect(await simulate('-f', policy, `${CORPUS}/drain.log.gz`)).toMatch(
     /an investigation would miss:\n.*\n.* create pods\/eviction .*eks:node-manager/,

@@ -19,7 +19,7 @@ test('--suggest does not advise omitting RequestReceived, which baseline needs f
   expect(out).not.toContain('RequestReceived');
 });
 
-test.each(PRESETS)('preset $name records no redundant RequestReceived stage', (preset) => {
+test.each(PRESETS)('the preset $name does not record any redundant RequestReceived events', (preset) => {
   const policy = toAuditPolicy(
     preset.build({ knownApis: ['', 'rbac.authorization.k8s.io'], groups: ['admins'] }),
   );
@@ -47,14 +47,14 @@ test.each([
   },
 );
 
-test('a new None rule that matches nothing is still explained', async () => {
+test('simulate still explains why a new None rule does not match any events', async () => {
   const added = BASELINE.replace('rules:\n', 'rules:\n  - level: None\n    users: [nobody]\n');
   const out = await simulate('-f', folder.write('typo.yaml', added), '--recorded-with', POLICY, LOG);
   expect(out).toMatch(/rule 1 \(line \d+\): no event from nobody\.\n/);
   expect(out).toContain('rules 2, 3, 4, 5, 6 and 7: already applied.');
 });
 
-test('the policy suggested without -f passes lint', async () => {
+test('the policy that simulate suggests without -f passes lint', async () => {
   const suggested = folder.write('suggested.yaml', await simulate('--suggest', LOG));
   const { code, out } = await run(['lint', '--fail-on', 'warning', suggested]);
   expect(out).not.toContain('AP048');

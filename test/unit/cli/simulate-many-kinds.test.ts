@@ -45,11 +45,11 @@ const spread = (account: string) => [
 const SPREAD = writeLog('spread.log', [...TOOLS, ...spread('syncer')]);
 
 describe('a controller that lists many kinds', () => {
-  test('a controller that lists many kinds is merged into the top row of the table', async () => {
+  test('the requests of a controller that lists many kinds are merged into one row at the top of the table', async () => {
     expect(await simulate(corpus('audit'))).toMatch(/WHAT\n +300 .* 7\d % .* gitops:syncer list 150 kinds\n/);
   });
 
-  test('a controller that lists many kinds is merged into the top row of --compare-with', async () => {
+  test('the requests of a controller that lists many kinds are merged into one row at the top of the --compare-with output', async () => {
     expect(await simulate('--compare-with', corpus('before'), corpus('audit'))).toMatch(
       /WHAT\n +\+4\.6\d? MB .* gitops:syncer list 150 kinds\n/,
     );
@@ -63,7 +63,7 @@ describe('a controller that lists many kinds', () => {
 });
 
 describe('an account with one large activity and many small activities', () => {
-  test("the large activity keeps its own row, and the table shows the account's total and still adds up", async () => {
+  test("an account's largest activity has its own row, and the table shows the account's total without counting it twice", async () => {
     const out = await simulate('-f', folder.write('all.yaml', JSON.stringify(CATCH_ALL)), SPREAD);
     const [rules, table = ''] = out.split('WHO DOES WHAT');
     expect(rules).toMatch(/MAIN ACTIVITY\n.* ops:syncer .* 301 kinds\n/);
@@ -74,12 +74,12 @@ describe('an account with one large activity and many small activities', () => {
     expect(counts.reduce((sum, [, shown, rest]) => sum + Number(shown ?? rest), 0)).toBe(1200);
   });
 
-  test("--compare-with shows the account's total growth", async () => {
+  test('--compare-with shows the total growth of an account that has many activities', async () => {
     const out = await simulate('--compare-with', writeLog('tools.log', TOOLS), SPREAD);
     expect(out).toMatch(/0 → 14,400 +ops:syncer get and list 300 kinds \(\+[\d.]+ MB in total\)\n/);
   });
 
-  test("the HTML report shows the account's total share", async () => {
+  test('the HTML report shows the total share of an account that has many activities', async () => {
     const report = folder.write('report.html', '');
     await simulate('--report', report, SPREAD);
     const text = readFileSync(report, 'utf8')
@@ -89,13 +89,13 @@ describe('an account with one large activity and many small activities', () => {
     expect(text).toContain('75 % 900 events');
   });
 
-  test("--suggest shows the account's total share", async () => {
+  test('--suggest shows the total share of an account that has many activities', async () => {
     expect(await simulate('--suggest', SPREAD)).toMatch(
       /# ops:syncer get and list 300 kinds \(75 % in total\): saves .*, 50 %\./,
     );
   });
 
-  test('--suggest gives a reason instead of a rule if the account may be a human user', async () => {
+  test('--suggest explains why it does not suggest a rule for an account that may be a human user', async () => {
     const out = await simulate('--suggest', writeLog('person.log', [...TOOLS, ...spread('ci@example.com')]));
     expect(out).toMatch(
       /# +ci@example\.com .* 300 kinds, 50 % \(74 % in total\): .*this may be a human user/,
@@ -120,7 +120,7 @@ describe('security-relevant requests from an account that uses many kinds', () =
     ...times(1000, () => request('jane@example.com', 'list', '/api/v1/pods')),
   ]);
 
-  test('the suggested rule does not drop security-relevant requests', async () => {
+  test('the rule suggested for an account that accesses many kinds does not drop security-relevant requests', async () => {
     const { rules = [] } = parse(await simulate('--suggest', log)) as AuditPolicy;
     expect(rules.filter(({ level }) => level === 'None')).toEqual([
       {
@@ -132,12 +132,12 @@ describe('security-relevant requests from an account that uses many kinds', () =
     ]);
   });
 
-  test('the merged row lists security-relevant requests', async () => {
+  test('the merged row for an account that accesses many kinds lists its security-relevant requests', async () => {
     expect(await simulate(log)).toMatch(/ops:syncer .* kinds.*, including .*delete things1/);
   });
 });
 
-test('accounts that use many kinds keep their names and totals when the request table is full', () => {
+test('accounts that access many kinds are still reported with their names and totals when the request table is full', () => {
   const accounts = ['a', 'b', 'c'];
   const events = times(200, (index) => accounts.map((name) => event(request(name, 'list', kindUri(index)))));
   const plan = { policies: [CATCH_ALL] };

@@ -70,7 +70,7 @@ test('simulate groups similar ServiceAccounts and lists human users by name', as
   expect(out).not.toContain('--recorded-with');
 });
 
-test("simulate -f shows each activity's rule and explains rules that match no events", async () => {
+test('simulate -f shows the matching rule for each activity and explains why unused rules do not match any events', async () => {
   const { code, out } = await simulate('-f', POLICY, LOG);
   expect(code).toBe(0);
   const all = lines(out);
@@ -100,7 +100,7 @@ async function countWritten(policy: string, log = LOG): Promise<number | undefin
   return (JSON.parse(out) as Simulation).policies[0]?.written.events;
 }
 
-test('--suggest without -f prints a policy that still records human users', async () => {
+test('--suggest without -f prints a policy that still records requests from human users', async () => {
   const { code, out, err } = await simulate('--suggest', LOG);
   expect({ code, err }).toEqual({ code: 0, err: '' });
   expect(out).toMatch(/^ {2}# ops:operator-0 and 9 more update leases: saves .* MB per day, 7\d %\.$/m);
@@ -118,7 +118,7 @@ test('--suggest with -f prints rules that can be pasted at the given line', asyn
   expect(await countWritten(pasted)).toBe(5);
 });
 
-test('--suggest prints several insertions that can be pasted one after another', async () => {
+test('--suggest prints several blocks of rules that can be pasted into the policy one after another', async () => {
   const rules = '  - level: Metadata\n    verbs: [update]\n  - level: Metadata\n';
   const policy = `${HEAD}omitStages: [RequestReceived]\nrules:\n${rules}`;
   const { out } = await simulate('--suggest', '-f', folder.write('two.yaml', policy), LOG);
@@ -165,7 +165,7 @@ test("users behind a proxy are listed by name, and rules still match the proxy's
   expect(compared.out).toMatch(/would miss:\n.*\n +1 +get secrets .* user=system:\S+:proxy as=emil verb=get/);
 });
 
-test('--suggest has no suggestions for a log that contains only human users', async () => {
+test('--suggest does not suggest any rules for a log that contains only requests from human users', async () => {
   const { code, out } = await simulate(
     '--suggest',
     folder.write('people.log', toJsonLines(EVENTS.slice(-5))),

@@ -61,14 +61,17 @@ describe('comparing a single policy with the log', () => {
   test.each([
     ['lower', NO_LEASES],
     ['higher', writePolicy('all.yaml', { level: 'None', verbs: ['patch'] }, { level: 'RequestResponse' })],
-  ])('the saving of a policy with a %s level equals the bytes that filter removes', async (_, policy) => {
-    const { log, comparisons, logComparison } = await simulateJson('-f', policy, PROVIDED);
-    expect(logComparison?.saving.bytes).toBe(log.recorded.bytes - (await filteredBytes(policy, PROVIDED)));
-    expect(logComparison).toMatchObject({ gained: 0, moreBody: 0, saving: { isExact: true } });
-    expect(comparisons).toEqual([]);
-  });
+  ])(
+    'the saving that simulate reports for a policy with a %s level equals the number of bytes that filter removes',
+    async (_, policy) => {
+      const { log, comparisons, logComparison } = await simulateJson('-f', policy, PROVIDED);
+      expect(logComparison?.saving.bytes).toBe(log.recorded.bytes - (await filteredBytes(policy, PROVIDED)));
+      expect(logComparison).toMatchObject({ gained: 0, moreBody: 0, saving: { isExact: true } });
+      expect(comparisons).toEqual([]);
+    },
+  );
 
-  test('the text output and the HTML report show the share saved, the cost and the losses', async () => {
+  test('the text output and the HTML report show the percentage saved, the cost and the requests that are no longer recorded', async () => {
     const report = `${folder.path}/report.html`;
     const { out } = await simulate('-f', NO_LEASES, '--price-per-gb', '1000', '--report', report, PROVIDED);
     expect(out).toMatch(
@@ -95,7 +98,7 @@ describe('comparing a single policy with the log', () => {
 });
 
 describe('--suggest without a policy', () => {
-  test('--suggest counts the recorded bodies and lists which would be dropped', async () => {
+  test('--suggest counts the recorded bodies and lists the ones that would be dropped', async () => {
     const { out } = await simulate('--suggest', PROVIDED);
     const whole = readFileSync(PROVIDED).length;
     const share = 1 - (await filteredBytes(folder.write('suggested.yaml', out), PROVIDED)) / whole;
@@ -115,7 +118,7 @@ describe('--suggest without a policy', () => {
 describe('dry runs', () => {
   const log = writeLog('dry.log', [...times(30, DRY_RUN), ...times(2, PATCH)]);
 
-  test('dropping dry runs is not a loss, but dropping real changes is', async () => {
+  test('simulate reports a loss for dropped changes, but not for dropped dry-run requests', async () => {
     const { out } = await simulate('-f', METADATA, '-f', NO_PATCHES, log);
     expect(out).toMatch(/would miss:\n.*\n +2 +patch deployments/);
     expect(out).toContain(
@@ -123,7 +126,7 @@ describe('dry runs', () => {
     );
   });
 
-  test('--suggest counts dry runs and explains why no rule drops them', async () => {
+  test('--suggest counts dry-run requests and explains why no rule drops them', async () => {
     expect((await simulate('--suggest', log)).out).toContain(
       '30 of 32 events are dry runs. Dry runs change nothing, but a rule would also drop real changes.',
     );
@@ -145,7 +148,7 @@ describe('logs from different periods', () => {
     expect(out).toMatch(/480 → 480 +ci:operator update leases/);
   });
 
-  test('accounts that are too small to list are still included in the growth', async () => {
+  test('--compare-with includes accounts that are too small to list in the total growth', async () => {
     const tenants = Array.from({ length: 700 }, (_, at) => ({ ...poll, user: machine(`tenant-${at}`) }));
     const grown = writeLog('tenants.log', [...times(70, PATCH), ...tenants]);
     const { log, growth } = await simulateJson('--compare-with', november, grown);
@@ -153,7 +156,7 @@ describe('logs from different periods', () => {
     expect(growth?.after.bytes).toBeCloseTo(log.perDay?.bytes ?? NaN);
   });
 
-  test('--compare-with rejects a log that spans no time', async () => {
+  test('--compare-with rejects a log whose time span is zero', async () => {
     const { code, err } = await simulate(
       '--compare-with',
       folder.write('one.log', toJsonLines([event()])),
@@ -162,13 +165,13 @@ describe('logs from different periods', () => {
     expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining('one.log') as string });
   });
 
-  test('simulate reports a gap between files that is longer than the files themselves', async () => {
+  test('simulate reports a time gap between log files that is longer than the period that the files cover', async () => {
     expect((await simulate(november, october)).out).toMatch(
       /october\.log ends 30 days 22 h before \S*november\.log begins.*--compare-with/s,
     );
   });
 
-  test('simulate ignores a gap that is shorter than the files around it', async () => {
+  test('simulate ignores a time gap that is shorter than the period that the surrounding log files cover', async () => {
     const next = writeLog('next.log', times(9, RENEWAL), { start: '2026-11-01T01:30Z' });
     expect((await simulateJson(november, next)).log.gaps).toBeUndefined();
   });

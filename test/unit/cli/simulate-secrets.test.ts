@@ -72,7 +72,7 @@ test.each(
   Object.entries(LINES).flatMap(([where, line]) =>
     encodings.map(([how, encode]) => [where, how, line, encode] as const),
   ),
-)('a token %s (%s) never appears in the output', async (_, __, line, encode) => {
+)('simulate never prints a token that appears %s (%s)', async (_, __, line, encode) => {
   expect(line).toContain(TOKEN);
   const log = folder.write(
     'audit.log',
@@ -105,7 +105,7 @@ test.each(
 });
 
 test.each(Object.entries(LINES).filter(([, line]) => line !== WHOLE))(
-  "the error does not quote a token %s when that is the log's only line",
+  "simulate's error message does not quote a token %s when the log has only that line",
   async (_, line) => {
     const { out, err } = await run(['simulate', '-f', FULL, folder.write('audit.log', line)], {
       env: { AUDIT_POLICY_LOG_LEVEL: 'debug' },

@@ -28,7 +28,7 @@ const LONG_LIST = folder.write(
   ]),
 );
 
-test('the table shows even the smallest row if it is security-relevant, and totals the rest', async () => {
+test("simulate's table shows a security-relevant row however small it is, and sums up the omitted rows", async () => {
   const { out } = await simulate('--top', '2', LONG_LIST);
   expect(out.trimEnd().split('\n').slice(-3)).toEqual([
     expect.stringContaining('other security-relevant activity:'),
@@ -37,7 +37,7 @@ test('the table shows even the smallest row if it is security-relevant, and tota
   ]);
 });
 
-test('JSON and the HTML report truncate harmless reads first and show their total', async () => {
+test('when the JSON output or the HTML report is truncated, harmless reads are omitted first and their total is shown', async () => {
   const report = folder.write('report.html', '');
   const { out } = await simulate('-o', 'json', '--report', report, LONG_LIST);
   const { log } = JSON.parse(out) as Simulation;
@@ -91,7 +91,7 @@ test('the sessions of a CI pipeline are merged into one row', async () => {
   expect(out).toMatch(/\n +30 .* run-\d+ through admin and 29 more get configmaps/);
 });
 
-test('a loss identifies the user behind a shared account', async () => {
+test('the entry for a dropped request identifies the user behind a shared account', async () => {
   const policy = folder.write(
     'none.yaml',
     'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]\n',
@@ -100,13 +100,13 @@ test('a loss identifies the user behind a shared account', async () => {
   expect(out).toContain('user=admin person=dora verb=get configmaps');
 });
 
-test('a row that contains only dry runs is labelled as such', async () => {
+test('simulate labels a row that contains only dry-run requests', async () => {
   const dryRun = event({ verb: 'patch', requestURI: '/api/v1/namespaces/day/configmaps/web?dryRun=All' });
   const { out } = await simulate(folder.write('dry.log', toJsonLines([dryRun])));
   expect(out).toContain('jane patch configmaps, only dry runs');
 });
 
-test('a Kibana hit is read from _source if its fields are incomplete', async () => {
+test("an event in a Kibana search hit is read from _source if the hit's fields are incomplete", async () => {
   const hit = {
     fields: {
       requestURI: ['/api/v1/pods'],

@@ -24,7 +24,7 @@ const text = fc.string({
   ),
 });
 
-test.each(HOSTILE)('%j is escaped as %j', (raw, shown) => {
+test.each(HOSTILE)('the text %j is escaped as %j for the terminal', (raw, shown) => {
   expect(printable(raw)).toBe(shown);
   expect(isPrintable(raw)).toBe(false);
 });
@@ -71,4 +71,4 @@ test.each([
   ['e\u0301', 1],
   ['😀!', 3],
   ['ﬁ', 1],
-])('%j is %i columns wide', (shown, columns) => expect(displayWidth(shown)).toBe(columns));
+])('the text %j is %i terminal columns wide', (shown, columns) => expect(displayWidth(shown)).toBe(columns));

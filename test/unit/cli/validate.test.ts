@@ -21,7 +21,7 @@ describe('the examples', () => {
     ],
     { cwd: 'examples' },
   );
-  test.each(names)('example %s is valid', async (name) => {
+  test.each(names)('the example policy %s is valid', async (name) => {
     const { code, out, err } = await run(['validate', `examples/${name}`]);
     expect({ code, err }).toEqual({ code: 0, err: '' });
     expect(out).toMatch(
@@ -65,7 +65,7 @@ describe('the examples', () => {
     ],
   ];
   test.each(refused)(
-    'example %s is invalid, and the message gives the position and a suggestion',
+    'the example policy %s is invalid, and the error message includes the position and a suggestion',
     async (name, lines) => {
       const file = `examples/refused/${name}`;
       const { code, out, err } = await run(['validate', '-f', file]);
@@ -89,7 +89,7 @@ describe('the examples', () => {
 });
 
 describe('JSON output', () => {
-  test('JSON output lists both valid and invalid policies', async () => {
+  test("validate's JSON output lists both valid and invalid policies", async () => {
     const file = folder.write('two.yaml', `${policy('fine')}---\n${policy('bad', '[{level: Metdt}]')}`);
     const { code, out, err } = await run(['validate', file, '-o', 'json']);
     expect({ code, err }).toEqual({ code: 1, err: '' });
@@ -126,7 +126,7 @@ describe('JSON output', () => {
     });
   });
 
-  test('JSON output has no raw control characters and still parses', async () => {
+  test("validate's JSON output does not contain raw control characters and is still valid JSON", async () => {
     const bad = POLICY_FILE.replace('Metadata', '"\\u202e\\u009b2J"');
     const { out } = await run(['validate', '-', '-o', 'json'], { stdin: bad });
     expect(out).not.toMatch(/[\u0080-\u009f\u202e]/);
@@ -134,7 +134,7 @@ describe('JSON output', () => {
   });
 });
 
-test("a file's problems are sorted by line", async () => {
+test('validate sorts the problems in a file by line number', async () => {
   const stdin = `${POLICY_FILE}  verbs: [GET]
 - level: Metadata
   resources: [{group: core, resources: [Pods]}]
@@ -152,7 +152,7 @@ test("a file's problems are sorted by line", async () => {
   expect(json).toMatchObject({ policies: [{ problems }] });
 });
 
-test('the note about further problems is printed last', async () => {
+test('validate prints the note about omitted problems last', async () => {
   const stdin = POLICY_FILE + '- level: x\n'.repeat(200);
   const { out } = await run(['validate', '-'], { stdin });
   expect(out).toMatch(/\nstandard input: error: and more: only the first problems are reported\n1 policy/);
@@ -161,7 +161,7 @@ test('the note about further problems is printed last', async () => {
 describe('--kubernetes-version', () => {
   const validate = (...args: string[]) => run(['validate', '-', ...args], { stdin: ANY_GROUP });
 
-  test('validate defaults to the newest version and warns about fields that the oldest version rejects', async () => {
+  test('validate defaults to the newest Kubernetes version and warns about fields that the oldest version rejects', async () => {
     const { code, out } = await validate();
     expect(code).toBe(0);
     expect(out).toContain(
@@ -182,7 +182,7 @@ describe('--kubernetes-version', () => {
     expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('warning') as unknown });
   });
 
-  test('an invalid version is a usage error', async () => {
+  test('an invalid --kubernetes-version is a usage error', async () => {
     const { code, err } = await validate('--kubernetes-version', 'newest');
     expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining('Write it like 1.34') as unknown });
   });
@@ -206,7 +206,7 @@ describe('policy file detection', () => {
     'empty.yaml': '# nothing yet\n',
   };
 
-  test('files in a folder that contain no policy are skipped', async () => {
+  test('validate skips files in a folder that do not contain a policy', async () => {
     for (const [name, text] of Object.entries(BESIDE)) folder.write(`beside/${name}`, text);
     folder.write('beside/policy.yaml', POLICY_FILE);
     folder.write('beside/manifest.yaml', policy('manifest'));
@@ -222,7 +222,7 @@ describe('policy file detection', () => {
     expect(out).toContain('policy.yaml:1:1: error: apiVersion is missing: write apiVersion: audit.k8s.io/v1');
   });
 
-  test('an unparsable file in a folder fails only if it looks like an audit policy', async () => {
+  test('an unparsable file in a folder fails validation only if it looks like an audit policy', async () => {
     folder.write('unreadable/policy.yaml', 'apiVersion: audit.k8s.io/v1\nrules: [\n');
     folder.write('unreadable/other.yaml', 'rules: [\n');
     folder.write('unreadable/log.json', '{"kind":"Event","apiVersion":"audit.k8s.io/v1"}\n'.repeat(2));

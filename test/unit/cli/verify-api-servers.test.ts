@@ -53,7 +53,7 @@ function inspect(ca = authority.ca, signal = new AbortController().signal): Prom
 const status = (startTime: string, uptimeSeconds: unknown = 60) => ({ startTime, uptimeSeconds });
 const flagz = (file: string) => ({ flags: { 'audit-policy-file': file, 'audit-log-path': '-' } });
 
-test('reconnects until every live API server has returned its status and flags', async () => {
+test('verify reconnects until every live API server has returned its status and flags', async () => {
   const numbers = new Map<Socket, number>();
   // Simulates a load balancer that routes the first three connections to the same API server.
   const assignBackend = (socket: Socket): number => {
@@ -77,11 +77,11 @@ test('reconnects until every live API server has returned its status and flags',
   });
 });
 
-test('other API servers stay unknown if the load balancer always picks the same server', async () => {
+test('verify reports the other API servers as unknown if the load balancer always picks the same server', async () => {
   expect(await inspect()).toMatchObject({ live: 2, apiServers: [{ auditPolicyFile: '/policy.yaml' }] });
 });
 
-test('falls back to the kubeadm and RKE2 static Pods if /flagz is not served', async () => {
+test('verify falls back to the kubeadm and RKE2 static Pods if /flagz is not served', async () => {
   const startedAt = new Date(NOW - 5000).toISOString();
   const pod = (words: object, state: object) => ({
     spec: { containers: [{ name: 'sidecar' }, { name: 'kube-apiserver', ...words }] },
@@ -151,7 +151,7 @@ test.each<[string, Record<string, unknown>, string]>([
   expect(server.received.filter(({ url }) => url === '/trap')).toEqual([]);
 });
 
-test('no request is sent to a server whose certificate is signed by another CA', async () => {
+test('verify does not send a request to a server whose certificate is signed by another CA', async () => {
   const before = server.received.length;
   await expect(inspect(createAuthority('other').ca)).rejects.toThrow('not reachable');
   expect(server.received).toHaveLength(before);

@@ -42,13 +42,13 @@ test.each<[string, Partial<ApiServer>, Verdict['result'], string]>([
     'unknown',
     'it started before the hash was written',
   ],
-])('evaluates an API server with %s', (_, difference, result, reason) => {
+])('verify returns the expected verdict for an API server with %s', (_, difference, result, reason) => {
   const verdict = evaluateApiServer({ ...ENFORCING_SERVER, ...difference }, DESIRED);
   expect(verdict.result).toBe(result);
   expect(verdict.reason.startsWith(reason)).toBe(true);
 });
 
-test('the verdict is unknown if the hash was never written', () =>
+test("verify's verdict is unknown if the policy hash was never written", () =>
   expect(evaluateApiServer(ENFORCING_SERVER, { ...DESIRED, writtenMs: Infinity }).result).toBe('unknown'));
 
 const ENFORCED: Verdict = { result: 'enforced', reason: '' };
@@ -91,6 +91,6 @@ test.each<[string, Verdict[], number, Verdict]>([
         'answers came from 0 of 0 API servers. Try again, or use --child-kubeconfig with another address.',
     },
   ],
-])('evaluates a cluster with %s', (_, apiServers, live, expected) =>
+])('verify returns the expected verdict for a cluster with %s', (_, apiServers, live, expected) =>
   expect(evaluateCluster(apiServers, live)).toEqual(expected),
 );

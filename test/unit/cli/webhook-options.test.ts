@@ -11,7 +11,7 @@ const OPTIONS = {
   assumeKubernetesVersion: { major: 1, minor: 34 },
 };
 
-test('no webhook server is created when its bind address is off', () =>
+test('the webhook server is not created when its bind address is set to off', () =>
   expect(createWebhooks({ ...OPTIONS, webhookBindAddress: 'off' }, { env: {} })).toEqual([]));
 
 test("the operator's namespace is required for self-managed certificates but not with --webhook-cert-dir", () => {

@@ -26,7 +26,7 @@ describe.each([
   );
 
   test.each([1, 2, 4, 5, 100, frame.length - 5, frame.length - 1])(
-    'truncation is reported if the last %i bytes are missing',
+    'a zstd stream is reported as truncated if its last %i bytes are missing',
     async (missing) => {
       const { code, out, err } = await run(['filter', '-'], { stdin: whole.subarray(0, -missing) });
       expect(code).toBe(1);

@@ -14,7 +14,7 @@ afterEach(async () => {
   await rm(dir, { recursive: true });
 });
 
-test('concurrent callers fill the cache once, and leave no lock behind', async () => {
+test('concurrent callers populate the cache only once, and do not leave a lock behind', async () => {
   const target = join(dir, 'deep', 'target');
   let fills = 0;
   const fill = async (into: string): Promise<void> => {
@@ -30,7 +30,7 @@ test('concurrent callers fill the cache once, and leave no lock behind', async (
   expect(await readdir(join(dir, 'deep'))).toEqual(['target']);
 });
 
-test('a failed fill leaves nothing behind, and the next caller retries', async () => {
+test('a failed attempt to populate the cache is cleaned up, and the next caller retries', async () => {
   const target = join(dir, 'target');
   await expect(
     fillOnce(target, async (into) => {

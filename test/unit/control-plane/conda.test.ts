@@ -64,9 +64,12 @@ test.each([
     /^conda failed: Download error$/,
   ],
   ['a program that does not start', () => installer(1), /^conda failed: .*kube-apiserver --version$/],
-])('%s is logged, leaves nothing in the cache, and Go is tried next', async (_, script, message) => {
-  addProgram('conda', script());
-  await expect(ensureBinaries({ allowConda: true, log })).rejects.toThrow(NO_GO);
-  expect(lines.at(-1)).toMatch(message);
-  expect(readdirSync(join(cacheRoot(), 'bin'))).toEqual([]);
-});
+])(
+  '%s is logged and leaves nothing in the cache, and a Go build is tried next',
+  async (_, script, message) => {
+    addProgram('conda', script());
+    await expect(ensureBinaries({ allowConda: true, log })).rejects.toThrow(NO_GO);
+    expect(lines.at(-1)).toMatch(message);
+    expect(readdirSync(join(cacheRoot(), 'bin'))).toEqual([]);
+  },
+);

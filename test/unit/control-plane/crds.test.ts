@@ -10,7 +10,7 @@ test('parses a lock file', () => {
 });
 
 test.each([`module ${PATH} ${SUM}`, `module@v1.0.0 ${PATH}`, `module@v1.0.0 ${PATH} ${SUM.slice(1)}`])(
-  'rejects the line %j',
+  'the lock file parser rejects the line %j',
   (line) => {
     expect(() => parseLock(line)).toThrow(`not MODULE@VERSION PATH SHA256: ${line}`);
   },

@@ -92,7 +92,7 @@ describe('a download', () => {
       },
       'other side closed',
     ],
-  ])('%s is reported in one line, and leaves no file in the cache', async (_, answer, reason) => {
+  ])('%s is reported in one line, and does not leave a file in the cache', async (_, answer, reason) => {
     process.env.AUDIT_POLICY_ENVTEST_MIRROR = `${(await serve(answer)).url.origin}/releases`;
     expect(await downloadArchive(archive, log)).toBeUndefined();
     expect(lines.slice(1)).toEqual([`the download failed: ${reason}`]);
@@ -117,7 +117,7 @@ describe('a download', () => {
   });
 });
 
-test('an unresponsive server times out, and the error recommends installing Go if it is missing', async () => {
+test('a download from an unresponsive server times out, and the error recommends installing Go if Go is missing', async () => {
   const silent = createServer(() => undefined).listen(0, '127.0.0.1');
   await once(silent, 'listening');
   const { port } = silent.address() as AddressInfo;

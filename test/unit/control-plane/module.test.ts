@@ -23,7 +23,7 @@ replace (
 `;
 
 describe('renderGoMod', () => {
-  test('replaces the staging folders with the published modules of the same release', () => {
+  test('renderGoMod replaces the staging directories with the published modules of the same release', () => {
     expect(renderGoMod('v1.34.4', UPSTREAM)).toBe(`module control-plane
 
 go 1.24.0
@@ -43,7 +43,7 @@ replace (
 `);
   });
 
-  test('rejects a go.mod with an unknown layout', () => {
+  test('renderGoMod rejects a go.mod with an unknown layout', () => {
     expect(() => renderGoMod('v1.34.4', 'module k8s.io/kubernetes\n\ngo 1.24.0\n')).toThrow(
       /laid out in a new way/,
     );
@@ -51,11 +51,14 @@ replace (
 });
 
 describe('normalizeVersion', () => {
-  test.each(['1.36.3', 'v1.36.3'])('normalizes %s', (version) => {
+  test.each(['1.36.3', 'v1.36.3'])('normalizeVersion normalizes %s', (version) => {
     expect(normalizeVersion(version)).toBe('v1.36.3');
   });
 
-  test.each(['', '1.36', 'latest', 'v1.36.3/../..', '2.0.0', 'v1.36.3+k0s.0'])('rejects %j', (version) => {
-    expect(() => normalizeVersion(version)).toThrow(/not a Kubernetes version/);
-  });
+  test.each(['', '1.36', 'latest', 'v1.36.3/../..', '2.0.0', 'v1.36.3+k0s.0'])(
+    'normalizeVersion rejects %j',
+    (version) => {
+      expect(() => normalizeVersion(version)).toThrow(/not a Kubernetes version/);
+    },
+  );
 });

@@ -85,7 +85,7 @@ test('skips a program that does not match its pinned checksum, and still downloa
   expect(failures).toEqual(['the download of kubectl failed: the sha256 is not the one in the lock file']);
 });
 
-test('the lock file has the versions that Go would compile', () => {
+test('the lock file pins the same versions that would be built with Go', () => {
   const mod = readFileSync(join(TOOLS, 'go/go.mod'), 'utf8');
   const findModuleVersion = (module: string): string =>
     new RegExp(`^\\s+${module} v(\\S+)`, 'm').exec(mod)?.[1] ?? 'none';

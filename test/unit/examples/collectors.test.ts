@@ -19,7 +19,7 @@ test.each([
   ['otel-eks', 'awscloudwatch', []],
   ['otel-aks', 'azure_event_hub', ['transform/aks']],
 ])(
-  '%s persists its read position, and copies no field before or after the filter',
+  '%s persists its read position, and does not copy any fields before or after the filter',
   (name, receiver, before) => {
     const configuration = dig(read(name), 'alternateConfig') ?? read(name);
     expect(dig(configuration, 'receivers', receiver)).toMatchObject({ storage: 'file_storage' });

@@ -47,7 +47,7 @@ test('the image contains one program file and the licences', () => {
   ]);
 });
 
-test('every copied file exists, and .dockerignore admits only those files', () => {
+test('every file that the Dockerfile copies exists, and .dockerignore allows only those files', () => {
   const sources = [build, image]
     .flatMap((stage) => findInstructions(stage, 'COPY'))
     .filter((text) => !text.startsWith('--from'))
@@ -68,7 +68,7 @@ test('the image has labels for title, description, licence, version and revision
   expect(labels).toContain(`org.opencontainers.image.licenses="${manifest.license}"`);
 });
 
-test('the build uses only known arguments and no environment variables, so it takes no secrets', () => {
+test('the image build uses only known arguments and no environment variables, so it cannot receive secrets', () => {
   const args = dockerfile.stages
     .flatMap((stage) => findInstructions(stage, 'ARG'))
     .concat([...dockerfile.args.keys()]);

@@ -58,7 +58,7 @@ test('no script contains a workflow expression, and no workflow reads event data
   expect(workflows.map(({ text }) => text).join()).not.toContain('github.event.');
 });
 
-test('every action is pinned to one full commit hash, followed by its version', () => {
+test('every action is pinned to a single full commit hash, with its version alongside', () => {
   const versions = new Map<string, Set<string>>();
   for (const { text } of workflows) {
     for (const line of text.split('\n').filter((each) => /^\s*(- )?uses:/.test(each))) {
@@ -80,7 +80,7 @@ test('every job has a timeout, and no checkout persists its token', () => {
 });
 
 describe('a release', () => {
-  test('passes only build arguments that the Dockerfile declares', () => {
+  test('the release workflow passes only build arguments that the Dockerfile declares', () => {
     const [build] = findSteps(findJob('release.yml', 'image'), 'docker/build-push-action');
     const args = String(build?.with?.['build-args']).trim().split('\n');
     const declared = [...readFileSync('Dockerfile', 'utf8').matchAll(/^ARG (\w+)=/gm)].map(

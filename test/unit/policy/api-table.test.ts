@@ -1,7 +1,7 @@
 import { API_GROUPS } from '../../../src/policy/api-groups.ts';
 import { API_RESOURCES, CATEGORY_ALL, KNOWN_RESOURCES } from '../../../src/policy/kubernetes-api.ts';
 
-test('every resource in the built-in table appears in the discovery of a real kube-apiserver', () => {
+test('every resource in the built-in table appears in the discovery data of a real kube-apiserver', () => {
   const known = KNOWN_RESOURCES.map(
     ({ group, resource, subresource, isNamespaced }) => `${group}/${resource}/${subresource} ${isNamespaced}`,
   );
@@ -11,7 +11,7 @@ test('every resource in the built-in table appears in the discovery of a real ku
   expect(named.filter((entry) => !known.includes(entry))).toEqual([]);
 });
 
-test('each name and short name is unique within its API group', () => {
+test('each resource name and short name is unique within its API group', () => {
   const words = API_RESOURCES.flatMap(({ group, resource, kind, shortNames }) =>
     [...new Set([resource, kind.toLowerCase(), ...shortNames])].map((word) => `${word}.${group}`),
   );
@@ -20,7 +20,7 @@ test('each name and short name is unique within its API group', () => {
     expect(API_RESOURCES.filter(({ resource }) => resource === word)).not.toEqual([]);
 });
 
-test('the known API groups match discovery, plus the empty extensions group', () => {
+test('the known API groups are those in the discovery data plus the "extensions" group, which has no resources', () => {
   const groups = new Set(KNOWN_RESOURCES.map(({ group }) => group));
   expect([...API_GROUPS].sort()).toEqual([...groups, 'extensions'].sort());
 });

@@ -20,14 +20,14 @@ describe('reading a policy', () => {
     expect(found[1]).toContain('"Metadata"');
   });
 
-  test('every problem in a file has a line number', () => {
+  test('every problem reported for a policy file has a line number', () => {
     const { problems } = readPolicyFile(
       'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Metdt\n  verb: [get]\n',
     );
     expect(problems.map(({ position }) => position?.line)).toEqual([5, 4]);
   });
 
-  test('misspelt stages and unmatched values are reported together with a misspelt field', () => {
+  test('misspelt stages and values that cannot match any request are reported together with a misspelt field', () => {
     const rules = [
       { level: 'None', user: ['a'], omitStages: ['Panick'] },
       { level: 'None', nonResourceURLs: ['/readyz?verbose'] },
@@ -42,7 +42,7 @@ describe('reading a policy', () => {
     ]);
   });
 
-  test('a misspelt "rules" field is reported once, not also as missing rules', () => {
+  test('a misspelt "rules" field is reported once, without an additional error about missing rules', () => {
     const content = readPolicySpec({ policy: { Rules: [{ level: 'None' }] } });
     expect(content.accepted).toBeUndefined();
     expect(formatProblems(content)).toEqual([expect.stringContaining('"rules"')]);
@@ -52,12 +52,15 @@ describe('reading a policy', () => {
     ['unknown fields', { ...Object.fromEntries(Array.from({ length: 5_000 }, (_, i) => [`k${i}`, 1])) }],
     ['values', { rules: Array(5_000).fill({ level: 'Metdata' }) }],
     ['types', { rules: [{ level: 'None', users: Array(5_000).fill(1) }] }],
-  ])('reports only the first of thousands of invalid %s, and notes that there are more', (_, policy) => {
-    const { problems } = readPolicySpec({ policy });
-    expect(problems).toHaveLength(100);
-    expect(problems.at(-1)).toMatchObject({ code: 'MoreProblems', severity: 'error' });
-    expect(formatErrors(problems)).toMatch(/; and more\.$/);
-  });
+  ])(
+    'given thousands of errors about %s, validation reports only the first ones, with a note that there are more',
+    (_, policy) => {
+      const { problems } = readPolicySpec({ policy });
+      expect(problems).toHaveLength(100);
+      expect(problems.at(-1)).toMatchObject({ code: 'MoreProblems', severity: 'error' });
+      expect(formatErrors(problems)).toMatch(/; and more\.$/);
+    },
+  );
 
   test('a file with too many rules is rejected with a single problem', () => {
     const rules = Array(20_000).fill({ level: 'None' });
@@ -67,14 +70,14 @@ describe('reading a policy', () => {
     expect(more).toEqual([]);
   });
 
-  test('a policy that exceeds the ConfigMap limit is rejected with its size and the limit', () => {
+  test('a policy that exceeds the ConfigMap size limit is rejected with an error that states its size and the limit', () => {
     const users = Array.from({ length: 10_000 }, (_, i) => `user-${String(i).padStart(100, '0')}`);
     const { accepted, problems } = readPolicySpec({ policy: { rules: [{ level: 'None', users }] } });
     expect(accepted).toBeUndefined();
     expect(problems[0]?.message).toMatch(/has \d{7} bytes; a ConfigMap holds at most 1048576/);
   });
 
-  test('rejects a string that would not survive rendering unchanged', () => {
+  test('a policy is rejected if rendering would change one of its strings', () => {
     const { accepted, problems } = readPolicySpec({
       policy: { rules: [{ level: 'None', users: ['a\u0085b'] }] },
     });
@@ -82,7 +85,7 @@ describe('reading a policy', () => {
     expect(problems[0]).toMatchObject({ code: 'CannotRender' });
   });
 
-  test('an accepted policy exposes its digests and its errors for older Kubernetes versions', () => {
+  test('an accepted policy provides its hashes and can be checked against older Kubernetes versions', () => {
     const { accepted } = readPolicySpec({
       policy: { rules: [{ level: 'Metadata', resources: [{ group: '*' }] }] },
     });

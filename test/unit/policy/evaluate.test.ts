@@ -67,7 +67,7 @@ describe('rule conditions', () => {
       false,
     ],
     ['user without verb', { users: ['alice'], verbs: ['list'] }, POD, false],
-  ])('%s', (_, rule, attributes, expected) => {
+  ])("the evaluator matches a request against a rule's conditions: %s", (_, rule, attributes, expected) => {
     expect(matches(rule, attributes)).toBe(expected);
   });
 
@@ -107,7 +107,7 @@ describe('rule conditions', () => {
       true,
     ],
     ['names without resources are ignored', { resourceNames: ['db'] }, POD, true],
-  ])('%s', (_, entry, attributes, expected) => {
+  ])('the evaluator matches a request against a resources entry: %s', (_, entry, attributes, expected) => {
     expect(entryMatches(entry, attributes)).toBe(expected);
   });
 
@@ -123,7 +123,7 @@ describe('rule conditions', () => {
     ['/a*b', '/a*b', true],
     ['/a*b*', '/a*bc', true],
     ['', '', true],
-  ])('URL pattern %j matches path %j: %s', (spec, path, expected) => {
+  ])('matching the URL pattern %j against the path %j returns %s', (spec, path, expected) => {
     expect(matches({ nonResourceURLs: ['/other', spec] }, { ...HEALTH, path })).toBe(expected);
   });
 });
@@ -144,7 +144,7 @@ describe('the decision', () => {
     ],
   };
 
-  test('uses the first matching rule, and merges the omitted stages of the rule and policy', () => {
+  test('the evaluator uses the first matching rule, and merges the omitted stages of the rule and the policy', () => {
     expect(evaluate(policy, POD)).toEqual({
       rule: 1,
       level: 'Metadata',
@@ -153,7 +153,7 @@ describe('the decision', () => {
     });
   });
 
-  test('inherits omitManagedFields from the policy', () => {
+  test('a rule inherits omitManagedFields from the policy', () => {
     expect(evaluate(policy, { ...POD, verb: 'list' })).toMatchObject({ rule: 0, omitManagedFields: true });
     expect(evaluate({ rules: [{ level: 'None' }] }, POD).omitManagedFields).toBe(false);
     expect(evaluate({ rules: [{ level: 'None', omitManagedFields: true }] }, POD).omitManagedFields).toBe(
@@ -161,7 +161,7 @@ describe('the decision', () => {
     );
   });
 
-  test("falls back to level None and the policy's settings if no rule matches", () => {
+  test("the evaluator falls back to level None and the policy's settings if no rule matches", () => {
     const none = {
       rule: -1,
       level: 'None',
@@ -227,7 +227,7 @@ describe('properties', () => {
     );
   });
 
-  test('evaluation returns a decision for arbitrary strings', () => {
+  test('the evaluator returns a decision even if the input contains arbitrary strings', () => {
     fc.assert(
       fc.property(
         arbitraryPolicy(buildVocabulary(hostileString)),

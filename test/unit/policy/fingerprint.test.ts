@@ -72,11 +72,11 @@ describe('equivalent policies have the same fingerprint', () => {
       },
     ],
     ['repeated stages', { ...base, omitStages: ['Panic', 'Panic'] }],
-  ])('%s', (_, policy) => {
+  ])('equivalent policies have the same fingerprint: %s', (_, policy) => {
     expect(fingerprint(policy)).toBe(fingerprint(base));
   });
 
-  test('an empty list of rules is equivalent to a missing list', () => {
+  test('an empty list of rules has the same fingerprint as a missing list', () => {
     expect(fingerprint({ rules: [], omitStages: [] })).toBe(fingerprint({}));
   });
 });
@@ -125,7 +125,7 @@ describe('policies that behave differently have different fingerprints', () => {
       'the stages of a rule',
       { ...base, omitStages: [], rules: [{ ...rule, omitStages: ['Panic'] }, { level: 'Metadata' }] },
     ],
-  ])('%s', (_, policy) => {
+  ])('policies that behave differently have different fingerprints: %s', (_, policy) => {
     expect(fingerprint(policy)).not.toBe(fingerprint(base));
   });
 
@@ -181,7 +181,7 @@ describe('properties', () => {
     );
   });
 
-  test('reordering preserves all decisions, and any edit that changes a decision changes the fingerprint', () => {
+  test('reordering keys and lists preserves all decisions, and any edit that changes a decision changes the fingerprint', () => {
     fc.assert(
       fc.property(plainPolicy, fc.array(request, { minLength: 5, maxLength: 20 }), (policy, requests) => {
         const decisions = (of: AuditPolicy) => requests.map((attributes) => evaluate(of, attributes));

@@ -79,7 +79,7 @@ const FIXABLE: [written: object, meant: object][] = [
   ],
 ];
 
-test.each(FIXABLE)('fixes %j to %j', (written, meant) => {
+test.each(FIXABLE)('the automatic fix changes %j to %j', (written, meant) => {
   expect(applyFixes(withRule(written))).toEqual(withRule(meant));
   expect(readFile(withRule(meant)).problems).toEqual([]);
 });
@@ -116,7 +116,7 @@ const AMBIGUOUS: object[] = [
   { nonResourceURLs: ['/debug/*/heap', 'pods', '', '/api/v1/nodes'] },
 ];
 
-test.each(AMBIGUOUS)('%j is not fixed automatically', (written) => {
+test.each(AMBIGUOUS)('the mistake in %j is not fixed automatically', (written) => {
   const { problems } = readFile(withRule(written));
   expect(problems).not.toEqual([]);
   expect(problems.flatMap(({ changes }) => changes ?? [])).toEqual([]);
@@ -128,9 +128,11 @@ test.each([
   { ...withRule({}), kind: 'AuditPolicy' },
   { ...HEAD, rules: ['none'] },
   { ...HEAD, rules: { level: 'None' } },
-])('%j is fixed to a valid policy', (written) => expect(applyFixes(written)).toEqual(withRule({})));
+])('fixing %j automatically results in a valid policy', (written) =>
+  expect(applyFixes(written)).toEqual(withRule({})),
+);
 
-test('a ClusterRole is not converted to a policy', () => {
+test('the automatic fixes do not convert a ClusterRole to a policy', () => {
   const role = {
     apiVersion: 'rbac.authorization.k8s.io/v1',
     kind: 'ClusterRole',
@@ -139,7 +141,7 @@ test('a ClusterRole is not converted to a policy', () => {
   expect(applyFixes(role)).toBe(role);
 });
 
-test('removes fields that spec.policy ignores or rejects', () => {
+test('the automatic fixes remove fields that spec.policy ignores or rejects', () => {
   const written = { ...withRule({}), apiVersion: 'audit.k8s.io/v1beta1', metadata: { name: 'a' } };
   expect(applyFixes(written, readSpec)).toEqual({ rules: [{ level: 'None' }] });
 });

@@ -14,7 +14,7 @@ test.each([
   ['\u{1c89}\u{1c8b}', '"\u{1c89}\\u1c8b"'],
   ['<&>', '"<&>"'],
   ['\ud83d', '"\ufffd"'],
-])("matches Go's %%q for %j", (text, expected) => {
+])("the Go-style quoting matches Go's %%q for %j", (text, expected) => {
   expect(goQuote(text)).toBe(expected);
 });
 
@@ -25,7 +25,7 @@ test.each([
   ['\ud83d', '"\ufffd"'],
   [['a', '<', '\ud83d'], '["a","\\u003c","\ufffd"]'],
   [[], '[]'],
-])("encodes %j like Go's json.Marshal", (value, expected) => {
+])("the JSON encoding of %j matches Go's json.Marshal", (value, expected) => {
   expect(goJson(value)).toBe(expected);
 });
 

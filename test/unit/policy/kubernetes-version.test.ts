@@ -17,7 +17,7 @@ test.each([
   ['1.29+', 1, 29],
   [' v1.35.2\n', 1, 35],
   ['v2.0.1', 2, 0],
-])('parses %j', (text, major, minor) => {
+])('parseKubernetesVersion parses %j', (text, major, minor) => {
   expect(parseKubernetesVersion(text)).toEqual({ major, minor });
 });
 
@@ -34,11 +34,11 @@ test.each([
   '1.34.1-é',
   '1.3456',
   '-1.34',
-])('%j is not a version', (text) => {
+])('%j is not a valid Kubernetes version', (text) => {
   expect(parseKubernetesVersion(text)).toBeUndefined();
 });
 
-test('versions are compared numerically', () => {
+test('Kubernetes versions are compared numerically', () => {
   const [a, b, c] = [
     { major: 1, minor: 9 },
     { major: 1, minor: 34 },
@@ -51,7 +51,7 @@ test('versions are compared numerically', () => {
   expect(compareVersions(OLDEST_TESTED, NEWEST_TESTED)).toBeLessThan(0);
 });
 
-test('the long tests cover every tested version, and the oracle uses the newest', () => {
+test('the long-running tests cover every Kubernetes version in the tested range, and the Go oracle uses the newest version', () => {
   const minors = Array.from(
     { length: NEWEST_TESTED.minor - OLDEST_TESTED.minor + 1 },
     (_, i) => OLDEST_TESTED.minor + i,

@@ -40,7 +40,7 @@ test('a wildcard is not suggested as a verb', () => {
   expect(findInvalid({ verbs: ['“*”'] })[0]).toHaveLength(1);
 });
 
-test('a namespace has at most 63 characters', () => {
+test('a namespace name can have at most 63 characters', () => {
   expect(findInvalid({ namespaces: ['a'.repeat(63), 'a'.repeat(64)] })).toHaveLength(1);
 });
 
@@ -62,7 +62,7 @@ test.each<Omit<PolicyRule, 'level'>>([
   {
     resources: [{ group: 'user.openshift.io', resources: ['users'], resourceNames: ['Jane', 'kube:admin'] }],
   },
-])('valid names are not reported: %j', (rule) => expect(findInvalid(rule)).toEqual([]));
+])('validation does not report the valid names in %j', (rule) => expect(findInvalid(rule)).toEqual([]));
 
 test.each<[Omit<PolicyRule, 'level'>, ...string[]]>([
   [{ users: ['“alice”'] }, 'alice'],
@@ -85,7 +85,7 @@ test.each<[Omit<PolicyRule, 'level'>, ...string[]]>([
   [{ resources: [{ resources: ['‘pods’'] }] }, 'pods'],
   [{ resources: [{ resources: ['secrets'], resourceNames: ['a\u200bb'] }] }, 'ab'],
   [{ resources: [{ group: 'rbac.authorization.k8s.io', resourceNames: ['“a b”'] }] }, 'a b'],
-])('suggests a replacement for %j', (rule, ...meant) =>
+])('validation suggests a replacement for the incorrect name in %j', (rule, ...meant) =>
   expect(findInvalid(rule).map(([, ...one]) => one)).toEqual([meant]),
 );
 
@@ -94,10 +94,13 @@ test.each<[Omit<PolicyRule, 'level'>, advice: string]>([
   [{ users: ['system:serviceaccount:NAMESPACE:web'] }, 'write the real name instead of NAMESPACE'],
   [{ namespaces: ['$CI_NAMESPACE'] }, 'write the real name instead of $CI_NAMESPACE'],
   [{ users: ['!jane'] }, expect.stringContaining('Put a rule for them before this one') as string],
-])('%j gets advice instead of a suggestion, because it is not a typo', (rule, advice) => {
-  const found = Array.from(findInvalidNames({ rules: [{ level: 'None', ...rule }] }));
-  expect(found).toMatchObject([{ meant: [], advice }]);
-});
+])(
+  'validation gives advice rather than a replacement for %j, because the mistake is not a typo',
+  (rule, advice) => {
+    const found = Array.from(findInvalidNames({ rules: [{ level: 'None', ...rule }] }));
+    expect(found).toMatchObject([{ meant: [], advice }]);
+  },
+);
 
 test.each<[Omit<PolicyRule, 'level'>, id: string, name: string, capital: string, remedy: object]>([
   [{ verbs: ['GET'] }, 'AP009', 'verb', 'G', { suggestion: 'get' }],
@@ -118,25 +121,28 @@ test.each<[Omit<PolicyRule, 'level'>, id: string, name: string, capital: string,
     'C',
     { advice: 'write the lower-case plural, as kubectl api-resources does' },
   ],
-])('upper-case letters in %j cause a warning, and %s in lint', (rule, id, name, capital, remedy) => {
-  const policy = { ...POLICY, rules: [{ level: 'None', ...rule }, { level: 'Metadata' }] };
-  const { accepted, problems } = readPolicyFile(JSON.stringify(policy));
-  expect(accepted).toBeDefined();
-  expect(problems).toEqual([
-    {
-      code: 'CapitalLetter',
-      severity: 'warning',
-      path: expect.stringContaining('rules[0].') as string,
-      message: expect.stringMatching(
-        new RegExp(`^no ${name} is called .*, because of the capital letter ${capital}$`),
-      ) as string,
-      position: expect.anything() as object,
-      ...remedy,
-    },
-  ]);
-  const { findings } = lintText(JSON.stringify(policy));
-  expect(findings.filter(({ path }) => path === problems[0]?.path).map((one) => one.id)).toEqual([id]);
-});
+])(
+  'upper-case letters in %j cause a validation warning and the lint finding %s',
+  (rule, id, name, capital, remedy) => {
+    const policy = { ...POLICY, rules: [{ level: 'None', ...rule }, { level: 'Metadata' }] };
+    const { accepted, problems } = readPolicyFile(JSON.stringify(policy));
+    expect(accepted).toBeDefined();
+    expect(problems).toEqual([
+      {
+        code: 'CapitalLetter',
+        severity: 'warning',
+        path: expect.stringContaining('rules[0].') as string,
+        message: expect.stringMatching(
+          new RegExp(`^no ${name} is called .*, because of the capital letter ${capital}$`),
+        ) as string,
+        position: expect.anything() as object,
+        ...remedy,
+      },
+    ]);
+    const { findings } = lintText(JSON.stringify(policy));
+    expect(findings.filter(({ path }) => path === problems[0]?.path).map((one) => one.id)).toEqual([id]);
+  },
+);
 
 const POLICY = {
   apiVersion: 'audit.k8s.io/v1',
@@ -186,19 +192,22 @@ function findUnreported(policy: unknown, character: string): string[] {
     : [text.split('\n')[line - 1] ?? ''];
 }
 
-test('an invalid value is reported once', () => {
+test('an invalid value in a rule is reported only once', () => {
   const { problems } = readPolicySpec({ policy: { rules: [{ level: 'None', nonResourceURLs: ['“/x”'] }] } });
   expect(problems.map(({ code }) => code)).toEqual(['InvalidValue']);
 });
 
 describe('typographic and invisible characters from copied text are identified', () => {
-  test.each(LOOKALIKES)('reports %j in every field', (character) => {
-    const policies = mutateStrings(POLICY, (text) => text + character);
-    expect(policies).toHaveLength(16);
-    expect(policies.flatMap((policy) => findUnreported(policy, character))).toEqual([]);
-  });
+  test.each(LOOKALIKES)(
+    'validation reports the typographic or invisible character %j in every field',
+    (character) => {
+      const policies = mutateStrings(POLICY, (text) => text + character);
+      expect(policies).toHaveLength(16);
+      expect(policies.flatMap((policy) => findUnreported(policy, character))).toEqual([]);
+    },
+  );
 
-  test('reports them at either end of a value in any policy', () => {
+  test('validation reports typographic and invisible characters at either end of a value in any policy', () => {
     const edits = fc.constantFrom<(character: string) => Edit>(
       (character) => (text) => character + text,
       (character) => (text) => text + character,

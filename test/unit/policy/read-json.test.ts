@@ -12,7 +12,7 @@ function read(text: string, maxDepth = 100) {
   return { value, repeated };
 }
 
-test('parses any JSON value like JSON.parse, regardless of formatting', () => {
+test('the JSON reader parses any JSON value like JSON.parse, regardless of formatting', () => {
   const value = fc.jsonValue({ noUnicodeString: false });
   fc.assert(
     fc.property(value, fc.constantFrom(undefined, 1, '\t'), (json, space) => {
@@ -22,14 +22,15 @@ test('parses any JSON value like JSON.parse, regardless of formatting', () => {
   );
 });
 
-test('__proto__ is treated as an ordinary key', () => {
+test('the JSON reader treats __proto__ as an ordinary key', () => {
   const { value } = read('{"__proto__":{"polluted":true}}');
   expect(Object.keys(value as object)).toEqual(['__proto__']);
   expect((value as { polluted?: unknown }).polluted).toBeUndefined();
   expect({}).not.toHaveProperty('polluted');
 });
 
-test('a lone surrogate becomes U+FFFD', () => expect(read('["\\ud800"]').value).toEqual(['\ufffd']));
+test('the JSON reader replaces a lone surrogate with U+FFFD', () =>
+  expect(read('["\\ud800"]').value).toEqual(['\ufffd']));
 
 test('duplicate keys are reported with their positions, and the last value wins', () => {
   expect(read('{"a":1,"b":[{"c":1,"c":2}],"a":3}')).toEqual({
@@ -41,7 +42,7 @@ test('duplicate keys are reported with their positions, and the last value wins'
   });
 });
 
-test('rejects excessive nesting at the position where the limit is exceeded', () => {
+test('the JSON reader rejects excessive nesting at the position where the limit is exceeded', () => {
   const nested = (depth: number) => '['.repeat(depth) + ']'.repeat(depth);
   expect(isJson(nested(1_000_000))).toBe(true);
   expect(() => read(nested(1_000_000), 32)).toThrow(
@@ -58,4 +59,6 @@ test.each([
   ['\ufeff{', false],
   ['# {', false],
   ['', false],
-])('%j looks like JSON: %s', (text, expected) => expect(looksLikeJson(text)).toBe(expected));
+])('checking whether %j looks like JSON returns %s', (text, expected) =>
+  expect(looksLikeJson(text)).toBe(expected),
+);

@@ -16,14 +16,14 @@ function renderYaml(policy: AuditPolicy): string {
 const HEAD = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nmetadata: {}\n';
 
 describe('the rendered policy', () => {
-  test('the smallest policy has the same hash as in k0rdent', () => {
+  test('the smallest policy renders to the same hash as it does in k0rdent', () => {
     const yaml = renderYaml({ rules: [{ level: 'Metadata' }] });
     expect(yaml).toBe(`${HEAD}rules:\n- level: Metadata\n`);
     expect(sha256Hex(yaml).slice(0, 8)).toBe('da099788');
     expect(sha256Hex(yaml)).toMatch(/^da099788[0-9a-f]{56}$/);
   });
 
-  test('sorts keys, and indents lists to the same column as their key', () => {
+  test('the rendered policy has sorted keys, and its lists start in the same column as their key', () => {
     const policy: AuditPolicy = {
       rules: [
         {
@@ -49,7 +49,7 @@ describe('the rendered policy', () => {
     );
   });
 
-  test('omits empty lists, an empty group and a top-level omitManagedFields: false', () => {
+  test('the rendered policy omits empty lists, an empty group and a top-level omitManagedFields: false', () => {
     const rule = {
       level: 'None',
       users: [],
@@ -64,7 +64,7 @@ describe('the rendered policy', () => {
     expect(yaml).toBe(`${HEAD}rules:\n- level: None\n  resources:\n  - {}\n- level: ""\n`);
   });
 
-  test('renders a policy without rules', () => {
+  test('a policy without rules can be rendered', () => {
     expect(renderYaml({})).toBe(`${HEAD}rules: null\n`);
     expect(renderYaml({ rules: [] })).toBe(`${HEAD}rules: []\n`);
   });
@@ -128,12 +128,12 @@ describe('rendering strings', () => {
     ['folds double quotes', `\t ${word} b`, `"\\t ${word}\n    b"\n`],
     ['folds double quotes before a second space', `\t ${word}  b`, `"\\t ${word}\n    \\ b"\n`],
     ['never folds a literal block', `a\n${word} b c`, `|-\n    a\n    ${word} b c\n`],
-  ])('%s', (_, text, expected) => {
+  ])('the renderer formats a string as expected: %s', (_, text, expected) => {
     expect(renderScalar(text)).toBe(expected);
   });
 
   test.each(['\x7f', '\u0080', '\u009f', '\ufffe', '\uffff', 'a\u0085--- b', '\u0085...\u0085'])(
-    '%j cannot be rendered',
+    'the string %j cannot be rendered',
     (text) => {
       const policy = { rules: [{ level: 'None', users: ['a', text] }] };
       const rendered = renderPolicy(policy);
@@ -143,7 +143,7 @@ describe('rendering strings', () => {
     },
   );
 
-  test('the error lists every string that cannot be rendered', () => {
+  test('a rendering error lists every string that cannot be rendered', () => {
     const bad = '\x7f';
     const policy = {
       omitStages: [bad],
@@ -176,7 +176,7 @@ describe('properties', () => {
     );
   });
 
-  test('a line with only U+00A0 is not treated as blank', () => {
+  test('the renderer does not treat a line that contains only U+00A0 as blank', () => {
     const policy = { rules: [{ level: 'None', users: ['\n\u00a0'] }] };
     expect(parseDocuments(renderYaml(policy))[0]?.problems).toEqual([]);
   });
@@ -195,7 +195,7 @@ describe('properties', () => {
     );
   });
 
-  test('the order of keys does not change the output', () => {
+  test('the order of keys in a policy does not affect the rendered output', () => {
     fc.assert(
       fc.property(arbitraryPolicy(buildVocabulary(nastyString)), (policy) => {
         const reverseKeys = (value: unknown): unknown => {

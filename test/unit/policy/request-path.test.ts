@@ -12,7 +12,7 @@ const NONE = { namespace: '', apiGroup: '', apiVersion: '', resource: '', subres
 const POD = { apiVersion: 'v1', resource: 'pods' };
 
 test.each(SAMPLES.map((sample) => [`${sample.method} ${sample.path}`, sample] as const))(
-  'parses %s like a real kube-apiserver',
+  'parseRequest parses %s in the same way as a real kube-apiserver',
   (_, { method, path, attributes }) => {
     const { path: read, ...found } = parseRequest(method, path);
     // These requests were audited by real API servers. The API version is ignored, because rules do not match on it.
@@ -63,7 +63,7 @@ test.each<[string, string, object]>([
   ['DELETE', '/api/v1/namespaces/a/pods', { verb: 'deletecollection', ...POD, namespace: 'a' }],
   ['OPTIONS', '/api/v1/pods', { verb: '', ...POD }],
   ['GET', '/api/v1/namespaces/a%2Fb/pods/%', { verb: 'get', ...POD, name: '%', namespace: 'a%2Fb' }],
-])('%s %s', (method, uri, expected) => {
+])('parseRequest returns the expected attributes for %s %s', (method, uri, expected) => {
   const { isResourceRequest, path, ...found } = parseRequest(method, uri);
   expect(found).toEqual({ ...NONE, ...expected });
   expect(isResourceRequest).toBe(found.resource !== '');
@@ -91,7 +91,7 @@ test.each([
   expect(parseSelectedName(selector)).toBe(name);
 });
 
-test('formatting and parsing a request path round-trips', () => {
+test('formatting a request path and parsing it again returns the original request', () => {
   for (const { attributes } of SAMPLES.filter((sample) => sample.attributes.isResourceRequest)) {
     const path = toRequestPath(attributes);
     const uri = attributes.verb === 'watch' ? `${path}?watch=1` : path;
@@ -101,7 +101,7 @@ test('formatting and parsing a request path round-trips', () => {
 });
 
 test.each(SAMPLES.map((sample) => [`${sample.method} ${sample.path}`, sample] as const))(
-  'parses %s with the audited verb',
+  'parseEventUri parses %s using the verb from the audit event',
   (_, { method, path, attributes }) => {
     expect(parseEventUri(attributes.verb, path)).toEqual({
       ...parseRequest(method, path),
@@ -110,7 +110,7 @@ test.each(SAMPLES.map((sample) => [`${sample.method} ${sample.path}`, sample] as
   },
 );
 
-test('parsing a URI by verb or by method gives the same result', () => {
+test('parsing a URI with the audit verb gives the same result as parsing it with the HTTP method', () => {
   const segment = fc.constantFrom(
     'api',
     'apis',

@@ -7,7 +7,7 @@ import { readLines } from '../../../tools/vectors/read.ts';
 
 const RULES = 'rules:\n- level: Metadata\n';
 
-test('the running policy of an invalid file matches what upstream loads', () => {
+test('the effective policy computed for an invalid file matches what kube-apiserver loads', () => {
   const documents = readLines(join(import.meta.dirname, '../../vectors/validate.jsonl.gz'))
     .map((line) => JSON.parse(line) as Vector)
     .filter(({ kind }) => kind === 'decode')
@@ -30,7 +30,7 @@ test('the running policy of an invalid file matches what upstream loads', () => 
 });
 
 test.each(['v1beta1', 'v1alpha1'])(
-  '%s is loaded, unless it uses the group "*" from later versions',
+  'a %s policy is loaded unless it uses the group "*", which only later Kubernetes versions support',
   (version) => {
     const text = `apiVersion: audit.k8s.io/${version}\nkind: Policy\n${RULES}`;
     expect(readPolicyFile(text).running).toEqual({ rules: [{ level: 'Metadata' }] });
@@ -45,13 +45,13 @@ test.each([
     'that doubles 40 times',
     `a0: &a0 []\n${Array.from({ length: 40 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]\n`).join('')}`,
   ],
-])('a file with an alias %s is not loaded', (_, fields) => {
+])('a policy file with a YAML alias %s is not loaded', (_, fields) => {
   const head = `apiVersion: audit.k8s.io/v1\nkind: Policy\n${RULES}`;
   expect(readPolicyFile(`${head}a: &a []\nb: *a\n`).running).toBeDefined();
   expect(readPolicyFile(head + fields).running).toBeUndefined();
 });
 
-test('the operator does not compute a running policy for an invalid spec', () => {
+test('the operator does not compute an effective policy for an invalid spec', () => {
   const spec = { policy: { rules: [{ level: 'None', user: ['jane'] }] } };
   expect(readPolicySpec(spec).running).toBeUndefined();
   expect(readPolicySpec(spec, () => undefined).running).toEqual({ rules: [{ level: 'None' }] });

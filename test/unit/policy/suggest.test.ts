@@ -14,7 +14,7 @@ test.each([
   ['Requests', 'Request'],
   ['request-response', 'RequestResponse'],
   ['RequestRespons', 'RequestResponse'],
-])('for the level %s, suggests %s', (word, level) => expect(suggestLevel(word)).toBe(level));
+])('the suggestion for the invalid level %s is %s', (word, level) => expect(suggestLevel(word)).toBe(level));
 
 test.each([
   ['requestReceived', 'RequestReceived'],
@@ -22,19 +22,21 @@ test.each([
   ['RequestRecieved', 'RequestReceived'],
   ['ResponseCompleted', 'ResponseComplete'],
   ['panic', 'Panic'],
-])('for the stage %s, suggests %s', (word, stage) => expect(findClosest(word, STAGES)).toBe(stage));
+])('the suggestion for the invalid stage %s is %s', (word, stage) =>
+  expect(findClosest(word, STAGES)).toBe(stage),
+);
 
 test.each(['', 'x', 'Everything', 'Debug', 'Audit', 'a'.repeat(41), 'Metadata'])(
-  'suggests nothing for %s',
+  'there is no spelling suggestion for %s',
   (word) => expect(suggestLevel(word)).toBeUndefined(),
 );
 
-test('suggests the closest word, and the first one in a tie', () => {
+test('the spelling suggestion is the closest word, or the first candidate if there is a tie', () => {
   expect(findClosest('verbss', ['verb', 'verbs'])).toBe('verbs');
   expect(findClosest('abcdx', ['abcd1', 'abcd2'])).toBe('abcd1');
 });
 
-test('a level of five letters or more with one typo gets the right suggestion', () => {
+test('a level name with five or more letters and one typo is corrected to the intended level', () => {
   const word = fc.constantFrom(...LEVELS.filter((level) => level.length > 4));
   const edited = fc
     .tuple(word, fc.nat(), fc.constantFrom('', 'z'))

@@ -21,7 +21,7 @@ test.each([
   ['100{%', '{%'],
   ['team{#1', '{#'],
   [String.raw`team\x7b\x231`, '{#'],
-])('the user name %s is rejected, with its position and the reason', (user, delimiter) => {
+])('the user name %s is rejected as template syntax, with its position and the reason', (user, delimiter) => {
   const { accepted, problems } = readPolicyFile(policyFile(user));
   expect(accepted).toBeUndefined();
   expect(problems).toMatchObject([
@@ -37,7 +37,7 @@ test('template syntax is allowed in comments and metadata, which are not rendere
   expect(readPolicyFile(text).accepted?.yaml).toContain('a{b}');
 });
 
-test('a policy is accepted only if its rendered bytes contain no Jinja delimiter', () => {
+test('a policy is accepted only if its rendered text does not contain a Jinja delimiter', () => {
   const name = fc.string({ unit: fc.constantFrom('{', '{', '%', '#', ' ', '\n', 'a', 'a'.repeat(79)) });
   const rule = fc.oneof(
     ...['users', 'userGroups', 'verbs', 'namespaces'].map((field) => fc.record({ [field]: fc.tuple(name) })),
@@ -56,10 +56,13 @@ test('a policy is accepted only if its rendered bytes contain no Jinja delimiter
   );
 });
 
-test.each(['validate', 'lint'])('%s fails and explains why', async (command) => {
-  const folder = new TestFolder();
-  const { code, out, err } = await run([command, folder.write('policy.yaml', policyFile('team{#1'))]);
-  folder.remove();
-  expect(code).toBe(1);
-  expect(out + err).toContain('Jinja');
-});
+test.each(['validate', 'lint'])(
+  '%s rejects a policy that contains a Jinja delimiter and explains why',
+  async (command) => {
+    const folder = new TestFolder();
+    const { code, out, err } = await run([command, folder.write('policy.yaml', policyFile('team{#1'))]);
+    folder.remove();
+    expect(code).toBe(1);
+    expect(out + err).toContain('Jinja');
+  },
+);

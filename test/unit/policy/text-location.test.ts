@@ -11,11 +11,11 @@ test.each([
   ['a\n', 2, 2, 1],
   ['ab', 99, 1, 3],
   ['ab', -1, 1, 1],
-])('in %j, offset %i is at %i:%i', (text, offset, line, column) =>
+])('in the text %j, offset %i maps to line and column %i:%i', (text, offset, line, column) =>
   expect(new TextLocation(text).getPosition(offset)).toEqual({ line, column }),
 );
 
-test('a position does not depend on earlier look-ups', () => {
+test('the position returned for an offset does not depend on earlier lookups', () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'é', '😀', '\n', '\r\n') });
   fc.assert(
     fc.property(text, fc.array(fc.nat(60)), (source, offsets) => {

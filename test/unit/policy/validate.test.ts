@@ -115,11 +115,11 @@ describe('upstream error messages', () => {
       { verbs: ['GET'], users: [''], namespaces: ['A b'], omitStages: ['Panic', 'Panic'] },
       [],
     ],
-  ])('%s', (_, rule, expected) => {
+  ])('validation returns the same error messages as upstream: %s', (_, rule, expected) => {
     expect(validateRule(rule)).toEqual(expected.map((message) => `rules[0].${message}`));
   });
 
-  test('reports errors in the same order as upstream', () => {
+  test('validation reports errors in the same order as upstream', () => {
     const rule = { level: 'x', nonResourceURLs: ['y'], resources: [{ group: 'Z' }], omitStages: ['s'] };
     const errors = validatePolicy({ rules: [rule, { level: '' }], omitStages: ['t'] }, NEWEST_TESTED);
     expect(errors.map(({ field }) => field)).toEqual([
@@ -133,7 +133,7 @@ describe('upstream error messages', () => {
     ]);
   });
 
-  test('an error exposes its parts, and the exact path that upstream omits', () => {
+  test('a validation error includes the field, type, value and detail, plus the exact path that upstream does not report', () => {
     const policy = { rules: [{ level: 'None', resources: [{}, { group: 'A' }] }] };
     expect(validatePolicy(policy, NEWEST_TESTED)).toEqual([
       {
@@ -155,7 +155,7 @@ describe('upstream error messages', () => {
 });
 
 describe('aggregate', () => {
-  test('removes duplicate messages', () => {
+  test('aggregating validation errors removes duplicate messages', () => {
     const errors = validatePolicy(
       { rules: [{ level: '', resources: [{ group: 'A' }, { group: 'A' }] }] },
       NEWEST_TESTED,
@@ -180,9 +180,12 @@ describe('kube-apiserver startup errors', () => {
       { rules: [{ level: 'a\u0085b' }] },
       `rules[0].level: Unsupported value: "a b": ${SUPPORTED}`,
     ],
-  ])('%s', (_, policy, expected) => {
-    expect(predictLoadError(policy, NEWEST_TESTED)).toBe(expected);
-  });
+  ])(
+    'predictLoadError returns the error that kube-apiserver reports at startup: %s',
+    (_, policy, expected) => {
+      expect(predictLoadError(policy, NEWEST_TESTED)).toBe(expected);
+    },
+  );
 
   test('a policy that cannot be rendered is rejected', () => {
     expect(predictLoadError({ rules: [{ level: 'None', users: ['\x7f'] }] }, NEWEST_TESTED)).toContain(
@@ -190,7 +193,7 @@ describe('kube-apiserver startup errors', () => {
     );
   });
 
-  test('only older versions reject the wildcard group', () => {
+  test('only older Kubernetes versions reject the wildcard API group', () => {
     const policy = { rules: [{ level: 'None', resources: [{ group: '*' }] }] };
     expect(predictLoadError(policy, NEWEST_TESTED)).toBeUndefined();
     expect(predictLoadError(policy, V135)).toContain('rules[0].resources.group');
@@ -201,7 +204,7 @@ describe('problems reported to the policy author', () => {
   const findProblems = (policy: AuditPolicy, version = NEWEST_TESTED) =>
     toProblems(validatePolicy(policy, version), policy);
 
-  test('a misspelt level gets a suggestion', () => {
+  test('validation suggests the correct spelling of a misspelt level', () => {
     expect(findProblems({ rules: [{ level: 'Metdt' }] })).toEqual([
       {
         code: 'InvalidValue',
@@ -215,7 +218,7 @@ describe('problems reported to the policy author', () => {
     ]);
   });
 
-  test('a misspelt stage gets a suggestion, but an unknown stage does not', () => {
+  test('validation suggests a correction for a misspelt stage, but not for an unknown stage', () => {
     const policy = {
       rules: [{ level: 'None', omitStages: ['requestReceived', 'xyz'] }],
       omitStages: ['panic'],
@@ -227,7 +230,7 @@ describe('problems reported to the policy author', () => {
     ]);
   });
 
-  test('explains when a level is used as a stage, or a stage as a level', () => {
+  test('validation explains the mistake when a level is used as a stage, or a stage as a level', () => {
     const problems = findProblems({ rules: [{ level: 'ResponseComplete', omitStages: ['Metadata'] }] });
     expect(problems.map(({ message }) => message)).toEqual([
       expect.stringMatching(/"ResponseComplete" is a stage, not a level\.$/),
@@ -236,7 +239,7 @@ describe('problems reported to the policy author', () => {
     expect(problems.flatMap(({ suggestion }) => suggestion ?? [])).toEqual([]);
   });
 
-  test('suggests dropping the version from a group', () => {
+  test('validation suggests removing the version from an API group', () => {
     const groups = ['apps/v1', 'core/v1', 'a/b', 'A/v1'];
     const problems = findProblems({
       rules: [{ level: 'None', resources: groups.map((group) => ({ group })) }],
@@ -244,7 +247,7 @@ describe('problems reported to the policy author', () => {
     expect(problems.map(({ suggestion }) => suggestion)).toEqual(['apps', '', undefined, undefined]);
   });
 
-  test('a group that cannot exist is accepted with a warning', () => {
+  test('an API group that cannot exist is accepted with a warning', () => {
     const groups = ['core', 'v1', 'rbac', 'app', 'zzz', 'apps', 'extensions', 'x.io', '*', ''];
     const content = readPolicySpec({
       policy: { rules: [{ level: 'None', resources: groups.map((group) => ({ group })) }] },
@@ -262,7 +265,7 @@ describe('problems reported to the policy author', () => {
     );
   });
 
-  test('reports a missing level', () => {
+  test('validation reports a rule without a level', () => {
     const [problem] = findProblems({ rules: [{ level: '' }] });
     expect(problem?.message).toBe(
       'rules[0].level: Required value: every rule needs one of None, Metadata, Request, RequestResponse',
@@ -276,14 +279,14 @@ describe('problems reported to the policy author', () => {
     expect(problem?.message).toMatch(/^rules\[0\]\.resources\.group: Invalid value: "\*": .*from 1\.36 on/);
   });
 
-  test('reports a policy without rules', () => {
+  test('validation reports a policy without rules', () => {
     const [problem, ...others] = findProblems({ rules: [] });
     expect(others).toEqual([]);
     expect(problem).toMatchObject({ code: 'NoRules', severity: 'error', path: 'rules' });
     expect(problem?.message).toMatch(/^loaded illegal policy with 0 rules: /);
   });
 
-  test('looks up positions by exact path', () => {
+  test('validation looks up the position of each problem by its exact path', () => {
     const policy = { rules: [{ level: 'None', resources: [{}, { group: 'A' }] }] };
     const asked: unknown[] = [];
     const problems = toProblems(validatePolicy(policy, NEWEST_TESTED), policy, (path, part) => {
@@ -313,7 +316,7 @@ describe('properties', () => {
     );
   });
 
-  test('a newer version accepts each policy that an older version accepts', () => {
+  test('a newer Kubernetes version accepts every policy that an older version accepts', () => {
     fc.assert(
       fc.property(plainPolicy, (policy) => {
         fc.pre(predictLoadError(policy, V135) === undefined);

@@ -23,12 +23,12 @@ test.each([
   ['render', 536],
   ['validate', 480],
   ['evaluate', 1509],
-])('every shared vector of kind %s passes', (kind, count) => {
+])('every shared test vector of kind %s passes', (kind, count) => {
   const outcome = runFile(join(ROOT, 'test/vectors', `${kind}.jsonl.gz`));
   expect(outcome).toEqual({ passed: count, failures: [] });
 });
 
-test('only known documents are accepted by kube-apiserver but rejected by the operator', () => {
+test('the operator rejects a document that kube-apiserver accepts only in the known cases', () => {
   const vectors = readLines(join(ROOT, 'test/vectors/validate.jsonl.gz')).map(
     (line) => JSON.parse(line) as Vector,
   );
@@ -61,7 +61,7 @@ describe('the runner', () => {
   };
 
   test.each(['render.jsonl', 'render-2.jsonl', 'render.hidden.jsonl', 'render_x.txt'])(
-    'reads %s, plain or compressed',
+    'the test vector runner reads %s, whether or not the file is compressed',
     (name) => {
       const text = `${toJsonLines(RENDER)}\n${toJsonLines(RENDER)}`;
       expect(runFile(file(name, text))).toEqual({ passed: 2, failures: [] });
@@ -70,7 +70,7 @@ describe('the runner', () => {
   );
 
   test.each(['renders.jsonl', 'other.jsonl', '2-render.jsonl'])(
-    'fails on a file of unknown kind: %s',
+    'the test vector runner fails on a file of unknown kind: %s',
     (name) => {
       expect(runFile(file(name, toJsonLines(RENDER)))).toMatchObject({
         passed: 0,
@@ -97,18 +97,18 @@ describe('the runner', () => {
       'needs a document',
     ],
     ['no request', 'evaluate.jsonl', { id: 'x', policy: {}, expect: {} }, 'expected an object'],
-  ])('fails on a line with %s', (_, name, vector, error) => {
+  ])('the test vector runner fails on a line with %s', (_, name, vector, error) => {
     const { passed, failures } = runFile(file(name, toJsonLines(vector)));
     expect({ passed, ids: failures.map(({ id }) => id) }).toEqual({ passed: 0, ids: ['x'] });
     expect(failures[0]?.error).toContain(error);
   });
 
-  test('fails on a line that is not JSON', () => {
+  test('the test vector runner fails on a line that is not JSON', () => {
     const path = file('render.jsonl', `${toJsonLines(RENDER)}{"id":\n`);
     expect(runFile(path)).toMatchObject({ passed: 1, failures: [{ id: `${path}:2` }] });
   });
 
-  test('fails if any expected field differs', () => {
+  test('the test vector runner fails if any field differs from its expected value', () => {
     const bad = { id: 'b', note: 'why', policy: { rules: [{ level: 'x' }] } };
     const request = { user: null, groups: [], verb: 'get', isResourceRequest: false };
     const decision = { rule: 0, level: 'x', omitStages: [], omitManagedFields: false };
@@ -166,7 +166,7 @@ describe('the runner', () => {
       );
     });
 
-  test('the command prints totals, and its exit code reflects failures and unreadable files', async () => {
+  test('the test vector runner prints totals, and its exit code reflects failures and unreadable files', async () => {
     const good = file('render-good.jsonl', toJsonLines(RENDER));
     const bad = file(
       'render-bad.jsonl',

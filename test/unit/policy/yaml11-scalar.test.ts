@@ -84,7 +84,7 @@ describe('plain scalars are resolved like yaml.v2', () => {
     ['+.nan', 'str', '+.nan'],
     ['.iNF', 'str', '.iNF'],
     ['12:30:45', 'str', '12:30:45'],
-  ] as const)('%j is %s', (text, kind, value) => {
+  ] as const)('the plain scalar %j resolves to the type %s', (text, kind, value) => {
     expect(resolvePlainScalar(text)).toEqual({ kind, value });
   });
 
@@ -99,7 +99,7 @@ describe('plain scalars are resolved like yaml.v2', () => {
     '2001-12-14T21:59:43,123456789012-24:60',
     '2001-12-14 21:59:43',
     '2001-12-14   1:2:3.5',
-  ])('%j is a timestamp, which keeps its text', (text) => {
+  ])('the plain scalar %j resolves to a timestamp and keeps its original text', (text) => {
     expect(resolvePlainScalar(text)).toEqual({ kind: 'timestamp', value: text });
   });
 
@@ -127,11 +127,11 @@ describe('plain scalars are resolved like yaml.v2', () => {
     '2001-12-14\t21:59:43',
     '2001-12-14 ',
     '2001-12-14T',
-  ])('%j is not a timestamp', (text) => {
+  ])('the plain scalar %j does not resolve to a timestamp', (text) => {
     expect(resolvePlainScalar(text)).toEqual({ kind: 'str', value: text });
   });
 
-  test('a scalar with a megabyte of digits is resolved', () => {
+  test('a plain scalar with a megabyte of digits can be resolved', () => {
     const zeros = '0'.repeat(1 << 20);
     expect(resolvePlainScalar(`1${zeros}`)).toEqual({ kind: 'str', value: `1${zeros}` });
     expect(resolvePlainScalar(`0x${zeros}f`)).toEqual({ kind: 'int', value: 15 });
@@ -148,6 +148,6 @@ test.each([
   [':1', false],
   ['a:1', false],
   ['1:1x', false],
-])('%j looks like base 60: %s', (text, expected) => {
+])('checking whether %j looks like a base-60 number returns %s', (text, expected) => {
   expect(isBase60Float(text)).toBe(expected);
 });

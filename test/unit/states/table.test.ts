@@ -9,7 +9,7 @@ describe('the state table', () => {
     expect(ids.filter((id) => !/^[a-z][a-z0-9-]{1,40}$/.test(id))).toEqual([]);
   });
 
-  test('has a unique description for each state', () => {
+  test('each state in the state table has a unique description', () => {
     const descriptions = STATES.map(({ group, given }) => `${group}: ${given}`);
     expect(descriptions.filter((text, index) => descriptions.indexOf(text) !== index)).toEqual([]);
   });

@@ -15,7 +15,7 @@ function program(name: string): string {
   return path;
 }
 
-test('uses a browser on PATH, and prefers chromium', async () => {
+test('the tests use a browser from PATH, preferring chromium', async () => {
   program('google-chrome');
   const path = program('chromium');
   expect(await ensureChromium({ PATH: `/nowhere:${folder}` })).toEqual({ executablePath: path, env: {} });

@@ -100,7 +100,7 @@ describe('KubeadmControlPlane', () => {
     expect(extractValues(lines, 'cluster')).toEqual(expect.arrayContaining(played.map(clusterLetters)));
   });
 
-  test('conditions lag: first both objects are stale, then only the Cluster', () => {
+  test('conditions lag behind a change: at first both objects are stale, then only the Cluster is', () => {
     const played = trace(edit(start(KIND), 'two')).map((plane) => [
       describeControlPlane(plane),
       clusterLetters(plane),
@@ -115,14 +115,14 @@ describe('KubeadmControlPlane', () => {
     ]);
   });
 
-  test('a dead Machine leaves the cluster available, has no Node, and counts as up to date', () => {
+  test('a failed Machine has no Node and counts as up to date, and the cluster stays available', () => {
     const broken = runUntilStable(edit(start(KIND), 'deadly'));
     expect(clusterLetters(broken)).toBe(readClusterApiResult('bad').conditions);
     expect(controlPlaneStatus(broken)).toMatchObject({ replicas: 4, readyReplicas: 3, upToDateReplicas: 1 });
     expect(buildMachines(broken).map(({ status }) => 'nodeRef' in status)).toEqual([true, true, true, false]);
   });
 
-  test('a fix is blocked by the dead Machine until a user deletes it', () => {
+  test('a fix is blocked by the failed Machine until a user deletes that Machine', () => {
     const bad = edit(start(KIND), 'deadly');
     const corrected = runUntilStable(edit(runUntilStable(bad), 'two'));
     expect(policies(corrected)).toBe('one one one deadly!');
@@ -209,7 +209,7 @@ describe('K0smotronControlPlane', () => {
     ).toEqual(new Set(['True']));
   });
 
-  test('with three pods, no Cluster condition changes, and a fix waits until the dead pod is deleted', () => {
+  test('with three pods, the Cluster conditions do not change, and a fix waits until the failed pod is deleted', () => {
     const bad = edit(start(KIND, 3, 'b'), 'deadly');
     const corrected = runUntilStable(edit(runUntilStable(bad), 'two'));
     expect([getMountedHash(corrected), policies(corrected)]).toEqual(['two', 'one one deadly!']);
@@ -227,7 +227,7 @@ describe('K0smotronControlPlane', () => {
     expect(starts(played)).toEqual(newPods.map(({ seen }) => seen.split(' ')[0]));
   });
 
-  test('with a single dead pod, the probe fails first, and k0smotron reports the pod as up to date', () => {
+  test('when the only pod fails, the probe fails first, and k0smotron reports the pod as up to date', () => {
     const bad = edit(start(KIND, 1), 'deadly');
     const recorded = filterLines(readK0smotronTimeline('bad-one-pod'), 'a', 'CAPI Cluster').slice(0, 2);
     expect(dropRepeats(trace(bad).map(describeProbe)).slice(1)).toEqual(recorded.map(recordedProbe));
@@ -282,7 +282,7 @@ describe('K0sControlPlane', () => {
     expect(dropRepeats(hashes)).toEqual(['one one one', 'one one one two', 'two', 'two two', 'two two two']);
   });
 
-  test('a dead Machine is Unknown, and a fix waits until it is deleted', () => {
+  test('a failed Machine has the status Unknown, and a fix waits until that Machine is deleted', () => {
     const broken = runUntilStable(edit(start(KIND), 'deadly'));
     const [, dead] = recordedProbes('machines-bad');
     const corrected = runUntilStable(edit(broken, 'two'));

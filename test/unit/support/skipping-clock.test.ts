@@ -24,7 +24,7 @@ test('timers that fall due in the skipped time fire in order, each at its own ti
   expect(clock.now() - Date.now()).toBeGreaterThan(69_000);
 });
 
-test('the clock follows the system clock until pass is called', async () => {
+test('the skipping clock follows the system clock until pass() is called', async () => {
   const clock = new SkippingClock();
   let isAwake = false;
   const sleeping = clock.sleep(30).then(() => (isAwake = true));
@@ -43,7 +43,7 @@ test('an abort signal interrupts a sleep', async () => {
   await expect(sleeping).rejects.toThrow('enough');
 });
 
-test('no time is skipped while work is in progress', async () => {
+test('the clock does not skip ahead while work is in progress', async () => {
   let isBusy = false;
   const clock = new SkippingClock(() => isBusy, 1);
   clock.setTimeout(() => {

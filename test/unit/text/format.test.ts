@@ -43,7 +43,7 @@ test.each([
   expect(formatShare(part, whole)).toBe(text);
 });
 
-test('rates, durations and times have units, and invalid numbers are unknown', () => {
+test('rates, durations and times are formatted with units, and invalid numbers are shown as unknown', () => {
   expect(formatRate(2.461)).toBe('2.46 events/s');
   expect(formatRate(0.0001)).toBe('8.64 events/day');
   expect(formatRate(0)).toBe('none');

@@ -10,7 +10,7 @@ const CHART = 'charts/audit-policy-operator';
 const SOURCE = 'config/crd/k0rdent.mirantis.com_clusterauditpolicies.yaml';
 
 describe('the chart’s README', () => {
-  test('has one row for each documented value, and a single row for a documented map', () => {
+  test('the chart README has one row for each documented value, and a single row for a documented map', () => {
     const values = `
 # Not a description.
 # -- Of a,
@@ -35,7 +35,7 @@ c:
     ['# -- Of a group.\na: 1\nb:\n  c: 1', 'b.c has no "# --" comment'],
     ['# a comment of another kind\na: {}', 'a has no "# --" comment'],
     ['- 1', 'the values are no map'],
-  ])('rejects undocumented values: %j', (values, message) => {
+  ])('generating the chart README fails for undocumented values: %j', (values, message) => {
     expect(() => parseValueRows(values)).toThrow(message);
   });
 });
@@ -43,7 +43,7 @@ c:
 describe('the strict CRD', () => {
   const source = readFileSync(SOURCE, 'utf8');
 
-  test('the strict CRD preserves no unknown fields, and keeps all descriptions', () => {
+  test('the strict CRD does not preserve unknown fields, and keeps all descriptions', () => {
     const strict = renderStrictCrd(source);
     expect(strict).not.toContain('preserve-unknown-fields');
     expect(listDescribedPaths(parse(strict))).toEqual(listDescribedPaths(parse(source)));

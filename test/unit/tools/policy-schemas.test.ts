@@ -56,7 +56,7 @@ test.each<[string, (policy: object) => boolean]>([
   expect(compare(answers)).toEqual({ accepted: 94, refused: 178, 'only validate: CannotRender': 2 });
 });
 
-test('the schema misses only YAML-level errors in documents', () => {
+test('the only errors that the schema misses are YAML-level errors', () => {
   const answers = filterVectors('decode').map(({ document }) => ({
     content: readPolicyFile(String(document)),
     isValid: isPolicy(parseAllDocuments(String(document), POLICY_FILE_LIMITS)[0]?.value),

@@ -50,7 +50,7 @@ function checkLists(rule: PolicyRule, index: number): RawFinding[] {
   );
 }
 
-/** Leaves names such as `system:serviceaccount:kube-system:*` to AP015, which can suggest the equivalent group. */
+/** Detects names such as `system:serviceaccount:kube-system:*`. AP015 reports those, because it can suggest the equivalent group. */
 function isAccount(field: (typeof LITERAL_FIELDS)[number], value: string): boolean {
   return (field === 'users' || field === 'userGroups') && suggestAccount(field, value) !== undefined;
 }

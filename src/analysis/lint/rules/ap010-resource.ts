@@ -104,7 +104,7 @@ function checkEntry({ version }: LintContext, rule: PolicyRule, index: number, e
 
 type EntryIndex = readonly [rule: number, entry: number];
 
-/** Removes the whole entry or rule rather than leave an empty list, which would match more requests. */
+/** Removes names from an entry. If none remain, removes the entry or rule too, because an empty list would match more requests. */
 function removeNames(
   { resources: entries = [] }: PolicyRule,
   [index, entry]: EntryIndex,
@@ -182,7 +182,7 @@ function findMistake(group: string, written: string, version: KubernetesVersion)
   return { hint: 'kubectl api-resources lists the names and their groups' };
 }
 
-/** Subresources that only the kubelet authorizes. When sent through kube-apiserver, these are requests for `nodes/proxy`. */
+/** These subresources exist only in kubelet authorization. kube-apiserver sees such requests as `nodes/proxy`. */
 const KUBELET_SUBRESOURCE = /^(?:checkpoint|configz|healthz|metrics|pods|spec|stats)$/;
 
 function checkSubresource({ resource, subresource, group }: NamedResource): Mistake {

@@ -16,7 +16,7 @@ import {
 import { matchRequests, SYSTEM_COMPONENTS } from '../sensitive.ts';
 
 const STREAMS = ['pods/exec', 'pods/attach', 'pods/portforward'];
-/** Under these profiles the finding is an error: CIS 3.2.2 and PCI DSS 10.2.1 require exec, and an allow-list includes it on purpose. */
+/** These profiles treat the finding as an error. CIS 3.2.2 and PCI DSS 10.2.1 require exec logging, and an allow-list opts in to it. */
 const STRICT_PROFILES: readonly Profile[] = ['allow-list', 'cis', 'pci'];
 
 const RULE_COMMENT = 'kubectl opens these streams with get since Kubernetes 1.31, and with create before.';
@@ -66,14 +66,14 @@ interface StreamGap extends Gap {
   witness: Witness;
 }
 
-/** Adds the missing verb only to a rule that is limited to streams. In a broader rule, the verb could record every read. */
+/** Suggests adding the missing verb only if the rule is limited to streams. In a broader rule, adding it could log every read. */
 function buildAdvice(
   { rules, formatRule }: LintContext,
   { rule, lost, pattern, witness }: StreamGap,
 ): Pick<RawFinding, 'hint' | 'fix'> {
   const policyRule = rules[rule] ?? { level: 'None' };
   const { verbs = [], omitStages } = policyRule;
-  // An entry with resourceNames never matches a create, but it would match the added get.
+  // An entry with resourceNames never matches a create request, but it would start to match once the get verb is added.
   const { resources = [] } = toMatchable({ ...policyRule, verbs: [...verbs, lost] }) ?? {};
   const names = resources.flatMap((entry) => (entry.resources?.length ? entry.resources : ['*']));
   const isOnlyStreams = names.length > 0 && names.every((name) => STREAMS.includes(name));
@@ -94,8 +94,8 @@ function buildAdvice(
 }
 
 /**
- * Finds a rule that records streams for only one of their two verbs, while no other rule records the second. Under whole-cluster profiles,
- * only rules that list the streams count, because otherwise the mistake is in the rule that drops them.
+ * Finds a rule that logs streaming requests for either get or create, where no other rule logs the missing verb. Whole-cluster profiles
+ * only consider rules that list the streaming subresources explicitly, because otherwise the rule that drops them is at fault.
  */
 export function findStreamGap(context: LintContext): StreamGap | undefined {
   const { isAllowList } = context;

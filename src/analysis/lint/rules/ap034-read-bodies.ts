@@ -7,7 +7,7 @@ import { READS } from '../../../policy/kubernetes-api.ts';
 import { matchRequests } from '../sensitive.ts';
 
 const OBJECT_READS = { ...matchRequests([{ group: '*' }], ['list', 'get']), userGroups: [AUTHENTICATED] };
-/** AP021 reports the bodies of Secrets. The subresources cannot be listed, and AP039 recommends recording them. */
+/** Ignore Secrets, which AP021 reports, and these subresources, which cannot be listed and which AP039 recommends logging. */
 const IGNORED = {
   resources: [
     { resources: ['secrets'] },

@@ -31,7 +31,7 @@ export const rule: LintRule = {
   check: ({ rules }) =>
     rules.flatMap((policyRule, index) => {
       const { level, verbs = [], resources = [] } = policyRule;
-      // The read-only copy that AP034 recommends is meant to match no more than the original rule.
+      // AP034 recommends adding a read-only copy of a rule. Do not report that copy, which should match no more than the original.
       const isCopy =
         verbs.every((verb) => READS.includes(verb)) &&
         rules.some(
@@ -68,7 +68,7 @@ function describeMatch(verb: string): string {
     : 'matches only with a field selector for metadata.name';
 }
 
-/** A rule at level None must not drop more than before. A recording rule is widened to all objects, which may not be intended. */
+/** Builds a fix that never makes a None rule drop more. For other levels, it widens the rule to all objects, which may be unwanted. */
 function buildAdvice(
   rule: PolicyRule,
   index: number,

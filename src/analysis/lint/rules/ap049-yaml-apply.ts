@@ -4,7 +4,7 @@ import { ALL_PROFILES, type LintRule, type RawFinding } from '../rule.ts';
 import { RBAC_OBJECTS, recordsBodies, matchRequests } from '../sensitive.ts';
 
 const STAGE = 'RequestReceived';
-/** From this version on, the API server records the body of a patch as JSON. */
+/** The first Kubernetes version in which the API server records the body of a patch as JSON. */
 export const YAML_APPLY_FIXED_IN = { major: 1, minor: 37 };
 /** A server-side apply is a patch, even if it creates the object. */
 const RBAC_PATCHES = matchRequests(RBAC_OBJECTS, ['patch']);

@@ -29,7 +29,7 @@ export const rule: LintRule = {
     context.rules.flatMap((policyRule, index) => {
       const { verbs = [] } = policyRule;
       if (!verbs.includes('update') || verbs.includes('patch') || isForApprovals(policyRule)) return [];
-      // Ignore requests whose bodies contain credentials, and requests without bodies. A later rule may rightly record those at Metadata.
+      // Ignore requests that have no body or whose body contains credentials. It is fine for a later rule to log those at Metadata.
       const credentials = listProtectedKinds(context).map(({ resources }) => ({ resources: [...resources] }));
       const gap = findGap(
         context,
@@ -56,7 +56,7 @@ export const rule: LintRule = {
     }),
 };
 
-/** Whether the rule is only for `kubectl certificate approve`, which sends an update. */
+/** Whether the rule only covers `kubectl certificate approve`, which sends an update rather than a patch. */
 function isForApprovals({ resources = [] }: PolicyRule): boolean {
   const names = resources.flatMap((entry) => entry.resources ?? ['*']);
   return names.length > 0 && names.every((name) => name.endsWith('/approval'));

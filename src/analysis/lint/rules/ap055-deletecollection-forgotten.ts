@@ -50,7 +50,7 @@ export const rule: LintRule = {
     }),
 };
 
-/** Narrows an entry to the resources that support deletecollection. Such a request has no object name. */
+/** Narrows an entry to the resources that support deletecollection. A deletecollection request never has an object name. */
 function selectCollections({
   group = '',
   resources = [],

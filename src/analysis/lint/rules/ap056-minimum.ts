@@ -146,7 +146,7 @@ function needsFirstStage({ version }: LintContext, { level, conditions, reasons 
   return reasons.length > 0 && recordsBodies(level) && isApplied && isAffected;
 }
 
-/** Builds a new rule that records at least as much as the violating rule. `isMoved` means that each rule must omit RequestReceived. */
+/** Builds a rule that logs at least as much as the violating rule. `isMoved` is set if RequestReceived must be omitted per rule. */
 function buildRule(context: LintContext, index: number, missing: MissingRule, isMoved: boolean): PolicyRule {
   const {
     level: ownLevel = 'None',
@@ -156,7 +156,7 @@ function buildRule(context: LintContext, index: number, missing: MissingRule, is
   const level = levelRank(ownLevel) > levelRank(missing.level) ? ownLevel : missing.level;
   if (level === 'None') return { level, ...missing.conditions };
   const isExemption = missing.reasons.length === 0;
-  // A rule at level None has no omitStages to copy, so follow the convention of the other rules.
+  // A None rule has no omitStages to copy, so omit the first stage if all the other rules do.
   const isUsual = ownLevel === 'None' && isOmittedByAllRules(context);
   const omitStages = [...new Set([...ownStages, ...(isMoved || isUsual ? [FIRST_STAGE] : [])])].filter(
     (stage) => isExemption || (stage === FIRST_STAGE && !needsFirstStage(context, missing)),

@@ -12,9 +12,9 @@ import { checkAccess } from './permissions.ts';
 /** Information about the installed CRDs that other checks depend on. */
 export interface Definitions {
   findings: Finding[];
-  /** KCM 1.10 or newer is installed. */
+  /** True if KCM 1.10 or newer is installed. */
   kcmPresent: boolean;
-  /** Some version of KCM is installed. */
+  /** True if any version of KCM is installed. */
   hasManagements: boolean;
   isReferencePruned: boolean;
   hasPolicies: boolean;
@@ -31,7 +31,7 @@ interface Definition {
   isSpecImmutable?: boolean;
 }
 
-/** Checks that the CRDs are installed and served. With `acceptsOldKcm`, KCM older than 1.10 is reported but does not fail. */
+/** Checks that the CRDs are installed and served. With `acceptsOldKcm`, KCM older than 1.10 does not fail the check. */
 export async function checkDefinitions(client: KubeClient, acceptsOldKcm = false): Promise<Definitions> {
   const check = (kind: kinds.Resource, missing: IfMissing) => checkDefinition(client, kind, missing);
   const [policies, deployments, helmReleases, reports, managements] = await Promise.all([
@@ -108,7 +108,7 @@ async function checkDefinition(
       isServed: true,
       finding: {
         ...ok(check, `CRD ${name}: served (you have no permission to see its owner)`),
-        // Only the ClusterDeployment schema needs checking. For other kinds, an unreadable CRD just hides the owner.
+        // Only the ClusterDeployment schema has to be checked. For other kinds, the CRD is only read to report its owner.
         ...(kind === kinds.CLUSTER_DEPLOYMENTS ? { unseen: 'aside' as const } : {}),
       },
     };

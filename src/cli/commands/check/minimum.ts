@@ -9,8 +9,8 @@ import { readMinimums } from '../../../operator/webhook/minimum.ts';
 import { info, ok, unchecked, type Finding } from './finding.ts';
 
 /**
- * Checks that the webhook can use the minimum in the operator's namespace. Problems are only warnings, because a failed check would block a
- * chart upgrade.
+ * Checks that the webhook can load the minimum audit policy from the operator's namespace. Problems are reported as warnings, because a
+ * failed check would block a chart upgrade.
  */
 export async function checkMinimum(client: KubeClient, namespace: string): Promise<Finding[]> {
   try {

@@ -24,7 +24,7 @@ export interface ReferenceChange {
   /** Undefined unless both references resolve to a valid policy. */
   compared: PolicyComparison | undefined;
   after: PolicySide | undefined;
-  /** If there is no valid old policy, every recorded request counts as newly recorded. */
+  /** If the old policy is missing or invalid, every request that the new policy records counts as a change. */
   requests: RequestChanges;
 }
 

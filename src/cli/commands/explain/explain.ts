@@ -19,7 +19,7 @@ import { explanationToJson, formatExplanation, findPolicyMismatch, type Explaine
 
 interface Options {
   filename: string[];
-  /** False for `--no-user`. */
+  /** The username, or false if `--no-user` was given. */
   user?: string | false;
   group?: string[];
   verb?: string;
@@ -183,7 +183,8 @@ function formatExplanations(
 const MAX_LENGTH = 300;
 
 /**
- * Rejects a command line that has no `-f`, or that has kubectl flags without a preceding `--`, since they would be parsed as ours.
+ * Rejects a command line that is missing `-f`. Also rejects kubectl flags that are not preceded by `--`, because they would be parsed as
+ * our own flags.
  * @param words the arguments, starting with the subcommand. Commander strips a `--` that is not preceded by an option.
  * @throws UsageError showing the corrected command line
  */

@@ -13,7 +13,7 @@ export interface ExplainedRequest {
   explanation: Explanation;
 }
 
-/** Formats a request and the policy's decision. With `isVerbose`, main requests also show why each rule does or does not match. */
+/** Formats a request and the policy's decision. With `isVerbose`, also explains why each rule does or does not match a main request. */
 export function formatExplanation(
   { policy, input, explanation }: ExplainedRequest,
   notes: readonly string[],

@@ -19,7 +19,7 @@ import type { Fleet } from '../../fleet/read-fleet.ts';
 
 export interface Outcome {
   isReleased: boolean;
-  /** The release failed in a way that could affect the remaining clusters too. */
+  /** True if the release failed in a way that could also affect the remaining clusters. */
   isFatal: boolean;
   message: string;
 }
@@ -35,8 +35,8 @@ export interface ReleaseOptions {
 
 /**
  * Removes the policy from clusters. Each iteration refreshes a cluster and asks `planRelease` for the next step: `write` sends the actions
- * and plans again, `wait` polls until the timeout, and `done`, `left` and `failed` end the loop. The reference in the HelmRelease values is
- * removed first. The ConfigMap is deleted only after Flux has rolled out that change.
+ * and plans again, `wait` polls until the timeout, and `done`, `left` and `failed` end the loop. The policy reference is removed from the
+ * HelmRelease values first. The ConfigMap is deleted only after Flux has rolled out that change.
  */
 export class Releaser {
   readonly #options: ReleaseOptions;
@@ -107,7 +107,7 @@ export class Releaser {
     return now;
   }
 
-  /** Sends the writes in order and stops at the first failure. After a conflict, the caller plans again. */
+  /** Sends the write requests in order and stops at the first failure. After a conflict, the caller computes a new plan. */
   async #send(
     actions: readonly Action[],
     deployment: ClusterDeployment,
@@ -191,7 +191,7 @@ export function planRelease(observed: Observed): Step {
   const cleared = withoutReference(observed);
   const { configMap, helmRelease } = cleared;
   const { actions: planned, condition } = planCluster(cleared, SETTINGS);
-  // Only the operator records phases and halts, because it tracks the deadlines.
+  // Leave rollout phases and halts for the operator to record, because only the operator tracks their deadlines.
   const actions = planned.filter((action) => !isRecordWrite(action));
   if (actions.length > 0) return { type: 'write', actions };
   if (typeof condition !== 'string' && !(condition.reason === 'RolloutFailed' && helmRelease?.failure)) {

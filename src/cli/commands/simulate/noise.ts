@@ -70,7 +70,7 @@ interface NoiseOptions {
   hasRules: boolean;
 }
 
-/** Lists the largest groups, then the remaining security-relevant groups, then a total for the rest. The rows add up to 100 %. */
+/** Lists the largest groups, then any other security-relevant groups, then a total for the rest. The rows add up to 100%. */
 function formatNoiseTable(all: readonly Activity[], { whole, top, names, hasRules }: NoiseOptions): string {
   const row = ({ activities, written }: ActivityGroup, name: string, hasRule = true): string[] => {
     const perDay = activities.reduce((sum, one) => sum + (one.perDay?.events ?? 0), 0);
@@ -131,7 +131,7 @@ function formatNoiseTable(all: readonly Activity[], { whole, top, names, hasRule
   return `${table}\n  and ${formatCount(rest.length, 'more row')}, ${formatCount(events, 'event')} (--top ${rows} shows them)`;
 }
 
-/** Lists a user's rarest actions first, so that a single read of a Secret appears before pod listings that ran all day. */
+/** Lists a user's rarest actions first, so that a single Secret read is not buried under thousands of pod list requests. */
 function formatActions(activities: readonly Activity[], top: number, { what }: ActivityLabels): string {
   const actions = activities
     .toSorted((a, b) => a.written.events - b.written.events)
@@ -180,7 +180,7 @@ function describeAppliedRules(rules: readonly RuleResult[]): string[] {
   return [`  ${name}: ${describeApplied(first)}`];
 }
 
-/** Explains why some rules match no events, and what the log cannot show about the other rules. */
+/** Explains why some rules did not match any events, and why the figures for other rules may be incomplete. */
 function listRuleNotes(rules: readonly RuleResult[]): string[] {
   return rules
     .filter(({ rule, isDead, isAlreadyApplied }) => (rule >= 0 || !isDead) && !isAlreadyApplied)

@@ -92,8 +92,8 @@ export function renderHtmlReport(
 const GB = 1e9;
 
 /**
- * Implements lint rule AP043, which needs a log. If there is no policy, the log itself is checked. A policy whose daily volume cannot be
- * computed counts as over budget.
+ * Implements lint rule AP043, which requires a log. If no policy is given, the volume of the log itself is checked. A policy whose daily
+ * volume cannot be computed is treated as over budget.
  */
 export function exceedsBudget({ policies, log }: Simulation, budget: number | undefined, io: Io): boolean {
   if (budget === undefined) return false;

@@ -63,7 +63,7 @@ export function formatSuggestedPolicy(
   return toCommentedYaml(policy, ['rules'], { heading, comments }) + retained;
 }
 
-/** Routine traffic that is rare in this log is deliberately still recorded, so suppress the lint finding about it. */
+/** The policy deliberately records routine traffic that is rare in this log, so suppress the lint finding about it. */
 function commentLastRule(policy: AuditPolicy, version?: KubernetesVersion): Pick<CommentedRule, 'why'> {
   const { why } = recordEverythingElse();
   const { findings } = lintPolicy(readPolicySpec({ policy }), {
@@ -76,7 +76,7 @@ function commentLastRule(policy: AuditPolicy, version?: KubernetesVersion): Pick
     : { why };
 }
 
-/** Returns YAML rules that drop noise. The user pastes them into the policy, which preserves the file's comments. */
+/** Returns YAML rules that drop noise. The user pastes them into the policy file, so its comments are preserved. */
 export function formatSuggestedRules(
   { log, policies: [given] }: Simulation,
   current: SimulatedPolicy,

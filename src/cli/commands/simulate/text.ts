@@ -90,7 +90,7 @@ function formatPolicyHeader(policy: PolicyResult): string[] {
   ];
 }
 
-/** The precision symbols that prefix the figures, and a note about assumed body sizes. */
+/** The symbols that mark figures as estimates or lower bounds, and a note about assumed body sizes. */
 interface PrecisionMarks {
   events: Precision;
   bytes: Precision;

@@ -3,7 +3,7 @@ import type { ClusterState } from '../../../operator/plan/status/cluster-state.t
 import { orDash, type Column } from '../../fleet/printer.ts';
 import { formatState } from '../../../operator/plan/status/state-names.ts';
 
-/** Returns the table columns. `-o wide` does not extend the default columns, because scripts rely on its column order. */
+/** Returns the table columns. `-o wide` has its own column list, because scripts rely on its column order. */
 export function listColumns(isWide: boolean, now: () => number): Column<ClusterState>[] {
   const cluster: Column<ClusterState> = { header: 'CLUSTER', cell: ({ name }) => name };
   const state: Column<ClusterState> = { header: 'STATE', cell: (cluster) => formatState(cluster.state) };

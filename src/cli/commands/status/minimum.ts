@@ -30,10 +30,10 @@ export interface MinimumOptions extends ShowOptions {
   report?: string;
 }
 
-/** Prints the result and returns whether the clusters pass. */
+/** Prints the compliance report and returns whether the clusters meet the minimum. */
 type ShowMinimum = (fleet: Fleet, states: readonly ClusterState[], selection: Selection) => Promise<boolean>;
 
-/** Reads the `--minimum` file up front, so that mistakes are reported before the fleet is read. Undefined without `--minimum`. */
+/** Reads the `--minimum` file early, so that errors are reported before the fleet is read. Returns undefined if the flag is unset. */
 export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<ShowMinimum | undefined> {
   const { minimum: path, output, report } = options;
   if (path === undefined && report !== undefined) throw new UsageError('--report needs --minimum.');
@@ -74,7 +74,7 @@ export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<S
       await writeAtomically(report, renderCoverageReport(coverage, scope));
       io.err(`report: ${printableLine(report)}\n`);
     }
-    // As in plain `status`, the exit code is 0 if Flux has applied a policy and the nodes cannot be observed.
+    // As with plain `status`, exit with 0 if Flux has applied the policy but the nodes cannot be observed.
     return summary.result === 'kept' || summary.result === 'unconfirmed';
   };
 }
@@ -89,7 +89,7 @@ function requireUsable(minimums: Minimum[], source: string): Minimum[] {
   return minimums;
 }
 
-/** Reads the minimums from the webhook's ConfigMap. Throws a UsageError if it is missing or has a key that the webhook ignores. */
+/** Reads the minimums from the webhook's ConfigMap. Throws a UsageError if the ConfigMap is missing or has an unsupported key. */
 async function fetchMinimums({ client }: Session, namespace: string): Promise<Minimum[]> {
   const subject = `--minimum: ConfigMap ${namespace}/${MINIMUM_CONFIG_MAP}`;
   const configMap = await client.find(CONFIG_MAPS, { namespace, name: MINIMUM_CONFIG_MAP });

@@ -24,7 +24,7 @@ export interface SourceOptions {
   adjust: (state: ClusterState) => ClusterState;
 }
 
-/** Supplies the clusters for `status`. If `fleet` is undefined, they come from ClusterAuditReports. */
+/** Provides the cluster states for `status`. If `fleet` is undefined, the states come from ClusterAuditReports. */
 export interface StatusSource extends Source<ClusterState> {
   fleet?: Fleet;
 }

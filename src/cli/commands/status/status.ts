@@ -88,7 +88,7 @@ export function addStatus(program: Command, io: Io, finish: Finish): void {
     });
 }
 
-/** Returns whether all clusters pass. */
+/** Runs `status` and returns whether all clusters passed. */
 async function runStatus(names: readonly string[], options: StatusOptions, io: Io): Promise<boolean> {
   const showMinimum = await prepareMinimum(options, io);
   return withSession(options, io, async (session) => {
@@ -130,7 +130,7 @@ function isComplete(names: readonly string[], items: readonly ClusterState[]): b
   return items.length > 0 && listMissingNames(names, items).length === 0 && items.every(({ ok }) => ok);
 }
 
-/** Prints the clusters as an overview, as trees, or as requested by `-o` and `--watch`. Returns their final states. */
+/** Prints the clusters as an overview, as trees, or in the format selected by `-o` and `--watch`. Returns their final states. */
 async function showClusters(
   source: StatusSource,
   names: readonly string[],
@@ -171,7 +171,7 @@ async function showClusters(
   return all;
 }
 
-/** Returns the halts, limited to the policies of the selected clusters if there is a selection. Null if halts cannot be read. */
+/** Returns the halted rollouts, filtered to the selected clusters' policies if applicable. Returns null if they cannot be read. */
 async function selectHalts(
   fleet: Fleet | undefined,
   clusters: readonly ClusterState[],
@@ -192,7 +192,7 @@ function formatHeading(
   return text === '' ? '' : `${text}\n`;
 }
 
-/** Returns the notes and summary that follow a finished table. */
+/** Returns the notes and the summary that are printed below the table. */
 function formatFooter(
   items: readonly ClusterState[],
   names: readonly string[],

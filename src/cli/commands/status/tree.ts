@@ -80,7 +80,7 @@ const CHANGES: Readonly<Record<Phase, string>> = {
   stuck: 'not finished by its deadline',
 };
 
-/** Shows which revision the cluster ran at what time. */
+/** Formats the history of the policy revisions that the cluster has run. */
 function formatHistory({ changes }: ClusterState): string {
   if (changes.length === 0) return '';
   const rows = changes.map(({ hash, since, state }, index) => {

@@ -18,7 +18,7 @@ export interface Inspection {
 /* The workload cluster is untrusted. The largest legitimate response is a Pod list, at about 20 KB per Pod. */
 const MAX_BYTES = 2 ** 20;
 const REQUEST_TIMEOUT_MS = 10_000;
-/** Enough connections to reach all of five API servers behind a load balancer that picks backends at random. */
+/** Enough connection attempts to reach each of five API servers behind a load balancer that picks backends at random. */
 const MAX_CONNECTIONS = 40;
 /** An API server renews its Lease every 10 to 20 seconds. After a crash, the stale Lease remains for an hour. */
 const MAX_LEASE_AGE_MS = 60_000;
@@ -97,7 +97,7 @@ async function queryEachServer(
   return [...found.values()];
 }
 
-/** List all versions, and let the API server pick the best version that it serves. */
+/** Accept all known versions, and let the API server pick the best one that it supports. */
 function buildAcceptHeader(kind: string): string {
   const versions = ['v1', 'v1beta1', 'v1alpha1'];
   return versions.map((version) => `application/json;v=${version};g=config.k8s.io;as=${kind}`).join(',');

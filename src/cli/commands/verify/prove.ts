@@ -23,7 +23,7 @@ export interface Proof extends Verdict {
   hash: string | null;
   /** The policy YAML that the hash identifies. */
   text: string | null;
-  /** When the hash was first written for this cluster in the management cluster (RFC 3339). */
+  /** When this revision was first written to the management cluster for this cluster (RFC 3339). */
   writtenAt: string | null;
   checkedAt: string;
   /** Where the kubeconfig was read from. */
@@ -94,7 +94,7 @@ export async function prove(fleet: Fleet, cluster: ClusterState, access?: Access
 
 /**
  * Returns when this revision was first written for the cluster, in epoch milliseconds, or Infinity if it never was. A field manager has a
- * single timestamp for all its fields, so any timestamp may be too late and the earliest is used.
+ * single timestamp for all its fields, so a timestamp can be later than the actual write. The earliest timestamp is therefore used.
  */
 async function findWriteTime(client: KubeClient, cluster: ClusterState, hash: string): Promise<number> {
   const { namespace, name, helmRelease, since } = cluster;

@@ -33,7 +33,7 @@ export function evaluateCluster(apiServers: readonly Verdict[], live: number): V
     const subject = all === 1 ? 'kube-apiserver' : `${found.length} of ${all} API servers`;
     return found[0] && { result, reason: `${subject}: ${found[0].reason}` };
   };
-  // A server that did not respond could be in a worse state than all those that did.
+  // A server that did not respond could be in a worse state than the servers that responded.
   const unanswered: Verdict | undefined =
     apiServers.length < live || all === 0
       ? {

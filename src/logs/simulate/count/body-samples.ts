@@ -88,7 +88,7 @@ export function projectSum({ count, sum, sumOfSquares }: Moments, missing: numbe
   if (count < MIN_SAMPLES) return undefined;
   const mean = sum / count;
   const variance = Math.max(0, (sumOfSquares - count * mean * mean) / (count - 1));
-  // Add the variance of the values to the variance of their mean, then widen the result to allow for a small sample.
+  // Add the variance of the values to the variance of their mean, then increase the result to account for the small sample size.
   const uncertainty = missing * variance + (missing * missing * variance) / count;
   return { sum: missing * mean, variance: uncertainty * computeVarianceFactor(count) };
 }

@@ -11,7 +11,7 @@ export class SeenEvents {
   readonly #map = new Map<string, [Identity, source: number]>();
   #table: HashTable | undefined;
 
-  /** Records an event under a `source` ID below 256. For a duplicate, returns the ID of the source that contained it first. */
+  /** Records an event with its `source` ID, which must be below 256. For a duplicate, returns the source where it was first seen. */
   add({ high, low }: Identity, source = 0): number | undefined {
     if (this.#table !== undefined) return this.#table.add(high, low, source);
     const key = `${high}/${low}`;

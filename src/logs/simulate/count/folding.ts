@@ -10,7 +10,7 @@ import type { RowKey } from '../model/row.ts';
 import { clip, mapRequest, MAX_VALUE_LENGTH } from '../model/strings.ts';
 
 /**
- * The categories of names that a full table can fold, that is, replace with a placeholder.
+ * The categories of names that can be folded (replaced with a placeholder) when the request table is full.
  * - `objects`: names of objects, namespaces and nodes
  * - `accounts`: users and groups
  * - `kinds`: verbs, resources and URLs
@@ -39,7 +39,7 @@ function listReferencedNames(rules: readonly PolicyRule[]): Record<Fold, string[
   };
 }
 
-/** Returns rules that reference the names needed to classify security-relevant requests and to evaluate Falco detections. */
+/** Returns rules that reference every name used to classify security-relevant requests or to evaluate Falco detections. */
 function listBuiltInRules(): PolicyRule[] {
   const { recordCredentials, recordRemoteAccess, recordRbacChanges, recordApiExtensions } = parts;
   const sensitive = [recordCredentials(), recordRemoteAccess(), recordRbacChanges(), recordApiExtensions()];
@@ -65,7 +65,7 @@ function listBuiltInRules(): PolicyRule[] {
   ];
 }
 
-/** Replaces the names in a row key with `OTHER` unless a rule references them, so that those rules' decisions do not change. */
+/** Replaces the names in a row key with `OTHER`. Names that a rule references are kept, so that policy decisions do not change. */
 export class Folding {
   readonly #referenced: Record<Fold, ReadonlySet<string>>;
   /** The URL prefixes that rules reference, longest first. */
@@ -82,7 +82,7 @@ export class Folding {
       .sort((a, b) => b.length - a.length);
   }
 
-  /** Whether a policy makes the same decisions for the folded keys as for the original events. */
+  /** Whether a policy makes the same decisions after the names have been replaced with placeholders. */
   preserves({ rules = [] }: AuditPolicy, folds: ReadonlySet<Fold>): boolean {
     return (Object.entries(listReferencedNames(rules)) as [Fold, string[]][]).every(([fold, names]) =>
       names.every(
@@ -144,7 +144,7 @@ export class Folding {
     };
   }
 
-  /** Preserves an empty name, which denotes cluster scope or a collection, and `prefix`, which rules or detections match on. */
+  /** Keeps an empty name, which denotes cluster scope or a collection. Also keeps `prefix`, because rules or detections match on it. */
   #foldName(fold: Fold, name: string, prefix = ''): string {
     if (name === '' || this.#referenced[fold].has(name)) return name;
     return name.startsWith(prefix) ? prefix + OTHER : OTHER;

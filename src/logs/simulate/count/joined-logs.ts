@@ -1,10 +1,10 @@
 /** Events from a single API server can be out of order by milliseconds, or by up to 30 seconds with webhook batching. */
 const MIN_JUMP_MS = 60_000;
-/** A run with fewer events is too short to identify an API server. */
+/** A sequence with fewer events than this is too short to be attributed to an API server. */
 const MIN_RUN_EVENTS = 10;
-/** A file with more runs than this is an export that is not sorted by time. */
+/** A file with more time-ordered sequences than this is assumed to be an unsorted export. */
 const MAX_RUNS = 100;
-/** An overlap must be this many times the longest pause in either run. Otherwise, one run may just fill a pause in the other. */
+/** Two runs must overlap by this multiple of their longest pause. Otherwise, one run may simply fill a pause in the other. */
 const MIN_OVERLAP_PAUSES = 3;
 
 /** A sequence of consecutive events whose timestamps do not jump backwards. */
@@ -54,7 +54,7 @@ function areConcurrent(a: Run, b: Run): boolean {
   return (
     overlapMs >= MIN_JUMP_MS &&
     overlapMs >= MIN_OVERLAP_PAUSES * Math.max(a.longestPauseMs, b.longestPauseMs) &&
-    // A clock that was set back repeats only a small part of the time range.
+    // If a clock was set back, only a small part of the time range is repeated.
     overlapMs * 2 >= Math.min(a.toMs - a.fromMs, b.toMs - b.fromMs)
   );
 }

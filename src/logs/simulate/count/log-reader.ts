@@ -40,7 +40,7 @@ export interface RecordedFile extends SourceFile {
 
 const MAX_PROBLEMS = 20;
 const MAX_WRAPPERS = 20;
-/** Sources are limited because each source adds its own rows to the table. */
+/** The number of log sources is limited, because each source adds its own rows to the table. */
 const MAX_SOURCES = 32;
 
 export class LogReader {
@@ -49,7 +49,7 @@ export class LogReader {
   readonly #sources: string[] = [];
   readonly #known = new KnownLines<TableEntry>();
 
-  /** @param policies the table stays exact for these policies regardless of the log's size; see `RequestTable.isExact` */
+  /** @param policies the policies whose results must be exact regardless of the log's size; see `RequestTable.isExact` */
   constructor(policies: readonly AuditPolicy[], maxRows?: number) {
     this.log = {
       table: new RequestTable(policies, maxRows),
@@ -151,7 +151,7 @@ export class LogReader {
     if (writtenMs > file.toMs) file.toMs = writtenMs;
     const row = log.table.add(entry, file.source, writtenMs, { file: file.name, line });
     addBodies(log.samples, row, entry.sums);
-    // Skip watches and execs: without a stageTimestamp they carry their start time, which can be hours earlier.
+    // Skip watch and exec requests. Without a stageTimestamp, only their start time is known, which can be hours earlier.
     if (!row.isLongRunning) file.joinedLogs.add(writtenMs, line);
   }
 

@@ -85,8 +85,8 @@ function findPerson(user: unknown, account: string | null, annotations: JsonObje
 }
 
 /**
- * Clients control the URI, so the `dryRun` parameter counts only where kube-apiserver honours it. kube-apiserver ignores the query of a
- * delete request that has a body, and below level Request the log does not show whether there was a body.
+ * Clients control the URI, so the `dryRun` parameter is only trusted where kube-apiserver honours it. kube-apiserver ignores the query
+ * string of a delete request that has a body, and levels below Request do not show whether there was a body.
  */
 function isDryRun(uri: string, verb: string, body: string | undefined): boolean {
   if (verb === 'create' || verb === 'update' || verb === 'patch')
@@ -136,7 +136,7 @@ function measurePatchAnnotations(annotations: JsonObject): number {
   return size > 0 && !hasOthers ? measureField('annotations', annotations) : size;
 }
 
-/** Returns the number of bytes that this event has in addition to the same request's RequestReceived event. */
+/** Returns how many bytes larger this event is than the RequestReceived event of the same request. */
 function measureLaterFields(event: JsonObject, { name, namespace }: RequestAttributes): number {
   const { responseStatus, annotations, impersonatedUser, authenticationMetadata, objectRef } = event;
   // kube-apiserver fills in some `objectRef` fields only after it has read the body.

@@ -10,11 +10,11 @@ import { MANY_ACTIVITIES } from '../evaluate/spread.ts';
 import { clip, copyRequest, mapRequest, MAX_VALUE_LENGTH } from '../model/strings.ts';
 import { choosePeriodMs } from '../model/time-series.ts';
 
-/** A row takes about 2 kB, and a period 100 bytes. */
+/** A row takes about 2 kB of memory, and a time period takes about 100 bytes. */
 const MAX_ROWS = 20_000;
 const MAX_PERIODS = 1_000_000;
 
-/** An account with at least this share of the bytes keeps its name when the table is full. */
+/** An account that produces at least this share of the bytes is not merged with others when the table is full. */
 const MIN_LARGE_ACCOUNT_SHARE = 0.01;
 
 /** An event with all the data needed to evaluate any policy. Repeated lines reuse the same entry. */
@@ -44,7 +44,7 @@ export function toTableEntry(event: RecordedEvent): TableEntry {
   };
 }
 
-/** Aggregates a log's requests per API server. A full table folds names to bound its size, but all totals remain exact. */
+/** Aggregates a log's requests per API server. When the table is full, names are replaced with placeholders, but totals stay exact. */
 export class RequestTable {
   /** The width of every row's time periods. Periods are aligned to the Unix epoch. */
   periodMs = choosePeriodMs(0, 0);
@@ -57,7 +57,7 @@ export class RequestTable {
   #fromMs = Infinity;
   #toMs = -Infinity;
 
-  /** @param policies names that these policies reference are never folded */
+  /** @param policies the names that these policies reference are never replaced with placeholders */
   constructor(policies: readonly AuditPolicy[], maxRows = MAX_ROWS) {
     this.#folding = new Folding(policies);
     this.#maxRows = maxRows;
@@ -68,7 +68,7 @@ export class RequestTable {
     return [...this.#rows.values()];
   }
 
-  /** Whether the table gives exact results for a policy. If not, a rule references a folded name, and the log must be reread. */
+  /** Whether the table gives exact results for a policy. If a rule references a name that was merged, the log must be read again. */
   isExact(policy: AuditPolicy): boolean {
     return this.#folding.preserves(policy, this.#folds);
   }
@@ -114,7 +114,7 @@ export class RequestTable {
     return row;
   }
 
-  /** Frees space for new rows by folding the least informative names first. Human users are folded late. */
+  /** Frees space for new rows by merging the least informative names first. Human users are among the last to be merged. */
   #compact(): void {
     const folding = this.#folding;
     const targetRows = this.#maxRows * 0.75;
@@ -139,7 +139,7 @@ export class RequestTable {
       for (const category of folds) this.#folds.add(category);
       this.#rekey((row) => (chosen.has(row) ? fold(row) : row));
     }
-    // Grow the limit if necessary, because the policies alone can reference more names than the table has rows.
+    // Raise the limit if necessary, because the policies may reference more names than the table can hold.
     this.#maxRows = Math.max(this.#maxRows, Math.ceil(this.#rows.size / 0.75));
   }
 
@@ -154,8 +154,8 @@ export class RequestTable {
   }
 
   /**
-   * Selects enough rows that folding them frees `excess` rows. The largest rows keep their names. Rare requests, such as a single deletion,
-   * also keep their names, because the largest groups of similar rows are folded first.
+   * Selects enough rows to merge so that `excess` rows are freed. The largest rows keep their names. Rare requests, such as a single
+   * deletion, also keep their names, because the largest groups of similar rows are merged first.
    */
   #selectRowsToFold(fold: (row: Row) => RowKey, excess: number): Set<Row> {
     const small = this.rows.sort((a, b) => b.sums.bytes - a.sums.bytes).slice(this.#maxRows / 4);
@@ -202,7 +202,7 @@ export class RequestTable {
     addSums(period, sums);
   }
 
-  /** Widens the periods if the log's time range has outgrown them or if there are too many periods in total. */
+  /** Makes the periods longer if they no longer cover the log's time range or if there are too many of them in total. */
   #fitPeriods(timeMs: number): void {
     this.#fromMs = Math.min(this.#fromMs, timeMs);
     this.#toMs = Math.max(this.#toMs, timeMs);

@@ -7,8 +7,9 @@ const DATE = /[-._]?(?<!\d)20\d\d[-/]?[01]\d[-/]?[0-3]\d(?:T[\d.-]*\d)?/g;
 const FILE_SUFFIX = /(?:audit|(?<![^/])\d{6})?(?:\.(?:log|jsonl?|txt|gz|zst)(?![a-z])[^/]*)?$/i;
 
 /**
- * Returns the name that the rotated files of one log share. For example, both `cp-0/audit.log` and
- * `cp-0/audit-2026-11-24T10-00-00.000.log.gz` give `cp-0/`. `identifyServers` later decides which sources are the same API server.
+ * Returns the name shared by all rotated files of one log. For example, both `cp-0/audit.log` and
+ * `cp-0/audit-2026-11-24T10-00-00.000.log.gz` map to `cp-0/`. `identifyServers` later determines which sources belong to the same API
+ * server.
  */
 export function toLogSource(file: string): string {
   return file.replace(DATE, '').replace(FILE_SUFFIX, '');
@@ -25,7 +26,7 @@ export interface SourceFile extends Span {
   source: string;
   /** The number of events, excluding duplicates. */
   events: number;
-  /** The number of duplicate events in this file, keyed by the source that contained them first. */
+  /** The number of duplicate events in this file, keyed by the source in which they were first seen. */
   repeats: Map<string, number>;
 }
 
@@ -33,7 +34,7 @@ export interface SourceFile extends Span {
 export interface Servers extends Span {
   count: number;
   spans: ServerSpan[];
-  /** Whether each server is measured over its own time span. If not, the servers share the log's span and load equally. */
+  /** Whether each server is measured over its own time span. If not, all are assumed to span the whole log with equal load. */
   isMeasuredApart: boolean;
   /** Returns a source's server, or undefined if the source is measured over the time span of the whole log. */
   findServer: (source: string) => ServerSpan | undefined;
@@ -44,7 +45,7 @@ export interface Servers extends Span {
 /** A source with fewer events or a shorter time span is too small to be measured as a separate server. */
 const MIN_EVENTS = 10;
 const MIN_SPAN_MS = 1000;
-/** Times that differ by up to this fraction of a span are treated as equal, because a new server starts before the old one stops. */
+/** Times within this fraction of a span are treated as equal, because a replacement server starts before the old one stops. */
 const TOLERANCE = 0.1;
 
 /** @param given the number of API servers, if the user specified it */
@@ -91,8 +92,8 @@ function mergeCopies(files: readonly SourceFile[]): SourceFile[][] {
 }
 
 /**
- * Merges groups that follow each other in time, such as parts of an export or a server and its replacement. If any resulting server stops
- * before the log ends, then a clock is wrong or the files cover different periods, and nothing is merged.
+ * Merges groups that follow each other in time, such as the parts of an export, or a server and its replacement. Nothing is merged if a
+ * resulting server would stop before the log ends, because that means a clock is wrong or the files cover different periods.
  */
 function mergeSuccessors(groups: readonly SourceFile[][], whole: Span): readonly SourceFile[][] {
   const servers: SourceFile[][] = [];

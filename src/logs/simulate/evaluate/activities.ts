@@ -75,7 +75,7 @@ export function scaleVolume({ events, bytes }: Volume, factor: number): Volume {
   return { events: events * factor, bytes: bytes * factor };
 }
 
-/** With fewer events than this, a majority does not indicate a hot loop. */
+/** The minimum number of events for a dominant name to indicate a hot loop. */
 const MIN_MAJORITY_EVENTS = 20;
 
 /** Returns the name that accounts for more than half of all events, if there is one. */
@@ -124,7 +124,7 @@ export function toSampleRequest({ who, requester, verb, resource: text }: Activi
 
 const MAX_TOP = 10;
 
-/** Returns a rule's top names by written volume, or by dropped volume if the rule's level is None. */
+/** Returns the names with the highest volume for a rule. For a None rule, the dropped volume is used instead of the written volume. */
 export function listTopNames(
   evaluated: readonly EvaluatedRow[],
   level: Level,

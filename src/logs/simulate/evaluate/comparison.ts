@@ -24,7 +24,7 @@ export interface EvaluatedPolicy {
   evaluated: readonly EvaluatedRow[];
 }
 
-/** Counts the requests that two policies record differently, judging each request by its last event in the log. */
+/** Counts the requests that two policies record differently, based on each request's last event in the log. */
 function listChanges(first: readonly EvaluatedRow[], second: readonly EvaluatedRow[]): Change[] {
   const changes = new Map<string, Change>();
   const unfinished = countUnfinished(first.map(({ row }) => row));
@@ -41,7 +41,7 @@ function listChanges(first: readonly EvaluatedRow[], second: readonly EvaluatedR
     const isRoutine = !isRelevantChange(kind, row);
     const failureCode = isFailure(row.status) ? row.status : undefined;
     const marks = [isRoutine, isSuspicious(row), row.isDryRun, failureCode].join();
-    // Keep deletions separate per actor, because the first question after an incident is who deleted the object.
+    // Report deletions separately for each user, because the first question after an incident is who deleted the object.
     const actor = isDeletion(row.request) ? formatActor(row) : '';
     const key = [kind, requester, before.decision.rule, after.decision.rule, marks, row.kind, actor].join(
       ' ',
@@ -64,7 +64,7 @@ function listChanges(first: readonly EvaluatedRow[], second: readonly EvaluatedR
   return [...changes.values()];
 }
 
-/** For each row of an early stage, counts the requests that have no later event in the log. */
+/** For each row at a non-final stage, counts the requests that have no later event in the log. */
 function countUnfinished(rows: readonly Row[]): Map<Row, number> {
   const unfinished = new Map<Row, number>();
   const toKey = ({ request: { user, namespace, name }, kind }: Row) =>
@@ -107,7 +107,7 @@ function isRelevantChange(kind: Change['kind'], row: Row): boolean {
     : hasRelevantBody(example, requester, isDryRun);
 }
 
-/** Lower ranks come first: losses before gains, then human actions, then deletions and workloads by machines, and reads last. */
+/** Sorts losses before gains. User actions rank first, then automated deletions and workload changes, and reads rank last. */
 function rankChange({ kind, requester, isRoutine, example }: Change): number {
   const isPerson = requester === 'person';
   const interest = [
@@ -122,15 +122,15 @@ function rankChange({ kind, requester, isRoutine, example }: Change): number {
   return (isRoutine ? 100 : 0) + ORDER.indexOf(kind) * 10 + interest;
 }
 
-/** Puts frequent changes first, except that machine deletions are ordered rarest first, because controllers delete pods constantly. */
+/** Sorts frequent changes first. Automated deletions are sorted rarest first, because controllers delete pods constantly. */
 function byFrequency(a: Change, b: Change): number {
   const isRareFirst = a.requester !== 'person' && isDeletion(a.example);
   return isRareFirst ? a.requests - b.requests : b.requests - a.requests;
 }
 
 /**
- * Compares two policies. The changes that an investigation would miss come first.
- * @param isCollector both policies only filter the log, so only losses that occur in this log are reported
+ * Compares two policies. Security-relevant losses are listed first.
+ * @param isCollector if true, both policies only filter the log, so only losses that occur in this log are reported
  */
 export function comparePolicyOutput(
   before: EvaluatedPolicy,

@@ -104,7 +104,7 @@ export function computeSimulation(log: RecordedLog, context: ResultContext): Sim
 
 type Simulated = EvaluatedPolicy & { result: PolicyResult };
 
-/** Output that is missing from the log does not affect the saving if both policies write it. */
+/** Events that are missing from the log do not affect the savings if both policies would write them. */
 function computeSaving(
   first: Simulated,
   second: Simulated,
@@ -161,8 +161,8 @@ function evaluatePolicy({ policy, evaluated }: EvaluatedPolicy, index: number, i
 }
 
 /**
- * Whether a policy would have written every event exactly as recorded. A match is ignored for a policy with one level and one None rule,
- * because such a policy is more likely a first attempt at dropping events.
+ * Whether a policy would have written every event exactly as recorded. Returns false if the log has a single level and the policy has at
+ * most one None rule, because such a policy is more likely to be a first attempt at dropping events.
  */
 function matchesRecording(policy: AuditPolicy, { table: { rows } }: RecordedLog): boolean {
   const isDistinctive =

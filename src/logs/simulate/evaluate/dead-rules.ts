@@ -24,7 +24,7 @@ function isUnexplained({ isDead, isAlreadyApplied, unknown }: RuleResult): boole
   return isDead && !isAlreadyApplied && !unknown.some(({ reason }) => reason === 'unreachable');
 }
 
-/** Marks the None rules that have no events because, according to `findApplied`, they were in effect when the log was recorded. */
+/** Marks the None rules that did not match any events because `findApplied` shows they were active when the log was recorded. */
 export function markAppliedRules(
   rules: readonly RuleResult[],
   findApplied: (dead: readonly number[]) => readonly number[],
@@ -51,7 +51,7 @@ export function describeCaveat(rule: Pick<RuleResult, 'level' | 'unknown'>): str
     : '';
 }
 
-/** Sets `whyDead` on each rule without events to the condition that no event satisfies. */
+/** For each rule that did not match any events, sets `whyDead` to the condition that was never satisfied. */
 export function explainDeadRules(
   rules: readonly RuleResult[],
   policy: AuditPolicy,
@@ -59,7 +59,7 @@ export function explainDeadRules(
 ): RuleResult[] {
   const dead = rules.filter(isUnexplained).slice(0, MAX_EXPLAINED);
   const entries = dead.length === 0 ? [] : [...activities];
-  // Give no explanation if names were folded, because a rule may reference one of the folded names.
+  // Skip the explanation if names were merged, because a rule may reference one of the merged names.
   if (entries.length === 0 || entries.some(({ who, resource }) => who === OTHER || resource.includes(OTHER)))
     return [...rules];
   const logged = entries
@@ -104,7 +104,7 @@ interface RuleCondition {
   matches: (request: RequestAttributes) => boolean;
 }
 
-/** Omits conditions that activities cannot answer: namespaces, object names and the groups of human users. */
+/** Omits the conditions that cannot be evaluated from activities: namespaces, object names and the groups of human users. */
 function listConditions({ users = [], userGroups = [], verbs = [], ...rule }: PolicyRule): RuleCondition[] {
   const { resources = [], nonResourceURLs = [] } = rule;
   const kinds = resources.map(({ group = '', resources: names = [] }) => ({ group, resources: names }));

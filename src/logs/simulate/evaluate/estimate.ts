@@ -13,16 +13,16 @@ interface BodiesEstimate {
   usualBytes: number;
   /** The variance of the part that is based on samples. */
   variance: number;
-  /** The number of bodies counted in `usualBytes`. */
+  /** The number of bodies that are estimated from typical sizes. */
   usual: number;
   /** The number of bodies that were truncated from the log. They are not included in `bytes`. */
   cut: number;
-  /** The kinds of requests behind `usual` and `cut`, such as `create pods`, most frequent first. */
+  /** The kinds of requests counted in `usual` and `cut`, such as `create pods`, most frequent first. */
   usualKinds: readonly string[];
   cutKinds: readonly string[];
 }
 
-/** The estimated extra output of a rule, and the bodies whose size cannot be derived from the log. */
+/** A rule's estimated additional output, and the bodies whose size cannot be derived from the log. */
 export interface RuleEstimate extends Pick<BodiesEstimate, 'usual' | 'cut' | 'usualKinds' | 'cutKinds'> {
   estimate: Estimate;
 }
@@ -40,7 +40,7 @@ export function detectOmittedStages(rows: readonly Row[], recorder: Evaluator | 
   return (_, stage) => isMissing[stage];
 }
 
-/** Estimates the early-stage events that a policy would write but the log omits. Sizes are derived from the final events. */
+/** Estimates the non-final events that a policy would write but that are missing from the log, based on the final events. */
 function estimateStages(
   { row, decision: { level, omitStages } }: EvaluatedRow,
   isOmitted: StageCheck,
@@ -58,7 +58,7 @@ function estimateStages(
   ];
 }
 
-/** Counts the bodies of one kind of request that a policy would write but that are missing from the log. */
+/** The number of bodies that a policy would write but that are missing from the log, for one kind of request. */
 interface MissingBodies {
   requests: number;
   responses: number;
@@ -67,7 +67,7 @@ interface MissingBodies {
   withoutManagedFields: boolean;
 }
 
-/** @param others the same rows under another policy; bodies that are missing for both policies are not counted */
+/** @param others the same rows evaluated with another policy; bodies that are missing under both policies are not counted */
 function countMissingBodies(
   evaluated: readonly EvaluatedRow[],
   others: readonly EvaluatedRow[],
@@ -151,7 +151,7 @@ function sortByFrequency(bodies: ReadonlyMap<string, MissingBodies>): [string, M
   );
 }
 
-/** With too few samples for a variance, their mean is still a better estimate than the typical size. */
+/** If there are too few samples to compute a variance, the sample mean is still a better estimate than the typical size. */
 function projectBodies(sample: Moments | undefined, missing: number, usualSize: number) {
   if (missing === 0) return { sum: 0, variance: 0, usual: 0 };
   const projection = sample && projectSum(sample, missing);

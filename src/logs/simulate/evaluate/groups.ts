@@ -5,7 +5,7 @@ import { formatFailures, listFailureCodes, type Responses } from '../model/failu
 import { sumVolumes } from '../model/outcome.ts';
 import type { Activity, Volume } from '../model/result.ts';
 
-/** The same activity by several machines. Each human user, the nodes, and a machine that dominates get separate groups. */
+/** Machine accounts that perform the same activity. Human users, nodes and any dominant account are grouped separately. */
 export interface ActivityGroup {
   activities: readonly Activity[];
   seen: Volume;
@@ -103,7 +103,7 @@ export function createActivityLabels(log: { activities: readonly NamedActivity[]
   return {
     who: (group) => {
       const actors = new Set(group.map(actor));
-      // `OTHER` represents an unknown number of folded accounts, so the count is a lower bound.
+      // `OTHER` represents an unknown number of merged accounts, so the count is a lower bound.
       const atLeast = actors.size > 1 && actors.delete(OTHER) ? 'at least ' : '';
       const [first = ''] = actors;
       const others = actors.size - (atLeast ? 0 : 1);
@@ -119,7 +119,7 @@ export function describeActivities({ who, what }: ActivityLabels, activities: re
   return activities.length === 0 ? '' : `${who(activities)} ${what(activities)}`;
 }
 
-/** Returns a suffix such as `, mostly gitops/checkout` if one object, one node or dry runs account for most of a group. */
+/** Returns a suffix such as `, mostly gitops/checkout` if most of a group's events involve one object or node, or are dry runs. */
 export function describeMajority({ activities, seen }: ActivityGroup): string {
   const findTop = (part: 'topObject' | 'topNode') =>
     findMajority(

@@ -13,7 +13,7 @@ export interface Rates {
   after: Volume;
 }
 
-/** Accounts with the same activity. `who` is the account that changed most. Responses come from the latest log with the activity. */
+/** Accounts that share an activity. `who` is the one that changed most. Response codes come from the latest log with the activity. */
 export interface GrowthRow extends Key, Rates, Responses {
   accounts: number;
 }
@@ -24,7 +24,7 @@ export interface Growth extends Rates {
   since: Pick<LogSummary, 'files' | 'fromMs' | 'toMs' | 'covered' | 'joinedFiles'>;
   /** The largest increases and decreases, up to `MAX_ROWS`. */
   rows: readonly GrowthRow[];
-  /** The total of the rows that exceed the limit. */
+  /** The totals of the rows that were omitted because of the limit. */
   rest: Rates & { rows: number };
 }
 

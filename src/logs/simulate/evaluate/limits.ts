@@ -8,7 +8,7 @@ const MAX_ACTIVITIES = 500;
 const MAX_CELLS = 400;
 const MAX_CHANGES = 200;
 
-/** The rank of machine writes that are not security-relevant. Only harmless reads rank after it. */
+/** The rank of automated writes that are not security-relevant. Only harmless reads rank lower. */
 export const ROUTINE_RANK = 4;
 
 /** Ranks an activity by its relevance to an investigation. Lower ranks are more relevant, and harmless reads rank last. */
@@ -44,7 +44,7 @@ interface Remainder {
   written: Volume;
 }
 
-/** Truncates a list that is sorted by size. Half of the limit goes to the largest entries, and half to the most relevant. */
+/** Truncates a list that is sorted by size. Half of the remaining entries are the largest, and half are the most relevant. */
 export function limitActivities(all: readonly Activity[]): {
   activities: Activity[];
   otherActivities?: Remainder;
@@ -60,7 +60,7 @@ export function limitActivities(all: readonly Activity[]): {
   };
 }
 
-/** Truncates a result's lists for `--output json`. `otherActivities`, `otherCells` and `otherChanges` total the rest. */
+/** Truncates a result's lists for `--output json`. The rest is summed in `otherActivities`, `otherCells` and `otherChanges`. */
 export function limitSimulation(simulation: Simulation): Simulation {
   const { log, policies, comparisons, logComparison } = simulation;
   return {

@@ -29,7 +29,7 @@ export interface DailyOptions {
   pricePerGb?: number | undefined;
 }
 
-/** Kubernetes has four stages, but a log can contain anything. */
+/** Kubernetes defines only four stages, but a log can contain arbitrary values. */
 const MAX_STAGES = 20;
 
 export function summarizeLog(

@@ -6,7 +6,7 @@ import { LEVELS, type AuditPolicy, type Level } from '../../../policy/types.ts';
 import { formatList, formatRule } from '../../../text/format.ts';
 import type { Unknown } from '../model/result.ts';
 
-/** Finds the events that a rule would write but the recording policy omitted, with one example request per difference. */
+/** Finds events that a rule would write but that the log's original policy omitted, with an example request for each difference. */
 export class RecordingPolicy {
   readonly #policy: AuditPolicy;
   readonly #space: RequestSpace;
@@ -24,7 +24,7 @@ export class RecordingPolicy {
     return this.#byRule.get(rule) ?? [];
   }
 
-  /** Returns the subset of `rules` whose requests the recording policy drops entirely. */
+  /** Returns the subset of `rules` whose requests were all dropped by the policy that recorded the log. */
   findUnrecorded(rules: readonly number[]): number[] {
     if (this.#recordedWith === undefined || rules.length === 0) return [];
     const [candidates, getRecorded] = [new Set(rules), indexDecisions(this.#recordedWith)];
@@ -82,7 +82,7 @@ function indexDecisions(policy: AuditPolicy): (rule: number) => Decision {
   return (rule) => byRule[rule] ?? noMatch;
 }
 
-/** Whether two policies make the same decisions for everything that the recording policy omitted. */
+/** Whether two policies make the same decisions for everything that was omitted when the log was recorded. */
 export function agreeOnUnrecorded(
   policy: AuditPolicy,
   other: AuditPolicy,
@@ -128,14 +128,14 @@ function listUnrecordedParts(desired: Decision, recorded: Decision): [Unknown['r
   ];
 }
 
-/** Applies to every rule if the recording policy is unknown. */
+/** This caveat applies to every rule if the policy that recorded the log is unknown. */
 export const UNKNOWN_RECORDING_POLICY: Unknown = {
   reason: 'recorder',
   message:
     'The policy that recorded the log is unknown (--recorded-with). The log is missing what that policy omitted, so the figures are lower bounds.',
 };
 
-/** @param isCounted whether the bodies are counted at typical sizes */
+/** @param isCounted whether typical sizes are assumed for the bodies */
 export function describeUnknownBodies(kinds: readonly string[], isCounted: boolean): Unknown {
   const named = kinds.slice(0, 3).join(', ') + (kinds.length > 3 ? ` and ${kinds.length - 3} more` : '');
   return {

@@ -28,12 +28,12 @@ export function selectLosses(comparison: Comparison): Pick<Comparison, 'changes'
   };
 }
 
-/** Whether one side of a change is the log itself. This is unambiguous, because a policy records nothing unless a rule matches. */
+/** Whether this side of a change is the raw log. A policy cannot produce this combination, as it drops unmatched requests. */
 export function isAsRecorded({ rule, level }: Change['before']): boolean {
   return rule < 0 && level !== 'None';
 }
 
-/** A rule with level None writes nothing, so its figure is always exact. */
+/** A rule with level None does not write anything, so its figure is always exact. */
 export function isLowerBound({ level, unknown, unknownBodies, usualBodies }: RuleResult): boolean {
   // A figure that relies on typical body sizes is not a lower bound, because the real bodies may be smaller.
   if (level === 'None' || usualBodies > 0) return false;
@@ -62,7 +62,7 @@ export function getRulePrecision(rule: RuleResult): Precision {
   return choosePrecision(isLowerBound(rule), rule.estimated.bytes > 0 || rule.estimated.events > 0);
 }
 
-/** Returns the precision of the number of events that a rule writes, which missing bodies do not affect. */
+/** Returns the precision of a rule's event count. Missing bodies do not affect the count. */
 export function getEventsPrecision(rule: RuleResult): Precision {
   return choosePrecision(rule.level !== 'None' && hasMissingRequests(rule), rule.estimated.events > 0);
 }
@@ -77,7 +77,7 @@ const MAX_BURST = 10;
 /** A quiet period counts as a gap if at least this many events were expected during it. */
 const MIN_EXPECTED_EVENTS = 12;
 
-/** Returns the fraction of the time range without gaps, given event counts per bucket from the first event to the last. */
+/** Returns the fraction of the time range that is not in a gap. `events` holds the counts per bucket, from first to last event. */
 export function computeCoveredShare(events: readonly number[]): number {
   const rate = events.reduce((sum, count) => sum + Math.min(count, MAX_BURST), 0) / events.length;
   const hasMany = events.reduce((sum, count) => sum + count, 0) >= MIN_EXPECTED_EVENTS;

@@ -30,7 +30,7 @@ export function computeRetention(
 /** Leaves room for days that are busier than average. */
 const HEADROOM = 1.5;
 
-/** Returns rotation flags that retain `days` days of logs, not counting the current file, which may be empty. */
+/** Returns the rotation flags needed to retain `days` days of logs. The current file is not counted, because it may be empty. */
 export function planLogRotation(days: number, bytesPerDay: number, maxSize?: number): RotationSettings {
   const megabytes = (days * bytesPerDay * HEADROOM) / MEGABYTE;
   const size = maxSize ?? 100 * Math.max(1, Math.ceil(megabytes / 50 / 100));

@@ -11,9 +11,9 @@ export interface Sentence {
 }
 
 /**
- * Describes how much more or less a policy writes, with any caveats. The word `saves` is used only if the policy adds no bodies of unknown
- * size and no requests that the recording policy omitted. `less` and `more` are used only if they still hold when the estimated bodies are
- * half or twice as large.
+ * Describes how a policy changes the log volume, with any caveats. The word `saves` is used only if the policy does not add bodies of
+ * unknown size or requests that are missing from the log. The words `less` and `more` are used only if they would still be true with the
+ * estimated body sizes halved or doubled.
  * @param names one name per policy
  */
 export function describeSaving(
@@ -77,20 +77,20 @@ function isKnownToAddRequests(policy: PolicyResult | undefined): boolean {
   );
 }
 
-/** Whether the policy could write either more or less, depending on the real size of the estimated bodies. */
+/** Whether the policy could either increase or reduce the volume, depending on the actual size of the estimated bodies. */
 export function isInconclusive({ lowBytes, highBytes }: Saving): boolean {
   return lowBytes < 0 && highBytes > 0;
 }
 
-/** Returns a clause noting that `usual` bodies are counted at typical sizes and that `cut` truncated bodies are not counted. */
+/** Returns a caveat about the number of bodies with assumed sizes (`usual`) and of truncated bodies that are not counted (`cut`). */
 export function describeBodyCaveats(usual: number, cut: number): string {
   const assumed = `, assuming typical sizes for ${count(usual, 'body', 'bodies')}`;
   return `${usual > 0 ? assumed : ''}${cut > 0 ? `, excluding ${count(cut, 'body', 'bodies')} missing from the log` : ''}`;
 }
 
 /**
- * Describes how much of the recorded log a policy would save. The figure is exact for a log collector. If an API server would also write
- * output that is missing from the log, the sentence mentions that output.
+ * Describes how much a policy would reduce the recorded log. The figure is exact for a log collector. If an API server would also write
+ * output that is missing from the log, the description mentions it.
  */
 export function describeLogSaving({ saving }: Comparison, policy: PolicyResult, name: string): Sentence {
   const { bytes, perDayBytes, share } = saving;
@@ -108,7 +108,7 @@ export function describeLogSaving({ saving }: Comparison, policy: PolicyResult, 
   };
 }
 
-/** Describes the output that a policy would write but that is missing from the log. Returns undefined if none is known. */
+/** Describes the output that a policy would write but that is missing from the log. Returns undefined if there is no known output. */
 function describeAddedOutput(policy: PolicyResult): string | undefined {
   const { estimated, perDay, unknownBodies } = policy;
   const share = estimated.bytes / totalBytes(policy);
@@ -121,7 +121,7 @@ function describeAddedOutput(policy: PolicyResult): string | undefined {
   return parts.length === 0 ? undefined : `${formatList(parts)} missing from the log`;
 }
 
-/** Returns `patch deployments.apps`, or `patch deployments.apps (dry run)`. */
+/** Formats a changed request, for example `patch deployments.apps` or `patch deployments.apps (dry run)`. */
 export function formatChangedRequest(change: Change): string {
   return `${change.verb} ${change.resource}${formatChangeMarks(change)}`;
 }

@@ -9,12 +9,12 @@ import {
 } from './groups.ts';
 import type { Activity, Volume } from '../model/result.ts';
 
-/** One account's use of one verb on one resource. */
+/** The requests that one account makes with one verb on one resource. */
 type Item = Pick<Activity, 'who' | 'impersonatedUser' | 'person' | 'requester' | 'verb' | 'resource'>;
 
-/** Accounts with fewer activities are not merged: if such an account is significant, its rows are large anyway. */
+/** Rows are merged only for accounts with at least this many activities. With fewer, a busy account has large rows anyway. */
 export const MIN_SPREAD_ACTIVITIES = 5;
-/** With this many activities, no single row is representative of the account. */
+/** If an account has at least this many activities, no single row is representative of it. */
 export const MANY_ACTIVITIES = 20;
 /** An activity keeps its own row if that row has at least this share of the account's volume. */
 const MIN_OWN_ROW_SHARE = 0.1;
@@ -40,8 +40,8 @@ function countActivities(items: readonly Item[]): number {
 }
 
 /**
- * Selects the largest rows of a table. If the limit would hide much of an account, that account's small activities are merged into one row,
- * which is ranked by the account's total size. Each item appears in exactly one row of the result.
+ * Selects the largest rows of a table. If the row limit would hide much of an account's volume, that account's small activities are merged
+ * into one row, which is ranked by the account's total size. Each item appears in exactly one row of the result.
  * @param rows sorted by size in descending order
  */
 export function selectTopRows<T extends Item>(
@@ -86,13 +86,13 @@ export function describeRow(names: ActivityLabels, { items, account }: TopRow<Ac
   return account ? `${names.who(items)} ${names.kinds(items)}` : describeActivities(names, items);
 }
 
-/** Returns a suffix such as ` (75 % in total)` if a row covers only part of its account, or an empty string otherwise. */
+/** Returns a suffix such as ` (75 % in total)` if a row shows only part of an account's volume, or an empty string otherwise. */
 export function describeTotal({ items, account = items }: TopRow<Activity>, whole: Volume): string {
   if (account.length === items.length) return '';
   return ` (${formatShare(toActivityGroup(account).written.bytes, whole.bytes)} in total)`;
 }
 
-/** Like `describeTotal`, but for some of the activities of one account that has many. `all` is the policy's whole output. */
+/** Like `describeTotal`, but for a subset of the activities of an account with many activities. `all` is the policy's total output. */
 export function describeAccountTotal(
   items: readonly Activity[],
   all: { activities: readonly Activity[]; written: Volume },
@@ -103,7 +103,7 @@ export function describeAccountTotal(
   return others.length === 0 && isSpread ? describeTotal({ items, account }, all.written) : '';
 }
 
-/** Returns a function that describes the main activity that a rule matches, or an empty string if the rule has no events. */
+/** Returns a function that describes a rule's dominant activity. The description is empty if the rule did not match any events. */
 export function describeRules(
   names: ActivityLabels,
   activities: readonly Activity[],

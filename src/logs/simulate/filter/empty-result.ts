@@ -6,7 +6,7 @@ const HINTS: Readonly<Record<string, string>> = {
   resource: ' --resource takes a type, such as secrets, deployments.apps or pods/exec.',
 };
 
-/** Explains why `filter` printed nothing: which events it read, and which selectors matched none of them. */
+/** Explains why `filter` did not print anything, by listing the events that were read and the selectors that never matched. */
 export class EmptyResult {
   #events = 0;
   #firstMs = Infinity;

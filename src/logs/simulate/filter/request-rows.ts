@@ -16,11 +16,11 @@ export const MAX_PENDING_REQUESTS = 10_000;
 const MAX_NAME_LENGTH = 400;
 
 /**
- * Turns events into one row per request, in bounded memory. The cells are not escaped.
+ * Converts events to one row per request, using bounded memory. The cells are not escaped.
  *
- * A request gets its row at the first stage that has a response, so an exec or a watch appears when it starts. Later
- * stages are skipped. The stage RequestReceived has neither the status code nor the impersonated user, so its row is
- * pending until a response replaces it, the log ends, or too many requests are pending.
+ * A row is emitted at the first stage that has a response, so an exec or a watch appears when it starts. Later stages are skipped. A
+ * RequestReceived event has neither the status code nor the impersonated user, so its row is held back until a response replaces it, the
+ * log ends, or too many requests are pending.
  */
 export class RequestRows {
   readonly #shown = new SeenEvents();
@@ -41,12 +41,12 @@ export class RequestRows {
       this.#release(this.#pending.keys().next().value ?? key);
   }
 
-  /** Releases the pending rows of requests that have no response in the log. */
+  /** Flushes the pending rows of requests that have no response in the log. */
   end(): void {
     for (const key of this.#pending.keys()) this.#release(key);
   }
 
-  /** Returns the rows that were released since the last call. */
+  /** Returns the rows that have become ready since the last call. */
   take(): string[][] {
     return this.#ready.splice(0);
   }
@@ -58,7 +58,7 @@ export class RequestRows {
   }
 }
 
-/** Hashes the fields that all stages share. A client can send the same `Audit-ID` with many requests. */
+/** Hashes the fields that all stages of a request share, because a client can reuse the same `Audit-ID` for many requests. */
 function identifyRequest(fields: JsonObject, { request }: LoggedRequest): Identity | undefined {
   const auditID = getString(fields, 'auditID');
   if (auditID === undefined) return undefined;
@@ -82,7 +82,7 @@ function formatRow(fields: JsonObject, event: LoggedRequest): string[] {
   ];
 }
 
-/** Returns `deployments.apps/scale prod/web`, `pods in prod` or `/healthz`, for example. */
+/** Formats the target of a request, for example `deployments.apps/scale prod/web`, `pods in prod` or `/healthz`. */
 function formatObject({ request, name }: LoggedRequest): string {
   const { apiGroup, resource, subresource, namespace } = request;
   if (!request.isResourceRequest) return request.path;

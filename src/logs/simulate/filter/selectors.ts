@@ -8,7 +8,7 @@ import { isDeletion, isEviction } from '../model/security-relevant.ts';
 import { isFailure } from '../model/failures.ts';
 import type { RecordedEvent } from '../model/recorded-event.ts';
 
-/** The selectors of `filter`, named after its flags. An event must match every selector, and any one value of a list. */
+/** The `filter` selectors, named after their flags. An event must match all selectors. A list matches if any of its values does. */
 export interface Selectors {
   user?: string[];
   verb?: string[];
@@ -60,7 +60,7 @@ export function compileSelectors(selectors: Selectors): (event: LoggedRequest) =
   });
   return (event) => {
     const { request, receivedMs } = event;
-    // The log does not list the objects that a deletecollection removes, so it may include any object of that resource.
+    // The log does not list the objects that a deletecollection request removes, so any object of that resource may be affected.
     const mayIncludeName = request.verb === 'deletecollection' && resource !== undefined;
     return (
       (since === undefined || receivedMs >= since) &&

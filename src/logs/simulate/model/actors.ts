@@ -4,7 +4,7 @@ import type { EventKind } from './recorded-event.ts';
 import type { Requester } from './result.ts';
 import { clip } from './strings.ts';
 
-/** The placeholder that replaces folded names. */
+/** The placeholder for names that were merged to limit the size of the request table. */
 export const OTHER = '(other)';
 export const NODE_PREFIX = 'system:node:';
 
@@ -41,7 +41,7 @@ export function toActor({ request: { user }, impersonatedUser, person }: EventKi
   };
 }
 
-/** Returns `jane`, or `jane through ACCOUNT`. */
+/** Formats an actor as `jane` or `jane through ACCOUNT`. */
 export function formatActor({ who, impersonatedUser, person }: Pick<Actor, 'who'> & Partial<Actor>): string {
   const account = person === undefined ? who : `${person} through ${who}`;
   return impersonatedUser === undefined ? account : `${impersonatedUser || '(empty)'} through ${account}`;

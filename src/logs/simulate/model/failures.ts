@@ -47,7 +47,7 @@ export function formatFailures(parts: readonly Responses[]): string {
   return ` (${codes.length < all.length ? 'mostly ' : ''}${formatCodes(codes)}${source})`;
 }
 
-/** Returns `denied: 403` or `failed: 404, 409`. */
+/** Formats status codes, for example `denied: 403` or `failed: 404, 409`. */
 export function formatCodes(codes: readonly number[]): string {
   const shown = [...codes.slice(0, MAX_CODES), ...(codes.length > MAX_CODES ? ['…'] : [])];
   return `${codes.every(isDenial) ? 'denied' : 'failed'}: ${shown.join(', ')}`;

@@ -4,7 +4,7 @@ interface TimedFile {
   toMs: number;
 }
 
-/** A period between two files that no file covers. */
+/** A period between two log files that is not covered by any file. */
 export interface Gap {
   /** The gap starts after the file named `after` and ends before the file named `before`. */
   after: string;
@@ -13,10 +13,10 @@ export interface Gap {
   toMs: number;
 }
 
-/** Shorter gaps are ignored, because a file with only a few events can be shorter than an ordinary pause. */
+/** Shorter gaps are ignored, because a file with only a few events can span less time than a normal pause between events. */
 const MIN_GAP_MS = 10 * 60_000;
 
-/** Returns the gaps that are longer than the files on both sides. Overlapping files are treated as one file. */
+/** Returns the gaps that last longer than both adjacent files. Overlapping files are treated as one file. */
 export function findFileGaps(files: readonly TimedFile[]): Gap[] {
   const runs: { first: TimedFile; last: TimedFile }[] = [];
   const timed = files.filter(({ fromMs, toMs }) => toMs >= fromMs);

@@ -15,10 +15,10 @@ export interface Outcome {
   depth: number;
   /** The size of the line, excluding bodies that are missing from the log. */
   bytes: number;
-  /** The parts of `bytes` that are taken up by the bodies. */
+  /** The number of bytes taken up by the request and response bodies. Both are included in `bytes`. */
   requestBody: number;
   responseBody: number;
-  /** True if the policy records the body but the log does not contain it, because of a lower level or truncation. */
+  /** True if the policy records the body, but the body was truncated or the log was recorded at a lower level. */
   missingRequestBody: boolean;
   missingResponseBody: boolean;
 }
@@ -29,7 +29,7 @@ export interface EvaluatedRow {
   outcome: Outcome | undefined;
 }
 
-/** @param isCollector the policy only filters the log, so it cannot raise an event's level */
+/** @param isCollector if true, the policy only filters the log, so it cannot raise an event's level */
 export function evaluateRows(rows: readonly Row[], policy: AuditPolicy, isCollector = false): EvaluatedRow[] {
   const decide = compilePolicy(policy);
   return rows.map((row) => {

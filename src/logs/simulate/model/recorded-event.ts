@@ -20,7 +20,7 @@ export interface EventKind {
 
 /** A recorded audit event with the size of each part in bytes. Sizes include the newline. */
 export interface RecordedEvent extends EventKind {
-  /** The username, or the source address if authentication failed. */
+  /** The username, or the source IP address if authentication failed. */
   sender: string;
   /** The stage timestamp in Unix milliseconds, or NaN if unknown. Older events fall back to the request's arrival time. */
   writtenMs: number;
@@ -39,11 +39,11 @@ export interface RecordedEvent extends EventKind {
   isAmbiguous: boolean;
   /** A hash for detecting duplicates, or undefined if the event has no audit ID. */
   identity: Identity | undefined;
-  /** The part of the identity that does not depend on the audit ID or the timestamp. */
+  /** The part of the event's hash that does not depend on the audit ID or the timestamp. */
   requestHash: Identity;
 }
 
-/** The summed sizes of one or more events, from which the output of any rule can be computed. See `RecordedEvent`. */
+/** The total sizes of one or more events, from which the output of any rule can be computed. See `RecordedEvent`. */
 export interface Sums {
   events: number;
   bytes: number;

@@ -30,7 +30,7 @@ export interface Volume {
 
 export interface OtherFiles extends Hint {
   files: readonly string[];
-  /** The number of lines that these files contribute to `foreign`. */
+  /** The number of lines in these files, which are also counted in `foreign`. */
   lines: number;
 }
 
@@ -56,13 +56,13 @@ export interface LogSummary extends DailyOutput {
   fromMs?: number;
   toMs?: number;
   /**
-   * The fraction of the time range that has no gaps, from 0 to 1. A gap is a quiet period that is improbable at the log's own event rate.
-   * If this value is far below 1, daily figures are too low.
+   * The fraction of the time range that is not in a gap, from 0 to 1. A gap is a period without events that is implausibly long given the
+   * log's event rate. If this value is far below 1, the daily figures are underestimated.
    */
   covered: number;
-  /** Gaps that are longer than the files on both sides. Omitted if there are none. */
+  /** Gaps that last longer than both adjacent files. Omitted if there are none. */
   gaps?: readonly Gap[];
-  /** Files that appear to concatenate the logs of several API servers, with the line where the second log starts, if any. */
+  /** Files that appear to combine the logs of several API servers, each with the line where the second log starts. */
   joinedFiles?: readonly Place[];
   /** Event counts by stage and by recorded level. */
   stages: Readonly<Record<string, number>>;
@@ -78,13 +78,13 @@ export interface LogSummary extends DailyOutput {
   serverSpans?: readonly ServerSpan[];
   /** Set if each API server's rate is computed over its own time span rather than over the span of the whole log. */
   isMeasuredApart?: true;
-  /** Sorted by size in descending order. */
+  /** The activities in the log, sorted by size in descending order. */
   activities: readonly Activity[];
   timeline: Timeline;
   /** The policy that recorded the log, if the user specified it. */
   recordedWith?: {
     title: string;
-    /** The number of events that this policy would have written differently. `example` is the position of the first one. */
+    /** The number of events that this policy would have written differently. `example` is the position of the first such event. */
     disagreeing: number;
     example?: Place;
   };
@@ -109,7 +109,7 @@ export const REQUESTERS = ['person', 'workload', 'node', 'control-plane', 'unaut
 
 /** All requests by one requester with one verb on one resource. */
 export interface Activity {
-  /** The username that audit rules match against. All nodes are merged into `system:nodes`, and folded accounts into `(other)`. */
+  /** The username that audit rules match against. All nodes appear as `system:nodes`, and merged accounts appear as `(other)`. */
   who: string;
   /** The user that `who` impersonates, for example when a proxy authenticates as one account and acts for many users. */
   impersonatedUser?: string;
@@ -119,24 +119,24 @@ export interface Activity {
   requester: Requester;
   verb: string;
   resource: string;
-  /** Recorded events, with their recorded size. */
+  /** The number and size of the events in the log. */
   seen: Volume;
   /** The volume that the policy writes. For the log itself, this equals `seen`. */
   written: Volume;
   /** The number of requests that are security-relevant regardless of verb and resource: denied (401, 403) or impersonated. */
   evidence: number;
-  /** Recorded event counts by deciding rule. Empty for the log itself. */
+  /** Event counts by the rule that matches first. Empty for the log itself. */
   rules: readonly { rule: number; events: number }[];
-  /** `written` extrapolated to one day at each API server's own rate, excluding estimates. */
+  /** The written volume extrapolated to one day, using each API server's own rate. Estimates are not included. */
   perDay?: Volume;
   /** The number of recorded events from dry runs (`dryRun=All`). Omitted if there are none. */
   dryRuns?: number;
-  /** The object (`namespace/name`) and the node that account for more than half of the events. Requires at least 20 events. */
+  /** The object (`namespace/name`) and the node with more than half of the events. Set only if there are at least 20 events. */
   topObject?: Share;
   topNode?: Share;
   /** Recorded event counts by HTTP status code. Omitted if no event has a response. */
   responseCodes?: Readonly<Record<string, number>>;
-  /** For authentication failures, the source address with more than half of the events, or else any one of the addresses. */
+  /** For authentication failures, the source address of most of the events, or an arbitrary one if none has a majority. */
   topSource?: Share;
 }
 
@@ -146,7 +146,7 @@ export interface Share {
   events: number;
 }
 
-/** An unreadable part of a log. The message never quotes the log. */
+/** An unreadable part of a log. The message never includes log content. */
 export interface LogProblem extends Place {
   message: string;
 }
@@ -159,7 +159,7 @@ export interface DailyOutput {
   retentionDays?: number;
   /** The rotation limit that is reached first. */
   retentionLimit?: 'size' | 'age';
-  /** The rotation flags needed to retain the log for the desired number of days. */
+  /** The log rotation flags needed to retain the log for the desired number of days. */
   keep?: RotationSettings;
   /** The cost of one day's output, if a price per GB was given. */
   costPerDay?: number;
@@ -172,19 +172,19 @@ export interface PolicyResult extends DailyOutput {
   estimated: Estimate;
   /** The number of bodies that the policy writes but that were truncated from the log. Their size is not counted. */
   unknownBodies: number;
-  /** The number of bodies that `estimated` counts at typical sizes, because the log has too few samples. */
+  /** The number of bodies for which `estimated` assumes a typical size, because the log has too few samples. */
   usualBodies: number;
   /** Results in policy order. The last entry, whose `rule` is -1, covers requests that match no rule. */
   rules: readonly RuleResult[];
   /** Totals by verb and resource, largest first. */
   cells: readonly Cell[];
-  /** Sorted by size in descending order. */
+  /** The activities under this policy, sorted by size in descending order. */
   activities: readonly Activity[];
   /** Output over time. All series of a simulation have the same buckets. */
   timeline: Timeline;
 }
 
-/** kube-apiserver flags that retain the log for `days` days, and the disk space that the busiest API server then needs. */
+/** The kube-apiserver flags needed to retain `days` days of logs, and the disk space this takes on the busiest API server. */
 export interface RotationSettings {
   days: number;
   /** The value for `--audit-log-maxsize`, in megabytes. */
@@ -198,7 +198,7 @@ export interface RotationSettings {
 
 /** Output missing from the log, estimated from similar events in the log. */
 export interface Estimate extends Volume {
-  /** The 95% confidence interval of `bytes`. Bodies counted at typical sizes range from zero to twice that size. */
+  /** The 95% confidence interval of `bytes`. Where a typical body size is assumed, the range is zero to twice that size. */
   lowBytes: number;
   highBytes: number;
 }
@@ -209,9 +209,9 @@ export interface RuleResult {
   level: Level;
   /** The rule's line number in the policy file, if known. */
   line?: number;
-  /** The number of requests that the rule decides and whose final event is in the log. */
+  /** The number of completed requests in the log for which this rule is the first match. */
   requests: number;
-  /** Recorded events that the rule decides, with their recorded size. */
+  /** The number and size of the logged events for which this rule is the first match. */
   seen: Volume;
   /** The part of `seen` that the policy writes. */
   written: Volume;
@@ -223,9 +223,9 @@ export interface RuleResult {
   topResources: readonly Count[];
   /** True if no event in the log reaches this rule. */
   isDead: boolean;
-  /** For a rule without events, the condition that no event satisfies. Omitted if the rule is unreachable. */
+  /** If the rule did not match any events, the condition that was never satisfied. Omitted if the rule is unreachable. */
   whyDead?: string;
-  /** Set instead of `whyDead` for a None rule whose requests the recording policy dropped, or appears to have dropped. */
+  /** Set instead of `whyDead` for a None rule whose requests were, or appear to have been, dropped when the log was recorded. */
   isAlreadyApplied?: true;
   unknownBodies: number;
   usualBodies: number;
@@ -240,7 +240,7 @@ export interface Count extends Volume {
 }
 
 /**
- * A reason why a figure is incomplete.
+ * A reason why a figure is incomplete. The recording policy is the policy that was active when the log was written.
  * - `unrecorded`: the recording policy omits some of this rule's requests, so the figures are lower bounds.
  * - `stages`: the recording policy omits stages that this rule writes, so those stages are estimated.
  * - `bodies`: the recording policy omits bodies that this rule writes, and there are too few samples, so typical sizes are used.
@@ -263,7 +263,7 @@ export interface Cell {
   written: Volume;
   /** Event counts by the level that this policy assigns. `None` includes events at omitted stages. */
   levels: Readonly<Record<Level, number>>;
-  /** Event counts by deciding rule. */
+  /** Event counts by the rule that matches first. */
   rules: readonly { rule: number; events: number }[];
 }
 
@@ -284,11 +284,11 @@ export interface Comparison {
   /** `lost` counts requests that only `from` writes, and `gained` counts requests that only `to` writes. */
   lost: number;
   gained: number;
-  /** The number of requests that both policies write, but for which `to` writes fewer or more bodies. */
+  /** The number of requests that both policies record, but with fewer or more bodies under `to`. */
   lessBody: number;
   moreBody: number;
   saving: Saving;
-  /** Security-relevant losses come first. */
+  /** The changes, with security-relevant losses first. */
   changes: readonly Change[];
   /** Falco detections whose coverage differs between the two policies. */
   detections: readonly DetectionChange[];
@@ -298,18 +298,18 @@ export interface Comparison {
 export interface Saving {
   /** How many fewer bytes `to` writes than `from`. Negative if `to` writes more. */
   bytes: number;
-  /** The saving as a fraction of the output of `from`. Negative if `to` writes more. */
+  /** The savings as a fraction of the output of `from`. Negative if `to` writes more. */
   share: number;
   perDayBytes?: number;
   /** The cost of `perDayBytes`. Set only in `logComparison`, and only if a price per GB was given. */
   costPerDay?: number;
-  /** The range of `bytes`, assuming that estimated bodies can be half or twice as large. */
+  /** The range of `bytes` if the estimated body sizes are halved or doubled. */
   lowBytes: number;
   highBytes: number;
-  /** False if output that only one of the two policies writes is missing from the log. */
+  /** False if the log is missing output that only one of the two policies would write. */
   isExact: boolean;
   isEstimated: boolean;
-  /** False if requests that only one of the two policies writes may be missing from the log. */
+  /** False if the log may be missing requests that only one of the two policies would record. */
   isComplete: boolean;
   /** Like the counts in `PolicyResult`, but limited to bodies that the other policy does not write. */
   unknownBodies: { from: number; to: number };
@@ -321,7 +321,7 @@ export interface Change {
   requester: Requester;
   /** True if the change is not security-relevant: it affects routine machine traffic or data that should not be logged. */
   isRoutine: boolean;
-  /** Set if these requests were dry runs and therefore changed nothing. */
+  /** Set if these requests were dry runs and therefore did not change anything. */
   isDryRun?: true;
   /** The HTTP status code, if these requests were denied or failed. */
   failureCode?: number;
@@ -330,7 +330,7 @@ export interface Change {
   requests: number;
   before: { rule: number; level: Level };
   after: { rule: number; level: Level };
-  /** The first matching request in the log. `impersonatedUser` and `person` are as in `Activity`. Long values are truncated. */
+  /** The first matching request in the log, with long values truncated. See `Activity` for `impersonatedUser` and `person`. */
   example: RequestAttributes & { impersonatedUser?: string; person?: string };
 }
 
@@ -338,11 +338,11 @@ export interface DetectionChange {
   name: string;
   before: 'sees' | 'partly' | 'blind' | 'undecided';
   after: 'sees' | 'partly' | 'blind' | 'undecided';
-  /** True if the search for a lost request reached its work limit. */
+  /** True if the search for a request that is no longer detected was stopped at the work limit. */
   isUndecided?: boolean;
-  /** Describes a request that the detection no longer sees. */
+  /** Describes an example request that is no longer detected. */
   witness?: string;
-  /** The number of logged requests that the detection sees under each policy. */
+  /** The number of logged requests that trigger the detection under each policy. */
   requestsBefore: number;
   requestsAfter: number;
 }

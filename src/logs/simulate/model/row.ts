@@ -6,7 +6,7 @@ import type { EventKind, Sums } from './recorded-event.ts';
 import type { Change, Place, Requester } from './result.ts';
 import { clip } from './strings.ts';
 
-/** The fields that all events in a row share. Folding replaces some of the names with `OTHER`. */
+/** The fields that all events in a row share. When the table is full, some of the names are replaced with `OTHER`. */
 export interface RowKey extends EventKind {
   /** Distinguishes API servers. See `toLogSource`. */
   source: string;
@@ -28,10 +28,10 @@ export interface Row extends RowKey, Actor {
   receivedBytes: number;
   /** The sums for each time period that has events. */
   periods: Period[];
-  /** The unfolded request of the row's first event, and that event's position. */
+  /** The original request and position of the row's first event, before any names were replaced. */
   example: Change['example'];
   place: Place;
-  /** The most frequent object and user, tracked even after folding. The source address is used if there is no user. */
+  /** The most frequent object and user, tracked even after names are merged. The source address is used if there is no user. */
   topObject: Majority;
   topUser: Majority;
 }

@@ -18,7 +18,7 @@ function matchesAny(matchers: readonly Matcher[], request: RequestAttributes): b
   return matchers.some((matches) => matches(request));
 }
 
-/** Traffic that the presets also drop. */
+/** Noisy traffic that the presets also drop. */
 const KNOWN_NOISE = [parts.dropHealthChecks(), ...parts.dropInternalTraffic()].map(({ rule }) =>
   compileRule(rule),
 );
@@ -54,7 +54,7 @@ const PERMISSION_CHANGES = [parts.recordRbacChanges(), parts.recordApiExtensions
   compileRule(rule),
 );
 const changesWorkload = compileRule(parts.recordWorkloads().rule);
-/** No built-in controller creates these resources, so a controller account that does so has been compromised. */
+/** Built-in controllers never create these resources, so such a request means that a controller's account is compromised. */
 const createsOwner = compileMatcher(
   [
     { group: 'apps', resources: ['daemonsets', 'deployments', 'statefulsets'] },
@@ -81,7 +81,7 @@ export function isNewWorkload(request: RequestAttributes): boolean {
   return request.verb === 'create' && changesWorkload(request);
 }
 
-/** Whether an event is security-relevant regardless of its verb and resource: it was denied, impersonated, or a login. */
+/** Whether an event is a denial, an impersonation or a login. These are security-relevant regardless of verb and resource. */
 export function isSuspicious({ status, impersonatedUser, person, request }: EventKind): boolean {
   const isLogin = person !== undefined && request.user === ANONYMOUS;
   return isDenial(status) || impersonatedUser !== undefined || isLogin;
@@ -90,8 +90,8 @@ export function isSuspicious({ status, impersonatedUser, person, request }: Even
 /**
  * How useful a request is to an investigation.
  * - `evidence`: the request is security-relevant, so dropping it is reported as a loss.
- * - `noise`: machines repeat the request constantly, and `--suggest` offers a rule that drops it.
- * - `routine`: dropping the request is not reported as a loss, but is too risky to suggest.
+ * - `noise`: automated clients repeat the request constantly, and `--suggest` offers a rule that drops it.
+ * - `routine`: dropping the request is not reported as a loss, but `--suggest` does not offer it because of the risk.
  */
 export type Significance = 'evidence' | 'routine' | 'noise';
 
@@ -118,7 +118,7 @@ export function isSecurityRelevant(
   return classifyRequest(request, requester, isDryRun) === 'evidence';
 }
 
-/** Whether a request's bodies are also security-relevant. Bodies that contain credentials are not, as they should not be logged. */
+/** Whether a request's bodies are security-relevant too. False for bodies with credentials, which should never be logged. */
 export function hasRelevantBody(request: RequestAttributes, requester: Requester, isDryRun = false): boolean {
   if (isDryRun || !request.isResourceRequest || targetsCredentials(request)) return false;
   if (requester === 'person' || matchesAny(PERMISSION_CHANGES, request)) return true;
@@ -128,7 +128,7 @@ export function hasRelevantBody(request: RequestAttributes, requester: Requester
 
 function isRelevantChange(request: RequestAttributes, requester: Requester): boolean {
   if (targetsLeases(request)) return false;
-  // Events expire automatically. They are deleted early only with their namespace, or by an attacker covering their tracks.
+  // Events expire automatically, so they are only deleted along with their namespace or by an attacker covering their tracks.
   if (isDeletion(request) && !targetsEvents(request)) return true;
   // Built-in controllers only carry out changes that an earlier request asked for.
   return !isBuiltInComponent(request, requester);

@@ -24,7 +24,7 @@ export function createSimulator(log: RecordedLog, context: Partial<ResultContext
 const RECORD_ALL: AuditPolicy = { rules: [{ level: 'RequestResponse' }] };
 const RECORD_ALL_ONCE: AuditPolicy = { ...RECORD_ALL, omitStages: ['RequestReceived'] };
 
-/** Compares a policy with the log as recorded. The saving is exact, because a collector receives nothing but the log. */
+/** Compares a policy with the log as recorded. The savings are exact, because a collector only receives what is in the log. */
 export function compareWithLog(simulate: Simulate, policy: AuditPolicy): Comparison {
   const { policies, comparisons } = simulate({ policies: [RECORD_ALL, policy], isCollector: true });
   const [[before, after], [comparison]] = [policies, comparisons];
@@ -52,11 +52,11 @@ export interface NoisePolicy {
   rules: readonly VerifiedSuggestion[];
   /** The volume that remains after each step. The steps are cumulative. */
   left: Record<'atFirst' | 'withRules' | 'withOneEvent' | 'withoutBodies', PolicyResult>;
-  /** Requests that are still recorded but lose their bodies. Security-relevant losses come first. */
+  /** Requests that are still recorded, but without their bodies. Security-relevant requests come first. */
   bodies: readonly Change[];
 }
 
-/** Suggests a policy that drops the noise in a log whose recording policy is unknown. All figures refer to this log. */
+/** Suggests a policy that drops the noise in a log whose original policy is unknown. All figures refer to this log. */
 export function suggestNoisePolicy(simulate: Simulate, version?: KubernetesVersion): NoisePolicy {
   const simulateCollector = (policy: AuditPolicy): PolicyResult => {
     const [result] = simulate({ policies: [policy], isCollector: true }).policies;

@@ -29,7 +29,7 @@ export function formatRuleSavings(rules: readonly RuleResult[], whole: PolicyRes
 /** Savings below this share are not reported. */
 const MIN_SHARE = 0.01;
 
-/** Formats the saving of one policy over another, as a share of `whole` bytes. Returns undefined if the saving is negligible. */
+/** Formats one policy's savings over another, as a share of `whole` bytes. Returns undefined if the savings are negligible. */
 export function formatPolicySaving(
   before: PolicyResult,
   after: PolicyResult,

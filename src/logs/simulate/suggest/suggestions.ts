@@ -22,7 +22,7 @@ export interface Suggestion {
   recordedBy: number;
 }
 
-/** A rule cannot distinguish denied requests, so an account that is denied more often than this stays in the log. */
+/** An audit rule cannot match on denials, so keep logging an account if more than this share of its requests are denied. */
 const MAX_DENIED_SHARE = 0.05;
 
 const WRITE_REASONS = {
@@ -49,7 +49,7 @@ function createKeepCheck(activities: readonly Activity[]): (activity: Activity) 
         `this may be a human user. If it is automation, add - ${JSON.stringify(buildDropRule([activity]))}`
       );
     if (request.user === null) return 'these requests failed authentication';
-    // For an account that accesses many kinds of resources, even one denial shows the limit of its permissions.
+    // If an account accesses many kinds of resources, even one denial is relevant, because it shows where its permissions end.
     const isSpread = (byAccount.get(who)?.length ?? 0) >= MANY_ACTIVITIES;
     if (evidence > (isSpread ? 0 : seen.events * MAX_DENIED_SHARE))
       return `${count(evidence, 'request was', 'requests were')} denied`;
@@ -63,7 +63,7 @@ function createKeepCheck(activities: readonly Activity[]): (activity: Activity) 
   return findReason;
 }
 
-/** Activities below this share are rare enough to be worth recording. */
+/** Activities below this share of the volume are too rare to be worth dropping. */
 const MIN_ACTIVITY_SHARE = 0.001;
 const MIN_RULE_SHARE = 0.01;
 /** Fewer events than this do not establish a pattern. */
@@ -79,8 +79,8 @@ export interface LeanPolicy {
 }
 
 /**
- * Omits the RequestReceived stage. Returns undefined if the policy records no such events, or if they are a request's only events. A policy
- * that omits the stage per rule, as the presets do, still records it for RBAC changes (AP049).
+ * Omits the RequestReceived stage. Returns undefined if the policy already omits it, or if that would leave some requests without any
+ * event. If the policy omits the stage per rule, as the presets do, the stage is still recorded for RBAC changes (AP049).
  */
 export function withoutReceived(policy: AuditPolicy): LeanPolicy | undefined {
   const recording = [...listDecisions(policy).byRule.entries()].filter(([, { level }]) => level !== 'None');
@@ -103,8 +103,9 @@ export function withoutReceived(policy: AuditPolicy): LeanPolicy | undefined {
 }
 
 /**
- * Suggests rules that drop the largest harmless activities. Apart from a few denied requests, they drop nothing else in the log.
- * @param version the Kubernetes version for lint; rules that add an error or a warning are left out
+ * Suggests rules that drop the largest harmless activities. Apart from a few denied requests, the rules do not drop anything else in the
+ * log.
+ * @param version the Kubernetes version to lint against; rules that introduce an error or a warning are left out
  */
 export function suggestRules(
   policy: AuditPolicy,
@@ -150,7 +151,7 @@ function isWorthListing(activities: readonly Activity[], whole: Pick<PolicyResul
   return events >= MIN_RULE_EVENTS && bytes >= whole.written.bytes * MIN_RULE_SHARE;
 }
 
-/** Stops a single request from adding a wildcard, or a subresource such as a virtual machine's console, to its account's rule. */
+/** Prevents one request from adding a wildcard or a subresource (such as a VM console) to the rule suggested for its account. */
 function isSafeToMerge(activity: Activity): boolean {
   const { subresource } = toSampleRequest(activity);
   return activity.evidence === 0 && !activity.resource.includes('*') && ['', 'status'].includes(subresource);
@@ -185,7 +186,7 @@ const MERGES = [
   ['who', 'verb'],
 ] as const;
 
-/** Merges activities into full cross products of users, verbs and resources, so that a group's rule matches no other activity. */
+/** Merges activities only if they form a full cross product of users, verbs and resources, so a group's rule matches nothing else. */
 function mergeActivities(activities: readonly Activity[]): Activity[][] {
   return MERGES.reduce(
     (groups, parts) => mergeGroups(groups, parts),
@@ -249,7 +250,7 @@ function countWarnings(policy: AuditPolicy, version?: KubernetesVersion): Map<st
   return new Map([...Map.groupBy(ids, (id) => id)].map(([id, matches]) => [id, matches.length]));
 }
 
-/** Gives each suggested rule the settings of the rule that it overrides, so that in a simulation it writes what it would save. */
+/** Gives each suggested rule the settings of the rule that it overrides, so that its simulated output equals its savings. */
 export function buildTrialPolicy(policy: AuditPolicy, suggestions: readonly Suggestion[]): AuditPolicy {
   return withSuggestions(
     policy,
@@ -270,7 +271,7 @@ export interface VerifiedSuggestion {
   saved: RuleResult;
 }
 
-/** Returns the suggestions that match only their own activities, with their savings. `suggestions` must be in rule order. */
+/** Returns the suggestions that do not match any unintended activities, with their savings. `suggestions` must be in rule order. */
 export function verifySuggestions(
   suggestions: readonly Suggestion[],
   { rules, activities }: PolicyResult,
@@ -289,7 +290,7 @@ export function verifySuggestions(
 
 const MAX_RETAINED = 10;
 
-/** Returns the largest activities that are still recorded after the suggestions are applied, each with the reason. */
+/** Returns the largest activities that are still recorded after applying the suggestions, each with the reason for keeping it. */
 export function listRetainedActivities(
   { activities, written }: PolicyResult,
   suggestions: readonly Suggestion[],
@@ -321,7 +322,7 @@ export function listRetainedActivities(
     });
 }
 
-/** Adjusts the reason for activities that include dry runs, which a rule cannot match because it does not see the query. */
+/** Adjusts the reason if the activities include dry runs. Audit rules cannot match dry runs, as they ignore the query string. */
 function withDryRuns(activities: readonly Activity[], reason: string): string {
   const dryRuns = activities.reduce((sum, activity) => sum + (activity.dryRuns ?? 0), 0);
   if (dryRuns === 0) return reason;

@@ -17,12 +17,12 @@ type DesiredConfigMap = manifests.DesiredConfigMap;
 type RevisionAnnotation = Extract<Action, { type: 'MarkBroken' | 'MarkCanary' }>;
 type SetPolicyRef = Extract<Action, { type: 'SetPolicyRef' }>;
 
-/** The ControllerRevision of a policy is missing, or its content does not match the digest in its name. */
+/** Thrown when a policy's ControllerRevision is missing, or when its content does not match the digest in its name. */
 export class CorruptRevisionError extends Error {
   override readonly name = 'DamagedRevision';
 }
 
-/** The API server accepted a HelmRelease write, but an admission plugin mutated the values. */
+/** Thrown when the API server accepts a HelmRelease write but an admission plugin mutates the values. */
 export class ValuesMutatedError extends Error {
   override readonly name = 'ValuesNotKept';
 }
@@ -32,7 +32,7 @@ export class Applier {
   readonly #client: KubeClient;
   readonly #cache: ClusterStore;
   readonly #memory: ControllerMemory;
-  /** In-flight creates of revisions. Many clusters tend to need the same revision at the same time. */
+  /** In-flight requests to create ControllerRevisions. Many clusters tend to need the same revision at the same time. */
   readonly #pendingRevisions = new Map<string, Promise<void>>();
   /** Valid revisions that the watch cannot see, because someone removed the operator's label. */
   readonly #unlabelledRevisions = new Set<string>();
@@ -55,7 +55,7 @@ export class Applier {
     cache.revisions.follow(({ key }) => this.#unlabelledRevisions.delete(key), until);
   }
 
-  /** Reports whether this process has sent a HelmRelease write for the cluster that has not been confirmed. */
+  /** Reports whether this process has sent a HelmRelease write for the cluster and is still missing a confirmation. */
   isValuesWriteUnfinished(key: string): boolean {
     return this.#memory.find(key)?.unconfirmedWrite !== undefined;
   }
@@ -139,7 +139,7 @@ export class Applier {
     if (sent) this.#cache.revisions.upsert(readStoredRevision(object));
   }
 
-  /** Preserves labels and annotations from other writers, unless they leave no room for the policy. */
+  /** Preserves labels and annotations from other writers, unless they make the ConfigMap too large to hold the policy. */
   async #patchConfigMap(
     { configMap }: Extract<Action, { type: 'PatchConfigMap' }>,
     deployment: ClusterDeployment,
@@ -151,7 +151,7 @@ export class Applier {
       return this.#client.jsonPatch(CONFIG_MAPS, configMap, patch, { signal });
     };
     try {
-      // The cached list of extra keys may be truncated, and a merge patch can only remove keys that it lists.
+      // The cached list of extra keys may be truncated, and a merge patch has to name every key that it removes.
       if (configMap.extraKeys.length === MAX_EXTRA_KEYS) return await reset();
       const patch = manifests.buildConfigMapPatch(configMap, deployment, desired);
       return await this.#client.mergePatch(CONFIG_MAPS, configMap, patch, { signal });
@@ -200,8 +200,8 @@ export class Applier {
   }
 
   /**
-   * Applies `policyRef` to the values. The apply is forced in only two cases, with the resourceVersion as a precondition: to take over keys
-   * that KCM left behind, and when another field manager owns `values` or `audit` as an empty map (ADR 2).
+   * Applies `policyRef` to the values. The apply is only forced, with a resourceVersion precondition, if KCM left the keys behind or if
+   * another field manager owns `values` or `audit` as an empty map (ADR 2).
    */
   async #setPolicyRef(action: SetPolicyRef, signal: AbortSignal, serverDryRun = false): Promise<WriteResult> {
     const result = await this.#applyPolicyRef(action, signal, serverDryRun);

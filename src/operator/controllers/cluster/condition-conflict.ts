@@ -3,7 +3,7 @@ import type { ClusterDeployment } from '../../plan/objects/cluster-deployment.ts
 import { MAX_REWRITES } from '../../plan/defaults.ts';
 import type { ControllerMemory, WrittenCondition } from './memory.ts';
 
-/** If a condition survives this long, the count of overwrites starts again. */
+/** The overwrite count is reset once a condition has stayed in place for this long. */
 const STABLE_AFTER_MS = 10 * 60_000;
 const INITIAL_BACKOFF_MS = 5 * 60_000;
 const MAX_BACKOFF_MS = 60 * 60_000;
@@ -12,13 +12,13 @@ type OnBackoff = (deployment: ClusterDeployment, losses: number, backoffMs: numb
 
 /**
  * Stops the operator from fighting another writer over the condition (ADR 8). KCM, for example, sets the same condition type on every
- * reconcile, so each controller would wake the other forever:
+ * reconcile, so the two controllers would trigger each other forever:
  * https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/controller/clusterdeployment_controller.go#L273
  *
- * A condition is *written* until another writer replaces it, and then it is *lost*. After the first two losses the operator writes the
- * condition again immediately. From the third loss on it *backs off*, for five minutes at first and doubling up to an hour. During the
- * back-off, plans see the operator's condition as if it were still in place, so they write nothing. Writing a different condition resets
- * the count. So does a restart, which is harmless because a condition never starts a rollout.
+ * The first two times that another writer overwrites the condition, the operator writes it again immediately. From the third time on, the
+ * operator backs off, starting at five minutes and doubling up to an hour. During the back-off, the planner sees the operator's condition
+ * as if it were still in place, so it does not plan a status write. Writing a different condition resets the count. So does a restart,
+ * which is harmless because a condition never starts a rollout.
  */
 export class ConditionConflict {
   readonly #memory: ControllerMemory;

@@ -49,7 +49,7 @@ export class ControlPlaneReader {
     this.#memory = memory;
   }
 
-  /** Adds the cached control-plane status regardless of its age, which is enough to tell how observable the cluster is. */
+  /** Adds the cached control-plane status, however old it is. This is enough to tell which parts of a rollout can be observed. */
   withCachedStatus(observed: Observed): Observed {
     const status = this.#memory.find(observed.deployment.key)?.controlPlane?.status;
     return status ? { ...observed, controlPlaneStatus: status } : observed;
@@ -99,7 +99,7 @@ export async function readRunningVersion(
   return (await new ControlPlaneRead(client, cluster, signal).run(false)).controlPlane?.version;
 }
 
-/** Whether the control plane is stable, so that its cached status stays valid until the HelmRelease changes. */
+/** Reports whether the control plane is stable, in which case its cached status stays valid until the HelmRelease changes. */
 function canUseCachedStatus(observed: Observed & { controlPlaneStatus: ControlPlaneStatus }): boolean {
   const { controlPlaneStatus: status } = observed;
   const record = readRolloutRecord(observed);
@@ -119,10 +119,10 @@ function hasNodeProblem(status: ControlPlaneStatus): boolean {
   return !isSteady || hasOutdated || nodes === 'silent' || (isUnanswered ?? missingPermission) !== undefined;
 }
 
-/** The API server serves none of the API versions that the operator supports. */
+/** A sentinel value meaning that the API server does not serve any API version that the operator supports. */
 const NOT_SERVED = Symbol('not served');
 
-/** A single read of a control plane and its nodes. If a request fails, the status keeps the results of the earlier requests. */
+/** Performs one read of a control plane and its nodes. If a request fails, the status keeps the results of the earlier requests. */
 class ControlPlaneRead {
   readonly #client: KubeClient;
   readonly #cluster: CapiCluster;
@@ -168,7 +168,7 @@ class ControlPlaneRead {
           status.nodes = readNodeConditions(raw, await this.#listMachines());
         break;
       case 'conditionsAndMachines': {
-        // If listing the Machines fails, leave the nodes unreported. The conditions alone can falsely report success.
+        // If listing the Machines fails, leave the node status unset, because the conditions alone can falsely report success.
         const reported = readNodeConditions(raw);
         status.nodes =
           typeof reported === 'object' ? readRke2Nodes(raw, await this.#listMachines()) : reported;
@@ -197,7 +197,7 @@ class ControlPlaneRead {
         return await this.#client.get(version, { namespace, name }, { signal: this.#signal });
       } catch (error) {
         if (!isKubeError(error, 'NotFound')) throw error;
-        // A 404 carries a Status reason only if the kind is served.
+        // A 404 response only includes a Status reason if the kind is served.
         if (error.reason !== undefined) return undefined;
       }
     }

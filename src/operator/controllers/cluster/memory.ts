@@ -15,15 +15,15 @@ export class ClusterMemory {
   isRefreshRequested = false;
   /** The number of 409 Conflict errors since the last successful reconcile. */
   conflicts = 0;
-  /** The policy reference and `ClusterStore.listEpoch` at the last live read of the cluster's objects (stale-cache-guard.ts). */
+  /** The policy reference and `ClusterStore.listEpoch` as of the last uncached read of the cluster's objects (stale-cache-guard.ts). */
   confirmed: { policy: string; listEpoch: number } | undefined;
-  /** The last control-plane status, and a fingerprint of the objects that it was read for (control-plane-reader.ts). */
+  /** The last control-plane status, and a fingerprint of the cluster's objects when it was read (control-plane-reader.ts). */
   controlPlane: { fingerprint: string; status: ControlPlaneStatus } | undefined;
   /** The timers of a rollout that the operator started (timers.ts). */
   timers: Timers | undefined;
-  /** The timers of a rollout that KCM started, which the report controller follows. */
+  /** The timers of a rollout that KCM started and that the report controller is tracking. */
   reportTimers: Timers | undefined;
-  /** KCM's ConfigMap is not watched. This copy saves the report controller a request in most reconciles. */
+  /** A cached copy of KCM's ConfigMap, which is not watched. It saves the report controller a request in most reconciles. */
   kcmConfigMap: CachedConfigMap | undefined;
   /** A HelmRelease write that has not been confirmed, and the last ConfigMap write since then (apply.ts). */
   unconfirmedWrite:
@@ -32,11 +32,11 @@ export class ClusterMemory {
   sentCondition: Condition | 'removed' | undefined;
   /** The condition that the API server last accepted, with its back-off (condition-conflict.ts). */
   writtenCondition: WrittenCondition | undefined;
-  /** What the cluster's last plan waited for. The gates of other clusters depend on it (rollout-limiter.ts). */
+  /** What the cluster was waiting for in its last plan, which affects when other clusters can start (rollout-limiter.ts). */
   lastPlan: LastPlan | undefined;
   /** Fires when the cluster stops holding back other clusters, for example at the end of its soak time. */
   holdTimer: Timer | undefined;
-  /** Set while the cluster is being reconciled, waits for a rollout slot, or has reserved a slot. */
+  /** Set while the cluster is being reconciled, is waiting for a rollout slot, or has reserved a slot. */
   turn: RolloutTurn | undefined;
 }
 
@@ -57,11 +57,11 @@ export interface WrittenCondition {
   backoffUntil: number;
 }
 
-/** The position of a cluster in the state machine of `RolloutLimiter`. */
+/** A cluster's current state in the `RolloutLimiter` state machine. */
 export interface RolloutTurn {
-  /** The inputs of the plan in progress. The policy may be edited before the reconcile ends. */
+  /** The inputs of the current plan, saved because the policy may be edited before the reconcile ends. */
   planning?: { desired: string | undefined; gate: Gate | undefined } | undefined;
-  /** The cluster's group in `WaitingClusters`, and the gate that its condition reports. */
+  /** The cluster's group in `WaitingClusters`, and the rollout gate that its condition currently reports. */
   waiting?: { group: string; reportedGate: Gate | undefined } | undefined;
   isWoken?: boolean;
   /** The revision for which the cluster has reserved a slot. */
@@ -69,7 +69,7 @@ export interface RolloutTurn {
   isSlotRetained?: boolean;
 }
 
-/** Holds one `ClusterMemory` per cluster for one leadership term. */
+/** Holds the `ClusterMemory` of each cluster for as long as this process is the leader. */
 export class ControllerMemory {
   readonly #cache: ClusterStore;
   readonly #clusters = new Map<string, ClusterMemory>();
@@ -91,7 +91,7 @@ export class ControllerMemory {
     return cluster;
   }
 
-  /** Forgets a deleted cluster. Its `turn` remains until the final reconcile, in which the limiter passes the turn on. */
+  /** Forgets a deleted cluster. Its `turn` field is kept until the final reconcile, when the limiter hands its slot to the next cluster. */
   forgetIfDeleted(key: string): void {
     if (this.#cache.deployments.get(key) !== undefined) return;
     const { holdTimer, turn } = this.find(key) ?? {};

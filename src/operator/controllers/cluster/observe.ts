@@ -42,8 +42,8 @@ export function findCapiCluster(cache: ClusterStore, key: string): CapiCluster |
 }
 
 /**
- * Reports whether a policy that is missing from the cache needs a live read. The policy watch may lag behind the ClusterDeployment watch,
- * and a false Event cannot be retracted. Once the policy has been reported as missing, the watch is sufficient.
+ * Reports whether a policy that is missing from the cache must be read from the API server. The policy watch may lag behind the
+ * ClusterDeployment watch, and a wrong Event cannot be retracted. Once the policy is reported as missing, the watch is enough.
  */
 export function mustLookUpPolicy({ deployment, policy }: Observed): boolean {
   const { auditPolicy, condition } = deployment;
@@ -81,7 +81,7 @@ export async function lookUpConfigMap(
   return raw === undefined ? undefined : readPolicyConfigMap(raw);
 }
 
-/** Returns the keys of the clusters that reference a policy, and of the clusters that still have it after their reference was cleared. */
+/** Returns the keys of the clusters that reference a policy, or that still run it after their reference was cleared. */
 export function findPolicyClusters(cache: ClusterStore, policyKey: string): string[] {
   const cleared = cache.configMaps
     .byIndex('policy', policyKey)

@@ -43,7 +43,7 @@ export interface ClusterReconcilerOptions {
   limiter: RolloutLimiter;
   controlPlanes: ControlPlaneReader;
   metrics?: Pick<Metrics, 'recordRepair' | 'recordConflict'> | undefined;
-  /** Unsubscribes from the cache when aborted. */
+  /** Aborting this signal cancels the cache subscriptions. */
   until?: AbortSignal;
 }
 
@@ -155,12 +155,12 @@ export class ClusterReconciler {
   #plan(observed: Observed): Plan {
     const { cache, limiter, settings } = this.#options;
     const fleet = limiter.observeFleet(observed);
-    // A halt may have begun since the cache was read. If only `fleet` showed the halt, the plan would overwrite it with a copy.
+    // Re-read the revisions in case a halt has just begun. If only `fleet` showed the halt, the plan would overwrite it with a copy.
     const annotatedRevisions = cache.revisions.byIndex('annotatedInNamespace', observed.deployment.namespace);
     return planCluster({ ...observed, fleet, annotatedRevisions }, settings);
   }
 
-  /** Returns the input that must be read live before the plan is safe to apply, if there is one. */
+  /** Returns the input, if any, that must be re-read from the API server before the plan is safe to apply. */
   #findStaleInput(observed: Observed, plan: Plan, liveReads: readonly LiveRead[]): LiveRead | undefined {
     // The watch usually catches up after one conflict. Repeated conflicts mean that the cache is wrong.
     const { conflicts } = this.#options.memory.get(observed.deployment.key);
@@ -180,7 +180,7 @@ export class ClusterReconciler {
     const failure = await send(plan.actions.filter((action) => !isRecordWrite(action)));
     let outcome = plan;
     if (failure !== undefined) {
-      // The cache misses a ConfigMap without the operator's label, so fall back to the copy from the live read.
+      // The cache does not hold ConfigMaps without the operator's label, so fall back to the copy read from the API server.
       const current = {
         ...(configMap && { configMap }),
         ...(this.#observeCache(deployment.key) ?? observed),
@@ -207,7 +207,7 @@ export class ClusterReconciler {
       name,
       uid,
     };
-    // Emit the Events first. If the status write fails, the retry does not repeat the writes that the Events describe.
+    // Emit the Events first, or a failed status write would lose them: the retry does not repeat the writes that they describe.
     for (const { reason, message } of events) {
       if (reason === 'AuditPolicyConfigMapRepaired') metrics?.recordRepair();
       recorder.event(regarding, EVENTS[reason].type, reason, message);
@@ -220,13 +220,13 @@ export class ClusterReconciler {
     return [`Condition:${condition.reason}`];
   }
 
-  /** Schedules the next reconcile for when the plan requests it, or when the condition's back-off ends. */
+  /** Schedules the next reconcile for the time that the plan requests, or for the end of the condition's back-off. */
   #requeue(key: string, plan: Plan): ReconcileResult {
     const backoffMs = this.#conflict.getBackoffMs(key, this.#options.clock.now());
     const delays = [plan.requeueAfterMs, backoffMs].filter((ms) => ms !== undefined);
     return {
       ...(delays.length === 0 ? {} : { requeueAfterMs: Math.min(...delays) }),
-      // Waiting for a slot must not reset the error back-off, or clusters with failing writes would take turns in a hot loop.
+      // Waiting for a slot must not reset the error back-off, or clusters with failing writes would pass the slot around in a hot loop.
       keepsFailures: getWaitReason(plan) === 'turn',
     };
   }

@@ -39,7 +39,7 @@ export function refreshDeployment(
   return read(kinds.CLUSTER_DEPLOYMENTS, deployments, name, readClusterDeployment);
 }
 
-/** Returns a function that reads one object of the namespace into its store. */
+/** Returns a function that fetches one object from the namespace and updates the corresponding store. */
 function createReader(client: KubeClient, namespace: string, signal: AbortSignal) {
   return async <T extends StoreItem>(
     kind: kinds.Resource,

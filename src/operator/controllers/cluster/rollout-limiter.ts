@@ -18,20 +18,20 @@ import { WaitingClusters } from './waiting-clusters.ts';
 export interface RolloutLimiterOptions {
   cache: ClusterStore;
   memory: ControllerMemory;
-  /** Observes a cluster from the cache, without API requests. */
+  /** Reads a cluster's state from the cache, without making API requests. */
   observe: (key: string) => Observed | undefined;
   clock: Clock;
   logger: Logger;
   settings: PlanSettings;
   /** Enqueues a cluster that may now be able to start. */
   wake: (key: string) => void;
-  /** Unsubscribes from the cache when aborted. */
+  /** Aborting this signal cancels the cache subscriptions. */
   until?: AbortSignal;
 }
 
 const MIN_WAIT_MS = 1000;
 
-/** A waiting cluster's condition must be updated whenever one of these gates starts or stops applying. */
+/** These gates need manual action, so a waiting cluster's condition must be updated whenever one of them appears or clears. */
 function needsManualAction(gate: Gate | undefined): boolean {
   return gate === 'lostCanary' || gate === 'stuckCanary';
 }
@@ -114,7 +114,7 @@ export class RolloutLimiter {
     this.#updateMember(key);
   }
 
-  /** Holds the slot through the next reconcile, because the outcome of the write is unknown. */
+  /** Keeps the slot reserved until the end of the next reconcile, because the outcome of the write is unknown. */
   retainSlot(key: string): void {
     this.#getTurn(key).isSlotRetained = true;
   }
@@ -158,14 +158,14 @@ export class RolloutLimiter {
   #updateMember(key: string): boolean {
     const { clock, memory, observe } = this.#options;
     const observed = observe(key);
-    // The key may belong to an unrelated HelmRelease, which must not get a record.
+    // The key may belong to an unrelated HelmRelease, so do not create a record for it.
     if (observed === undefined) return this.#setMember(key, undefined);
     const cluster = memory.get(key);
     const found = toFleetMember(observed, cluster.lastPlan);
     const starting = cluster.turn?.startingHash;
     const member = found && starting !== undefined ? { ...found, starting, takesSlot: true } : found;
     if (member === undefined) cluster.lastPlan = undefined;
-    // No watch event marks the end of a soak time or of the grace period for a paused cluster.
+    // Use a timer, because no watch event signals the end of a soak time or of a paused cluster's grace period.
     cluster.holdTimer?.cancel();
     cluster.holdTimer = undefined;
     if (member?.holdsUntilMs !== undefined) {
@@ -224,7 +224,7 @@ export class RolloutLimiter {
     }
   }
 
-  /** Whether a waiting cluster can start now, or its condition has to report a different gate. */
+  /** Reports whether a waiting cluster can start now, or whether its condition must be updated to show a different gate. */
   #shouldWake(key: string): boolean {
     const member = this.#index.getMember(key);
     const gate = member && findGate(member, this.#index, this.#options.settings);

@@ -2,14 +2,14 @@ import type { Gate } from '../../plan/types.ts';
 import type { RolloutTurn } from './memory.ts';
 
 /**
- * The queue of clusters that wait for a rollout slot. Clusters behind the same gate form a group, so one gate check is enough to skip a
- * wave of thousands of clusters. Each group is in arrival order.
+ * The queue of clusters that are waiting for a rollout slot. Clusters blocked by the same gate form a group, so a single check can skip a
+ * wave of thousands of clusters. Each group is in FIFO order.
  */
 export class WaitingClusters {
   readonly #groups = new Map<string, Set<string>>();
   readonly #findGroup: (key: string) => string;
 
-  /** @param findGroup returns the same string for two clusters only if they are behind the same gate */
+  /** @param findGroup returns a group key, which two clusters may share only if the same gate blocks both */
   constructor(findGroup: (key: string) => string) {
     this.#findGroup = findGroup;
   }

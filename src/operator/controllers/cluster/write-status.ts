@@ -27,7 +27,7 @@ export async function writeCondition(
 ): Promise<{ sent: boolean; condition: Condition | undefined } | undefined> {
   const before = deployment.condition;
   if (desired === 'keep') return undefined;
-  // During a back-off, the plan sees the operator's condition even if the object does not have it.
+  // During a back-off, the planner sees the operator's condition even if it is missing from the object.
   if (desired === 'remove' && (before === undefined || deployment.conditionIndex < 0)) return undefined;
   if (desired !== 'remove' && before !== undefined && isSameCondition(before, desired)) return undefined;
   const crd = cache.crd(CLUSTER_DEPLOYMENTS);

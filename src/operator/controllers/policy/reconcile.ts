@@ -22,8 +22,8 @@ export interface PolicyReconcilerOptions {
 }
 
 /**
- * Keeps the status of ClusterAuditPolicies up to date. No status is written if KCM is installed, because KCM's CRD has no status, and KCM
- * reconciles all of a policy's clusters on every update of the policy:
+ * Keeps the status of ClusterAuditPolicies up to date. The status is not written if KCM is installed, because KCM's CRD does not have one,
+ * and KCM reconciles all of a policy's clusters on every update of the policy:
  * https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/controller/clusterdeployment_controller.go#L2332-L2340
  */
 export class PolicyReconciler {

@@ -64,7 +64,7 @@ export class ReportReconciler {
     return delayMs === Infinity ? undefined : { requeueAfterMs: Math.max(1000, delayMs) };
   }
 
-  /** Reads KCM's ConfigMap. Returns undefined if the report does not need the ConfigMap, or if the watch already provides it. */
+  /** Reads KCM's ConfigMap. Returns undefined if the report does not need the ConfigMap, or if it is already in the cache. */
   async #readConfigMap(
     key: string,
     observed: Observed,

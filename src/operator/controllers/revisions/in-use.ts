@@ -12,7 +12,7 @@ export function listReferencedDigests(cache: ClusterStore, namespace: string): s
   const digests = new Set([
     ...cache.helmReleases.byIndex('namespace', namespace).map(({ policyRef }) => policyRef?.hash),
     ...configMaps.map(({ sha256 }) => sha256),
-    // This revision proves that a released ConfigMap belongs to the operator, even after another writer has edited the ConfigMap.
+    // This revision proves that a ConfigMap awaiting deletion belongs to the operator, even if another writer has edited it.
     ...configMaps.map(({ annotatedSha256 }) => annotatedSha256),
     ...cache.policies.byIndex('namespace', namespace).map(({ content }) => content.accepted?.sha256),
   ]);
@@ -26,7 +26,7 @@ export function listRevertTargets(cache: ClusterStore, namespace: string): strin
     const observed = observe(cache, parseConfigMapName(key) ?? '', Infinity);
     const record = observed && readRolloutRecord(observed);
     if (observed === undefined || record === undefined) return [];
-    // A finished but unverified rollout is reopened if the provider later contradicts it.
+    // A rollout that finished without being verified is reopened if the provider later reports that it is incomplete.
     const isFinal =
       record.isVerified || (isFinished(record.state) && determineVisibility(observed) < VISIBILITY.policy);
     return isFinal ? [] : (record.earlier.find(({ state }) => isFinished(state))?.hash ?? []);
@@ -34,7 +34,7 @@ export function listRevertTargets(cache: ClusterStore, namespace: string): strin
   return [...new Set(hashes)];
 }
 
-/** Whether deleting a revision would lift a halt, revive a lifted halt, or discard a canary. Each of these affects all namespaces. */
+/** Reports whether deleting a revision would lift a halt, reinstate a lifted halt or drop a canary, all of which affect every namespace. */
 export function hasActiveAnnotation(
   cache: ClusterStore,
   { canary, halt, haltEndedMs, sha256 }: StoredRevision,

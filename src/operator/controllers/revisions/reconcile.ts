@@ -16,7 +16,7 @@ export async function deleteOldRevisions(
     .filter((revision) => !hasActiveAnnotation(cache, revision));
   if (candidates.length <= limit) return;
   const referenced = listReferencedDigests(cache, namespace);
-  // Reading the rollout record of every cluster is the expensive part, and most passes delete nothing.
+  // Return early, because reading every cluster's rollout record is expensive and most passes do not delete anything.
   if (selectRevisionsToDelete(candidates, referenced, limit).length === 0) return;
   const inUse = [...referenced, ...listRevertTargets(cache, namespace)];
   for (const { name, uid, resourceVersion } of selectRevisionsToDelete(candidates, inUse, limit)) {
@@ -37,7 +37,7 @@ export function selectRevisionsToDelete(
   inUse: readonly string[],
   limit: number,
 ): StoredRevision[] {
-  // Other writers can set these digests too, and a shorter prefix would match many revisions.
+  // Ignore shorter prefixes, which other writers could set and which would match many revisions.
   const digests = inUse.filter(({ length }) => length >= 8);
   const isUsed = (sha256: string) => digests.some((digest) => sha256.startsWith(digest));
   return revisions

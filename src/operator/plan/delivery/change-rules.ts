@@ -25,18 +25,18 @@ import {
 type Rule = (cluster: Assessment, change: Change) => FailedCheck | 'passes' | undefined;
 
 /**
- * The rules that decide whether a change may start (ADR 7). Each rule is named after the statement that it tests, and the first true
- * statement ends the evaluation. A `passIf` rule then starts the change immediately. Any other rule returns the reason why the change must
- * wait, unless it makes an exception for the removal of a policy.
+ * The rules that decide whether a change may start (ADR 7). Each rule is named after the statement that it tests, and evaluation stops at
+ * the first rule that matches. A matching `passIf` rule starts the change immediately. Any other matching rule returns the reason why the
+ * change must wait, although some rules exempt policy removals.
  */
 const RULES: readonly Rule[] = [
   passIf(changeNowRequested), // A user has set the change-now annotation.
   controlPlaneIsManaged, // A managed control plane ignores the values.
-  passIf(clusterWouldBeUnaudited), // A promoted revision is better than no policy, even if it is halted.
+  passIf(clusterWouldBeUnaudited), // A revision that has passed its canary is better than no policy, even if halted.
   revisionIsHalted, // The revision is known to break clusters.
-  passIf(clusterIsNotInstalled), // There is no control plane to roll yet.
+  passIf(clusterIsNotInstalled), // There are no control-plane nodes to replace yet.
   passIf(clusterIsBroken), // The change may be the fix.
-  passIf(stuckClusterMayNeedFix), // An unrelated problem may hide that the last revision broke the cluster.
+  passIf(stuckClusterMayNeedFix), // An unrelated problem may be masking a failure of the last revision.
   passIf(revisionWasRemoved), // The change only restores what another writer removed.
   passIf(newNodeIsNotReady), // A node that never starts must not delay the fix.
   rolloutIsInProgress, // The effects of two overlapping changes cannot be told apart.
@@ -44,11 +44,11 @@ const RULES: readonly Rule[] = [
   policyIsNotConsumed, // The new nodes would not read the policy.
   controlPlaneIsUnhealthy, // A rollout could break the remaining nodes.
   quorumRiskNeedsConsent, // A rollout can destroy etcd.
-  pausedOrPending, // The rollout would start later, at an unpredictable time.
+  pausedOrPending, // The rollout would be deferred to an unpredictable time.
   helmReleaseIsNotReady, // A Flux failure could not be attributed to the revision.
   passIf(propagationIsImmediate), // The policy opts out of waves, canaries and the concurrency limit.
-  waitingForWaveOrCanary, // Lower waves and the canary exist to catch faults first.
-  concurrencyLimitReached, // A fault that takes time to appear must not reach the whole fleet.
+  waitingForWaveOrCanary, // Earlier waves and the canary exist to catch problems first.
+  concurrencyLimitReached, // A problem that is slow to appear must not reach the whole fleet.
 ];
 
 /** Returns the reason why a change must wait, or undefined if it can start. */
@@ -71,19 +71,19 @@ function controlPlaneIsManaged(cluster: Assessment, { hash }: Change): FailedChe
   return hash === NO_POLICY ? 'passes' : { reason: 'NotConsumed', message: mount.missing };
 }
 
-/** A recreated HelmRelease no longer has the recorded revision, so no installation of that revision is in progress. */
+/** A recreated HelmRelease no longer references the recorded revision, so that revision is not being installed. */
 function clusterIsNotInstalled({ isInstalled, record, rollout }: Assessment): boolean {
   return !isInstalled && (rollout.phase !== 'rolling' || record?.isDisplaced === true);
 }
 
-/** The cluster is being installed, or Flux is about to replace its nodes with nodes that have no policy. */
+/** Reports whether the cluster is being installed, or Flux is about to roll out nodes that do not have an audit policy. */
 function clusterWouldBeUnaudited({ fleet, hashAtRisk, isInstalled, record, reverted }: Assessment): boolean {
   const isNew = !isInstalled && record === undefined;
   const hasNoFallback = reverted === undefined && (isNew || hashAtRisk !== undefined);
   return hasNoFallback && fleet?.desired?.isPromoted === true;
 }
 
-/** A halt blocks every cluster except the one that it broke, which may retry the revision even after switching to another. */
+/** A halt blocks all clusters except the one that the revision broke, which may retry it even after moving to another revision. */
 function revisionIsHalted(cluster: Assessment, change: Change): FailedCheck | undefined {
   const { controlPlane, deployment, fleet, rollout } = cluster;
   const { halt } = fleet?.desired ?? {};
@@ -107,7 +107,7 @@ function revisionIsHalted(cluster: Assessment, change: Change): FailedCheck | un
   };
 }
 
-/** Explains how to return to the current revision, if it is stored, works and belongs to the same editable policy. */
+/** Explains how to roll back to the running revision, provided that it is stored, works, and came from the same mutable policy. */
 function describeRollback(cluster: Assessment, { policy }: Change): string | undefined {
   const { arePoliciesImmutable, configMap, fleet, record, rollout, storedRevisions } = cluster;
   if (policy === undefined || arePoliciesImmutable || configMap?.policy !== policy.name) return undefined;
@@ -136,7 +136,7 @@ function clusterIsBroken({ controlPlane, fleet, helmRelease, record, rollout }: 
   return isUnhealthy && fleet?.recorded?.halt !== undefined;
 }
 
-/** A stuck cluster makes a poor canary, so it only gets a possible fix once the fix is promoted or no other cluster could promote it. */
+/** A stuck cluster is a poor canary, so it only gets a potential fix once the fix is promoted, or if no other cluster can test it. */
 function stuckClusterMayNeedFix({ controlPlane, fleet, rollout }: Assessment): boolean {
   if (rollout.phase !== 'stuck' || rollout.nodes !== 'obstructed') return false;
   const mayNeedFix = isSuspect(fleet?.recorded) || controlPlane.mayHaveFailedNode;
@@ -151,7 +151,7 @@ function revisionWasRemoved({ record, reverted, rollout }: Assessment, { hash }:
   );
 }
 
-/** Does not apply to a single-node control plane, which is never ready while its node is being replaced. */
+/** This rule does not apply to a single-node control plane, which is never ready while its node is being replaced. */
 function newNodeIsNotReady({ capiCluster, controlPlane, fleet, rollout }: Assessment): boolean {
   if (rollout.phase !== 'rolling' || !isReplacing(rollout) || controlPlane.size === 1) return false;
   if (rollout.spec === 'other' || !isSuspect(fleet?.recorded)) return false;
@@ -165,7 +165,7 @@ function propagationIsImmediate(_: Assessment, { policy }: Change): boolean {
   return policy !== undefined && getPropagation(policy) === 'Immediate';
 }
 
-/** The message omits the blocking cluster, which may be in another namespace or be replaced without the message being updated. */
+/** The message does not name the blocking cluster, which may be in another namespace or may change while the message stays the same. */
 function waitingForWaveOrCanary(cluster: Assessment, change: Change): FailedCheck | undefined {
   const { deployment, fleet } = cluster;
   const soakMs = change.policy?.soakMs ?? 0;
@@ -210,7 +210,7 @@ function concurrencyLimitReached(cluster: Assessment, change: Change): FailedChe
   return queueChange(change, limit, suggestChangeNow(cluster, change));
 }
 
-/** Returns how many clusters can change at a time. The default is 10 or 1% of the fleet, whichever is greater. */
+/** Returns how many clusters can roll out concurrently. The default is 10 or 1% of the fleet, whichever is greater. */
 export function getConcurrencyLimit(
   { maxConcurrentChanges }: Pick<PlanSettings, 'maxConcurrentChanges'>,
   clusters: number,

@@ -27,8 +27,8 @@ export function suggestChangeNow({ deployment }: Assessment, { hash }: Change): 
 }
 
 /**
- * Explains how to get a change past a suspended HelmRelease. Returns undefined if the change can be written despite the suspension, which
- * requires that resuming would cause harm and that the user has forced the change to prevent it.
+ * Explains how to deliver a change while the HelmRelease is suspended. Returns undefined if the change can be written anyway, which is the
+ * case if resuming would cause harm and the user has forced the change to prevent that.
  */
 export function suggestResume(cluster: Assessment, change: Change): string | undefined {
   const warning = describeResumeRisk(cluster);

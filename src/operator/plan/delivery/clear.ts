@@ -18,8 +18,9 @@ import { repairInPlace } from './repair.ts';
 const NO_OP: Plan = { actions: [], condition: 'remove', events: [] };
 
 /**
- * Plans a cluster that no longer references a policy. Removal has three steps: the reference is cleared from the values, the control plane
- * rolls, and the ConfigMap is deleted after the retention period. This order ensures that nothing is deleted while it may still be in use.
+ * Plans the writes for a cluster that no longer references a policy. First the reference is cleared from the values, then the control plane
+ * rolls, and finally the ConfigMap is deleted after the retention period. This order ensures that nothing is deleted while it may still be
+ * in use.
  */
 export function planClear(cluster: Assessment): Plan {
   const { configMap, deployment, helmRelease, otherManagers, ownership } = cluster;
@@ -69,8 +70,8 @@ function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: P
     };
   }
   const actions: Action[] = [];
-  // The ConfigMap is annotated first, so that the rollout is on record even if the process dies here. An old released-at annotation is
-  // renewed, because it would count as expired.
+  // The ConfigMap is annotated first, so that the rollout is recorded even if the process dies here. An old released-at annotation is
+  // refreshed, because it would otherwise be treated as expired.
   const releasedAtMs = (configMap && parseReleasedAt(configMap, now)) ?? 0;
   const isRecorded = cluster.isValuesWritePending && now - releasedAtMs < cluster.settings.pollIntervalMs;
   if (configMap !== undefined && ownership === 'ours' && !isRecorded)
@@ -114,7 +115,7 @@ function retireConfigMap(cluster: Assessment, helmRelease: HelmRelease, configMa
     const actions = [markReleased(cluster, configMap, record)];
     return { ...NO_OP, actions, requeueAfterMs: settings.configMapRetentionMs };
   }
-  // No rollout can finish during an API server outage, so the retention period restarts afterwards.
+  // Rollouts cannot finish during an API server outage, so the retention period restarts when the outage ends.
   const due = Math.max(releasedAt, cluster.unreachableUntil ?? 0) + settings.configMapRetentionMs;
   if (now < due) return { ...NO_OP, requeueAfterMs: due - now };
   // Until the rollout has finished, a node can still start with values that reference the ConfigMap.

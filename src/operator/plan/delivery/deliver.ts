@@ -66,7 +66,7 @@ function isDeliveryCondition(condition: Condition | undefined): boolean {
   return Object.hasOwn(REASONS, reason) && REASONS[reason as Reason].stage === 'delivered';
 }
 
-/** The delivery checks have already ruled out a foreign ConfigMap. */
+/** The delivery checks have already established that the ConfigMap does not belong to someone else. */
 function planConfigMapWrites(cluster: DeliverableCluster): Action[] {
   const { areValuesCurrent, configMap, desired, desiredReverts, owner, policy } = cluster;
   const { sha256, yaml } = desired;
@@ -74,7 +74,7 @@ function planConfigMapWrites(cluster: DeliverableCluster): Action[] {
   const isRecorded = areValuesCurrent || cluster.isValuesWritePending;
   if (isSameData && isRecorded && hasDesiredMetadata(cluster, sha256) && desiredReverts === undefined)
     return [];
-  // The revert count belongs to the delivered revision, so it survives when another writer changes the data before the values.
+  // The revert count is tied to the delivered revision, so it is kept if another writer edits the ConfigMap data before the values.
   const counted = configMap?.annotatedSha256 === sha256 ? configMap.reverts : undefined;
   const reverts = desiredReverts ?? counted;
   return writeConfigMap(configMap, isSameData, {

@@ -34,15 +34,15 @@ const CHECKS: readonly Check[] = [
 /** These checks only run when the values have to be written. */
 const VALUES_CHECKS: readonly Check[] = [
   policyRefHasOtherManager, // The two writers would overwrite each other forever.
-  rewriteLimitReached, // A writer that owns no fields keeps undoing our write.
+  rewriteLimitReached, // A writer without field ownership keeps undoing the operator's write.
   chartRejectsValues, // Every later Helm upgrade would fail.
 ];
 /** These checks only run when writing the values would roll the control plane. */
 const CHANGE_CHECKS: readonly Check[] = [
-  runningRevisionIsUnknown, // Comes before any advice to resume, because the revision may already be running.
+  runningRevisionIsUnknown, // Check this before suggesting a resume, because the revision may already be running.
   helmReleaseIsSuspended, // Flux would not roll out the change.
-  propagationIsHold, // The policy's author is holding edits back.
-  changeMustWait, // The cluster is not ready, or it is not its turn (change-rules.ts).
+  propagationIsHold, // The policy's author has put edits on hold.
+  changeMustWait, // The cluster is not ready, or other clusters must go first (change-rules.ts).
 ];
 
 export function findFailedCheck(cluster: DeliverableCluster): CheckResult {
@@ -55,7 +55,7 @@ export function findFailedCheck(cluster: DeliverableCluster): CheckResult {
   return undefined;
 }
 
-/** An already deployed policy is only revalidated once the Kubernetes version is certain. */
+/** A policy that is already deployed is only revalidated once the cluster's Kubernetes version is known. */
 function versionUnsupported({ areValuesCurrent, desired, policy, target }: DeliverableCluster): CheckResult {
   const message = describeUnsupportedPolicy(policy.name, desired, target);
   if (message === undefined || (areValuesCurrent && target.assumed)) return undefined;
@@ -101,7 +101,7 @@ function rewriteLimitReached({
   otherManagers,
 }: DeliverableCluster): CheckResult {
   if (desiredReverts === undefined || desiredReverts.count <= MAX_REWRITES) return undefined;
-  // The manager that owns the current keys wrote them. A writer that only removed keys owns nothing.
+  // The current owner of the keys is the manager that wrote them. A writer that only removed keys does not own any fields.
   const known = otherManagers[0]?.manager ?? helmRelease.valuesWriter;
   const what = helmRelease.policyRef === undefined ? 'removed' : 'changed';
   return {
@@ -117,7 +117,7 @@ function rewriteLimitReached({
   };
 }
 
-/** Waits for the control plane of a recreated HelmRelease to be read, which shows whether the reference must be restored. */
+/** After a HelmRelease is recreated, waits until the control plane has been read, which shows if the reference must be restored. */
 function runningRevisionIsUnknown(cluster: DeliverableCluster): CheckResult {
   const { controlPlane, helmRelease } = cluster;
   const isRecreated = helmRelease.attemptedGeneration === 0 && helmRelease.policyRef === undefined;

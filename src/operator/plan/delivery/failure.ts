@@ -34,7 +34,7 @@ export function planFailure(cluster: Assessment, failure: WriteFailure): Plan {
   };
 }
 
-/** Reports whether a write only records a result. No other write depends on it, and its failure does not reflect on the cluster. */
+/** Reports whether a write only records a result. Later writes do not depend on it, and its failure says nothing about the cluster. */
 export function isRecordWrite(action: Action): boolean {
   const { type } = action;
   return (
@@ -42,7 +42,7 @@ export function isRecordWrite(action: Action): boolean {
   );
 }
 
-/** Appends a rejected record write to the condition message, leaving the reason unchanged. */
+/** Appends the error from a rejected rollout record update to the condition message, without changing the reason. */
 export function withRejectedRecord(observed: Observed, plan: Plan, failure: WriteFailure): Plan {
   const requeueAfterMs = Math.min(plan.requeueAfterMs ?? Infinity, REJECTED_RETRY_MS);
   if (typeof plan.condition === 'string') return { ...plan, requeueAfterMs };

@@ -16,7 +16,7 @@ export function rolloutIsInProgress(cluster: Assessment, change: Change): Failed
   const { helmRelease, record, rollout } = cluster;
   const { nodes, phase } = rollout;
   if (record === undefined || !isInProgress(phase)) return undefined;
-  // A rollout that is not replacing any node and will not finish by itself can be superseded.
+  // A rollout can be superseded if it is not replacing any nodes and will not finish on its own.
   const isAbandoned = phase === 'stuck' || helmRelease?.failure !== undefined;
   if (isAbandoned && (nodes === 'unchanged' || nodes === 'unknown' || isUntouched(cluster, rollout)))
     return undefined;
@@ -108,7 +108,7 @@ export function helmReleaseIsNotReady(cluster: Assessment, change: Change): Fail
   const { configMap, fleet, helmRelease, rollout, settings } = cluster;
   if (helmRelease === undefined || helmRelease.settled || change.hash === NO_POLICY) return undefined;
   const { failure, generation, isRemediated, isRetried, isTimeout, name } = helmRelease;
-  // If the previous revision is why Flux fails, this change may be the fix.
+  // If the previous revision caused the Flux failure, this change may be the fix.
   const needsFix = !isFinished(rollout.phase) && isSuspect(fleet?.recorded);
   // Helm only timed out waiting for the nodes of the previous rollout, and those nodes have since started.
   const wasSlow = isTimeout && !isRemediated && configMap?.before?.generation === generation - 1;

@@ -15,7 +15,7 @@ import type { Action, ConfigMapContent, ConfigMapWrite, PlannedEvent } from '../
 export interface Repair {
   actions: Action[];
   events: PlannedEvent[];
-  /** A sentence that describes the revision if it cannot be restored. */
+  /** If the revision cannot be restored, a sentence that tells the user so. */
   loss?: string;
 }
 
@@ -42,7 +42,7 @@ export function repairInPlace(cluster: Assessment): Repair {
     return { ...NO_OP, loss };
   }
   const message = `${problem} Restored hash ${hash}, which the HelmRelease values reference.`;
-  // The annotation must keep the revision that another writer keeps replacing, or the revert count would reset.
+  // Keep the overwritten revision in the annotation, because otherwise the revert count would be reset.
   const isCounted = configMap?.reverts?.helmReleaseUid === helmRelease.uid;
   const delivered = replaced ?? (isCounted ? configMap.annotatedSha256 : undefined);
   return {
@@ -82,15 +82,15 @@ export function writeConfigMap(
 }
 
 /**
- * Restores a reference that another writer replaced or that a recreated HelmRelease is missing, while the desired policy is withheld. The
- * number of rewrites is limited.
+ * Restores a policy reference that another writer replaced or that is missing from a recreated HelmRelease, while the desired policy is on
+ * hold. The number of rewrites is limited.
  * @param mayRoll whether restoring is allowed to roll the control plane. A revision that is still running is always restored.
  */
 export function reapplyReverted(cluster: Assessment, mayRoll: boolean): Action[] {
   const { configMap, helmRelease, ownership, reverted } = cluster;
   if (helmRelease === undefined || helmRelease.deleting || reverted === undefined) return [];
   if (reverted.reverts.count > MAX_REWRITES || (configMap !== undefined && ownership !== 'ours')) return [];
-  // Nothing was replaced. The operator was killed before writing the new values, so that change must wait for its turn.
+  // The reference was not overwritten. The operator was killed before it wrote the new values, so that change must be queued again.
   if (hasOwnHash(helmRelease)) return [];
   // If the delivered revision never reached the control plane, an earlier revision is still running.
   for (const sha256 of new Set([reverted.sha256, cluster.lostRevision])) {

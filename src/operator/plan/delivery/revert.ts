@@ -45,11 +45,11 @@ function isRevertNeeded(cluster: Assessment, { earlier, hash }: RolloutRecord): 
   const needsManualResume = helmRelease?.suspended === true || controlPlane.isProviderPaused;
   // Resuming the cluster must not roll out a revision that has been replaced or halted in the meantime.
   if (needsManualResume && (halt !== undefined || getDesiredHash(cluster) !== hash)) return true;
-  // Upgrading the operator must not change any values, so a rollout started by an older version is left alone.
+  // Upgrading the operator must not change any Helm values, so leave a rollout alone if an older version started it.
   if ((isPromoted && halt === undefined) || configMap?.release === undefined) return false;
-  // The pause caused the rollback. Once the pause ends, the rollback would be blamed on the revision.
+  // The rollback was caused by the pause, but it would be blamed on the revision once the pause ends.
   if (needsManualResume && cluster.isRolledBack) return true;
-  // Without a limit, a cluster on which Flux always fails would alternate between two revisions forever.
+  // Limit the number of reverts, or a cluster on which Flux always fails would alternate between two revisions forever.
   const reverts = earlier.filter((entry) => entry.hash === hash && entry.state === 'stuck').length;
   return rollout.phase === 'stuck' && (helmRelease?.failure === undefined || reverts < MAX_REWRITES);
 }
@@ -58,14 +58,14 @@ function isRevertSafe(cluster: Assessment, { earlier, isDisplaced, stateBefore }
   const { configMap, deployment, helmRelease, isSoleManager, ownership, rollout } = cluster;
   if (helmRelease?.deleting || deployment.dryRun || cluster.remoteTarget !== undefined) return false;
   if (ownership !== 'ours' || !isSoleManager || isDisplaced || stateBefore === 'new') return false;
-  // Without `release`, the record may have been lost, so it does not prove that the cluster had no policy before.
+  // If `release` is missing, the record may have been lost, so it does not prove that the cluster was without a policy before.
   const [previous] = earlier;
   const isPreviousGood = previous ? isFinished(previous.state) : configMap?.release !== undefined;
   // If the write only restored auditing, reverting it would remove or replace the policy that the cluster is running.
   const mayBeRestored =
     stateBefore === 'unhealthy' &&
     (rollout.spec === 'revision' || (previous?.hash ?? NO_POLICY) === NO_POLICY);
-  // An idle provider can start at any moment, so reverting is only safer than waiting if the revision is halted.
+  // An idle provider can start replacing nodes at any moment, so reverting is only safer than waiting if the revision is halted.
   const isHaltedAndIdle = rollout.nodes === 'unchanged' && cluster.fleet?.recorded?.halt !== undefined;
   return isPreviousGood && !mayBeRestored && (isUntouched(cluster, rollout) || isHaltedAndIdle);
 }

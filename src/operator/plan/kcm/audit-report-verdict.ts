@@ -146,7 +146,7 @@ function describeKcmWrite({ helmRelease }: Assessment): string {
   return hash === undefined ? 'KCM has written nothing.' : `KCM has written hash ${quoteValue(hash)}.`;
 }
 
-/** Quotes a field from the Helm values, which can contain arbitrary text. */
+/** Quotes a field from the Helm values, because it can contain arbitrary text. */
 function quoteValue(text: string | undefined): string {
   return text === undefined ? '(none)' : quoted(text);
 }

@@ -29,7 +29,7 @@ import { evaluateObservedRollout } from '../status/rolled-out.ts';
 import type { Observed, PlanSettings } from '../types.ts';
 import { evaluateReport } from './audit-report-verdict.ts';
 
-/** A report needs at most one write per reconcile. */
+/** The planned change to a report, which takes at most one write per reconcile. */
 export type ReportPlan =
   | { type: 'keep' }
   | { type: 'delete'; report: ClusterAuditReport }
@@ -49,7 +49,7 @@ export function planReport(observed: Observed, settings: PlanSettings, unreadabl
   const { deployment, now, report: before } = cluster;
   if (!needsReport(cluster)) return before === undefined ? KEEP : { type: 'delete', report: before };
   const { condition, isDesired } = evaluateReport(cluster, unreadable);
-  // An inconclusive observation must not clear a reported NotConsumed.
+  // Do not clear an existing NotConsumed reason based on an inconclusive observation.
   const wasNotConsumed =
     findCondition(before, REPORT_CONDITION)?.reason === ('NotConsumed' satisfies ReportReason);
   if (wasNotConsumed && cluster.rollout.isInconclusive) return KEEP;
@@ -78,7 +78,7 @@ function needsReport(cluster: Assessment): boolean {
   );
 }
 
-/** A confirmed removal stays in the report for the ConfigMap retention period, so that `kubectl wait` can see the result. */
+/** A confirmed removal stays in the report for the ConfigMap retention period, so that `kubectl wait` has time to see the result. */
 function isRemovalRecent({ helmRelease, now, rollout, settings }: Assessment): boolean {
   const [last] = rollout.changes;
   if (last === undefined || helmRelease === undefined || last.state === 'applied') return false;
@@ -152,7 +152,7 @@ function buildStatusFields(cluster: Assessment, isDesired: boolean): JsonObject 
   };
 }
 
-/** Reports whether the existing report already matches. Fields from other writers are ignored. */
+/** Reports whether the existing report already has the desired content. Fields set by other writers are ignored. */
 function isUpToDate(
   before: ClusterAuditReport,
   cluster: Assessment,

@@ -28,7 +28,7 @@ export interface ClusterAuditPolicy extends ObjectMeta {
   status: ClusterAuditPolicyStatus;
 }
 
-/** The current status of a ClusterAuditPolicy. All fields are unset with KCM's own CRD, which has no status. */
+/** The current status of a ClusterAuditPolicy. All fields are unset with KCM's own CRD, which does not define a status. */
 export interface ClusterAuditPolicyStatus {
   observedGeneration?: number;
   hash?: string;
@@ -36,7 +36,7 @@ export interface ClusterAuditPolicyStatus {
   rules?: number;
   /** The number of ClusterDeployments that reference the policy. */
   clusters?: number;
-  /** The number of referencing clusters that have the current revision. */
+  /** The number of clusters that reference the policy and have its current revision. */
   clustersInPlace?: number;
   lastHandledReconcileAt?: string;
   /** Only the conditions that the operator owns. Other controllers may add their own. */

@@ -4,7 +4,7 @@ import { parseRolloutEntries, type RolloutEntry } from './changes.ts';
 import { readHelmReleaseVersion, type HelmReleaseVersion } from './config-map.ts';
 import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
-/** Leaves room for the operator's two conditions, with messages of up to 4,096 characters each, and for a few more. */
+/** Large enough for the operator's two conditions, whose messages can have 4,096 characters each, plus a few other conditions. */
 const MAX_STATUS_LENGTH = 16_384;
 
 /** A ClusterAuditReport. The status is only compared with the desired status, so it is kept verbatim unless it is oversized. */
@@ -13,7 +13,7 @@ export interface ClusterAuditReport extends ObjectMeta {
   status: JsonObject;
   /** The rollout history, newest first. It is stored in an annotation, because the CRDs of earlier releases would prune a new field. */
   changes: readonly RolloutEntry[];
-  /** The latest HelmRelease generation for which all nodes are known to run the newest entry's revision. */
+  /** The latest HelmRelease generation at which all nodes were confirmed to run the most recent revision in the history. */
   verified: HelmReleaseVersion | undefined;
 }
 

@@ -13,13 +13,13 @@ export interface CapiCluster extends ObjectMeta {
   nodes: NodeCounts;
   /** The control-plane conditions that are True or False. Unknown conditions are omitted. */
   conditions: ControlPlaneConditions;
-  /** True if the Cluster has all `NODE_CONDITIONS`, regardless of their status. */
+  /** True if the Cluster reports every condition in `NODE_CONDITIONS`, regardless of status. */
   reportsNodes: boolean;
   /** Set while Cluster API cannot reach the API server. The timestamp is for display only. */
   apiServerLost?: { sinceMs?: number };
   /** True if the control plane has not been initialized yet. */
   isInitializing?: true;
-  /** `spec.paused` stops all of the cluster's controllers. The control-plane provider ignores the annotation and keeps replacing nodes. */
+  /** `spec.paused` stops all controllers for the cluster. With the annotation, the control-plane provider keeps replacing nodes. */
   pausedBy?: 'spec' | 'annotation';
   /** True if the Cluster uses a ClusterClass and its current topology has not been applied to the control plane yet. */
   isTopologyPending?: true;

@@ -17,14 +17,14 @@ export interface ClusterDeployment extends ObjectMeta {
    * https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/controller/clusterdeployment_controller.go#L251
    */
   auditPolicy?: string;
-  /** A spec field that looks like a misspelling of `auditPolicy`. It survives only if the CRD preserves unknown fields. */
+  /** A spec field that looks like a misspelling of `auditPolicy`. It is only present if the CRD preserves unknown fields. */
   misspelled?: string;
   paused: boolean;
   dryRun: boolean;
   /** True if the cluster uses k0rdent's `adopted-cluster` template, which connects to an existing cluster and creates no control plane. */
   isAdopted?: true;
   requestedAt?: string;
-  /** If `status.region` is set, the deployment's objects live in a regional cluster. */
+  /** If `status.region` is set, the ClusterDeployment's objects live in a regional cluster. */
   region?: string;
   /** The raw value of `status.k8sVersion`. */
   statusVersion?: string;
@@ -37,7 +37,7 @@ export interface ClusterDeployment extends ObjectMeta {
   changeNow?: string;
   /** The ClusterAuditPolicyReady condition, which the operator owns. */
   condition?: Condition;
-  /** The condition's index and the length of `status.conditions` are needed for patching if the CRD declares the list as atomic. */
+  /** The condition's index and the length of `status.conditions`, which a JSON patch needs if the CRD declares the list as atomic. */
   conditionIndex: number;
   conditionCount: number;
 }
@@ -80,7 +80,7 @@ export function readClusterDeployment(raw: unknown): ClusterDeployment {
 /** An invalid wave annotation maps to the last wave, so that a typo cannot move a production cluster to the front. */
 export const LAST_WAVE = 1_000_000;
 
-/** Parses an integer. Negative values are allowed, as in Argo CD sync waves. */
+/** Parses a wave number. Negative values are allowed, as in Argo CD sync waves. */
 function readWave(text = '0'): number {
   return /^-?\d{1,6}$/.test(text) ? Number(text) : LAST_WAVE;
 }

@@ -49,12 +49,12 @@ export interface HelmReleaseVersion {
 /** The values of the `auditpolicy.dev/well` annotation. */
 export const HEALTH_VALUES = { healthy: 'true', unhealthy: 'false', new: 'new' } as const;
 
-/** At most this many unexpected ConfigMap keys are remembered. */
+/** The maximum number of unexpected keys that are cached for a ConfigMap. */
 export const MAX_EXTRA_KEYS = 8;
 
 /**
- * A ConfigMap that holds a policy. Anyone who can write ConfigMaps could label thousands of 1 MB objects, so the operator caches only a few
- * kilobytes of each, and only a digest of the policy itself.
+ * A ConfigMap that holds a policy. Anyone with write access to ConfigMaps could put the operator's label on thousands of 1 MB objects, so
+ * only a few kilobytes of each are cached, with a digest in place of the policy.
  */
 export interface PolicyConfigMap extends ObjectMeta {
   /** True if the ConfigMap has the operator's managed-by label. The label alone does not prove ownership. */
@@ -68,13 +68,13 @@ export interface PolicyConfigMap extends ObjectMeta {
   reverts?: Reverts;
   /** The HelmRelease generation before the values were updated for this revision. */
   before?: HelmReleaseVersion;
-  /** The cluster's health before its last change, or `new` if the chart was not installed yet. Older operators did not record this. */
+  /** The cluster's health before its last change, or `new` if the chart was not installed yet. Unset by older operator versions. */
   stateBefore?: keyof typeof HEALTH_VALUES;
   /** The cluster's rollout history, newest first. Version 0.1.0 recorded only the last rollout, and only once it was done. */
   changes: readonly RolloutEntry[];
   /** The hash that the provider has confirmed on all nodes. */
   verified?: string;
-  /** The Helm release that preceded the last update of the values. Unset if an older operator made that update. */
+  /** The last Helm release before the values were updated. Unset if an older operator version made the update. */
   release?: Release;
   /** The chart whose values schema rejects the policy reference, as `<chart>@<version>`. */
   refusedBy?: string;
@@ -150,8 +150,8 @@ export function readHelmReleaseVersion(text: string | undefined): HelmReleaseVer
 }
 
 /**
- * Reads the annotations that operators older than 0.3.0 do not maintain. If such an operator has updated the values since, the annotations
- * describe an earlier rollout and are ignored.
+ * Reads the annotations that were introduced in version 0.3.0. If an older operator has updated the values since they were written, the
+ * annotations describe an earlier rollout and are ignored.
  */
 function readVerification(
   raw: unknown,

@@ -11,13 +11,13 @@ export interface ControlPlaneKind {
    */
   runs: 'machines' | 'hosted' | 'managed';
   /**
-   * True if rolling a control plane with one node, or an even number of nodes, can permanently lose etcd. Such a rollout requires consent
-   * (ADR 14). Only k0s is known to fail in this way.
+   * True if rolling a control plane with one node, or an even number of nodes, can destroy etcd for good. Such a rollout requires the
+   * user's approval (ADR 14). Only k0s is known to fail in this way.
    */
   canLoseEtcd: boolean;
   /** True if deleting a Machine without a Node leaves its etcd member behind. etcd then rejects new members until that one is removed. */
   leavesEtcdMember?: true;
-  /** Describes where the kind configures its audit policy. Unset for kinds that the operator does not read. */
+  /** Describes where the audit policy is configured in this kind's spec. Unset for kinds that the operator does not read. */
   audit?: AuditLayout;
 }
 
@@ -28,7 +28,7 @@ interface AuditLayout {
   flags: readonly string[];
   /** Reports whether a file or volume mount in the spec provides the given path. */
   files: (spec: unknown, path: string) => boolean;
-  /** The source that shows which policy the nodes are running (see nodes.ts). Unset if the provider does not expose this. */
+  /** Where to find out which policy the nodes are running (see nodes.ts). Unset if the provider does not expose this. */
   nodes?: 'conditions' | 'conditionsAndMachines' | 'machines' | 'statefulSet';
 }
 
@@ -150,7 +150,7 @@ function hasFile(files: readonly unknown[], path: string): boolean {
   return files.some((file) => getString(file, 'path') === path);
 }
 
-/** Reports whether a ConfigMap or Secret volume that is mounted at `directory` has an item at `path`. */
+/** Reports whether a ConfigMap or Secret volume mounted at `directory` provides a file at `path`. */
 export function mountsFile(directory: string | undefined, volume: unknown, path: string): boolean {
   if (directory === undefined || !isInDirectory(path, directory)) return false;
   const file = path.slice(directory.length).replace(/^\/+/, '');

@@ -9,7 +9,7 @@ export interface ControlPlane {
   policyFile?: string;
   /** True if a file or volume mount in the spec provides `policyFile`. */
   hasPolicyFile: boolean;
-  /** True if a log or webhook backend is configured. Without one, the API servers record no audit events. */
+  /** True if a log or webhook backend is configured. Without one, the API servers do not record any audit events. */
   hasBackend: boolean;
   /** The desired number of replicas. */
   nodes?: number;
@@ -18,7 +18,7 @@ export interface ControlPlane {
   /** True if `spec.version` differs from the Kubernetes version of the oldest node. */
   isUpgrading?: true;
   isPaused?: true;
-  /** True if the Machines run no kubelet (k0s without `--enable-worker`), in which case they never become ready. */
+  /** True if the Machines do not run a kubelet (k0s without `--enable-worker`), in which case they never become ready. */
   isWithoutKubelet?: true;
   /** True if the pods run in another cluster, where the operator cannot observe them. */
   isRemote?: true;

@@ -38,17 +38,17 @@ export interface HelmRelease extends ObjectMeta {
    */
   managedByKcm: boolean;
   suspended: boolean;
-  /** Describes the release target if it is another cluster or namespace. */
+  /** Describes where the release is installed, if that is another cluster or namespace. */
   remoteTarget?: string;
   policyRef?: PolicyRef;
-  /** Lists which of `.spec.values` and `.spec.values.audit` are empty, in managedFields notation. */
+  /** The subset of `.spec.values` and `.spec.values.audit` that is empty, in managedFields notation. */
   emptyContainers: readonly string[];
   policyRefOwners: readonly PolicyRefOwner[];
   valuesWriter?: string;
   controlPlaneNumber?: number;
   /** True if Flux has successfully rolled out the current generation. */
   settled: boolean;
-  /** Flux's explanation of why the last attempt at the current generation failed. */
+  /** The error that Flux reported for its last attempt to roll out the current generation. */
   failure?: string;
   /** True if Flux will retry the failed attempt automatically. */
   isRetried?: true;
@@ -66,11 +66,11 @@ export interface HelmRelease extends ObjectMeta {
   attemptedGeneration: number;
   /** True if the release history is not empty. A restore from backup clears the history even though the cluster is running. */
   installed: boolean;
-  /** The latest release, even if it failed. `isAttempt` is true if its values match the last attempt. */
+  /** The latest Helm release, even if it failed. `isAttempt` is true if it has the values that Flux last attempted. */
   newest?: Release & { isAttempt: boolean };
   /** The latest successful release. Its timestamp is for display only. */
   deployed?: Release & { timeMs?: number };
-  /** The last attempted chart (`<chart>@<version>`), and the reason why its schema rejects the `audit` values. */
+  /** The chart that Flux last attempted (`<chart>@<version>`), and the error from validating the `audit` values against its schema. */
   schemaError?: { chart: string; message: string };
   chartVersion?: string;
 }
@@ -218,7 +218,7 @@ function hasFailedBefore(raw: unknown): boolean {
 }
 
 /**
- * Matches the errors that Helm returns when its wait times out, including the one from its client's rate limiter. An unresponsive webhook
+ * Matches the errors that Helm returns when its wait times out, including the error from its client's rate limiter. An unresponsive webhook
  * produces the same text for a different reason, so the caller has to rule that out.
  */
 const TIMEOUT_ERROR =
@@ -239,7 +239,7 @@ function describeFailure(raw: unknown, failure: string): Partial<HelmRelease> {
 }
 
 /**
- * Returns the reason why Flux failed to roll out this generation. Failures and conditions from older generations are ignored, because
+ * Returns the error from Flux's attempt to roll out this generation. Failures and conditions from older generations are ignored, because
  * `Released` remains False from the previous attempt while the next one is running.
  */
 function readFailure(raw: unknown, generation: number): string | undefined {

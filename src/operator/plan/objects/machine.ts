@@ -8,7 +8,7 @@ export interface Machine {
   createdMs: number;
   isDeleting: boolean;
   hasNode: boolean;
-  /** True while the infrastructure provider has not provisioned a host, so nothing has booted yet. */
+  /** True until the infrastructure provider has provisioned a host, which means that the Machine has not booted yet. */
   isProvisioning: boolean;
   /** Undefined until a controller has written the status. */
   isReady: boolean | undefined;
@@ -60,7 +60,7 @@ export function readMachine(raw: unknown): Machine {
   };
 }
 
-/** Replaces double quotes in the provider's message, because our own messages reserve them for names and commands. */
+/** Replaces double quotes in the provider's message, because the operator's messages only use them for names and commands. */
 function quoteError(condition: unknown): string | undefined {
   if (!getString(condition, 'message')) return undefined;
   return quoteCondition(getShortString(condition, 'reason') ?? '', condition).replaceAll('"', "'");

@@ -37,7 +37,7 @@ export function readPolicyRefOwners(raw: unknown): PolicyRefOwner[] {
   return owners;
 }
 
-/** Returns the last field manager other than the operator to have written to `spec.values`, if any. */
+/** Returns the field manager, other than the operator, that most recently wrote to `spec.values`, if there is one. */
 export function readValuesWriter(raw: unknown): string | undefined {
   return getList(raw, 'metadata', 'managedFields')
     .filter(

@@ -13,15 +13,15 @@ import type { Machine } from './machine.ts';
  */
 export type NodeReport = NodeSummary | 'silent' | 'unknown';
 
-/** Compares the Machines or pods of a control plane with its current spec. */
+/** The result of comparing a control plane's Machines or pods with its current spec. */
 export interface NodeSummary {
-  /** True if the desired number of nodes is ready and none is being replaced. */
+  /** True if the desired number of nodes are ready and none are being replaced. */
   isSteady: boolean;
-  /** True if a node runs a different policy. Where Machines do not expose their policy, any outdated or unobserved spec counts. */
+  /** True if a node runs a different policy. If Machines do not expose their policy, true if any spec is outdated or not yet observed. */
   hasOutdated: boolean;
   /** The number of ready nodes that have the current spec. */
   updated: number;
-  /** The readiness of the nodes that have booted with the current spec. A single unready node makes this `unready`. */
+  /** The readiness of the nodes that have booted with the current spec. The value is `unready` if any of them is not ready. */
   newNodes: 'none' | 'ready' | 'unready';
   waitsFor?: PendingNode | undefined;
 }
@@ -39,7 +39,7 @@ export interface PendingNode {
   /** True for a leftover node that is still waiting for a host, and therefore has not failed. */
   hasNoHost?: true;
   error?: string;
-  /** Set if the StatefulSet's counts do not identify a single pod. The pending pod is then in the range from `name` to `lastName`. */
+  /** Set if the StatefulSet's replica counts do not identify a single pod. The pending pod is then between `name` and `lastName`. */
   lastName?: string;
   createdMs?: number;
 }
@@ -70,7 +70,7 @@ export function readNodeConditions(raw: unknown, machines: readonly Machine[] = 
     isSteady: [available, ready, upToDate].every(isTrue) && !isTrue(rollingOut),
     hasOutdated: !isCurrent || getString(upToDate, 'status') === 'False',
     updated: isCurrent ? countUpdated(counts) : 0,
-    // Without the Machines, any unready node could be a new one.
+    // Without the list of Machines, there is no way to tell whether an unready node is a new one.
     ...(machines.length === 0
       ? { newNodes: counts.upToDate === 0 ? 'none' : isTrue(ready) ? 'ready' : 'unready' }
       : summarizeMachines(machines, isCurrent)),
@@ -103,7 +103,7 @@ export function readRke2Nodes(raw: unknown, machines: readonly Machine[]): NodeR
 /** Counts the updated nodes that are ready. Cluster API reports a Machine as up to date even if it never starts. */
 export function countUpdated(counts: { [Count in keyof NodeCounts]: number | undefined }): number {
   const { desired = 1, present = desired, ready = present, upToDate = 0 } = counts;
-  // Before the first Machine is replaced, the counts still describe the previous spec.
+  // Until the first Machine is replaced, the replica counts still describe the previous spec.
   if (upToDate >= desired && present <= desired) return 0;
   return Math.max(0, upToDate - (present - ready));
 }
@@ -132,7 +132,7 @@ function compareMachines(
   const updated = running.filter(({ isUpToDate }) => isUpToDate).length;
   const hasOnePolicy = new Set(machines.map((machine) => machine[provider]?.policyFile)).size === 1;
   const { newNodes, waitsFor } = summarizeMachines(machines, isCurrent);
-  // Without a kubelet, only the deletion of an old Machine shows that a new one has started.
+  // Without a kubelet, the only sign that a new Machine has started is the deletion of an old Machine.
   const isUnproven = isWithoutKubelet && newNodes === 'ready' && waitsFor === undefined;
   return {
     isSteady: machines.length === nodes && running.length === nodes && hasOnePolicy,
@@ -148,7 +148,7 @@ function summarizeMachines(
   machines: readonly Machine[],
   isCurrent: boolean,
 ): Pick<NodeSummary, 'newNodes' | 'waitsFor'> {
-  // A Machine that is deleted before it has a Node may have failed, for example if a MachineHealthCheck is replacing it.
+  // A Machine that is deleted before it gets a Node may have failed. A MachineHealthCheck may be replacing it, for example.
   const booted = machines.filter(({ isProvisioning, isUpToDate }) => isUpToDate && !isProvisioning);
   const hasStarted = ({ hasNode, isDeleting, isReady }: Machine) =>
     isReady === true || (isDeleting && hasNode);
@@ -206,13 +206,13 @@ export function readStatefulSetNodes({ policyFile }: ControlPlane, raw: unknown)
     isSteady: ready === desired && updated === desired,
     hasOutdated: !isCurrent || updated < desired,
     updated: isCurrent ? Math.max(0, updated - (desired - ready)) : 0,
-    // The counts do not show which pod is unready, so it could be any of the updated pods.
+    // The replica counts do not show which pod is unready, so it could be any of the updated pods.
     newNodes: !isCurrent || updated === 0 ? 'none' : ready < desired ? 'unready' : 'ready',
     waitsFor: ready < desired ? findPendingPod(raw, desired, isCurrent) : undefined,
   };
 }
 
-/** Reports whether the pod spec mounts the policy file. If there is no policy, it must not mount any of the operator's ConfigMaps. */
+/** Reports whether the pod spec mounts the policy file or, if no policy is set, does not mount any of the operator's ConfigMaps. */
 function mountsPolicy(pod: unknown, policyFile: string | undefined): boolean {
   const volumes = getList(pod, 'volumes');
   if (policyFile === undefined)

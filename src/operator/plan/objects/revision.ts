@@ -9,7 +9,7 @@ export interface StoredRevision extends ObjectMeta {
   createdMs: number;
   /** Set if the revision has broken a cluster, which stops it from being delivered to other clusters. */
   halt?: Halt;
-  /** When the last halt was lifted, in epoch milliseconds. This also lifts halts in other namespaces that began no later. */
+  /** When the last halt was lifted, in epoch milliseconds. Halts in other namespaces that had begun by then are lifted too. */
   haltEndedMs?: number;
   canary?: Canary;
 }
@@ -24,7 +24,7 @@ export interface Halt {
   sinceMs?: number;
 }
 
-/** Replaces the cluster name in a halt copied from another namespace. It is never a valid name, and older operators print it as is. */
+/** A placeholder cluster name for a halt copied from another namespace. It is not a valid name, and older operators print it as is. */
 export const OTHER_NAMESPACE = 'in another namespace';
 /** Describes a cluster from another namespace in messages, without revealing its name. */
 export const HIDDEN_CLUSTER = `a cluster ${OTHER_NAMESPACE}`;
@@ -39,7 +39,7 @@ export interface Canary {
   kind?: string;
 }
 
-/** A new halt must begin after the previous one ended. Later end times are ignored, because they would leave no valid start time. */
+/** End times after this date are ignored. A new halt must begin after the previous one ended, which would then be impossible. */
 const MAX_END_MS = Date.UTC(9000, 0);
 
 export function readStoredRevision(raw: unknown): StoredRevision {

@@ -7,7 +7,7 @@ import { findAnnotatedRevision } from '../state/record.ts';
 import { formatResumeCommand } from './commands.ts';
 import { isReplacing } from './signals.ts';
 
-/** Builds the messages that explain what a rollout is waiting for and how to unblock it. */
+/** This module builds the messages that explain what a rollout is waiting for and how to unblock it. */
 
 export function describeOutage({ capiCluster, controlPlane }: Assessment): string | undefined {
   const lost = capiCluster?.apiServerLost;
@@ -105,7 +105,7 @@ function suggestWakeUp(cluster: Assessment): string | undefined {
 
 /**
  * Describes the Machine or pod that the provider is waiting for.
- * @param isSpecGood whether a replacement node would start. Deleting the broken node is only suggested in that case.
+ * @param isSpecGood whether a replacement node would start. If not, the message does not suggest deleting the broken node.
  */
 export function describePendingNode(
   cluster: Assessment,
@@ -137,8 +137,8 @@ const REMOVE_ETCD_MEMBER =
   'First remove its etcd member, or etcd can lose its quorum: follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs rollouts".';
 
 /**
- * A node joins etcd before its API server starts, but providers delete a Machine without a Node without removing its etcd member first. On
- * a single-node control plane, that member is one of two, and etcd needs both for quorum.
+ * A node joins etcd before its API server starts. If its Machine never gets a Node, providers delete the Machine but leave the etcd member
+ * behind. On a single-node control plane, etcd then has two members and needs both for quorum.
  * https://github.com/rancher/cluster-api-provider-rke2/blob/c8a3286ad22366f17faaab9c8fefb7eb80c52221/pkg/rke2/workload_cluster_etcd.go#L40
  */
 function needsEtcdMemberRemoval({ controlPlane }: Assessment): boolean {

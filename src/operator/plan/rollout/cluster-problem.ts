@@ -22,7 +22,7 @@ export function hasUnrelatedProblem(
   return controlPlane.nodes?.newNodes === 'none' || !controlPlane.isApiServerLost;
 }
 
-/** Reports whether nodes may still have a revision that Flux has rolled back or another writer has replaced in the values. */
+/** Reports whether any node may still be running a revision that Flux has rolled back or that another writer has overwritten. */
 function mayHaveHadRevision(
   { controlPlane, isRolledBack }: ClusterFacts,
   { hash, isDisplaced }: RolloutRecord,

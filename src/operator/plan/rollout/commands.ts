@@ -7,13 +7,13 @@ import {
 import type { HelmRelease } from '../objects/helm-release.ts';
 import type { ObjectMeta } from '../objects/object-meta.ts';
 
-/** The commands that messages suggest. Each command is wrapped in double quotes to separate it from the surrounding sentence. */
+/** The commands suggested in condition messages. Each is wrapped in double quotes to set it off from the surrounding sentence. */
 
 export function formatChangeNowCommand({ name, namespace }: ObjectMeta, hash: string): string {
   return `"kubectl annotate --overwrite clusterdeployment -n ${namespace} ${name} ${ANNOTATION_CHANGE_NOW}=${hash}"`;
 }
 
-/** Copies a stored revision back into a ClusterAuditPolicy. */
+/** Returns a command that copies a stored revision back into a ClusterAuditPolicy. */
 export function formatRollbackCommand({ name, namespace }: ObjectMeta, sha256: string): string {
   const steps = [
     `kubectl get controllerrevision -n ${namespace} ${revisionName(sha256)} -o jsonpath='{.data.${POLICY_KEY}}'`,

@@ -16,12 +16,12 @@ import {
 import { formatRetryCommand } from './commands.ts';
 import { isSuspect } from './summary.ts';
 
-/** The condition of a rollout that has not succeeded. */
+/** The status condition for a rollout that is still in progress or has failed. */
 export interface RolloutCondition {
   status: 'False' | 'Unknown';
   reason: Reason;
   message: string;
-  /** The message is copied from the existing condition, so nothing must be appended to it. */
+  /** True if the message was copied from the existing condition, in which case it must be used unchanged. */
   isRepeated?: true;
 }
 
@@ -156,14 +156,14 @@ function suggestRecovery(cluster: Assessment): (string | undefined)[] {
 }
 
 /**
- * Reports whether a rollback points to the HelmRelease rather than the revision, because the revision runs elsewhere or the HelmRelease was
- * already failing. An earlier failure does not explain a timeout, which means that Helm applied the revision and its nodes never started.
+ * Reports whether a rollback should be blamed on the HelmRelease, because the revision works on other clusters or the HelmRelease was
+ * already failing. An earlier failure does not explain a timeout, which means Helm applied the revision and its nodes never started.
  */
 export function isUnrelatedRollback({ configMap, fleet, helmRelease }: Assessment): boolean {
   return !isSuspect(fleet?.recorded) || (configMap?.release?.wasFailing === true && !helmRelease?.isTimeout);
 }
 
-/** Suggests how to replace a bad revision. KCM's CRD makes policies immutable. */
+/** Suggests how to replace a bad revision. With KCM's CRD, policies are immutable and cannot simply be edited. */
 export function suggestPolicyFix({ arePoliciesImmutable }: Assessment): string {
   return arePoliciesImmutable
     ? 'Create a fixed policy under a new name, and reference it in spec.auditPolicy.'
@@ -172,7 +172,7 @@ export function suggestPolicyFix({ arePoliciesImmutable }: Assessment): string {
 
 function suggestFluxFix(cluster: Assessment): (string | undefined)[] {
   const { fleet, helmRelease } = cluster;
-  // Another attempt would apply a revision that is known to be bad.
+  // Do not suggest a retry, which would apply a revision that is known to be bad.
   if (helmRelease === undefined || fleet?.recorded?.halt !== undefined) return [suggestPolicyFix(cluster)];
   const { isRetried, isTimeout, name } = helmRelease;
   if (isTimeout)

@@ -8,7 +8,7 @@ import { isReplacing, deriveSignals } from './signals.ts';
 
 /** The start times of a rollout's timers on a monotonic clock. They are held in memory and do not survive a restart. */
 export interface Timers {
-  /** Identifies the values being timed: the HelmRelease uid, its generation and the hash. */
+  /** Identifies the rollout that is being timed, by HelmRelease uid, generation and policy hash. */
   subject: string;
   /** When the last management cluster outage ended, in epoch milliseconds. */
   unreachableUntil: number | undefined;
@@ -23,7 +23,8 @@ export interface Timers {
 
 /**
  * A rollout passes through three steps: the operator writes the values, Flux applies them to the control-plane object, and the provider
- * starts replacing nodes. The deadline restarts at each step, so that a slow Flux or provider does not use up the time meant for the nodes.
+ * starts replacing nodes. The deadline restarts at each step, so that a slow Flux or provider does not use up the time that the nodes need
+ * to start.
  */
 const STEPS = { written: 0, applied: 1, begun: 2 };
 
@@ -38,7 +39,7 @@ export function advanceTimers(
   const { capiCluster, controlPlane, helmRelease, now, record, unreachableUntil } = facts;
   if (record === undefined || helmRelease === undefined) return undefined;
   const { attemptedGeneration, generation, settled, uid } = helmRelease;
-  // No rollout can progress during a management cluster outage, so all timers restart afterwards.
+  // Rollouts cannot progress during a management cluster outage, so all timers restart when the outage ends.
   const subject = `${uid}/${generation}/${record.hash}`;
   const same = before?.subject === subject ? before : undefined;
   const last = same?.unreachableUntil === unreachableUntil ? same : undefined;
@@ -57,12 +58,12 @@ export function advanceTimers(
       : monotonicMs;
   const isObstructed = nodes === 'obstructed';
   const isSameBlocker = isObstructed && updatedNodes === last?.updatedNodes;
-  // Time lost to an unrelated problem is credited back once that problem clears.
+  // Once an unrelated problem clears, the deadline is extended by the time that the problem cost.
   const lostMs = isSameBlocker ? 0 : monotonicMs - Math.max(last?.obstructedMs ?? monotonicMs, startedMs);
   return {
     subject,
     unreachableUntil,
-    // A rollout that is blocked by an earlier revision's node has not started yet. A stuck or failed rollout restarts with its next node.
+    // A rollout blocked by a node from an earlier revision has not started yet. A stuck or failed rollout restarts with the next node.
     step: nodes === 'blocked' || record.state !== 'rolling' ? step : Math.max(step, last?.step ?? step),
     startedMs: startedMs + lostMs,
     obstructedMs: isObstructed ? ((isSameBlocker ? last.obstructedMs : undefined) ?? monotonicMs) : undefined,

@@ -7,29 +7,29 @@ import type { RolloutRecord } from '../state/record.ts';
 import { getPropagation } from '../status/policy-status.ts';
 import type { Observed } from '../types.ts';
 
-/** The facts about an installed cluster that determine when other clusters can change (ADR 7). */
+/** The state of an installed cluster that affects when other clusters can start their rollouts (ADR 7). */
 export interface FleetMember {
   key: string;
   /** The uid of the cluster's HelmRelease. */
   uid: string;
   namespace: string;
   wave: number;
-  /** The control-plane kind, or an empty string without Cluster API. */
+  /** The control-plane kind, or an empty string if the cluster does not use Cluster API. */
   kind: string;
   visibility: Visibility;
   /** The hash that the cluster should run. Undefined while its policy is missing or invalid. */
   desired: string | undefined;
-  /** The cluster does not have the desired revision yet, and will get it without manual action. */
+  /** True if the cluster does not have the desired revision yet, but will receive it without manual action. */
   isWaiting: boolean;
   /** The hash in the cluster's rollout record. */
   recorded: string;
-  /** The phase is only `stuck` if the revision could still break the cluster without the other clusters noticing. */
+  /** `stuck` is only used if the revision could still break this cluster before other clusters find out. */
   phase: 'rolling' | 'stuck' | 'failed' | 'ended';
-  /** The cluster counts towards `--max-concurrent-changes`. */
+  /** True if the cluster counts towards `--max-concurrent-changes`. */
   takesSlot: boolean;
-  /** The revisions that the cluster has finished rolling out, with the visibility of each rollout. */
+  /** Maps each revision that the cluster has finished rolling out to how much of that rollout could be observed. */
   finished: ReadonlyMap<string, Visibility>;
-  /** Higher waves wait until this time (epoch milliseconds), because the cluster is soaking or busy. */
+  /** Later waves wait until this time (epoch milliseconds), because the cluster is busy or its soak time has not elapsed. */
   holdsUntilMs: number | undefined;
   /** The hash that is currently being written to the values. */
   starting?: string;
@@ -38,7 +38,7 @@ export interface FleetMember {
 export interface LastPlan {
   desired: string | undefined;
   waitsFor: ReasonDoc['waitsFor'];
-  /** One rollout deadline after the cluster was first planned for this revision, in epoch milliseconds. */
+  /** The time at which the cluster was first planned for this revision plus the rollout deadline, in epoch milliseconds. */
   deadlineMs?: number;
 }
 
@@ -47,7 +47,7 @@ export function getDesiredHash(observed: Pick<Observed, 'deployment' | 'policy'>
   return observed.deployment.auditPolicy === undefined ? NO_POLICY : getAcceptedPolicy(observed)?.hash;
 }
 
-/** Summarizes a cluster for fleet-wide decisions. A cluster that is not yet planned for its desired revision counts as queued. */
+/** Summarizes a cluster for fleet-wide decisions. The cluster counts as queued until it has a plan for its desired revision. */
 export function toFleetMember(observed: Observed, lastPlan?: LastPlan): FleetMember | undefined {
   const facts = deriveFacts(observed);
   const { controlPlane, deployment, helmRelease, record } = facts;
@@ -59,7 +59,7 @@ export function toFleetMember(observed: Observed, lastPlan?: LastPlan): FleetMem
   const state = record === undefined || !canRecordEnd(facts, record) ? 'applied' : record.state;
   const isRolling = state === 'rolling' && stateBefore !== 'new' && helmRelease.schemaError === undefined;
   const isStuck = state === 'stuck' && stateBefore === 'healthy' && !hasWorkingNode(facts, hash);
-  // Once Flux has exhausted its retries, it does nothing more on its own.
+  // Once Flux has exhausted its retries, it does not try again on its own.
   const hasGivenUp = helmRelease.failure !== undefined && !helmRelease.isRetried;
   const waitsFor = lastPlan !== undefined && lastPlan.desired === desired ? lastPlan.waitsFor : 'turn';
   const isDesired = desired === facts.valuesHash;
@@ -88,7 +88,7 @@ export function toFleetMember(observed: Observed, lastPlan?: LastPlan): FleetMem
   };
 }
 
-/** Reports whether a node has started with the revision and none has failed. The revision can then no longer break this cluster. */
+/** Reports whether at least one node has started with the revision and none has failed, so the revision cannot break this cluster. */
 function hasWorkingNode({ controlPlane }: ClusterFacts, hash: string): boolean {
   if (controlPlane.isApiServerLost || controlPlane.nodes?.newNodes !== 'ready') return false;
   return checkPolicyMounted(controlPlane, hash) === 'reads';
@@ -99,13 +99,13 @@ export function hasSuperseded(record: RolloutRecord | undefined): boolean {
   return record?.earlier[0]?.state === 'rolling';
 }
 
-/** Reports whether the next plan will restore a deleted or unlabelled ConfigMap. The rollout keeps its slot in the meantime. */
+/** Reports whether the next plan will restore a deleted or unlabelled ConfigMap. The cluster keeps its rollout slot until then. */
 function isBeingRestored({ configMap, deployment, helmRelease, policy }: ClusterFacts): boolean {
   const isWritable = !deployment.paused && !deployment.dryRun && policy?.paused !== true;
   return configMap === undefined && isWritable && helmRelease !== undefined && appliesPolicyRef(helmRelease);
 }
 
-/** The end of a rollout is recorded on the operator's ConfigMap. If that cannot be restored, other clusters would wait forever. */
+/** The end of a rollout is recorded on the ConfigMap. If the ConfigMap cannot be restored, other clusters would wait forever. */
 function canRecordEnd(facts: ClusterFacts, { hash }: RolloutRecord): boolean {
   const { configMap, storedRevisions } = facts;
   if (configMap !== undefined) return facts.ownership === 'ours';
@@ -118,7 +118,7 @@ function isTransient(
   isStuck: boolean,
 ): boolean {
   if (waitsFor !== 'release') return waitsFor === 'turn' || (waitsFor === 'end' && !isStuck);
-  // Once the annotation is removed, the cluster counts as queued, even before it is planned again.
+  // Once the pause or hold annotation is removed, the cluster counts as queued, even before its next reconcile.
   const isHeld = policy !== undefined && (policy.paused || getPropagation(policy) === 'Hold');
   return !deployment.paused && !isHeld;
 }
@@ -134,7 +134,7 @@ function listFinished(record: RolloutRecord | undefined, visibility: Visibility)
   return finished;
 }
 
-/** Returns when the cluster's soak ends and higher waves can start, or undefined if the cluster is not soaking. */
+/** Returns when the cluster's soak time ends and later waves can start, or undefined if no soak time is running. */
 export function findSoakEnd({ now, policy, record }: ClusterFacts): number | undefined {
   if (!policy?.soakMs || record === undefined || !isFinished(record.state)) return undefined;
   if (record.stateBefore === undefined || record.stateBefore === 'new') return undefined;
@@ -142,7 +142,7 @@ export function findSoakEnd({ now, policy, record }: ClusterFacts): number | und
   return now < untilMs ? untilMs : undefined;
 }
 
-/** Later waves wait for a busy cluster so that they do not become the canary, but only until a deadline, so that the fleet never stalls. */
+/** Later waves wait for a busy cluster so that the canary is not picked from them. A deadline keeps the fleet from stalling. */
 function findBusyEnd(
   { now }: ClusterFacts,
   waitsFor: LastPlan['waitsFor'],

@@ -17,9 +17,9 @@ export function usesCanary({ canary, maxConcurrentChanges }: PlanSettings): bool
 /**
  * Returns the gate that holds a cluster back, or undefined if it can proceed.
  *
- * A new revision moves through the fleet in stages. Lower waves always go first. Within a wave, the revision is unproven until a canary has
- * finished it, which promotes it for that canary's control-plane kind. Only one cluster at a time tries an unproven revision. If the canary
- * gets stuck or is deleted, the other clusters wait for manual action.
+ * A new revision moves through the fleet in stages. Earlier waves always go first. Within a wave, the revision is unproven until a canary
+ * has rolled it out, which promotes it for that canary's control-plane kind. Only one cluster at a time tries an unproven revision. If the
+ * canary gets stuck or is deleted, the other clusters wait for manual action.
  */
 export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSettings): Gate | undefined {
   const { desired, kind, namespace, visibility, wave } = own;
@@ -30,10 +30,10 @@ export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSett
     usesCanary(settings) && desired !== NO_POLICY && !getStateByKind(summary, kind).isPromoted;
   const activeCanary = needsCanary ? findActiveCanary(own, summary) : undefined;
   const isCanary = canaries.some((canary) => isSameCluster(canary, own));
-  // A lost canary needs manual action, so clusters in every wave report it.
+  // Replacing a deleted canary needs manual action, so clusters in every wave report the problem.
   if (needsCanary && activeCanary === undefined && !isCanary && hasLostCanary(own, summary, fleet))
     return 'lostCanary';
-  // Other clusters wait for the canary and for clusters that need a fix, so making these wait too would deadlock.
+  // All other clusters wait for the canary and for clusters that need a fix, so blocking those would cause a deadlock.
   const goesFirst = isCanary || needsFix(own, fleet);
   if (!goesFirst && lowestWave < wave) return 'wave';
   if (!needsCanary || activeCanary !== undefined || goesFirst) return activeCanary;
@@ -45,7 +45,7 @@ export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSett
   return hasBetterCanary ? 'canary' : undefined;
 }
 
-/** Finds another cluster that is trying the revision. After the first success, a stuck canary only delays clusters of its own kind. */
+/** Checks if another cluster is testing the revision. After the first success, a stuck canary only delays clusters of its own kind. */
 function findActiveCanary(own: FleetMember, summary: RevisionSummary): 'canary' | 'stuckCanary' | undefined {
   let found: 'stuckCanary' | undefined;
   for (const [kind, members] of summary.inProgress) {
@@ -62,14 +62,14 @@ function findActiveCanary(own: FleetMember, summary: RevisionSummary): 'canary' 
 /** Reports whether a canary was deleted while its result is still needed. */
 function hasLostCanary(own: FleetMember, summary: RevisionSummary, fleet: FleetIndex): boolean {
   const { bestFinished, canaries, isPromoted, pendingKinds, provenKinds } = summary;
-  // A cluster that was busy until now is not counted as pending, so its own visibility is checked as well.
+  // A cluster that was busy until now is not counted as pending, so also check whether it is more observable than the finished ones.
   const isUnproven = !isPromoted || bestFinished < own.visibility;
   const isNeeded = ({ kind }: Canary) =>
     isUnproven || (kind !== undefined && pendingKinds.has(kind) && !provenKinds.has(kind));
   return canaries.some((canary) => isNeeded(canary) && !isSameCluster(canary, fleet.getMember(canary.key)));
 }
 
-/** Reports whether the cluster has failed with a suspect revision or is still trying one. Such a cluster gets the next edit first. */
+/** Reports whether the cluster has failed with, or is still rolling out, a possibly bad revision. If so, it gets the next edit first. */
 function needsFix({ kind, namespace, phase, recorded }: FleetMember, fleet: FleetIndex): boolean {
   if ((phase !== 'failed' && phase !== 'rolling') || recorded === NO_POLICY) return false;
   const state = getStateByKind(fleet.summary(namespace, recorded), kind);
@@ -80,7 +80,7 @@ function isSameCluster(canary: Canary, member: FleetMember | undefined): boolean
   return canary.key === member?.key && canary.uid === member.uid;
 }
 
-/** Returns a key that two clusters only share if `findGate` always gives them the same result. */
+/** Returns a grouping key. Two clusters only have the same key if `findGate` always returns the same result for both. */
 export function findGateGroup(own: FleetMember, fleet: FleetIndex, { rolloutScope }: PlanSettings): string {
   const { desired = '', key, kind, namespace, phase, starting, visibility, wave } = own;
   const isCanary = fleet.summary(namespace, desired).canaries.some((canary) => canary.key === key);

@@ -64,7 +64,7 @@ function isRevisionAtFault(
   if (phase !== 'failed') return false;
   // Another cluster has run the revision successfully since this failure.
   if (record.state === 'failed' && record.sinceMs + SECOND_MS <= haltEndedMs) return false;
-  // The cluster was already rolling when this rollout started, but the node that fails to start has the new revision.
+  // The previous rollout was still in progress when this one started, but the node that fails to start has the new revision.
   const hasBrokenNewNode = hasSuperseded(record) && cluster.controlPlane.nodes?.waitsFor?.state === 'new';
   if (record.stateBefore !== 'healthy' && !hasBrokenNewNode) return false;
   // An operator older than 0.3.0 wrote these values, possibly long ago, so the node may have been created by a different change.
@@ -72,7 +72,7 @@ function isRevisionAtFault(
   if (isPromoted && before !== undefined && release === undefined) return false;
   if (nodes === 'down') return true;
   if (flux === 'rolledBack') return !isUnrelatedRollback(cluster);
-  // For a revision that is not promoted, a recorded failure is enough, unless Flux is only retrying what it has rolled back.
+  // A recorded failure is enough to blame an unproven revision, unless Flux is just retrying after a rollback.
   return nodes === 'changing' || (!isPromoted && nodes !== 'obstructed' && !release?.wasFailing);
 }
 
@@ -131,7 +131,7 @@ export function claimCanary(cluster: Assessment, sha256: string): Action[] {
   const hash = sha256.slice(0, 8);
   if (helmRelease === undefined || !usesCanary(settings) || isRunning(cluster, hash)) return [];
   if (!cluster.isInstalled || !controlPlane.isObservable) return [];
-  // A cluster that bypasses its gate does not become the canary, unless a user has chosen it to replace a lost canary.
+  // A cluster that skips the queue does not become the canary, unless a user has chosen it to replace a deleted canary.
   const isChosen = fleet?.gate === 'lostCanary' && deployment.changeNow === hash;
   if (fleet?.desired?.isPromoted !== false || (fleet.gate !== undefined && !isChosen)) return [];
   const kind = cluster.capiCluster?.controlPlane?.kind;
@@ -139,7 +139,7 @@ export function claimCanary(cluster: Assessment, sha256: string): Action[] {
   return isCanary(cluster, sha256) ? [] : [{ type: 'MarkCanary', sha256, canary }];
 }
 
-/** Removes the canary annotation once the canary has finished or its revision is reverted. */
+/** Removes the canary annotation once the canary has finished its rollout or the revision has been reverted. */
 export function releaseCanary(cluster: Assessment, isReverted = false): Action[] {
   const { record, rollout } = cluster;
   if (record === undefined || !isCanary(cluster, record.hash)) return [];

@@ -42,7 +42,7 @@ function choosePhase(input: PhaseInput): Phase {
   return phase === 'recorded' ? input.record.state : phase;
 }
 
-/** The provider's confirmation counts even if Flux is still waiting or has given up. */
+/** The provider's confirmation is sufficient, even if Flux is still waiting or has given up. */
 function allNodesRunRevision({ flux, nodes, spec }: RolloutSignals): boolean {
   return spec === 'revision' && nodes === 'updated' && flux !== 'rolledBack';
 }
@@ -55,7 +55,7 @@ function finishedRolloutWasRolledBack({ flux, record, spec }: PhaseInput): boole
   return isFinished(record.state) && !record.isDisplaced && flux === 'rolledBack' && spec === 'other';
 }
 
-/** Only an unverified result can be reopened, and only if the provider reports that the nodes run something else. */
+/** A finished rollout is only reopened if it was never verified and the provider reports that the nodes run a different policy. */
 function finishedRolloutStillHolds({
   facts: { controlPlane },
   flux,
@@ -88,16 +88,16 @@ function onlyFluxCanConfirm({ facts, flux, nodes, record }: PhaseInput): boolean
   if (nodes !== 'unknown' || flux !== 'settled') return false;
   const { configMap, controlPlane, helmRelease } = facts;
   if (record.state !== 'failed' || controlPlane.isObservable || configMap?.release === undefined) return true;
-  // If the Cluster was deleted after the failure, the success of Flux's first attempt predates that failure.
+  // If the Cluster was deleted after the failure, a successful first attempt by Flux predates the failure and does not count.
   return (helmRelease?.deployed?.version ?? 0) > configMap.release.version + 1;
 }
 
-/** A MachineHealthCheck that replaces the broken Machine does not restart the rollout. */
+/** The rollout does not restart when a MachineHealthCheck replaces the broken Machine. */
 function failedRolloutIsNotRetried(input: PhaseInput): boolean {
   return input.record.state === 'failed' && !isFluxRetrying(input);
 }
 
-/** Reports whether Flux has reapplied the revision after a rollback that caused no halt. The nodes then get a full deadline again. */
+/** Reports whether Flux has reapplied the revision after a rollback that did not halt it. If so, the deadline starts over. */
 function isFluxRetrying(input: PhaseInput): boolean {
   const { configMap, fleet, helmRelease } = input.facts;
   // The failed attempt and its rollback each create one Helm release.
@@ -123,11 +123,11 @@ export interface Rollout extends RolloutSignals {
   /** The entries that the record should now contain, newest first. */
   changes: readonly RolloutEntry[];
   isVerified: boolean;
-  /** The stored record differs from `changes` or `isVerified`, and has to be rewritten. */
+  /** True if the stored record differs from `changes` or `isVerified` and has to be rewritten. */
   isRecordOutdated: boolean;
-  /** The control plane is unreadable or has not had time to react, so it cannot contradict the record yet. */
+  /** True if the record cannot be checked yet, because the control plane is unreadable or has not had time to react. */
   isInconclusive: boolean;
-  /** The total time that the nodes have to start. */
+  /** The total time allowed for the nodes to start. */
   deadlineMs: number;
   /** When to re-evaluate the rollout if no watched object changes. Infinity means never. */
   requeueAfterMs: number;
@@ -154,7 +154,7 @@ export function evaluateRollout(facts: ClusterFacts, settings: PlanSettings): Ro
   const { obstructedMs = 0, rolloutMs = 0, updatedNodes = 0 } = elapsed ?? {};
   const deadlineMs =
     settings.rollDeadlineMs * (1 + Math.max(0, Math.min(updatedNodes, (controlPlane.size ?? 1) - 1)));
-  // An unrelated problem has its own deadline, so it does not use up the time that the nodes have to start.
+  // An unrelated problem has its own deadline, so that it does not use up the time allowed for the nodes to start.
   const timeLeftMs = nodes === 'obstructed' ? settings.rollDeadlineMs - obstructedMs : deadlineMs - rolloutMs;
   const isPastDeadline = elapsed !== undefined && timeLeftMs <= 0;
   const state = choosePhase({ spec, nodes, flux, facts, record, isPastDeadline });
@@ -162,7 +162,7 @@ export function evaluateRollout(facts: ClusterFacts, settings: PlanSettings): Ro
     { hash: record.hash, state, sinceMs: state === record.state ? record.sinceMs : now },
     ...record.earlier,
   ];
-  // Once another writer's values have taken effect, they become the latest rollout.
+  // Once another writer's values have taken effect, they are treated as the latest rollout.
   const isReplaced = record.isDisplaced && areForeignValuesInEffect(facts);
   if (isReplaced) changes.unshift({ hash: facts.valuesHash, state: 'applied', sinceMs: now });
   const isVerified = !isReplaced && state === 'done' && (record.isVerified || allNodesRunRevision(signals));
@@ -188,7 +188,7 @@ function areForeignValuesInEffect({ controlPlane, elapsed, helmRelease }: Cluste
   return !controlPlane.reportsPolicy || controlPlane.nodes?.hasOutdated !== true;
 }
 
-/** A control plane that needs manual action is polled this many times less often. */
+/** The poll interval is multiplied by this factor while a control plane needs manual action. */
 const SLOW_POLL_FACTOR = 5;
 
 /** Control planes are not watched, so they are polled until their rollout succeeds. */

@@ -3,7 +3,7 @@ import { isFinished, type RolloutEntry } from '../objects/changes.ts';
 import { isRunning } from '../state/facts.ts';
 import type { Action, RecordWrite } from '../types.ts';
 
-/** Builds the rollout record for values that are about to be written. */
+/** Builds the rollout record for a Helm values update that is about to be sent. */
 export function startRecord(cluster: Assessment, hash: string): RecordWrite {
   const { now, record, rollout } = cluster;
   const { changes, phase } = rollout;
@@ -13,8 +13,8 @@ export function startRecord(cluster: Assessment, hash: string): RecordWrite {
       ...withReleaseSnapshot(cluster, [{ hash, state: 'rolling', sinceMs: now }, ...changes]),
       stateBefore,
     };
-  // The rollout resumes, because another writer had removed this revision. The provider must confirm `done` again. A revision that had
-  // already finished on this cluster is not blamed for later failures.
+  // Resume the earlier rollout, because another writer had removed this revision. The provider must confirm `done` again. A revision that
+  // has already rolled out on this cluster is not blamed for later failures.
   const entry = {
     hash,
     state: record.state === 'done' ? 'done' : 'rolling',
@@ -34,7 +34,7 @@ export function startRecord(cluster: Assessment, hash: string): RecordWrite {
 function assessCurrentHealth(cluster: Assessment, hash: string): NonNullable<RecordWrite['stateBefore']> {
   const { controlPlane } = cluster;
   if (!cluster.isInstalled) return 'new';
-  // A write that only restores auditing on a running cluster is never blamed or reverted, and does not take a slot.
+  // A write that only restores auditing on a running cluster is never blamed for a failure or reverted, and does not need a slot.
   if (isRunning(cluster, hash) || cluster.hashAtRisk !== undefined) return 'unhealthy';
   const isKnown = controlPlane.isObservable
     ? cluster.controlPlaneStatus?.nodes !== 'silent'

@@ -8,7 +8,7 @@ import { hasUnrelatedProblem } from './cluster-problem.ts';
 
 /** The three signals that determine the phase of a rollout. None of them depends on timestamps from other controllers. */
 export interface RolloutSignals {
-  /** Which policy the control-plane object references: the recorded revision, a different policy, or unknown. */
+  /** Which policy the control-plane object references: the recorded revision, a different policy, or `unknown`. */
   spec: 'revision' | 'other' | 'unknown';
   /**
    * - `updated`: the provider confirms that all nodes run the policy in the spec
@@ -79,7 +79,7 @@ function deriveNodeSignal(
   return reportsPolicy ? 'updated' : 'unknown';
 }
 
-/** If the cluster was healthy and its previous rollout had finished, a node that never started must belong to the current rollout. */
+/** If the cluster was healthy and its previous rollout had finished, any node that never started must come from the current rollout. */
 function mayHaveBeenBroken(
   { configMap }: ClusterFacts,
   { earlier: [previous], stateBefore }: RolloutRecord,
@@ -97,7 +97,7 @@ function deriveFluxSignal(
 ): RolloutSignals['flux'] {
   const { capiCluster, controlPlane, elapsed, helmRelease } = facts;
   if (isDisplaced) return 'open';
-  // Unchanged nodes do not excuse a rollback, because Flux may have removed the broken node. A paused provider never created one.
+  // A rollback counts even if the nodes are unchanged, since Flux may have removed the broken one. A paused provider never created it.
   if (facts.isRolledBack)
     return nodes === 'unchanged' && controlPlane.isProviderPaused ? 'open' : 'rolledBack';
   if (!controlPlane.isObservable) return facts.hasFluxApplied ? 'settled' : 'open';
@@ -118,7 +118,7 @@ export function isUntouched(facts: ClusterFacts, { nodes, spec }: RolloutSignals
   if (nodes === 'unchanged') return spec === 'other' || facts.controlPlane.isProviderPaused;
   if (nodes === 'obstructed') {
     const { newNodes, waitsFor } = facts.controlPlane.nodes ?? {};
-    // A Machine that is waiting for a host already has the revision in its bootstrap data. Reverting the spec also requires a working Flux.
+    // A Machine that is waiting for a host already has the revision in its bootstrap data. Flux must also be able to revert the spec.
     const hasNoMachine = newNodes === 'none' && waitsFor?.state === 'old';
     return spec === 'other' || (hasNoMachine && facts.helmRelease?.settled === true);
   }

@@ -2,23 +2,23 @@ import { OTHER_NAMESPACE, type Canary, type StoredRevision } from '../objects/re
 import type { PlanSettings, RevisionState } from '../types.ts';
 import type { FleetMember } from './fleet.ts';
 
-/** The rollout state of one revision across all clusters that share it. */
+/** The rollout state of one revision across all clusters that use it. */
 export interface RevisionSummary extends RevisionState {
-  /** The highest visibility among the clusters that have finished the revision, or -1 if none has. */
+  /** The highest `VISIBILITY` level of any cluster that has rolled out the revision, or -1 if no cluster has. */
   bestFinished: number;
-  /** The control-plane kinds for which the revision is proven. */
+  /** The control-plane kinds on which the revision is known to work. */
   provenKinds: ReadonlySet<string>;
-  /** The control-plane kinds with a cluster that is waiting for the revision or rolling it out. */
+  /** The control-plane kinds of the clusters that are waiting for the revision or rolling it out. */
   pendingKinds: ReadonlySet<string>;
-  /** The control-plane kinds with a cluster that has failed with the revision. */
+  /** The control-plane kinds of the clusters on which the revision has failed. */
   failedKinds: ReadonlySet<string>;
   /** The clusters that are rolling out the revision, by control-plane kind. */
   inProgress: ReadonlyMap<string, ReadonlySet<FleetMember>>;
   /** The clusters that are waiting for the revision and whose last rollout has failed or is still in progress. */
   unfinished: ReadonlySet<FleetMember>;
-  /** The lowest wave with a cluster that is rolling, queued, busy or soaking. */
+  /** The earliest wave in which a cluster is still rolling out, queued, busy or within its soak time. */
   lowestWave: number;
-  /** The highest visibility among the clusters in the lowest wave that do not have the revision yet, or -1 if there are none. */
+  /** The highest `VISIBILITY` level of any cluster in the earliest wave that still needs the revision, or -1 if there is none. */
   bestWaiting: number;
   canaries: readonly Canary[];
 }
@@ -46,14 +46,14 @@ class MaxByGroup<Group> {
   }
 }
 
-/** Aggregates the clusters of one revision incrementally, so that the cost of a rollout step does not grow with the fleet. */
+/** Keeps running totals for the clusters that use one revision, so that the cost of a rollout step does not grow with the fleet. */
 export class RevisionTally {
   readonly #hash: string;
-  /** The visibility of the finished and the pending rollouts, by control-plane kind. */
+  /** The `VISIBILITY` levels of the finished and pending clusters, grouped by control-plane kind. */
   readonly #finished = new MaxByGroup<string>();
   readonly #pending = new MaxByGroup<string>();
   readonly #failed = new MaxByGroup<string>();
-  /** The visibility of each cluster that higher waves wait for, by wave. The value is -1 if the cluster already has the revision. */
+  /** The `VISIBILITY` levels of the clusters that hold up later waves, grouped by wave. A cluster that has the revision counts as -1. */
   readonly #waves = new MaxByGroup<number>();
   readonly #inProgress = new Map<string, Set<FleetMember>>();
   readonly #unfinished = new Set<FleetMember>();
@@ -63,7 +63,7 @@ export class RevisionTally {
     this.#hash = hash;
   }
 
-  /** Adds a member, or removes a member that was added earlier. */
+  /** Adds a cluster to the totals, or removes a cluster that was added earlier. */
   count(member: FleetMember, delta: 1 | -1): void {
     const { desired, finished, holdsUntilMs, isWaiting, kind, phase, recorded, starting, visibility, wave } =
       member;
@@ -89,13 +89,13 @@ export class RevisionTally {
       this.#waves.change(wave, recorded === hash ? -1 : visibility, delta);
   }
 
-  /** The summary shares its member sets with the tally, so it is only valid until the next call to `count`. */
+  /** The summary shares its cluster sets with this object, so it is only valid until the next call to `count`. */
   summarize(
     annotated: readonly StoredRevision[],
     settings: Pick<PlanSettings, 'rolloutScope'>,
   ): RevisionSummary {
     const [finishedKinds, pendingKinds] = [this.#finished.groups(), this.#pending.groups()];
-    // A Flux success alone only proves a revision if no pending cluster offers better visibility.
+    // A successful Flux upgrade alone only promotes a revision if none of the pending clusters can be observed in more detail.
     const isProven = (finished: string[], pending: string[]) =>
       this.#finished.max(...finished) >= Math.max(0, this.#pending.max(...pending));
     const lowestWave = this.#waves.groups().reduce((a, b) => Math.min(a, b), Infinity);
@@ -131,7 +131,7 @@ export function findHalt(
 
 /**
  * Returns the state of a revision for one control-plane kind. Each kind receives the policy differently, so promotion is per kind.
- * @param kind undefined for a cluster that is not installed yet, which could turn out to be of a kind whose canary has failed
+ * @param kind undefined if the cluster is not installed yet, in which case it may turn out to have a kind whose canary has failed
  */
 export function getStateByKind(summary: RevisionSummary, kind: string | undefined): RevisionState {
   const { failedKinds, halt, haltEndedMs, isPromoted, pendingKinds, provenKinds } = summary;

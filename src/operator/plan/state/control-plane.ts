@@ -7,11 +7,11 @@ import type { Observed } from '../types.ts';
 type ControlPlaneObjects = Pick<Observed, 'capiCluster' | 'controlPlaneStatus'> &
   Partial<Pick<Observed, 'deployment' | 'helmRelease'>>;
 
-/** How much of a rollout is observable: only Flux's result, also the health of the nodes, or also the policy that they run. */
+/** How much of a rollout can be observed, from least to most: Flux's result, the health of the nodes, and the policy that they run. */
 export const VISIBILITY = { flux: 0, health: 1, policy: 2 } as const;
 export type Visibility = (typeof VISIBILITY)[keyof typeof VISIBILITY];
 
-/** What the Cluster API objects reveal about a control plane. Each `…Problem` is a message, or undefined if none is known. */
+/** The state of a control plane according to Cluster API. Each `…Problem` field holds a message, or undefined if all seems well. */
 export interface ControlPlaneState {
   /** The kind and name for use in messages, such as `KubeadmControlPlane "prod"`. */
   label: string;
@@ -21,19 +21,19 @@ export interface ControlPlaneState {
   /** The desired number of nodes. */
   size: number | undefined;
   isAdopted: boolean;
-  /** The API servers are configured elsewhere, so Helm values have no effect on them. */
+  /** True if the API servers are configured elsewhere, so that Helm values do not affect them. */
   isManaged: boolean;
   isHosted: boolean;
-  /** The operator can read the audit flags of this control-plane kind. */
+  /** True if the operator can read the audit flags of this control-plane kind. */
   isReadable: boolean;
   visibility: Visibility;
-  /** At least the health of the nodes is visible. */
+  /** True if the operator can observe at least the health of the nodes. */
   isObservable: boolean;
-  /** The provider reports which policy its nodes run. */
+  /** True if the provider reports which policy its nodes run. */
   reportsPolicy: boolean;
-  /** The provider's report on its nodes, if there is one. */
+  /** The node status that the provider reports, if any. */
   nodes: NodeSummary | undefined;
-  /** A node with the current spec is not ready, or its state is unknown. */
+  /** True if a node with the current spec is not ready, or if its state is unknown. */
   mayHaveFailedNode: boolean;
   isApiServerLost: boolean;
   isUpgrading: boolean;
@@ -116,7 +116,7 @@ export function determineVisibility(observed: ControlPlaneObjects): Visibility {
   return showsHealth ? VISIBILITY.health : VISIBILITY.flux;
 }
 
-/** Reports whether the cluster exists. Flux has no release history after a restore, so a Cluster API Cluster also counts. */
+/** Reports whether the cluster is installed. A restore clears Flux's release history, so a Cluster API Cluster also counts as proof. */
 export function isInstalled({ capiCluster, helmRelease }: ControlPlaneObjects): boolean {
   return helmRelease?.installed === true || capiCluster !== undefined;
 }
@@ -185,7 +185,7 @@ export function describeHealthProblem(observed: ControlPlaneObjects): string | u
       ([type, isTrue]) => !isTrue && (canBeReady || type !== 'ControlPlaneMachinesReady'),
     ) ?? [];
   if (failed !== undefined) return `${name}: ${failed} is False.`;
-  // The provider's own report is more recent than the counts that are mirrored to the Cluster.
+  // The provider's own status is more recent than the replica counts that are mirrored to the Cluster.
   const { isSteady } = getReportedNodes(observed) ?? {};
   if (isSteady !== undefined)
     return isSteady

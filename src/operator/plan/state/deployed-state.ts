@@ -13,9 +13,9 @@ import type { HelmRelease, PolicyRef } from '../objects/helm-release.ts';
 import type { PolicyRefOwner } from '../objects/managed-fields.ts';
 import type { Observed } from '../types.ts';
 
-/** Derives individual facts about the ConfigMap and the values. The planner reads the results from `ClusterFacts`. */
+/** Helpers that derive the state of the ConfigMap and the Helm values. The planner reads the results from `ClusterFacts`. */
 
-/** Reports whether KCM (1.10 or newer) delivers policies to the cluster. If so, the operator only observes and does not even repair. */
+/** Reports whether KCM (1.10 or newer) delivers this cluster's policy. If so, the operator only observes and does not repair drift. */
 export function isObserver({
   kcmPresent,
   helmRelease,
@@ -30,7 +30,7 @@ export function getAcceptedPolicy({ policy }: Pick<Observed, 'policy'>): Accepte
 /** A policy reference in the format that k0rdent defines. */
 export type DeployedPolicyRef = PolicyRef & { hash: string };
 
-/** Returns the reference in the values if it points to our ConfigMap and has a well-formed hash. */
+/** Returns the policy reference from the Helm values, if it points to the operator's ConfigMap and has a well-formed hash. */
 export function findDeployedRef({
   deployment,
   helmRelease,
@@ -96,7 +96,7 @@ export function determineOwnership(configMap: PolicyConfigMap, observed: Observe
   return isCreatedByKcm && isDesired && holdsExactly(configMap, desired) ? 'adoptable' : 'foreign';
 }
 
-/** Reports whether the content matches a stored revision. A released ConfigMap is never repaired, so its annotation counts too. */
+/** Reports whether the content matches a stored revision. A ConfigMap awaiting deletion is not repaired, so its annotation also counts. */
 function hasStoredContent(configMap: PolicyConfigMap, { storedRevisions }: Observed): boolean {
   const { annotatedSha256 = '', releasedAt, sha256 = '' } = configMap;
   return (
@@ -117,7 +117,7 @@ export function holdsExactly(configMap: PolicyConfigMap, sha256: string): boolea
   );
 }
 
-/** Reports whether the ConfigMap was prepared for new values that have not been written yet, as shown by an unchanged HelmRelease. */
+/** Reports whether the ConfigMap has been updated but the matching values have not, which an unchanged HelmRelease indicates. */
 export function isValuesWritePending({
   configMap,
   helmRelease,
@@ -128,7 +128,7 @@ export function isValuesWritePending({
   );
 }
 
-/** Returns the object that mounts the ConfigMap. It must be the owner, so that both have the same lifetime. */
+/** Returns the object that mounts the ConfigMap. That object must own the ConfigMap, so that both have the same lifetime. */
 export function chooseOwner({ capiCluster, deployment, helmRelease }: Observed): Owner {
   return capiCluster
     ? { apiVersion: capiCluster.apiVersion, kind: 'Cluster', name: capiCluster.name, uid: capiCluster.uid }
@@ -166,7 +166,7 @@ function isPrimaryOwner({ apiVersion, kind }: Owner): boolean {
   );
 }
 
-/** The second owner reference is optional here, so that upgrading the operator causes no writes. */
+/** The second owner reference is optional here, so that upgrading the operator does not cause any writes. */
 export function hasDesiredMetadata(observed: Observed, sha256: string): boolean {
   const { configMap, deployment } = observed;
   if (configMap === undefined) return false;
@@ -185,8 +185,8 @@ export function hasDesiredMetadata(observed: Observed, sha256: string): boolean 
 }
 
 /**
- * The garbage collector would delete the ConfigMap if the owner had the right uid but the wrong name. Flags that we never set could block
- * the deletion of the owner.
+ * The garbage collector would delete the ConfigMap if the owner reference had the right uid but the wrong name. Flags on the reference that
+ * the operator never sets could block the owner's deletion.
  */
 function matchesOwner(found: ObservedOwner | undefined, { apiVersion, kind, name, uid }: Owner): boolean {
   return (

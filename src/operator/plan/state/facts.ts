@@ -14,9 +14,9 @@ import * as delivery from './deployed-state.ts';
 import { hasFluxApplied, isRolledBack, readRolloutRecord, type RolloutRecord } from './record.ts';
 import { findHashAtRisk, findLostRevision } from './recreated-release.ts';
 
-/** A cluster's objects and everything that follows from them. The planner reads these fields instead of deriving facts again. */
+/** A cluster's objects and the state derived from them. The planner reads these fields instead of recomputing them. */
 export interface ClusterFacts extends Required<Observed> {
-  /** KCM delivers policies to this cluster, and the operator only observes. */
+  /** True if KCM delivers policies to this cluster and the operator only observes. */
   isObserver: boolean;
   isInstalled: boolean;
   /** Describes the other cluster or namespace that the release is installed in, if any. */
@@ -31,11 +31,11 @@ export interface ClusterFacts extends Required<Observed> {
   deployed: delivery.DeployedPolicyRef | undefined;
   /** The deployed hash, or `none`. */
   valuesHash: string;
-  /** The values reference the desired policy. */
+  /** True if the Helm values reference the desired policy. */
   areValuesCurrent: boolean;
-  /** The values reference the desired policy, and the ConfigMap contains exactly that policy. */
+  /** True if the Helm values reference the desired policy and the ConfigMap contains exactly that policy. */
   isDelivered: boolean;
-  /** The ConfigMap was prepared for new values that have not been written yet. */
+  /** True if the ConfigMap has been updated but the matching Helm values have not been written yet. */
   isValuesWritePending: boolean;
 
   /** Undefined if there is no ConfigMap. */
@@ -44,26 +44,26 @@ export interface ClusterFacts extends Required<Observed> {
   owner: Owner;
   /** The other field managers that own keys of the policy reference. */
   otherManagers: readonly PolicyRefOwner[];
-  /** The operator wrote the policy reference, and no other field manager owns any of its keys. */
+  /** True if the operator wrote the policy reference and is the only field manager that owns its keys. */
   isSoleManager: boolean;
 
   /** Undefined if the values have never referenced a policy. */
   record: RolloutRecord | undefined;
   hasFluxApplied: boolean;
   isRolledBack: boolean;
-  /** The hash of the running policy that Flux is about to remove, because a recreated HelmRelease has no reference. */
+  /** The hash of the running policy, if Flux is about to remove it because a recreated HelmRelease is missing the reference. */
   hashAtRisk: string | undefined;
-  /** The sha256 of the revision that the cluster had before its values lost the reference. */
+  /** The sha256 of the revision that the cluster ran before the policy reference disappeared from its Helm values. */
   lostRevision: string | undefined;
   /** The sha256 of the delivered revision if another writer has removed or replaced it in the values. */
   replaced: string | undefined;
   reverted: Reverted | undefined;
 }
 
-/** A revision that has to be written to the values again, because it was removed or replaced there. */
+/** A revision that must be written to the Helm values again, because its reference was removed or overwritten. */
 export interface Reverted {
   sha256: string;
-  /** Includes the current revert. */
+  /** The revert count, including the current revert. */
   reverts: Reverts;
 }
 
@@ -135,7 +135,7 @@ function detectRevert(
   const { configMap, helmRelease, isValuesWriteUnfinished } = observed;
   const { annotatedSha256, refusedBy, reverts } = configMap ?? {};
   const absent = annotatedSha256?.slice(0, 8) === facts.deployed?.hash ? undefined : annotatedSha256;
-  // The operator's own removal or interrupted write is not a revert.
+  // It is not a revert if the operator removed the reference itself, or if its own write was interrupted.
   const isOwnWrite =
     refusedBy !== undefined || isValuesWriteUnfinished === true || facts.isValuesWritePending;
   const replaced = isOwnWrite ? undefined : absent;
@@ -160,8 +160,8 @@ export function isRunning({ controlPlane, hashAtRisk, record }: ClusterFacts, ha
 }
 
 /**
- * Reports whether KCM left these keys behind: they were written by an update, so nothing applies them again, and they reference our
- * ConfigMap with the hash of its content, or of its content before it was prepared for new values.
+ * Reports whether KCM left these keys behind. That is the case if they were written by an update rather than an apply, and they reference
+ * the operator's ConfigMap with the hash of its current content, or of its content before a pending change.
  */
 export function areKcmLeftovers(facts: ClusterFacts, managers: readonly PolicyRefOwner[]): boolean {
   const { configMap, deployed } = facts;

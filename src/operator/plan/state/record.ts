@@ -5,15 +5,15 @@ import type { Observed } from '../types.ts';
 import { determineVisibility, isInstalled, isManaged, VISIBILITY } from './control-plane.ts';
 import { isValuesWritePending, findDeployedRef, hasOwnHash, isObserver } from './deployed-state.ts';
 
-/** The revision that was last written to a cluster, and its progress. Other clusters base their decisions on this record alone. */
+/** The revision last written to a cluster, and the progress of its rollout. Decisions about other clusters rely only on this record. */
 export interface RolloutRecord extends RolloutEntry {
   /** The previous rollouts, newest first. */
   earlier: readonly RolloutEntry[];
   /** The health of the cluster before the write, or undefined if that information was lost. */
   stateBefore: PolicyConfigMap['stateBefore'];
-  /** The provider has confirmed that all nodes run the revision. A `done` recorded by an older operator may be wrong. */
+  /** True if the provider has confirmed that all nodes run the revision. A `done` phase from an older operator version may be wrong. */
   isVerified: boolean;
-  /** Another writer has replaced the revision in the values. */
+  /** True if another writer has overwritten the revision in the Helm values. */
   isDisplaced: boolean;
 }
 
@@ -25,7 +25,7 @@ export function readRolloutRecord(observed: Observed): RolloutRecord | undefined
   const [last, ...earlier] = (isFromReport ? readReportEntries : readConfigMapEntries)(observed, hash);
   if (last === undefined) return undefined;
   const isDisplaced = last.hash !== hash;
-  // Without Cluster API, the result is read from the HelmRelease instead of being recorded, unless a soak needs the end time.
+  // Without Cluster API, the result is read from the HelmRelease instead of being stored, unless the soak time needs a timestamp.
   const isApplied =
     last.state === 'rolling' &&
     !isDisplaced &&
@@ -55,7 +55,7 @@ export function getValuesHash(observed: Observed): string {
   return findDeployedRef(observed)?.hash ?? NO_POLICY;
 }
 
-/** Returns the entries as stored. In observer mode they are on the report, and any record on the ConfigMap is stale. */
+/** Returns the stored rollout history. In observer mode it is on the report, and any history on the ConfigMap is stale. */
 export function readStoredEntries(observed: Observed): readonly RolloutEntry[] {
   return (isObserver(observed) ? observed.report : observed.configMap)?.changes ?? [];
 }
@@ -73,7 +73,7 @@ export function findWriteTimeMs({ helmRelease }: Observed): number | undefined {
   return helmRelease?.policyRefOwners.reduce((latest, { timeMs }) => Math.max(latest, timeMs), 0);
 }
 
-/** KCM's write is only seen afterwards, when the nodes may already be changing, so their health is inferred from the previous rollout. */
+/** The operator only sees KCM's write afterwards, when nodes may already be changing, so health is inferred from the last rollout. */
 function inferStateBefore(
   observed: Observed,
   previous: RolloutEntry | undefined,
@@ -98,14 +98,14 @@ function readConfigMapEntries(observed: Observed, hash: string): readonly Rollou
   if (stored.length === 0 || intended === hash) return withUnrecorded(observed, hash, stored);
   const areValuesOurs = hasOwnHash(observed.helmRelease);
   if (!isValuesWritePending(observed) && !areValuesOurs) return stored;
-  // The ConfigMap is written before the values, and the write to the values never happened.
+  // The ConfigMap is written before the values, and in this case the values were never written.
   const earlier = stored.slice(1);
   // The interrupted write was restoring a reference that another writer had removed, so it reused the existing entry.
   if (configMap?.reverts !== undefined && !areValuesOurs) return stored;
   return earlier[0]?.hash === hash ? earlier : withUnrecorded(observed, hash, earlier);
 }
 
-/** Adds an entry for unrecorded values, which come from another writer or an older operator, or whose ConfigMap was lost. */
+/** Adds a history entry for values that lack one, because another writer or an older operator set them or the ConfigMap was lost. */
 function withUnrecorded(
   observed: Observed,
   hash: string,
@@ -115,7 +115,7 @@ function withUnrecorded(
   const writtenMs =
     hash === NO_POLICY ? configMap && parseReleasedAt(configMap, now) : findWriteTimeMs(observed);
   if (hash === NO_POLICY && writtenMs === undefined && earlier.length === 0) return [];
-  // Early builds of version 0.1.0 wrote no record, so their rollouts may have finished long ago.
+  // Early builds of version 0.1.0 did not write a record, so their rollouts may have finished long ago.
   const isOld = configMap?.labelled && configMap.changes.length === 0 && configMap.stateBefore === undefined;
   const hasFailed = findAnnotatedRevision(observed, hash)?.halt?.cluster === deployment.name;
   const state = hasFailed ? 'failed' : isOld && helmRelease?.settled ? 'applied' : 'rolling';
@@ -150,7 +150,7 @@ export function hasFluxApplied(observed: Observed): boolean {
   const isDeployed = newest?.isAttempt === true && newest.version === deployed.version;
   if (attemptedGeneration === generation && isDeployed && failure === undefined) return true;
   const { before, release } = readOwnWrite(observed);
-  // The generation that follows `before` is the operator's own write.
+  // The operator's own write created the generation that follows `before`.
   if (before?.uid !== uid || attemptedGeneration <= before.generation || generation === before.generation + 1)
     return false;
   if (release === undefined) return failure === undefined;

@@ -12,16 +12,16 @@ import type { HelmRelease } from '../objects/helm-release.ts';
 /** The Kubernetes version that a policy is validated against. */
 export interface TargetVersion {
   version: KubernetesVersion;
-  /** True if the actual version is uncertain, so that the assumed version was also taken into account. */
+  /** True if the cluster's version is not known for certain, so the assumed version was also taken into account. */
   assumed: boolean;
   /** The raw annotation value, if it was ignored because it is not a valid version. */
   unreadableAnnotation?: string;
 }
 
 /**
- * Returns the lowest Kubernetes version that could read the policy, considering the annotation, the control plane and `status.k8sVersion`.
- * KCM copies the status from the template, so it runs ahead of the nodes during an upgrade. The assumed version therefore also applies
- * during a Flux rollout, unless the annotation or the control plane provides a version.
+ * Returns the lowest Kubernetes version that might have to load the policy, based on the annotation, the control plane and
+ * `status.k8sVersion`. KCM copies the status from the template, so it is ahead of the nodes during an upgrade. The assumed version
+ * therefore also applies during a Flux rollout, unless the annotation or the control plane provides a version.
  * https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/controller/clusterdeployment_controller.go#L424
  */
 export function determineTargetVersion(

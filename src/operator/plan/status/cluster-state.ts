@@ -28,20 +28,20 @@ export interface ClusterState extends ControlPlaneFacts {
   namespace: string;
   name: string;
   mode: Mode;
-  /** True if the policy is delivered and rolled out, or if the cluster references no policy. */
+  /** True if the policy is delivered and rolled out, or if the cluster does not reference a policy. */
   ok: boolean;
-  /** True if the policy is delivered and no problem is known. Null if the cluster references no policy. */
+  /** True if the policy is delivered and there are no known problems. Null if the cluster does not reference a policy. */
   ready: Condition['status'] | null;
   /**
    * `InPlace`, `RollingOut`, `RollOutFailed`, `Pending`, `Clearing`, `Cleared`, `Deleting`, `Impossible`, `NoPolicy`,
-   * `NoClusterDeployment`, or a reason of the condition or of the report.
+   * `NoClusterDeployment`, or the reason from the cluster's condition or report.
    */
   state: string;
   /** Explains why the delivery is incomplete. Empty when `ok` is true. */
   message: string;
   /** The version that the policy is validated against. Empty if there is no ClusterDeployment. */
   kubernetesVersion: string;
-  /** Null when the cluster references no policy; the hash is null while the policy is missing or invalid. */
+  /** Null if the cluster does not reference a policy. The hash is null while the policy is missing or invalid. */
   policy: { name: string; hash: string | null } | null;
   configMap: { name: string; hash: string | null } | null;
   /** `rollOut` is null if the values have never referenced a policy. */
@@ -85,7 +85,7 @@ export function evaluateClusterState(
   };
 }
 
-/** Returns the value of kubectl's `Audit Ready` column. During a rollout, it depends on what the operator can observe. */
+/** Returns the value of kubectl's `Audit Ready` column. During a rollout, the value depends on what the operator can observe. */
 function determineReadiness(
   { ok, state }: StateVerdict,
   { deployment, isDelivered }: Assessment,
@@ -149,7 +149,7 @@ function evaluateAsObserver(cluster: Assessment): StateVerdict {
   return describeRollout(cluster) === undefined ? evaluateByFlux(cluster) : toProblem(rolledOut);
 }
 
-/** Evaluates a KCM-managed cluster that references no policy. Only the report's rollout record shows that it once had a policy. */
+/** Evaluates a KCM-managed cluster that does not reference a policy. Only the report's rollout record shows whether it ever had one. */
 function evaluateObservedRemoval(cluster: Assessment): StateVerdict {
   if (cluster.record === undefined || cluster.helmRelease === undefined) return WITHOUT_POLICY;
   const verdict = evaluateAsObserver(cluster);
@@ -172,7 +172,7 @@ function findReportedProblem(cluster: Assessment): StateVerdict | undefined {
 /** Runs the planner locally, because the operator may be down or may not have seen the latest change. */
 function evaluateAsWriter(cluster: Assessment): StateVerdict {
   const plan = planAssessedCluster(cluster);
-  // A plan that reverts a revision, or cannot read the control plane, has no condition.
+  // A plan does not include a condition if it reverts a revision or if the control plane could not be read.
   const report = typeof plan.condition === 'string' ? undefined : plan.condition;
   if (!cluster.isDelivered) {
     // A plan describes the state after its writes, so any status other than False means that the writes are still pending.
@@ -183,7 +183,7 @@ function evaluateAsWriter(cluster: Assessment): StateVerdict {
   return found === undefined || found.status === 'True' ? evaluateByFlux(cluster) : toProblem(found);
 }
 
-/** Evaluates a delivered policy with no known problem. If only Flux is observable, the condition is True before the rollout ends. */
+/** Evaluates a delivered policy without known problems. If only Flux can be observed, the condition is True before the rollout ends. */
 function evaluateByFlux(cluster: Assessment): StateVerdict {
   const { helmRelease, rollout } = cluster;
   if (rollout.phase === 'done') return IN_PLACE;
@@ -198,7 +198,7 @@ function evaluateByFlux(cluster: Assessment): StateVerdict {
   return { ok: false, state: 'RollingOut', message: 'Flux has not finished the rollout.' };
 }
 
-/** Evaluates a cluster that references no policy. The operator's objects are either being removed or already gone. */
+/** Evaluates a cluster that does not reference a policy. The operator's objects are either being removed or already gone. */
 function evaluateCleared(cluster: Assessment): StateVerdict {
   const { deployed, deployment, ownership, record, rollout } = cluster;
   const misspelled = describeMisspelledField(deployment);

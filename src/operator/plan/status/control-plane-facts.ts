@@ -7,23 +7,23 @@ import { findWriteTimeMs, readStoredEntries } from '../state/record.ts';
 import { findReportedCondition } from './reported-condition.ts';
 import { findRunningRevision, UNKNOWN_REVISION, type RunningRevision } from './running-revision.ts';
 
-/** `unknown` means that neither the user nor the operator has observed the fact. */
+/** `unknown` means that neither the CLI user nor the operator was able to check. */
 export type TriState = 'yes' | 'no' | 'unknown';
 
 /** The progress of a policy on one cluster. Every field except `delivered` describes the revision that the values reference. */
 export interface ControlPlaneFacts {
-  /** The ConfigMap and the values have exactly the referenced policy. Null if the cluster references no policy. */
+  /** True if the ConfigMap and the Helm values match the referenced policy exactly. Null if the cluster does not reference a policy. */
   delivered: boolean | null;
-  /** The control plane reads the revision. Null if the values reference no policy. */
+  /** Whether the control plane is configured to read the revision. Null if the values do not reference a policy. */
   consumed: TriState | null;
-  /** All control-plane nodes run the revision. Null if the values reference no policy. */
+  /** Whether all control-plane nodes run the revision. Null if the values do not reference a policy. */
   rolledOut: TriState | null;
   /** Null if the cluster never had a policy. */
   running: RunningRevision | null;
-  /** When the reference was written (RFC 3339), or in observer mode when it was recorded. Null if there is no reference. */
+  /** When the policy reference was written or, in observer mode, first recorded (RFC 3339). Null if there is no reference. */
   since: string | null;
   wave: number;
-  /** Higher waves wait until this time (RFC 3339), even though this cluster is done. */
+  /** Later waves wait until this time (RFC 3339), even though this cluster has finished its rollout. */
   soaksUntil: string | null;
   /** The most recent policy changes that the operator has recorded, newest first. */
   changes: readonly PastChange[];
@@ -47,7 +47,7 @@ export const NO_FACTS: ControlPlaneFacts = {
   changes: [],
 };
 
-/** Combines what the command has read with what the operator has recorded. */
+/** Combines the objects that the CLI has read with the state that the operator has recorded. */
 export function collectControlPlaneFacts(cluster: Assessment): ControlPlaneFacts {
   const { controlPlane, deployed, deployment, helmRelease, record, rollout } = cluster;
   const state = determinePhase(cluster);
@@ -93,7 +93,7 @@ function formatTimestamp(ms: number): string | null {
   return ms === 0 ? null : new Date(ms).toISOString();
 }
 
-/** What each phase implies when the control plane cannot be read. */
+/** The values to report for each rollout phase when the control plane cannot be read. */
 export const FACTS_BY_PHASE: Readonly<Record<Phase, { consumed: TriState; rolledOut: TriState }>> = {
   rolling: { consumed: 'unknown', rolledOut: 'no' },
   done: { consumed: 'yes', rolledOut: 'yes' },
@@ -103,13 +103,13 @@ export const FACTS_BY_PHASE: Readonly<Record<Phase, { consumed: TriState; rolled
   stuck: { consumed: 'unknown', rolledOut: 'no' },
 };
 
-/** Uses the recorded phase for as long as the operator reports a problem. */
+/** Returns the rollout phase, preferring the recorded phase while the operator is reporting a problem. */
 function determinePhase(cluster: Assessment): Phase {
   const { record } = cluster;
   const { isVerified, phase } = cluster.rollout;
   const reason = findReportedCondition(cluster)?.reason;
   if (record === undefined || isVerified || reason === undefined) return phase;
-  // A user who cannot read Cluster API would otherwise mistake Flux's success for the end of the rollout.
+  // Otherwise a user without access to Cluster API objects would mistake a successful Flux upgrade for a finished rollout.
   return IN_PROGRESS.has(reason) && isFinished(record.state)
     ? (readStoredEntries(cluster)[0]?.state ?? 'rolling')
     : record.state;

@@ -10,8 +10,8 @@ export function findRevisionState(hash: string, annotated: readonly StoredRevisi
 }
 
 /**
- * Adds the halts to a cluster, so that a command gives the same advice as the operator. Only halts in the cluster's own namespace are used.
- * A command does not know the operator's `--rollout-scope`, but the operator copies every halt that applies into that namespace.
+ * Adds halts to a cluster's observed state, so that the CLI gives the same advice as the operator. Only the cluster's own namespace is
+ * used. The CLI does not know the operator's `--rollout-scope`, but the operator copies every applicable halt into that namespace.
  */
 export function withHalts(observed: Observed): Observed {
   const { annotatedRevisions } = observed;
@@ -43,7 +43,7 @@ export function describeForeignHalt(
   ).halt;
   if (halt === undefined || halt.cluster === OTHER_NAMESPACE || (own && own.cluster !== OTHER_NAMESPACE))
     return undefined;
-  // Another tenant may have written this text, so it must not be able to pass for a command that we suggest.
+  // Another tenant may have written this text, so make sure that it cannot be mistaken for a suggested command.
   const [name, error] = [halt.cluster, halt.error].map((text) => text.replaceAll('"', "'"));
   return `The broken cluster is "${halt.namespace}/${name}" (${error}).`;
 }

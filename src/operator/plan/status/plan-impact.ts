@@ -8,18 +8,18 @@ import { changesValues, type Plan } from '../types.ts';
  * - `nothing`: no write is needed
  * - `condition`: only the condition is written
  * - `configMap`: the ConfigMap is written or adopted, without a rollout
- * - `waits`: nothing is written until a temporary cause clears
- * - `refused`: nothing is written without manual action
+ * - `waits`: the change is delayed until a temporary problem clears
+ * - `refused`: the change is blocked until a user takes action
  * - `rolls`: the values change, so the control plane rolls
- * - `observer`: KCM delivers the policy, and the operator writes nothing
+ * - `observer`: KCM delivers the policy, and the operator only observes
  */
 export type Outlook = 'nothing' | 'condition' | 'configMap' | 'waits' | 'refused' | 'rolls' | 'observer';
 
 export interface RolloutImpact {
   outlook: Outlook;
-  /** The control plane rolls, now or after the wait. */
+  /** True if the control plane will be rolled, either now or once the change is unblocked. */
   willRoll: boolean;
-  /** The condition's reason and message, if the outlook is `waits` or `refused`. */
+  /** The reason and message from the condition. Only set if `outlook` is `waits` or `refused`. */
   reason?: Reason;
   message?: string;
   /** A warning that etcd could lose quorum. Only set if the control plane rolls. */

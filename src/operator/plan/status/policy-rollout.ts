@@ -15,7 +15,7 @@ import { buildRolledOutCondition } from './rolled-out.ts';
 interface Progress {
   name: string;
   isRemoval: boolean;
-  /** The values have the desired revision, or no longer have the removed revision. */
+  /** True if the Helm values reference the desired revision or, for a removal, no longer reference the old one. */
   isWritten: boolean;
   deployedHash: string | undefined;
   /** `Succeeded`, `Unconfirmed`, `RollingOut`, or the reason why the cluster needs manual action. */
@@ -113,7 +113,7 @@ function readWrittenState(observed: Observed, hash: string): Progress['state'] {
   return record.isVerified ? 'Succeeded' : 'Unconfirmed';
 }
 
-/** These reasons are stale: they describe the previous revision of a policy that is now valid. */
+/** These reasons are stale once the policy is valid, because they describe its previous revision. */
 const OUTDATED: ReadonlySet<Reason> = new Set(['RolloutFailed', 'PolicyRefused', 'PolicyNotFound']);
 
 function readWaitingState({ deployment }: Observed): Progress['state'] {
@@ -131,7 +131,7 @@ function readProblem({ condition, generation }: Observed['deployment']): Reason 
   return stage === 'refused' || stage === 'delivered' || reason === 'CanaryDeleted' ? reason : undefined;
 }
 
-/** Returns `2 clusters keep 7b2a6dbc`, for example, and counts the clusters without a policy separately. */
+/** Returns phrases such as `2 clusters keep 7b2a6dbc`. Clusters without a policy are counted separately. */
 function describeWaiting(waiting: readonly Progress[]): string[] {
   const hashes = waiting.flatMap(({ deployedHash }) => deployedHash ?? []);
   const unaudited = waiting.length - hashes.length;

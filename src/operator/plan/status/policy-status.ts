@@ -21,7 +21,7 @@ export interface ClusterCounts {
   clustersInPlace: number;
 }
 
-/** A cluster only counts as in place if the policy is delivered and its condition reports no problem. */
+/** A cluster only counts towards `clustersInPlace` if the policy is delivered and its condition does not report a problem. */
 export function countClusters(clusters: readonly Observed[]): ClusterCounts {
   const referencing = clusters.filter(({ deployment }) => deployment.auditPolicy !== undefined);
   const inPlace = referencing.filter(
@@ -94,7 +94,7 @@ export function planPolicyStatus(
 function chooseDelay(before: ConditionContent, next: ConditionContent): PolicyStatusPlan['delay'] {
   if (before.status === next.status)
     return next.status === 'False' && before.reason !== next.reason ? 'short' : 'long';
-  // A `kubectl wait` right after a cluster was added must not see the previous success.
+  // Write immediately, so that a `kubectl wait` run just after a cluster is added does not see the previous success.
   return before.status === 'True' ? 'none' : 'short';
 }
 

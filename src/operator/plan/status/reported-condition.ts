@@ -7,8 +7,8 @@ import { getAcceptedPolicy } from '../state/deployed-state.ts';
 import type { Observed } from '../types.ts';
 
 /**
- * Returns the problem that the operator has reported. It normally takes precedence, because the operator measures the deadlines and may see
- * more than the user. The provider's confirmation overrides it, because a stopped operator would report its last rollout forever.
+ * Returns the problem that the operator has reported. It normally takes precedence, because the operator tracks the deadlines and may have
+ * more access than the user. The provider's confirmation overrides it, since a stopped operator never updates its condition.
  */
 export function findReportedCondition(cluster: Assessment): Condition | undefined {
   const { deployed, deployment, isDelivered, rollout } = cluster;
@@ -20,7 +20,7 @@ export function findReportedCondition(cluster: Assessment): Condition | undefine
 
 const UNFINISHED: ReadonlySet<string> = new Set<Reason>(['RollingOut', 'RolloutFailed']);
 
-/** A command detects all other problems itself, from objects that are newer than the report. */
+/** The CLI detects all other problems itself, using objects that are more recent than the operator's report. */
 const CONTROL_PLANE_REASONS: ReadonlySet<string> = new Set([...UNFINISHED, 'NotConsumed', 'NothingRecorded']);
 
 function findOwnProblem({ deployment: { condition, generation } }: Observed): Condition | undefined {
@@ -42,7 +42,7 @@ export function findCurrentRolledOut(observed: Observed): Condition | undefined 
   return isCurrent ? readConditions(report).find(({ type }) => type === ROLLED_OUT) : undefined;
 }
 
-/** Reports whether the report belongs to this ClusterDeployment, rather than a deleted namesake, and to its current policy. */
+/** Reports whether the report is for this ClusterDeployment's current policy, and not for a deleted object with the same name. */
 export function isReportCurrent({ deployment, report }: Pick<Observed, 'deployment' | 'report'>): boolean {
   return (
     report?.owners.some((owner) => getString(owner, 'uid') === deployment.uid) === true &&
@@ -50,7 +50,7 @@ export function isReportCurrent({ deployment, report }: Pick<Observed, 'deployme
   );
 }
 
-/** The verdict when only Flux has confirmed a rollout and the control plane, which could contradict it, is unreadable. */
+/** The result when Flux reports success but the control plane cannot be read to confirm it. */
 export const CONTROL_PLANE_UNREADABLE = {
   ok: false,
   state: 'ControlPlaneUnreadable',

@@ -11,7 +11,7 @@ export interface RunningRevision {
   confidence: 'confirmed' | 'unconfirmed' | 'changing' | 'unknown';
   /** Null unless the confidence is `confirmed` or `unconfirmed`. */
   hash: string | null;
-  /** While `changing`, the revision that all nodes ran before the rollout, or null if there was no such revision. */
+  /** While the confidence is `changing`, the revision that all nodes ran before the rollout, or null if there was none. */
   from: string | null;
   to: string | null;
 }

@@ -2,7 +2,7 @@ import type { Reason } from '../../../api/reasons.ts';
 
 const FAILED_REASON: Reason = 'RolloutFailed';
 
-/** The JSON output was released with this spelling, which differs from the condition's reason. */
+/** This spelling differs from the condition's reason, but it has already been released in the JSON output. */
 export const FAILED_STATE = 'RollOutFailed';
 
 export function toState(reason: string): string {

@@ -8,9 +8,9 @@ export interface IssuedCertificate {
 }
 
 const DAY_MS = 86_400_000;
-/** A CA is renewed when a third of its lifetime, four months, remains. */
+/** A CA is renewed when a third of its lifetime (four months) remains. */
 export const AUTHORITY_LIFETIME_MS = 365 * DAY_MS;
-/** Shorter than a CA's remaining lifetime at renewal, so that no certificate outlives its issuer. */
+/** This is shorter than the lifetime that a CA has left when it is renewed, so a certificate never outlives its issuer. */
 export const CERTIFICATE_LIFETIME_MS = 90 * DAY_MS;
 /** Certificates are backdated to tolerate clock skew on the API servers. */
 export const BACKDATE_MS = 10 * 60_000;

@@ -19,7 +19,7 @@ export interface Validity {
 
 /** The inputs of `chooseRotationStep`. */
 export interface MaterialFacts {
-  /** Newest first. */
+  /** The validity periods of the CAs, newest first. */
   authorities: readonly [Validity, ...Validity[]];
   serving: Validity & { isByNewest: boolean };
 }

@@ -35,7 +35,7 @@ type Options = SelfSignedCertificateNames & {
 };
 
 const POLL_INTERVAL_MS = 60_000;
-/** The longest rotation has three steps, and another replica may win the race for each. */
+/** The longest rotation has three steps, and each step may have to be retried after a conflict with another replica. */
 const MAX_ROUNDS = 10;
 
 /**
@@ -62,7 +62,7 @@ export class SelfSignedCertificates implements CertificateSource {
     this.#hosts = [`${service.name}.${service.namespace}.svc`];
     this.#isSynced = configuration === undefined;
     this.#errorBackoff = new Backoff(clock, random, { baseMs: 500, maxMs: 60_000, resetAfterMs: 120_000 });
-    // A second writer that restores its own bundle must not cause a write storm.
+    // Back off, so that another writer that keeps restoring its own CA bundle does not cause a write storm.
     this.#bundleBackoff = new Backoff(clock, random, { baseMs: 50, maxMs: 300_000, resetAfterMs: 600_000 });
   }
 
@@ -160,7 +160,7 @@ export class SelfSignedCertificates implements CertificateSource {
     return this.#configurations.get(this.#options.configuration ?? '');
   }
 
-  /** @returns whether the bundle was outdated. If it still is after the patch, the watch triggers another attempt. */
+  /** @returns whether the bundle was outdated. If it is still outdated after the patch, the watch triggers another attempt. */
   async #syncCaBundle(signal: AbortSignal): Promise<boolean> {
     const { client, configuration: name = '', service, logger } = this.#options;
     const current = this.#configuration;

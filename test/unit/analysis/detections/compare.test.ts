@@ -94,19 +94,22 @@ test.each<[string, AuditPolicy, AuditPolicy, string, object]>([
       gained: 'none',
     },
   ],
-])('%s', (_, before, after, name, expected) => {
-  const [change] = compareDetections(
-    before,
-    after,
-    FALCO_DETECTIONS.filter((one) => one.name === name),
-  );
-  expect({
-    ...change,
-    detection: undefined,
-    lost: formatWitness(change?.lost),
-    gained: formatWitness(change?.gained),
-  }).toEqual(expected);
-});
+])(
+  'compareDetections reports how a policy change affects a detection: %s',
+  (_, before, after, name, expected) => {
+    const [change] = compareDetections(
+      before,
+      after,
+      FALCO_DETECTIONS.filter((one) => one.name === name),
+    );
+    expect({
+      ...change,
+      detection: undefined,
+      lost: formatWitness(change?.lost),
+      gained: formatWitness(change?.gained),
+    }).toEqual(expected);
+  },
+);
 
 test('compareDetections agrees with evaluating each request individually', () => {
   const all = listAllRequests();

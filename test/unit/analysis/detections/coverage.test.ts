@@ -39,16 +39,19 @@ const listByCoverage = (policy: AuditPolicy, coverage: Coverage): string[] =>
 
 describe('published policies', () => {
   test.each(['k0rdent-minimal', 'palette-metadata'])(
-    '%s: only detections that need no body have coverage',
+    'the policy %s covers only the detections that do not need a body',
     (name) => {
       expect(listByCoverage(readSample(name), 'sees')).toEqual(listByLevel('Metadata'));
       expect(listByCoverage(readSample(name), 'blind')).toEqual(listByLevel('Request'));
     },
   );
 
-  test.each(['rke2-log-nothing', 'rke2-wrong-order'])('%s: every detection is blind', (name) => {
-    expect(listByCoverage(readSample(name), 'blind')).toEqual(FALCO_DETECTIONS.map((one) => one.name));
-  });
+  test.each(['rke2-log-nothing', 'rke2-wrong-order'])(
+    'the policy %s does not cover any detection',
+    (name) => {
+      expect(listByCoverage(readSample(name), 'blind')).toEqual(FALCO_DETECTIONS.map((one) => one.name));
+    },
+  );
 
   test.each<[string, string, string]>([
     ['kubernetes-docs-example', 'Create Privileged Pod', 'sees'],
@@ -124,7 +127,7 @@ describe('published policies', () => {
       'partly user=system:anonymous verb=get /metrics → None by rule 4',
     ],
     ['openshift-like-write-request-bodies', 'Create Privileged Pod', 'sees'],
-  ])('%s, %s: %s', (name, detection, expected) => {
+  ])('the coverage that the policy %s gives the detection "%s" is: %s', (name, detection, expected) => {
     expect(describeCoverage(readSample(name), detection)).toBe(expected);
   });
 });
@@ -244,7 +247,7 @@ test.each<[string, AuditPolicy, string, string]>([
     'Anonymous Request Allowed',
     'sees',
   ],
-])('%s', (_, policy, name, expected) => {
+])('checkCoverage determines whether a policy covers a detection: %s', (_, policy, name, expected) => {
   expect(describeCoverage(policy, name)).toBe(expected);
 });
 

@@ -12,13 +12,13 @@ test.each([
   ['K8s Secret Get Successfully', [200, 201]],
   ['K8s Secret Get Unsuccessfully Tried', [0, 101, 403, 500]],
   ['Anonymous Request Allowed', [0, 101, 200, 201, 500]],
-])('%s fires only on status codes %j', (name, expected) => {
+])('the Falco rule "%s" fires only on status codes %j', (name, expected) => {
   const detection = FALCO_DETECTIONS.find((one) => one.name === name);
   expect([0, 101, 200, 201, 403, 500].filter((status) => detection?.firesOn?.(status))).toEqual(expected);
 });
 
 test.each(FALCO_DETECTIONS.map((detection) => [detection.name, detection] as const))(
-  '%s inspects only served requests, and its alert level is at least its condition level',
+  'the Falco rule "%s" matches only requests that Kubernetes serves, and its alert needs at least the audit level of its condition',
   (_, { requests, level, alertLevel = level }) => {
     const asked = requests.flatMap(({ resource, verbs = [] }) => {
       if (resource === undefined) return [];

@@ -68,12 +68,12 @@ test.each<[string, Partial<RequestAttributes>, boolean]>([
   ['Full K8s Administrative Access', { user: 'minikube-user' }, true],
   ['All K8s Audit Events', { user: null }, false],
   ['All K8s Audit Events', {}, true],
-])('%s matches %j: %j', (name, change, expected) => {
+])('whether the detection "%s" matches the request %j is %j', (name, change, expected) => {
   const detection = FALCO_DETECTIONS.find((one) => one.name === name);
   expect(detection && compileDetection(detection)({ ...POD, ...change })).toBe(expected);
 });
 
-test('a detection matches exactly the requests of its patterns', () => {
+test('a compiled detection matches exactly the requests that its patterns describe', () => {
   const all = listAllRequests();
   const compiled = FALCO_DETECTIONS.map((detection) => [detection, compileDetection(detection)] as const);
   const sample = fc.array(fc.constantFrom(...all), { minLength: 100, maxLength: 100 });

@@ -11,7 +11,7 @@ test.each<[StringSet, string[]]>([
   [{ startsWith: 'system:' }, ['system:a', 'system:b']],
   [{ startsWith: 'system:', except: ['system:b'] }, ['system:a']],
   [{ exceptStartsWith: 'system:', except: [''] }, ['a']],
-])('%j', (set, expected) => {
+])('the string set %j matches the expected strings', (set, expected) => {
   expect(['a', 'system:a', 'system:b', ''].filter(compileStringSet(set))).toEqual(expected);
 });
 
@@ -30,7 +30,7 @@ test('pickRepresentatives returns the referenced members of a set, plus an unref
   expect(pickRepresentatives({ only: ['b', 'c'], except: ['c'] }, named, ['jane'])).toEqual(['b']);
 });
 
-test('representatives all belong to the set and include every referenced member', () => {
+test('pickRepresentatives returns only members of the set and includes every referenced member', () => {
   const text = fc.constantFrom('', 'a', 'b', 'system:', 'system:a', 'jane', 'other-1', 'system:other-1');
   const texts = fc.array(text, { maxLength: 3 });
   const set = fc.record(

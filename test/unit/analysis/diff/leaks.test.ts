@@ -76,7 +76,7 @@ test.each<[string, PolicyRule[], PolicyRule[], string[]]>([
     [],
   ],
   ['none: Secrets always have a namespace', [], [buildRule('Request', { namespaces: [''], ...SECRETS })], []],
-])('detects leaked credentials: %s', (_, before, after, expected) => {
+])('the diff detects newly leaked credentials: %s', (_, before, after, expected) => {
   const { changes, undecided } = diffRequests(
     { rules: [...before, CATCH_ALL] },
     { rules: [...after, CATCH_ALL] },

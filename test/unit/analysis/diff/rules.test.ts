@@ -103,7 +103,7 @@ describe('diffRules', () => {
         { kind: 'removed', before: 1 },
       ],
     ],
-  ])('%s', (_, before, after, expected) => {
+  ])('diffRules lists the rule edits between two policies: %s', (_, before, after, expected) => {
     expect(diffRules(before, after)).toEqual(expected);
   });
 
@@ -134,7 +134,7 @@ describe('diffRules', () => {
     );
   });
 
-  test('reordering a policy reports only moved rules', () => {
+  test('diffRules reports only moved rules for a reordered policy', () => {
     fc.assert(
       fc.property(
         fc
@@ -164,7 +164,7 @@ describe('diffRules', () => {
     );
   });
 
-  test('all edits are found in a policy with ten thousand rules', () => {
+  test('diffRules finds all edits in a policy with ten thousand rules', () => {
     const buildRules = (prefix: string) => Array.from({ length: 10_000 }, (_, i) => rule(`${prefix}${i}`));
     expect(diffRules(buildRules('a'), buildRules('b'))).toHaveLength(20_000);
     const buildAlternatingRules = (level: string) =>
@@ -177,7 +177,7 @@ describe('diffRules', () => {
 });
 
 describe('field changes', () => {
-  test('removed and added values are listed per resource', () => {
+  test('the rule diff lists removed and added values per resource', () => {
     const before: PolicyRule = {
       level: 'Request',
       resources: [{ resources: ['secrets', 'pods'] }, { group: 'apps', resources: ['deployments/scale'] }],
@@ -203,7 +203,7 @@ describe('field changes', () => {
     ]);
   });
 
-  test('regrouping the same resources lists the complete entries', () => {
+  test('the rule diff lists the complete entries when the same resources are regrouped', () => {
     const together: PolicyRule = { level: 'None', resources: [{ resources: ['a', 'b'] }] };
     const apart: PolicyRule = { level: 'None', resources: [{ resources: ['a'] }, { resources: ['b'] }] };
     expect(diffRuleFields(together, apart)).toEqual([
@@ -215,7 +215,7 @@ describe('field changes', () => {
     ]);
   });
 
-  test('changes to top-level policy fields are listed', () => {
+  test('the diff lists changes to top-level policy fields', () => {
     const before: AuditPolicy = { omitStages: ['Panic', 'RequestReceived'] };
     const after: AuditPolicy = { omitStages: ['RequestReceived'], omitManagedFields: true };
     expect(diffPolicyFields(before, after)).toEqual([

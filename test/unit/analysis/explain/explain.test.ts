@@ -38,7 +38,7 @@ describe('for any policy and request', () => {
     );
   });
 
-  test('a rule has a mismatch if and only if it does not match', () => {
+  test('explain reports a mismatch for a rule if and only if the rule does not match the request', () => {
     fc.assert(
       fc.property(plainPolicy, request, ({ rules = [] }, asked) => {
         for (const rule of rules) {
@@ -145,12 +145,12 @@ test.each<[string, Partial<PolicyRule>, RequestAttributes, string]>([
     POD,
     'verbs: "get" is not among "a", "b", "c", "d", "e", "f" and 2 more',
   ],
-])('explains why a rule does not match: %s', (_, rule, asked, expected) => {
+])('explain reports why a rule does not match: %s', (_, rule, asked, expected) => {
   const { field, reason } = findMismatch({ level: 'None', ...rule }, asked) ?? { field: '', reason: '' };
   expect(`${field}: ${reason}`).toBe(expected);
 });
 
-test('verdicts distinguish a shadowed rule from a rule that does not match', () => {
+test('explain distinguishes a shadowed rule from a rule that does not match', () => {
   const policy: AuditPolicy = {
     rules: [{ level: 'None', users: ['bob'] }, { level: 'Metadata' }, { level: 'Request' }],
   };
@@ -191,6 +191,6 @@ test.each<[string, AuditPolicy, RequestAttributes, string[]]>([
     POD,
     [],
   ],
-])('lists the recorded stages for %s', (_, policy, asked, stages) => {
+])('explain lists the recorded stages for %s', (_, policy, asked, stages) => {
   expect(explain(policy, asked).stages).toEqual(stages);
 });

@@ -50,7 +50,7 @@ const regressions = JSON.parse(
 ) as Sample[];
 
 test.each(regressions.map((sample) => [sample.name, sample] as const))(
-  'hints have no side effects when %s',
+  'following the lint hints has no side effects when %s',
   (_, sample) => {
     expect([...checkAdvice(sample).faults, ...verifyAutomaticFixes(sample).faults]).toEqual([]);
   },
@@ -108,11 +108,14 @@ test.each<[before: Partial<PolicyRule>, after: Partial<PolicyRule>, fault: strin
     'records a new body',
     'records new bodies',
   ],
-])('the oracle and the safety check both reject a change from %j to %j', (old, now, fault, sideEffect) => {
-  const [before, after] = [{ rules: [{ ...CATCH_ALL, ...old }] }, { rules: [{ ...CATCH_ALL, ...now }] }];
-  expect(compareEvents(before, after)).toEqual([expect.stringContaining(fault)]);
-  expect(findSideEffect(before, after)).toContain(sideEffect);
-});
+])(
+  'both the test oracle and the safety check for fixes reject changing a rule from %j to %j',
+  (old, now, fault, sideEffect) => {
+    const [before, after] = [{ rules: [{ ...CATCH_ALL, ...old }] }, { rules: [{ ...CATCH_ALL, ...now }] }];
+    expect(compareEvents(before, after)).toEqual([expect.stringContaining(fault)]);
+    expect(findSideEffect(before, after)).toContain(sideEffect);
+  },
+);
 
 const VERBS = ['rules', 0, 'verbs'];
 
@@ -161,7 +164,9 @@ test.each<[advice: string, id: string, rules: PolicyRule[], change: Change, faul
 
 describe("a lint rule's good example improves on its bad example", () => {
   const named = LINT_RULES.map((rule) => [rule.id, rule] as const);
-  test.each(named)('%s', (_, rule) => expectImprovement(rule));
+  test.each(named)('the good example for lint rule %s improves on the bad example', (_, rule) =>
+    expectImprovement(rule),
+  );
 });
 
 function expectImprovement(rule: LintRule): void {

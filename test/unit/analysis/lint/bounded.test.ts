@@ -15,7 +15,7 @@ const lint = (rules: object[], options = {}) =>
 const times = (count: number, rule: (i: number) => object): object[] =>
   Array.from({ length: count }, (_, i) => rule(i));
 
-test('example requests match the decisions in their findings, and no check is undecided', () => {
+test('the example request in each lint finding gets the decision that the finding states, and every check completes', () => {
   fc.assert(
     fc.property(plainPolicy, (policy) => {
       const { findings, undecided } = lintPolicy(readPolicySpec({ policy }), { profiles: ALL });
@@ -81,9 +81,12 @@ test.each<[string, object[]]>([
       resources: [{ resources: ['secrets', 'pods'] }],
     })),
   ],
-])('with thousands of rules for %s, undecided checks are listed and produce no findings', (_, rules) => {
-  const { findings, undecided } = lint(rules, { space: { maxPerQuestion: 20_000, maxTotal: 100_000 } });
-  expect(undecided).toContain('AP011');
-  expect(findings.map(({ id }) => id)).toContain('AP042');
-  expect(findings.filter(({ id }) => id === 'AP011')).toEqual([]);
-});
+])(
+  'given thousands of rules for %s, lint lists the checks that it could not complete and does not report findings for them',
+  (_, rules) => {
+    const { findings, undecided } = lint(rules, { space: { maxPerQuestion: 20_000, maxTotal: 100_000 } });
+    expect(undecided).toContain('AP011');
+    expect(findings.map(({ id }) => id)).toContain('AP042');
+    expect(findings.filter(({ id }) => id === 'AP011')).toEqual([]);
+  },
+);

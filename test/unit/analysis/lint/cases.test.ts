@@ -457,7 +457,7 @@ test.each<Case>([
     ],
     ['rules[1].level'],
   ],
-])('%s: %s', (id, _, rules, paths) => {
+])('lint rule %s reports findings at the expected paths: %s', (id, _, rules, paths) => {
   expect(listFindings(id, { rules }).map(({ path }) => path)).toEqual(paths);
 });
 
@@ -559,7 +559,7 @@ test('AP006 suggests the group that contains the resources', () => {
   ]);
 });
 
-test('AP006w reports only fields that were meant as conditions', () => {
+test('AP006w reports an unknown field only if it looks like a misspelt rule condition', () => {
   const lintField = (field: object) => {
     const content = readPolicySpec({ policy: { rules: [{ level: 'Metadata', ...field }] } });
     return lintPolicy(content).findings.filter(({ id }) => id === 'AP006w');
@@ -699,7 +699,7 @@ test.each<[verbs: string[], resource: string, hints: string[]]>([
 describe('AP011', () => {
   const buildRule = (i: number) => ({ level: 'Metadata', namespaces: [`n${i}`] });
 
-  test('lists at most ten of the rules that shadow an unreachable rule', () => {
+  test('AP011 lists at most ten of the rules that shadow an unreachable rule', () => {
     const getShadowMessage = (count: number) => {
       const rules = Array.from({ length: count }, (_, i) => buildRule(i));
       const namespaces = rules.flatMap((rule) => rule.namespaces);
@@ -713,7 +713,7 @@ describe('AP011', () => {
     expect(getShadowMessage(12)?.message).toContain('rule 10 and 2 more together match');
   });
 
-  test('reports a single finding on the catch-all rule', () => {
+  test('AP011 reports a single finding on the catch-all rule', () => {
     const rules = [
       secrets('None'),
       CATCH_ALL,
@@ -730,20 +730,20 @@ describe('AP011', () => {
     ]);
   });
 
-  test('reports an error if the policy records nothing', () => {
+  test('AP011 reports an error if the policy does not record anything', () => {
     expect(listFindings('AP011', { rules: [{ level: 'None' }, CATCH_ALL] })).toMatchObject([
       { path: 'rules[0]', severity: 'error', hint: 'remove this rule, because rule 2 is for the rest' },
     ]);
   });
 
-  test('has severity info if the unreachable rule only duplicates another rule', () => {
+  test('AP011 has severity info if the unreachable rule only duplicates another rule', () => {
     expect(listFindings('AP011', { rules: [CATCH_ALL, buildRule(1)] })).toMatchObject([
       { path: 'rules[1]', severity: 'info', hint: 'remove it' },
     ]);
   });
 });
 
-test('AP021 covers custom credential kinds, and ConfigMaps under the cis profile', () => {
+test('AP021 applies to custom credential kinds, and also to ConfigMaps under the cis profile', () => {
   const policy = { rules: [{ level: 'Request', resources: [{ group: 'example.com' }] }, CATCH_ALL] };
   const credentials = [{ group: 'example.com', resources: ['widgets'] }];
   expect(listFindings('AP021', policy)).toEqual([]);
@@ -782,7 +782,7 @@ test('AP050 does not mention kubectl exec if another rule records it', () => {
   });
 });
 
-test('AP035 lists only the noise that the policy records', () => {
+test('AP035 lists only the noisy requests that the policy actually records', () => {
   const dropped = { level: 'None', resources: [{ group: 'coordination.k8s.io' }, { resources: ['events'] }] };
   const [finding] = listFindings('AP035', { rules: [dropped, CATCH_ALL] });
   expect(finding).toMatchObject({

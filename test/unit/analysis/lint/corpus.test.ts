@@ -5,7 +5,7 @@ import { listCorpusFiles, getGoldenPath, lintAllProfiles } from '../../../corpus
 const files = listCorpusFiles();
 
 test.each(files.map((file) => [basename(file), file]))(
-  'the findings for %s match the golden file',
+  'the lint findings for %s match the golden file',
   (_, file) => {
     expect(lintAllProfiles(file)).toBe(readFileSync(getGoldenPath(file), 'utf8'));
   },

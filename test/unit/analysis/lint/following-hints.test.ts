@@ -96,20 +96,20 @@ describe.each(KNOWN_RESOURCES.filter(({ subresource }) => ['', 'status', 'exec']
         }),
       );
 
-    test('following the hints fixes a wrong or missing group', () => {
+    test('following the lint hints fixes a wrong or missing API group', () => {
       const wrong = ['v1', 'core', 'core/v1', 'apps/v1'].map((one) => ({ group: one, resources: [name] }));
       const urls = [[`${url}?timeout=32s`], [{ resources: [url] }]];
       for (const resources of [...wrong.map((one) => [one]), [name], name, ...urls])
         expect(matches({ resources }, findGroups(name))).toBe(true);
     });
 
-    test('following the hints fixes capitalization', () => {
+    test('following the lint hints fixes incorrect capitalization', () => {
       const resources = [name.toUpperCase()];
       expect(matches({ resources: [{ group, resources }] }, [group])).toBe(true);
       expect(matches({ resources: [{ resources }] }, findGroups(name))).toBe(true);
     });
 
-    test('following the hints fixes RBAC-style notation', () => {
+    test('following the lint hints fixes a resource that is written in RBAC notation', () => {
       const rbac = { apiGroups: [group], resources: [name] };
       expect(matches({ resources: [rbac] }, [group])).toBe(true);
       expect(matches(rbac, [group])).toBe(true);
@@ -138,7 +138,7 @@ test.each([
   ['/healthz.*', '/healthz*'],
   ['*/healthz', '/healthz'],
   ['/*/healthz', '/healthz'],
-])('the URL %s becomes %s', (written, right) => {
+])('following the lint hints changes the URL %s to %s', (written, right) => {
   expect(followAdvice({ level: 'None', nonResourceURLs: [written] })).toEqual({
     level: 'None',
     nonResourceURLs: [right],
@@ -156,7 +156,7 @@ test('a URL in a flow sequence needs quotes, because YAML 1.1 ends a plain scala
   ]);
 });
 
-test('resources from different groups are split into separate entries', () => {
+test('following the lint hints splits resources from different API groups into separate entries', () => {
   const resources = [{ group: 'v1', resources: ['pods', 'deployments'] }];
   const right = [
     { group: '', resources: ['pods'] },
@@ -191,19 +191,19 @@ test.each<[wrong: Rule, right: Rule]>([
     { resources: [{ resources: ['pods', 'secrets/*'] }] },
   ],
   [{ Level: 'metadata' }, { level: 'Metadata' }],
-])('%j becomes %j', (wrong, right) => {
+])('following the lint hints changes the rule %j to %j', (wrong, right) => {
   const level = 'Level' in wrong ? {} : { level: 'None' };
   expect(followAdvice({ ...level, ...wrong })).toEqual({ ...level, ...right });
 });
 
-test('validation suggests removing the version from a group for any resource', () => {
+test('validation suggests removing the version from an API group, even if the resource is unknown', () => {
   const resources = [{ group: 'apps/v1', resources: ['widgets'] }];
   expect(readPolicySpec({ policy: { rules: [{ level: 'None', resources }] } }).problems).toMatchObject([
     { suggestion: 'apps' },
   ]);
 });
 
-test('validation suggests no group for an unknown resource', () => {
+test('validation does not suggest an API group for an unknown resource', () => {
   const resources = [{ group: 'core', resources: ['widgets'] }];
   const { problems } = readPolicySpec({ policy: { rules: [{ level: 'None', resources }] } });
   expect(problems).toHaveLength(1);

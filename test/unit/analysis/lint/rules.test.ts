@@ -14,17 +14,17 @@ const listFindings = (text: string, rule: LintRule): string[] => {
 const rulesById = LINT_RULES.map((rule) => [rule.id, rule] as const);
 
 describe('lint rule examples', () => {
-  test.each(rulesById)('%s: the bad example triggers the finding', (_, rule) => {
+  test.each(rulesById)('the bad example for %s triggers that lint rule', (_, rule) => {
     expect(listFindings(rule.docs.bad, rule)).toContain(rule.severity);
   });
 
-  test.each(rulesById)('%s: the good example does not trigger the finding', (_, rule) => {
+  test.each(rulesById)('the good example for %s does not trigger that lint rule', (_, rule) => {
     const severities = listFindings(rule.docs.good, rule);
     expect(severities.filter((severity) => severity !== 'info')).toEqual([]);
     expect(rule.severity === 'info' ? severities : []).toEqual([]);
   });
 
-  test.each(rulesById)('%s: every finding has a position and a well-formed message and hint', (_, rule) => {
+  test.each(rulesById)('every %s finding has a position and a well-formed message and hint', (_, rule) => {
     const { findings } = lintText(toExampleFile(rule.docs.bad), toExampleOptions(rule));
     for (const { position, message, hint } of findings) {
       expect(position).toBeDefined();
@@ -35,7 +35,7 @@ describe('lint rule examples', () => {
 });
 
 describe('the lint rule registry', () => {
-  test('includes every rule file, each with a unique id', () => {
+  test('the lint rule registry includes every rule file, and each rule has a unique ID', () => {
     const files = readdirSync(join(import.meta.dirname, '../../../../src/analysis/lint/rules'));
     const ids = LINT_RULES.map(({ id }) => id);
     expect(files.map((name) => name.replace(/-.*/, '')).sort()).toEqual(
@@ -45,7 +45,7 @@ describe('the lint rule registry', () => {
     expect(ids).toEqual([...ids].sort());
   });
 
-  test('every profile has at least one rule, and every rule has at least one profile', () => {
+  test('every lint profile has at least one rule, and every rule belongs to at least one profile', () => {
     const used = new Set(LINT_RULES.flatMap(({ profiles }) => profiles));
     expect([...used].sort()).toEqual(Object.keys(PROFILES).sort());
     expect(LINT_RULES.filter(({ profiles }) => profiles.length === 0)).toEqual([]);

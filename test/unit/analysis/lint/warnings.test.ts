@@ -4,7 +4,7 @@ import { buildLintWarnings } from '../../../../src/analysis/lint/warnings.ts';
 const spec = (...rules: object[]) => readPolicySpec({ policy: { rules } });
 
 describe('webhook lint warnings', () => {
-  test('lists errors before warnings, each with its rule id, path and example request', () => {
+  test("the webhook's lint warnings list errors first, and each includes its rule ID, path and example request", () => {
     const warnings = buildLintWarnings(
       spec({ level: 'Metadata', users: ['robot'], verbs: ['*'] }, { level: 'Request' }),
     );
@@ -15,7 +15,7 @@ describe('webhook lint warnings', () => {
     expect(warnings[2]).toMatch(/^AP035 /);
   });
 
-  test('returns at most five warnings, the last of which counts the omitted findings', () => {
+  test('the webhook returns at most five lint warnings, and the last one says how many findings were omitted', () => {
     const warnings = buildLintWarnings(
       spec(...Array.from({ length: 9 }, () => ({ level: 'Metadata', verbs: ['POST'] })), { level: 'None' }),
     );
@@ -23,7 +23,7 @@ describe('webhook lint warnings', () => {
     expect(warnings[4]).toMatch(/^and \d+ more\. Run kubectl audit-policy lint to see all$/);
   });
 
-  test('omits findings with severity info', () => {
+  test('the webhook does not warn about lint findings with severity info', () => {
     const warnings = buildLintWarnings(
       spec({ level: 'Metadata', userGroups: ['humans'] }, { level: 'None' }),
       {
@@ -34,7 +34,7 @@ describe('webhook lint warnings', () => {
     expect(buildLintWarnings(spec({ level: 'Metadata' })).join('\n')).not.toContain('AP032');
   });
 
-  test("keeps each warning to one short line regardless of the policy's content", () => {
+  test("each webhook lint warning is one short line, regardless of the policy's content", () => {
     const long = `*${'x'.repeat(5000)}\u202e\n`;
     for (const warning of buildLintWarnings(
       spec({ level: 'Metadata', users: [long], verbs: [long] }, { level: 'Metadata' }),
@@ -44,7 +44,7 @@ describe('webhook lint warnings', () => {
     }
   });
 
-  test('explains why an invalid policy is invalid', () => {
+  test("the webhook's lint warnings explain why a policy is invalid", () => {
     expect(
       buildLintWarnings(readPolicyFile('apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: []\n')),
     ).toEqual([expect.stringMatching(/^AP002 rules: loaded illegal policy with 0 rules/)]);

@@ -29,7 +29,7 @@ test.each<[string, AuditPolicy, string[]]>([
     { omitStages, rules: [{ level: 'Request', resources: [{ group: 'apps' }] }, CATCH_ALL] },
     [],
   ],
-])('AP049: %s', (_, policy, places) => {
+])('AP049 checks how a policy records YAML server-side applies: %s', (_, policy, places) => {
   for (const minor of [34, 36])
     expect(listFindings(policy, { version: { major: 1, minor } })).toEqual(places);
   for (const options of [{ version: { major: 1, minor: 37 } }, {}])

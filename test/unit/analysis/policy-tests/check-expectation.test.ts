@@ -37,7 +37,7 @@ test.each<[RequestSpec, Expectation]>([
     { ...POD, user: 'alice' },
     { level: 'Request', rule: 2 },
   ],
-])('%j meets the expectation %j', (spec, expected) => {
+])('the decision for the request %j meets the test expectation %j', (spec, expected) => {
   expect(listFailures(spec, expected)).toEqual([]);
 });
 
@@ -66,7 +66,7 @@ test.each<[RequestSpec, Expectation, string[]]>([
       'expected the stages (none), found ResponseComplete, Panic',
     ],
   ],
-])('%j does not meet the expectation %j', (spec, expected, said) => {
+])('the decision for the request %j does not meet the test expectation %j', (spec, expected, said) => {
   expect(listFailures(spec, expected)).toEqual(said);
 });
 
@@ -76,6 +76,6 @@ test.each([
   ['- x # no\n- y', 2, ''],
   ['- x', 1, ''],
   ['# a', 9, 'a'],
-])('reads the comment in %j above line %d', (text, line, comment) => {
+])('given the text %j, readCommentAbove returns the comment above line %d', (text, line, comment) => {
   expect(readCommentAbove(text, line)).toBe(comment);
 });

@@ -19,7 +19,7 @@ tests:
       rule: none
 `.replace('name: 401', 'name: "401"');
 
-test('decodes all tests in a valid test file', () => {
+test('decodeTestFile decodes all tests in a valid test file', () => {
   expect(decodeTestFile(FILE)).toEqual({
     problems: [],
     test: {
@@ -143,7 +143,7 @@ test.each<[string, [string, string] | string, string[]]>([
     [FILE, `${FILE}---\nkind: PolicyTest\n`],
     ['17:1 a second document begins here. Put each PolicyTest into a separate file'],
   ],
-])('%s', (_, [from, to], expected) => {
+])('decodeTestFile reports the problems in an invalid test file: %s', (_, [from, to], expected) => {
   const { test: found, problems } = decodeTestFile(FILE.replace(from!, to!));
   expect(
     problems.map((one) => `${one.position?.line}:${one.position?.column} ${formatProblemLine(one)}`),

@@ -75,11 +75,11 @@ function buildRequests(
 }
 
 describe.each(ALL_PRESETS)('%s', (_, policy) => {
-  test.each(RELEASES)('the policy is valid for kube-apiserver %s', (release) => {
+  test.each(RELEASES)('the preset is a valid policy for kube-apiserver %s', (release) => {
     expect(validatePolicy(policy, parseKubernetesVersion(release)!)).toEqual([]);
   });
 
-  test('credentials are never recorded with their bodies', () => {
+  test('the preset never records the bodies of requests for credentials', () => {
     const kinds = [
       ['secrets', ''],
       ['configmaps', ''],
@@ -100,21 +100,21 @@ describe.each(ALL_PRESETS)('%s', (_, policy) => {
     }
   });
 
-  test('every request for a secret or a token is recorded at Metadata', () => {
+  test('the preset records every request for a Secret or a token at level Metadata', () => {
     for (const resource of ['secrets', 'serviceaccounts/token'])
       expect(
         listLevels(policy, buildRequests(ALL_REQUESTERS, VERBS, ['kube-system', 'prod', ''], { resource })),
       ).toEqual(['Metadata']);
   });
 
-  test('read responses are never recorded', () => {
+  test('the preset never records the response to a read request', () => {
     const specs = API_RESOURCES.flatMap(({ resource, group }) =>
       buildRequests(ALL_REQUESTERS, ['get', 'list', 'watch'], ['prod'], { resource, apiGroup: group }),
     );
     expect(listLevels(policy, specs)).not.toContain('RequestResponse');
   });
 
-  test('RequestReceived is omitted except for RBAC changes', () => {
+  test('the preset omits the RequestReceived stage except for RBAC changes', () => {
     const listOmittedStages = (verbs: readonly string[], isRbac: boolean): string[] => {
       const specs = API_RESOURCES.filter(
         ({ group }) => (group === 'rbac.authorization.k8s.io') === isRbac,
@@ -129,14 +129,14 @@ describe.each(ALL_PRESETS)('%s', (_, policy) => {
     expect(listOmittedStages(WRITES, true)).toEqual(['']);
   });
 
-  test('no rule appears twice', () => {
+  test('the preset does not contain duplicate rules', () => {
     const rules = policy.rules ?? [];
     expect(new Set(rules.map((rule) => fingerprint({ rules: [rule] }))).size).toBe(rules.length);
   });
 });
 
 describe.each(WHOLE_CLUSTER_PRESETS)('%s', (_, policy) => {
-  test('failed logins (401) are recorded, and the last rule has no condition', () => {
+  test('the preset records failed logins (401) and ends with a catch-all rule', () => {
     expect(policy.rules?.at(-1)).toEqual({ level: 'Metadata', omitStages: ['RequestReceived'] });
     for (const resource of ['pods', 'nodes', 'widgets'])
       expect(getLevel(policy, { noUser: true, verb: 'list', resource })).toBe('Metadata');
@@ -144,7 +144,7 @@ describe.each(WHOLE_CLUSTER_PRESETS)('%s', (_, policy) => {
   });
 
   test.each(['/healthz', '/healthz/etcd', '/livez', '/readyz?verbose', '/version', '/openapi/v3'])(
-    'a GET of %s is not recorded, but a POST is',
+    'the preset drops a GET request to %s but records a POST request',
     (url) => {
       for (const who of ALL_REQUESTERS) expect(getLevel(policy, { ...who, url })).toBe('None');
       expect(getLevel(policy, { user: 'alice', url, verb: 'post' })).toBe('Metadata');
@@ -152,7 +152,7 @@ describe.each(WHOLE_CLUSTER_PRESETS)('%s', (_, policy) => {
   );
 
   test.each(['/api', '/apis', '/apis/apps', '/metrics', '/debug/pprof/profile', '/', '/logs'])(
-    'a GET of %s is recorded',
+    'the preset records a GET request to %s',
     (url) => {
       for (const who of ALL_REQUESTERS) expect(getLevel(policy, { ...who, url })).toBe('Metadata');
     },
@@ -194,7 +194,7 @@ describe.each(WHOLE_CLUSTER_PRESETS)('%s', (_, policy) => {
       'CoreDNS’ watch',
       { user: 'system:serviceaccount:kube-system:coredns', verb: 'watch', resource: 'services' },
     ],
-  ])('%s is not recorded, but the same request from another user is', (_, spec) => {
+  ])('the preset drops %s but records the same request from a human user', (_, spec) => {
     expect(getLevel(policy, spec)).toBe('None');
     for (const who of HUMAN_USERS) expect(getLevel(policy, { ...spec, groups: [], ...who })).not.toBe('None');
   });
@@ -215,11 +215,11 @@ describe.each(WHOLE_CLUSTER_PRESETS)('%s', (_, policy) => {
       'kube-proxy that writes endpoints',
       { user: 'system:kube-proxy', verb: 'update', resource: 'endpoints', namespace: 'prod', name: 'x' },
     ],
-  ])('%s is recorded', (_, spec) => {
+  ])('the preset records %s', (_, spec) => {
     expect(getLevel(policy, spec)).not.toBe('None');
   });
 
-  test('exec, attach, port-forward and proxy requests are recorded for every user and verb', () => {
+  test('the preset records exec, attach, port-forward and proxy requests for every user and verb', () => {
     const ways = ['exec', 'attach', 'portforward', 'proxy'].map((way) => `pods/${way}`);
     for (const resource of [...ways, 'services/proxy', 'nodes/proxy'])
       expect(
@@ -231,14 +231,14 @@ describe.each(WHOLE_CLUSTER_PRESETS)('%s', (_, policy) => {
     expect(listLevels(policy, debug)).not.toContain('None');
   });
 
-  test('RBAC changes are recorded with their bodies', () => {
+  test('the preset records RBAC changes with their bodies', () => {
     for (const resource of ['roles', 'rolebindings', 'clusterroles', 'clusterrolebindings']) {
       const levels = listLevels(policy, buildRequests(ALL_REQUESTERS, WRITES, ['prod'], { resource }));
       expect(levels.filter((level) => rank(level) < rank('Request'))).toEqual([]);
     }
   });
 
-  test('writes to custom resources are recorded without their bodies', () => {
+  test('the preset records writes to custom resources without their bodies', () => {
     for (const verb of WRITES)
       expect(getLevel(policy, { user: 'alice', verb, resource: 'widgets', apiGroup: 'example.com' })).toBe(
         'Metadata',
@@ -259,11 +259,14 @@ describe('differences between presets', () => {
     ['k0rdent', 'RequestResponse', 'RequestResponse', 'Metadata'],
     ['changes', 'Request', 'Metadata', 'Metadata'],
     ['humans', 'None', 'None', 'None'],
-  ])('%s records a Deployment at %s, an Ingress at %s and a status update at %s', (name, ...levels) => {
-    expect([deployment, ingress, status].map((spec) => getLevel(getPreset(name), spec))).toEqual(levels);
-  });
+  ])(
+    'the preset %s records a Deployment at level %s, an Ingress at level %s and a status update at level %s',
+    (name, ...levels) => {
+      expect([deployment, ingress, status].map((spec) => getLevel(getPreset(name), spec))).toEqual(levels);
+    },
+  );
 
-  test('k0rdent records the k0s APIs with bodies, except for Helm charts', () => {
+  test('the k0rdent preset records bodies for the k0s APIs, except for Helm charts', () => {
     const write = { user: 'alice', verb: 'update', resource: 'x', namespace: 'kube-system' };
     for (const apiGroup of K0S_APIS)
       expect(getLevel(getPreset('k0rdent'), { ...write, apiGroup })).toBe('RequestResponse');
@@ -271,7 +274,7 @@ describe('differences between presets', () => {
   });
 
   test.each(['write-bodies', 'gke', 'k0rdent'])(
-    '%s records bodies only for the configured known APIs',
+    'the preset %s records bodies only for the API groups that are configured as known',
     (name) => {
       const preset = PRESETS.find((each) => each.name === name)!;
       const policy = toAuditPolicy(preset.build({ groups: [], knownApis: ['apps', 'example.com'] }));
@@ -283,7 +286,7 @@ describe('differences between presets', () => {
     },
   );
 
-  test('the changes preset matches baseline, but records reads only for Secrets, exec and failed logins', () => {
+  test('the "changes" preset is the same as "baseline", except that the only reads it records are Secrets, exec and failed logins', () => {
     const [changes, baseline] = [getPreset('changes'), getPreset('baseline')];
     const ways = ['exec', 'attach', 'portforward', 'proxy'].map((way) => `pods/${way}`);
     const kept = ['secrets', 'serviceaccounts/token', ...ways, 'services/proxy', 'nodes/proxy'];
@@ -307,7 +310,7 @@ describe('differences between presets', () => {
     }
   });
 
-  test('the humans preset records the configured groups, but not ConfigMap requests from other users', () => {
+  test('the "humans" preset records requests from the configured groups, but not ConfigMap requests from other users', () => {
     const policy = getPreset('humans');
     for (const verb of VERBS) {
       for (const group of PARAMETERS.groups) {

@@ -36,7 +36,7 @@ const REQUEST = {
 };
 const NO_RESOURCE = { namespace: '', apiGroup: '', apiVersion: '', resource: '', subresource: '', name: '' };
 
-test("uses the event's authenticated user rather than the impersonated user", () => {
+test('the request parsed from an audit event has the authenticated user rather than the impersonated user', () => {
   expect(toEventRequest(EVENT).request).toEqual(REQUEST);
 });
 
@@ -144,7 +144,7 @@ test.each<[string, object, object]>([
     { user: { username: 'a', groups: [1, 'x', null] } },
     { user: 'a', groups: ['x'] },
   ],
-])('%s', (_, change, expected) => {
+])('toEventRequest converts an audit event to a request: %s', (_, change, expected) => {
   expect(toEventRequest({ ...EVENT, ...change }).request).toEqual({ ...REQUEST, ...expected });
 });
 
@@ -164,9 +164,12 @@ test.each<[string, object, boolean]>([
     { verb: 'create', requestURI: '/apis/apps/v1/namespaces/prod/deployments' },
     false,
   ],
-])('detects conflicts between the URI and the objectRef: %s', (_, change, isAmbiguous) => {
-  expect(toEventRequest({ ...EVENT, ...change }).isAmbiguous).toBe(isAmbiguous);
-});
+])(
+  "toEventRequest detects whether an event's URI conflicts with its objectRef: %s",
+  (_, change, isAmbiguous) => {
+    expect(toEventRequest({ ...EVENT, ...change }).isAmbiguous).toBe(isAmbiguous);
+  },
+);
 
 test('an event with arbitrary fields yields a well-typed request', () => {
   const field = fc.oneof(

@@ -143,9 +143,12 @@ const RECORDED_REQUESTS: [line: string, requests: string[]][] = [
   ],
 ];
 
-test.each(RECORDED_REQUESTS)('predicts the requests that real kubectl sent for %s', (line, requests) => {
-  expect(listSteps(line, line.includes(' -f cm.yaml') ? OBJECTS : undefined)).toEqual(requests);
-});
+test.each(RECORDED_REQUESTS)(
+  'the predicted requests match those that the real kubectl sent for %s',
+  (line, requests) => {
+    expect(listSteps(line, line.includes(' -f cm.yaml') ? OBJECTS : undefined)).toEqual(requests);
+  },
+);
 
 test.each<[string, string[]]>([
   // If the requests depend on existing objects or on the version of kubectl, all possible requests are listed.
@@ -244,11 +247,11 @@ test.each<[string, string[]]>([
   ['kubectl get widgets.example.com -nprod', ['list widgets.example.com prod -']],
   ['get po', ['list pods default -']],
   ['kubectl apply -f cm.yaml --dry-run=client', ['get configmaps default cm1 ?']],
-])('%s', (line, requests) => {
+])('predictRequests returns the expected requests for "%s"', (line, requests) => {
   expect(listSteps(line, line.includes(' -f cm.yaml') ? OBJECTS : undefined)).toEqual(requests);
 });
 
-test('auth reconcile matches the requests that kubectl 1.36.3 sent for missing, changed and rebound objects', () => {
+test('the requests predicted for auth reconcile match those that kubectl 1.36.3 sent for missing, changed and rebound objects', () => {
   const apiVersion = 'rbac.authorization.k8s.io/v1';
   const objects = [
     { apiVersion, kind: 'RoleBinding', name: 'rb', namespace: 'b' },
@@ -273,7 +276,7 @@ test('auth reconcile matches the requests that kubectl 1.36.3 sent for missing, 
   expect(requests('--dry-run=client')).toEqual(['get rolebindings b rb ?', 'get clusterroles - cr ?']);
 });
 
-test('objects from a manifest keep their own namespace and may be custom resources', () => {
+test("requests predicted for a manifest use each object's own namespace and support custom resources", () => {
   const objects = [
     { apiVersion: 'example.com/v1', kind: 'Policy', name: 'p', namespace: 'a' },
     { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'ClusterRole', name: 'r' },
@@ -300,11 +303,11 @@ test.each<[string, string[]]>([
     ],
   ],
   ['kubectl get pods', []],
-])('adds a note for %s', (line, notes) => {
+])('predictRequests returns the expected notes for "%s"', (line, notes) => {
   expect(predictRequests(splitShellWords(line)).notes.map((note) => formatNote(note))).toEqual(notes);
 });
 
-test('the API group of a custom resource can be specified', () => {
+test('predictRequests accepts the API group of a custom resource', () => {
   const { steps: found } = predictRequests(['get', 'widgets'], undefined, 'example.com');
   expect(found.map(({ target }) => target.apiGroup)).toEqual(['example.com']);
 });
@@ -333,7 +336,7 @@ test.each([
   ['kubectl run web --image=x --dry-run=client', 'kubectl run sends no request'],
   ['kubectl get pods | grep x', 'the command line contains |, which is for a shell'],
   ['kubectl get pods "x', 'the command line has an opening " without a closing one'],
-])('rejects %s as unclear and explains why', (line, message) => {
+])('the kubectl command %s is rejected as unclear, with an explanation', (line, message) => {
   const parse = (): unknown => listSteps(line);
   expect(parse).toThrow(UnclearRequest);
   expect(parse).toThrow(message);
@@ -346,7 +349,7 @@ test.each<[string, string[]]>([
   [`a\\ b "c\\"d" 'e\\f'`, ['a b', 'c"d', 'e\\f']],
   [`"a | b" '$(x)' "(ok)"`, ['a | b', '$(x)', '(ok)']],
   ['a \\\n  b\\\nc', ['a', 'bc']],
-])('splits %s into words', (line, words) => {
+])('splitShellWords splits the command line %s into words', (line, words) => {
   expect(splitShellWords(line)).toEqual(words);
 });
 

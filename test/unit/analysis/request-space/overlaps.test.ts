@@ -104,14 +104,14 @@ describe('overlapping rules in two policies', () => {
         [1, 1],
       ],
     ],
-  ])('%s', (_, a, b, expected) => {
+  ])('the overlap search finds the expected pairs of rules: %s', (_, a, b, expected) => {
     const found = overlaps(a, b);
     expect(listPairs(found)).toEqual(expected);
     expect(found.undecided).toEqual([]);
     expectValidWitnesses(a, b, found);
   });
 
-  test('the overlapping pairs agree with evaluating each request individually', () => {
+  test('the overlap search finds the same pairs of rules as evaluating each request individually', () => {
     const requests = listAllRequests().filter(hasVerb);
     fc.assert(
       fc.property(smallPolicy, smallPolicy, (a, b) => {
@@ -124,7 +124,7 @@ describe('overlapping rules in two policies', () => {
     );
   });
 
-  test('every example is decided by its pair of rules, and no pair for a random request is missed', () => {
+  test("each overlap's example request is decided by that pair of rules, and the search never misses the pair that decides a random request", () => {
     fc.assert(
       fc.property(
         plainPolicy,
@@ -141,7 +141,7 @@ describe('overlapping rules in two policies', () => {
     );
   });
 
-  test('returns only the pairs that isRelevant accepts', () => {
+  test('the overlap search returns only the pairs of rules that isRelevant accepts', () => {
     const a = rules({ users: ['a'] }, { verbs: ['get'] }, {});
     const options: number[][] = [];
     const found = overlaps(a, a, {
@@ -154,7 +154,7 @@ describe('overlapping rules in two policies', () => {
     expect(options).toContainEqual([0, 2]);
   });
 
-  test('with excluded patterns, the pairs agree with evaluating the remaining requests', () => {
+  test('when request patterns are excluded, the overlap search agrees with evaluating the remaining requests individually', () => {
     const any = [{ resources: [{ group: '*' }] }, { isUnauthenticated: true }];
     const none = [{ resources: [{ group: '*', resources: ['*/log'] }] }, { verbs: ['list'], users: ['bob'] }];
     const isOut = none.map((pattern) => compileRule({ level: '', ...pattern }));
@@ -174,7 +174,7 @@ describe('overlapping rules in two policies', () => {
     );
   });
 
-  test('with a pattern filter, the pairs agree with evaluating the matching requests', () => {
+  test('when restricted to a request pattern, the overlap search agrees with evaluating the matching requests individually', () => {
     const patterns = [
       { resources: [{ group: '*', resources: ['*/log'] }] },
       { nonResourceURLs: ['/api/*'], users: ['alice'] },
@@ -203,20 +203,23 @@ describe('the work limit', () => {
   test.each([
     ['one query', { maxPerQuestion: 500 }, { a: 35, b: 49 }],
     ['all queries', { maxTotal: 200_000 }, { a: 49 }],
-  ])('with a limit for %s, every pair is either found or reported as undecided', (_, bound, expected) => {
-    const found = overlaps(groups, reversed, bound);
-    const isUndecided = (a: number, b: number) =>
-      found.undecided.some((open) => open.a === a && (open.b ?? b) === b);
-    const whole = overlaps(groups, reversed);
-    const missing = listPairs(whole).filter(
-      ([a = -1, b = -1]) => !found.found.some((one) => one.a === a && one.b === b) && !isUndecided(a, b),
-    );
-    expect(whole).toMatchObject({ undecided: [], found: { length: 1276 } });
-    expect(found.undecided).toContainEqual(expected);
-    expect(found.found.length).toBeGreaterThan(0);
-    expect(missing).toEqual([]);
-    expectValidWitnesses(groups, reversed, found);
-  });
+  ])(
+    'with a work limit for %s, the overlap search either finds each pair of rules or reports it as undecided',
+    (_, bound, expected) => {
+      const found = overlaps(groups, reversed, bound);
+      const isUndecided = (a: number, b: number) =>
+        found.undecided.some((open) => open.a === a && (open.b ?? b) === b);
+      const whole = overlaps(groups, reversed);
+      const missing = listPairs(whole).filter(
+        ([a = -1, b = -1]) => !found.found.some((one) => one.a === a && one.b === b) && !isUndecided(a, b),
+      );
+      expect(whole).toMatchObject({ undecided: [], found: { length: 1276 } });
+      expect(found.undecided).toContainEqual(expected);
+      expect(found.found.length).toBeGreaterThan(0);
+      expect(missing).toEqual([]);
+      expectValidWitnesses(groups, reversed, found);
+    },
+  );
 
   test('a rule with a thousand resources and subresources stays within the work limit', () => {
     const large = rules({
@@ -250,7 +253,7 @@ describe('the work limit', () => {
     expect(listPairs(found)).toEqual(Array.from({ length: 100 }, (_, i) => [i, i]));
   });
 
-  test('a search in two policies with ten thousand rules each terminates', () => {
+  test('the overlap search terminates for two policies with ten thousand rules each', () => {
     const huge = rules(...Array.from({ length: 10_000 }, (_, i) => ({ users: [`u${i % 7}`] })));
     const found = overlaps(huge, huge, { isRelevant: () => false });
     expect(found.found).toEqual([]);

@@ -8,7 +8,7 @@ import { validRequest } from './small-world.ts';
 
 const ANY_REQUEST: RequestPattern = {};
 
-test('find returns a valid request and misses no pair of rules that random requests reach', () => {
+test('a search across two policies returns a valid request for every pair of rules that a random request reaches', () => {
   fc.assert(
     fc.property(
       plainPolicy,
@@ -39,7 +39,7 @@ test('find returns a valid request and misses no pair of rules that random reque
   );
 });
 
-test('a search in two policies with nine thousand rules each ends as undecided', () => {
+test('a search across two policies with nine thousand rules each stops with an undecided result', () => {
   const rules = Array.from({ length: 9000 }, (_, i) => ({
     level: 'None',
     users: [`user-${i}`],

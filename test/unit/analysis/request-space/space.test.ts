@@ -134,7 +134,7 @@ describe('unreachable rules', () => {
       rules({ users: ['system:k3s-controller'] }),
       'reachable',
     ],
-  ])('%s', (_, policy, expected) => {
+  ])('the reachability check determines whether the last rule can match: %s', (_, policy, expected) => {
     const answer = reach(policy, (policy.rules?.length ?? 0) - 1);
     const isState = typeof expected === 'string';
     expect(answer).toMatchObject(
@@ -164,7 +164,7 @@ describe('unreachable rules', () => {
     );
   });
 
-  test('reachability agrees with evaluating each request individually', () => {
+  test('the reachability check agrees with evaluating each request individually', () => {
     const requests = listAllRequests();
     fc.assert(
       fc.property(smallPolicy, (policy) => {
@@ -180,7 +180,7 @@ describe('unreachable rules', () => {
     );
   });
 
-  test('reachability agrees with evaluating each typical account individually', () => {
+  test('the reachability check agrees with evaluating the requests of each typical account individually', () => {
     const [request] = listAllRequests();
     const users = ['alice', 'system:anonymous', 'system:apiserver', 'system:node:a', 'system:nodes'];
     const groups = [
@@ -209,7 +209,7 @@ describe('unreachable rules', () => {
     );
   });
 
-  test('coveredBy lists a minimal set of rules that makes the rule unreachable', () => {
+  test('coveredBy lists a minimal set of earlier rules that together shadow an unreachable rule', () => {
     fc.assert(
       fc.property(smallPolicy, (policy) => {
         const space = new RequestSpace(policy);
@@ -261,7 +261,7 @@ describe('findRequest', () => {
     );
   });
 
-  test('every user is in system:authenticated or system:unauthenticated', () => {
+  test('the request search assumes that every user is in system:authenticated or system:unauthenticated', () => {
     const policy = rules(
       { userGroups: ['system:authenticated'] },
       { userGroups: ['system:unauthenticated'] },
@@ -326,7 +326,7 @@ describe('example requests', () => {
       { nonResourceURLs: ['/healthz'] },
       { path: '/healthz', isResourceRequest: false },
     ],
-  ])('%s', (_, rule, expected) => {
+  ])('findRequest returns the expected example request for a rule: %s', (_, rule, expected) => {
     const witness = new RequestSpace(rules(rule)).findRequest(0, {});
     expect(witness).toMatchObject({ request: expected, rule: 0 });
   });

@@ -71,7 +71,7 @@ describe('the bundled program', () => {
     }, SLOW_START);
   }
 
-  test('loads only the built-in Node.js HTTP client, not undici', () => {
+  test('the bundle loads only the built-in Node.js HTTP client, not undici', () => {
     const script = `
       process.argv.splice(1, process.argv.length, 'audit-policy-operator', 'manager', '--kubeconfig', '/nowhere');
       process.on('exit', () => (process.exitCode = 0));
@@ -83,7 +83,7 @@ describe('the bundled program', () => {
     expect(loaded).toBe('NativeModule _http_client');
   });
 
-  test('authenticates with an exec plugin', async () => {
+  test('the bundled CLI authenticates with an exec plugin', async () => {
     const script = `console.log(JSON.stringify({ status: { token: 'of-the-plugin' } }))`;
     const exec = {
       apiVersion: 'client.authentication.k8s.io/v1',
@@ -93,7 +93,7 @@ describe('the bundled program', () => {
     expect(await logIn({ exec })).toBe('Bearer of-the-plugin');
   });
 
-  test('authenticates with an unexpired OIDC token', async () => {
+  test('the bundled CLI authenticates with an unexpired OIDC token', async () => {
     const config = {
       'client-id': 'client',
       'id-token': idToken(600),
@@ -103,7 +103,7 @@ describe('the bundled program', () => {
     expect(login).toBe(`Bearer ${config['id-token']}`);
   });
 
-  test('connects through the proxy configured in the kubeconfig', async () => {
+  test('the bundled CLI connects through the proxy configured in the kubeconfig', async () => {
     const tunnels: string[] = [];
     const proxy = await startProxy(tunnels);
     try {

@@ -54,7 +54,7 @@ function setup(dryRun?: 'client') {
 }
 
 describe('KubeClient', () => {
-  test('each verb sends its method, path, query, content type and body', async () => {
+  test('each client verb sends the expected method, path, query, content type and body', async () => {
     const { client, transport } = setup();
     await client.get(widgets, name);
     await client.create(widgets, name, { spec: 1 });
@@ -91,7 +91,7 @@ describe('KubeClient', () => {
     expect(await client.apply(widgets, name, {})).toEqual({ sent: true, object: { answered: true } });
   });
 
-  test('a client-side dry run sends reads but only reports writes', async () => {
+  test('a client-side dry run sends read requests, but reports writes instead of sending them', async () => {
     const { client, transport, writes } = setup('client');
     await client.get(widgets, name);
     expect(await client.apply(widgets, name, { spec: 1 }, { subresource: 'status' })).toEqual({
@@ -117,7 +117,7 @@ describe('KubeClient', () => {
     await expect(client.find(widgets, name)).rejects.toMatchObject({ code: 'Forbidden' });
   });
 
-  test('passes the signal, timeout and priority to the transport', async () => {
+  test('the client passes the signal, timeout and priority to the transport', async () => {
     const { client, transport } = setup();
     const { signal } = new AbortController();
     await client.create(widgets, name, {}, { signal, timeoutMs: 5, lowPriority: true });
@@ -128,7 +128,7 @@ describe('KubeClient', () => {
 describe('listWatcher', () => {
   const scope = { namespace: 'n', labelSelector: 'a=b' };
 
-  test('requests pages with transport retries disabled', async () => {
+  test('listWatcher requests pages with transport retries disabled', async () => {
     const { client, transport } = setup();
     transport.answer = () => ({ metadata: { resourceVersion: '7', continue: 'next' }, items: [1] });
     const { signal } = new AbortController();
@@ -147,7 +147,7 @@ describe('listWatcher', () => {
     });
   });
 
-  test('rejects a response that is not a list', async () => {
+  test('listWatcher rejects a response that is not a list', async () => {
     const { client, transport } = setup();
     for (const body of [
       undefined,
@@ -182,7 +182,7 @@ describe('listWatcher', () => {
     return { done, events, transport };
   }
 
-  test('requests a watch or WatchList, and forwards its events', async () => {
+  test('listWatcher starts a watch or WatchList, and forwards its events', async () => {
     const { done, events, transport } = watch(
       ['{"type":"ADDED","object":{"a":1}}', '{"type":"BOOKMARK","object":{}}'],
       false,
@@ -215,7 +215,7 @@ describe('listWatcher', () => {
     ['{"type":5}', { code: 'InvalidResponse' }],
     ['null', { code: 'InvalidResponse' }],
     ['{"type":"ADDED"', { code: 'InvalidResponse' }],
-  ])('fails the watch on %s', async (line, expected) => {
+  ])('listWatcher fails the watch on %s', async (line, expected) => {
     await expect(watch([line], false).done).rejects.toMatchObject(expected);
   });
 });

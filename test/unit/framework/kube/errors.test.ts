@@ -64,13 +64,13 @@ describe('KubeError', () => {
     expect(errorFromStatus(500, status(500, 'Expired')).code).toBe('Gone');
   });
 
-  test('exposes the causes of invalid fields', () => {
+  test('KubeError exposes the causes for invalid fields', () => {
     const causes = [{ reason: 'FieldValueInvalid', field: 'spec.x', message: 'must not be 5' }];
     const error = errorFromStatus(422, status(422, 'Invalid', { causes }));
     expect([error.causes, error.conflicts]).toEqual([causes, []]);
   });
 
-  test('exposes the managers of conflicting fields, and retries after five minutes', () => {
+  test('a field conflict error exposes the conflicting managers, and is retried after five minutes', () => {
     const error = errorFromStatus(
       409,
       status(409, 'Conflict', {
@@ -96,14 +96,14 @@ describe('KubeError', () => {
     expect(readRetryPolicy(error)).toEqual({ retry: 'after', retryAfterMs: 300_000 });
   });
 
-  test('reads the retry delay from the Retry-After header, falling back to the body', () => {
+  test('KubeError reads the retry delay from the Retry-After header, falling back to the body', () => {
     const body = status(429, 'TooManyRequests', { retryAfterSeconds: 7 });
     expect(errorFromStatus(429, body).retryAfterMs).toBe(7000);
     expect(errorFromStatus(429, body, 2000).retryAfterMs).toBe(2000);
     expect(errorFromStatus(500, status(500, 'InternalError')).retryAfterMs).toBeUndefined();
   });
 
-  test('uses a generic message if the response body is not a Status', () => {
+  test('KubeError uses a generic message if the response body is not a Status', () => {
     for (const body of [undefined, '<html>secret</html>', { message: 'secret' }, [], null]) {
       expect(errorFromStatus(502, body)).toMatchObject({
         code: 'ServerError',

@@ -65,7 +65,7 @@ describe('exchange', () => {
     });
   });
 
-  test('leaks no timers or listeners after success, error, timeout or abort', async () => {
+  test('a request does not leak timers or listeners after success, error, timeout or abort', async () => {
     const clock = new FakeClock();
     const abort = new AbortController();
     const { signal } = abort;

@@ -49,7 +49,7 @@ describe('loadConnection', () => {
   }
   const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-  test('reads the server, namespace, certificates and token from a kubeconfig', async () => {
+  test('loadConnection reads the server, namespace, certificates and token from a kubeconfig', async () => {
     const path = await file(
       'config',
       kubeconfig({
@@ -74,7 +74,7 @@ describe('loadConnection', () => {
     expect(proxyAgent).toBeUndefined();
   });
 
-  test('supports basic auth, tokens with impersonation, and anonymous access', async () => {
+  test('loadConnection supports basic auth, tokens with impersonation, and anonymous access', async () => {
     const loadHeaders = async (user: object): Promise<unknown> => {
       const path = await file('config', kubeconfig({ user }));
       return (await loadConnection({ path, env: {} }).credentials(false)).headers;
@@ -131,19 +131,19 @@ describe('loadConnection', () => {
     expect((await connection.credentials(true)).headers).toEqual({ authorization: 'Bearer new' });
   });
 
-  test('returns a proxy agent if proxy-url is set', async () => {
+  test('loadConnection returns a proxy agent if proxy-url is set', async () => {
     const path = await file('config', kubeconfig({ cluster: { 'proxy-url': 'http://proxy.example:3128' } }));
     expect((await loadConnection({ path, env: {} }).credentials(false)).proxyAgent).toBeDefined();
   });
 
-  test('accepts a server without TLS, such as kubectl proxy', async () => {
+  test('loadConnection accepts a server without TLS, such as kubectl proxy', async () => {
     const path = await file('config', kubeconfig({ server: 'http://127.0.0.1:8001' }));
     const connection = loadConnection({ path, env: {} });
     expect(connection.server.protocol).toBe('http:');
     expect((await connection.credentials(false)).headers).toEqual({});
   });
 
-  test('finds the named context in the files of KUBECONFIG, and reports a missing kubeconfig', async () => {
+  test('loadConnection finds the named context in the files listed in KUBECONFIG, and reports a missing kubeconfig', async () => {
     const one = await file('one', kubeconfig({ name: 'one' }));
     const two = await file('two', kubeconfig({ name: 'two', server: 'https://two.example' }));
     const KUBECONFIG = [join(dir, 'missing'), await file('empty', ''), one, two].join(delimiter);
@@ -220,7 +220,7 @@ describe('loadConnection', () => {
       kubeconfig({}).replace('- name: u-one', '- name: else'),
       /user "u-one" of context "one" does not exist/,
     ],
-  ])('reports a clear error for %s', async (_, content, message) => {
+  ])('loadConnection reports a clear error for %s', async (_, content, message) => {
     const path = content === undefined ? join(dir, 'config') : await file('config', content);
     expect(() => loadConnection({ path, env: {} })).toThrow(KubeConfigError);
     expect(() => loadConnection({ path, env: {} })).toThrow(message);

@@ -71,7 +71,7 @@ describe('the exec credential plugin runs', () => {
     expect(existsSync(trace)).toBe(true);
   });
 
-  test('when kuberc is disabled with KUBERC=off', async () => {
+  test('the exec plugin runs when kuberc is disabled with KUBERC=off', async () => {
     writeFileSync(kuberc, DENY_ALL);
     expect(await login({ KUBERC: 'off' })).toBe('Bearer of-the-program');
   });
@@ -97,7 +97,7 @@ describe('the exec credential plugin does not run', () => {
     expect(existsSync(trace)).toBe(false);
   });
 
-  test('when KUBECTL_KUBERC=false is set, which kubectl 1.38 no longer supports', async () => {
+  test('the exec plugin does not run despite KUBECTL_KUBERC=false, which kubectl 1.38 no longer supports', async () => {
     writeFileSync(kuberc, DENY_ALL);
     await expect(login({ KUBECTL_KUBERC: 'false' })).rejects.toThrow('DenyAll');
     expect(existsSync(trace)).toBe(false);
@@ -111,7 +111,7 @@ describe('the exec credential plugin does not run', () => {
       'no document has apiVersion kubectl.config.k8s.io/v1beta1 and kind Pref',
     ],
     ['an unknown policy', preferences({ credentialPluginPolicy: 'Deny' }), "unknown plugin policy: 'Deny'"],
-  ])('when the kuberc is malformed: %s', async (_, content, message) => {
+  ])('the exec plugin does not run when the kuberc is malformed: %s', async (_, content, message) => {
     writeFileSync(kuberc, content);
     await expect(login()).rejects.toThrow(`kuberc ${kuberc}: cannot be used (${message}`);
     expect(existsSync(trace)).toBe(false);
@@ -120,7 +120,7 @@ describe('the exec credential plugin does not run', () => {
   });
 });
 
-test('commands fail immediately with the reason, and --kuberc or KUBERC selects another file', async () => {
+test('commands fail immediately with the reason if kuberc denies the plugin, and --kuberc or KUBERC selects another file', async () => {
   const other = join(home, 'other');
   writeFileSync(other, DENY_ALL);
   const args = ['get', 'policies', '--kubeconfig', kubeconfig];

@@ -2,7 +2,7 @@ import { Limiter } from '../../../../src/framework/kube/limiter.ts';
 import { settle } from '../../../support/fake-clock.ts';
 
 describe('Limiter', () => {
-  test('admits requests up to the limit, then queues them in order with low priority last', async () => {
+  test('the limiter admits requests up to the limit, then queues them in order, with low-priority requests last', async () => {
     const limiter = new Limiter(2);
     const order: string[] = [];
     const enter = async (name: string, isLow = false): Promise<() => void> => {

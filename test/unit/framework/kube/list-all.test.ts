@@ -40,7 +40,7 @@ const page = (items: number[], token = '') => ({
 });
 const query = (request: Received, name: string) => new URL(request.url, server.url).searchParams.get(name);
 
-test('lists page by page with the same scope, and projects each item', async () => {
+test('a paginated list uses the same scope for every page, and transforms each item', async () => {
   answer = (request, response) =>
     sendJson(response, 200, query(request, 'continue') === 'more' ? page([3]) : page([1, 2], 'more'));
   const scope = { namespace: 'n', labelSelector: 'a=b' };
@@ -67,7 +67,7 @@ test('an expired continue token restarts the list, but only once', async () => {
   await expect(listAll(client(), CONFIG_MAPS, {}, Number)).rejects.toMatchObject({ code: 'Gone' });
 });
 
-test('treats a response without items as an empty list, and rejects invalid items', async () => {
+test('a list response without items is treated as an empty list, and invalid items are rejected', async () => {
   answer = (_, response) => sendJson(response, 200, { metadata: { resourceVersion: '1' } });
   expect(await listAll(client(), CONFIG_MAPS, {}, Number)).toEqual([]);
   answer = (_, response) => sendJson(response, 200, { items: 'many' });

@@ -40,7 +40,7 @@ test('a name or namespace cannot change the structure of the path', () => {
   );
 });
 
-test('rejects an empty name, ".", ".." and a missing namespace', () => {
+test('building an API path fails for an empty name, ".", ".." or a missing namespace', () => {
   for (const name of ['', '.', '..']) {
     expect(() => objectPath(gadgets, { name })).toThrow(RangeError);
     expect(() => objectPath(widgets, { namespace: name, name: 'w' })).toThrow(RangeError);

@@ -66,7 +66,7 @@ function inSequence(...answers: readonly Handler[]): Handler {
 }
 
 describe('a request', () => {
-  test('is sent with the method, URL, headers and body that the API expects', async () => {
+  test('a request is sent with the method, URL, headers and body that the API expects', async () => {
     const { connection, infos, server, transport } = await start(ok, {}, '/k8s/clusters/c1/');
     connection.current = { ...connection.current, headers: { authorization: 'Bearer t' } };
     const response = await transport.request({
@@ -94,7 +94,7 @@ describe('a request', () => {
     ]);
   });
 
-  test('handles chunked, empty and non-JSON responses', async () => {
+  test('the transport handles chunked, empty and non-JSON responses', async () => {
     const { transport } = await start(
       inSequence(
         (_, response) => {
@@ -114,7 +114,7 @@ describe('a request', () => {
     await expect(transport.request(get)).rejects.toMatchObject({ code: 'InvalidResponse' });
   });
 
-  test('reuses one connection for sequential requests, and caps connections for parallel ones', async () => {
+  test('the transport reuses one connection for sequential requests, and caps the connections for parallel requests', async () => {
     const { server, transport } = await start(
       (_, response) => setTimeout(() => sendJson(response, 200, {}), 2),
       {
@@ -128,7 +128,7 @@ describe('a request', () => {
     expect(server.received.length).toBe(230);
   });
 
-  test('queues at the concurrency limit, with low-priority requests last', async () => {
+  test('requests are queued at the concurrency limit, with low-priority requests last', async () => {
     const { server, transport } = await start(
       (_, response) => setTimeout(() => sendJson(response, 200, {}), 5),
       {
@@ -164,7 +164,7 @@ describe('a failed request', () => {
     });
   });
 
-  test('times out if the response is missing or incomplete', async () => {
+  test('a request times out if the response is missing or incomplete', async () => {
     const clock = new FakeClock();
     const advanceClock = () => void clock.advance(60);
     const { server, transport } = await start(
@@ -183,7 +183,7 @@ describe('a failed request', () => {
     expect(server.received.length).toBe(2);
   });
 
-  test('can be aborted before sending, while queued, and in flight', async () => {
+  test('a request can be aborted before it is sent, while it is queued, or while it is in flight', async () => {
     const { server, transport } = await start(() => undefined, { maxInFlight: 1 });
     await expect(transport.request({ ...get, signal: AbortSignal.abort() })).rejects.toMatchObject({
       code: 'Aborted',
@@ -240,14 +240,14 @@ describe('retries', () => {
     expect([server.received.length, clock.slept]).toEqual([3, [3000, 2000]]);
   });
 
-  test('Retry-After can be a date', async () => {
+  test('the Retry-After header can be a date', async () => {
     const date = new Date(createSleeplessClock().now() + 5000).toUTCString();
     const { clock, transport } = await start(inSequence(rejectWith(429, { 'retry-after': date }), ok));
     await transport.request(get);
     expect(clock.slept).toEqual([5000]);
   });
 
-  test('gives up after the fourth 429, or if Retry-After is too long', async () => {
+  test('the transport gives up after the fourth 429, or if Retry-After is too long', async () => {
     const { server, transport } = await start(rejectWith(429, { 'retry-after': '2' }));
     await expect(transport.request(get)).rejects.toMatchObject({
       code: 'TooManyRequests',
@@ -262,7 +262,7 @@ describe('retries', () => {
     expect([long.server.received.length, long.clock.slept]).toEqual([1, []]);
   });
 
-  test('other requests are sent while a 429 waits for its retry', async () => {
+  test('other requests are still sent while a request that received a 429 waits to be retried', async () => {
     let refused = 0;
     const { transport } = await start(
       ({ url }, response) => {
@@ -328,7 +328,7 @@ describe('retries', () => {
     expect([server.received.length, server.connections]).toEqual([times, times - 1]);
   });
 
-  test('does not retry if a new connection breaks during the response', async () => {
+  test('a request is not retried if a new connection breaks during the response', async () => {
     const sendPartialBody = (_: Received, response: ServerResponse): void => {
       response.writeHead(200, { 'content-type': 'application/json', 'content-length': '100' });
       response.write('{');
@@ -342,7 +342,7 @@ describe('retries', () => {
     expect(server.received.length).toBe(1);
   });
 
-  test('does not retry if a keep-alive connection breaks during the response', async () => {
+  test('a request is not retried if a keep-alive connection breaks during the response', async () => {
     const sendPartialBody: Handler = (_, response) => {
       response.writeHead(200, { 'content-type': 'application/json', 'content-length': '100' });
       response.write('{');
@@ -354,7 +354,7 @@ describe('retries', () => {
     expect(server.received.length).toBe(2);
   });
 
-  test('does not retry if the caller has disabled retries', async () => {
+  test('a request is not retried if the caller has disabled retries', async () => {
     const { server, transport } = await start(rejectWith(429));
     await expect(transport.request({ ...get, isRetried: false })).rejects.toMatchObject({ status: 429 });
     expect(server.received.length).toBe(1);
@@ -438,7 +438,7 @@ describe('credentials', () => {
 describe('a stream', () => {
   const open = (handler: Handler, server?: TestServer) => ({ handler, server });
 
-  test('delivers lines as they arrive, on a dedicated connection outside the concurrency limit', async () => {
+  test('a stream delivers lines as they arrive, on a dedicated connection that is exempt from the concurrency limit', async () => {
     let answer: ServerResponse | undefined;
     const { infos, server, transport } = await start(
       ({ url }, response) => {
@@ -472,7 +472,7 @@ describe('a stream', () => {
     expect(infos.at(-1)).toMatchObject({ isStream: true, status: 200, path: '/watch', error: undefined });
   });
 
-  test('fails on an error response, a broken connection, an abort or a handler error', async () => {
+  test('a stream fails on an error response, a broken connection, an abort or a handler error', async () => {
     const broken = open((_, response) => {
       response.writeHead(200).write('{"n":1}\n{"half');
       setTimeout(() => response.destroy(), 10);
@@ -518,7 +518,7 @@ describe('a guard', () => {
     throw new Error('not now');
   };
 
-  test('the guard runs before each request, and nothing is sent if it throws', async () => {
+  test('the guard callback runs before each request, and the request is not sent if the guard throws', async () => {
     const { server, transport } = await start(ok);
     await expect(transport.request({ ...post, guard: rejectWith })).rejects.toThrow('not now');
     // The guard also runs on a keep-alive connection.
@@ -527,7 +527,7 @@ describe('a guard', () => {
     expect(server.received).toHaveLength(1);
   });
 
-  test('the guard runs again for each retry', async () => {
+  test('the guard callback runs again for each retry', async () => {
     const { server, transport } = await start((_, response) => sendStatus(response, 429, 'TooManyRequests'));
     let calls = 0;
     const once = (): void => {
@@ -538,7 +538,7 @@ describe('a guard', () => {
     expect(server.received).toHaveLength(1);
   });
 
-  test('the guard runs after the request leaves the queue, not before', async () => {
+  test('the guard callback runs after the request leaves the queue, not before', async () => {
     const held = Promise.withResolvers<undefined>();
     const { server, transport } = await start(
       inSequence((_, response) => void held.promise.then(() => sendJson(response, 200, {})), ok),
@@ -559,7 +559,7 @@ describe('a guard', () => {
     expect(server.received).toHaveLength(1);
   });
 
-  test("a client's guard runs only before writes", async () => {
+  test("a client's guard callback runs only before write requests", async () => {
     const { server, transport } = await start(ok);
     const things = { group: '', version: 'v1', plural: 'things', kind: 'Thing', namespaced: true };
     const name = { namespace: 'a', name: 'b' };

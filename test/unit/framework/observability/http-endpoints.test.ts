@@ -100,7 +100,7 @@ test('the server fails to start if the port is in use', async () => {
   await expect(again.run(stop.signal)).rejects.toMatchObject({ code: 'EADDRINUSE', syscall: 'listen' });
 });
 
-test('readiness lists the failing checks, or "start" if none is registered', () => {
+test('the readiness endpoint lists the failing checks, or "start" if no check is registered', () => {
   const readiness = new Readiness();
   expect(readiness.missing()).toEqual(['start']);
   let isSynced = false;

@@ -19,7 +19,7 @@ test('logs the first message immediately, and aggregates repeats within the inte
   expect(reported).toEqual(['a 1', 'b 1', 'a 4']);
 });
 
-test('logs a message immediately again after a quiet interval', async () => {
+test('after a quiet interval, the next message is logged immediately again', async () => {
   const { clock, told: reported, tally: aggregator } = setup();
   aggregator.add('a');
   await clock.advance(60_000);

@@ -16,7 +16,7 @@ function captureLog(statements: string, level = 'info'): string[] {
 }
 
 describe('the log', () => {
-  test('writes one JSON object per line, with a named level, a timestamp and rounded milliseconds', () => {
+  test('the logger writes one JSON object per line, with a level name, a timestamp and rounded milliseconds', () => {
     const [line = ''] = captureLog(`logger.info({ cluster: 'ns/c', retryInMs: 4828.67 }, 'reconciled');`);
     expect(JSON.parse(line)).toEqual({
       level: 'info',
@@ -27,7 +27,7 @@ describe('the log', () => {
     });
   });
 
-  test("adds a reconcile's fields to all of its own lines and to no others", () => {
+  test("the logger adds a reconcile's fields only to the lines logged by that reconcile", () => {
     const scope = join(import.meta.dirname, '../../../../src/framework/observability/log-scope.ts');
     const lines = captureLog(`const { withLogFields } = await import(${JSON.stringify(scope)});
       const later = () => new Promise((resolve) => setTimeout(resolve, 1));
@@ -43,7 +43,7 @@ describe('the log', () => {
     ]);
   });
 
-  test('escapes control characters without losing any', () => {
+  test('the logger escapes control characters instead of dropping them', () => {
     const nasty = 'a\u001b[2J\u009b31m\u202eb\u2028c\u{e0001}d\nforged';
     const [line = '', ...more] = captureLog(`logger.info({ name: ${JSON.stringify(nasty)} }, 'x');`);
     expect(more).toEqual([]);

@@ -133,7 +133,7 @@ describe('clusters by state', () => {
   });
 });
 
-test('renders recorded counters, and exposes certificate expiry only once there is a certificate', async () => {
+test('the metrics include recorded counters, and expose the certificate expiry only once a certificate exists', async () => {
   const metrics = new Metrics('1.2.3');
   expect(await metrics.render()).not.toContain('certificate_expiry');
   metrics.recordRepair();

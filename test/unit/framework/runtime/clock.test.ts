@@ -30,7 +30,7 @@ describe('systemClock', () => {
 });
 
 describe('FakeClock', () => {
-  test('fires timers in order, each at its scheduled time', async () => {
+  test('FakeClock fires timers in order, each at its scheduled time', async () => {
     const clock = new FakeClock(0);
     const log: string[] = [];
     clock.setTimeout(() => log.push(`b@${clock.monotonic()}`), 20);

@@ -47,7 +47,7 @@ class RetryError extends Error {
 }
 
 describe('Controller', () => {
-  test('reconciles different keys in parallel, but never the same key concurrently', async () => {
+  test('the controller reconciles different keys in parallel, but never the same key concurrently', async () => {
     const active = new Map<string, number>();
     const seen: string[] = [];
     let most = 0;
@@ -70,7 +70,7 @@ describe('Controller', () => {
     await end(run);
   });
 
-  test('requeues a key after requeueAfterMs without counting a failure', async () => {
+  test('the controller requeues a key after requeueAfterMs without counting a failure', async () => {
     const at: number[] = [];
     const run = start((): Promise<ReconcileResult | undefined> => {
       at.push(run.clock.monotonic());
@@ -88,7 +88,7 @@ describe('Controller', () => {
     await end(run);
   });
 
-  test('reports reconcile errors, and retries with back-off until it succeeds', async () => {
+  test('the controller reports reconcile errors, and retries with back-off until the reconcile succeeds', async () => {
     const at: number[] = [];
     const error = new Error('not yet');
     const run = start((): Promise<undefined> => {
@@ -183,7 +183,7 @@ describe('Controller', () => {
     await run.running;
   });
 
-  test('on shutdown, takes no new keys and lets running reconciles finish', async () => {
+  test('on shutdown, the controller stops taking new keys and lets running reconciles finish', async () => {
     const seen: string[] = [];
     const run = start(
       async (key) => {
@@ -201,7 +201,7 @@ describe('Controller', () => {
     expect([seen, run.failures, run.clock.timers]).toEqual([['a'], [], 0]);
   });
 
-  test('aborts reconciles that exceed the drain timeout', async () => {
+  test('the controller aborts reconciles that exceed the drain timeout', async () => {
     const run = start((_, signal) => run.clock.sleep(1e9, signal), { drainTimeoutMs: 4000 });
     run.queue.add('a');
     await settle();
@@ -225,7 +225,7 @@ describe('Controller', () => {
     expect(run.clock.timers).toBe(0);
   });
 
-  test('does not reconcile a key that was dequeued just as abortNow fired', async () => {
+  test('the controller does not reconcile a key that was dequeued just as abortNow fired', async () => {
     const seen: string[] = [];
     const run = start((key) => {
       seen.push(key);

@@ -27,7 +27,7 @@ async function measureYoungGeneration(isLimited: boolean): Promise<number> {
 }
 
 describe('limitHeap', () => {
-  test('stops the young generation from growing further', async () => {
+  test('limitHeap stops the young generation of the heap from growing further', async () => {
     const [lean, free] = await Promise.all([measureYoungGeneration(true), measureYoungGeneration(false)]);
     // The young generation may grow once more before `limitHeap` sees its size.
     expect(lean).toBeLessThanOrEqual(2 * YOUNG_GENERATION_BYTES);

@@ -31,7 +31,7 @@ const scenario = fc.record({
 
 const RUNS = 80;
 
-test('at most one replica leads despite delays, losses and freezes, and one leads in the end', async () => {
+test('there is never more than one leader despite delays, lost messages and freezes, and a leader is eventually elected', async () => {
   let changes = 0;
   await fc.assert(
     fc.asyncProperty(scenario, async ({ seed, rates, lossPercent, longestDelayMs, mishaps }) => {

@@ -145,7 +145,7 @@ describe('faults', () => {
     expect(a.history).toEqual(['won', 'lost: lease: not renewed in time']);
   });
 
-  test('exactly one replica leads after the API server recovers', async () => {
+  test('exactly one replica is the leader after the API server recovers', async () => {
     await startBoth();
     world.network = { delayMs: () => undefined };
     await world.advance(10 * LEASE_MS);
@@ -154,7 +154,7 @@ describe('faults', () => {
     expect(world.leaders()).toHaveLength(1);
   });
 
-  test('the leader continues if a user annotates the lease', async () => {
+  test('the leader keeps its leadership if a user annotates the lease', async () => {
     await startBoth();
     world.edit({});
     await world.advance(LEASE_MS);
@@ -162,7 +162,7 @@ describe('faults', () => {
     expect(world.leaders()).toEqual(['a']);
   });
 
-  test('exactly one replica leads after a user deletes the lease', async () => {
+  test('exactly one replica is the leader after a user deletes the lease', async () => {
     await startBoth();
     world.edit(undefined);
     await world.advance(2 * LEASE_MS, () => expect(world.leaders().length).toBeLessThan(2));
@@ -179,7 +179,7 @@ describe('faults', () => {
     expect(world.leaders()).toEqual([]);
   });
 
-  test('a lease without a duration expires after our own lease duration', async () => {
+  test("a lease without a duration expires after the replica's configured lease duration", async () => {
     world.storeLease({ holder: 'x', durationMs: 0, acquiredAt: 0, renewedAt: 0, transitions: 4 });
     a.start();
     await world.advance(LEASE_MS - 1);
@@ -189,7 +189,7 @@ describe('faults', () => {
     expect(world.lease).toMatchObject({ holder: 'a', durationMs: LEASE_MS, transitions: 5 });
   });
 
-  test('the leader releases the lease if its work throws', async () => {
+  test('the leader releases the lease if its workload throws an error', async () => {
     a.onLead = () => Promise.reject(new Error('a bug'));
     a.start();
     const ended = a.done.catch(String);

@@ -82,7 +82,7 @@ async function end({ running, stop }: { stop: AbortController; running: Promise<
 }
 
 describe('EventRecorder', () => {
-  test('writes an Event with all its fields', async () => {
+  test('the recorder writes an Event with all of its fields', async () => {
     const run = start();
     run.recorder.event(regarding(), 'Normal', 'Done', 'all is well');
     await run.idle();
@@ -193,7 +193,7 @@ describe('EventRecorder', () => {
     await end(run);
   });
 
-  test('retries transient failures but not rejections', async () => {
+  test('the recorder retries transient failures but not rejections', async () => {
     const errors: unknown[] = [];
     const run = start({ onError: (error) => errors.push(error) });
     run.sink.failures.push(
@@ -219,7 +219,7 @@ describe('EventRecorder', () => {
     await end(run);
   });
 
-  test('drops the oldest event instead of blocking when the queue is full', async () => {
+  test('the recorder drops the oldest event instead of blocking when its queue is full', async () => {
     const run = start({ capacity: 3 });
     run.sink.hangs = true;
     run.recorder.event(regarding('sending'), 'Normal', 'R', 'm');
@@ -235,7 +235,7 @@ describe('EventRecorder', () => {
     await run.running;
   });
 
-  test('defers events while busy, for at most five minutes and never during shutdown', async () => {
+  test('the recorder defers events for up to five minutes while the operator is busy, but never during shutdown', async () => {
     let isBusy = true;
     const run = start({ isBusy: () => isBusy });
     run.recorder.event(regarding('a'), 'Normal', 'R', 'm');
@@ -259,7 +259,7 @@ describe('EventRecorder', () => {
     expect([run.sink.events.size, run.dropped, run.clock.timers]).toEqual([3, [], 0]);
   });
 
-  test('flushes queued events on shutdown, and drops the rest after two seconds', async () => {
+  test('the recorder flushes queued events on shutdown, and drops any that remain after two seconds', async () => {
     const run = start();
     for (const name of ['a', 'b', 'c']) run.recorder.event(regarding(name), 'Normal', 'R', 'm');
     await end(run);
@@ -276,7 +276,7 @@ describe('EventRecorder', () => {
     expect(slow.dropped.map(({ why }) => why)).toEqual(['stopped', 'stopped', 'stopped']);
   });
 
-  test('truncates long names and messages, and uses the default namespace for cluster-scoped objects', async () => {
+  test('the recorder truncates long names and messages, and uses the default namespace for cluster-scoped objects', async () => {
     const run = start();
     const name = `${'x'.repeat(232)}.-${'y'.repeat(19)}`;
     run.recorder.event({ ...regarding(name), namespace: undefined }, 'Normal', 'R', 'm'.repeat(2000));

@@ -73,7 +73,7 @@ const writeTwoObjects = (server: FakeCollection): void => {
 };
 
 describe('the initial sync', () => {
-  test('uses a single WatchList stream for the initial objects and later changes', async () => {
+  test('the reflector uses a single WatchList stream for the initial objects and later changes', async () => {
     const { clock, server, store, synced, reflector, stop } = start({}, writeTwoObjects);
     expect(reflector.state).toBe('starting');
     await reflector.ready;
@@ -88,7 +88,7 @@ describe('the initial sync', () => {
     await stop();
   });
 
-  test('falls back to paginated lists immediately if the server does not support WatchList', async () => {
+  test('the reflector immediately falls back to paginated lists if the server does not support WatchList', async () => {
     const { server, store, synced, failures, reflector, stop } = start({}, (fake) => {
       fake.servesWatchList = false;
       for (const name of ['a', 'b', 'c', 'd', 'e']) fake.write(name, name);
@@ -102,7 +102,7 @@ describe('the initial sync', () => {
     await stop();
   });
 
-  test('falls back to a list after two WatchList requests get no response', async () => {
+  test('the reflector falls back to a list after two WatchList requests go unanswered', async () => {
     const { clock, server, store, reflector, stop } = start({}, (fake) => {
       writeTwoObjects(fake);
       fake.faults.push('silent', 'silent');
@@ -113,7 +113,7 @@ describe('the initial sync', () => {
     await stop();
   });
 
-  test('restarts a list whose continue token expires', async () => {
+  test('the reflector restarts a list whose continue token expires', async () => {
     const { clock, store, failures, stop } = start({}, (server) => {
       server.servesWatchList = false;
       server.maxPage = 1;
@@ -153,7 +153,7 @@ describe('the initial sync', () => {
 });
 
 describe('the watch', () => {
-  test('resumes from the last event or bookmark without relisting', async () => {
+  test('a watch resumes from the last event or bookmark without relisting', async () => {
     const { clock, server, store, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     server.write('a', 3);
@@ -188,7 +188,7 @@ describe('the watch', () => {
     await stop();
   });
 
-  test('restarts a watch after 150 s of silence, and bookmarks reset that timer', async () => {
+  test('a watch is restarted after 150 s of silence, and bookmarks reset that timer', async () => {
     const { clock, server, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     await clock.advance(140_000);
@@ -204,7 +204,7 @@ describe('the watch', () => {
     await stop();
   });
 
-  test('does not hot-loop if the stream closes immediately without an event', async () => {
+  test('the reflector does not hot-loop if the stream closes immediately without an event', async () => {
     const { clock, server, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     await clock.advance(2000);
@@ -217,7 +217,7 @@ describe('the watch', () => {
     await stop();
   });
 
-  test('requests a random watch timeout between 300 and 600 s', async () => {
+  test('the reflector requests a random watch timeout between 300 and 600 s', async () => {
     const timeouts: number[] = [];
     for (const chance of [0, 0.5, 0.999]) {
       const { server, reflector, stop } = start({ random: () => chance }, (fake) => {
@@ -234,7 +234,7 @@ describe('the watch', () => {
     expect(timeouts).toEqual([300, 450, 600]);
   });
 
-  test('honours the Retry-After of a 429 response', async () => {
+  test('the reflector honours the Retry-After header of a 429 response', async () => {
     const { clock, server, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     server.faults.push({ status: 429, retryAfterMs: 7000 });
@@ -249,7 +249,7 @@ describe('the watch', () => {
     await stop();
   });
 
-  test('backs off from 0.8 s to 15 s, and resets after two minutes without failures', async () => {
+  test("the reflector's back-off grows from 0.8 s to 15 s, and resets after two minutes without failures", async () => {
     const { clock, server, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     await clock.advance(2000);
@@ -279,7 +279,7 @@ describe('the watch', () => {
     await stop();
   });
 
-  test('stops in any state when aborted, and leaks no timers', async () => {
+  test('the reflector stops in any state when aborted, and does not leak timers', async () => {
     const states = [[], ['silent'], ['network']] as const;
     for (const faults of states) {
       const { clock, server, stop } = start({}, (fake) => fake.faults.push(...faults));
@@ -291,7 +291,7 @@ describe('the watch', () => {
 });
 
 describe('faults that must not corrupt the store', () => {
-  test('skips an object that cannot be projected, and keeps its last known state', async () => {
+  test('the reflector skips an object that cannot be transformed, and keeps its last known state', async () => {
     const { clock, server, store, skipped, reflector, stop } = start({}, (fake) => {
       writeTwoObjects(fake);
       fake.write('c', 'unreadable');
@@ -311,7 +311,7 @@ describe('faults that must not corrupt the store', () => {
     await stop();
   });
 
-  test('reports a listener error and keeps watching', async () => {
+  test('the reflector reports a listener error and keeps watching', async () => {
     const errors: unknown[] = [];
     const { server, store, reflector, stop } = start({
       hooks: { onListenerError: (error) => errors.push(error) },
@@ -365,7 +365,7 @@ describe('faults that must not corrupt the store', () => {
     await stop();
   });
 
-  test('resumes from the newest resourceVersion after replayed events', async () => {
+  test('the reflector resumes from the newest resourceVersion after replayed events', async () => {
     const { clock, server, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     server.write('a', 3);
@@ -388,7 +388,7 @@ describe('faults that must not corrupt the store', () => {
     await stop();
   });
 
-  test('accepts older objects after an etcd restore with bumped revisions', async () => {
+  test('the reflector accepts older objects after an etcd restore with bumped revisions', async () => {
     const { clock, server, store, synced, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     const backup = new Map(server.objects);
@@ -405,7 +405,7 @@ describe('faults that must not corrupt the store', () => {
     await stop();
   });
 
-  test('recovers within a minute from an etcd restore without bumped revisions', async () => {
+  test('the reflector recovers within a minute from an etcd restore without bumped revisions', async () => {
     const { clock, server, store, synced, stop } = start({}, (fake) => {
       for (let count = 0; count < 900; count += 1) fake.tick();
       writeTwoObjects(fake);

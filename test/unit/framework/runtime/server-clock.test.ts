@@ -12,11 +12,11 @@ function setup() {
 
 const header = (ms: number): string => new Date(ms).toUTCString();
 
-test('uses local time until the first response from the server', () =>
+test('the server clock uses local time until the first response from the API server', () =>
   expect(setup().clock.now()).toBe(START));
 
 test.each([10 * MINUTE, -10 * MINUTE, 10_000])(
-  'follows the server and reports the skew if the local clock is %d ms ahead',
+  "the clock follows the API server's time and reports the skew if the local clock is %d ms ahead",
   (skew) => {
     const { clock, told: reported } = setup();
     clock.synchronize(header(START - skew));
@@ -26,7 +26,7 @@ test.each([10 * MINUTE, -10 * MINUTE, 10_000])(
 );
 
 test.each([0, 900, -2_900])(
-  'a difference of %d ms is within the tolerance for header precision and latency',
+  'a clock difference of %d ms is within the tolerance for Date header precision and latency',
   (skew) => {
     const { clock, told: reported } = setup();
     clock.synchronize(header(START - skew));
@@ -35,7 +35,7 @@ test.each([0, 900, -2_900])(
   },
 );
 
-test('reports persistent skew once, and again when it ends', async () => {
+test('persistent clock skew is reported once, and again when it ends', async () => {
   const { base, clock, told: reported } = setup();
   for (let second = 0; second < 5; second += 1) {
     clock.synchronize(header(base.now() - 10 * MINUTE));
@@ -46,14 +46,14 @@ test('reports persistent skew once, and again when it ends', async () => {
   expect(clock.now()).toBe(base.now());
 });
 
-test.each(['', 'yesterday', '2026-13-45'])('ignores an invalid Date header: %j', (date) => {
+test.each(['', 'yesterday', '2026-13-45'])('the server clock ignores an invalid Date header: %j', (date) => {
   const { clock, told: reported } = setup();
   clock.synchronize(date);
   expect(clock.now()).toBe(START);
   expect(reported).toEqual([]);
 });
 
-test('measures durations with the local clock', async () => {
+test('durations are measured with the local clock', async () => {
   const { base, clock } = setup();
   clock.synchronize(header(START + 10 * MINUTE));
   let isDone = false;

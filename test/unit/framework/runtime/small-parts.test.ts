@@ -23,7 +23,7 @@ describe('resource versions', () => {
     }
   });
 
-  test('non-numeric resource versions have no order', () => {
+  test('non-numeric resource versions cannot be ordered', () => {
     for (const odd of ['', '01', '-1', '1.5', 'abc', ' 1']) {
       expect(compareResourceVersions(odd, '5')).toBeUndefined();
       expect([isOlder(odd, '5'), isOlder('5', odd)]).toEqual([false, false]);
@@ -45,7 +45,7 @@ describe('metadata', () => {
     expect(readIdentity({ metadata: { name: 'n', resourceVersion: '1' } }).key).toBe('n');
   });
 
-  test('rejects missing metadata, and ignores inherited properties', () => {
+  test('the metadata parser rejects missing metadata, and ignores inherited properties', () => {
     for (const raw of [
       null,
       undefined,

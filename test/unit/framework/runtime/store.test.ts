@@ -55,7 +55,7 @@ describe('Store', () => {
     expect(store.upsert({ key: 'a', resourceVersion: '10000000000000000', tags: [] })).toBe(true);
   });
 
-  test('keeps an object that was created after the list was taken', () => {
+  test('the store keeps an object that was created after the list was taken', () => {
     const { store, changes } = setup();
     store.replaceAll([], '10');
     store.upsert(item('mine', 12));
@@ -108,7 +108,7 @@ describe('Store', () => {
     expect(store.upsert(item('a', 7))).toBe(true);
   });
 
-  test('detects an etcd restore only if the list is recent enough to include the cached version', () => {
+  test('the store detects an etcd restore only if the list is recent enough to include the cached version', () => {
     const { store } = setup();
     store.replaceAll([item('a', 50)], '60');
     expect(store.detectsRestore([item('a', 40)], '60')).toBe(true);
@@ -124,7 +124,7 @@ describe('Store', () => {
     expect([store.get('a')?.tags, changes.length]).toEqual([['new'], 2]);
   });
 
-  test('a listed object that cannot be projected keeps its last known state', () => {
+  test('a listed object that cannot be transformed keeps its last known state', () => {
     const { store } = setup();
     store.replaceAll([item('a', 1), item('b', 1)], '10');
     store.replaceAll([], '20', { retain: new Set(['a']) });
@@ -279,7 +279,7 @@ function follow(seen: Map<string, Item>, newest: Map<string, number>, change: St
   seen.set(change.key, change.after);
 }
 
-describe('a store with one part per namespace', () => {
+describe('a store that is partitioned by namespace', () => {
   const setupParts = () => {
     const { store, changes } = setup();
     return { store, changes, a: store.part('a'), b: store.part('b') };
@@ -317,7 +317,7 @@ describe('a store with one part per namespace', () => {
     expect(store.upsert(item('b/x', 55))).toBe(true);
   });
 
-  test('keeps an object that was written after the list was taken', () => {
+  test('a partitioned store keeps an object that was written after the list was taken', () => {
     const { store, a } = setupParts();
     a.replaceAll([], '10');
     store.upsert(item('a/x', 15));
@@ -337,7 +337,7 @@ describe('a store with one part per namespace', () => {
 });
 
 describe('a listener that subscribes late', () => {
-  test('receives existing objects as creations, and then changes until it is aborted', () => {
+  test('a late subscriber receives existing objects as create events, then receives changes until it is aborted', () => {
     const { store } = setup();
     store.replaceAll([item('a', 1), item('b', 2)], '10');
     const until = new AbortController();

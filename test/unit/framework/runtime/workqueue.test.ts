@@ -9,7 +9,7 @@ function setup(options: Partial<WorkQueueOptions> = {}): { clock: FakeClock; que
 }
 
 describe('WorkQueue', () => {
-  test('returns keys in FIFO order without duplicates', async () => {
+  test('the workqueue returns keys in FIFO order without duplicates', async () => {
     const { queue } = setup();
     for (const key of ['a', 'b', 'a', 'c']) queue.add(key);
     expect(queue.length).toBe(3);
@@ -17,7 +17,7 @@ describe('WorkQueue', () => {
     expect(queue.length).toBe(0);
   });
 
-  test('reports how long each key waited in the queue', async () => {
+  test('the workqueue reports how long each key waited', async () => {
     const waited: number[] = [];
     const { clock, queue } = setup({ onWaited: (ms) => waited.push(ms) });
     queue.add('a');
@@ -30,7 +30,7 @@ describe('WorkQueue', () => {
     expect(waited).toEqual([20, 10]);
   });
 
-  test('a key that is added during processing is requeued only after done', async () => {
+  test('a key that is added during processing is requeued only after done() is called', async () => {
     const { queue } = setup();
     queue.add('a');
     expect(await queue.get()).toBe('a');
@@ -105,13 +105,13 @@ describe('WorkQueue', () => {
     expect(await queue.get()).toBe('a');
   });
 
-  test('limits the overall retry rate across all keys', () => {
+  test('the workqueue limits the overall retry rate across all keys', () => {
     const { queue } = setup();
     const delays = Array.from({ length: 502 }, (_, key) => queue.addRateLimited(String(key)));
     expect(delays.slice(498)).toEqual([5, 5, 20, 40]);
   });
 
-  test('shutDown resolves pending and future gets, and ignores new keys', async () => {
+  test('shutDown resolves pending and future get() calls, and new keys are ignored', async () => {
     const { clock, queue } = setup();
     queue.add('worked-on');
     expect(await queue.get()).toBe('worked-on');
@@ -190,7 +190,7 @@ class Model {
   }
 }
 
-test('behaves like a simple model for any sequence of calls', async () => {
+test('the workqueue matches a simple reference model for any sequence of calls', async () => {
   await fc.assert(
     fc.asyncProperty(commands, async (steps) => {
       const { clock, queue } = setup();

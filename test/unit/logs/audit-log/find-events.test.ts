@@ -40,7 +40,7 @@ test('every fixture has a row in README.md and an entry in expected.json', () =>
 });
 
 test.each(Object.entries(expected))(
-  'finds the expected requests and malformed lines in %s',
+  'the log reader finds the expected requests and malformed lines in %s',
   (file, fixture) => {
     const { requests, malformed = [], wrapper } = fixture;
     const found = find(readFileSync(join(FOLDER, file)));
@@ -73,7 +73,7 @@ test.each<[string, string]>([
     `log,time\n${JSON.stringify(LINE).replaceAll('\\"', '""')},2026\n`,
   ],
   ['unmatched closing brackets', `}\n]\n${LINE}`],
-])('finds every event intact and with the correct size given %s', (_, log) => {
+])('the log reader returns every event intact and with the correct size given %s', (_, log) => {
   const { events, damaged } = find(log);
   expect(events.length).toBeGreaterThan(0);
   expect(events.map(({ bytes }) => bytes)).toEqual(events.map(() => SIZE));
@@ -93,7 +93,7 @@ test('an unterminated multi-line event does not hide later events', () => {
 /** Hard-wraps text at the given width, as a terminal does. */
 const wrapLines = (text: string, width: number): string => text.replace(RegExp(`.{${width}}`, 'g'), '$&\n');
 
-test('reassembles events that a terminal has wrapped, even between shell prompts', () => {
+test('the log reader reassembles events that a terminal has wrapped, even between shell prompts', () => {
   const quoted = event({ userAgent: 'a "} {" \\' });
   const prompt = 'root@cp-0:~# ';
   for (let width = 40; width < 140; width++) {
@@ -106,14 +106,14 @@ test('reassembles events that a terminal has wrapped, even between shell prompts
   }
 });
 
-test('reassembles hard-wrapped events in indented or quoted text', () => {
+test('the log reader reassembles hard-wrapped events in indented or quoted text', () => {
   for (const prefix of ['  ', '> ']) {
     const log = wrapLines(LINE, 80).replace(/^/gm, prefix);
     expect(find(log)).toMatchObject({ events: [{ event: EVENT, bytes: SIZE }], damaged: [] });
   }
 });
 
-test('lines after a damaged event are still read', () => {
+test('the log reader continues with the lines after a damaged event', () => {
   const docker = JSON.stringify({ log: `${LINE}\n`, stream: 'stdout' });
   const others = [
     'I1124 09:00:01.665900 1 a.go:6] }}}}',
@@ -198,11 +198,11 @@ test.each<[string, RegExp, string[]]>([
       '---\nkind: ClusterAuditPolicy\n---\nkind: ClusterAuditPolicy',
     ],
   ],
-])('recognizes %s and suggests what to do instead', (_, answer, logs) => {
+])('the log reader recognizes %s and suggests what to do instead', (_, answer, logs) => {
   for (const log of logs) expect([log, find(log).hints[0]]).toEqual([log, expect.stringMatching(answer)]);
 });
 
-test('converts a field of the wrong type if possible, and otherwise rejects the event with a reason', () => {
+test('the log reader converts a field of the wrong type if possible, and otherwise rejects the event with a reason', () => {
   const { user, objectRef } = EVENT;
   const asText = { ...EVENT, user: JSON.stringify(user), objectRef: JSON.stringify(objectRef) };
   expect(find(JSON.stringify(asText)).events).toEqual(find(LINE).events);
@@ -224,7 +224,7 @@ test('a record without a user counts as an authentication failure only if its st
   expect(find(record(200))).toMatchObject({ events: [], damaged: [[1, expect.stringContaining('no user')]] });
 });
 
-test('in a table row, ignores null fields outside bodies and treats timestamps without a zone as UTC', () => {
+test('for an event exported as a table row, null fields outside bodies are ignored and timestamps without a time zone are treated as UTC', () => {
   const requestObject = { kind: 'Lease', spec: { holderIdentity: null } };
   const received = {
     level: 'Request',
@@ -252,7 +252,7 @@ test('in a table row, ignores null fields outside bodies and treats timestamps w
     expect(find(LINE.replaceAll(/(?<=Timestamp":")[^"]+/g, time)).events).toEqual(find(LINE).events);
 });
 
-test('measures a string-encoded body at its original size, and flags a skipped body', () => {
+test('the log reader measures a string-encoded body at its original size, and flags a body that was skipped', () => {
   const level = 'RequestResponse';
   const requestObject = { kind: 'ConfigMap', data: { a: '<é>' } };
   const whole = find(JSON.stringify(event({ level, requestObject })).replaceAll(/[<>]/g, goEscape));
@@ -301,24 +301,24 @@ test('an event that a client sends as its user agent is not read as an event', (
   expect(find(named + LINE).events.map((found) => found.event.userAgent)).toEqual(['} {', undefined]);
 });
 
-test('40,000 nested unterminated events are reported as one damaged event', () => {
+test('the log reader reports 40,000 nested unterminated events as one damaged event', () => {
   const start = '{"kind":"Event","apiVersion":"audit.k8s.io/v1","a":';
   expect(find(start.repeat(40_000)).damaged).toHaveLength(1);
 });
 
-test('200,000 brackets after an unterminated event produce no events', () => {
+test('the log reader does not find any events in 200,000 brackets that follow an unterminated event', () => {
   const log = `{"kind":"Event","a":[\n${'}\n{\n'.repeat(200_000)}`;
   expect(find(log).events).toEqual([]);
 });
 
-test('reports a k0s line with an invalid escape sequence as damaged', () => {
+test('the log reader reports a k0s line with an invalid escape sequence as damaged', () => {
   for (const escape of ['\\q', '\\Uffffffff', '\\x'])
     expect(
       find(`time="2026" level=info msg="{\\"auditID\\":\\"${escape}\\"}" component=kube-apiserver`),
     ).toMatchObject({ events: [], damaged: [[1, expect.anything()]] });
 });
 
-test('joins the chunks of a k0s line even if their timestamps differ', () => {
+test('the log reader joins the chunks of a k0s line even if their timestamps differ', () => {
   const pieces = [LINE.slice(0, 100), LINE.slice(100)].map(
     (piece, index) =>
       `2026-11-24T09:00:0${index}.1Z time="2026-11-24 09:00:0${index}" level=info msg=${JSON.stringify(piece)} chunk=${index + 1} component=kube-apiserver`,
@@ -326,7 +326,7 @@ test('joins the chunks of a k0s line even if their timestamps differ', () => {
   expect(find(pieces.join('\n'))).toMatchObject({ events: [{ event: EVENT }], damaged: [] });
 });
 
-test('reassembles a k0s event wherever Docker or containerd splits its chunks again', () => {
+test('the log reader reassembles a chunked k0s event even if Docker or containerd has split the chunks further', () => {
   const k0s = (piece: string, index: number): string =>
     `time="2026-11-24 09:00:00" level=info msg=${JSON.stringify(piece)} chunk=${index + 1} component=kube-apiserver\n`;
   const docker = (log: string): string => JSON.stringify({ log, stream: 'stdout' });
@@ -343,7 +343,7 @@ test('reassembles a k0s event wherever Docker or containerd splits its chunks ag
   }
 });
 
-test('separates the bodies from an event regardless of which fields the bodies contain', () => {
+test('the log reader separates the bodies from an event regardless of which fields the bodies contain', () => {
   const names = fc.constantFrom('requestObject', 'responseObject', 'a', 'items', '"}', '\\');
   const body = fc.dictionary(
     names,
@@ -364,13 +364,13 @@ test('separates the bodies from an event regardless of which fields the bodies c
   );
 });
 
-test("problems report the line number but never the line's content", () => {
+test("a problem in a log is reported with the line number but never the line's content", () => {
   const { damaged, others } = find(`password\n{"secret":"s3cr3t\n${LINE.slice(0, 200)}\n"x"\n\0\n`);
   expect(damaged).toEqual([[3, 'the audit event is damaged or cut off']]);
   expect(others).toBe(3);
 });
 
-test('does not throw on JSON that is nested 100,000 levels deep', () => {
+test('the log reader does not throw on JSON that is nested 100,000 levels deep', () => {
   const deep = '['.repeat(1e5) + ']'.repeat(1e5);
   const lines = [`{"a":${deep}}`, deep, LINE.replace('"annotations":{', `"annotations":{"a":${deep},`)];
   expect(() => find(lines.join('\n'))).not.toThrow();
@@ -381,7 +381,7 @@ test('does not throw on JSON that is nested 100,000 levels deep', () => {
   expect(measureManagedFields(body)).toBe(0);
 });
 
-test('reports a truncated line among complete lines', () => {
+test('the log reader reports a truncated line among complete lines', () => {
   const line = JSON.stringify(event());
   const answer = { stream: {}, values: [line, line.slice(0, -20)].map((text) => ['1', text]) };
   const { events, damaged } = find(`${JSON.stringify(answer)}\n`);
@@ -412,7 +412,7 @@ const WRAPPINGS: readonly ((inner: Json) => unknown)[] = [
   (inner) => ({ TableName: 'PrimaryResult', ...inner, user: JSON.stringify(inner.user) }),
 ];
 
-test('events are read in any layout, with any indentation and either line ending', () => {
+test('the log reader accepts events in any layout, with any indentation and with LF or CRLF line endings', () => {
   const brackets = fc.string({ unit: fc.constantFrom('{', '}', '[', ']', ',', '"', '\\', ' ', '\n', 'a') });
   fc.assert(
     fc.property(
@@ -438,7 +438,7 @@ test('events are read in any layout, with any indentation and either line ending
 });
 
 test.each([',\n', '\n'])(
-  'reads indented events separated by %j when the first line has lost its indentation',
+  'the log reader finds indented events separated by %j when the first line has lost its indentation',
   (gap) => {
     const log = [EVENT, EVENT].map((record) => prettyPrint(record, '  ').replace(/^/gm, '    ')).join(gap);
     expect(find(log.trimStart())).toMatchObject({
@@ -448,7 +448,7 @@ test.each([',\n', '\n'])(
   },
 );
 
-test('reports an indented event that is truncated after any line, and still reads the next event', () => {
+test('the log reader reports an indented event that is truncated after any line, and still reads the next event', () => {
   const inner = event({ user: { username: 'mallory' } });
   const indent = (record: Json): string[] => prettyPrint(record, '\t').replace(/^/gm, '  ').split('\n');
   const lines = indent(event({ level: 'Request', requestObject: { spec: [inner, inner] } }));
@@ -465,7 +465,7 @@ function nest(depth: number, isList: boolean): string {
   return `{"a":${open.repeat(depth - 1)}1${close.repeat(depth - 1)}}`;
 }
 
-test('reads events up to the nesting limit and skips deeper ones, in any field and wrapping', () => {
+test('the log reader accepts events up to the nesting limit and skips deeper events, regardless of the field or wrapper format', () => {
   const wrappings: ((line: string) => string)[] = [
     (line) => line,
     (line) => `cp-0 ${line}`,
@@ -497,7 +497,7 @@ test('reads events up to the nesting limit and skips deeper ones, in any field a
   );
 });
 
-test('reports excessive nesting in a text field, in a JSON-encoded string and in OpenTelemetry values', () => {
+test('the log reader reports excessive nesting in a text field, in a JSON-encoded string and in OpenTelemetry values', () => {
   const deep = nest(20_000, true);
   const pair = (key: string, value: string): string => `{"key":"${key}","value":${value}}`;
   const texts = ['stage', 'verb', 'requestURI'].map((key) => pair(key, '{"stringValue":"a"}'));

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { LineFramer } from '../../../../src/logs/audit-log/line-framer.ts';
 
-test('blocks contain every byte and end on a line boundary regardless of how the input is chunked', () => {
+test('the line framer preserves every byte and ends each block on a line boundary, regardless of how the input is chunked', () => {
   const chunks = fc.array(fc.string({ unit: fc.constantFrom('a', 'b', '\n', '\r'), maxLength: 6 }));
   fc.assert(
     fc.property(chunks, (texts) => {

@@ -3,7 +3,7 @@ import { renderCollectorConfig, COLLECTORS } from '../../../../src/logs/collecto
 import { EVERY_CONDITION, getVerifiedPath } from '../../../collectors/policy.ts';
 
 test.each(COLLECTORS)(
-  'the configuration for %s matches the version that was verified with the real program',
+  'the generated configuration for %s matches the one that was verified with the real collector',
   (collector) => {
     expect(renderCollectorConfig(EVERY_CONDITION, collector)).toBe(
       readFileSync(getVerifiedPath(collector), 'utf8'),
@@ -11,7 +11,7 @@ test.each(COLLECTORS)(
   },
 );
 
-test("warns about the OpenTelemetry Collector's omitManagedFields limitation only if the policy uses that field", () => {
+test('the OpenTelemetry Collector configuration warns about its omitManagedFields limitation only if the policy uses that field', () => {
   const rules = [{ level: 'Request' }];
   expect(renderCollectorConfig({ rules }, 'otel')).not.toContain('omitManagedFields cannot');
   expect(renderCollectorConfig({ rules, omitManagedFields: true }, 'otel')).toContain(

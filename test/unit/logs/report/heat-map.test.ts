@@ -36,6 +36,6 @@ test.each([
   [1, 2],
   [1e-9, 1],
   [0, 0],
-])('%d of 1000 bytes maps to heat level %d', (bytes, level) => {
+])('a cell with %d out of 1000 bytes has heat map level %d', (bytes, level) => {
   expect(computeHeatLevel(bytes, 1000)).toBe(level);
 });

@@ -28,7 +28,7 @@ function renderFirstPolicies(policies: number, log: Partial<LogSummary> = {}): s
   return stripMarkup(render({ log: { ...whole.log, ...log }, policies: first, comparisons: [] }, texts));
 }
 
-test('the report has no scripts, and its Content-Security-Policy allows only its own stylesheet', () => {
+test('the HTML report has no scripts, and its Content-Security-Policy allows only its own stylesheet', () => {
   const page = render();
   const [, style = ''] = /<style>([\s\S]*?)<\/style>/.exec(page) ?? [];
   const hash = createHash('sha256').update(style).digest('base64');
@@ -36,7 +36,7 @@ test('the report has no scripts, and its Content-Security-Policy allows only its
   expect(page).not.toMatch(/<script|\b(?:src|href)="(?!#)|url\(|@import|\bon[a-z]+="|\bstyle="/);
 });
 
-test('names that contain HTML add no elements to the report', () => {
+test('names that contain HTML cannot inject elements into the report', () => {
   // Long names contain `<wbr />` at the points where they may wrap.
   const listTags = (page: string): string[] =>
     page.replaceAll('<wbr />', '').match(/<\/?[a-z][a-z0-9]*/g) ?? [];
@@ -51,7 +51,7 @@ test('names that contain HTML add no elements to the report', () => {
   expect(stripMarkup(hostile)).toContain('<img src=x onerror="window.hurt=1">');
 });
 
-test('throws if the source text of a policy is missing', () => {
+test('rendering the HTML report throws if the source text of a policy is missing', () => {
   expect(() => render({}, [NO_TEXT])).toThrow('2 policies were simulated, but there are 1 texts');
 });
 
@@ -130,7 +130,7 @@ describe('the title and the main figures', () => {
   });
 });
 
-test('reports that an investigation would miss nothing when a policy loses no requests', () => {
+test('the report says that an investigation would not miss anything if a policy still records every request', () => {
   const comparisons = simulation().comparisons.map((comparison) => ({
     ...comparison,
     changes: [],
@@ -139,19 +139,19 @@ test('reports that an investigation would miss nothing when a policy loses no re
   expect(stripMarkup(render({ comparisons }))).toContain('An investigation would miss nothing in this log.');
 });
 
-test('lists each account with its requests and the policies that do not record them', () => {
+test('the report lists each account with its requests and the policies that do not record them', () => {
   expect(stripMarkup(render())).toMatch(
     /jane@example\.org [^%]* 0\.1 % 1,864 events .* get pods\/exec not recorded by next\.yaml 38 .* patch pods 14 /,
   );
 });
 
-test("sorts accounts by total size and shows each account's share", () => {
+test("the report sorts accounts by total size and shows each account's share", () => {
   expect(renderFirstPolicies(0)).toMatch(
     / ServiceAccounts \d+ accounts, .* system:\S+:kustomize-controller .* 14 % 131,614 events .* system:\S+:replicaset-controller .* 9\.1 % /,
   );
 });
 
-test('lists the largest activities under each chart and the main activity of each rule', () => {
+test('the report lists the largest activities under each chart and the main activity for each rule', () => {
   const text = stripMarkup(render());
   expect(text).toContain(' Control plane 44 % 38 % system:kube-controller-manager update leases 23 % ');
   expect(text).toContain(' rule 5 (line 24) None warning ci:deployer get deployments drops 104 MB ');
@@ -165,7 +165,7 @@ test('the Falco table lists only rules that lose events, and a note lists the re
   );
 });
 
-test('marks an incomplete list of accounts as incomplete', () => {
+test('the report says so when its list of accounts is incomplete', () => {
   const { activities } = simulation().log;
   expect(renderFirstPolicies(0)).not.toContain('This list is incomplete');
   expect(renderFirstPolicies(0, { activities: activities.slice(1) })).toContain(
@@ -183,7 +183,7 @@ test('the report warns about a short log and about gaps in the log', () => {
   );
 });
 
-test('a log without timestamps has no daily figures', () => {
+test('the report omits daily figures for a log without timestamps', () => {
   const { log } = simulation();
   for (const key of ['fromMs', 'toMs', 'perDay']) Reflect.deleteProperty(log, key);
   const timeline = { ...log.timeline, bytes: [] };
@@ -193,7 +193,7 @@ test('a log without timestamps has no daily figures', () => {
   expect(text).not.toContain('per day,');
 });
 
-test('unknown numbers are not shown as NaN, undefined or null', () => {
+test('the report does not show unknown numbers as NaN, undefined or null', () => {
   for (const text of [
     stripMarkup(render()),
     renderFirstPolicies(1),

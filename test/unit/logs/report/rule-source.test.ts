@@ -19,12 +19,12 @@ test("a rule's source consists of its dedented lines and the comments directly a
   ]);
 });
 
-test('the last rule ends where the rule list ends, even if the list is not indented', () => {
+test('the source excerpt for the last rule ends where the rule list ends, even if the list is not indented', () => {
   const text = 'rules:\n- level: None\n  users: [a]\nomitStages: []\n---\nother: document\n';
   expect(extractRuleSources(text, [2])).toEqual([['- level: None', '  users: [a]']]);
 });
 
-test('the last rule of a JSON file ends with its closing bracket', () => {
+test("the source excerpt for the last rule in a JSON file ends with the rule's closing bracket", () => {
   const rules = [{ level: 'None' }, { level: 'Metadata' }];
   expect(extractRuleSources(JSON.stringify({ rules }, null, 2), [3, 6])).toEqual([
     ['{', '  "level": "None"', '},'],
@@ -32,7 +32,7 @@ test('the last rule of a JSON file ends with its closing bracket', () => {
   ]);
 });
 
-test('rules that share a line each get the truncated line, and a rule with no line number gets no source', () => {
+test('rules on the same line each show that line truncated, and a rule without a line number has no source excerpt', () => {
   const line = `{"rules": [{"level": "None"}, {"level": "Metadata", "users": ["${'u'.repeat(500)}"]}]}`;
   const [first, second, third] = extractRuleSources(line, [1, 1, undefined]);
   expect(first).toEqual([line.slice(0, 120), '… lines are cut after 120 characters']);
@@ -40,14 +40,14 @@ test('rules that share a line each get the truncated line, and a rule with no li
   expect(third).toEqual([]);
 });
 
-test('a long rule is truncated with a note on the number of omitted lines', () => {
+test('the source excerpt for a long rule is truncated, with a note that says how many lines were omitted', () => {
   const users = Array.from({ length: 40 }, (_, index) => `    - user-${index}`);
   const [source] = extractRuleSources(['- level: None', '  users:', ...users].join('\n'), [1]);
   expect(source).toHaveLength(21);
   expect(source?.at(-1)).toBe('… 22 more lines');
 });
 
-test('only the displayed lines are measured for a rule with many comments', () => {
+test('a rule with 200,000 comment lines is truncated, and the omitted lines do not affect its source excerpt', () => {
   const comments = Array.from({ length: 200_000 }, () => '    #');
   const text = ['- level: None', ...comments, `  users: [${'u'.repeat(200)}]`].join('\n');
   expect(extractRuleSources(text, [1])[0]).toEqual([

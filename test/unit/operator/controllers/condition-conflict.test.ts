@@ -78,7 +78,7 @@ test('a new condition is written even during the back-off for the old condition'
   expect(backoffs).toHaveLength(1);
 });
 
-test('removing a condition backs off after another writer restores it three times', () => {
+test('the operator backs off from removing a condition after another writer restores it three times', () => {
   const { conflict } = setUp();
   for (const at of [0, 2000, 4000]) {
     conflict.recordWrite(bare, undefined, at);
@@ -96,7 +96,7 @@ test('the operator backs off after another writer removes its condition three ti
   expect(conflict.observe(bare, 6000).condition).toBe(OURS);
 });
 
-test('an intact condition is observed unchanged, and forgetting a cluster clears its back-off', () => {
+test('a condition that has not been overwritten is returned unchanged, and forgetting a cluster clears its back-off', () => {
   const { memory, conflict, round } = setUp();
   const standing = { ...bare, condition: { ...OURS, lastTransitionTime: '2026-11-02T00:00:00Z' } };
   for (const at of [0, 2000, 4000]) round(at);

@@ -16,14 +16,14 @@ beforeEach(() => {
   memory.get(key).conflicts = 2;
 });
 
-test('a cluster is forgotten only when its ClusterDeployment is deleted', () => {
+test("a cluster's in-memory state is dropped only when its ClusterDeployment is deleted", () => {
   memory.forgetIfDeleted(key);
   expect(memory.find(key)?.conflicts).toBe(2);
   cache.deployments.remove(key);
   expect(memory.find(key)).toBeUndefined();
 });
 
-test('a deleted cluster keeps only its rollout turn, until the limiter releases it', () => {
+test('a deleted cluster keeps only its rollout limiter state, until the limiter releases it', () => {
   memory.get(key).turn = { isWoken: true };
   cache.deployments.remove(key);
   expect(memory.find(key)).toMatchObject({ conflicts: 0, turn: { isWoken: true } });

@@ -81,7 +81,7 @@ function play(seed: number, index: RevisionIndex, check: (members: FleetMember[]
 describe.each(['fleet', 'namespace'] as const)('with --rollout-scope=%s', (rolloutScope) => {
   const scoped = { ...settings, rolloutScope };
 
-  test('the incremental summary equals the full computation after every change', () => {
+  test('the incrementally updated summary equals a full recomputation after every change', () => {
     for (let seed = 1; seed <= 20; seed += 1) {
       const index = new RevisionIndex(new ClusterStore().revisions, scoped);
       play(seed, index, (members) => {
@@ -92,7 +92,7 @@ describe.each(['fleet', 'namespace'] as const)('with --rollout-scope=%s', (rollo
     }
   });
 
-  test('clusters in the same group are behind the same gate', () => {
+  test('findGate returns the same gate for all clusters in the same group', () => {
     const compared = [];
     for (let seed = 1; seed <= 100; seed += 1) {
       const { revisions } = new ClusterStore();

@@ -41,12 +41,12 @@ const selectUids = (inUse: string[], limit: number) =>
   selectRevisionsToDelete(stored, inUse, limit).map(({ uid }) => uid);
 
 describe('selectRevisionsToDelete', () => {
-  test('keeps the newest unused revisions up to the limit', () => {
+  test('garbage collection keeps the newest unused revisions up to the limit', () => {
     expect(selectUids([], 2)).toEqual(['b', 'a']);
     expect(selectUids([], 4)).toEqual([]);
   });
 
-  test('never deletes a revision that is referenced by digest or short hash, however old', () => {
+  test('a revision that is referenced by digest or short hash is never deleted, regardless of its age', () => {
     expect(selectUids(['a'.repeat(64), 'bbbbbbbb'], 0)).toEqual(['d', 'c']);
   });
 
@@ -67,7 +67,7 @@ describe('selectRevisionsToDelete', () => {
     expect(selectRevisionsToDelete([mixed], ['aaaaaaaa'], 0)).toEqual([]);
   });
 
-  test('never deletes a ControllerRevision whose name has no digest', () => {
+  test('a ControllerRevision whose name does not contain a digest is never deleted', () => {
     const other = readStoredRevision({ metadata: { name: 'audit-policy-not-a-digest', namespace: 'ns' } });
     expect(other.sha256).toBe('');
     expect(selectRevisionsToDelete([other], [], 0)).toEqual([]);
@@ -211,7 +211,7 @@ describe('garbage collection triggers', () => {
           revision('a', 1, { namespace: 'other', resourceVersion: '3', annotations: HALT_ENDED }),
         ),
     ],
-  ])('when %s, enqueues namespaces %j', (_, expected, change) => {
+  ])('when %s, garbage collection is enqueued for namespaces %j', (_, expected, change) => {
     const cache = createStore([revision('a', 1, { annotations: HALT_ENDED }), haltElsewhere, withCanary]);
     cache.configMaps.replaceAll([configMap('d/rolling b/done')], '2');
     cache.helmReleases.replaceAll([release('dddddddd', '2')], '2');

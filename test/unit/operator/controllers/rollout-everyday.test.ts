@@ -96,7 +96,7 @@ describe('a revision is halted only by its own failure', () => {
 
   describe.each(['kubeadm', 'k0s'] as const)('%s', (kind) => {
     test.each(problems)(
-      '%s in a later cluster holds up only that cluster',
+      '%s in a cluster after the canary blocks only that cluster',
       async (_, begin, expectedText) => {
         const [, second] = await start([kind, 0], [kind, 1], [kind, 2]);
         edit();
@@ -129,7 +129,7 @@ describe('a revision is halted only by its own failure', () => {
     },
   );
 
-  test("while the canary's Machine may still boot, other clusters wait and explain how to proceed", async () => {
+  test("while the canary's Machine may still be booting, other clusters wait and their messages explain how to proceed", async () => {
     const [canary, second] = await startThreeWaves();
     canary!.noQuotaUntil = Infinity;
     edit();
@@ -268,7 +268,7 @@ describe('a halt never silently leaves a new cluster unaudited', () => {
     return model.clusters.get('new')!;
   }
 
-  test('a new cluster receives a halted revision that was already promoted, without lifting the halt', async () => {
+  test('a new cluster receives a halted revision that was already promoted, and the halt stays in effect', async () => {
     await start(['kubeadm', 0], ['kubeadm', 1, { isSusceptible: true }], ['kubeadm', 2]);
     edit('breaks some');
     expect((await create()).runs(model.getPolicyHash('p'))).toBe(true);
@@ -285,7 +285,7 @@ describe('a halt never silently leaves a new cluster unaudited', () => {
   });
 });
 
-describe('the canary represents the clusters that follow it', () => {
+describe('the canary is representative of the clusters that follow it', () => {
   const busy: [string, (cluster: SimulatedCluster) => void][] = [
     ['upgrades Kubernetes', (cluster) => model.changeValues(cluster, { kubernetes: 1 })],
     ['replaces a node', (cluster) => cluster.deleteNode(cluster.plane.nodes[0]!.name)],
@@ -349,7 +349,7 @@ describe('the canary represents the clusters that follow it', () => {
   });
 });
 
-describe('a halt ends only through recovery or change-now', () => {
+describe('a halt is lifted only by recovery or by the change-now annotation', () => {
   test('the suggested command lifts the halt after the broken cluster is deleted', async () => {
     const [canary, second] = await start(
       ['kubeadm', 0, { isSusceptible: true }],

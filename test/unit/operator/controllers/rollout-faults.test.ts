@@ -49,7 +49,7 @@ const running = () =>
     .map(({ name }) => name);
 const reasons = () => clusters.map((cluster) => model.condition(cluster).reason).sort();
 
-test('a revision that broke a cluster while the operator was down reaches no other cluster', async () => {
+test('a revision that broke a cluster while the operator was down does not reach any other cluster', async () => {
   await start();
   edit('breaks all');
   await pass(3);
@@ -134,7 +134,7 @@ test('a revision that breaks many clusters is halted with a single write', async
   expect(model.api.writes).toHaveLength(before + writes.length);
 });
 
-test('a Flux timeout while nodes are replaced neither halts nor fails a good edit', async () => {
+test('a Flux timeout during node replacement does not halt or fail a good edit', async () => {
   await start({ waits: true, retries: true });
   edit('none');
   const seen = new Set<string>();
@@ -150,7 +150,7 @@ function setFlux(traits: Partial<Traits>): void {
   for (const cluster of clusters) cluster.traits = { ...cluster.traits, waits: true, ...traits };
 }
 
-test('a revision that Flux rolls back is never reported as deployed, and reaches no other cluster', async () => {
+test('a revision that Flux rolls back is never reported as deployed, and does not reach any other cluster', async () => {
   await start();
   setFlux({ rollbacks: 1 });
   edit('breaks all');

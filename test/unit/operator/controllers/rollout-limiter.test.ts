@@ -138,7 +138,7 @@ function addRolloutRecord(name: string, earlier = '', last = 'da099788/rolling')
   );
 }
 
-test('each other cluster that is rolling out or being written occupies exactly one slot', () => {
+test('every other cluster that is rolling out or has a write in flight occupies exactly one rollout slot', () => {
   release('a', 'rolling');
   release('b', 'settled');
   slots.acquireSlot('ns/a', 'da099788');
@@ -151,14 +151,14 @@ test('each other cluster that is rolling out or being written occupies exactly o
 });
 
 test.each(['settled', 'not installed'] as const)(
-  'a HelmRelease that is %s does not occupy a slot',
+  'a HelmRelease that is %s does not occupy a rollout slot',
   (state) => {
     release('a', state);
     expect(countOthersChanging('ns/b')).toBe(0);
   },
 );
 
-test('a HelmRelease whose ClusterDeployment is missing or deleted does not occupy a slot', () => {
+test('a HelmRelease whose ClusterDeployment is missing or deleted does not occupy a rollout slot', () => {
   release('x', 'rolling');
   expect(countOthersChanging('ns/b')).toBe(0);
   release('a', 'rolling');
@@ -186,7 +186,7 @@ test('KCM-managed rollouts free their slots when KCM is installed, and take them
   expect(countOthersChanging('ns/c')).toBe(2);
 });
 
-test('wakes one cluster per free slot, oldest first, and wakes the next if a slot goes unused', () => {
+test('the limiter requeues one cluster per free slot, oldest first, and requeues the next if a slot goes unused', () => {
   release('a', 'rolling');
   release('b', 'rolling');
   for (const name of ['c', 'd', 'e']) slots.finishReconcile(`ns/${name}`, 'turn');
@@ -199,7 +199,7 @@ test('wakes one cluster per free slot, oldest first, and wakes the next if a slo
   expect(woken).toEqual(['ns/c', 'ns/d', 'ns/e']);
 });
 
-test('a woken cluster that has to wait again is woken again', () => {
+test('a requeued cluster that still has to wait is requeued again later', () => {
   release('a', 'rolling');
   release('b', 'rolling');
   slots.finishReconcile('ns/c', 'turn');
@@ -224,7 +224,7 @@ test('a stuck rollout keeps its slot until Flux gives up', () => {
 describe('a new revision', () => {
   const waitsForCanary = (name: string) => fleet(`ns/${name}`).gate === 'canary';
 
-  test('goes to one cluster first, and to the others when Flux has rolled it out', () => {
+  test('a new revision goes to one cluster first, and to the others once Flux has rolled it out there', () => {
     release('b', 'settled', {}, '61d03756');
     release('a', 'rolling');
     expect(waitsForCanary('a')).toBe(false);
@@ -236,7 +236,7 @@ describe('a new revision', () => {
     expect(woken).toEqual(['ns/b']);
   });
 
-  test("waits for the canary while the canary's values are being written", () => {
+  test("other clusters wait for the canary while the canary's values are being written", () => {
     for (const name of ['a', 'b']) release(name, 'not installed');
     for (const name of ['a', 'b']) release(name, 'settled');
     cache.policies.upsert(
@@ -247,7 +247,7 @@ describe('a new revision', () => {
     expect(waitsForCanary('a')).toBe(false);
   });
 
-  test('reaches a broken cluster first', () => {
+  test('a new revision is delivered to a broken cluster first', () => {
     for (const name of ['a', 'b']) release(name, 'settled', {}, '61d03756');
     cache.clusters.upsert(
       readCapiCluster({
@@ -260,7 +260,7 @@ describe('a new revision', () => {
     expect(waitsForCanary('b')).toBe(true);
   });
 
-  test('reaches the other clusters when a stuck canary eventually succeeds', () => {
+  test('a new revision reaches the other clusters when a stuck canary eventually succeeds', () => {
     release('c', 'settled', {}, '61d03756');
     release('a', 'failed');
     addRolloutRecord('a', '', 'da099788/stuck');
@@ -272,7 +272,7 @@ describe('a new revision', () => {
     expect([waitsForCanary('c'), woken]).toEqual([false, ['ns/c']]);
   });
 
-  test('uses every free slot if --canary is off', () => {
+  test('a new revision uses every free rollout slot if --canary is off', () => {
     slots = createLimiter({ canary: false });
     release('a', 'rolling');
     release('b', 'rolling');
@@ -283,7 +283,7 @@ describe('a new revision', () => {
     expect([waitsForCanary('c'), woken]).toEqual([false, ['ns/c']]);
   });
 
-  test('needs no canary if a cluster has run the revision before', () => {
+  test('a revision does not need a canary if a cluster has run it before', () => {
     release('a', 'rolling');
     release('b', 'settled');
     addRolloutRecord('b', 'da099788/done/2025-12-31T00:00:00Z');
@@ -291,7 +291,7 @@ describe('a new revision', () => {
   });
 });
 
-test('a write with an unknown outcome keeps its slot until the next reconcile', () => {
+test('a cluster keeps its rollout slot until the next reconcile if the outcome of its write is unknown', () => {
   release('a', 'settled');
   slots.acquireSlot('ns/a', 'da099788');
   slots.retainSlot('ns/a');
@@ -301,7 +301,7 @@ test('a write with an unknown outcome keeps its slot until the next reconcile', 
   expect(countOthersChanging('ns/b')).toBe(0);
 });
 
-test('a cluster that moves to a higher wave no longer holds the next wave back', () => {
+test('a cluster that moves to a later wave no longer blocks the next wave', () => {
   release('a', 'rolling');
   deployment('a', '0');
   release('c', 'settled');
@@ -321,7 +321,7 @@ test('a halt written by version 0.1.0 for two clusters is attributed to the firs
   expect(fleet('ns/c').desired?.halt).toEqual({ namespace: 'ns', cluster: 'a', error: 'late' });
 });
 
-test('a cluster whose reconcile has failed still holds the next wave back', () => {
+test('a cluster whose reconcile has failed still blocks the next wave', () => {
   for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
     release(name, 'settled');
     deployment(name, wave);
@@ -339,7 +339,7 @@ test('a cluster whose reconcile has failed still holds the next wave back', () =
 test.each([
   ['until it is restored', 'da099788', true],
   ['unless no stored revision is left', '61d03756', false],
-])('a cluster without its ConfigMap holds the next wave back, %s', (_, hash, isBehind) => {
+])('a cluster whose ConfigMap is missing blocks the next wave, %s', (_, hash, isBehind) => {
   for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
     release(name, 'settled', {}, hash);
     deployment(name, wave);
@@ -355,7 +355,7 @@ test.each([
   expect(waitsForWave('ns/c')).toBe(isBehind);
 });
 
-test('an edit made while the lower wave is being reconciled still waits for that wave', () => {
+test('an edit made while an earlier wave is being reconciled still waits for that wave', () => {
   for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
     release(name, 'settled');
     deployment(name, wave);
@@ -368,7 +368,7 @@ test('an edit made while the lower wave is being reconciled still waits for that
   expect(waitsForWave('ns/c')).toBe(true);
 });
 
-test('an edit that is no longer on hold waits for the lower waves', () => {
+test('an edit that is no longer on hold waits for the earlier waves', () => {
   const edit = (annotations: Record<string, string>) => {
     const metadata = { ...meta('p'), uid: 'p', annotations };
     cache.policies.upsert(
@@ -426,7 +426,7 @@ describe.each([
   });
 });
 
-test('a waiting cluster is woken when its canary is deleted, so that its condition can request manual action', () => {
+test('a waiting cluster is requeued when its canary is deleted, so that its condition can request manual action', () => {
   const { sha256 = '' } = POLICY.content.accepted ?? {};
   const annotations = { 'auditpolicy.dev/canary': 'ns/a/a' };
   release('a', 'rolling');

@@ -24,7 +24,7 @@ async function findViolations(
   return found;
 }
 
-test(`${COUNT} random histories of edits, failures and outages violate no rollout invariant`, async () =>
+test(`${COUNT} random sequences of edits, failures and outages do not violate any rollout invariant`, async () =>
   expect(
     await findViolations(
       Array.from({ length: COUNT }, (_, index) => index + 1),
@@ -32,7 +32,7 @@ test(`${COUNT} random histories of edits, failures and outages violate no rollou
     ),
   ).toEqual({}));
 
-test('histories that once exposed bugs violate no invariant', async () => {
+test('event sequences that once exposed bugs do not violate any invariant', async () => {
   expect(await findViolations(REGRESSION_SEEDS, true)).toEqual({});
   expect(await findViolations(REGRESSION_SEEDS_WITHOUT_EVERYDAY_EVENTS, false)).toEqual({});
 });

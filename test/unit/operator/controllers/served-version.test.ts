@@ -23,7 +23,7 @@ function version(name: string) {
 }
 
 describe('watchServedVersion', () => {
-  test('uses only the first API version while it is served', async () => {
+  test('watchServedVersion uses only the first API version as long as it is served', async () => {
     const [a, b] = [version('a'), version('b')];
     const watcher = watchServedVersion([a.watcher, b.watcher]);
     expect(await watcher.list(REQUEST)).toEqual(page('a'));
@@ -31,7 +31,7 @@ describe('watchServedVersion', () => {
     expect(b.state.asked).toBe(0);
   });
 
-  test('sticks with a working API version until it is no longer served', async () => {
+  test('watchServedVersion keeps using a working API version until it is no longer served', async () => {
     const [a, b] = [version('a'), version('b')];
     a.state.served = false;
     const watcher = watchServedVersion([a.watcher, b.watcher]);
@@ -43,7 +43,7 @@ describe('watchServedVersion', () => {
     expect(await watcher.list(REQUEST)).toEqual(page('a'));
   });
 
-  test('throws NotFound after trying each API version once', async () => {
+  test('watchServedVersion throws NotFound after trying each API version once', async () => {
     const [a, b] = [version('a'), version('b')];
     a.state.served = b.state.served = false;
     await expect(watchServedVersion([a.watcher, b.watcher]).list(REQUEST)).rejects.toMatchObject({
@@ -52,7 +52,7 @@ describe('watchServedVersion', () => {
     expect([a.state.asked, b.state.asked]).toEqual([1, 1]);
   });
 
-  test('rethrows errors other than NotFound without trying the next API version', async () => {
+  test('watchServedVersion rethrows errors other than NotFound without trying the next API version', async () => {
     const [a, b] = [version('a'), version('b')];
     Object.assign(a.state, { served: false, error: 'Forbidden' });
     await expect(watchServedVersion([a.watcher, b.watcher]).list(REQUEST)).rejects.toMatchObject({

@@ -26,13 +26,13 @@ test.each([
   ['the status changes', withCondition({ ...condition, status: 'True' })],
   ['the reason changes', withCondition({ ...condition, reason: 'PolicyRefused' })],
   ['the message changes', withCondition({ ...condition, message: 'it is bad' })],
-])('emits an Event when %s', (_case, given) =>
+])('an Event is emitted when %s', (_case, given) =>
   expect(planEventOnChange(given, condition, REASON)).toEqual([{ reason: REASON, message: 'it is missing' }]),
 );
 
 test.each([
   ['the condition is unchanged', withCondition(condition)],
   ['only the generation changes', withCondition({ ...condition, observedGeneration: 1 })],
-])('emits no Event when %s', (_case, given) =>
+])('no Event is emitted when %s', (_case, given) =>
   expect(planEventOnChange(given, condition, REASON)).toEqual([]),
 );

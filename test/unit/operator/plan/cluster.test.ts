@@ -361,7 +361,7 @@ describe('planCluster', () => {
     expect(isMatch ? message : found).toBe(message);
   });
 
-  test('does not repeat an Event once the condition is written', () => {
+  test('an Event is not repeated once the condition has been written', () => {
     const given = without(observed(), 'policy');
     const { condition } = planCluster(given, settings);
     if (typeof condition === 'string') throw new Error('a condition is expected');
@@ -370,7 +370,7 @@ describe('planCluster', () => {
     expect(again.events).toEqual([]);
   });
 
-  test('plans no writes or Events for a ClusterDeployment that is being deleted', () => {
+  test('the plan has no writes or Events for a ClusterDeployment that is being deleted', () => {
     const deleting = { ...deployment(), deleting: true };
     expect(planCluster({ ...edited, deployment: deleting }, settings)).toEqual({
       actions: [],

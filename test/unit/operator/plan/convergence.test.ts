@@ -197,7 +197,7 @@ describe('planner invariants for arbitrary states', () => {
     );
   });
 
-  test('a foreign ConfigMap is only written to adopt it, and only if it has the desired revision', () => {
+  test('the operator writes to a foreign ConfigMap only to adopt it, and only if it contains the desired revision', () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
         const { configMap: found, policy: named, helmRelease: release } = observed;

@@ -18,14 +18,14 @@ import {
 
 const plan = (cluster: Observed) => planCluster(cluster, settings);
 
-describe('a HelmRelease that is created again, while 10 other clusters change', () => {
+describe('a HelmRelease that is recreated while 10 other clusters are rolling out', () => {
   const recreated = observed({ helmRelease: helmRelease({ status: {} }), fleet: others(10) });
 
-  test('waits if Cluster API knows the cluster', () => {
+  test('a recreated HelmRelease waits for a rollout slot if its Cluster API Cluster exists', () => {
     expect(plan({ ...recreated, capiCluster: capiCluster() }).actions.filter(changesValues)).toEqual([]);
   });
 
-  test('gets its policy at once if nobody knows the cluster', () => {
+  test('a recreated HelmRelease gets its policy immediately if there is no Cluster API Cluster', () => {
     expect(plan(recreated).actions.filter(changesValues)).toMatchObject([{ hash: metadata.hash }]);
   });
 });
@@ -36,17 +36,17 @@ describe('a rollout whose ConfigMap is deleted', () => {
     storedRevisions: [metadata.sha256],
   });
 
-  test('keeps its slot until the ConfigMap is restored', () => {
+  test('a rollout whose ConfigMap is deleted keeps its slot until the ConfigMap is restored', () => {
     expect(toFleetMember(lost)?.takesSlot).toBe(true);
   });
 
-  test('takes no slot in a paused cluster, where nothing is restored', () => {
+  test('a paused cluster whose ConfigMap is deleted does not occupy a slot, because the ConfigMap is not restored', () => {
     const paused = deployment({ auditPolicy: 'p' }, {}, { 'auditpolicy.dev/paused': 'true' });
     expect(toFleetMember({ ...lost, deployment: paused })?.takesSlot).toBe(false);
   });
 });
 
-describe('a ConfigMap that the values do not name, and whose ControllerRevision is deleted', () => {
+describe('an unreferenced ConfigMap whose ControllerRevision has been deleted', () => {
   const record = `${request.hash}/applied/2026-11-01T10:00:00Z`;
   const recorded = { annotations: { 'auditpolicy.dev/changes': record } };
   const cleared = {
@@ -60,16 +60,16 @@ describe('a ConfigMap that the values do not name, and whose ControllerRevision 
   test.each([
     ['the policy was cleared', cleared],
     ['the HelmRelease was recreated', recorded],
-  ])('gets another policy after %s', (_case, parts) => {
+  ])('an unreferenced ConfigMap does not block the delivery of another policy after %s', (_case, parts) => {
     expect(plan(cluster(parts)).actions.filter(changesValues)).toMatchObject([{ hash: metadata.hash }]);
   });
 
-  test('is deleted after its retention', () => {
+  test('an unreferenced ConfigMap is deleted after its retention period', () => {
     const { actions } = plan({ ...cluster(cleared), deployment: deployment({}) });
     expect(actions).toMatchObject([{ type: 'DeleteConfigMap' }]);
   });
 
-  test('is foreign if it has other bytes than its record names', () => {
+  test('an unreferenced ConfigMap is treated as foreign if its content does not match its rollout record', () => {
     const { actions, condition } = plan(cluster({ ...recorded, data: { policy: 'theirs' } }));
     expect(condition).toMatchObject({ reason: 'NameConflict' });
     expect(actions).toEqual([]);

@@ -35,7 +35,7 @@ const annotations = {
 const desiredState = { yaml, sha256, owner, policy: 'p', changes: [] };
 
 describe('ConfigMap bodies', () => {
-  test('builds a new ConfigMap', () =>
+  test('builds the manifest for a new ConfigMap', () =>
     expect(buildConfigMap(deployment(), desiredState)).toStrictEqual({
       apiVersion: 'v1',
       kind: 'ConfigMap',
@@ -144,7 +144,7 @@ describe('ConfigMap bodies', () => {
     });
   });
 
-  test('a patch writes the revert count', () => {
+  test('a ConfigMap patch includes the revert count', () => {
     const reverts = { helmReleaseUid: 'hr-uid', count: 2 };
     expect(buildConfigMapPatch(configMap(content), deployment(), { ...desiredState, reverts })).toMatchObject(
       {
@@ -160,7 +160,7 @@ describe('ConfigMap bodies', () => {
     });
   });
 
-  test('a reset removes the labels, annotations, owners and data of other writers', () => {
+  test('resetting a ConfigMap removes the labels, annotations, owners and data that other writers added', () => {
     const found = { ...configMap(content), extraBinaryKeys: ['x'] };
     const reset = [
       { op: 'replace', path: '/metadata/resourceVersion', value: '30' },
@@ -183,12 +183,12 @@ describe('ConfigMap bodies', () => {
     });
   });
 
-  test('finalizers are only removed from the ConfigMap with the observed uid', () =>
+  test('finalizers are removed only if the ConfigMap still has the observed UID', () =>
     expect(buildFinalizerRemoval(configMap(content))).toStrictEqual({
       metadata: { uid: configMap(content).uid, finalizers: null },
     }));
 
-  test('a released ConfigMap records the release time, its ClusterDeployment and the previous health', () =>
+  test("a released ConfigMap records when it was released, its ClusterDeployment and the cluster's previous health", () =>
     expect(
       buildReleasedPatch(configMap(content), deployment(), {
         releasedAt: '2026-11-01T12:00:00Z',
@@ -243,7 +243,7 @@ describe('a halt on a stored revision', () => {
 
   test('a halt survives a round trip through its annotations', () =>
     expect(recorded('late')).toMatchObject({ cluster: 'c', error: 'late', sinceMs: NOW }));
-  test('a halt is truncated to the 256 characters that version 0.1.0 reads', () => {
+  test('a halt annotation is truncated to the 256 characters that version 0.1.0 reads', () => {
     const patch = buildHaltPatch(revision, {
       namespace: 'ns',
       cluster: 'c'.repeat(200),
@@ -254,7 +254,7 @@ describe('a halt on a stored revision', () => {
       metadata: { annotations: { 'auditpolicy.dev/broke': expect.stringMatching(/^.{256}$/) as string } },
     });
   });
-  test('ending a halt replaces it with its end time', () => {
+  test('lifting a halt replaces the halt with the time at which it ended', () => {
     const read = readStoredRevision(buildHaltPatch(revision, undefined, NOW));
     expect(read).toMatchObject({ haltEndedMs: NOW });
     expect(read).not.toHaveProperty('halt');
@@ -274,7 +274,7 @@ describe('the reference in the HelmRelease', () => {
   const metadata = { name: 'c', namespace: 'ns', uid: 'hr-uid' };
   const release = delivered(hash);
 
-  test('applying the reference sends only the three keys and the uid', () =>
+  test("applying the policy reference sends only its three keys and the HelmRelease's UID", () =>
     expect(buildPolicyRefApply(release, hash)).toStrictEqual({
       ...identity,
       metadata,
@@ -284,12 +284,12 @@ describe('the reference in the HelmRelease', () => {
     expect(buildPolicyRefApply(release, hash, '20')).toMatchObject({
       metadata: { ...metadata, resourceVersion: '20' },
     }));
-  test('omits the uid for a HelmRelease that was read from a file', () =>
+  test('the apply body omits the UID for a HelmRelease that was read from a file', () =>
     expect(buildEmptyApply({ ...release, uid: '' })).toStrictEqual({
       ...identity,
       metadata: { name: 'c', namespace: 'ns' },
     }));
-  test('releasing the reference applies no keys', () =>
+  test('giving up ownership of the policy reference sends an empty apply', () =>
     expect(buildEmptyApply(release)).toStrictEqual({ ...identity, metadata }));
   test("removing another writer's reference requires the observed resourceVersion", () =>
     expect(buildPolicyRefRemoval(release)).toStrictEqual([

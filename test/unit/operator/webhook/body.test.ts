@@ -18,7 +18,7 @@ test('at the memory limit, the oldest incomplete request body is dropped', async
   await expect(reading).rejects.toThrow('Premature close');
 });
 
-test('a new request body is rejected while complete bodies fill the memory, and accepted afterwards', async () => {
+test('a new request body is rejected while complete bodies use up the memory limit, and is accepted afterwards', async () => {
   const budget = new BodyBudget(10);
   const validated = Promise.withResolvers<string>();
   const first = incoming();
@@ -35,7 +35,7 @@ test('a new request body is rejected while complete bodies fill the memory, and 
   expect(await budget.withBody(third, text)).toBe('abc');
 });
 
-test('a client that disconnects frees the memory of its body', async () => {
+test('the memory for a request body is freed when its client disconnects', async () => {
   const budget = new BodyBudget(10);
   const first = incoming();
   const reading = budget.withBody(first, text);

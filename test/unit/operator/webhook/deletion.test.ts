@@ -41,7 +41,7 @@ test('the denial does not list clusters that are being deleted', () => {
   expect(admitDeletion(REQUEST, { ...USED, references }).message).toMatch(/ClusterDeployments: stays$/);
 });
 
-test('a policy that is already being deleted may be deleted', () => {
+test('a delete request is allowed for a policy that is already terminating', () => {
   const request = summarizeRequest(remove(policyObject({}, { deletionTimestamp: 'x' })));
   expect(admitDeletion(request, USED)).toEqual({ allowed: true, warnings: [] });
 });

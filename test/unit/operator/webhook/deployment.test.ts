@@ -19,10 +19,10 @@ const getWarnings = (facts: DeploymentFacts, spec: Record<string, unknown> = WIT
   return response.warnings;
 };
 
-test('a reference to a valid policy produces no warning', () =>
+test('a reference to a valid policy does not produce a warning', () =>
   expect(getWarnings({ ...FACTS, policy: GOOD })).toEqual([]));
 
-test('a ClusterDeployment without a reference gets no warning', () =>
+test('a ClusterDeployment without a policy reference does not produce a warning', () =>
   expect(getWarnings(FACTS, {})).toEqual([]));
 
 test.each(['auditpolicy', 'AuditPolicy', 'auditPolicyRef', 'audit-policy', 'audit_policy', 'auditPolciy'])(
@@ -34,7 +34,7 @@ test.each(['auditpolicy', 'AuditPolicy', 'auditPolicyRef', 'audit-policy', 'audi
 );
 
 test.each(['updatePolicy', 'credential', 'serviceSpec', 'policy'])(
-  'the unrelated field spec.%s produces no warning',
+  'the unrelated field spec.%s does not produce a warning',
   (field) => expect(getWarnings(FACTS, { [field]: 'baseline' })).toEqual([]),
 );
 
@@ -95,15 +95,15 @@ describe('ClusterDeployment updates', () => {
   const validate = (after: Record<string, unknown>, facts = FACTS) =>
     admitDeployment(summarizeRequest(update(before, after)), facts).warnings;
 
-  test('an unchanged reference produces no warning', () =>
+  test('an unchanged policy reference does not produce a warning', () =>
     expect(validate(deploymentObject({ ...ONE_NODE, template: 'new' }, { generation: 2 }))).toEqual([]));
 
-  test('an unchanged misspelt field produces no warning', () => {
+  test('an unchanged misspelt field does not produce a warning', () => {
     const typo = deploymentObject({ auditpolicy: 'baseline' });
     expect(admitDeployment(summarizeRequest(update(typo, typo)), FACTS).warnings).toEqual([]);
   });
 
-  test('changing the reference produces all warnings', () =>
+  test('changing the policy reference produces all applicable warnings', () =>
     expect(validate(deploymentObject({ ...ONE_NODE, auditPolicy: 'other' }))).toEqual([
       expect.stringContaining('"other": does not exist'),
       expect.stringContaining('The control plane has 1 node'),
@@ -122,7 +122,7 @@ describe('ClusterDeployment updates', () => {
     ).toEqual([expect.stringContaining('not supported by kube-apiserver 1.35')]);
   });
 
-  test('updating a terminating ClusterDeployment produces no warning', () => {
+  test('updating a terminating ClusterDeployment does not produce a warning', () => {
     const terminating = deploymentObject({ auditPolicy: 'other' }, { deletionTimestamp: 'x' });
     expect(validate(terminating)).toEqual([]);
   });

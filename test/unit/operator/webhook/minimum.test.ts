@@ -29,7 +29,7 @@ describe('creating a policy', () => {
     expect(admitByMinimums(creation(drop('events')), REFUSE)).toEqual(allow());
   });
 
-  test('the denial is a single line that counts the other unmet requirements', () => {
+  test('the denial message is a single line that includes the number of other unmet requirements', () => {
     const { allowed, message } = admitByMinimums(creation({ level: 'None', users: ['a\nb'] }), REFUSE);
     expect(allowed).toBe(false);
     expect(message).toMatch(
@@ -69,7 +69,7 @@ describe('updating a policy that is already below the minimum', () => {
   test.each([
     ['an unrelated edit', [drop('events'), ...BELOW]],
     ['a partial fix', [drop('secrets', { users: ['a'] })]],
-  ])('allows %s with a warning', (_, rules) => {
+  ])('for a policy that is already below the minimum, the webhook allows %s with a warning', (_, rules) => {
     expect(admitByMinimums(edit(BELOW, rules), REFUSE)).toMatchObject({
       allowed: true,
       warnings: [expect.stringContaining('"Access to secrets"')],
@@ -79,11 +79,14 @@ describe('updating a policy that is already below the minimum', () => {
   test.each([
     ['another requirement', [drop('pods/exec'), ...BELOW], '"Shells in containers"'],
     ['the same requirement for more requests', [drop('secrets', { users: ['a', 'b', 'c'] })], 'user=c '],
-  ])('denies an edit that violates %s', (_, rules, expectedText) => {
-    expect(admitByMinimums(edit(BELOW, rules), REFUSE).message).toContain(expectedText);
-  });
+  ])(
+    'for a policy that is already below the minimum, the webhook denies an edit that violates %s',
+    (_, rules, expectedText) => {
+      expect(admitByMinimums(edit(BELOW, rules), REFUSE).message).toContain(expectedText);
+    },
+  );
 
-  test('allows label changes and finalizer removal', () => {
+  test('a policy that is already below the minimum can still have its labels changed and finalizers removed', () => {
     const deleted = buildPolicy([drop('secrets')], {
       generation: 2,
       deletionTimestamp: '2026-01-01T00:00:00Z',
@@ -116,7 +119,7 @@ test.each([
   });
 });
 
-test('an invalid minimum key does not disable the other key', () => {
+test('an invalid key in the minimum ConfigMap does not disable the other key', () => {
   const minimums = readMinimums({ warn: 'rules: [', refuse: MINIMUM });
   expect(admitByMinimums(creation(drop('secrets')), minimums).allowed).toBe(false);
 });

@@ -16,7 +16,7 @@ const REQUIRES_1_36 = { rules: [{ level: 'Metadata', resources: [{ group: '*' }]
 const validate = (policy: unknown, facts = FACTS) => admitPolicy(create(policyObject(policy)), facts);
 
 describe('a policy that no supported kube-apiserver accepts', () => {
-  test("is denied with KCM's exact message, plus a suggestion", () => {
+  test("an invalid policy is denied with KCM's exact message, plus a suggestion", () => {
     expect(validate(BAD)).toEqual({
       allowed: false,
       code: 422,
@@ -27,7 +27,7 @@ describe('a policy that no supported kube-apiserver accepts', () => {
     });
   });
 
-  test('with thousands of errors, the message shows the first and notes that there are more', () => {
+  test('for a policy with thousands of errors, the message shows the first error and notes that there are more', () => {
     const fields = Array.from({ length: MAX_VALUES - 100 }, (_, i) => [`user-${i}`, 1]);
     const { code, message } = validate({ rules: [{ ...Object.fromEntries(fields), level: 'Metdata' }] });
     expect(code).toBe(422);
@@ -56,7 +56,7 @@ describe('a policy that no supported kube-apiserver accepts', () => {
       { rules: [{ level: 'None', users: Array<string>(1100).fill('a'.repeat(1000)) }] },
       'a ConfigMap holds at most 1048576',
     ],
-  ])('denies a policy with %s', (_, policy, part) => {
+  ])('the webhook denies a policy with %s', (_, policy, part) => {
     const { allowed, code, message } = validate(policy);
     expect({ allowed, code }).toEqual({ allowed: false, code: 422 });
     expect(message).toContain(part);
@@ -81,28 +81,28 @@ describe('a policy that no supported kube-apiserver accepts', () => {
 });
 
 describe('allowed requests', () => {
-  test('allows a valid policy without a warning', () =>
+  test('the webhook allows a valid policy without a warning', () =>
     expect(validate(GOOD)).toEqual({ allowed: true, warnings: [] }));
 
-  test('allows a terminating object regardless of its content', () => {
+  test('the webhook allows a terminating object regardless of its content', () => {
     const terminating = { deletionTimestamp: '2026-01-01T00:00:00Z', generation: 2 };
     expect(admitPolicy(update(policyObject(GOOD), policyObject(BAD, terminating)), FACTS).allowed).toBe(true);
   });
 
-  test('allows an update that does not change the spec', () => {
+  test('the webhook allows an update that does not change the spec', () => {
     const before = policyObject(BAD);
     expect(admitPolicy(update(before, policyObject(BAD, { labels: { a: 'b' } })), FACTS).allowed).toBe(true);
     expect(admitPolicy(update(before, policyObject(BAD, { generation: 2 })), FACTS).allowed).toBe(false);
   });
 
-  test('allows a policy with a pasted "kind" field, with a warning', () => {
+  test('a policy with a copy-pasted "kind" field is allowed with a warning', () => {
     const { allowed, warnings } = validate({ kind: 'Policy', ...GOOD });
     expect(allowed).toBe(true);
     expect(warnings).toEqual([expect.stringContaining('kind is ignored')]);
   });
 });
 
-test('the response names the Kubernetes versions that reject a policy, if there are any', () => {
+test('the response lists the Kubernetes versions that reject a policy, if there are any', () => {
   expect(validate(REQUIRES_1_36).rejections?.map(({ version }) => version.minor)).toEqual([34, 35]);
   expect(validate(GOOD)).not.toHaveProperty('rejections');
 });
@@ -112,12 +112,12 @@ describe("a rule left without conditions after KCM's CRD prunes a misspelt field
     rules: [{ level: 'Request', verbs: ['delete'] }, { level: 'None' }, { level: 'Metadata' }],
   };
 
-  test('produces a warning that explains the cause, even without linting', () =>
+  test('a rule that pruning has left without conditions produces a warning that explains the cause, even without linting', () =>
     expect(validate(pruned, { hasKcmSchema: true }).warnings).toEqual([
       expect.stringMatching(/^policy: rule 2 has no conditions.* --validate=false, KCM's CRD silently drops/),
     ]));
 
-  test("produces no warning if it is the last rule, or if this project's CRD is installed", () => {
+  test("a rule without conditions does not produce a warning if it is the last rule, or if this project's CRD is installed", () => {
     expect(validate(GOOD, { hasKcmSchema: true }).warnings).toEqual([]);
     expect(validate(pruned).warnings).toEqual([]);
   });
@@ -198,7 +198,7 @@ describe('lint findings', () => {
     },
   );
 
-  test('findings are reported only if linting is enabled', () =>
+  test('lint findings are reported only if linting is enabled', () =>
     expect(validate(SHADOWED).warnings).toEqual([]));
 
   test("at most five lint warnings follow the webhook's own warnings", () => {
@@ -214,7 +214,7 @@ describe('lint findings', () => {
     expect(validate({ kind: 'Policy', ...GOOD }, LINT).warnings.join()).not.toContain('AP001');
   });
 
-  test('findings depend on the lint profile', () => {
+  test('lint findings depend on the lint profile', () => {
     const cis = { ...LINT, lint: { profiles: ['cis'] } } satisfies PolicyFacts;
     const bodies = { rules: [{ level: 'Request', resources: [{ resources: ['configmaps'] }] }] };
     expect(validate(bodies, cis).warnings.join()).toContain('AP021');

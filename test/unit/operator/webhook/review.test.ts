@@ -35,7 +35,7 @@ test.each([
   ['a deletion without the object', review({ ...REQUEST, operation: 'DELETE', oldObject: null })],
 ])('rejects an AdmissionReview with %s', (_, body) => expect(readReview(body)).toBeUndefined());
 
-test('no JSON value makes readReview throw', () => {
+test('readReview does not throw for any JSON value', () => {
   fc.assert(fc.property(fc.jsonValue(), (value) => void readReview(review(value))));
   fc.assert(fc.property(fc.jsonValue(), (value) => expect(readReview(value)).toBeUndefined()));
 });

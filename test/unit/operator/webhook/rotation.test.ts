@@ -32,7 +32,7 @@ describe('chooseRotationStep', () => {
     isByNewest,
   });
 
-  test('without usable certificates, everything is renewed', () =>
+  test('all certificates are renewed if none is usable', () =>
     expect(chooseRotationStep(undefined, NOW, true)).toBe('all'));
 
   test.each<[string, number, RotationStep | undefined]>([
@@ -45,7 +45,7 @@ describe('chooseRotationStep', () => {
     ['two thirds through its lifetime', CERTIFICATE_LIFETIME_MS * (2 / 3), 'certificate'],
     ['expired', CERTIFICATE_LIFETIME_MS, 'certificate'],
     ['not yet valid because of clock skew', -HOUR, 'certificate'],
-  ])('chooses the step for a serving certificate that is %s', (_, age, step) => {
+  ])('chooses the correct rotation step for a serving certificate that is %s', (_, age, step) => {
     const facts = { authorities: [authority(NOW - 100 * DAY)] as const, serving: serving(NOW - age) };
     expect(chooseRotationStep(facts, NOW, true)).toBe(step);
   });
@@ -58,7 +58,7 @@ describe('chooseRotationStep', () => {
     ],
     ['two thirds through its lifetime', AUTHORITY_LIFETIME_MS * (2 / 3), 'authority'],
     ['expired', AUTHORITY_LIFETIME_MS, 'all'],
-  ])('chooses the step for a CA that is %s', (_, age, step) => {
+  ])('chooses the correct rotation step for a CA that is %s', (_, age, step) => {
     const facts = { authorities: [authority(NOW - age)] as const, serving: serving(NOW - DAY) };
     expect(chooseRotationStep(facts, NOW, true)).toBe(step);
   });
@@ -120,7 +120,7 @@ describe('applyRotationStep', () => {
     expect(inspectMaterial(done, HOSTS[0]!)?.serving.isByNewest).toBe(true);
   });
 
-  test('certificates are unusable if their parts do not match or they are for another host', async () => {
+  test('certificates are unusable if their keys or CA do not match, or if they were issued for another host', async () => {
     const one = await applyRotationStep('all', undefined, HOSTS, NOW);
     const other = await applyRotationStep('all', undefined, HOSTS, NOW);
     expect(inspectMaterial(one, 'elsewhere.system.svc')).toBeUndefined();

@@ -121,12 +121,12 @@ describe('requests that do not come from the API server', () => {
       },
       413,
     ],
-  ])('rejects a request with %s', async (_, what, status) => {
+  ])('the webhook server rejects a request with %s', async (_, what, status) => {
     expect((await call(what)).status).toBe(status);
     await expectAlive();
   });
 
-  test('a body of exactly 3 MiB is read', async () => {
+  test('the webhook server accepts a request body of exactly 3 MiB', async () => {
     const text = JSON.stringify(REVIEW);
     const { status } = await call({ body: text + ' '.repeat(MAX_BODY_BYTES - text.length) });
     expect(status).toBe(200);
@@ -198,7 +198,7 @@ describe('clients that occupy all connections', () => {
     ['in the body', `${HEAD}${LENGTH}{`],
     ['after a response', `${HEAD}${LENGTH}${JSON.stringify(REVIEW)}`],
   ])(
-    'clients idle %s do not block a new client, because the oldest idle connection is closed',
+    'clients that are idle %s do not block a new client, because the oldest idle connection is closed',
     async (_, beginning) => {
       const first = await occupy(beginning);
       const closed = once(first, 'close');
@@ -289,7 +289,7 @@ test('an unusable certificate is rejected, and the previous certificate stays in
   await expectAlive();
 });
 
-test('listening fails if the address is in use', async () => {
+test('the webhook server fails to start if its address is in use', async () => {
   const second = new WebhookServer({
     host: '127.0.0.1',
     port,

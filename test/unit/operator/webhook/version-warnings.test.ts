@@ -60,7 +60,7 @@ async function admit(version?: string, rules: object[] = REQUIRES_1_36, assumedM
   return response?.warnings;
 }
 
-test('a control plane that supports the policy produces no warning, even if the assumed version is older', async () => {
+test('a control plane that supports the policy does not produce a warning, even if the assumed version is older', async () => {
   addClusters(1);
   expect(await admit('v1.36.1+k0s.0')).toEqual([]);
 });
@@ -89,7 +89,7 @@ test('the warning omits newer clusters and clusters that are being deleted', asy
   ]);
 });
 
-test('a failed read falls back to the assumed version, and the warning says so', async () => {
+test('if the control plane cannot be read, the webhook falls back to the assumed version and says so in the warning', async () => {
   addClusters(1);
   expect(await admit()).toEqual([
     expect.stringContaining(
@@ -102,7 +102,7 @@ test('a failed read falls back to the assumed version, and the warning says so',
 describe('a policy with thousands of clusters', () => {
   beforeEach(() => addClusters(5_000));
 
-  test('no control plane is read if every version accepts the policy', async () => {
+  test('the webhook does not read any control planes if every Kubernetes version accepts the policy', async () => {
     expect([await admit('v1.36.0', [{ level: 'Metadata' }]), reads]).toEqual([[], 0]);
   });
 
@@ -113,7 +113,7 @@ describe('a policy with thousands of clusters', () => {
     expect(reads).toBe(MAX_CONTROL_PLANE_READS);
   });
 
-  test('no control plane is read if the reports contain the versions', async () => {
+  test('the webhook does not read any control planes if the reports contain their versions', async () => {
     for (const { name, namespace } of cache.deployments.list())
       cache.reports.upsert(
         readClusterAuditReport({

@@ -36,7 +36,7 @@ test.each([
   },
 );
 
-test('no estimate is made from fewer than five bodies', () => {
+test('body sizes are not estimated from fewer than five samples', () => {
   const known = createMoments();
   for (let n = 0; n < 4; n++) addMoment(known, 100);
   expect(projectSum(known, 10)).toBeUndefined();
@@ -44,7 +44,7 @@ test('no estimate is made from fewer than five bodies', () => {
   expect(projectSum(known, 10)).toEqual({ sum: 1000, variance: 0 });
 });
 
-test('merging samples adds them up, and kinds beyond the limit do not evict existing kinds', () => {
+test('merging body samples sums them, and kinds beyond the limit do not evict existing kinds', () => {
   const add = (samples: Samples, kind: string) => {
     const sample = ensureSample(samples, kind);
     if (sample) addMoment(sample.request, 10);

@@ -36,7 +36,7 @@ test('distinct requests that reuse the same Audit-ID are all counted', () => {
 });
 
 test.each([0, 1, -1, 2 ** 31 - 1, -(2 ** 31)])(
-  'the hash %d is reported as seen only after it has been added',
+  'SeenEvents reports the hash %d as seen only after it has been added',
   (number) => {
     const seen = new SeenEvents();
     // Add enough events to switch from the Map to the hash table, which must still contain the first event.

@@ -16,7 +16,7 @@ test('simulate detects a file that concatenates the logs of three API servers an
   expect(out).toMatch(/three-servers\.log\.gz:\d+, .* several API servers\. .* one file for each API server/);
 });
 
-test('detects concatenated logs that end at the same time, regardless of their length and order', () => {
+test('simulate detects concatenated logs that end at the same time, regardless of their length and order', () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: 4, max: 40 }), { minLength: 2, maxLength: 4 }), (lengths) => {
       const logs = lengths.map((length) => minutes(60 - length, 60));
@@ -45,11 +45,11 @@ test.each<[string, Json[]]>([
   ['rotated files concatenated newest first', [...minutes(40, 60), ...minutes(20, 40), ...minutes(0, 20)]],
   ['the same log twice', [...HOUR, ...HOUR]],
   ['an export with the newest event first', HOUR.toReversed()],
-])('does not mistake a single API server for several given %s', (_, events) => {
+])('simulate does not mistake a single API server for several servers given %s', (_, events) => {
   expect(findJoins(events)).toBeUndefined();
 });
 
-test('does not mistake a randomly ordered export for several API servers', () => {
+test('simulate does not mistake a randomly ordered export for the logs of several API servers', () => {
   const shuffled = fc.shuffledSubarray(HOUR, { minLength: HOUR.length });
   fc.assert(
     fc.property(fc.noBias(shuffled), (events) => findJoins(events) === undefined),

@@ -12,25 +12,25 @@ test.each<[string, Json]>([
   expect(read(JSON.stringify(event(fields)))).toBeUndefined();
 });
 
-test('accepts an empty verb, which an unknown HTTP method produces', () => {
+test('an audit event may have an empty verb, which results from an unknown HTTP method', () => {
   expect(read(JSON.stringify(event({ verb: '' })))?.request).toMatchObject({
     verb: '',
     resource: 'configmaps',
   });
 });
 
-test('reads a status code that a log store has converted to a string', () => {
+test("an event's status code is read even if a log store has converted it to a string", () => {
   expect(read(JSON.stringify(event({ responseStatus: { code: '403' } })))?.status).toBe(403);
 });
 
-test('counts events from any number of wrapper fields, but stores only the first 20 field names', () => {
+test('simulate counts events in any number of wrapper fields, but stores only the first 20 field names', () => {
   const records = Array.from({ length: 100 }, (_, i) => ({ [`record-${i}`]: event() }));
   const { log } = simulate(records);
   expect(log.recorded.events).toBe(100);
   expect(Object.keys(log.wrappers)).toHaveLength(20);
 });
 
-test('reads v1beta1 and v1alpha1 timestamps and the truncation annotation', () => {
+test('simulate reads v1beta1 and v1alpha1 timestamps and the truncation annotation', () => {
   const time = Date.UTC(2018, 4, 6, 7, 8, 9);
   const old = { requestReceivedTimestamp: undefined, stageTimestamp: undefined };
   expect(read(JSON.stringify(event({ ...old, timestamp: '2018-05-06T07:08:09Z' })))?.writtenMs).toBe(time);
@@ -44,7 +44,7 @@ test('reads v1beta1 and v1alpha1 timestamps and the truncation annotation', () =
   ).toBe(true);
 });
 
-test('the RequestReceived size excludes the response, the impersonated user and fields taken from the body', () => {
+test('the size of a RequestReceived event excludes the response, the impersonated user and fields taken from the body', () => {
   const end = event({
     verb: 'create',
     requestURI: '/api/v1/namespaces/day/configmaps',
@@ -83,7 +83,7 @@ test('__proto__ and constructor are treated as ordinary names', () => {
   expect({}).not.toHaveProperty('polluted');
 });
 
-test('reads events from single-line lists and counts lines without events as foreign', () => {
+test('simulate reads events from single-line lists and counts lines without events as unrelated lines', () => {
   const lines = [
     JSON.stringify({ kind: 'EventList', items: [event(), event(), { foreign: true }, 1] }),
     JSON.stringify([event(), 'x']),

@@ -8,7 +8,7 @@ import { event, policyWithRules, simulatePlan, simulate, readTestLog } from '../
 
 const at = (minutes: number) => ({ requestReceivedTimestamp: new Date(minutes * 60_000).toISOString() });
 
-test('cached lines give the same result as parsed lines when any single byte is changed', () => {
+test('the line cache gives the same result as parsing when any single byte of a line is changed', () => {
   const draw = createRandom(1);
   const drawBelow = (limit: number): number => Math.floor(draw() * limit);
   const originals = [...generateAuditLog(0.5, true)]
@@ -34,7 +34,7 @@ test('cached lines give the same result as parsed lines when any single byte is 
 });
 
 test.each([10, 700])(
-  "with %d namespaces, the table's totals match the log and a rare deletion is preserved",
+  "with %d namespaces, the request table's totals match the log and a rare deletion is preserved",
   (size) => {
     const lines = Array.from({ length: size }, (_, n) =>
       ['pods', 'services'].map((resource) =>
@@ -64,7 +64,7 @@ test.each([10, 700])(
   },
 );
 
-test('folded accounts are counted as a lower bound and are never listed first', () => {
+test('when some accounts are grouped as "other", the account count is shown as a lower bound and that group is never named first', () => {
   const { who } = createActivityLabels({ activities: [] });
   const named = (...names: string[]) =>
     who(names.map((name) => ({ who: name, verb: 'get', resource: 'pods' })));
@@ -91,6 +91,6 @@ test.each([
   ['dora', { user: { username: 'admin', extra: { arn: ['arn:aws:sts::1:assumed-role/ops/dora'] } } }],
   ['dora', { annotations: { 'authentication.openshift.io/username': 'dora' } }],
   [undefined, { user: { username: 'system:node:a', extra: { sessionName: ['i-0abc'] } } }],
-])('identifies %s as the human user in %j', (person, fields) => {
+])('simulate identifies %s as the human user in an event with %j', (person, fields) => {
   expect(simulate([event(fields)]).log.activities.map((activity) => activity.person)).toEqual([person]);
 });

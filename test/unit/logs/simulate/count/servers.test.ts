@@ -20,7 +20,7 @@ test.each([
   [['cp-0/kube-apiserver.log', 'cp-0/kube-apiserver-2026-11-24T10-00-00.000.log']],
   [['2026-11-23/audit.log', '2026-11-24/audit.log', '2026/11/25/audit.log']],
   [['stream/000000.gz', 'stream/000001.gz']],
-])('%j are recognized as files of the same log', (files) =>
+])('the files %j are recognized as parts of the same log', (files) =>
   expect(new Set(files.map(toLogSource)).size).toBe(1),
 );
 
@@ -72,11 +72,11 @@ test.each<[string, Record<string, Json[]>, number, number]>([
     1,
     100,
   ],
-])('infers the number of API servers and their event rate given %s', (_, files, servers, perHour) =>
+])('simulate infers the number of API servers and their event rate given %s', (_, files, servers, perHour) =>
   expect(measureServers(files)).toEqual({ servers, perHour }),
 );
 
-test('warns about servers with adjacent time spans that cannot be merged', () => {
+test('simulate warns about API server logs that have adjacent time spans but cannot be merged', () => {
   const { log } = simulate({ a: generateEvents(0, 3), b: generateEvents(3, 6), c: generateEvents(0, 5) });
   expect(listDailyCaveats(log)).toContainEqual(expect.stringContaining('If one server replaced another'));
 });

@@ -47,13 +47,13 @@ test.each<[string, Omit<PolicyRule, 'level'>, string]>([
     { resources: [{ group: 'apps', resources: ['deployments'], resourceNames: ['db'] }] },
     `no event about deployments.apps in db; the log has ${BOT} get deployments.apps`,
   ],
-])('explains that a rule has no events because nothing matches %s', (_, rule, why) => {
+])('simulate explains that a rule is unused because no event matches %s', (_, rule, why) => {
   const policy = policyWithRules({ level: 'None', ...rule }, { level: 'Metadata' });
   const [result] = simulate(LOG, { policies: [policy] }).policies;
   expect(result?.rules.map(({ whyDead }) => whyDead)).toEqual([why, undefined, undefined]);
 });
 
-test('a rule without events reports the earlier rule that shadows it', () => {
+test('simulate reports which earlier rule shadows a rule that does not match any events', () => {
   const policy = policyWithRules(
     { level: 'None', userGroups: ['system:nodes'], verbs: ['get'] },
     { level: 'None', userGroups: ['system:nodes'], resources: [{ resources: ['nodes'] }] },

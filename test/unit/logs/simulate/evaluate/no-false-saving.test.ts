@@ -44,7 +44,7 @@ function measureOutput(policy: AuditPolicy, events: readonly RecordedEvent[]): n
 }
 
 test.each(Array.from({ length: SEEDS }, (_, seed) => seed))(
-  'never claims that a policy writes less or more when the full log shows the opposite (seed %i)',
+  'simulate never claims that a policy reduces or increases the volume when the full log shows the opposite (seed %i)',
   (seed) => {
     const first = (seed * 7) % POLICIES.length;
     const compared = [...POLICIES.slice(first), ...POLICIES.slice(0, first)];

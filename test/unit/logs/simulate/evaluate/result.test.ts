@@ -68,7 +68,7 @@ describe('daily figures', () => {
 });
 
 describe('rule results', () => {
-  test('counts each request once and lists the top users and resources', () => {
+  test('the result for a rule counts each request once and lists the top users and resources', () => {
     const policy = policyWithRules(
       { level: 'None', users: ['joe'] },
       { level: 'Metadata', omitStages: ['RequestReceived'] },
@@ -104,7 +104,7 @@ describe('rule results', () => {
     expect(none).toMatchObject({ rule: -1, requests: 0, seen: { events: 0 } });
   });
 
-  test('counts an authentication failure even though its only event is at ResponseStarted', () => {
+  test('the result for a rule counts an authentication failure even though its only event is at ResponseStarted', () => {
     const { policies } = simulate(
       [event({ user: {}, stage: 'ResponseStarted', responseStatus: { code: 401 } })],
       { policies: [CATCH_ALL] },
@@ -116,14 +116,14 @@ describe('rule results', () => {
     });
   });
 
-  test('estimates the events of stages that are missing from the log', () => {
+  test('simulate estimates the events for stages that are missing from the log', () => {
     const { policies } = simulate([event(), event()], {
       policies: [CATCH_ALL, { ...CATCH_ALL, omitStages: ['RequestReceived'] }],
     });
     expect(policies.map(({ estimated }) => estimated.events)).toEqual([2, 0]);
   });
 
-  test('bodies are estimated from similar requests, and are reported as unknown if there are none', () => {
+  test('body sizes are estimated from similar requests, and are reported as unknown if the log has no similar requests', () => {
     const body = (size: number) => ({ requestObject: { data: 'x'.repeat(size) } });
     const update = { verb: 'update', level: 'Request' };
     const known = [100, 110, 120, 130, 140].map((size) =>
@@ -163,16 +163,19 @@ describe('missing information in the log', () => {
       ],
       ['managed-fields', 'stages', 'unrecorded'],
     ],
-  ])('reports what is unknown when the recording policy writes %s', (_, rules, expected) => {
-    const { policies, log } = simulate([event({ level: 'RequestResponse' })], {
-      policies: [policyWithRules(WIDE)],
-      recordedWith: policyWithRules(...rules),
-    });
-    expect(reasons(policies[0]?.rules[0]?.unknown)).toEqual(expected);
-    expect(log.recordedWith).toEqual({ title: 'recorder', disagreeing: 0 });
-  });
+  ])(
+    'simulate reports which information is missing when the policy that produced the log records %s',
+    (_, rules, expected) => {
+      const { policies, log } = simulate([event({ level: 'RequestResponse' })], {
+        policies: [policyWithRules(WIDE)],
+        recordedWith: policyWithRules(...rules),
+      });
+      expect(reasons(policies[0]?.rules[0]?.unknown)).toEqual(expected);
+      expect(log.recordedWith).toEqual({ title: 'recorder', disagreeing: 0 });
+    },
+  );
 
-  test('the example is a request that the policy writes but the recording policy does not', () => {
+  test('the example of a request missing from the log is recorded by the simulated policy but not by the policy that produced the log', () => {
     const recordedWith = policyWithRules(
       {
         level: 'None',
@@ -201,13 +204,13 @@ describe('missing information in the log', () => {
     expect(compilePolicy(recordedWith)(witness).level).toBe('None');
   });
 
-  test('reports the bodies and the recorder as unknown when no recording policy is given', () => {
+  test('if the policy that produced the log is not given, simulate reports both that policy and the body sizes as unknown', () => {
     const { policies, log } = simulate([event()], { policies: [policyWithRules(WIDE)] });
     expect(reasons(policies[0]?.rules[0]?.unknown)).toEqual(['bodies', 'recorder']);
     expect(log).not.toHaveProperty('recordedWith');
   });
 
-  test("counts the events that contradict the recording policy and reports the first one's position", () => {
+  test('simulate counts the events that contradict the policy that produced the log, and reports the position of the first one', () => {
     const recordedWith = policyWithRules(
       { level: 'None', users: ['joe'] },
       { level: 'Metadata', omitStages: ['RequestReceived'] },
@@ -229,7 +232,7 @@ describe('missing information in the log', () => {
 });
 
 describe('policy comparison', () => {
-  test('counts lost, gained and changed requests, with the first of each as an example', () => {
+  test('a policy comparison counts the dropped, added and changed requests, and gives the first of each as an example', () => {
     const before = policyWithRules(
       { level: 'None', verbs: ['watch'] },
       { level: 'Request', verbs: ['create'] },
@@ -273,7 +276,7 @@ describe('policy comparison', () => {
     ]);
   });
 
-  test('finds no changes between a policy and itself', () => {
+  test('simulate does not find any changes when a policy is compared with itself', () => {
     const [comparison] = simulate([event(), event({ verb: 'create' })], {
       policies: [CATCH_ALL, CATCH_ALL],
     }).comparisons;

@@ -14,7 +14,7 @@ test.each([
 });
 
 test.each([1000, 10 * MB, 5000 * MB])(
-  'rotation flags for %d bytes per day retain 30 days, even on busier days',
+  'the log rotation flags suggested for %d bytes per day retain 30 days of logs, even if the volume is 50 percent higher',
   (perDay) => {
     const { maxSize, maxBackup, maxAge, diskBytes } = planLogRotation(30, perDay);
     // Immediately after a rotation, the current file is empty.
@@ -29,7 +29,7 @@ test.each([1000, 10 * MB, 5000 * MB])(
   },
 );
 
-test('rotation flags respect a given maximum file size', () => {
+test('the suggested log rotation flags respect a given maximum file size', () => {
   expect(planLogRotation(10, 100 * MB, 500)).toMatchObject({ maxSize: 500, maxBackup: 3 });
 });
 
@@ -42,6 +42,9 @@ test.each([
   ['one event with a wrong timestamp', [1, ...times(98, 0), 300], 0.02],
   ['two events per day', [1, ...times(98, 0), 1], 1],
   ['an empty time range', [], 0],
-])('computes the share of time without gaps for %s', (_, events, expected) => {
-  expect(computeCoveredShare(events)).toBeCloseTo(expected, 9);
-});
+])(
+  'computeCoveredShare returns the fraction of the time range that the log covers for %s',
+  (_, events, expected) => {
+    expect(computeCoveredShare(events)).toBeCloseTo(expected, 9);
+  },
+);

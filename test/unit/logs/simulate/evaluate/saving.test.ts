@@ -28,7 +28,7 @@ function compare(lines: Json[], from: PolicyRule[], to: PolicyRule[], recordedWi
 }
 
 describe('savings', () => {
-  test('a saving is exact even if both policies record a body that is missing from the log', () => {
+  test('the reported saving is exact even if both policies record a body that is missing from the log', () => {
     const leases = times(3, lease);
     const { saving } = compare(
       [...leases, event({ verb: 'update' })],
@@ -43,7 +43,7 @@ describe('savings', () => {
     });
   });
 
-  test('counts bodies that only one policy writes at typical sizes, and reports how many there are', () => {
+  test('simulate assumes typical sizes for bodies that only one policy records, and reports how many there are', () => {
     const lines = [...times(2, () => event({ verb: 'update' })), lease()];
     const { saving } = compare(lines, [REST], [WRITES, REST]);
     const { request } = getTypicalSize('update configmaps');
@@ -56,7 +56,7 @@ describe('savings', () => {
     expect(compare(lines, [WRITES, REST], [REST]).saving.usualBodies).toEqual({ from: 2, to: 0 });
   });
 
-  test('a saving is estimated from similar bodies in the log', () => {
+  test('the saving from dropping bodies is estimated from similar bodies in the log', () => {
     const known = times(5, () =>
       event({ verb: 'update', level: 'Request', requestObject: { data: 'x'.repeat(100) } }),
     );
@@ -66,7 +66,7 @@ describe('savings', () => {
     expect(saving.bytes).toBe(6 * (body + 'Request'.length - 'Metadata'.length));
   });
 
-  test('a saving is not exact if the policies differ on requests that the recording policy omitted', () => {
+  test('the reported saving is not exact if the policies differ on requests that were omitted from the log', () => {
     const recorder = policyWithRules(LEASES, REST);
     const gets: PolicyRule = { level: 'None', verbs: ['get'] };
     const isExact = (from: PolicyRule[], to: PolicyRule[]) =>
@@ -79,7 +79,7 @@ describe('savings', () => {
     expect(isExact([REST], [gets, REST])).toBe(false);
   });
 
-  test('a saving is exact if the recording policy sets omitManagedFields but records no bodies', () => {
+  test('the reported saving is exact if the policy that produced the log sets omitManagedFields but does not record bodies', () => {
     const recorder = { ...RECORDER, omitManagedFields: true };
     const plan = { policies: [recorder, policyWithRules(LEASES, REST)], recordedWith: recorder };
     const { comparisons, policies } = simulate([event(), lease()], plan);
@@ -87,7 +87,7 @@ describe('savings', () => {
     expect(policies.flatMap(({ rules }) => rules.flatMap(({ unknown }) => unknown))).toEqual([]);
   });
 
-  test('a saving is not exact if the recording policy is unknown', () => {
+  test('the reported saving is not exact if the policy that produced the log is unknown', () => {
     const plan = { policies: [RECORDER, policyWithRules(LEASES, REST)] };
     const [comparison] = simulate([event(), lease()], plan).comparisons;
     expect(comparison?.saving).toMatchObject({ isExact: false, isEstimated: false });
@@ -100,7 +100,7 @@ describe('change classification', () => {
   const pod = (fields: Json) => event({ requestURI: '/api/v1/namespaces/day/pods/web', ...fields });
   const secret = (fields: Json) => event({ requestURI: '/api/v1/namespaces/day/secrets/db', ...fields });
 
-  test('lists security-relevant changes first and routine changes last', () => {
+  test('a policy comparison lists security-relevant changes first and routine changes last', () => {
     const lines = [
       ...times(9, () => lease(robot)),
       ...times(3, () => pod({ verb: 'list' })),
@@ -145,7 +145,7 @@ describe('change classification', () => {
   });
 });
 
-test('truncated bodies are unknown, even if the log has similar bodies', () => {
+test('the size of a truncated body is reported as unknown, even if the log has similar bodies', () => {
   const body = { data: 'x'.repeat(100) };
   const bodies = { verb: 'update', level: 'Request', requestObject: body };
   const cut = event({ verb: 'update', level: 'Request', annotations: { 'audit.k8s.io/truncated': 'true' } });
@@ -171,7 +171,7 @@ test('a detection counts only requests with the status code that its Falco rule 
   expect(counted).toContainEqual(['Disallowed K8s User', 3, 0]);
 });
 
-test('a policy that writes nothing saves 100 % of the log', () => {
+test('a policy that does not record anything saves 100 % of the log volume', () => {
   const { saving } = compare([event()], [REST], [{ level: 'None' }]);
   expect(saving).toMatchObject({ share: 1, isExact: true });
   expect(compare([event()], [{ level: 'None' }], [REST]).saving).toMatchObject({ share: 0, isExact: true });

@@ -77,7 +77,7 @@ function applyDecision(event: Json, { level, omitManagedFields }: Decision): Jso
   };
 }
 
-test('the size of an event is exact at the recorded level and below', () => {
+test('the computed size of an event is exact at the level at which it was recorded and at lower levels', () => {
   fc.assert(
     fc.property(
       recorded,
@@ -118,7 +118,7 @@ test('the request body and the response body are measured separately', () => {
   });
 });
 
-test('nothing is written for an omitted stage or at level None', () => {
+test('an event is not written if its stage is omitted or its level is None', () => {
   const event = read(JSON.stringify(METADATA_EVENT));
   expect(computeOutcome(event, decision('None'))).toBeUndefined();
   expect(computeOutcome(event, decision('Metadata', { omitStages: ['ResponseComplete'] }))).toBeUndefined();
@@ -147,7 +147,7 @@ test.each<[string, object, boolean, boolean]>([
     false,
   ],
 ])(
-  'for %s recorded at Metadata, marks the bodies that a higher level would add as missing',
+  'for %s recorded at Metadata, the bodies that a higher level would add are marked as missing',
   (_, fields, request, response) => {
     const event = read(JSON.stringify({ ...METADATA_EVENT, ...fields }));
     expect(computeOutcome(event, decision('RequestResponse'))).toMatchObject({

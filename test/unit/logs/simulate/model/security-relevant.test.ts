@@ -71,7 +71,7 @@ test.each<[string, Json]>([
   ],
   ['a user lists pods', { requestURI: api('pods') }],
   ['access to a URL is denied', { requestURI: '/metrics', ...denied }],
-])('a dropped request counts as a loss when %s', (_, fields) => {
+])('a dropped request is reported as a security-relevant loss when %s', (_, fields) => {
   const request = String(fields.requestURI).startsWith('/api') ? event(fields) : urlEvent('/', fields);
   expect(listMissed([request])).toMatchObject([{ kind: 'lost', requests: 1, isRoutine: false }]);
 });
@@ -110,7 +110,7 @@ test.each<[string, Json]>([
     'a kubelet reviews a token',
     { user: node, verb: 'create', requestURI: '/apis/authentication.k8s.io/v1/tokenreviews' },
   ],
-])('a dropped request counts as routine when %s', (_, fields) => {
+])('a dropped request is reported as routine when %s', (_, fields) => {
   expect(listMissed([event(fields)])).toEqual([]);
 });
 
@@ -171,13 +171,13 @@ test("dropping requests for the API server's host logs or debug flags counts as 
   expect(listMissed(log).map(({ example }) => example.path)).toEqual(['/debug/flags/v', '/logs/auth.log']);
 });
 
-test('a new workload is ranked above frequent changes by ServiceAccounts', () => {
+test('among dropped requests, creating a workload is ranked above frequent changes by ServiceAccounts', () => {
   const patch = () => event({ user: machine('bot'), verb: 'patch', requestURI: api('services/b') });
   const log = [patch(), patch(), event({ user: machine('bot'), verb: 'create', requestURI: DAEMON_SETS })];
   expect(listMissed(log).map(({ resource }) => resource)).toEqual(['daemonsets.apps', 'services']);
 });
 
-test('changes by human users are ranked first, followed by the rarest deletion', () => {
+test('among dropped requests, changes by human users are ranked first, followed by the rarest deletion', () => {
   const times = (number: number, fields: Json) => Array.from({ length: number }, () => event(fields));
   const log = [
     ...times(9, { user: machine('bot'), requestURI: api('secrets') }),

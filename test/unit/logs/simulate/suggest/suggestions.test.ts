@@ -38,7 +38,7 @@ function suggest(log: readonly Json[], policy: AuditPolicy = CATCH_ALL) {
 const rules = (tried: readonly { suggestion: Suggestion }[]) =>
   tried.map(({ suggestion }) => suggestion.rule);
 
-test('accounts that send the same requests share a rule, and no rule combines different requests', () => {
+test('accounts that send the same requests share one suggested rule, and no suggested rule combines different requests', () => {
   const log = [
     ...times(30, update(LEASE, { user: serviceAccount('ops', 'a') })),
     ...times(30, update(LEASE, { user: serviceAccount('ops', 'b') })),
@@ -68,7 +68,7 @@ test.each<[string, Json]>([
     'token reviews by a kubelet',
     { user: node, verb: 'create', requestURI: '/apis/authentication.k8s.io/v1/tokenreviews' },
   ],
-])('suggests dropping %s', (_, fields) => {
+])('simulate suggests dropping %s', (_, fields) => {
   expect(suggest(times(30, fields))).toHaveLength(1);
 });
 
@@ -98,11 +98,11 @@ test.each<[string, Json]>([
   ['lease deletions', { user: bot, verb: 'delete', requestURI: LEASE }],
   ['discovery', { user: bot, requestURI: '/apis' }],
   ['impersonated requests', { user: bot, requestURI: api('pods'), impersonatedUser: { username: 'jane' } }],
-])('never suggests dropping %s, however frequent', (_, fields) => {
+])('simulate never suggests dropping %s, no matter how frequent', (_, fields) => {
   expect(suggest(times(100, fields))).toEqual([]);
 });
 
-test('a few denied requests do not prevent a suggestion, but many do', () => {
+test('simulate still suggests a rule if a few of the requests were denied, but not if many were', () => {
   const poll = { user: bot, requestURI: api('pods') };
   const refused = { ...poll, responseStatus: { metadata: {}, code: 403 } };
   const [found] = suggest([...times(100, poll), ...times(2, refused)]);
@@ -128,13 +128,13 @@ test.each<[string, Json, string]>([
   ['new pods', { user: bot, verb: 'create' }, 'these writes are security-relevant'],
   ['denied requests', { user: bot, responseStatus: { code: 403 } }, '30 requests were denied'],
   ['a proxy', { user: bot, impersonatedUser: { username: 'jane' } }, 'the account impersonates other users'],
-])('explains why no rule is suggested for %s', (_, fields, reason) => {
+])('simulate explains why it does not suggest a rule for %s', (_, fields, reason) => {
   expect(listRetained(times(30, { requestURI: api('pods'), ...fields }))).toEqual([
     expect.stringContaining(reason),
   ]);
 });
 
-test('no rule is suggested for an account that also impersonates a user', () => {
+test('simulate does not suggest a rule for an account that also impersonates a user', () => {
   const poll = { user: bot, requestURI: api('pods') };
   const log = [...times(100, poll), event({ ...poll, impersonatedUser: { username: 'jane' } })];
   expect(suggest(log)).toEqual([]);
@@ -155,9 +155,12 @@ test.each<[string, AuditPolicy, AuditPolicy['omitStages']]>([
     undefined,
   ],
   ['only the first event', { ...CATCH_ALL, omitStages: ['ResponseComplete'] }, undefined],
-])('suggests omitStages only if needed for a policy that records %s', (_, policy, omitStages) => {
-  expect(withoutReceived(policy)?.policy.omitStages).toEqual(omitStages);
-});
+])(
+  'simulate suggests omitStages only where it is needed, given a policy that records %s',
+  (_, policy, omitStages) => {
+    expect(withoutReceived(policy)?.policy.omitStages).toEqual(omitStages);
+  },
+);
 
 test('a suggested rule is inserted before the rule that records its requests, and earlier rules still apply', () => {
   const policy = policyWithRules(
@@ -186,7 +189,7 @@ test('a suggested rule is inserted before the rule that records its requests, an
   );
 });
 
-test('does not suggest a rule that is invalid or that triggers a lint warning', () => {
+test('simulate does not suggest a rule that is invalid or that triggers a lint warning', () => {
   const odd = serviceAccount('a', '*');
   expect(suggest(times(30, { user: odd, requestURI: api('pods') }))).toEqual([]);
   expect(suggest(times(30, { user: bot, requestURI: '/apis/Not_a_group/v1/things' }))).toEqual([]);
@@ -242,7 +245,7 @@ const noise = fc.record({
 });
 const name = ({ who, verb, resource }: Activity) => `${who} ${verb} ${resource}`;
 
-test('suggested rules save exactly the reported number of bytes and drop no other requests', () => {
+test('the suggested rules save exactly the reported number of bytes and do not drop any other requests', () => {
   let found = 0;
   fc.assert(
     fc.property(

@@ -260,7 +260,7 @@ describe('planCluster without a policy reference', () => {
     ]);
   });
 
-  test('a removal warns about a single-node control plane, even while the removal is waiting', () => {
+  test('a policy removal produces a warning about a single-node control plane, even while the removal is pending', () => {
     const one = {
       values: {
         controlPlaneNumber: 1,

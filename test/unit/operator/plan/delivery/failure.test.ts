@@ -55,7 +55,7 @@ describe('a rejected write', () => {
     },
   );
 
-  test('reverts the ConfigMap to the deployed revision when the values are rejected', () => {
+  test('the ConfigMap is reverted to the deployed revision when the HelmRelease values are rejected', () => {
     const given = { ...edited, configMap: configMap(metadata) };
     const failure = { kind: 'Forbidden', name: 'x', message: 'm', fields: [], owners: [] } as const;
     const actions = (target: 'values' | 'config-map') =>
@@ -66,7 +66,7 @@ describe('a rejected write', () => {
     expect(actions('config-map')).toEqual([]);
   });
 
-  test("appends a rejected ControllerRevision write to the cluster's message, in a single Event", () => {
+  test("a rejected ControllerRevision write is appended to the cluster's message, and reported in a single Event", () => {
     const name = 'ControllerRevision "x"';
     const failure = {
       kind: 'Forbidden',

@@ -152,7 +152,7 @@ test.each([
     undefined,
     'ClusterAuditPolicy "p" (hash 61d03756) waits for its turn. At most 10 clusters change at a time (--max-concurrent-changes). To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n ns c auditpolicy.dev/change-now=61d03756".',
   ],
-])('explains why the edit is waiting: %s', (annotation, message) => {
+])('the condition explains why the edit is waiting: %s', (annotation, message) => {
   const { condition } = planCluster(edited(annotation, { fleet: others(10) }), settings);
   expect(condition).toMatchObject({
     status: 'False',
@@ -160,7 +160,7 @@ test.each([
   });
 });
 
-test('uses the singular in the message when the concurrency limit is 1', () => {
+test('the message uses the singular when the concurrency limit is 1', () => {
   const given = edited(undefined, { fleet: others(1), deployment: deployment() });
   const { condition } = planCluster(given, { ...settings, maxConcurrentChanges: 1 });
   expect(condition).toMatchObject({
@@ -172,29 +172,32 @@ describe('when another writer removes the old hash from the values while an edit
   const bare = (annotations: Record<string, string> = {}, annotation = 'Hold') =>
     edited(annotation, { helmRelease: helmRelease(), configMap: configMap(before, { annotations }) });
 
-  test.each(['Hold', undefined])('restores the old hash and counts the revert (%s)', (annotation) => {
-    const given = { ...edited(annotation, { fleet: others(10) }), helmRelease: helmRelease() };
-    const { actions, condition } = planCluster(given, settings);
-    expect(actions).toMatchObject([
-      {
-        type: 'PatchConfigMap',
-        content: { sha256: before.sha256 },
-        policy: 'p',
-        before: { uid: 'hr-uid', generation: 1 },
-        reverts: { helmReleaseUid: 'hr-uid', count: 1 },
-      },
-      { type: 'SetPolicyRef', hash: before.hash, overLeftBehind: false },
-    ]);
-    expect(condition).toMatchObject({ reason: annotation === 'Hold' ? 'ChangeHeld' : 'ChangeQueued' });
-  });
+  test.each(['Hold', undefined])(
+    'the operator restores the old hash and counts the revert (%s)',
+    (annotation) => {
+      const given = { ...edited(annotation, { fleet: others(10) }), helmRelease: helmRelease() };
+      const { actions, condition } = planCluster(given, settings);
+      expect(actions).toMatchObject([
+        {
+          type: 'PatchConfigMap',
+          content: { sha256: before.sha256 },
+          policy: 'p',
+          before: { uid: 'hr-uid', generation: 1 },
+          reverts: { helmReleaseUid: 'hr-uid', count: 1 },
+        },
+        { type: 'SetPolicyRef', hash: before.hash, overLeftBehind: false },
+      ]);
+      expect(condition).toMatchObject({ reason: annotation === 'Hold' ? 'ChangeHeld' : 'ChangeQueued' });
+    },
+  );
 
-  test('stops restoring the old hash after the third revert', () => {
+  test('the operator stops restoring the old hash after the third revert', () => {
     const { actions, condition } = planCluster(bare({ 'auditpolicy.dev/reverted': 'hr-uid/2' }), settings);
     expect(actions).toEqual([]);
     expect(condition).toMatchObject({ reason: 'ChangeHeld' });
   });
 
-  test('does not restore the old hash if its revision is not stored', () =>
+  test('the operator does not restore the old hash if its revision is not stored', () =>
     expect(planCluster({ ...bare(), storedRevisions: [] }, settings).actions).toEqual([]));
 
   test.each([
@@ -207,11 +210,11 @@ describe('when another writer removes the old hash from the values while an edit
       'the operator was killed before it wrote the values',
       { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' },
     ],
-  ])('delivers the edit immediately when %s', (_case, annotations) =>
+  ])('a waiting edit is delivered immediately when %s', (_case, annotations) =>
     expect(describeOutcome(bare(annotations))).toBe('started'),
   );
 
-  test('restores a removed hash that is also the desired hash, even if the ConfigMap was modified too', () => {
+  test('a removed hash that is also the desired hash is restored, even if the ConfigMap was modified too', () => {
     const spoilt = configMap(desired, { data: { policy: desired.yaml, x: 'y' } });
     expect(planCluster({ ...bare(), configMap: spoilt }, settings).actions).toMatchObject([
       { type: 'KeepRevision', sha256: desired.sha256 },
@@ -220,7 +223,7 @@ describe('when another writer removes the old hash from the values while an edit
     ]);
   });
 
-  test('does not hold back the desired hash after another writer has replaced it', () => {
+  test('the desired hash is restored without waiting after another writer has replaced it', () => {
     const spoilt = configMap(desired, { data: { policy: desired.yaml, x: 'y' } });
     const given = { ...bare(), configMap: spoilt, helmRelease: delivered(before.hash, { owners: [] }) };
     expect(planCluster(given, settings).actions[0]).toMatchObject({
@@ -229,7 +232,7 @@ describe('when another writer removes the old hash from the values while an edit
     });
   });
 
-  test('writes the new hash directly if the edit is allowed to start', () =>
+  test('the new hash is written instead of the old one if the edit is allowed to start', () =>
     expect(planCluster({ ...bare(), policy: policy(REQUEST) }, settings).actions).toMatchObject([
       { type: 'KeepRevision' },
       { type: 'PatchConfigMap', content: { sha256: desired.sha256 } },
@@ -240,7 +243,7 @@ describe('when another writer removes the old hash from the values while an edit
 test.each([
   ['missing', without(edited(undefined, { helmRelease: helmRelease() }), 'policy')],
   ['invalid', edited(undefined, { helmRelease: helmRelease(), policy: policy([{ level: 'Bogus' }]) })],
-])('restores values that another writer removed while the policy is %s', (_case, given) => {
+])('values that another writer removed are restored while the policy is %s', (_case, given) => {
   expect(planCluster(given, settings).actions).toMatchObject([
     { type: 'PatchConfigMap', content: { sha256: before.sha256 } },
     { type: 'SetPolicyRef', hash: before.hash },

@@ -44,19 +44,19 @@ test.each([
       configMap: configMap(content, { labels: {} }),
     },
   ],
-])('repairs nothing when %s', (_case, state) => expect(repair(state)).toEqual(NOTHING));
+])('the operator does not repair anything when %s', (_case, state) => expect(repair(state)).toEqual(NOTHING));
 
-test('restores a modified ConfigMap to the revision that the values reference', () =>
+test('a modified ConfigMap is restored to the revision that the HelmRelease values reference', () =>
   expect(repair({ ...given, configMap: tampered }).actions).toStrictEqual([
     { type: 'PatchConfigMap', configMap: tampered, content: restored, owner, ...record },
   ]));
 
-test('recreates a deleted ConfigMap', () =>
+test('a deleted ConfigMap is recreated', () =>
   expect(repair(without(given, 'configMap')).actions).toStrictEqual([
     { type: 'CreateConfigMap', content: restored, owner, ...record },
   ]));
 
-test('restores a removed label even if the content is correct', () => {
+test('a removed label is restored even if the ConfigMap content is correct', () => {
   const stripped = configMap(other, { labels: {} });
   expect(repair({ ...given, configMap: stripped }).actions).toStrictEqual([
     { type: 'PatchConfigMap', configMap: stripped, content: restored, owner, ...record },
@@ -118,7 +118,7 @@ test.each([
   ['changed', { ...given, configMap: tampered, storedRevisions: [] }],
   ['changed', { ...given, configMap: configMap(other, { data: {} }), storedRevisions: [] }],
 ])(
-  'reports the loss and writes nothing if the ConfigMap is %s and its revision is not stored',
+  'the operator reports the loss without writing anything if the ConfigMap is %s and its revision is not stored',
   (found, state) =>
     expect(repair(state)).toEqual({
       ...NOTHING,

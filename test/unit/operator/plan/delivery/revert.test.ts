@@ -53,7 +53,7 @@ test.each<[string, Observed]>([
     'a pause made Flux roll back',
     stuck({ flux: FLUX.rolledBack, minutes: 6 }, { ...healthy(), pause: 'spec' }),
   ],
-])('reverts a revision that has not reached any node: %s', (_, given) =>
+])('a revision that has not reached any node is reverted: %s', (_, given) =>
   expect(isReverted(given)).toBe(true),
 );
 
@@ -84,9 +84,9 @@ test.each<[string, Observed]>([
       record: [`${NEW}/rolling`, `${OLD}/done`, `${NEW}/stuck`, `${OLD}/done`, `${NEW}/stuck`],
     }),
   ],
-])('does not revert a revision: %s', (_, given) => expect(isReverted(given)).toBe(false));
+])('a revision is not reverted: %s', (_, given) => expect(isReverted(given)).toBe(false));
 
-test('a revert releases the canary and preserves the record entry of the reverted change', () => {
+test('a revert releases the canary and keeps the reverted change in the rollout record', () => {
   const annotatedRevisions = [revision(NEW, { canary: 'ns/c/hr-uid' })];
   const [canary, ...writes] = buildPlan(stuck({ annotatedRevisions })).actions;
   expect(canary).toEqual({ type: 'MarkCanary', sha256: annotatedRevisions[0]?.sha256 });
@@ -99,7 +99,7 @@ test('a revert releases the canary and preserves the record entry of the reverte
   ]);
 });
 
-test('completes a revert that was interrupted before it wrote the values', () => {
+test('a revert that was interrupted before it wrote the values is completed', () => {
   const given = stuck({
     record: [`${OLD}/done`, `${NEW}/stuck`, `${OLD}/done`],
     values: NEW,

@@ -72,7 +72,7 @@ function stored(of: ReportPlan, generation = 1) {
   });
 }
 
-test('writes a complete report when KCM has delivered the desired policy', () => {
+test('the operator writes a complete report when KCM has delivered the desired policy', () => {
   expect(applied(plan(kcmCluster()))).toEqual({
     apiVersion: 'auditpolicy.dev/v1alpha1',
     kind: 'ClusterAuditReport',
@@ -272,14 +272,14 @@ test.each(ROWS)('%s', (_title, observed, reason, words) => {
   for (const part of words) expect(said.message).toContain(part);
 });
 
-test('does not report a missing log backend before Flux has updated the control plane', () => {
+test('the report does not flag a missing log backend before Flux has updated the control plane', () => {
   const status = { ...f.SETTLED, lastAttemptedGeneration: 0 };
   const helmRelease = f.delivered(content.hash, { metadata: KCM, owners: KCM_OWNER, status });
   const observed = kcmCluster({ helmRelease, ...withPolicyFile('/etc/other.yaml') });
   expect(verdict(plan(observed)).reason).toBe('Succeeded');
 });
 
-test('reports Forbidden if the operator is not allowed to read the ConfigMap', () => {
+test('the report has the reason Forbidden if the operator is not allowed to read the ConfigMap', () => {
   const said = verdict(plan(f.without(kcmCluster(), 'configMap'), { unreadable: 'configmaps is forbidden' }));
   expect(said).toMatchObject({ status: 'Unknown', reason: 'Forbidden' });
   expect(said.message).toContain('configmaps is forbidden');
@@ -290,7 +290,7 @@ test('the test cases cover every report reason', () => {
   expect([...reached].sort()).toEqual(Object.keys(REPORT_REASONS).sort());
 });
 
-test('omits a policy that must not be deployed from status.wanted', () => {
+test('status.wanted omits a policy that must not be deployed', () => {
   const unfit = applied(plan(kcmCluster({ deployment: old, policy: f.policy(starGroup) })));
   expect(at(unfit, 'status', 'wanted')).toBeUndefined();
   const told = plan(kcmCluster({ deployment: old, policy: f.policy(starGroup) }), {
@@ -302,12 +302,12 @@ test('omits a policy that must not be deployed from status.wanted', () => {
   expect(at(refused, 'status', 'policy')).toEqual({ name: 'p', generation: 1 });
 });
 
-test('flags a Kubernetes version that is only assumed', () => {
+test('the report indicates when the Kubernetes version is assumed rather than known', () => {
   const body = applied(plan(kcmCluster({ deployment: f.deployment() })));
   expect(at(body, 'status')).toMatchObject({ kubernetesVersion: '1.34', kubernetesVersionAssumed: true });
 });
 
-test('reports an invalid version annotation in the same way as the cluster condition', () => {
+test('the report describes an invalid version annotation in the same way as the cluster condition', () => {
   const annotated = f.deployment({ auditPolicy: 'p' }, {}, { 'auditpolicy.dev/kubernetes-version': 'new' });
   expect(verdict(plan(kcmCluster({ deployment: annotated }))).message).toContain(
     'Checked for Kubernetes 1.34. Annotation auditpolicy.dev/kubernetes-version is "new", which is not a version. Write it like "v1.34".',
@@ -360,11 +360,11 @@ describe('report writes', () => {
   const conditions = (message: string) =>
     getList(before, 'status', 'conditions').map((one) => ({ ...(one as object), message }));
 
-  test('does not rewrite an unchanged report, however much time has passed', () => {
+  test('an unchanged report is not rewritten, no matter how much time has passed', () => {
     expect(plan(kcmCluster({ now: f.NOW + 86_400_000 }), { before })).toEqual({ type: 'keep' });
   });
 
-  test('a patch has a resourceVersion precondition and preserves the transition time of an unchanged status', () => {
+  test('a report patch has a resourceVersion precondition, and keeps the transition time if the status is unchanged', () => {
     const edited = f.accepted(f.policy([{ level: 'Request' }]));
     const next = kcmCluster({
       now: f.NOW + 60_000,
@@ -397,7 +397,7 @@ describe('report writes', () => {
     ['an empty list of conditions', withStatus({ conditions: [] })],
     ['a modified condition message', withStatus({ conditions: conditions('all is well') })],
     ['nothing left', { ...before, status: {} }],
-  ])('repairs a report with %s', (_title, found) => {
+  ])('the operator repairs a report with %s', (_title, found) => {
     const body = applied(plan(kcmCluster(), { before: found }));
     expect(at(body, 'status', 'observedGeneration')).toBe(found.generation + 1);
     expect(getList(body, 'metadata', 'ownerReferences')).toEqual([
@@ -406,7 +406,7 @@ describe('report writes', () => {
     expect(getList(body, 'status', 'conditions')).toMatchObject([{ type: 'Agrees' }, { type: 'RolledOut' }]);
   });
 
-  test('preserves fields from other writers or newer versions without causing a write', () => {
+  test('report fields from other writers or newer versions are preserved and do not cause a write', () => {
     const theirs = { apiVersion: 'v1', kind: 'Secret', name: 'x', uid: 'y' };
     const Enforced = { type: 'Enforced', status: 'True' };
     const found = {

@@ -41,7 +41,7 @@ test('clearing the reference on a managed control plane is never halted or queue
   );
 });
 
-test('requests a kind only in the API versions that the operator supports', () => {
+test('the operator requests a control-plane kind only in the API versions that it supports', () => {
   expect(getControlPlaneVersions('KamajiControlPlane').map(({ version }) => version)).toEqual([
     'v1alpha2',
     'v1alpha1',

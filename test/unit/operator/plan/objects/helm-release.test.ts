@@ -2,7 +2,8 @@ import { readHelmRelease } from '../../../../../src/operator/plan/objects/helm-r
 import { SETTLED, helmRelease } from '../fixtures.ts';
 
 describe('a HelmRelease is settled only when Flux has rolled out the current generation', () => {
-  test('a complete rollout is settled', () => expect(helmRelease().settled).toBe(true));
+  test('a HelmRelease is settled once its rollout is complete', () =>
+    expect(helmRelease().settled).toBe(true));
 
   test.each([
     ['suspended', { spec: { suspend: true } }],
@@ -28,15 +29,15 @@ describe('only failures of the current generation count', () => {
   test.each(['UpgradeFailed', 'InstallFailed', 'RollbackFailed', 'TestFailed'])('%s', (reason) =>
     expect(failedRelease(reason)).toBe(reason),
   );
-  test('Released=False is also a failure', () =>
+  test('a HelmRelease with Released=False also counts as failed', () =>
     expect(failedRelease('UpgradeFailed', 1, 'Released')).toBe('UpgradeFailed'));
-  test('Stalled=True is a failure', () =>
+  test('a HelmRelease with Stalled=True counts as failed', () =>
     expect(failedRelease('RetriesExceeded', 1, 'Stalled', 'True')).toBe('Stalled (RetriesExceeded)'));
-  test('Stalled=False is not a failure', () =>
+  test('a HelmRelease with Stalled=False does not count as failed', () =>
     expect(failedRelease('RetriesExceeded', 1, 'Stalled', 'False')).toBeUndefined());
-  test('ignores a failed attempt at an older generation', () =>
+  test('a failed attempt for an older HelmRelease generation is ignored', () =>
     expect(failedRelease('UpgradeFailed', 0)).toBeUndefined());
-  test('ignores the previous failure while the next attempt is running', () => {
+  test('the previous HelmRelease failure is ignored while the next attempt is running', () => {
     const upgradingRelease = (observedGeneration: number) =>
       helmRelease({
         metadata: { generation: 4 },
@@ -54,7 +55,7 @@ describe('only failures of the current generation count', () => {
   });
   test('a transient reason such as DependencyNotReady is not a failure', () =>
     expect(failedRelease('DependencyNotReady')).toBeUndefined());
-  test('Ready=True is not a failure', () =>
+  test('a HelmRelease with Ready=True does not count as failed', () =>
     expect(failedRelease('UpgradeFailed', 1, 'Ready', 'True')).toBeUndefined());
 });
 
@@ -64,7 +65,7 @@ describe('fields read from spec', () => {
     ['no target', {}, undefined],
     ['another namespace', { targetNamespace: 'x' }, 'namespace "x" (spec.targetNamespace)'],
     ['another cluster', { kubeConfig: {} }, 'another cluster (spec.kubeConfig)'],
-  ])('detects a remote target: %s', (_case, spec, expected) =>
+  ])('detects a HelmRelease that targets a remote cluster: %s', (_case, spec, expected) =>
     expect(helmRelease({ spec }).remoteTarget).toBe(expected),
   );
 
@@ -80,12 +81,12 @@ describe('fields read from spec', () => {
     expect(readHelmRelease({ spec: { values } }).emptyContainers).toEqual(expected),
   );
 
-  test('ignores a malformed policyRef', () => {
+  test('a malformed policyRef in the HelmRelease values is ignored', () => {
     expect(helmRelease({ values: { audit: { policyRef: 'x' } } })).not.toHaveProperty('policyRef');
     expect(helmRelease({ values: { audit: 'x' } })).not.toHaveProperty('policyRef');
   });
 
-  test('reads the field managers of the reference and their keys, ignoring the status subresource', () => {
+  test('reads the field managers of the policy reference and the keys they own, ignoring the status subresource', () => {
     const policyRefFields = (keys: object) => ({
       'f:spec': { 'f:values': { 'f:audit': { 'f:policyRef': keys } } },
     });
@@ -111,7 +112,7 @@ describe('fields read from spec', () => {
   });
 });
 
-test('a release without version and digest does not count as the last attempt', () =>
+test('a Helm release without a version and digest does not count as the last attempt', () =>
   expect(helmRelease({ status: { history: [{ status: 'failed' }] } }).newest).toEqual({
     version: 0,
     digest: '',

@@ -74,7 +74,9 @@ test.each<[string, object, string | undefined]>([
     { status: withInfrastructure('Failed', 'image "a"\nis missing') },
     "Failed: image 'a' is missing",
   ],
-])('the error of a Machine quotes %s', (_, raw, expected) => expect(readMachine(raw).error).toBe(expected));
+])('the error reported for a Machine quotes %s', (_, raw, expected) =>
+  expect(readMachine(raw).error).toBe(expected),
+);
 
 test('extracts only the policy path from the RKE2 annotation, which can contain passwords', () => {
   const extraArgs = ['audit-policy-file=/etc/policy.yaml', 'etcd-servers=https://root:hunter2@etcd'];

@@ -135,7 +135,7 @@ describe('KubeadmControlPlane and RKE2ControlPlane', () => {
       { state: 'old' },
     ],
     ['the last Machine is never a leftover', [machine('m', 'False', 'False')], { state: 'old' }],
-  ])('identifies the pending Machine: %s', (_, machines, expected) => {
+  ])('the pending Machine is identified: %s', (_, machines, expected) => {
     const raw = { metadata: { generation: 2 }, status: { ...current, conditions: conditions() } };
     expect(readNodeConditions(raw, machines)).toHaveProperty('waitsFor', {
       kind: 'Machine',
@@ -175,7 +175,7 @@ describe('an RKE2ControlPlane whose conditions report success', () => {
     ['updated', annotatedWith('{}')],
     ['outdated', first],
     ['unknown', unannotated],
-  ])('%s after the policy is removed: %#', (expected, machine) =>
+  ])('the nodes are %s after the policy is removed: %#', (expected, machine) =>
     expect(
       summarizeReport(
         read([machine, machine, machine], buildControlPlane(atRest(withPolicy(plane, 'none')))),
@@ -186,7 +186,7 @@ describe('an RKE2ControlPlane whose conditions report success', () => {
   test.each([
     ['updated', 'policy-new'],
     ['outdated', 'policy-old'],
-  ])('%s with auditPolicySecret "policy-new" if the Machines have "%s"', (expected, name) => {
+  ])('the nodes are %s if auditPolicySecret is "policy-new" and the Machines have "%s"', (expected, name) => {
     const spec = { replicas: 1, serverConfig: { auditPolicySecret: { name: 'policy-new' } } };
     const machine = annotatedWith(JSON.stringify({ auditPolicySecret: { name } }));
     expect(summarizeReport(read([machine], { ...raw, spec }))).toBe(expected);
@@ -195,8 +195,10 @@ describe('an RKE2ControlPlane whose conditions report success', () => {
   test.each([
     ['silent', []],
     ['unknown', [{ type: 'Available', status: 'True' }]],
-  ])('%s if the control plane has only the conditions %j', (expected, conditions) =>
-    expect(read([first, ...others], { ...raw, status: { conditions } })).toBe(expected),
+  ])(
+    'the provider\'s report is "%s" if the control plane has only the conditions %j',
+    (expected, conditions) =>
+      expect(read([first, ...others], { ...raw, status: { conditions } })).toBe(expected),
   );
 });
 
@@ -263,7 +265,7 @@ test.each<[string, string, Plane]>([
   ['none', 'no Machine is up to date', stepUntilStable(withPolicy(healthy()))[0] ?? healthy()],
   ['unready', 'a Machine is not ready', broken()],
   ['ready', 'all Machines are ready', updated()],
-])('without the Machines, new nodes are %s if %s', (newNodes, _, plane) =>
+])('if the Machines are not available, new nodes are %s if %s', (newNodes, _, plane) =>
   expect(readNodeConditions(buildControlPlane(plane))).toHaveProperty('newNodes', newNodes),
 );
 

@@ -33,7 +33,7 @@ const EMPTY_INPUTS: [string, unknown][] = [
 describe('a ClusterDeployment', () => {
   const condition = { type: 'ClusterAuditPolicyReady', status: 'True', reason: 'r', message: 'm' };
 
-  test('reads all known fields', () => {
+  test('all known ClusterDeployment fields are parsed', () => {
     const raw = {
       metadata: {
         ...META,
@@ -64,7 +64,7 @@ describe('a ClusterDeployment', () => {
   test.each(EMPTY_INPUTS)('%s', (_case, raw) =>
     expect(readClusterDeployment(raw)).toStrictEqual({ ...EMPTY_META, ...NONE }),
   );
-  test('ignores empty strings, and requires paused and dryRun to be exactly true', () => {
+  test('parsing a ClusterDeployment ignores empty strings, and requires paused and dryRun to be exactly true', () => {
     const raw = {
       metadata: {
         annotations: { 'auditpolicy.dev/paused': 'yes', 'auditpolicy.dev/kubernetes-version': '' },
@@ -91,7 +91,7 @@ test.each([
 describe('a policy ConfigMap', () => {
   const SHA256_OF_X = '2d711642b726b04401627ca9fbac32f5c8530fb1903cc4db02258717921a4881';
 
-  test('reads all known fields', () => {
+  test('all known fields of a policy ConfigMap are parsed', () => {
     const owner = { apiVersion: 'v2', kind: 'HelmRelease', name: 'c', uid: 'o' };
     const raw = {
       metadata: {
@@ -153,7 +153,7 @@ describe('a policy ConfigMap', () => {
   test.each(EMPTY_INPUTS)('%s', (_case, raw) =>
     expect(readPolicyConfigMap(raw)).toStrictEqual({ ...EMPTY_META, ...NONE }),
   );
-  test('ignores unrelated labels and empty annotations, and treats an empty policy as content', () => {
+  test('parsing a ConfigMap ignores unrelated labels and empty annotations, but treats an empty policy as content', () => {
     const raw = {
       metadata: {
         labels: { 'app.kubernetes.io/managed-by': 'Helm', 'k0rdent.mirantis.com/managed': 'false' },
@@ -190,7 +190,7 @@ test.each(['', 'a', 'a/', '/1', 'a/x', 'a/1 '])(
 );
 
 describe('a HelmRelease', () => {
-  test('reads all known fields', () => {
+  test('all known HelmRelease fields are parsed', () => {
     const policyRef = { name: 'c-audit-policy', key: 'policy', hash: 'h', more: 1 };
     const raw = {
       metadata: { ...META, labels: { 'k0rdent.mirantis.com/managed': 'true' } },
@@ -212,7 +212,7 @@ describe('a HelmRelease', () => {
     });
   });
 
-  test('a reference with missing or invalid parts keeps only its valid parts', () => {
+  test('only the valid fields of an incomplete or partly invalid policy reference are kept', () => {
     const read = (policyRef: unknown) =>
       readHelmRelease({ spec: { values: { audit: { policyRef } } } }).policyRef;
     expect(read({ name: 'n', key: 1 })).toStrictEqual({ name: 'n', isComplete: false });
@@ -234,7 +234,7 @@ describe('a HelmRelease', () => {
     }),
   );
 
-  test('Stalled without a reason is also a failure', () => {
+  test('a HelmRelease that is Stalled without a reason also counts as failed', () => {
     const status = { lastAttemptedGeneration: 0, conditions: [{ type: 'Stalled', status: 'True' }] };
     expect(readHelmRelease({ status }).failure).toBe('Stalled (no reason given)');
   });
@@ -262,7 +262,7 @@ describe('the field managers of the policy reference', () => {
   const read = (...managedFields: unknown[]) => readPolicyRefOwners({ metadata: { managedFields } });
   const TIME = '2026-11-01T12:00:00Z';
 
-  test('lists each manager with its operation, keys and time', () => {
+  test('each field manager of the policy reference is listed with its operation, keys and time', () => {
     expect(
       read(
         {
@@ -279,14 +279,14 @@ describe('the field managers of the policy reference', () => {
     ]);
   });
 
-  test('a manager that owns the whole map owns every key', () =>
+  test('a field manager that owns the whole map owns every key in it', () =>
     expect(read({ manager: 'a', time: TIME, fieldsV1: ownedFields({}) })[0]?.keys).toStrictEqual([
       'name',
       'key',
       'hash',
     ]));
 
-  test('ignores other fields, the status subresource and malformed entries', () =>
+  test('parsing managedFields ignores unrelated fields, the status subresource and malformed entries', () =>
     expect(
       read(
         { manager: 'a', fieldsV1: { 'f:spec': { 'f:values': { 'f:audit': { 'f:logPath': {} } } } } },
@@ -390,7 +390,7 @@ describe('other objects', () => {
     expect(bare.status).toStrictEqual({ conditions: [] });
   });
 
-  test('decodes a ClusterAuditPolicy again only if its spec changes, regardless of generation', () => {
+  test('a ClusterAuditPolicy is decoded again only if its spec changes, regardless of its generation', () => {
     const read = (meta: object, level: string, before?: ReturnType<typeof readClusterAuditPolicy>) =>
       readClusterAuditPolicy(
         { metadata: { ...META, ...meta }, spec: { policy: { rules: [{ level }] } } },

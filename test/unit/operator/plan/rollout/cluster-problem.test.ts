@@ -72,10 +72,10 @@ describe('a running cluster without a policy when its promoted revision is halte
     };
   };
 
-  test('a cluster that was created during the halt gets the revision', () =>
+  test('a cluster that was created during a halt still receives the promoted revision', () =>
     expect(writes(created(1))).toContain('SetPolicyRef'));
 
-  test('a cluster that predates the halt reports that it records nothing', () => {
+  test('a cluster without a policy that predates the halt reports that it is not being audited', () => {
     expect(planReason(created(-1))).toBe('ChangeHalted');
     expect(planMessage(created(-1))).toContain('so it records nothing');
   });
@@ -92,12 +92,12 @@ describe('a recreated HelmRelease whose previous revision only exists in the Con
       ...parts,
     });
 
-  test('restores the revision from the ConfigMap if the control plane references it', () =>
+  test('a revision is restored from the ConfigMap if the control plane references it', () =>
     expect(buildPlan(recreated(healthy())).actions.at(-1)).toMatchObject({
       type: 'SetPolicyRef',
       hash: OLD,
     }));
 
-  test('does not trust a ConfigMap revision that the control plane does not reference', () =>
+  test('a revision in the ConfigMap is not trusted unless the control plane references it', () =>
     expect(writes(recreated(healthy(OTHER)))).not.toContain('SetPolicyRef'));
 });

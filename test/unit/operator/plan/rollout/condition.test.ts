@@ -135,7 +135,7 @@ test.each<[string, Observed, string]>([
 );
 
 test.each([FLUX.settled, FLUX.timedOut])(
-  'explains how to wake k0smotron after it has missed the end of a pause (%#)',
+  'the message explains how to trigger a k0smotron reconcile after it has missed the end of a pause (%#)',
   (flux) => {
     const plane = atRest({ ...withPolicy({ ...healthy(HOSTED), pause: 'spec' }), pause: undefined });
     expect(planMessage(cluster(plane, { flux }))).toContain(
@@ -155,7 +155,7 @@ describe.each([
     ['before there is a fix', cluster(broken(kind), pastDeadline)],
     ['before the spec references the fix', cluster(broken(kind), { ...fix, flux: FLUX.working })],
     ['while the provider is paused', cluster({ ...fixed(kind), pause: 'spec' }, fix)],
-  ])('does not suggest deleting the broken node %s', (_, given) =>
+  ])('the message does not suggest deleting the broken node %s', (_, given) =>
     expect(planMessage(given)).not.toContain('kubectl delete'),
   );
 
@@ -163,7 +163,7 @@ describe.each([
     ['once the provider has observed the fix', cluster(fixed(kind), fix)],
     ['after Flux has given up on the fix', cluster(fixed(kind), { ...fix, flux: FLUX.timedOut })],
     ['after the fix has missed its deadline', cluster(fixed(kind), { ...fix, ...pastDeadline })],
-  ])('suggests deleting the broken node %s, without blaming the fix', (_, given) => {
+  ])('the message suggests deleting the broken node %s, without blaming the fix', (_, given) => {
     expect(planMessage(given)).toContain(command);
     expect(planReason(given)).toBe('RollingOut');
   });
@@ -176,7 +176,7 @@ test.each([
   [KUBEADM, withPolicy(broken(), FIX)],
   [HOSTED, withPolicy(broken(HOSTED), FIX)],
   ['the StatefulSet controller', step(withPolicy(broken(HOSTED), FIX))],
-])('does not suggest deleting a node before %s has observed the fix', (_, plane) =>
+])('the message does not suggest deleting a node before %s has observed the fix', (_, plane) =>
   expect(planMessage(cluster(plane, fix))).not.toContain('kubectl delete'),
 );
 
@@ -188,23 +188,25 @@ describe('the advice for a Machine that has not started', () => {
     [RKE2, 1],
     [KUBEADM, 1],
     [K0S, 1],
-  ] as const)('suggests removing the etcd member first for a %s with %i replicas', (kind, replicas) =>
-    expect(planAdvice(kind, replicas)).toContain(
-      'waits for it. First remove its etcd member, or etcd can lose its quorum: follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs rollouts". ' +
-        `Then delete it with "kubectl delete machine -n ns c-m${replicas}".`,
-    ),
+  ] as const)(
+    'the message suggests removing the etcd member first for a %s with %i replicas',
+    (kind, replicas) =>
+      expect(planAdvice(kind, replicas)).toContain(
+        'waits for it. First remove its etcd member, or etcd can lose its quorum: follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs rollouts". ' +
+          `Then delete it with "kubectl delete machine -n ns c-m${replicas}".`,
+      ),
   );
 
   test.each([
     [KUBEADM, 3],
     [K0S, 3],
     [HOSTED, 1],
-  ] as const)('only suggests deleting the node for a %s with %i replicas', (kind, replicas) =>
+  ] as const)('the message suggests simply deleting the node for a %s with %i replicas', (kind, replicas) =>
     expect(planAdvice(kind, replicas)).toMatch(/waits for it\. Delete it with "kubectl delete [^"]+"\.$/),
   );
 });
 
-test('never suggests deleting a ready pod, regardless of when a good revision is superseded', () => {
+test('the message never suggests deleting a ready pod, regardless of when a good revision is superseded', () => {
   const planes = stepUntilStable(withPolicy(healthy(HOSTED))).flatMap((plane) =>
     stepUntilStable(withPolicy(plane, FIX)),
   );
@@ -237,7 +239,7 @@ describe('a policy removal', () => {
   test.each([
     ['on a later line', `Helm upgrade failed:\n${cause}\n\nLast Helm logs:\nmore`],
     ['at the end of a long message', `Helm upgrade failed: ${'cannot patch: '.repeat(200)}${cause}`],
-  ])('a removal that Flux could not apply quotes the cause %s', (_, words) => {
+  ])('the message for a removal that Flux could not apply quotes the cause %s', (_, words) => {
     const given = cluster(healthy(), { record, flux: givenUp(words) });
     expect(planReason(given)).toBe('RolloutFailed');
     expect(planMessage(given)).toContain(`${cause}). ${RETRY('retry-1')}`);

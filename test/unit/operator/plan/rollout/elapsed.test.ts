@@ -64,7 +64,7 @@ test('the outage timer resets when the API server responds', () => {
   expect(measure(lost, begun, lost).apiServerLostMs).toBe(0);
 });
 
-test('remembers when it started waiting for a node', () =>
+test('the operator remembers when it started waiting for a node', () =>
   expect(measure(begun, { ...begun, now: NOW + MINUTE }).waitingSinceMs).toBe(NOW));
 
 describe.each([KUBEADM, K0S, HOSTED] as const)('deadline extension for a %s', (kind) => {

@@ -94,7 +94,7 @@ describe.each(['failed', 'rolling'])(
     const second = member('ns/c', waiting(FIX));
     test('a healthy cluster waits for the cluster that needs the fix', () =>
       expect(gate(second, [first])).toBe('canary'));
-    test('the cluster that needs the fix goes first even if it is in a higher wave', () =>
+    test('the cluster that needs the fix is updated first even if it is in a later wave', () =>
       expect(gate(first, [second])).toBe('none'));
     test('a paused cluster that needs the fix does not block other clusters', () => {
       const paused = toFleetMember(at(state, broken(), { desired: FIX }), {
@@ -108,7 +108,7 @@ describe.each(['failed', 'rolling'])(
   },
 );
 
-test('the canary does not wait for a lower wave that is waiting for the canary', () =>
+test('the canary does not wait for an earlier wave that is itself waiting for the canary', () =>
   expect(gate(member('other/a', waiting(), { wave: 5 }), [member('ns/c', waiting())], CANARY)).toBe('none'));
 
 test.each<[boolean, string, Observed, Observed]>([

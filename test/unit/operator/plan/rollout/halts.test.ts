@@ -52,7 +52,7 @@ describe('a failed rollout', () => {
       'it has not finished in 30 minutes',
     ],
     ['Flux rolls back', cluster(healthy(), { flux: FLUX.rolledBack }), 'Flux has rolled it back'],
-  ])('halts the revision before recording the failure: %s', (_, given, error) =>
+  ])('a failed rollout halts the revision before the failure is recorded: %s', (_, given, error) =>
     expect(buildPlan(given).actions).toMatchObject([
       { type: 'MarkBroken', halt: { namespace: 'ns', cluster: 'c', error, sinceMs: NOW } },
       { type: 'MarkChange', changes: [{ state: 'failed' }, {}] },
@@ -77,7 +77,7 @@ describe('a failed rollout', () => {
         ...withRevisions(revision(NEW, { 'broke-at': formatMinute(-5) })),
       }),
     ],
-  ])('does not halt the revision: %s', (_, given) => expect(haltWrites(given)).toEqual([]));
+  ])('a failed rollout does not halt the revision: %s', (_, given) => expect(haltWrites(given)).toEqual([]));
 });
 
 const forced = (given: Observed, object: 'deployment' | 'policy' = 'deployment'): Observed => ({
@@ -102,7 +102,7 @@ describe('a halt', () => {
     ],
   ])('the halt ends when %s', (_, given, endedMs) => expect(haltWrites(given)).toMatchObject([{ endedMs }]));
 
-  test('the halt ends after a forced rollout without Cluster API, if no cluster has better visibility', () => {
+  test('a forced rollout without Cluster API lifts the halt if no other cluster can be observed more closely', () => {
     const halted = (minute: number) => {
       const { annotatedRevisions, fleet: others } = withRevisions(broke(minute, 'ns', 'a'));
       const state = { ...others?.recorded, isPromoted: true };
@@ -195,14 +195,14 @@ describe('a halt in another namespace', () => {
   test('a copied halt survives the deletion of the original namespace', () =>
     expect(buildPlan(waiting(copy)).condition).toMatchObject({ reason: 'ChangeHalted' }));
 
-  test('ending a halt also ends its copies', () => {
+  test('lifting a halt also lifts its copies in other namespaces', () => {
     const ended = revision(NEW, { 'broke-at': formatMinute(-10) }, 'tenant');
     const { actions } = buildPlan(waiting(ended, copy));
     expect(actions[0]).toEqual({ type: 'MarkBroken', sha256: copy.sha256, endedMs: NOW - 10 * MINUTE });
     expect(actions.at(-1)).toMatchObject({ type: 'SetPolicyRef', hash: NEW });
   });
 
-  test('the end of an earlier halt does not end a later halt', () => {
+  test('lifting an earlier halt does not lift a later halt', () => {
     const ended = revision(NEW, { 'broke-at': formatMinute(-11) }, 'third');
     expect(buildPlan(waiting(ended, original)).condition).toMatchObject({ reason: 'ChangeHalted' });
   });

@@ -144,7 +144,7 @@ describe.each([KUBEADM, RKE2, K0S, HOSTED] as const)('%s', (kind) => {
     expect(steps.map(isDone).at(-1)).toBe(true);
   });
 
-  test('a bad edit stays rolling until the deadline and then fails', () => {
+  test('the rollout of a bad edit stays in progress until the deadline, and then fails', () => {
     const start = withPolicy(healthy(kind));
     const steps = [start, ...stepUntilStable(start, (hash) => hash === NEW)];
     expect(new Set(steps.map((plane) => evaluatePhase(cluster(plane))))).toEqual(new Set(['rolling']));
@@ -186,7 +186,7 @@ describe('a control plane that cannot report its policy', () => {
   test.each<[string, Plane, Parts]>([
     ['k0s without a kubelet', createRunningPlane('c', K0S, spec(NEW)), {}],
     ['a hosted control plane in another cluster', updated(HOSTED), { controlPlaneStatus: remote }],
-  ])('the rollout ends as applied and does not fail at the deadline: %s', (_, plane, parts) => {
+  ])('the rollout ends in the "applied" phase and does not fail at the deadline: %s', (_, plane, parts) => {
     expect(evaluatePhase(cluster(plane, parts))).toBe('applied');
     expect(evaluatePhase(cluster(plane, { ...parts, minutes: 600 }))).toBe('applied');
   });
@@ -283,14 +283,14 @@ describe('a control plane without any nodes is not reported as Succeeded', () =>
     ).toBe('RollingOut');
   });
 
-  test('the ClusterClass has not created the control plane yet', () => {
+  test('a rollout is not reported as Succeeded before the ClusterClass has created the control plane', () => {
     const capiCluster = buildCapiCluster(healthy(), { spec: { topology: {} }, status: {} });
     const given = cluster(undefined, { ...installing, capiCluster });
     expect([evaluatePhase(given), planReason(given)]).toEqual(['rolling', 'RollingOut']);
   });
 });
 
-test('the end of a rollout takes one write, after which nothing is written or polled', () => {
+test('finishing a rollout takes one write, after which the operator stops writing and polling', () => {
   expect(buildPlan(cluster(updated())).actions).toMatchObject([
     {
       type: 'MarkChange',
@@ -312,6 +312,6 @@ test.each<[string, number, Observed]>([
   ['the API server outage limit comes before the next poll', 0.5, cluster(down(), { minutes: 3.5 })],
   ['the rollout has failed', 5, cluster(broken(), pastDeadline)],
   ['there is no Cluster, so only the deadline matters', 28, cluster(undefined, { flux: FLUX.working })],
-])('requeue interval when %s: %d minutes', (_, minutes, given) =>
+])('when %s, the requeue interval is %d minutes', (_, minutes, given) =>
   expect(assessCluster(given, settings).rollout.requeueAfterMs).toBe(minutes * MINUTE),
 );

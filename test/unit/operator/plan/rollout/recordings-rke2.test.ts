@@ -72,7 +72,7 @@ const CLUSTERS: [string, string, number, string][] = [
   ['late-bootstrap', 'a', 1, 'one done 12'],
 ];
 
-test('every cluster of every timeline is replayed', () => {
+test('every cluster in every recorded timeline is replayed', () => {
   const recorded = readdirSync(join(REPO_ROOT, 'test/fixtures/recordings/rke2'))
     .flatMap((file) => /^(.+)\.tsv$/.exec(file)?.[1] ?? [])
     .flatMap((recording) => readRke2Timeline(recording).rows.map(({ cluster }) => `${recording} ${cluster}`));
@@ -99,15 +99,17 @@ test.each(CLUSTERS)(
 test.each([
   ['a', 'a-ldkdv'],
   ['b', 'b-xszkp'],
-])('deadly-unseen: the rollout of cluster %s fails and reports Machine %s', (name, machine) =>
-  expect(replayRke2('deadly-unseen', name, 1, 201).at(-1)).toMatchObject({
-    row: { recordedPhase: 'done' },
-    phase: 'failed',
-    message: expect.stringContaining(`Machine "${machine}"`) as string,
-  }),
+])(
+  'in the "deadly-unseen" recording, the rollout of cluster %s fails and reports Machine %s',
+  (name, machine) =>
+    expect(replayRke2('deadly-unseen', name, 1, 201).at(-1)).toMatchObject({
+      row: { recordedPhase: 'done' },
+      phase: 'failed',
+      message: expect.stringContaining(`Machine "${machine}"`) as string,
+    }),
 );
 
-test('bad: the message identifies the broken Machine and the command that recovered the cluster after the fix', () => {
+test('in the "bad" recording, the message identifies the broken Machine and the command that recovered the cluster after the fix', () => {
   const steps = replayRke2('bad', 'b', 3);
   const findMessageSeconds = (words: string) =>
     steps.filter(({ message }) => message.includes(words)).map(({ seconds }) => seconds);
@@ -150,7 +152,7 @@ describe('the provider model matches the recordings', () => {
     expect(dig(buildMachines(atRest(withPolicy(healthy(RKE2), 'none')))[0], ...ANNOTATION)).toBe('{}');
   });
 
-  test('RollingOut is absent until the first rollout', () =>
+  test('the RollingOut condition is absent until the first rollout', () =>
     expect(
       rowsBetween('life', 'a', 30, 30).map(({ status }) => describeConditions(status.conditions)),
     ).toEqual([describePlane(healthy(RKE2))]));

@@ -47,7 +47,8 @@ describe('findDeployedRef', () => {
   const read = (policyRef?: object) =>
     findDeployedRef(observed({ helmRelease: helmRelease({ values: { audit: { policyRef } } }) }));
 
-  test('accepts a reference in the format that k0rdent defines', () => expect(read(ref)).toMatchObject(ref));
+  test('findDeployedRef accepts a reference in the format that k0rdent defines', () =>
+    expect(read(ref)).toMatchObject(ref));
   test.each([
     ['a different name', { ...ref, name: 'd-audit-policy' }],
     ['a different key', { ...ref, key: 'policy.yaml' }],
@@ -57,19 +58,21 @@ describe('findDeployedRef', () => {
     ['a prefix before the hash', { ...ref, hash: 'xda099788' }],
     ['a malformed hash', { ...ref, hash: 'DA099788' }],
     ['nothing', undefined],
-  ])('ignores a reference with %s', (_case, policyRef) => expect(read(policyRef)).toBeUndefined());
-  test('finds no reference without a HelmRelease', () =>
+  ])('findDeployedRef ignores a reference with %s', (_case, policyRef) =>
+    expect(read(policyRef)).toBeUndefined(),
+  );
+  test('findDeployedRef does not find a reference if there is no HelmRelease', () =>
     expect(findDeployedRef(without(observed(), 'helmRelease'))).toBeUndefined());
 });
 
 describe('appliesPolicyRef', () => {
   const applied = (manager: string, operation: string) =>
     appliesPolicyRef(helmRelease({ owners: [{ manager, operation, time: '2026-11-01T00:00:00Z' }] }));
-  test('is true for a server-side apply by the operator', () =>
+  test('appliesPolicyRef is true for a server-side apply by the operator', () =>
     expect(applied('audit-policy-operator', 'Apply')).toBe(true));
-  test('is false for an update by the operator', () =>
+  test('appliesPolicyRef is false for an update by the operator', () =>
     expect(applied('audit-policy-operator', 'Update')).toBe(false));
-  test('is false for a server-side apply by another manager', () =>
+  test('appliesPolicyRef is false for a server-side apply by another manager', () =>
     expect(applied('helm', 'Apply')).toBe(false));
 });
 
@@ -97,26 +100,26 @@ test('listForeignOwners returns every owner except the kinds that mount the poli
 
 describe('findContent', () => {
   const find = (hash: string, given: Observed) => findContent(hash, assessCluster(given, settings));
-  test("resolves the desired hash to the policy's own YAML", () =>
+  test("findContent resolves the desired hash to the policy's own YAML", () =>
     expect(find(desired.hash, observed())).toStrictEqual({ sha256: desired.sha256, yaml: desired.yaml }));
-  test("prefers the policy's own YAML over an identical stored revision", () =>
+  test("findContent prefers the policy's own YAML over an identical stored revision", () =>
     expect(find(desired.hash, observed({ storedRevisions: [desired.sha256] }))).toStrictEqual({
       sha256: desired.sha256,
       yaml: desired.yaml,
     }));
-  test('resolves any other hash to its stored revision', () =>
+  test('findContent resolves any hash other than the desired one to its stored revision', () =>
     expect(find(other.hash, observed({ storedRevisions: [desired.sha256, other.sha256] }))).toStrictEqual({
       sha256: other.sha256,
       fromRevision: true,
     }));
-  test('prefers a stored revision over a different policy with the same short hash', () => {
+  test('findContent prefers a stored revision over a different policy with the same short hash', () => {
     const twin = desired.hash.padEnd(64, '0');
     expect(find(desired.hash, observed({ storedRevisions: [twin] }))).toStrictEqual({
       sha256: twin,
       fromRevision: true,
     });
   });
-  test('returns undefined for an unknown hash', () =>
+  test('findContent returns undefined for an unknown hash', () =>
     expect(find(other.hash, observed({ storedRevisions: [desired.sha256] }))).toBeUndefined());
 });
 
@@ -215,8 +218,8 @@ describe('hasDesiredMetadata', () => {
   const check = (parts: ConfigMapParts) =>
     hasDesiredMetadata(observed({ configMap: configMap(desired, parts) }), desired.sha256);
 
-  test('is true when all metadata is up to date', () => expect(check({})).toBe(true));
-  test('the second owner is optional with a HelmRelease owner, and not allowed with a Cluster owner', () => {
+  test('hasDesiredMetadata is true when all metadata is up to date', () => expect(check({})).toBe(true));
+  test('a second owner reference is optional if a HelmRelease owns the ConfigMap, and not allowed if a Cluster does', () => {
     const second = buildSecondOwner(observed().deployment);
     expect(check({ metadata: { ownerReferences: [owner] } })).toBe(true);
     expect(check({ metadata: { ownerReferences: [owner, second] } })).toBe(true);
@@ -256,7 +259,7 @@ describe('hasDesiredMetadata', () => {
 
 describe('isDelivered', () => {
   const right = observed({ helmRelease: delivered(desired.hash), configMap: configMap(desired) });
-  test('is true if both the ConfigMap and the values have the desired policy', () =>
+  test('isDelivered is true if both the ConfigMap and the values have the desired policy', () =>
     expect(isDelivered(right)).toBe(true));
   test.each<[string, Observed]>([
     ['no ConfigMap', without(right, 'configMap')],
@@ -265,5 +268,5 @@ describe('isDelivered', () => {
     ['different content', { ...right, configMap: configMap(other) }],
     ['a different desired policy', { ...right, policy: policy([{ level: 'Request' }]) }],
     ['an invalid desired policy', { ...right, policy: policy([]) }],
-  ])('is false with %s', (_case, given) => expect(isDelivered(given)).toBe(false));
+  ])('isDelivered is false with %s', (_case, given) => expect(isDelivered(given)).toBe(false));
 });

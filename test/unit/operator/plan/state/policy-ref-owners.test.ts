@@ -67,7 +67,7 @@ describe('areKcmLeftovers', () => {
   };
   const values = (policyRef: object) => helmRelease({ values: { audit: { policyRef } }, owners: [KCM] });
 
-  test('is true for keys that were written by an update and match the ConfigMap', () =>
+  test('areKcmLeftovers is true for keys that were written by an update and match the ConfigMap', () =>
     expect(check(left)).toBe(true));
   test.each([
     ['the ConfigMap is prepared for new values and the HelmRelease is unchanged', 'hr-uid/1', true],
@@ -100,7 +100,7 @@ describe('areKcmLeftovers', () => {
     ['a different ConfigMap', { ...left, helmRelease: values({ ...REF, name: 'x' }) }],
     ['no ConfigMap', without(left, 'configMap')],
     ['no HelmRelease', without(left, 'helmRelease')],
-  ])('is false with %s', (_case, given) => expect(check(given)).toBe(false));
+  ])('areKcmLeftovers is false with %s', (_case, given) => expect(check(given)).toBe(false));
 });
 
 test('formatManagers quotes each manager once', () => {

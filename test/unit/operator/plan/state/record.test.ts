@@ -66,10 +66,13 @@ describe('the rollout record tracks the revision that the operator last wrote', 
     ['a valid time', formatMinute(-5), ['none/rolling']],
     ['not a time', 'yesterday', []],
     ['in the future', formatMinute(6), []],
-  ])('an unrecorded removal whose released-at annotation is %s', (_, at, entries) => {
-    const parts = { record: [], values: 'none', annotations: { 'released-at': at } };
-    expect(listEntries(cluster(healthy(), parts))).toEqual(entries);
-  });
+  ])(
+    'an unrecorded removal is added to the rollout record only if released-at is a valid past time: the annotation is %s',
+    (_, at, entries) => {
+      const parts = { record: [], values: 'none', annotations: { 'released-at': at } };
+      expect(listEntries(cluster(healthy(), parts))).toEqual(entries);
+    },
+  );
 });
 
 test("a new rollout records the cluster's health and Helm release from before the write", () => {
@@ -90,7 +93,7 @@ test("a new rollout records the cluster's health and Helm release from before th
   ]);
 });
 
-test('restoring a reference that another writer removed reuses the existing record entry', () => {
+test('restoring a reference that another writer removed reuses the existing entry in the rollout record', () => {
   const given = cluster(broken(), {
     values: 'none',
     desired: NEW,
@@ -123,7 +126,7 @@ describe('records written by version 0.1.0', () => {
     ['failed', 'Flux has rolled back', cluster(healthy(), { ...old({}), flux: FLUX.rolledBack })],
   ])('%s: %s', (phase, _, given) => expect(evaluatePhase(given)).toBe(phase));
 
-  test('a revision written by version 0.1.0 after a downgrade starts a new entry', () => {
+  test('a revision written by version 0.1.0 after a downgrade starts a new entry in the rollout record', () => {
     const given = cluster(paused, { record: [`${OLD}/done`], values: NEW, annotations: { verified: OLD } });
     expect(listEntries(given)).toEqual([`${NEW}/rolling`, `${OLD}/done`]);
     expect(planReason(given)).toBe('RollingOut');
@@ -133,7 +136,7 @@ describe('records written by version 0.1.0', () => {
 describe('records written by version 0.2.0', () => {
   const done = { record: [`${NEW}/done`, `${OLD}/done`], annotations: { release: '' } };
 
-  test('a done entry that the provider confirms is verified without changing its time or rolling nodes', () =>
+  test('a "done" entry that the provider confirms is marked as verified, without changing its time or replacing nodes', () =>
     expect(buildPlan(cluster(updated(), done)).actions).toMatchObject([
       { type: 'MarkChange', isVerified: true, changes: [{ sinceMs: Date.parse(formatMinute(-10)) }, {}] },
     ]));
@@ -146,7 +149,9 @@ describe('records written by version 0.2.0', () => {
       'the provider cannot be read',
       cluster(updated(), { ...done, controlPlaneStatus: { isUnanswered: true } }),
     ],
-  ])('a done entry becomes %s if %s', (phase, _, given) => expect(evaluatePhase(given)).toBe(phase));
+  ])('a "done" entry from version 0.2.0 becomes %s if %s', (phase, _, given) =>
+    expect(evaluatePhase(given)).toBe(phase),
+  );
 
   test('the verified hash is ignored once version 0.2.0 has rewritten the values', () => {
     const annotations = { verified: NEW, release: '0/1/old' };
@@ -162,7 +167,7 @@ describe('records written by version 0.2.0', () => {
   });
 });
 
-test("an older operator's unconfirmed done entry is not reported as Succeeded and causes no halt", () => {
+test('an unconfirmed "done" entry from an older operator is not reported as Succeeded and does not cause a halt', () => {
   const given = cluster(down(HOSTED, 1), {
     record: [`${NEW}/done`],
     annotations: { release: '' },

@@ -147,7 +147,7 @@ test.each([
   ['rolling out, and the operator sees the nodes', { status: ROLLING }, 'Unknown', 'Unknown'],
   ['suspended', { spec: { suspend: true } }, 'True', 'True'],
   ['failed before the operator has reported it', { status: FAILED }, 'True', 'False'],
-])('determines ready for a HelmRelease that is %s', (_case, release, said, ready) => {
+])('readiness is determined correctly for a HelmRelease that is %s', (_case, release, said, ready) => {
   const conditions = [{ type: 'ClusterAuditPolicyReady', status: said, reason: 'RollingOut', message: '' }];
   const given = {
     ...inPlace,
@@ -192,7 +192,7 @@ test.each<[string, string, string, Partial<Observed>]>([
 test.each([
   ['suspended', { status: ROLLING, spec: { suspend: true } }, 'Do not resume it yet'],
   ['failed', { status: FAILED }, 'Fix the policy.'],
-])('does not advise applying a halted revision to a HelmRelease that is %s', (_, release, advice) => {
+])('status does not advise applying a halted revision to a HelmRelease that is %s', (_, release, advice) => {
   const given = {
     ...inPlace,
     helmRelease: delivered(metadata.hash, release),
@@ -275,7 +275,7 @@ describe('in observer mode', () => {
   test.each([
     ['RolloutFailed', 'RollOutFailed'],
     ['RollingOut', 'RollingOut'],
-  ])('a user who only sees Flux succeed gets %s from the report', (reason, state) =>
+  ])('a user who can only see that Flux succeeded is shown %s from the report', (reason, state) =>
     expect(evaluateClusterState(observeReport(reason), settings, false)).toMatchObject({
       ok: false,
       state,
@@ -294,7 +294,7 @@ describe('in observer mode', () => {
     expect(evaluateClusterState(observeReport('RollingOut', parts), settings, false).state).toBe('InPlace'),
   );
 
-  test("since comes from the rollout record, not from KCM's last write", () =>
+  test('the "since" time comes from the rollout record, not from KCM\'s last write', () =>
     expect(evaluateClusterState(observeReport('RollingOut'), settings, false).since).toBe(
       '2026-11-01T11:55:00.000Z',
     ));
@@ -313,7 +313,7 @@ describe('in observer mode', () => {
   });
 });
 
-test('missing objects and hashes are null', () => {
+test('missing objects and hashes are null in the cluster state', () => {
   const found = evaluateClusterState(
     without(observed({ deployment: deployment({}) }), 'policy', 'helmRelease'),
     settings,
@@ -326,14 +326,14 @@ test('missing objects and hashes are null', () => {
   });
 });
 
-describe('control-plane facts', () => {
+describe('control-plane details', () => {
   const evaluateFacts = (given: Observed) => {
     const { delivered, consumed, rolledOut, since } = evaluateClusterState(given, settings, false);
     return { delivered, consumed, rolledOut, since };
   };
   const since = '2026-11-01T11:50:00.000Z';
 
-  test('the facts are unknown without a report on the nodes', () =>
+  test('the control-plane details are unknown if nothing reports the state of the nodes', () =>
     expect(evaluateFacts(inPlace)).toEqual({
       delivered: true,
       consumed: 'unknown',
@@ -341,19 +341,19 @@ describe('control-plane facts', () => {
       since,
     }));
 
-  test('the facts come from the annotation that the operator sets after a rollout', () => {
+  test('the control-plane details come from the annotation that the operator sets after a rollout', () => {
     const annotations = { 'auditpolicy.dev/done': `${metadata.hash}/2026-11-01T11:55:00Z` };
     const given = { ...inPlace, configMap: configMap(metadata, { annotations }) };
     expect(evaluateFacts(given)).toEqual({ delivered: true, consumed: 'yes', rolledOut: 'yes', since });
   });
 
-  test('the facts reflect a record that the control plane does not read the policy', () => {
+  test('the control-plane details show that the control plane does not read the policy if the rollout record says so', () => {
     const annotations = { 'auditpolicy.dev/changes': `${metadata.hash}/notConsumed/2026-11-01T11:55:00Z` };
     const given = { ...inPlace, configMap: configMap(metadata, { annotations }) };
     expect(evaluateFacts(given)).toMatchObject({ consumed: 'no', rolledOut: 'no' });
   });
 
-  test("the facts use the operator's condition for nodes that the user cannot see", () => {
+  test("the control-plane details come from the operator's condition if the user cannot see the nodes", () => {
     const given = { ...inPlace, deployment: withCondition('RollingOut', 'Not all nodes use it yet.') };
     expect(evaluateFacts(given)).toMatchObject({ consumed: 'unknown', rolledOut: 'no' });
     expect(evaluateClusterState(given, settings, false).changes[0]?.state).toBe('rolling');
@@ -371,7 +371,7 @@ describe('control-plane facts', () => {
     expect(['rolling', 'stuck'].map(evaluateChange)).toEqual(['rolling', 'stuck']);
   });
 
-  test('the facts are null until the values reference a policy', () =>
+  test('the control-plane details are null until the HelmRelease values reference a policy', () =>
     expect(evaluateFacts(observed())).toEqual({
       delivered: false,
       consumed: null,

@@ -114,13 +114,16 @@ test.each([
   [1, 'The control plane has 1 node'],
   [2, 'The control plane has 2 nodes, an even number'],
   [3, undefined],
-])('the etcd quorum warning for %d control-plane nodes', (controlPlaneNumber, warning) => {
-  const given = observed({ helmRelease: helmRelease({ values: { controlPlaneNumber } }) });
-  const found = classifyPlan(deriveFacts(given), planCluster(given, settings)).warning;
-  expect(found?.slice(0, warning?.length)).toBe(warning);
-});
+])(
+  'the etcd quorum warning is shown only if needed for %d control-plane nodes',
+  (controlPlaneNumber, warning) => {
+    const given = observed({ helmRelease: helmRelease({ values: { controlPlaneNumber } }) });
+    const found = classifyPlan(deriveFacts(given), planCluster(given, settings)).warning;
+    expect(found?.slice(0, warning?.length)).toBe(warning);
+  },
+);
 
-test('there is no quorum warning if nothing rolls', () => {
+test('there is no quorum warning if the plan does not start a rollout', () => {
   const given = {
     ...inPlace,
     deployment: deployment({ auditPolicy: 'p', config: { controlPlaneNumber: 1 } }),

@@ -90,7 +90,7 @@ test.each([
     'a failure, right after the values were written',
     cluster('False/RolloutFailed', { flux: r.FLUX.untried }),
   ],
-])('ignores a stale condition from the previous revision: %s', (_case, outdated) =>
+])('the policy status ignores a stale condition from the previous revision: %s', (_case, outdated) =>
   expect(evaluate([outdated])).toMatch(/^Unknown\/RollingOut/),
 );
 
@@ -103,7 +103,7 @@ describe('a halt', () => {
     ));
 
   test.each(['other/secret', `ns/${OTHER_NAMESPACE}`])(
-    'a halt message hides a cluster in another namespace: %s',
+    'a halt message does not reveal a cluster in another namespace: %s',
     (key) =>
       expect(evaluate([waiting], key)).toBe(
         `False/ChangeHalted: Halted: broke a cluster in another namespace; 1 cluster keeps ${OLD}`,
@@ -114,5 +114,5 @@ describe('a halt', () => {
     expect(evaluate([done], 'other/secret')).toMatch(/^True/));
 });
 
-test('the message stays short in a large fleet', () =>
+test("the policy's rollout message stays short in a large fleet", () =>
   expect(evaluate(Array.from({ length: 5000 }, () => failed))).toMatch(/^.{1,100} and 4990 more$/));

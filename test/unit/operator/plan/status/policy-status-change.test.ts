@@ -28,11 +28,13 @@ const [ready, stalled, rolledOut] = bad.conditions;
 test.each([
   ['accepted', GOOD, good],
   ['invalid', BAD, bad],
-])('an up-to-date status of a policy that is %s causes no write and no Event', (_case, rules, status) =>
-  expect(planPolicyStatus(read(rules, status), COUNTS, ROLLED_OUT, NOW + 1)).toEqual({
-    delay: 'none',
-    events: [],
-  }),
+])(
+  'a policy that is %s does not cause a write or an Event if its status is up to date',
+  (_case, rules, status) =>
+    expect(planPolicyStatus(read(rules, status), COUNTS, ROLLED_OUT, NOW + 1)).toEqual({
+      delay: 'none',
+      events: [],
+    }),
 );
 
 test.each<[string, unknown, object, object]>([
@@ -49,13 +51,13 @@ test.each<[string, unknown, object, object]>([
   ['no RolledOut condition, as written by earlier releases', BAD, bad, { conditions: [ready, stalled] }],
   ['one condition is wrong', BAD, bad, { conditions: [ready, { ...stalled, status: 'False' }, rolledOut] }],
   ['a duplicate condition', BAD, bad, { conditions: [ready, ready, rolledOut] }],
-])('rewrites an incorrect status: %s', (_case, rules, status, change) =>
+])('an incorrect policy status is rewritten: %s', (_case, rules, status, change) =>
   expect(planPolicyStatus(read(rules, { ...status, ...change }), COUNTS, ROLLED_OUT, NOW).status).toEqual(
     status,
   ),
 );
 
-test('a policy that is still invalid with the same message gets no second Event', () => {
+test('a second Event is not emitted for a policy that is still invalid with the same message', () => {
   const { status, events } = planPolicyStatus(
     read(BAD, { ...bad, observedGeneration: 3 }),
     COUNTS,
@@ -73,7 +75,7 @@ test.each([
     'Stalled with the same message, but with a different Ready message',
     { conditions: [{ ...ready, type: 'Stalled' }] },
   ],
-])('emits an Event for an invalid policy that was previously %s', (_case, status) =>
+])('an Event is emitted for an invalid policy that was previously %s', (_case, status) =>
   expect(planPolicyStatus(read(BAD, status), COUNTS, ROLLED_OUT, NOW).events).toEqual([
     { reason: 'PolicyRefused', message: ready?.message },
   ]),

@@ -16,7 +16,7 @@ const GOOD = { rules: [{ level: 'None' }, { level: 'Metadata' }] };
 const BAD = { rules: [{ level: 'Metdt' }] };
 
 describe('planPolicyStatus', () => {
-  test('reports a valid policy as accepted', () => {
+  test('a valid policy is reported as accepted', () => {
     const { status, events } = planPolicyStatus(read(GOOD), COUNTS, ROLLED_OUT, NOW);
     expect(status).toMatchObject({
       observedGeneration: 1,
@@ -75,7 +75,7 @@ describe('planPolicyStatus', () => {
   test.each([
     ['accepted', GOOD],
     ['invalid', BAD],
-  ])('does not repeat the write or the Event: %s', (_case, policy) => {
+  ])('the status write and the Event are not repeated: %s', (_case, policy) => {
     const { status } = planPolicyStatus(read(policy), COUNTS, ROLLED_OUT, NOW);
     expect(planPolicyStatus(read(policy, status), COUNTS, ROLLED_OUT, NOW + 1000)).toEqual({
       delay: 'none',
@@ -83,7 +83,7 @@ describe('planPolicyStatus', () => {
     });
   });
 
-  test('a new generation is written, but an unchanged condition keeps its transition time', () => {
+  test('the status is written for a new generation, but an unchanged condition keeps its transition time', () => {
     const { status } = planPolicyStatus(read(GOOD), COUNTS, ROLLED_OUT, NOW);
     const next = planPolicyStatus(read(GOOD, status, 2), COUNTS, ROLLED_OUT, NOW + 60_000);
     expect(next.status).toMatchObject({

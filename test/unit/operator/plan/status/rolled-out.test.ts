@@ -107,12 +107,12 @@ describe('a finished rollout whose nodes become outdated later', () => {
     expect(outdated('hr-uid/1')).toBe('True/Succeeded'));
 
   test.each(['hr-uid/0', 'other-uid/2'])(
-    'the rollout is verified again if the operator may have missed a policy since %s',
+    'the rollout is verified again if the operator may have missed a policy change since %s',
     (verified) => expect(outdated(verified)).toBe('Unknown/RollingOut'),
   );
 });
 
-test('an invalid policy that takes the API server down reports the outage and the errors', () => {
+test('if an invalid policy takes the API server down, both the outage and the policy errors are reported', () => {
   const plan = planReport(
     observed(r.down(), { minutes: 4, policy: f.policy([{ level: 'Metdt' }]) }),
     f.settings,
