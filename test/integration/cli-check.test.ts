@@ -252,9 +252,9 @@ describe('permissions', () => {
     const wrong = '✗ ServiceAccount audit-policy-system/audit-policy-operator: is missing patch helmreleases';
     await eventually(async () => {
       const ended = await runOn(operator, ['check']);
-      expect({ code: ended.code, lines: filterLines(ended, 'lacks') }).toEqual({ code: 1, lines: [wrong] });
+      expect({ code: ended.code, lines: filterLines(ended, ': is missing ') }).toEqual({ code: 1, lines: [wrong] });
     });
-    expect(filterLines(await kubectl(['check']), 'lacks')).toEqual([wrong]);
+    expect(filterLines(await kubectl(['check']), ': is missing ')).toEqual([wrong]);
     await installRbac(api);
     await eventually(async () => expect((await kubectl(['check'])).code).toBe(0));
   });
@@ -263,7 +263,7 @@ describe('permissions', () => {
     const [role] = await readDocuments('test/fixtures/released/program/0.2.0/role.yaml');
     await api.mergePatch(clusterRoles('audit-policy-operator'), { rules: dig(role, 'rules') });
     await eventually(async () =>
-      expect(filterLines(await kubectl(['check']), 'lacks')).toEqual([
+      expect(filterLines(await kubectl(['check']), ': is missing ')).toEqual([
         '✗ ServiceAccount audit-policy-system/audit-policy-operator: is missing list machines, get statefulsets',
       ]),
     );
@@ -284,7 +284,7 @@ describe('permissions', () => {
       subjects: [{ kind: 'ServiceAccount', name: 'small', namespace: 'audit-policy-system' }],
     });
     await eventually(async () => {
-      const [line = ''] = filterLines(await kubectl([...args, '-n', 'default']), 'lacks');
+      const [line = ''] = filterLines(await kubectl([...args, '-n', 'default']), ': is missing ');
       expect(line).not.toContain('in namespace "default"');
       expect(line).toContain('list customresourcedefinitions "clusterauditpolicies.k0rdent.mirantis.com"');
     });
@@ -297,7 +297,7 @@ describe('permissions', () => {
     const ended = await kubectl(['check', '--operator-name', 'small']);
     await api.delete(`${deployments}/small`);
     expect(ended.code).toBe(1);
-    const [line = ''] = filterLines(ended, 'lacks');
+    const [line = ''] = filterLines(ended, ': is missing ');
     expect(line).toContain('is missing all permissions in namespace "kube-system", so its clusters wait, ');
     expect(line).not.toContain('in namespace "default"');
   });
