@@ -27,7 +27,11 @@ export function isSameCondition(a: ConditionContent, b: ConditionContent): boole
 }
 
 /** Adds `lastTransitionTime` to a condition. The previous timestamp is kept unless the status has changed. */
-export function transition(before: Condition | undefined, next: ConditionContent, nowMs: number): Condition {
+export function stampCondition(
+  before: Condition | undefined,
+  next: ConditionContent,
+  nowMs: number,
+): Condition {
   const lastTransitionTime =
     before?.status === next.status
       ? before.lastTransitionTime

@@ -1,9 +1,11 @@
 /** Characters that can move the cursor, change colours or reverse text in a terminal. Any untrusted input may contain them. */
-const UNSAFE = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
-const HARMLESS = new Set(['\n', '\t']);
+const UNSAFE_CHARS = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
+const ALLOWED_CHARS = new Set(['\n', '\t']);
 
 export function escapeUnsafe(text: string, escape: (character: string) => string): string {
-  return text.replace(UNSAFE, (character) => (HARMLESS.has(character) ? character : escape(character)));
+  return text.replace(UNSAFE_CHARS, (character) =>
+    ALLOWED_CHARS.has(character) ? character : escape(character),
+  );
 }
 
 /** Makes unsafe characters visible: U+202E becomes `\u{202e}`. */

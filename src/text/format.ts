@@ -105,17 +105,17 @@ function toThreeDigits(number: number): string {
   return Number(number.toPrecision(3)).toLocaleString('en-US', { maximumSignificantDigits: 3 });
 }
 
-const MAX_LISTED = 10;
-const LISTS = {
+const MAX_LIST_ITEMS = 10;
+const LIST_FORMATS = {
   and: new Intl.ListFormat('en-GB'),
   or: new Intl.ListFormat('en-GB', { type: 'disjunction' }),
 };
 
 /** Joins items as `a, b and c`. A long list is truncated, and ends with the number of omitted items. */
-export function formatList(items: readonly string[], last: keyof typeof LISTS = 'and'): string {
-  const shown = items.slice(0, MAX_LISTED);
+export function formatList(items: readonly string[], last: keyof typeof LIST_FORMATS = 'and'): string {
+  const shown = items.slice(0, MAX_LIST_ITEMS);
   const more = items.length - shown.length;
-  return LISTS[last].format(more > 0 ? [...shown, `${more} more`] : shown);
+  return LIST_FORMATS[last].format(more > 0 ? [...shown, `${more} more`] : shown);
 }
 
 /** Formats a zero-based rule index for users, who count from 1, as in `rule 2 (line 14)`. */
@@ -123,16 +123,16 @@ export function formatRule(index: number, line?: number): string {
   return `rule ${index + 1}${line === undefined ? '' : ` (line ${line})`}`;
 }
 
-const MAX_SHOWN = 3;
+const MAX_FINDINGS = 3;
 
 /**
  * Joins the first few findings into one sentence and counts the rest, to keep condition messages readable in a terminal.
  * @param isTruncated true if the list is incomplete, so that the rest cannot be counted
  */
 export function summarize(findings: readonly string[], isTruncated = false): string {
-  const shown = findings.slice(0, MAX_SHOWN).join('; ');
-  const more = isTruncated ? 'more' : `${findings.length - MAX_SHOWN} more`;
-  const whole = isTruncated || findings.length > MAX_SHOWN ? `${shown}; and ${more}` : shown;
+  const shown = findings.slice(0, MAX_FINDINGS).join('; ');
+  const more = isTruncated ? 'more' : `${findings.length - MAX_FINDINGS} more`;
+  const whole = isTruncated || findings.length > MAX_FINDINGS ? `${shown}; and ${more}` : shown;
   return /[.?!]$/.test(whole) ? whole : `${whole}.`;
 }
 

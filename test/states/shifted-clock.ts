@@ -1,4 +1,4 @@
-import { type Clock, sleepOn, systemClock, type Timer } from '../../src/framework/runtime/clock.ts';
+import { type Clock, sleepWithClock, systemClock, type Timer } from '../../src/framework/runtime/clock.ts';
 
 /** The system clock, which a test can move forward instead of waiting for a deadline. */
 export class ShiftedClock implements Clock {
@@ -41,6 +41,6 @@ export class ShiftedClock implements Clock {
   }
 
   sleep(delayMs: number, signal?: AbortSignal): Promise<void> {
-    return sleepOn(this, delayMs, signal);
+    return sleepWithClock(this, delayMs, signal);
   }
 }

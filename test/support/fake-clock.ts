@@ -1,4 +1,4 @@
-import { type Clock, sleepOn, type Timer } from '../../src/framework/runtime/clock.ts';
+import { type Clock, sleepWithClock, type Timer } from '../../src/framework/runtime/clock.ts';
 
 interface Pending {
   readonly dueAt: number;
@@ -39,7 +39,7 @@ export class FakeClock implements Clock {
   }
 
   sleep(delayMs: number, signal?: AbortSignal): Promise<void> {
-    return sleepOn(this, delayMs, signal);
+    return sleepWithClock(this, delayMs, signal);
   }
 
   /** Moves only the wall clock, as an administrator may do. */

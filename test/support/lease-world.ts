@@ -1,4 +1,4 @@
-import { abortReason, sleepOn, type Clock, type Timer } from '../../src/framework/runtime/clock.ts';
+import { abortReason, sleepWithClock, type Clock, type Timer } from '../../src/framework/runtime/clock.ts';
 import {
   LeaderElector,
   type LeaderElectorOptions,
@@ -191,7 +191,7 @@ export class Replica {
       now: () => Date.UTC(2026, 0, 1) + wallClockOffMs + world.now,
       monotonic: () => world.now * rate,
       setTimeout,
-      sleep: (delayMs, signal) => sleepOn({ setTimeout }, delayMs, signal),
+      sleep: (delayMs, signal) => sleepWithClock({ setTimeout }, delayMs, signal),
     };
     const leases: LeaseClient = {
       read: (signal) => world.ask(this, signal, () => world.lease),

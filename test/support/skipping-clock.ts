@@ -1,4 +1,4 @@
-import { type Clock, sleepOn, systemClock, type Timer } from '../../src/framework/runtime/clock.ts';
+import { type Clock, sleepWithClock, systemClock, type Timer } from '../../src/framework/runtime/clock.ts';
 
 interface Pending {
   readonly dueAt: number;
@@ -54,7 +54,7 @@ export class SkippingClock implements Clock {
   }
 
   sleep(delayMs: number, signal?: AbortSignal): Promise<void> {
-    return sleepOn(this, delayMs, signal);
+    return sleepWithClock(this, delayMs, signal);
   }
 
   /** Advances the time by `ms` milliseconds. This takes only as much real time as the timers' work needs. */

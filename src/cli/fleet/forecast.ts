@@ -5,15 +5,15 @@ import { describeQuorumRisk, joinSentences } from '../../operator/plan/messages.
 import { getControlPlaneSize } from '../../operator/plan/state/control-plane.ts';
 import { describeUnsupportedPolicy } from '../../operator/plan/state/version.ts';
 import { describeActions } from '../../operator/plan/status/cluster-state.ts';
-import { classifyPlan, type Outlook } from '../../operator/plan/status/plan-impact.ts';
-import type { OptionalPart, Plan, PlanSettings } from '../../operator/plan/types.ts';
+import { classifyPlan, type PlanEffect } from '../../operator/plan/status/plan-impact.ts';
+import type { OptionalInput, Plan, PlanSettings } from '../../operator/plan/types.ts';
 import type { ObservedCluster } from './read-fleet.ts';
 
 /** The predicted effect of the current or proposed policies on one cluster, as printed by `-o json`. */
 export interface ClusterImpact {
   namespace: string;
   name: string;
-  outlook: Outlook | 'impossible';
+  outlook: PlanEffect | 'impossible';
   /** True if a control-plane rollout would be triggered, either immediately or later. */
   willRoll: boolean;
   policy: string | null;
@@ -24,7 +24,7 @@ export interface ClusterImpact {
   reason: string | null;
   message: string;
   /** The objects that the forecast depends on but that could not be read. */
-  unread: readonly OptionalPart[];
+  unread: readonly OptionalInput[];
 }
 
 export interface ForecastOptions {
@@ -118,7 +118,7 @@ function forecastKcm(cluster: Assessment): Effect | undefined {
   return { ...effect, willRoll: true, message: joinSentences(write, unsupported, cluster.quorumWarning) };
 }
 
-const DEFAULT_MESSAGES: Partial<Record<Outlook, string>> = {
+const DEFAULT_MESSAGES: Partial<Record<PlanEffect, string>> = {
   nothing: 'The desired policy is deployed.',
   condition: 'The desired policy is deployed. The operator would write only the condition.',
   observer: 'KCM writes the audit policy of this cluster. The operator would only report.',

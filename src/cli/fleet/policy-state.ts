@@ -5,7 +5,7 @@ import type { ClusterAuditPolicy } from '../../operator/plan/objects/audit-polic
 import { isObserver } from '../../operator/plan/state/deployed-state.ts';
 import { findRevisionState } from '../../operator/plan/status/halts.ts';
 import { evaluatePolicyRollout } from '../../operator/plan/status/policy-rollout.ts';
-import { countClusters, planAcceptance, getPropagation } from '../../operator/plan/status/policy-status.ts';
+import { countClusters, planReadiness, getPropagation } from '../../operator/plan/status/policy-status.ts';
 import { findCurrentRolledOut } from '../../operator/plan/status/reported-condition.ts';
 import type { Observed } from '../../operator/plan/types.ts';
 import { listSelectedKeys, type Fleet } from './read-fleet.ts';
@@ -71,7 +71,7 @@ function evaluatePolicyState(
 ): PolicyState {
   const all = observed.map(withReportedCondition);
   // The condition is computed here, because the operator may not be running and KCM's CRD has no status.
-  const [condition] = planAcceptance(
+  const [condition] = planReadiness(
     cache.kcmPresent && all.every(isObserver) ? withoutDelays(policy) : policy,
   );
   const { accepted } = policy.content;

@@ -4,7 +4,7 @@ import { FIELD_MANAGER } from '../../api/names.ts';
 import { KubeClient } from '../../framework/kube/client.ts';
 import { type Connection, withImpersonation } from '../../framework/kube/connection.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
-import type { Overrides } from '../../framework/kube/kubeconfig.ts';
+import type { ConfigOverrides } from '../../framework/kube/kubeconfig.ts';
 import { type Clock, ServerClock, systemClock } from '../../framework/runtime/clock.ts';
 import { DEFAULT_SETTINGS } from '../../operator/plan/defaults.ts';
 import type { PlanSettings } from '../../operator/plan/types.ts';
@@ -19,7 +19,7 @@ import {
 } from '../input/options.ts';
 import { UsageError, VERSION, type Io } from '../io.ts';
 
-export interface ConnectionOptions extends KubeconfigOptions, Overrides {
+export interface ConnectionOptions extends KubeconfigOptions, ConfigOverrides {
   as?: string;
   asGroup?: string[];
   /** The request timeout in milliseconds, or 0 to use the default timeouts. */
@@ -147,7 +147,7 @@ export async function withSession<T>(
 
 /** Resolves the API server as kubectl does. @throws UsageError if the kubeconfig or a file that it references is unreadable */
 export async function connect(
-  { kubeconfig, context, ...overrides }: KubeconfigOptions & Overrides,
+  { kubeconfig, context, ...overrides }: KubeconfigOptions & ConfigOverrides,
   { env }: Pick<Io, 'env'>,
 ): Promise<Connection> {
   // Imported lazily, because kubeconfig support loads the heaviest modules and `--help` does not need them.

@@ -7,7 +7,7 @@ import { KubeError } from './errors.ts';
 import type { Clock } from '../runtime/clock.ts';
 
 /** The HTTP agents and authentication headers for one API server. */
-export interface Agents {
+export interface HttpAgents {
   readonly headers: Credentials['headers'];
   /** Pools keep-alive connections for ordinary requests. */
   readonly requests: HttpAgent;
@@ -30,10 +30,10 @@ export class AgentCache {
   readonly #connection: Connection;
   readonly #clock: Clock;
   readonly #maxSockets: number;
-  #access: Agents | undefined;
+  #access: HttpAgents | undefined;
   #credentials: Credentials | undefined;
   #freshUntil = Number.NEGATIVE_INFINITY;
-  #refreshing: Promise<Agents> | undefined;
+  #refreshing: Promise<HttpAgents> | undefined;
 
   constructor(connection: Connection, clock: Clock, maxSockets: number) {
     this.#connection = connection;
@@ -45,7 +45,7 @@ export class AgentCache {
    * @param rejected if set, the server rejected these agents' credentials, so they are reloaded
    * @throws KubeError Network if no credentials are available
    */
-  get(rejected?: Agents): Agents | Promise<Agents> {
+  get(rejected?: HttpAgents): HttpAgents | Promise<HttpAgents> {
     const current = this.#access;
     // When several requests are rejected together, only one of them reloads the credentials.
     const isRejected = rejected !== undefined && rejected === current;
@@ -62,7 +62,7 @@ export class AgentCache {
     this.#access?.streams.destroy();
   }
 
-  async #refresh(isRejected: boolean): Promise<Agents> {
+  async #refresh(isRejected: boolean): Promise<HttpAgents> {
     const before = this.#access;
     try {
       this.#useCredentials(await this.#credentialsWithTimeout(isRejected));
@@ -100,7 +100,7 @@ export class AgentCache {
     this.#access = this.#createAgents(credentials);
   }
 
-  #createAgents({ headers, proxyAgent, tls }: Credentials): Agents {
+  #createAgents({ headers, proxyAgent, tls }: Credentials): HttpAgents {
     const poolOptions = { keepAlive: true, maxSockets: this.#maxSockets, timeout: IDLE_SOCKET_MS };
     if (proxyAgent !== undefined) {
       proxyAgent.maxSockets = Number.POSITIVE_INFINITY;

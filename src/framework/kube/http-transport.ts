@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 
-import { type Agents, AgentCache } from './agents.ts';
+import { type HttpAgents, AgentCache } from './agents.ts';
 import type { Connection } from './connection.ts';
 import { isKubeError, KubeError } from './errors.ts';
 import { type ResponseReader, type ExchangeRequest, exchange } from './exchange.ts';
@@ -80,7 +80,7 @@ export class HttpTransport implements Transport {
         if (!isKubeError(error) || request.isRetried === false) throw error;
         const delayMs = retryDelay(request, error, count, random);
         if (delayMs === undefined) throw error;
-        await abortable(clock.sleep(delayMs, request.signal));
+        await wrapAbortError(clock.sleep(delayMs, request.signal));
       }
     }
   }
@@ -109,7 +109,7 @@ export class HttpTransport implements Transport {
   }
 
   async #requestOnce(request: KubeRequest): Promise<KubeResponse> {
-    const release = await abortable(this.#limiter.acquire(request.lowPriority === true, request.signal));
+    const release = await wrapAbortError(this.#limiter.acquire(request.lowPriority === true, request.signal));
     try {
       return await this.#withCredentials((access) =>
         this.#exchange(
@@ -124,7 +124,7 @@ export class HttpTransport implements Transport {
   }
 
   /** Retries once with fresh credentials if the server returns 401 Unauthorized. */
-  async #withCredentials<T>(send: (access: Agents) => Promise<T>): Promise<T> {
+  async #withCredentials<T>(send: (access: HttpAgents) => Promise<T>): Promise<T> {
     const access = await this.#access.get();
     try {
       return await send(access);
@@ -134,7 +134,7 @@ export class HttpTransport implements Transport {
     }
   }
 
-  #exchangeRequest(access: Agents, agent: Agents['requests'], request: KubeRequest): ExchangeRequest {
+  #exchangeRequest(access: HttpAgents, agent: HttpAgents['requests'], request: KubeRequest): ExchangeRequest {
     const { clock, connection, userAgent } = this.#options;
     const { body, contentType, guard, method, path, query, signal } = request;
     const timeoutMs = this.#options.timeoutMs ?? request.timeoutMs ?? DEFAULT_TIMEOUT_MS;
@@ -198,7 +198,7 @@ function queryString(query: Query | undefined): string {
 }
 
 /** Makes an abort while waiting fail with the same error as an abort during a request. */
-async function abortable<T>(waiting: Promise<T>): Promise<T> {
+async function wrapAbortError<T>(waiting: Promise<T>): Promise<T> {
   try {
     return await waiting;
   } catch (cause) {

@@ -18,7 +18,7 @@ export class KubeConfigError extends Error {
 }
 
 /** Settings that override the kubeconfig, like the kubectl flags with the same names. */
-export interface Overrides {
+export interface ConfigOverrides {
   /** `cluster` and `user` refer to named entries in the kubeconfig. */
   readonly cluster?: string;
   readonly user?: string;
@@ -39,7 +39,7 @@ export interface KubeConfigSource {
   readonly context?: string | undefined;
   /** The environment from which KUBECONFIG, KUBERC, KUBERNETES_SERVICE_HOST and HOME are read. */
   readonly env: Readonly<Record<string, string | undefined>>;
-  readonly overrides?: Overrides;
+  readonly overrides?: ConfigOverrides;
 }
 
 const SERVICE_ACCOUNT_TOKEN_FILE = '/var/run/secrets/kubernetes.io/serviceaccount/token';
@@ -243,7 +243,7 @@ function selectContext(config: KubeConfig, source: KubeConfigSource, description
   return selected;
 }
 
-function withOverrides(cluster: Cluster, overrides: Overrides): Cluster {
+function withOverrides(cluster: Cluster, overrides: ConfigOverrides): Cluster {
   const { certificateAuthority, insecureSkipTlsVerify, server, tlsServerName } = overrides;
   // The kubeconfig's TLS server name no longer applies once the server is overridden.
   const { tlsServerName: expected, ...others } = cluster;

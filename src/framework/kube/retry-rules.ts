@@ -28,14 +28,14 @@ export function retryDelay(
   random: Random,
 ): number | undefined {
   if (error.code === 'TooManyRequests' || (error.status === 503 && error.retryAfterMs !== undefined)) {
-    if (error.code !== 'TooManyRequests' && !isRepeatable(request)) return undefined;
+    if (error.code !== 'TooManyRequests' && !isIdempotent(request)) return undefined;
     const delayMs = (error.retryAfterMs ?? 1000 * 2 ** count.overload) * (1 + random() / 4);
     if (count.overload >= MAX_OVERLOAD_RETRIES || delayMs > MAX_WAIT_MS) return undefined;
     count.overload += 1;
     return delayMs;
   }
   if (error.code !== 'Network' || count.network > 0) return undefined;
-  if (request.method !== 'GET' && !(isStaleSocketError(error) && isRepeatable(request))) return undefined;
+  if (request.method !== 'GET' && !(isStaleSocketError(error) && isIdempotent(request))) return undefined;
   count.network += 1;
   return 0;
 }
@@ -44,7 +44,7 @@ export function retryDelay(
  * Reports whether a request is idempotent. A repeated POST may create a second object or fail with AlreadyExists. A repeated JSON patch may
  * fail a `test` operation because the first attempt succeeded.
  */
-function isRepeatable({ contentType, method }: KubeRequest): boolean {
+function isIdempotent({ contentType, method }: KubeRequest): boolean {
   if (method === 'POST') return false;
   return method !== 'PATCH' || contentType !== 'application/json-patch+json';
 }

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../runtime/clock.ts';
 
 /** A callback that receives a log message and the number of times it has occurred since the last report. */
-export type ReportRepeats = (message: string, count: number) => void;
+export type RepeatReporter = (message: string, count: number) => void;
 
 /**
  * Keeps a repeated message from flooding the log. The first occurrence is reported immediately, and repeats are reported once per interval
@@ -10,11 +10,11 @@ export type ReportRepeats = (message: string, count: number) => void;
 export class LogAggregator {
   readonly #clock: Clock;
   readonly #intervalMs: number;
-  readonly #report: ReportRepeats;
+  readonly #report: RepeatReporter;
   readonly #counts = new Map<string, number>();
   #timer: Timer | undefined;
 
-  constructor(clock: Clock, intervalMs: number, report: ReportRepeats) {
+  constructor(clock: Clock, intervalMs: number, report: RepeatReporter) {
     this.#clock = clock;
     this.#intervalMs = intervalMs;
     this.#report = report;

@@ -4,7 +4,7 @@ import { getLogFields } from './log-scope.ts';
 export type { Logger };
 
 /** Characters that JSON does not escape but terminals interpret: C1 controls, and invisible or bidirectional formatting characters. */
-const UNSAFE = /[\u007f-\u009f\p{Cf}\p{Cs}\u2028\u2029]/gu;
+const UNSAFE_CHARS = /[\u007f-\u009f\p{Cf}\p{Cs}\u2028\u2029]/gu;
 
 /**
  * Creates a logger that writes one JSON object per line to stdout or `destination`. Values are escaped, so user-supplied names cannot forge
@@ -18,7 +18,7 @@ export function createLogger(level: string, destination?: DestinationStream): Lo
     timestamp: pino.stdTimeFunctions.isoTime,
     mixin: getLogFields,
     serializers: { err: describeError, retryInMs: (ms: number) => Math.round(ms) },
-    hooks: { streamWrite: (line) => line.replace(UNSAFE, escapeCodeUnits) },
+    hooks: { streamWrite: (line) => line.replace(UNSAFE_CHARS, escapeCodeUnits) },
   };
   return destination === undefined ? pino(options) : pino(options, destination);
 }

@@ -7,7 +7,7 @@ export class Readiness {
   }
 
   /** Returns the names of the failing checks, or `start` if no checks have been registered yet. */
-  missing(): string[] {
+  failingChecks(): string[] {
     if (this.#checks.size === 0) return ['start'];
     return [...this.#checks].filter(([, isReady]) => !isReady()).map(([name]) => name);
   }

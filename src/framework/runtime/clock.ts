@@ -31,7 +31,7 @@ function setLongTimeout(callback: () => void, delayMs: number): Timer {
 }
 
 /** Implements `Clock.sleep` on top of `setTimeout`. Rejects with the signal's reason as soon as `signal` is aborted. */
-export function sleepOn(
+export function sleepWithClock(
   clock: Pick<Clock, 'setTimeout'>,
   delayMs: number,
   signal?: AbortSignal,
@@ -68,7 +68,7 @@ export const systemClock: Clock = {
   now: () => Date.now(),
   monotonic: () => performance.now(),
   setTimeout: setLongTimeout,
-  sleep: (delayMs, signal) => sleepOn(systemClock, delayMs, signal),
+  sleep: (delayMs, signal) => sleepWithClock(systemClock, delayMs, signal),
 };
 
 // Tolerates the one-second resolution of the Date header, plus network latency.
@@ -130,7 +130,7 @@ export class ServerClock implements Clock {
   }
 
   sleep(delayMs: number, signal?: AbortSignal): Promise<void> {
-    return sleepOn(this, delayMs, signal);
+    return sleepWithClock(this, delayMs, signal);
   }
 }
 

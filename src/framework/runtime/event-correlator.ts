@@ -2,7 +2,7 @@ import type { Clock } from './clock.ts';
 import { LruMap } from './lru-map.ts';
 import { TokenBucket } from './token-bucket.ts';
 
-export interface EventRegarding {
+export interface InvolvedObject {
   readonly apiVersion: string;
   readonly kind: string;
   /** Undefined for cluster-scoped kinds. */
@@ -15,7 +15,7 @@ export interface EventRegarding {
 export type EventType = 'Normal' | 'Warning';
 
 export interface EventContent {
-  readonly regarding: EventRegarding;
+  readonly regarding: InvolvedObject;
   readonly type: EventType;
   readonly reason: string;
   readonly message: string;

@@ -2,7 +2,7 @@ import type { Clock, Random } from './clock.ts';
 import {
   type CoreEvent,
   EventCorrelator,
-  type EventRegarding,
+  type InvolvedObject,
   type EventWriter,
   type EventType,
   type EventContent,
@@ -10,7 +10,7 @@ import {
 import { LruMap } from './lru-map.ts';
 import { inspectError } from './list-watch-errors.ts';
 
-export type { EventRegarding, EventWriter, EventType } from './event-correlator.ts';
+export type { InvolvedObject as EventRegarding, EventWriter, EventType } from './event-correlator.ts';
 
 export interface EventRecorderOptions {
   readonly writer: EventWriter;
@@ -106,7 +106,7 @@ export class EventRecorder {
    * @param reason a machine-readable reason in UpperCamelCase
    * @param message a human-readable message, truncated to the API limit of 1024 characters
    */
-  event(regarding: EventRegarding, type: EventType, reason: string, message: string): void {
+  event(regarding: InvolvedObject, type: EventType, reason: string, message: string): void {
     const { capacity = 1000, clock } = this.#options;
     const event = { regarding, type, reason, message: truncate(message) };
     const correlated = this.#correlator.correlate(event);

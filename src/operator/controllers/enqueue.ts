@@ -3,7 +3,7 @@ import { parseConfigMapName } from '../../api/names.ts';
 import type { ClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
 import type { ClusterDeployment } from '../plan/objects/cluster-deployment.ts';
 import type { PolicyConfigMap } from '../plan/objects/config-map.ts';
-import { holdsExactly } from '../plan/state/deployed-state.ts';
+import { hasExactContent } from '../plan/state/deployed-state.ts';
 import type { WorkQueue } from '../../framework/runtime/workqueue.ts';
 import type { ClusterStore } from './cluster-store.ts';
 import type { ClusterMemory, ControllerMemory } from './cluster/memory.ts';
@@ -49,7 +49,7 @@ export function enqueueOnChange(
       // A deleted revision is recreated if any Helm values reference it. A newly added revision may be the one still running on a cluster
       // that has lost its `policyRef`.
       const isAffected =
-        after === undefined ? policyRef?.hash === hash : !policyRef && desiresOtherRevision(cache, key, hash);
+        after === undefined ? policyRef?.hash === hash : !policyRef && needsOtherRevision(cache, key, hash);
       if (isAffected) clusters.add(key);
     }
   }, until);
@@ -68,7 +68,7 @@ export function enqueueOnChange(
 export function isOwnRetryWrite(cluster: ClusterMemory | undefined, configMap?: PolicyConfigMap): boolean {
   const written = cluster?.unconfirmedWrite?.configMap;
   if (written === undefined || configMap === undefined) return false;
-  return holdsExactly(configMap, written.sha256) && isDeepStrictEqual(configMap.reverts, written.reverts);
+  return hasExactContent(configMap, written.sha256) && isDeepStrictEqual(configMap.reverts, written.reverts);
 }
 
 function hasSentCondition(cluster: ClusterMemory | undefined, { condition }: ClusterDeployment): boolean {
@@ -79,7 +79,7 @@ function hasSentCondition(cluster: ClusterMemory | undefined, { condition }: Clu
   return true;
 }
 
-function desiresOtherRevision(cache: ClusterStore, key: string, hash: string): boolean {
+function needsOtherRevision(cache: ClusterStore, key: string, hash: string): boolean {
   const { auditPolicy, namespace = '' } = cache.deployments.get(key) ?? {};
   return (
     auditPolicy !== undefined &&

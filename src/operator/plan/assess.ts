@@ -1,4 +1,4 @@
-import type { Reverts } from './objects/config-map.ts';
+import type { RevertCount } from './objects/config-map.ts';
 import type { PolicyRefOwner } from './objects/managed-fields.ts';
 import { evaluateRollout, type Rollout } from './rollout/phase.ts';
 import { listConflictingManagers } from './state/deployed-state.ts';
@@ -17,7 +17,7 @@ export interface Assessment extends ClusterFacts {
   /** The other field managers that own keys that must change in order to deliver the desired policy. */
   conflictingManagers: readonly PolicyRefOwner[];
   /** How many times another writer has overwritten the desired revision. Undefined unless it is overwritten at the moment. */
-  desiredReverts: Reverts | undefined;
+  desiredReverts: RevertCount | undefined;
 }
 
 export function assessCluster(observed: Observed, settings: PlanSettings): Assessment {

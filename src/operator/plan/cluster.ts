@@ -9,7 +9,7 @@ import {
   describeRejectedValues,
   type DeliverableCluster,
 } from './delivery/delivery-checks.ts';
-import { reapplyReverted, repairInPlace } from './delivery/repair.ts';
+import { restoreReference, repairInPlace } from './delivery/repair.ts';
 import { planRevert } from './delivery/revert.ts';
 import {
   buildClusterCondition,
@@ -150,7 +150,7 @@ function describeDeletingRelease(name: string): FailedCheck {
 function planHold(cluster: Assessment, failed: FailedCheck): Plan {
   const { actions, events, loss } = repairInPlace(cluster);
   const plan = planStop(cluster, { ...failed, message: joinSentences(failed.message, loss) });
-  const reapplied = reapplyReverted(cluster, REASONS[failed.reason].keepsPolicy);
+  const reapplied = restoreReference(cluster, REASONS[failed.reason].keepsPolicy);
   return {
     ...plan,
     actions: reapplied.length === 0 ? actions : reapplied,

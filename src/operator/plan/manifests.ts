@@ -29,7 +29,7 @@ import type { HelmRelease } from './objects/helm-release.ts';
 import type { ObjectMeta } from './objects/object-meta.ts';
 import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
 import { listForeignOwners, buildSecondOwner } from './state/deployed-state.ts';
-import type { ConfigMapWrite, RecordWrite } from './types.ts';
+import type { ConfigMapWrite, RecordUpdate } from './types.ts';
 
 /** This module builds the request bodies for all writes. Objects read from files lack a uid, so fields that require one are omitted. */
 
@@ -153,7 +153,7 @@ function buildOwnerReferences(
   return needsSecondOwner ? [...references, buildSecondOwner(deployment)] : references;
 }
 
-function formatReverts({ reverts }: RecordWrite): Record<string, string> {
+function formatReverts({ reverts }: RecordUpdate): Record<string, string> {
   return reverts ? { [ANNOTATION_REVERTED]: `${reverts.helmReleaseUid}/${reverts.count}` } : {};
 }
 
@@ -162,7 +162,7 @@ function toNullEntries(keys: readonly string[]): Record<string, null> {
 }
 
 /** Formats a rollout record as annotations. A finished rollout is also written in the format that version 0.1.0 reads. */
-function formatRecord(record: RecordWrite): Record<string, string> {
+function formatRecord(record: RecordUpdate): Record<string, string> {
   const { before, changes, isVerified, release, stateBefore } = record;
   const [last] = changes;
   if (last === undefined) return {};
@@ -187,7 +187,7 @@ function formatRecord(record: RecordWrite): Record<string, string> {
  */
 function clearOldRecord(
   { before, release }: PolicyConfigMap,
-  { isVerified }: RecordWrite,
+  { isVerified }: RecordUpdate,
 ): Record<string, string | null> {
   const generation = isVerified ? String(before?.generation ?? 0) : null;
   return {
@@ -197,7 +197,7 @@ function clearOldRecord(
 }
 
 /** Updates the rollout record, with a resourceVersion precondition. */
-export function buildRecordPatch(configMap: PolicyConfigMap, record: RecordWrite): object {
+export function buildRecordPatch(configMap: PolicyConfigMap, record: RecordUpdate): object {
   return buildAnnotationPatch(configMap, {
     ...clearOldRecord(configMap, record),
     ...formatReverts(record),
@@ -212,7 +212,7 @@ export function buildRecordPatch(configMap: PolicyConfigMap, record: RecordWrite
 export function buildReleasedPatch(
   configMap: PolicyConfigMap,
   deployment: ClusterDeployment,
-  { releasedAt, ...record }: RecordWrite & { releasedAt: string },
+  { releasedAt, ...record }: RecordUpdate & { releasedAt: string },
 ): object {
   return {
     metadata: {

@@ -7,9 +7,9 @@ import type { ClusterAuditReport } from './objects/audit-report.ts';
 import type { CapiCluster } from './objects/capi-cluster.ts';
 import type { RolloutEntry } from './objects/changes.ts';
 import type { ClusterDeployment } from './objects/cluster-deployment.ts';
-import type { HelmReleaseVersion, Owner, PolicyConfigMap, Reverts } from './objects/config-map.ts';
+import type { HelmReleaseVersion, Owner, PolicyConfigMap, RevertCount } from './objects/config-map.ts';
 import type { ControlPlane } from './objects/control-plane.ts';
-import type { HelmRelease, PolicyRef, Release } from './objects/helm-release.ts';
+import type { HelmRelease, PolicyRef, ReleaseInfo } from './objects/helm-release.ts';
 import type { NodeReport } from './objects/nodes.ts';
 import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
 
@@ -34,9 +34,9 @@ export interface Observed {
   /** Undefined if the control plane was not read. */
   controlPlaneStatus?: ControlPlaneStatus | undefined;
   /** Undefined if the rollout was not timed, in which case deadlines never expire. */
-  elapsed?: Elapsed | undefined;
+  elapsed?: ElapsedTimes | undefined;
   /** The rest of the fleet. If undefined, the cluster is planned in isolation. */
-  fleet?: OtherClusters | undefined;
+  fleet?: FleetState | undefined;
   /** True if this process has sent a Helm values update and has not received a confirmation. */
   isValuesWriteUnfinished?: boolean | undefined;
   /** The sha256 of each revision that is stored in the namespace. */
@@ -47,11 +47,11 @@ export interface Observed {
    * The objects that a CLI command could not read. They may exist even though their fields are undefined. The operator never sets this
    * field, because it waits until it can list every kind, and reports control-plane read errors in `controlPlaneStatus`.
    */
-  unread?: readonly OptionalPart[] | undefined;
+  unread?: readonly OptionalInput[] | undefined;
 }
 
 /** The objects that are optional for CLI commands. `cluster` is the Cluster API Cluster, and `controlPlane` includes the nodes. */
-export type OptionalPart = 'cluster' | 'controlPlane' | 'report' | 'revisions';
+export type OptionalInput = 'cluster' | 'controlPlane' | 'report' | 'revisions';
 
 /** The result of the last attempt to read a cluster's control plane. */
 export interface ControlPlaneStatus {
@@ -68,7 +68,7 @@ export interface ControlPlaneStatus {
 }
 
 /** Durations measured on this process's monotonic clock. They reset when the process restarts. */
-export interface Elapsed {
+export interface ElapsedTimes {
   /** Time since the current values were first seen, or since the control plane started acting on them. */
   rolloutMs: number;
   /** How long an unrelated problem has been blocking the rollout, or 0. */
@@ -84,7 +84,7 @@ export interface Elapsed {
 }
 
 /** The state of the rest of the fleet, which determines whether a cluster can start its rollout now. */
-export interface OtherClusters {
+export interface FleetState {
   /** The total number of ClusterDeployments. */
   clusters: number;
   /** The number of other clusters that are currently rolling out a change. */
@@ -140,8 +140,8 @@ export type Action =
   | { type: 'KeepRevision'; sha256: string; yaml: string }
   | ({ type: 'CreateConfigMap' } & ConfigMapWrite)
   | ({ type: 'PatchConfigMap'; configMap: PolicyConfigMap } & ConfigMapWrite)
-  | ({ type: 'MarkReleased'; configMap: PolicyConfigMap; releasedAt: string } & RecordWrite)
-  | ({ type: 'MarkChange'; configMap: PolicyConfigMap } & RecordWrite)
+  | ({ type: 'MarkReleased'; configMap: PolicyConfigMap; releasedAt: string } & RecordUpdate)
+  | ({ type: 'MarkChange'; configMap: PolicyConfigMap } & RecordUpdate)
   /** Records the chart whose values schema rejects the reference. */
   | { type: 'MarkRefused'; configMap: PolicyConfigMap; chart: string }
   /** Records the start or the end of a halt on a stored revision. If `yaml` is set, the revision is stored first. */
@@ -162,7 +162,7 @@ export function changesValues({ type }: Action): boolean {
   return type === 'SetPolicyRef' || type === 'ReleasePolicyRef' || type === 'RemovePolicyRef';
 }
 
-export interface ConfigMapWrite extends RecordWrite {
+export interface ConfigMapWrite extends RecordUpdate {
   content: ConfigMapContent;
   owner: Owner;
   /** The ClusterAuditPolicy that the content comes from, if it is known. */
@@ -172,7 +172,7 @@ export interface ConfigMapWrite extends RecordWrite {
 }
 
 /** The rollout record to write to the ConfigMap. If `stateBefore` or `before` is omitted, the stored value is preserved. */
-export interface RecordWrite {
+export interface RecordUpdate {
   /** The cluster's rollouts, newest first. */
   changes: readonly RolloutEntry[];
   /** True if the provider has confirmed the most recent rollout. */
@@ -180,9 +180,9 @@ export interface RecordWrite {
   stateBefore?: NonNullable<PolicyConfigMap['stateBefore']>;
   /** A snapshot of the HelmRelease and its Helm release. Only set if the values are about to be written. */
   before?: HelmReleaseVersion;
-  release?: Release;
+  release?: ReleaseInfo;
   /** How many times another writer has replaced the revision. */
-  reverts?: Reverts;
+  reverts?: RevertCount;
 }
 
 /** The content of a policy, given either inline or as a reference to a stored revision. */

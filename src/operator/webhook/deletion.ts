@@ -7,7 +7,7 @@ import {
   denyAsForbidden,
 } from './review.ts';
 
-export interface DeletionFacts {
+export interface DeletionInput {
   /** Whether the cache has synced, so that all references are known. */
   isSynced: boolean;
   /** ClusterDeployments that reference the policy. */
@@ -17,7 +17,7 @@ export interface DeletionFacts {
 }
 
 /** Reports whether the policy is referenced by any ClusterDeployment that is not itself being deleted. */
-export function isInUse({ references }: Pick<DeletionFacts, 'references'>): boolean {
+export function isInUse({ references }: Pick<DeletionInput, 'references'>): boolean {
   return references.some(({ deleting }) => !deleting);
 }
 
@@ -27,7 +27,7 @@ export function isInUse({ references }: Pick<DeletionFacts, 'references'>): bool
  */
 export function admitDeletion(
   { namespace, name, oldObject }: RequestSummary,
-  facts: DeletionFacts,
+  facts: DeletionInput,
 ): AdmissionResponse {
   if (oldObject.deleting) return allow();
   if (!facts.isSynced)

@@ -16,7 +16,7 @@ import { type AdmissionResponse, type RequestSummary, allow } from './review.ts'
 import { warnAboutIgnoredDelays } from './rollout-annotations.ts';
 import { KCM_DELIVERS_ANYWAY } from './version-warnings.ts';
 
-export interface DeploymentFacts {
+export interface DeploymentInput {
   /** Whether the cache has synced. Until then, a policy missing from the cache may still exist. */
   isSynced: boolean;
   policy?: ClusterAuditPolicy;
@@ -36,7 +36,7 @@ export function isPolicyChange({ object, oldObject }: RequestSummary): boolean {
  * Warns about problems with the policy that a ClusterDeployment references. The request is never denied, because GitOps tools apply objects
  * in any order, and a missing policy may be created later.
  */
-export function admitDeployment(request: RequestSummary, facts: DeploymentFacts): AdmissionResponse {
+export function admitDeployment(request: RequestSummary, facts: DeploymentInput): AdmissionResponse {
   const { object: deployment, oldObject: before, newDelays } = request;
   const { auditPolicy } = deployment;
   if (deployment.deleting) return allow();
@@ -71,7 +71,7 @@ function prefixWithCluster({ name }: ClusterDeployment, warning: string | undefi
 const KCM_BLOCKED_WARNING =
   'Until the policy exists, KCM applies nothing to this cluster, not even its deletion.';
 
-function warnAboutPolicy(deployment: ClusterDeployment, name: string, facts: DeploymentFacts): string[] {
+function warnAboutPolicy(deployment: ClusterDeployment, name: string, facts: DeploymentInput): string[] {
   const { isKcmManaged, isSynced, policy, target } = facts;
   if (!isObjectName(name))
     return prefixWithCluster(

@@ -14,7 +14,7 @@ import {
   isSpecChange,
   denyAsInvalid,
 } from './review.ts';
-import { findRejections, type Rejection } from './version-warnings.ts';
+import { findRejections, type VersionRejection } from './version-warnings.ts';
 
 /** This is plain data, so it can be posted to a worker thread. */
 export interface PolicyFacts {
@@ -26,7 +26,7 @@ export interface PolicyFacts {
 
 export interface PolicyResponse extends AdmissionResponse {
   /** Present if only some Kubernetes versions accept the policy. */
-  rejections?: readonly Rejection[];
+  rejections?: readonly VersionRejection[];
 }
 
 /** A policy with more rules than this measurably slows down every request to the API server. */

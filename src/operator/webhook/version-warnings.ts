@@ -11,7 +11,7 @@ import { formatProblemLine } from '../../policy/problem.ts';
 import { summarizeNames } from './review.ts';
 
 /** A Kubernetes version that rejects a policy, with the first error. This is plain data, so a worker thread can return it. */
-export interface Rejection {
+export interface VersionRejection {
   version: KubernetesVersion;
   problem: string;
 }
@@ -25,8 +25,8 @@ export interface PolicyCluster {
 export const KCM_DELIVERS_ANYWAY = 'KCM delivers it anyway, and such a kube-apiserver does not start.';
 
 /** Returns the tested Kubernetes versions that reject a policy. Usually there are none, so cluster versions need not be read. */
-export function findRejections(policy: AcceptedPolicy): Rejection[] {
-  const rejections: Rejection[] = [];
+export function findRejections(policy: AcceptedPolicy): VersionRejection[] {
+  const rejections: VersionRejection[] = [];
   for (let { minor } = OLDEST_TESTED; minor <= NEWEST_TESTED.minor; minor += 1) {
     const version = { ...OLDEST_TESTED, minor };
     const [problem] = policy.checkVersion(version);
@@ -38,7 +38,7 @@ export function findRejections(policy: AcceptedPolicy): Rejection[] {
 /** Warns about clusters that are too old for a policy. Clusters whose version is only assumed get a separate warning. */
 export function warnAboutVersions(
   policy: string,
-  rejections: readonly Rejection[],
+  rejections: readonly VersionRejection[],
   clusters: readonly PolicyCluster[],
 ): string[] {
   const unsupported = clusters.flatMap((cluster) => {
@@ -60,7 +60,10 @@ export function warnAboutVersions(
 }
 
 /** Versions outside the tested range count as the nearest tested version. */
-function findRejection(rejections: readonly Rejection[], version: KubernetesVersion): Rejection | undefined {
+function findRejection(
+  rejections: readonly VersionRejection[],
+  version: KubernetesVersion,
+): VersionRejection | undefined {
   const [, nearest = version] = [OLDEST_TESTED, version, NEWEST_TESTED].sort(compareVersions);
   return rejections.find((rejection) => compareVersions(rejection.version, nearest) === 0);
 }

@@ -2,7 +2,7 @@ import {
   readCondition,
   readConditions,
   isSameCondition,
-  transition,
+  stampCondition,
   type Condition,
 } from '../../../src/api/condition.ts';
 
@@ -37,16 +37,16 @@ describe('transition', () => {
   const now = Date.parse('2026-11-01T12:00:00.789Z');
 
   test('a new condition gets the current time, truncated to seconds', () =>
-    expect(transition(undefined, content, now)).toStrictEqual({
+    expect(stampCondition(undefined, content, now)).toStrictEqual({
       ...content,
       lastTransitionTime: '2026-11-01T12:00:00Z',
     }));
   test('lastTransitionTime is kept while the status is unchanged', () =>
-    expect(transition(READY, { ...content, reason: 'Other', message: 'm' }, now).lastTransitionTime).toBe(
+    expect(stampCondition(READY, { ...content, reason: 'Other', message: 'm' }, now).lastTransitionTime).toBe(
       since,
     ));
   test('lastTransitionTime is updated when the status changes', () =>
-    expect(transition(READY, { ...content, status: 'False' }, now).lastTransitionTime).toBe(
+    expect(stampCondition(READY, { ...content, status: 'False' }, now).lastTransitionTime).toBe(
       '2026-11-01T12:00:00Z',
     ));
 });

@@ -10,7 +10,7 @@ import { assessCluster } from '../../../operator/plan/assess.ts';
 import { planCluster } from '../../../operator/plan/cluster.ts';
 import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
 import { isObserver, determineOwnership } from '../../../operator/plan/state/deployed-state.ts';
-import { isRecordWrite } from '../../../operator/plan/delivery/failure.ts';
+import { isRecordUpdate } from '../../../operator/plan/delivery/failure.ts';
 import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
 import { describeBlocker } from '../../../operator/plan/rollout/blocker.ts';
 import type { Action, Observed } from '../../../operator/plan/types.ts';
@@ -192,7 +192,7 @@ export function planRelease(observed: Observed): Step {
   const { configMap, helmRelease } = cleared;
   const { actions: planned, condition } = planCluster(cleared, SETTINGS);
   // Leave rollout phases and halts for the operator to record, because only the operator tracks their deadlines.
-  const actions = planned.filter((action) => !isRecordWrite(action));
+  const actions = planned.filter((action) => !isRecordUpdate(action));
   if (actions.length > 0) return { type: 'write', actions };
   if (typeof condition !== 'string' && !(condition.reason === 'RolloutFailed' && helmRelease?.failure)) {
     const why = WAIT_MESSAGES[condition.reason];

@@ -33,14 +33,14 @@ export class ConditionConflict {
   recordWrite({ key }: ClusterDeployment, condition: Condition | undefined, nowMs: number): void {
     const cluster = this.#memory.get(key);
     const before = cluster.writtenCondition;
-    const losses = before !== undefined && isSame(before.condition, condition) ? before.losses : 0;
+    const losses = before !== undefined && conditionsMatch(before.condition, condition) ? before.losses : 0;
     cluster.writtenCondition = { condition, writtenAt: nowMs, losses, isLost: false, backoffUntil: 0 };
   }
 
   /** Detects an overwritten condition, and returns the ClusterDeployment as the plan should see it. */
   observe(deployment: ClusterDeployment, nowMs: number): ClusterDeployment {
     const last = this.#memory.find(deployment.key)?.writtenCondition;
-    if (last === undefined || isSame(last.condition, deployment.condition)) return deployment;
+    if (last === undefined || conditionsMatch(last.condition, deployment.condition)) return deployment;
     if (!last.isLost) this.#recordLoss(last, deployment, nowMs);
     if (nowMs >= last.backoffUntil) return deployment;
     const masked = { ...deployment };
@@ -65,6 +65,6 @@ export class ConditionConflict {
   }
 }
 
-function isSame(a: Condition | undefined, b: Condition | undefined): boolean {
+function conditionsMatch(a: Condition | undefined, b: Condition | undefined): boolean {
   return a === undefined || b === undefined ? a === b : isSameCondition(a, b);
 }

@@ -1,6 +1,6 @@
 import type { Condition } from '../../../api/condition.ts';
 import type { Timer } from '../../../framework/runtime/clock.ts';
-import type { PolicyConfigMap, Reverts } from '../../plan/objects/config-map.ts';
+import type { PolicyConfigMap, RevertCount } from '../../plan/objects/config-map.ts';
 import type { Timers } from '../../plan/rollout/elapsed.ts';
 import type { LastPlan } from '../../plan/rollout/fleet.ts';
 import type { ControlPlaneStatus, Gate } from '../../plan/types.ts';
@@ -27,7 +27,7 @@ export class ClusterMemory {
   kcmConfigMap: CachedConfigMap | undefined;
   /** A HelmRelease write that has not been confirmed, and the last ConfigMap write since then (apply.ts). */
   unconfirmedWrite:
-    { hash: string; configMap?: { sha256: string; reverts: Reverts | undefined } } | undefined;
+    { hash: string; configMap?: { sha256: string; reverts: RevertCount | undefined } } | undefined;
   /** The condition that was last sent. Its watch event must not trigger another reconcile (enqueue.ts). */
   sentCondition: Condition | 'removed' | undefined;
   /** The condition that the API server last accepted, with its back-off (condition-conflict.ts). */
@@ -37,7 +37,7 @@ export class ClusterMemory {
   /** Fires when the cluster stops holding back other clusters, for example at the end of its soak time. */
   holdTimer: Timer | undefined;
   /** Set while the cluster is being reconciled, is waiting for a rollout slot, or has reserved a slot. */
-  turn: RolloutTurn | undefined;
+  turn: SlotState | undefined;
 }
 
 export interface CachedConfigMap {
@@ -58,7 +58,7 @@ export interface WrittenCondition {
 }
 
 /** A cluster's current state in the `RolloutLimiter` state machine. */
-export interface RolloutTurn {
+export interface SlotState {
   /** The inputs of the current plan, saved because the policy may be edited before the reconcile ends. */
   planning?: { desired: string | undefined; gate: Gate | undefined } | undefined;
   /** The cluster's group in `WaitingClusters`, and the rollout gate that its condition currently reports. */

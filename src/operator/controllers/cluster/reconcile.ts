@@ -9,7 +9,7 @@ import { assessCluster } from '../../plan/assess.ts';
 import { planCluster } from '../../plan/cluster.ts';
 import { isObserver } from '../../plan/state/deployed-state.ts';
 import { isReadableKind } from '../../plan/state/control-plane.ts';
-import { isRecordWrite, planFailure, withRejectedRecord } from '../../plan/delivery/failure.ts';
+import { isRecordUpdate, planFailure, withRecordError } from '../../plan/delivery/failure.ts';
 import type { ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
 import { repairInPlace } from '../../plan/delivery/repair.ts';
 import { NO_POLICY } from '../../plan/objects/changes.ts';
@@ -28,7 +28,7 @@ import type { ControllerMemory } from './memory.ts';
 import { lookUpConfigMap, lookUpPolicy, mustLookUpConfigMap, mustLookUpPolicy, observe } from './observe.ts';
 import { refreshDependencies } from './refresh.ts';
 import type { RolloutLimiter } from './rollout-limiter.ts';
-import { confirmCluster, dependsOnInitialList } from './stale-cache-guard.ts';
+import { rereadCluster, dependsOnInitialList } from './stale-cache-guard.ts';
 import { RolloutTimers } from './timers.ts';
 import { writeCondition } from './write-status.ts';
 
@@ -112,7 +112,7 @@ export class ClusterReconciler {
     // Do not await between #plan, which counts the free rollout slots, and #apply, which takes one. Another worker could take it first.
     const plan = this.#plan(observed);
     const staleInput = this.#findStaleInput(observed, plan, liveReads);
-    if (staleInput === 'objects') await confirmCluster(this.#options, observed, signal);
+    if (staleInput === 'objects') await rereadCluster(this.#options, observed, signal);
     if (staleInput !== undefined) return this.#runPass(key, [...liveReads, staleInput], signal);
 
     const { logger } = this.#options;
@@ -176,8 +176,8 @@ export class ClusterReconciler {
     const { configMap, controlPlaneStatus, deployment } = observed;
     const values = plan.actions.find(changesValues);
     if (values) limiter.acquireSlot(deployment.key, values.type === 'SetPolicyRef' ? values.hash : NO_POLICY);
-    const rejectedRecord = await send(plan.actions.filter(isRecordWrite));
-    const failure = await send(plan.actions.filter((action) => !isRecordWrite(action)));
+    const rejectedRecord = await send(plan.actions.filter(isRecordUpdate));
+    const failure = await send(plan.actions.filter((action) => !isRecordUpdate(action)));
     let outcome = plan;
     if (failure !== undefined) {
       // The cache does not hold ConfigMaps without the operator's label, so fall back to the copy read from the API server.
@@ -189,7 +189,7 @@ export class ClusterReconciler {
       outcome = planFailure(assessCluster(current, settings), failure);
       await send(outcome.actions);
     }
-    return rejectedRecord === undefined ? outcome : withRejectedRecord(observed, outcome, rejectedRecord);
+    return rejectedRecord === undefined ? outcome : withRecordError(observed, outcome, rejectedRecord);
   }
 
   /** Emits the plan's Events and writes its condition. Returns a description of the write for the log. */

@@ -7,7 +7,7 @@ import { readHelmRelease } from '../../plan/objects/helm-release.ts';
 import type { Store, StoreItem } from '../../../framework/runtime/store.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
-type Project<T> = (raw: unknown) => T | undefined;
+type Projector<T> = (raw: unknown) => T | undefined;
 
 /** Refreshes the cached HelmRelease, ConfigMap and policy of a ClusterDeployment from the API server, in case a watch is lagging. */
 export async function refreshDependencies(
@@ -45,7 +45,7 @@ function createReader(client: KubeClient, namespace: string, signal: AbortSignal
     kind: kinds.Resource,
     store: Store<T>,
     name: string,
-    project: Project<T>,
+    project: Projector<T>,
   ) => {
     const key = `${namespace}/${name}`;
     const before = store.get(key);

@@ -7,11 +7,11 @@ import { getDesiredHash, toFleetMember, type FleetMember, type LastPlan } from '
 import { findGate, findGateGroup } from '../../plan/rollout/gate.ts';
 import { readRolloutRecord } from '../../plan/state/record.ts';
 import { getStateByKind } from '../../plan/rollout/summary.ts';
-import type { Gate, Observed, OtherClusters, PlanSettings } from '../../plan/types.ts';
+import type { Gate, Observed, FleetState, PlanSettings } from '../../plan/types.ts';
 import type { Clock } from '../../../framework/runtime/clock.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import { isEquivalentPolicy } from '../enqueue.ts';
-import type { ControllerMemory, RolloutTurn } from './memory.ts';
+import type { ControllerMemory, SlotState } from './memory.ts';
 import { RevisionIndex } from './revision-index.ts';
 import { WaitingClusters } from './waiting-clusters.ts';
 
@@ -83,7 +83,7 @@ export class RolloutLimiter {
   }
 
   /** Summarizes the rest of the fleet for one cluster's plan. */
-  observeFleet(observed: Observed): OtherClusters {
+  observeFleet(observed: Observed): FleetState {
     const { cache, settings } = this.#options;
     const { key, namespace } = observed.deployment;
     const member = this.#index.getMember(key);
@@ -126,7 +126,7 @@ export class RolloutLimiter {
   finishReconcile(key: string, waitsFor: LastPlan['waitsFor'] | undefined): void {
     const cluster = this.#options.memory.get(key);
     const { isSlotRetained, isWoken, planning, startingHash, waiting } = cluster.turn ?? {};
-    const turn: RolloutTurn = { waiting, startingHash: isSlotRetained ? startingHash : undefined };
+    const turn: SlotState = { waiting, startingHash: isSlotRetained ? startingHash : undefined };
     if (isWoken) this.#wokenCount -= 1;
     if (waitsFor === 'turn') this.#waiting.add(key, turn, planning?.gate);
     else this.#waiting.delete(key, turn);
@@ -137,7 +137,7 @@ export class RolloutLimiter {
     else if (waitsFor === 'turn') this.#wakeNext([[key]]);
   }
 
-  #getTurn(key: string): RolloutTurn {
+  #getTurn(key: string): SlotState {
     return (this.#options.memory.get(key).turn ??= {});
   }
 

@@ -30,7 +30,7 @@ export function dependsOnInitialList(
 }
 
 /** Refreshes the cluster's objects in the cache with GET requests, which are served from etcd and cannot be stale. */
-export async function confirmCluster(
+export async function rereadCluster(
   { client, cache, memory }: { client: KubeClient; cache: ClusterStore; memory: ControllerMemory },
   { deployment }: Observed,
   signal: AbortSignal,

@@ -1,5 +1,5 @@
 import type { Gate } from '../../plan/types.ts';
-import type { RolloutTurn } from './memory.ts';
+import type { SlotState } from './memory.ts';
 
 /**
  * The queue of clusters that are waiting for a rollout slot. Clusters blocked by the same gate form a group, so a single check can skip a
@@ -15,7 +15,7 @@ export class WaitingClusters {
   }
 
   /** Adds a cluster, or moves it to its current group. */
-  add(key: string, turn: RolloutTurn, reportedGate: Gate | undefined): void {
+  add(key: string, turn: SlotState, reportedGate: Gate | undefined): void {
     const group = `${reportedGate ?? ''} ${this.#findGroup(key)}`;
     if (turn.waiting?.group === group) return;
     this.delete(key, turn);
@@ -23,7 +23,7 @@ export class WaitingClusters {
     this.#groups.set(group, (this.#groups.get(group) ?? new Set<string>()).add(key));
   }
 
-  delete(key: string, turn: RolloutTurn): void {
+  delete(key: string, turn: SlotState): void {
     const group = turn.waiting?.group ?? '';
     turn.waiting = undefined;
     const keys = this.#groups.get(group);

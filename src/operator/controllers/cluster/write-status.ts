@@ -1,5 +1,5 @@
 import {
-  transition,
+  stampCondition,
   type Condition,
   type ConditionContent,
   isSameCondition,
@@ -35,7 +35,7 @@ export async function writeCondition(
 
   const { namespace, name, uid } = deployment;
   const target = { namespace, name };
-  const condition = desired === 'remove' ? undefined : transition(before, desired, nowMs);
+  const condition = desired === 'remove' ? undefined : stampCondition(before, desired, nowMs);
   const send = () => {
     const status = { conditions: [condition] };
     if (condition !== undefined && crd.conditionsAreMap) {

@@ -10,7 +10,7 @@ import { withReleaseSnapshot, startRecord, continueRecord } from '../rollout/rec
 import { appliesPolicyRef } from '../state/deployed-state.ts';
 import { areKcmLeftovers } from '../state/facts.ts';
 import { parseReleasedAt } from '../state/record.ts';
-import type { Action, Plan, RecordWrite } from '../types.ts';
+import type { Action, Plan, RecordUpdate } from '../types.ts';
 import { evaluateChangeRules } from './change-rules.ts';
 import { suggestResume } from './change.ts';
 import { repairInPlace } from './repair.ts';
@@ -129,6 +129,6 @@ function retireConfigMap(cluster: Assessment, helmRelease: HelmRelease, configMa
   };
 }
 
-function markReleased({ now }: Assessment, configMap: PolicyConfigMap, record: RecordWrite): Action {
+function markReleased({ now }: Assessment, configMap: PolicyConfigMap, record: RecordUpdate): Action {
   return { type: 'MarkReleased', configMap, releasedAt: new Date(now).toISOString(), ...record };
 }

@@ -7,7 +7,7 @@ import { describeInProgress, describeRollout, type RolloutCondition } from '../r
 import { claimCanary } from '../rollout/halt-and-canary.ts';
 import { startRecord, continueRecord } from '../rollout/record-writes.ts';
 import { checkPolicyMounted } from '../state/control-plane.ts';
-import { hasDesiredMetadata, holdsExactly } from '../state/deployed-state.ts';
+import { hasDesiredMetadata, hasExactContent } from '../state/deployed-state.ts';
 import { describeTargetVersion } from '../state/version.ts';
 import type { Action, ClusterCondition, Plan, PlannedEvent } from '../types.ts';
 import type { DeliverableCluster } from './delivery-checks.ts';
@@ -70,7 +70,7 @@ function isDeliveryCondition(condition: Condition | undefined): boolean {
 function planConfigMapWrites(cluster: DeliverableCluster): Action[] {
   const { areValuesCurrent, configMap, desired, desiredReverts, owner, policy } = cluster;
   const { sha256, yaml } = desired;
-  const isSameData = configMap !== undefined && holdsExactly(configMap, sha256);
+  const isSameData = configMap !== undefined && hasExactContent(configMap, sha256);
   const isRecorded = areValuesCurrent || cluster.isValuesWritePending;
   if (isSameData && isRecorded && hasDesiredMetadata(cluster, sha256) && desiredReverts === undefined)
     return [];
@@ -104,7 +104,7 @@ function planDeliveryEvents(cluster: DeliverableCluster): PlannedEvent[] {
     const message = `ConfigMap "${name}": adopted with ${what}. The HelmRelease values stay the same, so no rollout starts.`;
     return [{ reason: 'AuditPolicyConfigMapUpdated', message }];
   }
-  if (configMap !== undefined && holdsExactly(configMap, desired.sha256)) return [];
+  if (configMap !== undefined && hasExactContent(configMap, desired.sha256)) return [];
   const found = configMap === undefined ? 'deleted' : 'changed';
   const message = `ConfigMap "${name}": ${found} by another writer. Restored ${what}.`;
   return [{ reason: 'AuditPolicyConfigMapRepaired', message }];

@@ -35,7 +35,7 @@ export function planFailure(cluster: Assessment, failure: WriteFailure): Plan {
 }
 
 /** Reports whether a write only records a result. Later writes do not depend on it, and its failure says nothing about the cluster. */
-export function isRecordWrite(action: Action): boolean {
+export function isRecordUpdate(action: Action): boolean {
   const { type } = action;
   return (
     type === 'MarkChange' || type === 'MarkBroken' || (type === 'MarkCanary' && action.canary === undefined)
@@ -43,7 +43,7 @@ export function isRecordWrite(action: Action): boolean {
 }
 
 /** Appends the error from a rejected rollout record update to the condition message, without changing the reason. */
-export function withRejectedRecord(observed: Observed, plan: Plan, failure: WriteFailure): Plan {
+export function withRecordError(observed: Observed, plan: Plan, failure: WriteFailure): Plan {
   const requeueAfterMs = Math.min(plan.requeueAfterMs ?? Infinity, REJECTED_RETRY_MS);
   if (typeof plan.condition === 'string') return { ...plan, requeueAfterMs };
   const { message } = plan.condition;

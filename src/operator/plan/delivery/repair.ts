@@ -6,26 +6,26 @@ import type { PolicyConfigMap } from '../objects/config-map.ts';
 import type { HelmRelease } from '../objects/helm-release.ts';
 import { startRecord, continueRecord } from '../rollout/record-writes.ts';
 import { checkPolicyMounted } from '../state/control-plane.ts';
-import { hasOwnHash, holdsExactly } from '../state/deployed-state.ts';
-import { isRunning, type Reverted } from '../state/facts.ts';
+import { hasOwnHash, hasExactContent } from '../state/deployed-state.ts';
+import { isRunning, type RevertedRevision } from '../state/facts.ts';
 import { findAnnotatedRevision } from '../state/record.ts';
 import type { Action, ConfigMapContent, ConfigMapWrite, PlannedEvent } from '../types.ts';
 
 /** The writes that restore the revision referenced by the values. */
-export interface Repair {
+export interface RepairPlan {
   actions: Action[];
   events: PlannedEvent[];
   /** If the revision cannot be restored, a sentence that tells the user so. */
   loss?: string;
 }
 
-const NO_OP: Repair = { actions: [], events: [] };
+const NO_OP: RepairPlan = { actions: [], events: [] };
 
 /**
  * Restores the deployed revision, never the desired one. Even if a change is on hold or the policy is invalid or deleted, a control-plane
  * node that starts now must read the same policy as the other nodes.
  */
-export function repairInPlace(cluster: Assessment): Repair {
+export function repairInPlace(cluster: Assessment): RepairPlan {
   const { configMap, deployed, deployment, helmRelease, owner, ownership, replaced } = cluster;
   if (helmRelease === undefined || helmRelease.deleting || deployed === undefined) return NO_OP;
   if (configMap !== undefined && ownership !== 'ours') return NO_OP;
@@ -34,7 +34,7 @@ export function repairInPlace(cluster: Assessment): Repair {
   const hasContent =
     content === undefined
       ? configMap?.sha256?.startsWith(hash) === true
-      : configMap !== undefined && holdsExactly(configMap, content.sha256);
+      : configMap !== undefined && hasExactContent(configMap, content.sha256);
   if (hasContent && configMap?.labelled) return NO_OP;
   const problem = `ConfigMap "${configMapName(deployment.name)}": ${describeDrift(cluster)}.`;
   if (content === undefined) {
@@ -61,7 +61,7 @@ function describeDrift({ configMap, helmRelease }: Assessment): string {
   if (configMap === undefined) return 'deleted by another writer';
   const { annotatedSha256 } = configMap;
   const isIntact =
-    annotatedSha256 !== undefined && holdsExactly(configMap, annotatedSha256) && configMap.labelled;
+    annotatedSha256 !== undefined && hasExactContent(configMap, annotatedSha256) && configMap.labelled;
   return isIntact && !hasOwnHash(helmRelease)
     ? 'does not contain the revision that another writer referenced in the HelmRelease values'
     : 'changed by another writer';
@@ -86,7 +86,7 @@ export function writeConfigMap(
  * hold. The number of rewrites is limited.
  * @param mayRoll whether restoring is allowed to roll the control plane. A revision that is still running is always restored.
  */
-export function reapplyReverted(cluster: Assessment, mayRoll: boolean): Action[] {
+export function restoreReference(cluster: Assessment, mayRoll: boolean): Action[] {
   const { configMap, helmRelease, ownership, reverted } = cluster;
   if (helmRelease === undefined || helmRelease.deleting || reverted === undefined) return [];
   if (reverted.reverts.count > MAX_REWRITES || (configMap !== undefined && ownership !== 'ours')) return [];
@@ -104,7 +104,7 @@ export function reapplyReverted(cluster: Assessment, mayRoll: boolean): Action[]
 function reapply(
   cluster: Assessment,
   helmRelease: HelmRelease,
-  { reverts, sha256 }: Reverted,
+  { reverts, sha256 }: RevertedRevision,
   mayRoll: boolean,
 ): Action[] {
   const { configMap, controlPlane, owner } = cluster;
@@ -119,7 +119,7 @@ function reapply(
   const write = { ...startRecord(cluster, hash), reverts };
   const values: Action = { type: 'SetPolicyRef', helmRelease, hash, overLeftBehind: false };
   const content = findContent(hash, cluster);
-  const hasBytes = configMap !== undefined && holdsExactly(configMap, sha256);
+  const hasBytes = configMap !== undefined && hasExactContent(configMap, sha256);
   // `clusterctl move` copies the ConfigMap but not the ControllerRevision. Anyone who can write ConfigMaps could have changed the data, so
   // it is only trusted if the control plane references its hash.
   // https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/cmd/clusterctl/client/cluster/objectgraph.go#L345

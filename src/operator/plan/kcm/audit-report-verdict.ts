@@ -11,7 +11,7 @@ import { checkPolicyMounted } from '../state/control-plane.ts';
 import { describeUnsupportedPolicy, describeTargetVersion } from '../state/version.ts';
 
 /** The `Agrees` condition of a report, and whether KCM should deploy the referenced policy at all. */
-export interface Verdict {
+export interface ReportVerdict {
   condition: ConditionContent;
   isDesired: boolean;
 }
@@ -22,7 +22,7 @@ interface Finding {
 }
 
 /** Compares what KCM has written with the desired state. `unreadable` is the error message if the ConfigMap could not be read. */
-export function evaluateReport(cluster: Assessment, unreadable?: string): Verdict {
+export function evaluateReport(cluster: Assessment, unreadable?: string): ReportVerdict {
   const { deployment, desired } = cluster;
   const { auditPolicy } = deployment;
   if (auditPolicy === undefined) return toVerdict(checkRemoval(cluster), false);
@@ -33,7 +33,7 @@ export function evaluateReport(cluster: Assessment, unreadable?: string): Verdic
   return toVerdict(compareWithDesired(cluster, desired, unreadable), true);
 }
 
-function toVerdict({ reason, message }: Finding, isDesired: boolean): Verdict {
+function toVerdict({ reason, message }: Finding, isDesired: boolean): ReportVerdict {
   const { status } = REPORT_REASONS[reason];
   const condition = { type: REPORT_CONDITION, status, reason, message: formatMessage(message) };
   return { condition, isDesired };

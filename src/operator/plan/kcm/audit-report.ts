@@ -1,7 +1,7 @@
 import {
   readConditions,
   isSameCondition,
-  transition,
+  stampCondition,
   type Condition,
   type ConditionContent,
 } from '../../../api/condition.ts';
@@ -54,7 +54,7 @@ export function planReport(observed: Observed, settings: PlanSettings, unreadabl
     findCondition(before, REPORT_CONDITION)?.reason === ('NotConsumed' satisfies ReportReason);
   if (wasNotConsumed && cluster.rollout.isInconclusive) return KEEP;
   const facts = buildStatusFields(cluster, isDesired);
-  const toNext = (next: ConditionContent) => transition(findCondition(before, next.type), next, now);
+  const toNext = (next: ConditionContent) => stampCondition(findCondition(before, next.type), next, now);
   const agrees = toNext(condition);
   const rolledOut = toNext(evaluateObservedRollout(cluster, condition));
   const conditions = [agrees, rolledOut];

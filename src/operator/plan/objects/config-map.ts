@@ -19,7 +19,7 @@ import {
   POLICY_KEY,
 } from '../../../api/names.ts';
 import { parseRolloutEntries, type RolloutEntry } from './changes.ts';
-import type { Release } from './helm-release.ts';
+import type { ReleaseInfo } from './helm-release.ts';
 import { getAnnotation, getLabel, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 export interface Owner {
@@ -35,7 +35,7 @@ export interface ObservedOwner extends Owner {
 }
 
 /** Counts how often another writer has overwritten the policy reference in a HelmRelease's values. */
-export interface Reverts {
+export interface RevertCount {
   helmReleaseUid: string;
   count: number;
 }
@@ -65,7 +65,7 @@ export interface PolicyConfigMap extends ObjectMeta {
   /** The name of the ClusterAuditPolicy from which the content was rendered. */
   policy?: string;
   releasedAt?: string;
-  reverts?: Reverts;
+  reverts?: RevertCount;
   /** The HelmRelease generation before the values were updated for this revision. */
   before?: HelmReleaseVersion;
   /** The cluster's health before its last change, or `new` if the chart was not installed yet. Unset by older operator versions. */
@@ -75,7 +75,7 @@ export interface PolicyConfigMap extends ObjectMeta {
   /** The hash that the provider has confirmed on all nodes. */
   verified?: string;
   /** The last Helm release before the values were updated. Unset if an older operator version made the update. */
-  release?: Release;
+  release?: ReleaseInfo;
   /** The chart whose values schema rejects the policy reference, as `<chart>@<version>`. */
   refusedBy?: string;
   /** Empty if the list of owner references is too large to cache. */
@@ -139,7 +139,7 @@ function readOwner(raw: JsonObject): ObservedOwner {
   };
 }
 
-function readReverts(text: string | undefined): Reverts | undefined {
+function readReverts(text: string | undefined): RevertCount | undefined {
   const [, helmReleaseUid = '', count] = /^(.+)\/(\d{1,4})$/.exec(text ?? '') ?? [];
   return count === undefined ? undefined : { helmReleaseUid, count: Number(count) };
 }

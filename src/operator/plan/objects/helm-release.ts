@@ -23,7 +23,7 @@ export interface PolicyRef {
 }
 
 /** A Helm release in the HelmRelease's `status.history`. */
-export interface Release {
+export interface ReleaseInfo {
   version: number;
   /** The digest of the release's values. */
   digest: string;
@@ -67,9 +67,9 @@ export interface HelmRelease extends ObjectMeta {
   /** True if the release history is not empty. A restore from backup clears the history even though the cluster is running. */
   installed: boolean;
   /** The latest Helm release, even if it failed. `isAttempt` is true if it has the values that Flux last attempted. */
-  newest?: Release & { isAttempt: boolean };
+  newest?: ReleaseInfo & { isAttempt: boolean };
   /** The latest successful release. Its timestamp is for display only. */
-  deployed?: Release & { timeMs?: number };
+  deployed?: ReleaseInfo & { timeMs?: number };
   /** The chart that Flux last attempted (`<chart>@<version>`), and the error from validating the `audit` values against its schema. */
   schemaError?: { chart: string; message: string };
   chartVersion?: string;
@@ -121,7 +121,7 @@ function isOwnedByDeployment(raw: unknown): boolean {
 function readHistory(raw: unknown): Pick<HelmRelease, 'newest' | 'deployed'> {
   const history = getList(raw, 'status', 'history');
   if (history.length === 0) return {};
-  const readRelease = (entry: unknown): Release => ({
+  const readRelease = (entry: unknown): ReleaseInfo => ({
     version: getNumber(entry, 'version') ?? 0,
     digest: getShortString(entry, 'configDigest') ?? '',
   });

@@ -69,7 +69,7 @@ export function readNodeConditions(raw: unknown, machines: readonly Machine[] = 
     // https://github.com/rancher/cluster-api-provider-rke2/blob/c8a3286ad22366f17faaab9c8fefb7eb80c52221/controlplane/internal/controllers/rke2controlplane_controller.go#L532-L543
     isSteady: [available, ready, upToDate].every(isTrue) && !isTrue(rollingOut),
     hasOutdated: !isCurrent || getString(upToDate, 'status') === 'False',
-    updated: isCurrent ? countUpdated(counts) : 0,
+    updated: isCurrent ? countUpdatedNodes(counts) : 0,
     // Without the list of Machines, there is no way to tell whether an unready node is a new one.
     ...(machines.length === 0
       ? { newNodes: counts.upToDate === 0 ? 'none' : isTrue(ready) ? 'ready' : 'unready' }
@@ -101,7 +101,7 @@ export function readRke2Nodes(raw: unknown, machines: readonly Machine[]): NodeR
 }
 
 /** Counts the updated nodes that are ready. Cluster API reports a Machine as up to date even if it never starts. */
-export function countUpdated(counts: { [Count in keyof NodeCounts]: number | undefined }): number {
+export function countUpdatedNodes(counts: { [Count in keyof NodeCounts]: number | undefined }): number {
   const { desired = 1, present = desired, ready = present, upToDate = 0 } = counts;
   // Until the first Machine is replaced, the replica counts still describe the previous spec.
   if (upToDate >= desired && present <= desired) return 0;

@@ -1,9 +1,9 @@
 import { DEFAULT_SETTINGS } from '../defaults.ts';
-import { countUpdated } from '../objects/nodes.ts';
+import { countUpdatedNodes } from '../objects/nodes.ts';
 import { getReportedNodes } from '../state/control-plane.ts';
 import { deriveFacts } from '../state/facts.ts';
 import { readStoredEntries, readRolloutRecord } from '../state/record.ts';
-import type { Elapsed, Observed, PlanSettings } from '../types.ts';
+import type { ElapsedTimes, Observed, PlanSettings } from '../types.ts';
 import { isReplacing, deriveSignals } from './signals.ts';
 
 /** The start times of a rollout's timers on a monotonic clock. They are held in memory and do not survive a restart. */
@@ -47,7 +47,7 @@ export function advanceTimers(
   const { nodes, spec } = signals;
   const isApplied = spec === 'revision' || (spec === 'unknown' && attemptedGeneration === generation);
   const step = !isApplied ? STEPS.written : isReplacing(signals) ? STEPS.begun : STEPS.applied;
-  const { updated = countUpdated(capiCluster?.nodes ?? {}), waitsFor } = controlPlane.nodes ?? {};
+  const { updated = countUpdatedNodes(capiCluster?.nodes ?? {}), waitsFor } = controlPlane.nodes ?? {};
   const isSameNode = last?.waitsFor?.name === waitsFor?.name;
   // The end of an outage does not trigger a reconcile, so this observation may come much later.
   const outageEndMs = monotonicMs - Math.max(0, now - (unreachableUntil ?? now));
@@ -76,7 +76,7 @@ export function advanceTimers(
   };
 }
 
-export function measureElapsed(timers: Timers, monotonicMs: number): Elapsed {
+export function measureElapsed(timers: Timers, monotonicMs: number): ElapsedTimes {
   const since = (startMs = monotonicMs) => monotonicMs - startMs;
   return {
     rolloutMs: since(timers.startedMs),
@@ -92,11 +92,11 @@ export function measureElapsed(timers: Timers, monotonicMs: number): Elapsed {
  * Estimates the durations for a CLI command, which only observes a cluster once. The age of the rollout comes from the record. Without a
  * record, the rollout is treated as old enough to report its blocker, but never as past its deadline.
  */
-export function estimateElapsed(observed: Observed): Elapsed {
+export function estimateElapsed(observed: Observed): ElapsedTimes {
   const { capiCluster, now } = observed;
   const [last] = readStoredEntries(observed);
   const isRecorded = last?.state === 'rolling' && last.hash === readRolloutRecord(observed)?.hash;
   const rolloutMs = isRecorded ? now - last.sinceMs : DEFAULT_SETTINGS.pollIntervalMs;
-  const updatedNodes = getReportedNodes(observed)?.updated ?? countUpdated(capiCluster?.nodes ?? {});
+  const updatedNodes = getReportedNodes(observed)?.updated ?? countUpdatedNodes(capiCluster?.nodes ?? {});
   return { rolloutMs, obstructedMs: 0, apiServerLostMs: 0, settledMs: rolloutMs, updatedNodes };
 }

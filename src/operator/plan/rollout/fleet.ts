@@ -56,7 +56,7 @@ export function toFleetMember(observed: Observed, lastPlan?: LastPlan): FleetMem
   const desired = getDesiredHash(facts);
   const { visibility } = controlPlane;
   const { hash = NO_POLICY, stateBefore = isBeingRestored(facts) ? 'healthy' : undefined } = record ?? {};
-  const state = record === undefined || !canRecordEnd(facts, record) ? 'applied' : record.state;
+  const state = record === undefined || !canRecordResult(facts, record) ? 'applied' : record.state;
   const isRolling = state === 'rolling' && stateBefore !== 'new' && helmRelease.schemaError === undefined;
   const isStuck = state === 'stuck' && stateBefore === 'healthy' && !hasWorkingNode(facts, hash);
   // Once Flux has exhausted its retries, it does not try again on its own.
@@ -84,7 +84,7 @@ export function toFleetMember(observed: Observed, lastPlan?: LastPlan): FleetMem
     takesSlot:
       (isRolling && (stateBefore === 'healthy' || hasSuperseded(record))) || (isStuck && !hasGivenUp),
     finished: listFinished(record, visibility),
-    holdsUntilMs: isDesired ? findSoakEnd(facts) : findBusyEnd(facts, waitsFor, lastPlan),
+    holdsUntilMs: isDesired ? findSoakEnd(facts) : findBusyDeadline(facts, waitsFor, lastPlan),
   };
 }
 
@@ -106,7 +106,7 @@ function isBeingRestored({ configMap, deployment, helmRelease, policy }: Cluster
 }
 
 /** The end of a rollout is recorded on the ConfigMap. If the ConfigMap cannot be restored, other clusters would wait forever. */
-function canRecordEnd(facts: ClusterFacts, { hash }: RolloutRecord): boolean {
+function canRecordResult(facts: ClusterFacts, { hash }: RolloutRecord): boolean {
   const { configMap, storedRevisions } = facts;
   if (configMap !== undefined) return facts.ownership === 'ours';
   return getDesiredHash(facts) === hash || storedRevisions.some((sha256) => sha256.startsWith(hash));
@@ -143,7 +143,7 @@ export function findSoakEnd({ now, policy, record }: ClusterFacts): number | und
 }
 
 /** Later waves wait for a busy cluster so that the canary is not picked from them. A deadline keeps the fleet from stalling. */
-function findBusyEnd(
+function findBusyDeadline(
   { now }: ClusterFacts,
   waitsFor: LastPlan['waitsFor'],
   lastPlan?: LastPlan,

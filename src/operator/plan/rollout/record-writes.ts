@@ -1,10 +1,10 @@
 import type { Assessment } from '../assess.ts';
 import { isFinished, type RolloutEntry } from '../objects/changes.ts';
 import { isRunning } from '../state/facts.ts';
-import type { Action, RecordWrite } from '../types.ts';
+import type { Action, RecordUpdate } from '../types.ts';
 
 /** Builds the rollout record for a Helm values update that is about to be sent. */
-export function startRecord(cluster: Assessment, hash: string): RecordWrite {
+export function startRecord(cluster: Assessment, hash: string): RecordUpdate {
   const { now, record, rollout } = cluster;
   const { changes, phase } = rollout;
   const stateBefore = assessCurrentHealth(cluster, hash);
@@ -31,7 +31,7 @@ export function startRecord(cluster: Assessment, hash: string): RecordWrite {
 }
 
 /** A failure is only blamed on the revision if the cluster was healthy before the write. */
-function assessCurrentHealth(cluster: Assessment, hash: string): NonNullable<RecordWrite['stateBefore']> {
+function assessCurrentHealth(cluster: Assessment, hash: string): NonNullable<RecordUpdate['stateBefore']> {
   const { controlPlane } = cluster;
   if (!cluster.isInstalled) return 'new';
   // A write that only restores auditing on a running cluster is never blamed for a failure or reverted, and does not need a slot.
@@ -48,7 +48,7 @@ function assessCurrentHealth(cluster: Assessment, hash: string): NonNullable<Rec
 export function withReleaseSnapshot(
   { helmRelease }: Assessment,
   changes: readonly RolloutEntry[],
-): RecordWrite {
+): RecordUpdate {
   const { deployed, failure, generation = 0, hasFailedBefore, newest, settled, uid = '' } = helmRelease ?? {};
   // Flux rolls back to the last successful release, which is not always the newest.
   // https://github.com/fluxcd/helm-controller/blob/0f61a8607a62be64638f2f912d9487e653960a6e/api/v2/snapshot_types.go#L85
@@ -65,7 +65,7 @@ export function withReleaseSnapshot(
  * have been healthy unless a node from an earlier revision is broken, because an unnecessary halt is safer than a missed halt. The next
  * plan then detects any failure and halts the revision first.
  */
-export function continueRecord(cluster: Assessment): RecordWrite {
+export function continueRecord(cluster: Assessment): RecordUpdate {
   const { configMap, isInstalled, record } = cluster;
   const { changes, isVerified, nodes, phase } = cluster.rollout;
   const isUnfinished = record?.state === 'rolling' && (phase === 'rolling' || phase === 'failed');

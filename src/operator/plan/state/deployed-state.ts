@@ -50,7 +50,7 @@ export function isDelivered(
     desired !== undefined &&
     configMap !== undefined &&
     findDeployedRef(observed)?.hash === desired.hash &&
-    holdsExactly(configMap, desired.sha256)
+    hasExactContent(configMap, desired.sha256)
   );
 }
 
@@ -93,7 +93,7 @@ export function determineOwnership(configMap: PolicyConfigMap, observed: Observe
       : 'foreign';
   }
   const isCreatedByKcm = configMap.managedByKcm || isDeployed;
-  return isCreatedByKcm && isDesired && holdsExactly(configMap, desired) ? 'adoptable' : 'foreign';
+  return isCreatedByKcm && isDesired && hasExactContent(configMap, desired) ? 'adoptable' : 'foreign';
 }
 
 /** Reports whether the content matches a stored revision. A ConfigMap awaiting deletion is not repaired, so its annotation also counts. */
@@ -111,7 +111,7 @@ function hasRecordedContent({ annotatedSha256, changes, sha256 }: PolicyConfigMa
 }
 
 /** Reports whether a ConfigMap contains the policy with this digest and no other keys. */
-export function holdsExactly(configMap: PolicyConfigMap, sha256: string): boolean {
+export function hasExactContent(configMap: PolicyConfigMap, sha256: string): boolean {
   return (
     configMap.sha256 === sha256 && configMap.extraKeys.length === 0 && configMap.extraBinaryKeys.length === 0
   );

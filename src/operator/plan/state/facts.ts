@@ -1,7 +1,7 @@
 import type { AcceptedPolicy } from '../../../policy/content.ts';
 import { describeQuorumRisk } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
-import type { Owner, Reverts } from '../objects/config-map.ts';
+import type { Owner, RevertCount } from '../objects/config-map.ts';
 import type { PolicyRefOwner } from '../objects/managed-fields.ts';
 import type { Observed } from '../types.ts';
 import {
@@ -57,14 +57,14 @@ export interface ClusterFacts extends Required<Observed> {
   lostRevision: string | undefined;
   /** The sha256 of the delivered revision if another writer has removed or replaced it in the values. */
   replaced: string | undefined;
-  reverted: Reverted | undefined;
+  reverted: RevertedRevision | undefined;
 }
 
 /** A revision that must be written to the Helm values again, because its reference was removed or overwritten. */
-export interface Reverted {
+export interface RevertedRevision {
   sha256: string;
   /** The revert count, including the current revert. */
-  reverts: Reverts;
+  reverts: RevertCount;
 }
 
 export function deriveFacts(observed: Observed): ClusterFacts {

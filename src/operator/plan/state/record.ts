@@ -95,18 +95,18 @@ function readConfigMapEntries(observed: Observed, hash: string): readonly Rollou
   if (stored[0]?.hash === hash) return stored;
   const isRemoved = (configMap?.releasedAt ?? configMap?.refusedBy) !== undefined;
   const intended = isRemoved ? NO_POLICY : configMap?.annotatedSha256?.slice(0, 8);
-  if (stored.length === 0 || intended === hash) return withUnrecorded(observed, hash, stored);
+  if (stored.length === 0 || intended === hash) return addMissingEntry(observed, hash, stored);
   const areValuesOurs = hasOwnHash(observed.helmRelease);
   if (!isValuesWritePending(observed) && !areValuesOurs) return stored;
   // The ConfigMap is written before the values, and in this case the values were never written.
   const earlier = stored.slice(1);
   // The interrupted write was restoring a reference that another writer had removed, so it reused the existing entry.
   if (configMap?.reverts !== undefined && !areValuesOurs) return stored;
-  return earlier[0]?.hash === hash ? earlier : withUnrecorded(observed, hash, earlier);
+  return earlier[0]?.hash === hash ? earlier : addMissingEntry(observed, hash, earlier);
 }
 
 /** Adds a history entry for values that lack one, because another writer or an older operator set them or the ConfigMap was lost. */
-function withUnrecorded(
+function addMissingEntry(
   observed: Observed,
   hash: string,
   earlier: readonly RolloutEntry[],

@@ -3,7 +3,7 @@ import { configMapName } from '../../../api/names.ts';
 import { formatVersion } from '../../../policy/kubernetes-version.ts';
 import { assessCluster, type Assessment } from '../assess.ts';
 import { planAssessedCluster } from '../cluster.ts';
-import { isRecordWrite } from '../delivery/failure.ts';
+import { isRecordUpdate } from '../delivery/failure.ts';
 import { evaluateReport } from '../kcm/audit-report-verdict.ts';
 import { describeMisspelledField, joinSentences } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
@@ -14,7 +14,7 @@ import { isObserver } from '../state/deployed-state.ts';
 import type { Action, Observed, Plan, PlanSettings } from '../types.ts';
 import { collectControlPlaneFacts, NO_FACTS, type ControlPlaneFacts } from './control-plane-facts.ts';
 import { withHalts } from './halts.ts';
-import { CONTROL_PLANE_UNREADABLE, findReportedCondition, isResultUnread } from './reported-condition.ts';
+import { CONTROL_PLANE_UNREADABLE, findReportedCondition, isResultUnverified } from './reported-condition.ts';
 import { evaluateObservedRollout } from './rolled-out.ts';
 import { toState } from './state-names.ts';
 
@@ -146,7 +146,7 @@ function evaluateAsObserver(cluster: Assessment): StateVerdict {
   const rolledOut = evaluateObservedRollout(cluster, agrees);
   // The reason of the `Agrees` condition shows what KCM has not written yet.
   if (agrees.status !== 'True') return toProblem(rolledOut.reason === 'RollingOut' ? agrees : rolledOut);
-  return describeRollout(cluster) === undefined ? evaluateByFlux(cluster) : toProblem(rolledOut);
+  return describeRollout(cluster) === undefined ? evaluateFluxStatus(cluster) : toProblem(rolledOut);
 }
 
 /** Evaluates a KCM-managed cluster that does not reference a policy. Only the report's rollout record shows whether it ever had one. */
@@ -180,11 +180,11 @@ function evaluateAsWriter(cluster: Assessment): StateVerdict {
     return isWaiting ? toProblem(report) : { ok: false, state: 'Pending', message: describePending(plan) };
   }
   const found = report ?? describeRollout(cluster);
-  return found === undefined || found.status === 'True' ? evaluateByFlux(cluster) : toProblem(found);
+  return found === undefined || found.status === 'True' ? evaluateFluxStatus(cluster) : toProblem(found);
 }
 
 /** Evaluates a delivered policy without known problems. If only Flux can be observed, the condition is True before the rollout ends. */
-function evaluateByFlux(cluster: Assessment): StateVerdict {
+function evaluateFluxStatus(cluster: Assessment): StateVerdict {
   const { helmRelease, rollout } = cluster;
   if (rollout.phase === 'done') return IN_PLACE;
   if (helmRelease?.suspended) {
@@ -194,7 +194,7 @@ function evaluateByFlux(cluster: Assessment): StateVerdict {
     );
     return { ok: false, state: 'HelmReleaseSuspended', message };
   }
-  if (rollout.phase === 'applied') return isResultUnread(cluster) ? CONTROL_PLANE_UNREADABLE : IN_PLACE;
+  if (rollout.phase === 'applied') return isResultUnverified(cluster) ? CONTROL_PLANE_UNREADABLE : IN_PLACE;
   return { ok: false, state: 'RollingOut', message: 'Flux has not finished the rollout.' };
 }
 
@@ -211,7 +211,7 @@ function evaluateCleared(cluster: Assessment): StateVerdict {
   if (found !== undefined) return asRemoval(found);
   if (deployed !== undefined) {
     const message = `The cluster references no policy, but hash ${deployed.hash} is still in the HelmRelease values.`;
-    return actions.every(isRecordWrite) ? WITHOUT_POLICY : { ok: false, state: 'Clearing', message };
+    return actions.every(isRecordUpdate) ? WITHOUT_POLICY : { ok: false, state: 'Clearing', message };
   }
   // If the ConfigMap was read before the operator's writes and the values after them, the phase still describes the old policy.
   const isRemovalRecorded = rollout.changes[0]?.hash === NO_POLICY || record === undefined;
@@ -226,7 +226,7 @@ function evaluateCleared(cluster: Assessment): StateVerdict {
 }
 
 function describePending({ actions }: Plan): string {
-  return `The operator has not written the policy yet (${describeActions(actions.filter((action) => !isRecordWrite(action)))}). If this lasts, run "check".`;
+  return `The operator has not written the policy yet (${describeActions(actions.filter((action) => !isRecordUpdate(action)))}). If this lasts, run "check".`;
 }
 
 /** Returns Flux's progress in rolling out a policy change. Unrelated HelmRelease upgrades are ignored. */

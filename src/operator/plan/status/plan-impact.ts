@@ -13,10 +13,10 @@ import { changesValues, type Plan } from '../types.ts';
  * - `rolls`: the values change, so the control plane rolls
  * - `observer`: KCM delivers the policy, and the operator only observes
  */
-export type Outlook = 'nothing' | 'condition' | 'configMap' | 'waits' | 'refused' | 'rolls' | 'observer';
+export type PlanEffect = 'nothing' | 'condition' | 'configMap' | 'waits' | 'refused' | 'rolls' | 'observer';
 
 export interface RolloutImpact {
-  outlook: Outlook;
+  outlook: PlanEffect;
   /** True if the control plane will be rolled, either now or once the change is unblocked. */
   willRoll: boolean;
   /** The reason and message from the condition. Only set if `outlook` is `waits` or `refused`. */

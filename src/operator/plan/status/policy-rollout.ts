@@ -12,7 +12,7 @@ import type { Observed } from '../types.ts';
 import { buildRolledOutCondition } from './rolled-out.ts';
 
 /** The progress of one cluster in rolling out or removing a policy. */
-interface Progress {
+interface ClusterProgress {
   name: string;
   isRemoval: boolean;
   /** True if the Helm values reference the desired revision or, for a removal, no longer reference the old one. */
@@ -39,7 +39,7 @@ export function evaluatePolicyRollout(
       'Not delivered: the policy is invalid (see condition Ready)',
     );
   const all = clusters.flatMap((observed) => readProgress(observed) ?? []);
-  const inState = (state: Progress['state']) => all.filter((cluster) => cluster.state === state);
+  const inState = (state: ClusterProgress['state']) => all.filter((cluster) => cluster.state === state);
   const waiting = all.filter(({ isRemoval, isWritten }) => !isRemoval && !isWritten);
   const failed = inState('RolloutFailed');
   if (halt !== undefined && waiting.length + failed.length > 0) {
@@ -65,7 +65,7 @@ function buildProblemCondition(reason: string, message: string): ConditionConten
   return { type: ROLLED_OUT, status: 'False', reason, message };
 }
 
-function describeProgress(all: readonly Progress[], hash: string): ConditionContent {
+function describeProgress(all: readonly ClusterProgress[], hash: string): ConditionContent {
   if (all.length === 0) return buildRolledOutCondition('NoClusters', 'No cluster references this policy');
   const members = all.filter(({ isRemoval }) => !isRemoval);
   const removing = all.length - members.length;
@@ -88,7 +88,7 @@ function describeProgress(all: readonly Progress[], hash: string): ConditionCont
 }
 
 /** Returns undefined for a cluster that has finished removing the policy, or is being deleted. */
-function readProgress(observed: Observed): Progress | undefined {
+function readProgress(observed: Observed): ClusterProgress | undefined {
   const { deployment } = observed;
   const isRemoval = deployment.auditPolicy === undefined;
   const deployedHash = findDeployedRef(observed)?.hash;
@@ -101,7 +101,7 @@ function readProgress(observed: Observed): Progress | undefined {
   return { name: deployment.name, isRemoval, isWritten, deployedHash, state };
 }
 
-function readWrittenState(observed: Observed, hash: string): Progress['state'] {
+function readWrittenState(observed: Observed, hash: string): ClusterProgress['state'] {
   const { deployment, helmRelease } = observed;
   const record = readRolloutRecord(observed);
   if (record?.hash !== hash) return 'RollingOut';
@@ -114,11 +114,11 @@ function readWrittenState(observed: Observed, hash: string): Progress['state'] {
 }
 
 /** These reasons are stale once the policy is valid, because they describe its previous revision. */
-const OUTDATED: ReadonlySet<Reason> = new Set(['RolloutFailed', 'PolicyRefused', 'PolicyNotFound']);
+const STALE_REASONS: ReadonlySet<Reason> = new Set(['RolloutFailed', 'PolicyRefused', 'PolicyNotFound']);
 
-function readWaitingState({ deployment }: Observed): Progress['state'] {
+function readWaitingState({ deployment }: Observed): ClusterProgress['state'] {
   const problem = readProblem(deployment);
-  return problem === undefined || OUTDATED.has(problem) ? 'RollingOut' : problem;
+  return problem === undefined || STALE_REASONS.has(problem) ? 'RollingOut' : problem;
 }
 
 /** Returns the reason of the cluster's condition if resolving it requires manual action. */
@@ -132,7 +132,7 @@ function readProblem({ condition, generation }: Observed['deployment']): Reason 
 }
 
 /** Returns phrases such as `2 clusters keep 7b2a6dbc`. Clusters without a policy are counted separately. */
-function describeWaiting(waiting: readonly Progress[]): string[] {
+function describeWaiting(waiting: readonly ClusterProgress[]): string[] {
   const hashes = waiting.flatMap(({ deployedHash }) => deployedHash ?? []);
   const unaudited = waiting.length - hashes.length;
   const retained = formatList([...new Set(hashes)].sort(), 'or');
@@ -142,6 +142,6 @@ function describeWaiting(waiting: readonly Progress[]): string[] {
   ];
 }
 
-function listNames(clusters: readonly Progress[]): string {
+function listNames(clusters: readonly ClusterProgress[]): string {
   return formatList(clusters.map(({ name }) => name).sort());
 }

@@ -1,6 +1,6 @@
 import {
   isSameCondition,
-  transition,
+  stampCondition,
   type Condition,
   type ConditionContent,
 } from '../../../api/condition.ts';
@@ -56,7 +56,7 @@ export function planPolicyStatus(
 ): PolicyStatusPlan {
   const { accepted } = policy.content;
   const before = policy.status;
-  const acceptance = planAcceptance(policy);
+  const acceptance = planReadiness(policy);
   const desiredRolledOut = { ...rolledOut, observedGeneration: policy.generation };
   const facts: Omit<ClusterAuditPolicyStatus, 'conditions'> = {
     observedGeneration: policy.generation,
@@ -67,7 +67,7 @@ export function planPolicyStatus(
     before.conditions.some((found) => isSameCondition(found, next));
   const wasRolledOut = findCondition(before.conditions, ROLLED_OUT);
   const isReported =
-    FACTS.every((name) => before[name] === facts[name]) &&
+    STATUS_FIELDS.every((name) => before[name] === facts[name]) &&
     before.conditions.length === acceptance.length + 1 &&
     acceptance.every(isWritten) &&
     wasRolledOut?.observedGeneration === policy.generation;
@@ -81,7 +81,7 @@ export function planPolicyStatus(
       ...facts,
       ...counts,
       conditions: [...acceptance, desiredRolledOut].map((next) =>
-        transition(findCondition(before.conditions, next.type), next, nowMs),
+        stampCondition(findCondition(before.conditions, next.type), next, nowMs),
       ),
     },
     delay: isReported ? chooseDelay(wasRolledOut, rolledOut) : 'none',
@@ -109,10 +109,10 @@ function findRolloutEvents(
 }
 
 /** The status fields other than the counts and the conditions. */
-const FACTS = ['observedGeneration', 'hash', 'sha256', 'rules', 'lastHandledReconcileAt'] as const;
+const STATUS_FIELDS = ['observedGeneration', 'hash', 'sha256', 'rules', 'lastHandledReconcileAt'] as const;
 
 /** Returns the `Ready` condition, followed by `Stalled` if the policy is invalid. */
-export function planAcceptance(policy: ClusterAuditPolicy): ConditionContent[] {
+export function planReadiness(policy: ClusterAuditPolicy): ConditionContent[] {
   const { content, generation } = policy;
   const { accepted, problems } = content;
   const condition = (type: string, status: 'True' | 'False', reason: string, message: string) => {

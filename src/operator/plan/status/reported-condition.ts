@@ -15,13 +15,17 @@ export function findReportedCondition(cluster: Assessment): Condition | undefine
   const condition = cluster.isObserver ? findReportedProblem(cluster) : findOwnProblem(cluster);
   if (condition === undefined) return undefined;
   const hasValues = deployment.auditPolicy === undefined ? deployed === undefined : isDelivered;
-  return hasValues && rollout.isVerified && UNFINISHED.has(condition.reason) ? undefined : condition;
+  return hasValues && rollout.isVerified && UNFINISHED_REASONS.has(condition.reason) ? undefined : condition;
 }
 
-const UNFINISHED: ReadonlySet<string> = new Set<Reason>(['RollingOut', 'RolloutFailed']);
+const UNFINISHED_REASONS: ReadonlySet<string> = new Set<Reason>(['RollingOut', 'RolloutFailed']);
 
 /** The CLI detects all other problems itself, using objects that are more recent than the operator's report. */
-const CONTROL_PLANE_REASONS: ReadonlySet<string> = new Set([...UNFINISHED, 'NotConsumed', 'NothingRecorded']);
+const CONTROL_PLANE_REASONS: ReadonlySet<string> = new Set([
+  ...UNFINISHED_REASONS,
+  'NotConsumed',
+  'NothingRecorded',
+]);
 
 function findOwnProblem({ deployment: { condition, generation } }: Observed): Condition | undefined {
   return condition?.observedGeneration === generation && condition.status !== 'True' ? condition : undefined;
@@ -58,12 +62,12 @@ export const CONTROL_PLANE_UNREADABLE = {
     'Flux has applied the values, but you cannot read the Cluster API Cluster or its control plane, and the operator has not confirmed the rollout. Ask for that permission, or run "check".',
 };
 
-const FINISHED: ReadonlySet<string> = new Set<RolledOutReason>(['Succeeded', 'Unconfirmed']);
+const FINISHED_REASONS: ReadonlySet<string> = new Set<RolledOutReason>(['Succeeded', 'Unconfirmed']);
 
 /** Reports whether a rollout only looks finished because the control plane was not read and the operator has not confirmed it. */
-export function isResultUnread(cluster: Assessment): boolean {
+export function isResultUnverified(cluster: Assessment): boolean {
   if (!cluster.unread?.includes('controlPlane') || cluster.controlPlane.isManaged) return false;
-  if (cluster.isObserver) return !FINISHED.has(findCurrentRolledOut(cluster)?.reason ?? '');
+  if (cluster.isObserver) return !FINISHED_REASONS.has(findCurrentRolledOut(cluster)?.reason ?? '');
   const { condition, generation } = cluster.deployment;
   return condition?.status !== 'True' || condition.observedGeneration !== generation;
 }

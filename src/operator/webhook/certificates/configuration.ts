@@ -26,7 +26,7 @@ export function readConfiguration(raw: unknown, service: ServiceName): WebhookCo
 }
 
 /** Reports whether all of the operator's webhooks trust a PEM-encoded CA certificate. */
-export function trustsAuthority(configuration: WebhookConfiguration | undefined, authority: string): boolean {
+export function trustsCa(configuration: WebhookConfiguration | undefined, authority: string): boolean {
   return configuration?.ownWebhooks.every(({ caBundle }) => caBundle.includes(authority.trim())) ?? true;
 }
 

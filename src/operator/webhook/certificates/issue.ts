@@ -9,7 +9,7 @@ export interface IssuedCertificate {
 
 const DAY_MS = 86_400_000;
 /** A CA is renewed when a third of its lifetime (four months) remains. */
-export const AUTHORITY_LIFETIME_MS = 365 * DAY_MS;
+export const CA_LIFETIME_MS = 365 * DAY_MS;
 /** This is shorter than the lifetime that a CA has left when it is renewed, so a certificate never outlives its issuer. */
 export const CERTIFICATE_LIFETIME_MS = 90 * DAY_MS;
 /** Certificates are backdated to tolerate clock skew on the API servers. */
@@ -19,12 +19,12 @@ const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const SUBJECT = 'CN=audit-policy-operator-webhook-ca';
 
 /** @param now epoch milliseconds */
-export async function issueAuthority(now: number): Promise<IssuedCertificate> {
+export async function issueCa(now: number): Promise<IssuedCertificate> {
   const x509 = await loadX509();
   const keys = await generateKeys();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     name: SUBJECT,
-    ...toValidityPeriod(now, AUTHORITY_LIFETIME_MS),
+    ...toValidityPeriod(now, CA_LIFETIME_MS),
     signingAlgorithm: ALGORITHM,
     keys,
     extensions: [

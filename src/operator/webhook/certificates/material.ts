@@ -3,7 +3,7 @@ import { getString } from '../../../api/json.ts';
 import type { IssuedCertificate } from './issue.ts';
 
 /** The certificates and keys that all replicas share. */
-export interface Material {
+export interface CertificateSet {
   /** PEM-encoded CA certificates, newest first. Only the newest CA signs, but certificates from older CAs may still be in use. */
   authorities: readonly [string, ...string[]];
   /** The private key of the newest CA. */
@@ -12,20 +12,20 @@ export interface Material {
 }
 
 /** A validity period, in epoch milliseconds. */
-export interface Validity {
+export interface ValidityPeriod {
   notBefore: number;
   notAfter: number;
 }
 
 /** The inputs of `chooseRotationStep`. */
-export interface MaterialFacts {
+export interface CertificateInfo {
   /** The validity periods of the CAs, newest first. */
-  authorities: readonly [Validity, ...Validity[]];
-  serving: Validity & { isByNewest: boolean };
+  authorities: readonly [ValidityPeriod, ...ValidityPeriod[]];
+  serving: ValidityPeriod & { isByNewest: boolean };
 }
 
 /** Reads the certificates and keys from the Secret. Returns undefined if any are missing. */
-export function readMaterial(secret: unknown): Material | undefined {
+export function readCertificates(secret: unknown): CertificateSet | undefined {
   const [bundle, authorityKey, cert, key] = ['ca.crt', 'ca.key', 'tls.crt', 'tls.key'].map((name) =>
     Buffer.from(getString(secret, 'data', name) ?? '', 'base64').toString('utf8'),
   );
@@ -36,7 +36,7 @@ export function readMaterial(secret: unknown): Material | undefined {
   return { authorities: [newest, ...older], authorityKey, serving: { cert, key } };
 }
 
-export function toSecretData(material: Material): Record<string, string> {
+export function toSecretData(material: CertificateSet): Record<string, string> {
   const { authorityKey, serving } = material;
   const files = {
     'ca.crt': toTrustBundle(material),
@@ -50,12 +50,12 @@ export function toSecretData(material: Material): Record<string, string> {
 }
 
 /** Returns the CA bundle that the API server must trust. */
-export function toTrustBundle({ authorities }: Pick<Material, 'authorities'>): string {
+export function toTrustBundle({ authorities }: Pick<CertificateSet, 'authorities'>): string {
   return authorities.map((pem) => `${pem.trim()}\n`).join('');
 }
 
 /** Parses and checks the certificates. Returns undefined if they are unreadable, inconsistent, or issued for another host. */
-export function inspectMaterial(material: Material, host: string): MaterialFacts | undefined {
+export function inspectCertificates(material: CertificateSet, host: string): CertificateInfo | undefined {
   try {
     const [newest, ...older] = material.authorities.map((pem) => new X509Certificate(pem));
     const serving = new X509Certificate(material.serving.cert);
@@ -76,6 +76,6 @@ export function inspectMaterial(material: Material, host: string): MaterialFacts
   }
 }
 
-export function readValidity(certificate: X509Certificate): Validity {
+export function readValidity(certificate: X509Certificate): ValidityPeriod {
   return { notBefore: certificate.validFromDate.getTime(), notAfter: certificate.validToDate.getTime() };
 }

@@ -1,5 +1,5 @@
-import { issueAuthority, issueCertificate } from './issue.ts';
-import type { Material, MaterialFacts, Validity } from './material.ts';
+import { issueCa, issueCertificate } from './issue.ts';
+import type { CertificateSet, CertificateInfo, ValidityPeriod } from './material.ts';
 
 /**
  * Certificates rotate in steps, so that the API server trusts the serving certificate at all times. The current step is derived from the
@@ -23,7 +23,7 @@ const RENEWAL_FRACTION = 1 / 3;
  * @param isTrusted whether the webhook configuration contains the newest CA; true if there is no configuration
  */
 export function chooseRotationStep(
-  facts: MaterialFacts | undefined,
+  facts: CertificateInfo | undefined,
   now: number,
   isTrusted: boolean,
 ): RotationStep | undefined {
@@ -40,12 +40,12 @@ export function chooseRotationStep(
   return !isFirst && isUnused ? 'forget' : undefined;
 }
 
-function isExpired({ notAfter }: Validity, now: number): boolean {
+function isExpired({ notAfter }: ValidityPeriod, now: number): boolean {
   return now >= notAfter;
 }
 
 /** A certificate that is not valid yet was issued with a skewed clock, so it is renewed as well. */
-function needsRenewal({ notBefore, notAfter }: Validity, now: number): boolean {
+function needsRenewal({ notBefore, notAfter }: ValidityPeriod, now: number): boolean {
   return now < notBefore || notAfter - now <= (notAfter - notBefore) * RENEWAL_FRACTION;
 }
 
@@ -55,19 +55,19 @@ function needsRenewal({ notBefore, notAfter }: Validity, now: number): boolean {
  */
 export async function applyRotationStep(
   step: RotationStep,
-  before: Material | undefined,
+  before: CertificateSet | undefined,
   hosts: readonly string[],
   now: number,
-): Promise<Material> {
+): Promise<CertificateSet> {
   if (before === undefined || step === 'all') {
-    const authority = await issueAuthority(now);
+    const authority = await issueCa(now);
     const serving = await issueCertificate(authority, hosts, now);
     return { authorities: [authority.cert], authorityKey: authority.key, serving };
   }
   const [newest] = before.authorities;
   switch (step) {
     case 'authority': {
-      const authority = await issueAuthority(now);
+      const authority = await issueCa(now);
       return {
         ...before,
         authorities: [authority.cert, ...before.authorities],

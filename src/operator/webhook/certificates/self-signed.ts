@@ -11,11 +11,17 @@ import { SECRETS, VALIDATING_WEBHOOK_CONFIGURATIONS } from '../../../api/kinds.t
 import {
   createBundlePatch,
   readConfiguration,
-  trustsAuthority,
+  trustsCa,
   type ServiceName,
   type WebhookConfiguration,
 } from './configuration.ts';
-import { inspectMaterial, readMaterial, toSecretData, toTrustBundle, type Material } from './material.ts';
+import {
+  inspectCertificates,
+  readCertificates,
+  toSecretData,
+  toTrustBundle,
+  type CertificateSet,
+} from './material.ts';
 import { chooseRotationStep, applyRotationStep } from './rotation.ts';
 import type { CertificateSource, SetCertificate } from '../server.ts';
 
@@ -53,7 +59,7 @@ export class SelfSignedCertificates implements CertificateSource {
   #bundle = '';
   #servingCert: string | undefined;
   /** In dry-run mode, the certificates that would have been written to the Secret. */
-  #dryRunMaterial: Material | undefined;
+  #dryRunMaterial: CertificateSet | undefined;
   #wake: () => void = () => undefined;
 
   constructor(options: Options) {
@@ -102,8 +108,8 @@ export class SelfSignedCertificates implements CertificateSource {
     const name = { namespace: service.namespace, name: secret };
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
       const raw = await client.find(SECRETS, name, { signal });
-      const found = this.#dryRunMaterial ?? readMaterial(raw);
-      const facts = found && inspectMaterial(found, this.#hosts[0]);
+      const found = this.#dryRunMaterial ?? readCertificates(raw);
+      const facts = found && inspectCertificates(found, this.#hosts[0]);
       const step = chooseRotationStep(facts, clock.now(), this.#isTrusted(found));
       if (found !== undefined && step === undefined) {
         this.#useMaterial(found, setCertificate);
@@ -120,7 +126,7 @@ export class SelfSignedCertificates implements CertificateSource {
   async #writeSecret(
     name: { namespace: string; name: string },
     before: unknown,
-    material: Material,
+    material: CertificateSet,
     signal: AbortSignal,
   ): Promise<boolean> {
     const { client } = this.#options;
@@ -141,19 +147,15 @@ export class SelfSignedCertificates implements CertificateSource {
     }
   }
 
-  #useMaterial({ authorities, serving }: Material, setCertificate: SetCertificate): void {
+  #useMaterial({ authorities, serving }: CertificateSet, setCertificate: SetCertificate): void {
     this.#bundle = toTrustBundle({ authorities });
     if (this.#servingCert === serving.cert) return;
     setCertificate(serving);
     this.#servingCert = serving.cert;
   }
 
-  #isTrusted(material: Material | undefined): boolean {
-    return (
-      material !== undefined &&
-      this.#isSynced &&
-      trustsAuthority(this.#configuration, material.authorities[0])
-    );
+  #isTrusted(material: CertificateSet | undefined): boolean {
+    return material !== undefined && this.#isSynced && trustsCa(this.#configuration, material.authorities[0]);
   }
 
   get #configuration(): WebhookConfiguration | undefined {

@@ -7,7 +7,7 @@ import { stringify } from 'yaml';
 import {
   KubeConfigError,
   loadConnection,
-  type Overrides,
+  type ConfigOverrides,
 } from '../../../../src/framework/kube/kubeconfig.ts';
 
 interface KubeconfigParts {
@@ -162,7 +162,10 @@ describe('loadConnection', () => {
     });
     const KUBECONFIG = [await file('one', one), await file('two', two)].join(delimiter);
     const ca = await file('ca', 'OTHER');
-    const loadWithOverrides = async (overrides: Overrides, env: Record<string, string> = { KUBECONFIG }) => {
+    const loadWithOverrides = async (
+      overrides: ConfigOverrides,
+      env: Record<string, string> = { KUBECONFIG },
+    ) => {
       const connection = loadConnection({ env, overrides });
       const { headers, tls } = await connection.credentials(false);
       const texts = Object.entries(tls).map(([name, value]) => [name, String(value)] as const);

@@ -102,11 +102,11 @@ test('the server fails to start if the port is in use', async () => {
 
 test('the readiness endpoint lists the failing checks, or "start" if no check is registered', () => {
   const readiness = new Readiness();
-  expect(readiness.missing()).toEqual(['start']);
+  expect(readiness.failingChecks()).toEqual(['start']);
   let isSynced = false;
   readiness.add('cache', () => isSynced);
   readiness.add('webhook', () => true);
-  expect(readiness.missing()).toEqual(['cache']);
+  expect(readiness.failingChecks()).toEqual(['cache']);
   isSynced = true;
-  expect(readiness.missing()).toEqual([]);
+  expect(readiness.failingChecks()).toEqual([]);
 });

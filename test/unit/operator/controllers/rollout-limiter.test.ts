@@ -12,7 +12,7 @@ import { readPolicyConfigMap } from '../../../../src/operator/plan/objects/confi
 import { readHelmRelease } from '../../../../src/operator/plan/objects/helm-release.ts';
 import { readStoredRevision } from '../../../../src/operator/plan/objects/revision.ts';
 import type { LastPlan } from '../../../../src/operator/plan/rollout/fleet.ts';
-import type { OtherClusters, PlanSettings } from '../../../../src/operator/plan/types.ts';
+import type { FleetState, PlanSettings } from '../../../../src/operator/plan/types.ts';
 import { FakeClock } from '../../../support/fake-clock.ts';
 
 const POLICY = readClusterAuditPolicy({
@@ -53,7 +53,7 @@ function deployment(name: string, wave?: string): void {
 }
 
 /** Returns the other clusters from the point of view of one cluster. */
-function fleet(key: string): OtherClusters {
+function fleet(key: string): FleetState {
   const observed = observe(cache, key, clock.now());
   if (observed === undefined) throw new Error(`no ${key}`);
   return slots.observeFleet(observed);

@@ -6,7 +6,7 @@ import { readCapiCluster } from '../../../../src/operator/plan/objects/capi-clus
 import { readClusterDeployment } from '../../../../src/operator/plan/objects/cluster-deployment.ts';
 import { readPolicyConfigMap } from '../../../../src/operator/plan/objects/config-map.ts';
 import { readHelmRelease } from '../../../../src/operator/plan/objects/helm-release.ts';
-import type { OtherClusters, Observed, PlanSettings } from '../../../../src/operator/plan/types.ts';
+import type { FleetState, Observed, PlanSettings } from '../../../../src/operator/plan/types.ts';
 import type { AcceptedPolicy } from '../../../../src/policy/content.ts';
 
 /** The objects of one cluster, parsed from API server JSON. Each test only specifies the fields that it cares about. */
@@ -168,7 +168,7 @@ export function capiCluster() {
 }
 
 /** Returns a fleet in which the given number of other clusters are changing. */
-export function others(changing: number): OtherClusters {
+export function others(changing: number): FleetState {
   return { clusters: changing + 1, changing };
 }
 

@@ -1,7 +1,7 @@
 import {
   createBundlePatch,
   readConfiguration,
-  trustsAuthority,
+  trustsCa,
 } from '../../../../src/operator/webhook/certificates/configuration.ts';
 
 const SERVICE = { namespace: 'system', name: 'webhook' };
@@ -37,7 +37,7 @@ test('a webhook that already has the current CA bundle is not patched', () => {
 
 test("a CA is trusted if all of the operator's webhooks include it, or if there is no webhook configuration", () => {
   const right = webhook({ service: SERVICE, caBundle: base64(BUNDLE) });
-  expect(trustsAuthority(read(right, right), 'NEW\n')).toBe(true);
-  expect(trustsAuthority(read(right, webhook({ service: SERVICE })), 'NEW\n')).toBe(false);
-  expect(trustsAuthority(undefined, 'NEW\n')).toBe(true);
+  expect(trustsCa(read(right, right), 'NEW\n')).toBe(true);
+  expect(trustsCa(read(right, webhook({ service: SERVICE })), 'NEW\n')).toBe(false);
+  expect(trustsCa(undefined, 'NEW\n')).toBe(true);
 });

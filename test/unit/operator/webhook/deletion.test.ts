@@ -1,9 +1,9 @@
-import { admitDeletion, type DeletionFacts } from '../../../../src/operator/webhook/deletion.ts';
+import { admitDeletion, type DeletionInput } from '../../../../src/operator/webhook/deletion.ts';
 import { summarizeRequest } from '../../../../src/operator/webhook/review.ts';
 import { deployment, policyObject, remove } from './requests.ts';
 
 const REQUEST = summarizeRequest(remove(policyObject({})));
-const USED: DeletionFacts = {
+const USED: DeletionInput = {
   isSynced: true,
   references: [deployment('b'), deployment('a')],
   isNamespaceTerminating: false,
@@ -25,7 +25,7 @@ test('the denial lists at most ten clusters', () => {
   expect(admitDeletion(REQUEST, { ...USED, references }).message).toMatch(/: c-0, .* and 1 more$/);
 });
 
-test.each<[string, DeletionFacts]>([
+test.each<[string, DeletionInput]>([
   ['no cluster references it', { ...USED, references: [] }],
   [
     'every cluster that references it is being deleted',
@@ -46,7 +46,7 @@ test('a delete request is allowed for a policy that is already terminating', () 
   expect(admitDeletion(request, USED)).toEqual({ allowed: true, warnings: [] });
 });
 
-test.each<[string, DeletionFacts, string]>([
+test.each<[string, DeletionInput, string]>([
   ['the cache', { isSynced: false, references: [] }, 'does not watch this namespace, or has not read it yet'],
   ['the namespace', { isSynced: true, references: USED.references }, 'namespace "fleet" could not be read'],
 ])('deleting a policy is allowed with a warning if %s is unavailable', (_, facts, part) => {

@@ -1,9 +1,9 @@
 import { readHelmRelease } from '../../../../src/operator/plan/objects/helm-release.ts';
-import { admitDeployment, type DeploymentFacts } from '../../../../src/operator/webhook/deployment.ts';
+import { admitDeployment, type DeploymentInput } from '../../../../src/operator/webhook/deployment.ts';
 import { summarizeRequest } from '../../../../src/operator/webhook/review.ts';
 import { create, deploymentObject, policy, update } from './requests.ts';
 
-const FACTS: DeploymentFacts = {
+const FACTS: DeploymentInput = {
   isSynced: true,
   isKcmManaged: false,
   target: { version: { major: 1, minor: 34 }, assumed: false },
@@ -13,7 +13,7 @@ const REQUIRES_1_36 = policy({ rules: [{ level: 'Metadata', resources: [{ group:
 const WITH_REFERENCE = { auditPolicy: 'baseline' };
 const ONE_NODE = { ...WITH_REFERENCE, config: { controlPlaneNumber: 1 } };
 
-const getWarnings = (facts: DeploymentFacts, spec: Record<string, unknown> = WITH_REFERENCE) => {
+const getWarnings = (facts: DeploymentInput, spec: Record<string, unknown> = WITH_REFERENCE) => {
   const response = admitDeployment(summarizeRequest(create(deploymentObject(spec))), facts);
   expect(response.allowed).toBe(true);
   return response.warnings;
@@ -49,7 +49,7 @@ test.each([
   expect(admitDeployment(summarizeRequest(update(object, object)), FACTS).warnings).toEqual([]);
 });
 
-test.each<[string, DeploymentFacts, Record<string, unknown>, string]>([
+test.each<[string, DeploymentInput, Record<string, unknown>, string]>([
   [
     'a missing policy',
     FACTS,
@@ -143,7 +143,7 @@ test("the warning does not present an assumed version as the cluster's actual ve
 describe('a cluster that KCM manages', () => {
   const KCM = { ...FACTS, isKcmManaged: true };
 
-  test.each<[string, DeploymentFacts, Record<string, unknown>, string]>([
+  test.each<[string, DeploymentInput, Record<string, unknown>, string]>([
     ['a missing policy', KCM, WITH_REFERENCE, 'KCM applies nothing to this cluster, not even its deletion.'],
     [
       'an invalid name',

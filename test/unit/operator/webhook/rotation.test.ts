@@ -1,11 +1,11 @@
 import {
-  AUTHORITY_LIFETIME_MS,
+  CA_LIFETIME_MS,
   BACKDATE_MS,
   CERTIFICATE_LIFETIME_MS,
 } from '../../../../src/operator/webhook/certificates/issue.ts';
 import {
-  inspectMaterial,
-  readMaterial,
+  inspectCertificates,
+  readCertificates,
   toSecretData,
   toTrustBundle,
 } from '../../../../src/operator/webhook/certificates/material.ts';
@@ -24,7 +24,7 @@ const DAY = 24 * HOUR;
 describe('chooseRotationStep', () => {
   const authority = (issuedAt: number) => ({
     notBefore: issuedAt,
-    notAfter: issuedAt + AUTHORITY_LIFETIME_MS,
+    notAfter: issuedAt + CA_LIFETIME_MS,
   });
   const serving = (issuedAt: number, isByNewest = true) => ({
     notBefore: issuedAt,
@@ -51,13 +51,9 @@ describe('chooseRotationStep', () => {
   });
 
   test.each<[string, number, RotationStep | undefined]>([
-    [
-      'a minute short of two thirds through its lifetime',
-      AUTHORITY_LIFETIME_MS * (2 / 3) - 60_000,
-      undefined,
-    ],
-    ['two thirds through its lifetime', AUTHORITY_LIFETIME_MS * (2 / 3), 'authority'],
-    ['expired', AUTHORITY_LIFETIME_MS, 'all'],
+    ['a minute short of two thirds through its lifetime', CA_LIFETIME_MS * (2 / 3) - 60_000, undefined],
+    ['two thirds through its lifetime', CA_LIFETIME_MS * (2 / 3), 'authority'],
+    ['expired', CA_LIFETIME_MS, 'all'],
   ])('chooses the correct rotation step for a CA that is %s', (_, age, step) => {
     const facts = { authorities: [authority(NOW - age)] as const, serving: serving(NOW - DAY) };
     expect(chooseRotationStep(facts, NOW, true)).toBe(step);
@@ -92,17 +88,15 @@ describe('chooseRotationStep', () => {
 describe('applyRotationStep', () => {
   test('new certificates are backdated and survive a round trip through the Secret', async () => {
     const material = await applyRotationStep('all', undefined, HOSTS, NOW);
-    const again = readMaterial({ data: toSecretData(material) });
+    const again = readCertificates({ data: toSecretData(material) });
     expect(again).toEqual({ ...material, authorities: [`${material.authorities[0].trim()}\n`] });
-    const facts = inspectMaterial(again!, 'webhook.system.svc');
+    const facts = inspectCertificates(again!, 'webhook.system.svc');
     expect(facts?.serving).toEqual({
       isByNewest: true,
       notBefore: NOW - BACKDATE_MS,
       notAfter: NOW + CERTIFICATE_LIFETIME_MS,
     });
-    expect(facts?.authorities).toEqual([
-      { notBefore: NOW - BACKDATE_MS, notAfter: NOW + AUTHORITY_LIFETIME_MS },
-    ]);
+    expect(facts?.authorities).toEqual([{ notBefore: NOW - BACKDATE_MS, notAfter: NOW + CA_LIFETIME_MS }]);
     expect(chooseRotationStep(facts, NOW, false)).toBeUndefined();
   });
 
@@ -111,26 +105,26 @@ describe('applyRotationStep', () => {
     const both = await applyRotationStep('authority', first, HOSTS, NOW);
     expect(both.serving).toEqual(first.serving);
     expect(both.authorities.slice(1)).toEqual(first.authorities);
-    expect(inspectMaterial(both, HOSTS[0]!)?.serving.isByNewest).toBe(false);
+    expect(inspectCertificates(both, HOSTS[0]!)?.serving.isByNewest).toBe(false);
     const renewed = await applyRotationStep('certificate', both, HOSTS, NOW);
     expect(renewed.authorities).toEqual(both.authorities);
-    expect(inspectMaterial(renewed, HOSTS[0]!)?.serving.isByNewest).toBe(true);
+    expect(inspectCertificates(renewed, HOSTS[0]!)?.serving.isByNewest).toBe(true);
     const done = await applyRotationStep('forget', renewed, HOSTS, NOW);
     expect(toTrustBundle(done)).toBe(toTrustBundle({ authorities: [both.authorities[0]] }));
-    expect(inspectMaterial(done, HOSTS[0]!)?.serving.isByNewest).toBe(true);
+    expect(inspectCertificates(done, HOSTS[0]!)?.serving.isByNewest).toBe(true);
   });
 
   test('certificates are unusable if their keys or CA do not match, or if they were issued for another host', async () => {
     const one = await applyRotationStep('all', undefined, HOSTS, NOW);
     const other = await applyRotationStep('all', undefined, HOSTS, NOW);
-    expect(inspectMaterial(one, 'elsewhere.system.svc')).toBeUndefined();
-    expect(inspectMaterial({ ...one, authorityKey: other.authorityKey }, HOSTS[0]!)).toBeUndefined();
-    expect(inspectMaterial({ ...one, serving: other.serving }, HOSTS[0]!)).toBeUndefined();
+    expect(inspectCertificates(one, 'elsewhere.system.svc')).toBeUndefined();
+    expect(inspectCertificates({ ...one, authorityKey: other.authorityKey }, HOSTS[0]!)).toBeUndefined();
+    expect(inspectCertificates({ ...one, serving: other.serving }, HOSTS[0]!)).toBeUndefined();
     expect(
-      inspectMaterial({ ...one, serving: { ...one.serving, key: other.serving.key } }, HOSTS[0]!),
+      inspectCertificates({ ...one, serving: { ...one.serving, key: other.serving.key } }, HOSTS[0]!),
     ).toBeUndefined();
-    expect(inspectMaterial({ ...one, authorities: ['x'] }, HOSTS[0]!)).toBeUndefined();
-    expect(readMaterial({ data: { 'ca.crt': 'eA==' } })).toBeUndefined();
-    expect(readMaterial(undefined)).toBeUndefined();
+    expect(inspectCertificates({ ...one, authorities: ['x'] }, HOSTS[0]!)).toBeUndefined();
+    expect(readCertificates({ data: { 'ca.crt': 'eA==' } })).toBeUndefined();
+    expect(readCertificates(undefined)).toBeUndefined();
   });
 });

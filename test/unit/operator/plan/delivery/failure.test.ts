@@ -3,7 +3,7 @@ import { planCluster } from '../../../../../src/operator/plan/cluster.ts';
 import {
   planFailure,
   REJECTED_RETRY_MS,
-  withRejectedRecord,
+  withRecordError,
 } from '../../../../../src/operator/plan/delivery/failure.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import {
@@ -76,7 +76,7 @@ describe('a rejected write', () => {
       fields: [],
       owners: [],
     } as const;
-    const report = (given: Observed) => withRejectedRecord(given, planCluster(given, settings), failure);
+    const report = (given: Observed) => withRecordError(given, planCluster(given, settings), failure);
     const given = without(observed(), 'policy');
     const { condition, events, requeueAfterMs } = report(given);
     const message = `${MISSING} ${name}: the operator is not allowed to write it. words`;

@@ -3,7 +3,7 @@ import {
   measureElapsed,
   type Timers,
 } from '../../../../../src/operator/plan/rollout/elapsed.ts';
-import type { Elapsed, Observed } from '../../../../../src/operator/plan/types.ts';
+import type { ElapsedTimes, Observed } from '../../../../../src/operator/plan/types.ts';
 import { stepUntilStable, withoutNode } from '../../../../support/provider/model.ts';
 import { NOW, settings } from '../fixtures.ts';
 import {
@@ -24,7 +24,7 @@ import {
 } from './fixtures.ts';
 
 /** Feeds the states to the timers at ten-minute intervals, and returns the final durations. */
-function measure(...states: Observed[]): Elapsed {
+function measure(...states: Observed[]): ElapsedTimes {
   const monotonicMs = (index: number) => 12_345 + index * 10 * MINUTE;
   const timers = states.reduce<Timers | undefined>(
     (before, state, index) => advanceTimers(before, state, monotonicMs(index), settings),

@@ -15,7 +15,7 @@ import {
 import type { FleetMember } from '../../../../../src/operator/plan/rollout/fleet.ts';
 import { assessCluster } from '../../../../../src/operator/plan/assess.ts';
 import { RevisionTally, type RevisionSummary } from '../../../../../src/operator/plan/rollout/summary.ts';
-import type { Elapsed, ControlPlaneStatus, Observed } from '../../../../../src/operator/plan/types.ts';
+import type { ElapsedTimes, ControlPlaneStatus, Observed } from '../../../../../src/operator/plan/types.ts';
 import {
   createRunningPlane,
   stepUntilStable,
@@ -221,7 +221,7 @@ export function cluster(plane: Plane | undefined, parts: Parts = {}): Observed {
   };
 }
 
-export function elapsed(minutes: number, updatedNodes = 0): Elapsed {
+export function elapsed(minutes: number, updatedNodes = 0): ElapsedTimes {
   const ms = minutes * MINUTE;
   return { rolloutMs: ms, obstructedMs: ms, apiServerLostMs: ms, settledMs: ms, updatedNodes };
 }

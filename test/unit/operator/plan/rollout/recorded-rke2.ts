@@ -9,7 +9,7 @@ import {
 } from '../../../../../src/operator/plan/rollout/elapsed.ts';
 import { startRecord, continueRecord } from '../../../../../src/operator/plan/rollout/record-writes.ts';
 import { describeRollout } from '../../../../../src/operator/plan/rollout/condition.ts';
-import type { Observed, RecordWrite } from '../../../../../src/operator/plan/types.ts';
+import type { Observed, RecordUpdate } from '../../../../../src/operator/plan/types.ts';
 import { readRke2Timeline, type Rke2Machine, type Rke2Row } from '../../../../support/provider/recordings.ts';
 import { buildSpec, type Json } from '../../../../support/provider/specs.ts';
 import { NOW, settings } from '../fixtures.ts';
@@ -37,7 +37,7 @@ export function replayRke2(recording: string, name: string, replicas: number, un
   const [first] = rows;
   if (first === undefined) throw new Error(`${recording} has no cluster ${name}`);
   const installation = { hash: HASHES[first.values] ?? 'none', state: 'rolling', sinceMs: NOW } as const;
-  let record: RecordWrite = { changes: [installation], stateBefore: 'new' };
+  let record: RecordUpdate = { changes: [installation], stateBefore: 'new' };
   let timers: Timers | undefined;
   let previous = first;
   const steps: Step[] = [];
@@ -64,7 +64,7 @@ export function replayRke2(recording: string, name: string, replicas: number, un
 }
 
 /** Rebuilds the objects for a row. The Cluster was not recorded, so it mirrors the control plane's conditions. */
-function observeRow(row: Rke2Row, replicas: number, record: RecordWrite): Observed {
+function observeRow(row: Rke2Row, replicas: number, record: RecordUpdate): Observed {
   const values = HASHES[row.values] ?? 'none';
   // For a moment after a write, the HelmRelease is still Ready with its previous values.
   const isStale = row.flux === 'True' && row.spec !== row.values;

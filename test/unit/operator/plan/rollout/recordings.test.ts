@@ -6,7 +6,7 @@ import {
 } from '../../../../../src/operator/plan/rollout/elapsed.ts';
 import { startRecord, continueRecord } from '../../../../../src/operator/plan/rollout/record-writes.ts';
 import { describeRollout } from '../../../../../src/operator/plan/rollout/condition.ts';
-import type { Observed, RecordWrite } from '../../../../../src/operator/plan/types.ts';
+import type { Observed, RecordUpdate } from '../../../../../src/operator/plan/types.ts';
 import { readK0smotronTimeline } from '../../../../support/provider/recordings.ts';
 import { NOW, settings } from '../fixtures.ts';
 import { HOSTED, K0S, OLD, cluster } from './fixtures.ts';
@@ -35,7 +35,7 @@ function replay(recording: string, name: string, shape: Shape, untilSeconds: num
   const recorded = new RecordedCluster(name, shape, lines);
   const { configMap, deployment, storedRevisions } = cluster(undefined, { record: [`${OLD}/done`] });
   if (configMap === undefined) throw new Error('the fixture has no ConfigMap');
-  let record: RecordWrite = { changes: configMap.changes, isVerified: true };
+  let record: RecordUpdate = { changes: configMap.changes, isVerified: true };
   let timers: Timers | undefined;
   const result: Replay = { phases: [], messages: [] };
 

@@ -3,7 +3,7 @@ import {
   appliesPolicyRef,
   listForeignOwners,
   hasDesiredMetadata,
-  holdsExactly,
+  hasExactContent,
   isDelivered,
   determineOwnership,
   buildSecondOwner,
@@ -207,10 +207,10 @@ describe('determineOwnership', () => {
 
 test('holdsExactly requires the exact content and no extra keys', () => {
   const right = configMap(desired);
-  expect(holdsExactly(right, desired.sha256)).toBe(true);
-  expect(holdsExactly(right, other.sha256)).toBe(false);
-  expect(holdsExactly({ ...right, extraKeys: ['x'] }, desired.sha256)).toBe(false);
-  expect(holdsExactly({ ...right, extraBinaryKeys: ['x'] }, desired.sha256)).toBe(false);
+  expect(hasExactContent(right, desired.sha256)).toBe(true);
+  expect(hasExactContent(right, other.sha256)).toBe(false);
+  expect(hasExactContent({ ...right, extraKeys: ['x'] }, desired.sha256)).toBe(false);
+  expect(hasExactContent({ ...right, extraBinaryKeys: ['x'] }, desired.sha256)).toBe(false);
 });
 
 describe('hasDesiredMetadata', () => {
