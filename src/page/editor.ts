@@ -4,7 +4,7 @@ import { yaml } from '@codemirror/lang-yaml';
 import { type Diagnostic, lintGutter, nextDiagnostic, setDiagnostics } from '@codemirror/lint';
 import { EditorState, type Extension, type Line, StateEffect, StateField } from '@codemirror/state';
 import { Decoration, type DecorationSet, EditorView, keymap, lineNumbers } from '@codemirror/view';
-import { applyEdit, editBetween } from '../analysis/edit/edit-text.ts';
+import { applyEdit, computeLineEdit } from '../analysis/edit/edit-text.ts';
 import { findCompletions } from './completion.ts';
 import { EDITOR_THEME } from './editor-theme.ts';
 import { getElement } from './elements.ts';
@@ -63,7 +63,7 @@ export class Editor {
   /** Changes the text from `base` to `text` in one undo step. Returns false, and changes nothing, if the text is no longer `base`. */
   write(base: string, text: string): boolean {
     if (this.text !== base) return false;
-    const { start: from, end: to, text: insert } = editBetween(base, text);
+    const { start: from, end: to, text: insert } = computeLineEdit(base, text);
     this.#view.dispatch({ changes: { from, to, insert }, annotations: isolateHistory.of('full') });
     return true;
   }

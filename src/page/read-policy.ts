@@ -1,4 +1,4 @@
-import { type Edit, editBetween, editText } from '../analysis/edit/edit-text.ts';
+import { type Edit, computeLineEdit, editText } from '../analysis/edit/edit-text.ts';
 import { readObjects } from '../analysis/embedded/objects.ts';
 import { findEmbeddedPolicies, isAuditPolicy } from '../analysis/embedded/policies.ts';
 import { at, getString } from '../api/json.ts';
@@ -78,5 +78,5 @@ export function computeEdit(
   changes: readonly Change[],
 ): Edit | undefined {
   const after = editText(text, content, changes);
-  return after === undefined ? undefined : editBetween(text, after);
+  return after === undefined ? undefined : computeLineEdit(text, after);
 }

@@ -13,7 +13,7 @@ import { findTemplateSyntax } from './template-syntax.ts';
 import type { AuditPolicy } from './types.ts';
 import {
   type ValidationError,
-  aggregate,
+  aggregateErrors,
   checkGroups,
   checkNames,
   toProblems,
@@ -79,7 +79,7 @@ export function readPolicySpec(spec: unknown, locate?: Locate): PolicyContent {
 /** Returns the upstream validator's exact error, or "" for a valid policy. If decoding fails, reports only misspelled values. */
 export function getUpstreamError(spec: unknown): string {
   const { policy, draft } = decodePolicyManifestSpec(spec);
-  return aggregate(policy ? validatePolicy(policy, NEWEST_TESTED) : findMisspellings(draft));
+  return aggregateErrors(policy ? validatePolicy(policy, NEWEST_TESTED) : findMisspellings(draft));
 }
 
 /**

@@ -318,7 +318,7 @@ export const HTTP_METHODS = ['get', 'head', 'post', 'put', 'patch', 'delete', 'o
 export const ALL_VERBS: readonly string[] = [...new Set([...ALL, ...HTTP_METHODS])];
 
 /** Reports whether the request's target supports its verb. Custom resources are assumed to support all resource verbs. */
-export function hasVerb(
+export function isVerbSupported(
   request: Pick<RequestAttributes, 'isResourceRequest' | 'apiGroup' | 'resource' | 'subresource' | 'verb'>,
 ): boolean {
   if (!request.isResourceRequest) return HTTP_METHODS.includes(request.verb);

@@ -18,7 +18,7 @@ const FIELD_NOUNS = {
   resources: 'resource',
   resourceNames: 'object',
 } as const;
-type Field = keyof typeof FIELD_NOUNS;
+type NameField = keyof typeof FIELD_NOUNS;
 
 /** A name in a policy that can never match, because it is not valid in Kubernetes. */
 export interface InvalidName extends Pick<Remedy, 'changes'> {
@@ -52,7 +52,7 @@ export function* findInvalidNames({ rules = [] }: AuditPolicy): Generator<Invali
 
 function* checkNameList(
   names: readonly string[] = [],
-  field: Field,
+  field: NameField,
   at: InvalidName['at'],
   group?: string,
 ): Generator<InvalidName> {
@@ -72,7 +72,7 @@ function* checkNameList(
 }
 
 /** Reports whether the suggested names are complete and preserve the full meaning of the original. */
-function isFixCertain(original: string, field: Field, meant: readonly string[]): boolean {
+function isFixCertain(original: string, field: NameField, meant: readonly string[]): boolean {
   // Without its namespace, `prod/db` would match in every namespace.
   if (meant.length === 0 || (field === 'resourceNames' && original.includes('/'))) return false;
   if (field === 'nonResourceURLs') return meant.every(isUrl);
@@ -120,7 +120,7 @@ function* checkUppercase(
   }
 }
 
-function describeInvalidName(name: string, field: Field, wrong: string): string {
+function describeInvalidName(name: string, field: NameField, wrong: string): string {
   return `no ${FIELD_NOUNS[field]} is called ${quote(name)}, because of ${wrong}`;
 }
 
@@ -137,7 +137,7 @@ export function dropInvalidNames(rule: PolicyRule): PolicyRule | undefined {
 }
 
 /** Returns undefined if all names are invalid, because an empty list would match any name. */
-function filterValid(names: readonly string[] = [], field: Field, group?: string): string[] | undefined {
+function filterValid(names: readonly string[] = [], field: NameField, group?: string): string[] | undefined {
   const left = names.filter((name) => findNameError(name, field, group) === undefined);
   return left.length > 0 || names.length === 0 ? left : undefined;
 }
@@ -147,13 +147,13 @@ const MAX_LABEL_LENGTH = 63;
 const RBAC_GROUPS: readonly unknown[] = ['rbac.authorization.k8s.io', '*'];
 
 /** Describes what makes a name invalid, or returns undefined if the name is valid. */
-function findNameError(name: string, field: Field, group?: string): string | undefined {
+function findNameError(name: string, field: NameField, group?: string): string | undefined {
   if (field === 'namespaces' && name.length > MAX_LABEL_LENGTH) return `its ${name.length} characters`;
   const character = findInvalidCharacter(name, field, group);
   return character === undefined ? undefined : describeCharacter(character);
 }
 
-function findInvalidCharacter(name: string, field: Field, group?: string): string | undefined {
+function findInvalidCharacter(name: string, field: NameField, group?: string): string | undefined {
   // Patterns with "*" are reported by lint rule AP008.
   if (field === 'namespaces') return (name.includes('*') ? /[^!-~]/u : /[^a-z0-9-]|^-|-$/u).exec(name)?.[0];
   if (name.startsWith('!')) return '!';
@@ -183,7 +183,7 @@ function getNamingGroup({ group, resources = [] }: GroupResources): string | und
 }
 
 /** Reports whether a name must be lower case. This is known only for built-in groups, since other API servers have their own rules. */
-function requiresLowerCase(field: Field, group = ''): boolean {
+function requiresLowerCase(field: NameField, group = ''): boolean {
   return field === 'resourceNames' && !RBAC_GROUPS.includes(group) && getGroupResources(group) !== undefined;
 }
 
@@ -194,11 +194,11 @@ const OBJECT_SUBJECT = /^system:(?:serviceaccounts?|node):/;
 const PLACEHOLDER = /<[\w .-]+>|\$[A-Z_]{2,}|\bNAMESPACE\b/;
 
 /** Reports whether a user or group name can be arbitrary text. Names that start with `system:` are assigned by Kubernetes. */
-function isFreeFormSubject(name: string, field: Field): boolean {
+function isFreeFormSubject(name: string, field: NameField): boolean {
   return (field === 'users' || field === 'userGroups') && !/^\W*system *[:：]/.test(name);
 }
 
-function suggestNames(name: string, field: Field, group?: string): readonly string[] {
+function suggestNames(name: string, field: NameField, group?: string): readonly string[] {
   if (name.includes('*') && field !== 'resources' && field !== 'nonResourceURLs') return [];
   const plain = stripLookalikes(name).replaceAll(/["']/g, '').replaceAll(/ ?: ?/g, ':');
   const parts = isFreeFormSubject(name, field)
@@ -217,7 +217,7 @@ function suggestNames(name: string, field: Field, group?: string): readonly stri
 }
 
 /** The separators that authors use when they put several names into one list item. */
-const SEPARATORS: Partial<Record<Field, RegExp>> = { verbs: /[,;|/\s]/, resources: /[,;|\s]/ };
+const SEPARATORS: Partial<Record<NameField, RegExp>> = { verbs: /[,;|/\s]/, resources: /[,;|\s]/ };
 
 function trimQuotes(name: string): string {
   const characters = Array.from(QUOTED.test(name) ? name.slice(1, -1) : name);

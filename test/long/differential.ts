@@ -4,7 +4,7 @@ import { decodePolicyText } from '../../src/policy/decode/file.ts';
 import { formatVersion, NEWEST_TESTED, type KubernetesVersion } from '../../src/policy/kubernetes-version.ts';
 import { renderPolicy } from '../../src/policy/render/render.ts';
 import type { AuditPolicy } from '../../src/policy/types.ts';
-import { aggregate, validatePolicy } from '../../src/policy/validate.ts';
+import { aggregateErrors, validatePolicy } from '../../src/policy/validate.ts';
 import { resolvePlainScalar } from '../../src/policy/yaml/yaml11-scalar.ts';
 import { compareVector, isSame, object, type Vector } from '../../tools/vectors/check.ts';
 import type { FileKind } from '../../tools/vectors/read.ts';
@@ -175,7 +175,7 @@ function compareAsVector(kind: FileKind): Comparison['difference'] {
 function compareValidation(version: KubernetesVersion): Comparison['difference'] {
   return (question, expect) => {
     const errors = validatePolicy(policyFromJson(object(question).policy), version);
-    const ours = { errors: errors.map(({ message }) => message), aggregate: aggregate(errors) };
+    const ours = { errors: errors.map(({ message }) => message), aggregate: aggregateErrors(errors) };
     const { errors: messages, aggregate: whole = '' } = object(expect);
     return isDeepStrictEqual(ours, { errors: messages, aggregate: whole })
       ? undefined

@@ -1,7 +1,7 @@
 import type { KubernetesVersion } from '../../src/policy/kubernetes-version.ts';
 import { roundTripPolicy } from '../../src/policy/render/render.ts';
 import type { AuditPolicy } from '../../src/policy/types.ts';
-import { NO_RULES, aggregate, validatePolicy } from '../../src/policy/validate.ts';
+import { NO_RULES, aggregateErrors, validatePolicy } from '../../src/policy/validate.ts';
 
 /**
  * Returns the error with which the given kube-apiserver version fails to load the rendered policy (`LoadPolicyFromBytes` in
@@ -11,6 +11,6 @@ export function predictLoadError(policy: AuditPolicy, version: KubernetesVersion
   const read = roundTripPolicy(policy);
   if (!read.ok) return read.error;
   const errors = validatePolicy(read.policy, version);
-  if (errors.length > 0) return aggregate(errors);
+  if (errors.length > 0) return aggregateErrors(errors);
   return (policy.rules ?? []).length === 0 ? NO_RULES : undefined;
 }

@@ -3,7 +3,7 @@ import type { LintOptions } from '../../src/analysis/lint/lint.ts';
 import { findAccount } from '../../src/analysis/request-space/accounts.ts';
 import { readPolicyFile } from '../../src/policy/content.ts';
 import { compilePolicy, type Decision, type RequestAttributes } from '../../src/policy/evaluate.ts';
-import { hasVerb, KNOWN_RESOURCES, RESOURCE_VERBS } from '../../src/policy/kubernetes-api.ts';
+import { isVerbSupported, KNOWN_RESOURCES, RESOURCE_VERBS } from '../../src/policy/kubernetes-api.ts';
 import type { AuditPolicy } from '../../src/policy/types.ts';
 
 /**
@@ -120,7 +120,7 @@ function listRequests(rules: NonNullable<AuditPolicy['rules']>): RequestAttribut
       RESOURCE_VERBS.flatMap((verb) => {
         const target = { ...empty, apiGroup, resource, subresource, verb, isResourceRequest: true };
         const hasName = subresource !== '' || ['get', 'update', 'patch', 'delete'].includes(verb);
-        return (hasVerb(target) ? (isNamespaced ? namespaces : ['']) : []).flatMap((namespace) =>
+        return (isVerbSupported(target) ? (isNamespaced ? namespaces : ['']) : []).flatMap((namespace) =>
           (hasName ? names : ['']).map((name) => ({ ...target, namespace, name })),
         );
       }),

@@ -4,7 +4,7 @@ import { evaluate, type RequestAttributes } from '../../src/policy/evaluate.ts';
 import { sha256Hex } from '../../src/policy/hash.ts';
 import { NEWEST_TESTED } from '../../src/policy/kubernetes-version.ts';
 import { renderPolicy } from '../../src/policy/render/render.ts';
-import { aggregate, validatePolicy } from '../../src/policy/validate.ts';
+import { aggregateErrors, validatePolicy } from '../../src/policy/validate.ts';
 import { predictLoadError } from '../../test/oracle/load-error.ts';
 import { policyFromJson, withoutEmpty } from './policy.ts';
 import type { FileKind } from './read.ts';
@@ -62,7 +62,7 @@ function comparePolicy({ policy: json, expect }: Vector): Comparison {
     actual: {
       errors: errors.map(({ message }) => message),
       details: errors.map(({ field, type, value, detail }) => ({ field, type, value, detail })),
-      aggregate: aggregate(errors),
+      aggregate: aggregateErrors(errors),
       load: {
         ok: refusal === undefined,
         error: hasNoFile && refusal !== undefined && !renderPolicy(policy).ok ? 'no rendered file' : refusal,

@@ -51,7 +51,7 @@ const ALLOWED_USERS = [
   'eks:addon-manager',
 ];
 /** Falco's list full_admin_k8s_users. */
-const ADMINS = [
+const ADMIN_USERS = [
   'admin',
   'kubernetes-admin',
   'kubernetes-admin@kubernetes',
@@ -248,7 +248,7 @@ export const FALCO_DETECTIONS: readonly Detection[] = [
   },
   {
     name: 'Full K8s Administrative Access',
-    requests: [{ users: { only: ADMINS } }],
+    requests: [{ users: { only: ADMIN_USERS } }],
     level: 'Metadata',
     stages: COMPLETE_STAGE,
     isDisabled: true,

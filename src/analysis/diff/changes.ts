@@ -2,7 +2,7 @@ import { type Decision, type RequestAttributes, listDecisions } from '../../poli
 import type { AuditPolicy } from '../../policy/types.ts';
 import { listCredentialKinds } from '../lint/sensitive.ts';
 import { type Limits, type Overlap, PolicyPair } from '../request-space/pair.ts';
-import type { Bounds } from '../request-space/solver.ts';
+import type { WorkLimits } from '../request-space/solver.ts';
 import { findPossibleLeaks, type PossibleLeak } from './leaks.ts';
 import {
   CHANGE_KINDS,
@@ -49,7 +49,11 @@ const USER_CATEGORIES = REQUEST_CATEGORIES.filter(({ category }) => category !==
  * every user is in `system:authenticated` or `system:unauthenticated`. Requests without a user are included. If the result is empty, the
  * policies are equivalent.
  */
-export function diffRequests(before: AuditPolicy, after: AuditPolicy, bounds: Bounds = {}): RequestChanges {
+export function diffRequests(
+  before: AuditPolicy,
+  after: AuditPolicy,
+  bounds: WorkLimits = {},
+): RequestChanges {
   const [old, now] = [indexDecisions(before), indexDecisions(after)];
   const pair = new PolicyPair(before, after, bounds);
   const credentials = listCredentialKinds({ rules: [...(before.rules ?? []), ...(after.rules ?? [])] });
@@ -156,12 +160,12 @@ function toRuleOutcome(decision: Decision, category: RequestCategory): RuleOutco
 /** Returns a function that looks up a rule's decision (-1: no rule). Rules with the same `key` record requests identically. */
 function indexDecisions(policy: AuditPolicy) {
   const { byRule, noMatch } = listDecisions(policy);
-  const withKeys = (decision: Decision) => ({
+  const addKeys = (decision: Decision) => ({
     decision,
     key: JSON.stringify(USER_CATEGORIES.map(({ category }) => computeOutcome(decision, category))),
     keyWithoutUser: JSON.stringify(computeOutcome(decision, 'unauthenticated')),
   });
-  const [rules, none] = [byRule.map(withKeys), withKeys(noMatch)];
+  const [rules, none] = [byRule.map(addKeys), addKeys(noMatch)];
   return (rule: number) => rules[rule] ?? none;
 }
 

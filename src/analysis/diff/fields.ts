@@ -25,8 +25,8 @@ const FIELDS = [
   'omitStages',
   'omitManagedFields',
 ] as const satisfies (keyof PolicyRule)[];
-type Field = (typeof FIELDS)[number];
-type Value = PolicyRule[Field];
+type RuleField = (typeof FIELDS)[number];
+type FieldValue = PolicyRule[RuleField];
 
 /** Compares two rules field by field, after normalizing both. */
 export function diffRuleFields(before: PolicyRule, after: PolicyRule): FieldChange[] {
@@ -58,7 +58,7 @@ export function describeRule(rule: PolicyRule): string {
 }
 
 /** Returns the distinct values of a field as strings, or an empty list if the field is not set. */
-export function listValues(value: Value): string[] {
+export function listValues(value: FieldValue): string[] {
   if (value === undefined) return [];
   if (!Array.isArray(value)) return [quoteIfNeeded(String(value))];
   return [
@@ -68,7 +68,7 @@ export function listValues(value: Value): string[] {
   ];
 }
 
-function diffField(field: string, before: Value, after: Value): FieldChange[] {
+function diffField(field: string, before: FieldValue, after: FieldValue): FieldChange[] {
   if (isDeepStrictEqual(before, after)) return [];
   const [a, b] = [listValues(before), listValues(after)];
   const removed = a.filter((value) => !b.includes(value));
@@ -79,7 +79,7 @@ function diffField(field: string, before: Value, after: Value): FieldChange[] {
     : [{ field, removed: formatEntries(before), added: formatEntries(after) }];
 }
 
-function formatEntries(value: Value): string[] {
+function formatEntries(value: FieldValue): string[] {
   return Array.isArray(value) ? value.map((item) => JSON.stringify(item)) : [];
 }
 

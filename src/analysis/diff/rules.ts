@@ -12,7 +12,7 @@ export type RuleEdit =
   | { kind: 'moved'; before: number; after: number }
   | { kind: 'changed'; before: number; after: number; fields: readonly FieldChange[]; isMoved?: true };
 
-interface Pair {
+interface RulePair {
   before: number;
   after: number;
 }
@@ -37,7 +37,7 @@ export function diffRules(before: readonly PolicyRule[], after: readonly PolicyR
   const inPlace = groupByGap(stable, left).flatMap((gap) => pairSimilarRules(before, after, gap, work));
   const elsewhere = pairSimilarRules(before, after, withoutPairs(left, inPlace), work, true);
   const unpaired = withoutPairs(left, [...inPlace, ...elsewhere]);
-  const describeChange = (pair: Pair) => {
+  const describeChange = (pair: RulePair) => {
     const fields = diffRuleFields(before[pair.before] ?? { level: '' }, after[pair.after] ?? { level: '' });
     return { kind: 'changed' as const, ...pair, fields };
   };
@@ -51,12 +51,12 @@ export function diffRules(before: readonly PolicyRule[], after: readonly PolicyR
   return sortEdits(edits, [...stable, ...inPlace]);
 }
 
-interface Indices {
+interface RuleIndices {
   before: readonly number[];
   after: readonly number[];
 }
 
-function withoutPairs({ before, after }: Indices, pairs: readonly Pair[]): Indices {
+function withoutPairs({ before, after }: RuleIndices, pairs: readonly RulePair[]): RuleIndices {
   const taken = {
     before: new Set(pairs.map((pair) => pair.before)),
     after: new Set(pairs.map((pair) => pair.after)),
@@ -68,7 +68,7 @@ function withoutPairs({ before, after }: Indices, pairs: readonly Pair[]): Indic
 }
 
 /** Pairs up identical rules. Duplicates are paired in the order in which they appear. */
-function pairEqualRules(before: readonly PolicyRule[], after: readonly PolicyRule[]): Pair[] {
+function pairEqualRules(before: readonly PolicyRule[], after: readonly PolicyRule[]): RulePair[] {
   const places = Map.groupBy([...after.entries()].reverse(), ([, rule]) => serializeRule(rule));
   return before.flatMap((rule, index) => {
     const [place] = places.get(serializeRule(rule))?.pop() ?? [];
@@ -81,10 +81,10 @@ function serializeRule(rule: PolicyRule): string {
 }
 
 /** Returns the longest increasing subsequence: the largest set of pairs that have the same order in both lists. */
-function findLongestIncreasing(pairs: readonly Pair[]): Pair[] {
+function findLongestIncreasing(pairs: readonly RulePair[]): RulePair[] {
   /** `ends[n]` is the lowest pair that ends a sequence of length n + 1. `previous` links each pair to its predecessor. */
-  const ends: Pair[] = [];
-  const previous = new Map<Pair, Pair | undefined>();
+  const ends: RulePair[] = [];
+  const previous = new Map<RulePair, RulePair | undefined>();
   for (const pair of pairs) {
     let [low, high] = [0, ends.length];
     while (low < high) {
@@ -95,13 +95,13 @@ function findLongestIncreasing(pairs: readonly Pair[]): Pair[] {
     previous.set(pair, ends[low - 1]);
     ends[low] = pair;
   }
-  const found: Pair[] = [];
+  const found: RulePair[] = [];
   for (let pair = ends.at(-1); pair !== undefined; pair = previous.get(pair)) found.push(pair);
   return found.reverse();
 }
 
 /** Groups the unmatched rules by their position between the rules that did not move. */
-function groupByGap(stable: readonly Pair[], left: Indices): { before: number[]; after: number[] }[] {
+function groupByGap(stable: readonly RulePair[], left: RuleIndices): { before: number[]; after: number[] }[] {
   const gaps = Array.from({ length: stable.length + 1 }, () => ({
     before: [] as number[],
     after: [] as number[],
@@ -120,10 +120,10 @@ function groupByGap(stable: readonly Pair[], left: Indices): { before: number[];
 function pairSimilarRules(
   before: readonly PolicyRule[],
   after: readonly PolicyRule[],
-  gap: Indices,
+  gap: RuleIndices,
   work: { left: number },
   isElsewhere = false,
-): Pair[] {
+): RulePair[] {
   const pairs = gap.before.length * gap.after.length;
   if (pairs > work.left) return [];
   work.left -= pairs;
@@ -138,7 +138,7 @@ function pairSimilarRules(
     }));
   });
   const threshold = isElsewhere ? MIN_SIMILARITY_IF_MOVED : MIN_SIMILARITY;
-  const found: Pair[] = [];
+  const found: RulePair[] = [];
   for (const { before: one, after: other, similarity } of candidates.sort(
     (a, b) => b.similarity - a.similarity || a.distance - b.distance,
   )) {
@@ -167,7 +167,7 @@ function listConditions(rule: PolicyRule = { level: '' }): Set<string> {
 }
 
 /** Sorts edits by their new position. A removed rule is placed after the unmoved rule (from `anchors`) that used to precede it. */
-function sortEdits(edits: readonly RuleEdit[], anchors: readonly Pair[]): RuleEdit[] {
+function sortEdits(edits: readonly RuleEdit[], anchors: readonly RulePair[]): RuleEdit[] {
   const sorted = [...anchors].sort((a, b) => a.before - b.before);
   let next = 0;
   const placed = edits.map((edit) => {

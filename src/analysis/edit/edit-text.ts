@@ -26,7 +26,7 @@ export interface Edit extends Span {
 }
 
 /** The YAML mapping or sequence that a change modifies. */
-interface Target {
+interface EditTarget {
   text: string;
   owner: Collection;
   entries: readonly Entry[];
@@ -38,7 +38,7 @@ export function applyEdit(text: string, { start, end, text: content }: Edit): st
 }
 
 /** Returns the smallest whole-line edit that turns one text into the other. */
-export function editBetween(before: string, after: string): Edit {
+export function computeLineEdit(before: string, after: string): Edit {
   const [old = [], now = []] = [before, after].map((text) => text.split(/(?<=\n)/));
   const shorter = Math.min(old.length, now.length);
   let first = 0;
@@ -140,7 +140,7 @@ function detectStyle(text: string, root: Collection): Omit<Style, 'quote'> {
   };
 }
 
-function replace({ text, owner, style }: Target, entry: Entry, value: unknown): Edit | undefined {
+function replace({ text, owner, style }: EditTarget, entry: Entry, value: unknown): Edit | undefined {
   const { key, value: old, end } = entry;
   if (old === null) return undefined;
   const isInline = !isBlock(owner) || (!isBlock(old) && (isCollection(old) || !isNested(value)));
@@ -153,7 +153,7 @@ function isNested(value: unknown): boolean {
   return isObject(value) || (Array.isArray(value) && value.some(isObject));
 }
 
-function remove({ text, owner, entries }: Target, entry: Entry): Edit | undefined {
+function remove({ text, owner, entries }: EditTarget, entry: Entry): Edit | undefined {
   const index = entries.indexOf(entry);
   const [previous, next] = [entries[index - 1], entries[index + 1]];
   if (isBlock(owner) && isFirstInLine(text, entry.start)) {
@@ -177,7 +177,7 @@ function withComments(text: string, entry: Span, edit: Edit, comments: readonly 
   return { start, end: edit.end, text: above + text.slice(start, edit.start) + edit.text };
 }
 
-function insertItem(target: Target, index: number, value: unknown, comments: string[]): Edit | undefined {
+function insertItem(target: EditTarget, index: number, value: unknown, comments: string[]): Edit | undefined {
   const { text, owner, entries, style } = target;
   if (!isBlock(owner)) {
     const edit = insert(target, index, [formatInline(value, style)]);
@@ -189,7 +189,7 @@ function insertItem(target: Target, index: number, value: unknown, comments: str
 }
 
 /** Adds a field. `apiVersion` and `kind` go first, and any other field goes before `rules` or at the end. */
-function addField(target: Target, key: string, value: unknown): Edit | undefined {
+function addField(target: EditTarget, key: string, value: unknown): Edit | undefined {
   const { owner, entries, style } = target;
   const findField = (name: string) => entries.findIndex((entry) => String(entry.key) === name);
   const head = { apiVersion: 0, kind: findField('apiVersion') + 1 }[key];
@@ -201,7 +201,7 @@ function addField(target: Target, key: string, value: unknown): Edit | undefined
 }
 
 /** Inserts a new entry at the given index. Existing comments stay attached to their entries. */
-function insert({ text, owner, entries }: Target, index: number, lines: string[]): Edit | undefined {
+function insert({ text, owner, entries }: EditTarget, index: number, lines: string[]): Edit | undefined {
   const next = entries[index];
   const neighbour = next ?? entries.at(-1);
   const insertText = (offset: number, content: string): Edit => ({
@@ -215,7 +215,7 @@ function insert({ text, owner, entries }: Target, index: number, lines: string[]
   const comma = isBlock(owner) ? '' : ',';
   if (comma !== '' && !isFirstInLine(text, neighbour.start))
     return next ? insertText(next.start, `${content}, `) : insertText(neighbour.end, `, ${content}`);
-  const gap = isSeq(owner) && hasEmptyLines(text, entries) ? '\n\n' : '\n';
+  const gap = isSeq(owner) && hasBlankLine(text, entries) ? '\n\n' : '\n';
   // Comments above the first field describe the whole object, so insert below them.
   if (next !== undefined && index === 0 && isMap(owner))
     return insertText(next.start, `${content}${comma}\n${indent}`);
@@ -228,12 +228,12 @@ function insert({ text, owner, entries }: Target, index: number, lines: string[]
 }
 
 /** Whether the first two entries are separated by a blank line. */
-function hasEmptyLines(text: string, [first, second]: readonly Entry[]): boolean {
+function hasBlankLine(text: string, [first, second]: readonly Entry[]): boolean {
   return first !== undefined && /\n[ \t\r]*\n/.test(text.slice(first.end, second?.start ?? first.end));
 }
 
 /** Reorders the items, leaving the commas and blank lines between them in place. */
-function move({ text, owner, entries }: Target, from: number, to: number): Edit | undefined {
+function move({ text, owner, entries }: EditTarget, from: number, to: number): Edit | undefined {
   const spans = entries.map((entry) => (isBlock(owner) ? findEntryLines(text, entry) : entry));
   const texts = spans.map(({ start, end }) => text.slice(start, end));
   texts.splice(to, 0, ...texts.splice(from, 1));

@@ -4,11 +4,11 @@ import type { Path } from '../../policy/yaml/tree.ts';
 import type { ParsedObject } from './objects.ts';
 
 /** A JSON value in which every node records the file that last set it. */
-export interface Traced<Source> {
+export interface TracedValue<Source> {
   source: Source;
   locate: (part: 'key' | 'value') => Position | undefined;
-  fields?: ReadonlyMap<string, Traced<Source>>;
-  items?: readonly Traced<Source>[];
+  fields?: ReadonlyMap<string, TracedValue<Source>>;
+  items?: readonly TracedValue<Source>[];
   scalar?: unknown;
 }
 
@@ -22,7 +22,7 @@ export function traceValue<S>(
   object: ParsedObject,
   value = object.value,
   path: Path = [],
-): Traced<S> {
+): TracedValue<S> {
   const origin = { source, locate: (part: 'key' | 'value') => object.findPosition(path, part) };
   const inner = (key: string | number, child: unknown) =>
     traceValue(source, object, child ?? null, [...path, key]);
@@ -34,13 +34,13 @@ export function traceValue<S>(
   };
 }
 
-export function toPlainValue({ fields, items, scalar }: Traced<unknown>): unknown {
+export function toPlainValue({ fields, items, scalar }: TracedValue<unknown>): unknown {
   if (fields) return Object.fromEntries([...fields].map(([key, field]) => [key, toPlainValue(field)]));
   return items ? items.map(toPlainValue) : scalar;
 }
 
 /** Returns the node at a path, or its closest existing ancestor. */
-export function findNode<S>(node: Traced<S>, [key, ...rest]: Path): Traced<S> {
+export function findNode<S>(node: TracedValue<S>, [key, ...rest]: Path): TracedValue<S> {
   const inner = typeof key === 'number' ? node.items?.[key] : key && node.fields?.get(key);
   return inner ? findNode(inner, rest) : node;
 }
@@ -49,7 +49,10 @@ export function findNode<S>(node: Traced<S>, [key, ...rest]: Path): Traced<S> {
  * Applies a strategic merge patch the way kustomize does for a custom resource: objects are merged, lists are replaced and null fields are
  * removed. Returns undefined if the patch deletes the value, and throws UnsupportedPatchError if it cannot be applied.
  */
-export function applyMergePatch<S>(base: Traced<S> | undefined, patch: Traced<S>): Traced<S> | undefined {
+export function applyMergePatch<S>(
+  base: TracedValue<S> | undefined,
+  patch: TracedValue<S>,
+): TracedValue<S> | undefined {
   if (patch.items?.some(({ fields }) => fields?.has(DIRECTIVE)))
     throw new UnsupportedPatchError(`a list has ${DIRECTIVE}`);
   if (patch.fields === undefined) return patch.scalar === null ? undefined : patch;
@@ -65,7 +68,7 @@ export function applyMergePatch<S>(base: Traced<S> | undefined, patch: Traced<S>
 }
 
 /** Applies a JSON patch (RFC 6902). Throws UnsupportedPatchError for operations other than `add`, `replace` and `remove`. */
-export function applyJsonPatch<S>(base: Traced<S>, { items = [] }: Traced<S>): Traced<S> {
+export function applyJsonPatch<S>(base: TracedValue<S>, { items = [] }: TracedValue<S>): TracedValue<S> {
   return items.reduce((result, operation) => {
     const written = toPlainValue(operation);
     const [op = '', pointer = ''] = [getString(written, 'op'), getString(written, 'path')];
@@ -77,18 +80,18 @@ export function applyJsonPatch<S>(base: Traced<S>, { items = [] }: Traced<S>): T
   }, base);
 }
 
-interface Edit<S> {
+interface PatchOperation<S> {
   op: string;
   pointer: string;
-  value: Traced<S> | undefined;
-  operation: Traced<S>;
+  value: TracedValue<S> | undefined;
+  operation: TracedValue<S>;
 }
 
 function applyOperation<S>(
-  { fields, items }: Traced<S>,
+  { fields, items }: TracedValue<S>,
   [key = '', ...rest]: string[],
-  change: Edit<S>,
-): Traced<S> {
+  change: PatchOperation<S>,
+): TracedValue<S> {
   const { source, locate } = change.operation;
   const index = key === '-' ? (items?.length ?? 0) : /^\d+$/.test(key) ? Number(key) : Infinity;
   const old = fields ? fields.get(key) : items?.[index];

@@ -5,10 +5,10 @@ import type { AuditPolicy, PolicyRule } from '../../policy/types.ts';
 import { MATCH_FIELDS } from '../diff/fields.ts';
 import { WITHOUT_BODIES } from '../recorded-bodies.ts';
 import { type RequestKind, listRecordedStages } from '../recorded-stages.ts';
-import type { Answer, Bounds } from '../request-space/solver.ts';
+import type { Answer, WorkLimits } from '../request-space/solver.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
-import { type Reach, RequestSpace, type Witness } from '../request-space/space.ts';
-import { CLUSTER_WIDE, toMatchable, NAMELESS_VERBS, needsNamespace } from './matchable.ts';
+import { type Reachability, RequestSpace, type Witness } from '../request-space/space.ts';
+import { CLUSTER_SCOPED, toMatchable, NAMELESS_VERBS, needsNamespace } from './matchable.ts';
 import type { LintContext, PolicyAnalysis } from './rule.ts';
 import { recordsBodies } from './sensitive.ts';
 
@@ -23,7 +23,7 @@ export function findWitness(
   const witness = context.space.findRequest(
     rule,
     pattern,
-    isInNamespace ? [CLUSTER_WIDE, ...except] : except,
+    isInNamespace ? [CLUSTER_SCOPED, ...except] : except,
   );
   if (witness === 'undecided') context.undecided();
   return typeof witness === 'object' && isServed(witness) ? witness : undefined;
@@ -56,7 +56,7 @@ export function findBodyWitness(
 export function checkReach(
   { space, rules }: PolicyAnalysis,
   index: number,
-): Reach & { anonymousOnly?: true } {
+): Reachability & { anonymousOnly?: true } {
   const reach = space.reach(index);
   const rule = rules[index];
   if (reach.state !== 'reachable' || rule === undefined || !hasConditions(rule)) return reach;
@@ -126,7 +126,7 @@ export function hasConditions(rule: RequestPattern = {}): boolean {
   return MATCH_FIELDS.some((field) => rule[field]?.length);
 }
 
-export function analyzePolicy(policy: AuditPolicy, bounds?: Bounds): PolicyAnalysis {
+export function analyzePolicy(policy: AuditPolicy, bounds?: WorkLimits): PolicyAnalysis {
   const decide = compilePolicy(policy);
   let isSilent: boolean | undefined;
   const analysis: PolicyAnalysis = {

@@ -1,6 +1,6 @@
 import type { Change } from '../../policy/change.ts';
 import type { PolicyContent } from '../../policy/content.ts';
-import { editBetween, editText } from '../edit/edit-text.ts';
+import { computeLineEdit, editText } from '../edit/edit-text.ts';
 import { applySuppressions } from './ignore.ts';
 import { type Finding, findFixSideEffect, lintPolicy, type LintOptions, selectFixable } from './lint.ts';
 import { findSideEffect } from './safety.ts';
@@ -156,7 +156,7 @@ function addsErrors(before: readonly Finding[], after: readonly Finding[]): bool
 
 /** Updates the mapping to original line numbers after an edit. Inserted lines map to the first changed line. */
 function remapLines({ text, origins }: FixState, after: string): number[] {
-  const { start } = editBetween(text, after);
+  const { start } = computeLineEdit(text, after);
   const line = text.slice(0, start).split('\n').length - 1;
   const added = after.split('\n').length - origins.length;
   return origins.toSpliced(

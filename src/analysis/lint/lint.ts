@@ -5,7 +5,7 @@ import { formatPath } from '../../policy/decode/path.ts';
 import { OLDEST_TESTED, type KubernetesVersion } from '../../policy/kubernetes-version.ts';
 import type { Position } from '../../policy/problem.ts';
 import type { Minimum } from '../minimum/minimum.ts';
-import type { Bounds } from '../request-space/solver.ts';
+import type { WorkLimits } from '../request-space/solver.ts';
 import type { Witness } from '../request-space/space.ts';
 import type { GroupResources } from '../../policy/types.ts';
 import { checkNames } from '../../policy/validate.ts';
@@ -69,7 +69,7 @@ export interface LintOptions {
   /** If true, only validation problems are reported. This is used to lint a minimum, which is never deployed to a cluster. */
   validateOnly?: boolean;
   /** The work limits for the request search. */
-  space?: Bounds;
+  space?: WorkLimits;
   /** Skips checking fixes for side effects. This saves time for callers that do not show hints. */
   skipFixTrials?: boolean;
   /** If true, only fixes from mandatory lint rules are tested, since `--fix` ignores all other fixes when a minimum is given. */

@@ -11,13 +11,13 @@ export const NAMELESS_VERBS: readonly string[] = ['create', 'deletecollection'];
 export const WELL_FORMED_RESOURCE = /^(?:\*|[^*/.]+)(?:\/(?:\*|[^*/]+))?$/;
 
 /** Matches cluster-scoped resources except Namespaces, whose requests use the object's name as the namespace. */
-export const CLUSTER_WIDE: RequestPattern = {
+export const CLUSTER_SCOPED: RequestPattern = {
   resources: KNOWN_RESOURCES.filter(
     ({ isNamespaced, resource }) => !isNamespaced && resource !== 'namespaces',
   ).map((known) => ({ group: known.group, resources: [joinResource(known)] })),
 };
-const CLUSTER_WIDE_NAMES = new Set(
-  CLUSTER_WIDE.resources?.map(({ group, resources }) => [group, resources].join('/')),
+const CLUSTER_SCOPED_NAMES = new Set(
+  CLUSTER_SCOPED.resources?.map(({ group, resources }) => [group, resources].join('/')),
 );
 
 /** Strips the values that no request can have, such as the verb `*`. Returns undefined if the rule then matches nothing. */
@@ -65,7 +65,7 @@ export function isValidResource(group: string, input: string): boolean {
 
 /** Whether the resource is cluster-scoped even though the rule only matches requests in a namespace. */
 export function isOutsideNamespaces(rule: RequestPattern, group: string, name: string): boolean {
-  return needsNamespace(rule) && CLUSTER_WIDE_NAMES.has(`${group}/${name}`);
+  return needsNamespace(rule) && CLUSTER_SCOPED_NAMES.has(`${group}/${name}`);
 }
 
 export function needsNamespace({ namespaces = [] }: RequestPattern = {}): boolean {

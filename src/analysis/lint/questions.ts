@@ -9,7 +9,7 @@ import { SECURITY_RELEVANT } from './security-relevant.ts';
 import { UNPRIVILEGED_COMPONENTS, SYSTEM_COMPONENTS } from './sensitive.ts';
 
 /** Whether a policy's audit log can answer a typical question in an investigation. */
-export interface Answer {
+export interface QuestionResult {
   question: string;
   answer: 'yes' | 'no' | 'only in part' | 'unknown';
   /** An example request and the rule that it matches. If the answer is not "yes", the example is a request that is not logged. */
@@ -30,9 +30,9 @@ const QUESTIONS: readonly (readonly [
 ];
 
 /** Checks whether the log can answer the three most basic questions of an investigation for all authenticated users. */
-export function answerQuestions(policy: AuditPolicy): Answer[] {
+export function answerQuestions(policy: AuditPolicy): QuestionResult[] {
   const analysis = analyzePolicy(policy);
-  return QUESTIONS.map(([question, requests, except]): Answer => {
+  return QUESTIONS.map(([question, requests, except]): QuestionResult => {
     const undecided: true[] = [];
     const context = { ...analysis, undecided: () => void undecided.push(true) };
     const pattern = { ...requests, userGroups: [AUTHENTICATED] };

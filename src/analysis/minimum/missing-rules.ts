@@ -15,7 +15,7 @@ export interface MissingRule {
 }
 
 /** The rule that violates a minimum, and a function for searching the space of possible requests. */
-interface Scope {
+interface SearchScope {
   rules: readonly PolicyRule[];
   /** The index of the violating rule, or -1 if no rule matches. */
   index: number;
@@ -36,7 +36,7 @@ export function findMissingRules(
 ): MissingRule[] {
   const solver = new Solver({});
   const prepare = (patterns: readonly RequestPattern[]) => patterns.map((pattern) => solver.compile(pattern));
-  const scope: Scope = {
+  const scope: SearchScope = {
     rules,
     index,
     own: rules[index] ?? {},
@@ -75,7 +75,7 @@ export function findMissingRules(
 
 /** Intersects a pattern with the violating rule, and removes the users and groups that are not needed. */
 function narrowToRequests(
-  { own }: Scope,
+  { own }: SearchScope,
   pattern: RequestPattern,
   isNeeded: (accounts: RequestPattern) => boolean,
 ): RequestPattern | undefined {
@@ -98,7 +98,11 @@ function narrowToRequests(
  * although they capture requests from later rules. The violating rule's groups are used instead if a later rule logs more or drops exempt
  * requests.
  */
-function chooseGroups(scope: Scope, requirement: PolicyRule, earlier: readonly PolicyRule[]): RequestPattern {
+function chooseGroups(
+  scope: SearchScope,
+  requirement: PolicyRule,
+  earlier: readonly PolicyRule[],
+): RequestPattern {
   const { rules, index, own, exists } = scope;
   const wide = narrowPattern(own, requirement);
   if (!wide?.userGroups?.some((group) => !isWithinOwnGroups(scope, group))) return {};
@@ -115,7 +119,7 @@ function chooseGroups(scope: Scope, requirement: PolicyRule, earlier: readonly P
   return isHarmful ? { userGroups: own.userGroups ?? [] } : {};
 }
 
-function isWithinOwnGroups({ own: { userGroups = [] }, exists }: Scope, group: string): boolean {
+function isWithinOwnGroups({ own: { userGroups = [] }, exists }: SearchScope, group: string): boolean {
   return !exists([{ userGroups: [group] }], [{ userGroups }]);
 }
 

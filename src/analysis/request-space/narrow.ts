@@ -6,7 +6,7 @@ import {
   compileCondition,
   intersect,
   type RequestPattern,
-  type Target,
+  type ResourceTarget,
 } from './request-condition.ts';
 
 /**
@@ -44,7 +44,7 @@ function narrowGroups(
   return outer.filter((group) => group !== UNAUTHENTICATED || inner.includes(group));
 }
 
-function toEntries(targets: readonly Target[]): GroupResources[] {
+function toEntries(targets: readonly ResourceTarget[]): GroupResources[] {
   const byEntry = Map.groupBy(targets, ({ apiGroup, names }) => JSON.stringify([apiGroup, names]));
   return [...byEntry.values()].map((entryTargets) => {
     const { apiGroup: group = '*', names } = entryTargets[0] ?? {};
@@ -54,7 +54,7 @@ function toEntries(targets: readonly Target[]): GroupResources[] {
   });
 }
 
-function formatTarget({ resource = '*', subresource = '*' }: Target): string {
+function formatTarget({ resource = '*', subresource = '*' }: ResourceTarget): string {
   return subresource === '' || (resource === '*' && subresource === '*')
     ? resource
     : `${resource}/${subresource}`;

@@ -1,7 +1,7 @@
 import type { RequestAttributes } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { type RequestCondition, selectConditions, type RequestPattern } from './request-condition.ts';
-import { findFirst, Solver, type Answer, type Bounds } from './solver.ts';
+import { findFirst, Solver, type Answer, type WorkLimits } from './solver.ts';
 
 /** A request that first matches rule `a` in policy A and rule `b` in policy B. An index of -1 means that no rule matches. */
 export interface Overlap {
@@ -10,7 +10,7 @@ export interface Overlap {
   request: RequestAttributes;
 }
 
-export interface Overlaps {
+export interface OverlapResult {
   /** One request for each pair of rules that overlap, sorted by `a`, then by `b`; -1 comes last. */
   found: readonly Overlap[];
   /** Rule pairs whose search hit the work limit. An entry without `b` covers all relevant pairs with `a` that are not in `found`. */
@@ -32,7 +32,7 @@ export interface Limits {
 }
 
 /** A rule (-1: no rule) applies to the requests that match every condition in `own` and none of the conditions in `before`. */
-interface Decider {
+interface DecidingRule {
   rule: number;
   own: readonly RequestCondition[];
   before: readonly RequestCondition[];
@@ -41,18 +41,18 @@ interface Decider {
 /** Like `RequestSpace`, but for two policies: finds requests by the rule that they match in each. Queries share one work limit. */
 export class PolicyPair {
   readonly #solver: Solver;
-  readonly #a: readonly Decider[];
-  readonly #b: readonly Decider[];
+  readonly #a: readonly DecidingRule[];
+  readonly #b: readonly DecidingRule[];
 
   /** @param isASmall whether policy A is so small that pruning the rules of policy B would cost more than it saves */
-  constructor(a: AuditPolicy, b: AuditPolicy, bounds: Bounds = {}, isASmall = false) {
+  constructor(a: AuditPolicy, b: AuditPolicy, bounds: WorkLimits = {}, isASmall = false) {
     this.#solver = new Solver(bounds);
     this.#a = this.#buildDeciders(a);
     this.#b = this.#buildDeciders(b, isASmall);
   }
 
   /** Finds the rule pairs that handle some of the same requests, with one example per pair. Each pair has its own work limit. */
-  overlaps({ isRelevant = () => true, within = () => undefined }: OverlapQuery = {}): Overlaps {
+  overlaps({ isRelevant = () => true, within = () => undefined }: OverlapQuery = {}): OverlapResult {
     const found: Overlap[] = [];
     const undecided: { a: number; b?: number }[] = [];
     for (const a of this.#a) {
@@ -75,7 +75,7 @@ export class PolicyPair {
   /** Finds a request that satisfies `within` and is handled by any relevant pair of rules. */
   find(within: Limits, isRelevant: (a: number, b: number) => boolean): Answer<Overlap> {
     // Filter the rules first, since most of them do not overlap with any given pattern.
-    const overlapsLimits = ({ own }: Decider) =>
+    const overlapsLimits = ({ own }: DecidingRule) =>
       within.any.some(
         (pattern) => this.#solver.findAny([...own, this.#solver.compile(pattern)], []) !== undefined,
       );
@@ -97,8 +97,8 @@ export class PolicyPair {
   }
 
   #findOverlap(
-    a: Decider,
-    b: Decider,
+    a: DecidingRule,
+    b: DecidingRule,
     { any, all = [], none = [] }: Limits = { any: [{}] },
   ): Answer<Overlap> {
     const excluded = [
@@ -118,7 +118,7 @@ export class PolicyPair {
   }
 
   /** Prunes unreachable rules. For each remaining rule, keeps only the earlier rules that overlap with it. */
-  #buildDeciders({ rules = [] }: AuditPolicy, keepsAll = false): Decider[] {
+  #buildDeciders({ rules = [] }: AuditPolicy, keepsAll = false): DecidingRule[] {
     const conditions = rules.map((rule) => this.#solver.compile(rule));
     return [...rules.keys(), -1].flatMap((rule) => {
       const { own, before } = selectConditions(conditions, rule);

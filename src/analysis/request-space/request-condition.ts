@@ -16,7 +16,7 @@ export interface RequestCondition {
   pattern: RequestPattern;
   /** Undefined if the condition matches both resource and non-resource requests. */
   kind: 'resource' | 'url' | undefined;
-  targets: readonly Target[];
+  targets: readonly ResourceTarget[];
   /** The number of values in each of the pattern's lists, used to estimate the cost of a search. */
   sizes: readonly number[];
   /** Matchers for target, namespace, verb and user. A request must pass all four. */
@@ -24,7 +24,7 @@ export interface RequestCondition {
 }
 
 /** One parsed name from a rule's `resources`. An omitted field matches any value. */
-export interface Target {
+export interface ResourceTarget {
   apiGroup?: string;
   resource?: string;
   subresource?: string;
@@ -55,7 +55,7 @@ export function selectConditions(rules: readonly RequestCondition[], rule: numbe
 }
 
 /** Like the evaluator, ignores the resourceNames of an entry that has no resources. */
-function toTargets({ group = '', resources = [], resourceNames = [] }: GroupResources): Target[] {
+function toTargets({ group = '', resources = [], resourceNames = [] }: GroupResources): ResourceTarget[] {
   const apiGroup = group === '*' ? {} : { apiGroup: group };
   if (resources.length === 0) return [apiGroup];
   const names = resourceNames.length === 0 ? {} : { names: resourceNames };
@@ -65,7 +65,7 @@ function toTargets({ group = '', resources = [], resourceNames = [] }: GroupReso
 }
 
 /** Resource and subresource names cannot contain `/`, so a string with two slashes matches nothing. */
-function parseResource(text: string): Target[] {
+function parseResource(text: string): ResourceTarget[] {
   if (text === '*') return [{}];
   const [resource = '', subresource, ...more] = text.split('/');
   if (subresource === undefined) return [{ resource, subresource: '' }];
@@ -74,7 +74,7 @@ function parseResource(text: string): Target[] {
   return [...(subresource === '*' ? [{ resource }] : []), ...(resource === '*' ? [{ subresource }] : [])];
 }
 
-export function intersect(first: Target, other: Target): Target | undefined {
+export function intersect(first: ResourceTarget, other: ResourceTarget): ResourceTarget | undefined {
   const differs = (key: 'apiGroup' | 'resource' | 'subresource') =>
     first[key] !== undefined && other[key] !== undefined && first[key] !== other[key];
   if (differs('resource') || differs('apiGroup') || differs('subresource')) return undefined;

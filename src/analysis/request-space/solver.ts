@@ -1,5 +1,5 @@
 import { trimWildcards, type RequestAttributes } from '../../policy/evaluate.ts';
-import { ALL_VERBS, hasVerb } from '../../policy/kubernetes-api.ts';
+import { ALL_VERBS, isVerbSupported } from '../../policy/kubernetes-api.ts';
 import { urlTarget } from '../../policy/request-path.ts';
 import { ANONYMOUS, NO_USER, findAccount, inventMember } from './accounts.ts';
 import {
@@ -8,12 +8,12 @@ import {
   compileCondition,
   intersect,
   type RequestPattern,
-  type Target,
+  type ResourceTarget,
 } from './request-condition.ts';
 import { makeReadable, OTHER } from './readable-examples.ts';
 
 /** Limits how many conditions a search evaluates. About 10 million evaluations take one second. */
-export interface Bounds {
+export interface WorkLimits {
   maxPerQuestion?: number;
   /** The limit for all queries combined. */
   maxTotal?: number;
@@ -39,7 +39,7 @@ export class Solver {
   /** Caches compiled conditions, because many queries use the same patterns. */
   readonly #conditions = new WeakMap<RequestPattern, RequestCondition>();
 
-  constructor({ maxPerQuestion = 2_000_000, maxTotal = 20_000_000 }: Bounds) {
+  constructor({ maxPerQuestion = 2_000_000, maxTotal = 20_000_000 }: WorkLimits) {
     this.#maxPerQuestion = maxPerQuestion;
     this.#leftInTotal = maxTotal;
   }
@@ -66,7 +66,7 @@ export class Solver {
     const found = this.findAny(required, excluded);
     if (typeof found !== 'object') return found;
     const familiar = this.#makeReadable(found, required, excluded);
-    if (hasVerb(familiar)) return familiar;
+    if (isVerbSupported(familiar)) return familiar;
     const verbs = intersectLists(required.map(({ pattern }) => pattern.verbs)) ?? ALL_VERBS;
     const other = findFirst(verbs, (verb) => this.findAny(required, excluded, new Set(), verb));
     return typeof other === 'object' ? this.#makeReadable(other, required, excluded) : other;
@@ -78,9 +78,9 @@ export class Solver {
     excluded: readonly RequestCondition[],
   ): RequestAttributes {
     this.#left = Math.min(this.#left, MAX_COSMETIC_STEPS);
-    const needsVerb = hasVerb(found);
+    const needsVerb = isVerbSupported(found);
     const isEquivalent = (request: RequestAttributes): boolean => {
-      if ((needsVerb || request.verb !== found.verb) && !hasVerb(request)) return false;
+      if ((needsVerb || request.verb !== found.verb) && !isVerbSupported(request)) return false;
       const isMatched = ({ parts }: RequestCondition) => parts.every((matches) => matches(request));
       if (!required.every(isMatched)) return false;
       this.spend(excluded.length);
@@ -117,7 +117,7 @@ export class Solver {
     const fit =
       verb === undefined
         ? targets
-        : [...targets].filter((target) => hasVerb({ ...EMPTY_REQUEST, ...target, verb }));
+        : [...targets].filter((target) => isVerbSupported({ ...EMPTY_REQUEST, ...target, verb }));
     return this.#search([fit, ...choices], 0, EMPTY_REQUEST, excluded, used);
   }
 
@@ -174,7 +174,7 @@ function countCombinations(required: readonly RequestCondition[]): number {
 function* generateTargets(required: readonly RequestCondition[]): Generator<Choice> {
   if (!required.some(({ kind }) => kind === 'url')) {
     const open = { isResourceRequest: true, apiGroup: OTHER, resource: OTHER, subresource: OTHER };
-    const targets = product<Target, RequestCondition>({}, required, (target, { targets }) =>
+    const targets = product<ResourceTarget, RequestCondition>({}, required, (target, { targets }) =>
       targets.flatMap((other) => intersect(target, other) ?? []),
     );
     for (const { names = [OTHER], ...target } of targets)

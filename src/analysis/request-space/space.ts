@@ -8,7 +8,7 @@ import {
   selectConditions,
   type RequestPattern,
 } from './request-condition.ts';
-import { Solver, type Answer, type Bounds } from './solver.ts';
+import { Solver, type Answer, type WorkLimits } from './solver.ts';
 
 /** This pattern matches no request, because no resource name contains two slashes. */
 export const MATCH_NOTHING: RequestPattern = { resources: [{ resources: ['//'] }] };
@@ -25,7 +25,7 @@ export interface Witness {
   line?: number;
 }
 
-export type Reach =
+export type Reachability =
   | { state: 'reachable' | 'undecided' }
   /** `coveredBy` is a minimal set of earlier rules that together match all of the rule's requests. */
   | { state: 'unreachable'; coveredBy: readonly number[] }
@@ -37,12 +37,12 @@ export class RequestSpace {
   readonly #levels: readonly string[];
   readonly #rules: readonly RequestCondition[];
   readonly #solver: Solver;
-  readonly #reach = new Map<string, Reach>();
+  readonly #reach = new Map<string, Reachability>();
 
   /** @param toMatchable strips the values that no request can have from a rule, and returns undefined if nothing is left */
   constructor(
     { rules = [] }: AuditPolicy,
-    bounds: Bounds = {},
+    bounds: WorkLimits = {},
     toMatchable: (rule: PolicyRule) => PolicyRule | undefined = dropInvalidNames,
   ) {
     this.#levels = rules.map(({ level }) => level);
@@ -51,14 +51,14 @@ export class RequestSpace {
   }
 
   /** Checks whether any request reaches a rule. If none does, returns the earlier rules that shadow it. */
-  reach(rule: number, of: keyof typeof REQUESTERS = 'anybody'): Reach {
+  reach(rule: number, of: keyof typeof REQUESTERS = 'anybody'): Reachability {
     const key = `${rule} ${of}`;
     const known = this.#reach.get(key) ?? this.#search(rule, REQUESTERS[of]);
     this.#reach.set(key, known);
     return known;
   }
 
-  #search(rule: number, requesters: readonly RequestCondition[]): Reach {
+  #search(rule: number, requesters: readonly RequestCondition[]): Reachability {
     const { own: conditions, before } = selectConditions(this.#rules, rule);
     const own = [...conditions, ...requesters];
     const used = new Set<RequestCondition>();

@@ -6,7 +6,7 @@ import {
   traceValue,
   UnsupportedPatchError,
   toPlainValue,
-  type Traced,
+  type TracedValue,
 } from '../../analysis/embedded/patches.ts';
 import { isAuditPolicy } from '../../analysis/embedded/policies.ts';
 import { at, getList, getString } from '../../api/json.ts';
@@ -30,7 +30,7 @@ interface Id {
 /** A ClusterAuditPolicy as it passes through the layers of an overlay. */
 interface Resource {
   /** Undefined if a patch has deleted the object. */
-  object: Traced<Input> | undefined;
+  object: TracedValue<Input> | undefined;
   id: Id;
   /** A patch may also target the object by the name or namespace that it had in a base. */
   formerIds: readonly Id[];
@@ -250,10 +250,10 @@ function applyPatch(resource: Resource, patch: Patch): Resource {
  * Reads a merged policy. All positions must refer to the same file, so prefer a file that contains an error. Otherwise, use the last file
  * that set the rules, because its comments can suppress findings.
  */
-function readMergedPolicy(object: Traced<Input>): Pick<PatchedPolicy, 'source' | 'content'> {
+function readMergedPolicy(object: TracedValue<Input>): Pick<PatchedPolicy, 'source' | 'content'> {
   const spec = at(toPlainValue(object), 'spec');
   const rules = findNode(object, ['spec', 'policy', 'rules']);
-  const read = (source: Input, fallback?: Traced<Input>): PolicyContent => {
+  const read = (source: Input, fallback?: TracedValue<Input>): PolicyContent => {
     const locate: Locate = (path, part) => {
       const found = findNode(object, ['spec', ...path]);
       return (found.source === source ? found : fallback)?.locate(part);
@@ -268,6 +268,6 @@ function readMergedPolicy(object: Traced<Input>): Pick<PatchedPolicy, 'source' |
   return { source, content: read(source) };
 }
 
-function listSources({ source, fields, items }: Traced<Input>): Input[] {
+function listSources({ source, fields, items }: TracedValue<Input>): Input[] {
   return [source, ...[...(fields?.values() ?? items ?? [])].flatMap(listSources)];
 }

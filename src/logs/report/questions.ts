@@ -1,10 +1,10 @@
-import type { Answer } from '../../analysis/lint/questions.ts';
+import type { QuestionResult } from '../../analysis/lint/questions.ts';
 import { describeRequest } from '../../analysis/request-space/describe.ts';
 import { html, type Html, type Value } from './html.ts';
 
 /** Shows whether a policy records Secret reads, shell sessions and permission changes, and which rule matches each of them. */
 export function renderQuestions(
-  answers: readonly Answer[],
+  answers: readonly QuestionResult[],
   renderRule: (rule: number) => Value,
   subject = 'this policy',
 ): Html {
@@ -14,7 +14,7 @@ export function renderQuestions(
     </ul>`;
 }
 
-function renderReason({ answer, example }: Answer, renderRule: (rule: number) => Value): Value {
+function renderReason({ answer, example }: QuestionResult, renderRule: (rule: number) => Value): Value {
   if (example === undefined) return ', because the policy is too large';
   const { rule, request } = example;
   if (answer === 'yes') return html`, by ${renderRule(rule)}`;

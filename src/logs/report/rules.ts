@@ -1,4 +1,4 @@
-import type { Answer } from '../../analysis/lint/questions.ts';
+import type { QuestionResult } from '../../analysis/lint/questions.ts';
 import type { Finding } from '../../analysis/lint/lint.ts';
 import { describeWitness } from '../../analysis/request-space/describe.ts';
 import { describeApplied, describeCaveat } from '../simulate/evaluate/dead-rules.ts';
@@ -22,7 +22,7 @@ export interface PolicyText {
   /** The number of findings that are suppressed by comments. */
   ignored?: number;
   /** Answers to the standard investigation questions. The report shows the answers for the last policy. */
-  answers?: readonly Answer[] | undefined;
+  answers?: readonly QuestionResult[] | undefined;
 }
 
 const MAX_RULES = 100;

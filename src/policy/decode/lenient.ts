@@ -14,7 +14,7 @@ const LAST_SUPPORTED_IN = new Map<unknown, KubernetesVersion>([
   ['audit.k8s.io/v1alpha1', { major: 1, minor: 23 }],
 ]);
 
-class WrongType extends Error {}
+class WrongTypeError extends Error {}
 
 /**
  * Returns the policy that kube-apiserver would load from a parsed file, or undefined if no version accepts it. Unknown fields are ignored,
@@ -30,7 +30,7 @@ export function loadLeniently(file: unknown): AuditPolicy | undefined {
     const hasRules = (policy.rules ?? []).length > 0;
     return hasRules && validatePolicy(policy, version).length === 0 ? policy : undefined;
   } catch (error) {
-    if (error instanceof WrongType) return undefined;
+    if (error instanceof WrongTypeError) return undefined;
     throw error;
   }
 }
@@ -55,7 +55,7 @@ function unmarshal(value: unknown, shape: Shape): unknown {
     const known = [...shape.fields].filter(([key]) => Object.hasOwn(value, key));
     return Object.fromEntries(known.map(([key, field]) => [key, unmarshal(value[key], field)]));
   }
-  if (!matchesShape(value, shape)) throw new WrongType();
+  if (!matchesShape(value, shape)) throw new WrongTypeError();
   return value;
 }
 

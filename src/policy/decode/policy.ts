@@ -9,7 +9,7 @@ import {
   decodeValue,
   MAX_VALUES,
   reportPlaceholder,
-  TooManyValues,
+  TooManyValuesError,
   type DecodeContext,
   type Locate,
 } from './value.ts';
@@ -47,7 +47,7 @@ export function decodePolicyObject(value: unknown, options: DecodeOptions): Deco
     const policy = options.embedded ? decodeEmbedded(context, value) : decodeStandalone(context, value);
     return toDecodedPolicy(policy, context.problems);
   } catch (error) {
-    if (!(error instanceof TooManyValues)) throw error;
+    if (!(error instanceof TooManyValuesError)) throw error;
     context.problems = [];
     addProblem(context, [], 'value', { code: 'TooLarge', message: error.message });
     return { problems: context.problems };

@@ -2,7 +2,7 @@ import { formatCodePoint } from '../characters.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from '../types.ts';
 import { YamlEmitter } from './emitter.ts';
 
-type Rendered = { ok: true; yaml: string } | { ok: false; error: string };
+type RenderResult = { ok: true; yaml: string } | { ok: false; error: string };
 
 /** A value to be rendered as YAML. Keys are written in insertion order, and undefined values are omitted. */
 type Node = string | boolean | null | Node[] | { [key: string]: Node | undefined };
@@ -14,7 +14,7 @@ type Node = string | boolean | null | Node[] | { [key: string]: Node | undefined
  * Empty lists, an empty `group` and a top-level `omitManagedFields: false` are omitted. A rule's `omitManagedFields: false` and `level` are
  * always written, and so is `rules`, as `null` if it is missing.
  */
-export function renderPolicy(policy: AuditPolicy): Rendered {
+export function renderPolicy(policy: AuditPolicy): RenderResult {
   const read = roundTripPolicy(policy);
   if (!read.ok) return read;
   const emitter = new YamlEmitter();

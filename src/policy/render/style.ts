@@ -21,14 +21,14 @@ export function scalarStyle(text: string): ScalarStyle {
   const isSpecial = SPECIAL.test(text) || SPACE_THEN_BREAK.test(text);
   if (isSpecial) return 'double';
   if (text.includes('\n')) return text.endsWith(' ') ? 'double' : 'literal';
-  if (readsAsAnotherType(text)) return 'double';
+  if (parsesAsNonString(text)) return 'double';
   if (BREAK_THEN_SPACE.test(text)) return 'double';
   const isPlain =
     !ANY_BREAK.test(text) && !INDICATOR.test(text) && !text.startsWith(' ') && !text.endsWith(' ');
   return isPlain ? 'plain' : 'single';
 }
 
-function readsAsAnotherType(text: string): boolean {
+function parsesAsNonString(text: string): boolean {
   const { kind } = resolvePlainScalar(text);
   return (kind !== 'str' && kind !== 'merge') || isBase60Float(text);
 }

@@ -11,7 +11,7 @@ import { KUBERNETES_APIS, toAuditPolicy } from '../../../src/analysis/presets/pr
 import { withChanges } from '../../../src/policy/change.ts';
 import { readPolicySpec } from '../../../src/policy/content.ts';
 import { evaluate, type RequestAttributes } from '../../../src/policy/evaluate.ts';
-import { hasVerb, WRITES } from '../../../src/policy/kubernetes-api.ts';
+import { isVerbSupported, WRITES } from '../../../src/policy/kubernetes-api.ts';
 import { parseRequest } from '../../../src/policy/request-path.ts';
 import { type AuditPolicy, levelRank, type PolicyRule } from '../../../src/policy/types.ts';
 import { loadSamples } from '../../support/advice.ts';
@@ -58,7 +58,8 @@ const REQUESTS: RequestAttributes[] = [
   .flatMap((url) => ['get', 'post', 'delete'].map((method) => parseRequest(method, url)))
   .filter(
     (target) =>
-      hasVerb(target) && !(target.verb === 'create' && target.subresource === '' && target.name !== ''),
+      isVerbSupported(target) &&
+      !(target.verb === 'create' && target.subresource === '' && target.name !== ''),
   )
   // These URLs are read-only, and Pods can only be listed across all namespaces.
   .filter(({ isResourceRequest, verb }) => isResourceRequest || verb === 'get')

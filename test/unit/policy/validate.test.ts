@@ -3,7 +3,7 @@ import { NEWEST_TESTED, type KubernetesVersion } from '../../../src/policy/kuber
 import { readPolicySpec } from '../../../src/policy/content.ts';
 import { formatProblemLine } from '../../../src/policy/problem.ts';
 import type { AuditPolicy, PolicyRule } from '../../../src/policy/types.ts';
-import { aggregate, toProblems, validatePolicy } from '../../../src/policy/validate.ts';
+import { aggregateErrors, toProblems, validatePolicy } from '../../../src/policy/validate.ts';
 import { predictLoadError } from '../../oracle/load-error.ts';
 import { plainPolicy, arbitraryPolicy, buildVocabulary } from '../support/arbitraries/policies.ts';
 import { hostileString } from '../support/arbitraries/strings.ts';
@@ -161,11 +161,11 @@ describe('aggregate', () => {
       NEWEST_TESTED,
     );
     expect(errors).toHaveLength(3);
-    expect(aggregate(errors)).toBe(
+    expect(aggregateErrors(errors)).toBe(
       `[rules[0].level: Required value, rules[0].resources.group: Invalid value: "A": ${DNS}]`,
     );
-    expect(aggregate(errors.slice(0, 1))).toBe('rules[0].level: Required value');
-    expect(aggregate([])).toBe('');
+    expect(aggregateErrors(errors.slice(0, 1))).toBe('rules[0].level: Required value');
+    expect(aggregateErrors([])).toBe('');
   });
 });
 

@@ -48,7 +48,7 @@ export const rule: LintRule = {
     ),
 };
 
-interface Mistake {
+interface ResourceMistake {
   /** The correct name and its groups. Omitted if no replacement is known, in which case `hint` is set. */
   right?: ResolvedResource;
   hint?: string;
@@ -159,7 +159,11 @@ function isListed({ resources = [] }: PolicyRule, { groups, name }: ResolvedReso
   );
 }
 
-function findMistake(group: string, written: string, version: KubernetesVersion): Mistake | undefined {
+function findMistake(
+  group: string,
+  written: string,
+  version: KubernetesVersion,
+): ResourceMistake | undefined {
   const names = getGroupResources(group);
   const name = written.endsWith('/*') ? written.slice(0, -2) : written;
   const removed = findRemovalVersion(group, name);
@@ -185,7 +189,7 @@ function findMistake(group: string, written: string, version: KubernetesVersion)
 /** These subresources exist only in kubelet authorization. kube-apiserver sees such requests as `nodes/proxy`. */
 const KUBELET_SUBRESOURCE = /^(?:checkpoint|configz|healthz|metrics|pods|spec|stats)$/;
 
-function checkSubresource({ resource, subresource, group }: NamedResource): Mistake {
+function checkSubresource({ resource, subresource, group }: NamedResource): ResourceMistake {
   if (resource === 'nodes' && KUBELET_SUBRESOURCE.test(subresource))
     return { right: { groups: [''], name: 'nodes/proxy' } };
   const names = [...(getGroupResources(group)?.keys() ?? [])].filter((name) =>

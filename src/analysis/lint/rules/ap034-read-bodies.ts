@@ -8,7 +8,7 @@ import { matchRequests } from '../sensitive.ts';
 
 const OBJECT_READS = { ...matchRequests([{ group: '*' }], ['list', 'get']), userGroups: [AUTHENTICATED] };
 /** Ignore Secrets, which AP021 reports, and these subresources, which cannot be listed and which AP039 recommends logging. */
-const IGNORED = {
+const IGNORED_READS = {
   resources: [
     { resources: ['secrets'] },
     { group: '*', resources: ['*/scale', '*/resize', '*/ephemeralcontainers'] },
@@ -40,7 +40,7 @@ export const rule: LintRule = {
   check: (context) =>
     context.rules.flatMap((policyRule, index) => {
       if (policyRule.level !== 'RequestResponse') return [];
-      const witness = findBodyWitness(context, index, OBJECT_READS, [IGNORED]);
+      const witness = findBodyWitness(context, index, OBJECT_READS, [IGNORED_READS]);
       if (typeof witness !== 'object') return [];
       const at = ['rules', index, 'level'];
       const verbs = READS.filter((verb) => !policyRule.verbs?.length || policyRule.verbs.includes(verb));

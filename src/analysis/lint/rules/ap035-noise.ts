@@ -50,13 +50,16 @@ export const rule: LintRule = {
   },
 };
 
-interface Noise {
+interface NoiseSource {
   name: string;
   witness: Witness;
 }
 
 /** Reports the finding on the rule that records the most kinds of noise. */
-function reportNoise({ formatRule }: LintContext, recorded: readonly [Noise, ...Noise[]]): RawFinding {
+function reportNoise(
+  { formatRule }: LintContext,
+  recorded: readonly [NoiseSource, ...NoiseSource[]],
+): RawFinding {
   const first = recorded[0].witness.rule;
   const byRule = [...Map.groupBy(recorded, ({ witness }) => witness.rule)];
   const [rule, kinds] = byRule.toSorted(([, a], [, b]) => b.length - a.length)[0] ?? [first, recorded];

@@ -1,4 +1,4 @@
-import { hasVerb } from '../../../policy/kubernetes-api.ts';
+import { isVerbSupported } from '../../../policy/kubernetes-api.ts';
 import type { GroupResources } from '../../../policy/types.ts';
 import { appendItems } from '../fix.ts';
 import { adviseOnGap, findGap, listLaterExamples } from '../gaps.ts';
@@ -61,7 +61,7 @@ function selectCollections({
     .map((name) => name.replace(/\/\*$/, ''))
     .filter((resource) => {
       const target = { apiGroup: group, resource, subresource: '', verb: VERB };
-      return !resource.includes('/') && hasVerb({ ...target, isResourceRequest: true });
+      return !resource.includes('/') && isVerbSupported({ ...target, isResourceRequest: true });
     });
   return names.length === 0 || resourceNames.length > 0 ? [] : [{ group, resources: names }];
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import type { RequestAttributes } from '../../../../src/policy/evaluate.ts';
-import { hasVerb } from '../../../../src/policy/kubernetes-api.ts';
+import { isVerbSupported } from '../../../../src/policy/kubernetes-api.ts';
 import { AUTHENTICATED, UNAUTHENTICATED } from '../../../../src/analysis/request-space/accounts.ts';
 import { plainVocabulary, arbitraryPolicy } from '../../support/arbitraries/policies.ts';
 
@@ -71,6 +71,6 @@ export function listAllRequests(): RequestAttributes[] {
   ];
   return targets
     .flatMap((what) => VERBS.map((verb) => ({ ...what, verb })))
-    .filter(hasVerb)
+    .filter(isVerbSupported)
     .flatMap((what) => IDENTITIES.map((who) => ({ ...what, ...who })));
 }

@@ -1,8 +1,12 @@
 import fc from 'fast-check';
-import { hasVerb } from '../../../../src/policy/kubernetes-api.ts';
+import { isVerbSupported } from '../../../../src/policy/kubernetes-api.ts';
 import { type RequestAttributes, compilePolicy, compileRule } from '../../../../src/policy/evaluate.ts';
-import { PolicyPair, type OverlapQuery, type Overlaps } from '../../../../src/analysis/request-space/pair.ts';
-import type { Bounds } from '../../../../src/analysis/request-space/solver.ts';
+import {
+  PolicyPair,
+  type OverlapQuery,
+  type OverlapResult,
+} from '../../../../src/analysis/request-space/pair.ts';
+import type { WorkLimits } from '../../../../src/analysis/request-space/solver.ts';
 import type { AuditPolicy, PolicyRule } from '../../../../src/policy/types.ts';
 import { plainPolicy } from '../../support/arbitraries/policies.ts';
 import { listAllRequests, validRequest, smallPolicy } from './small-world.ts';
@@ -10,9 +14,9 @@ import { listAllRequests, validRequest, smallPolicy } from './small-world.ts';
 const rules = (...list: Partial<PolicyRule>[]): AuditPolicy => ({
   rules: list.map((rule) => ({ level: 'Metadata', ...rule })),
 });
-const overlaps = (a: AuditPolicy, b: AuditPolicy, options: Bounds & OverlapQuery = {}) =>
+const overlaps = (a: AuditPolicy, b: AuditPolicy, options: WorkLimits & OverlapQuery = {}) =>
   new PolicyPair(a, b, options).overlaps(options);
-const listPairs = ({ found }: Overlaps) => found.map(({ a, b }) => [a, b]);
+const listPairs = ({ found }: OverlapResult) => found.map(({ a, b }) => [a, b]);
 
 /** Returns the pairs of rules that decide these requests, in the order of `overlaps`. Requests that no rule matches come last. */
 function listDecidingPairs(
@@ -34,7 +38,7 @@ function listDecidingPairs(
   );
 }
 
-function expectValidWitnesses(a: AuditPolicy, b: AuditPolicy, found: Overlaps): void {
+function expectValidWitnesses(a: AuditPolicy, b: AuditPolicy, found: OverlapResult): void {
   const [decideA, decideB] = [compilePolicy(a), compilePolicy(b)];
   const real = found.found.map(({ request }) => [decideA(request).rule, decideB(request).rule]);
   expect(real).toEqual(listPairs(found));
@@ -112,7 +116,7 @@ describe('overlapping rules in two policies', () => {
   });
 
   test('the overlap search finds the same pairs of rules as evaluating each request individually', () => {
-    const requests = listAllRequests().filter(hasVerb);
+    const requests = listAllRequests().filter(isVerbSupported);
     fc.assert(
       fc.property(smallPolicy, smallPolicy, (a, b) => {
         const found = overlaps(a, b);
@@ -159,7 +163,7 @@ describe('overlapping rules in two policies', () => {
     const none = [{ resources: [{ group: '*', resources: ['*/log'] }] }, { verbs: ['list'], users: ['bob'] }];
     const isOut = none.map((pattern) => compileRule({ level: '', ...pattern }));
     const requests = listAllRequests()
-      .filter(hasVerb)
+      .filter(isVerbSupported)
       .filter(
         (one) => (one.isResourceRequest || one.user === null) && !isOut.some((matches) => matches(one)),
       );
@@ -181,7 +185,7 @@ describe('overlapping rules in two policies', () => {
     ];
     const isRelevant = patterns.map((pattern) => compileRule({ level: '', ...pattern }));
     const requests = listAllRequests()
-      .filter(hasVerb)
+      .filter(isVerbSupported)
       .filter((one) => isRelevant.some((matches) => matches(one)));
     fc.assert(
       fc.property(smallPolicy, smallPolicy, (a, b) => {

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { hasVerb } from '../../../../src/policy/kubernetes-api.ts';
+import { isVerbSupported } from '../../../../src/policy/kubernetes-api.ts';
 import type { RequestAttributes } from '../../../../src/policy/evaluate.ts';
 import { plainVocabulary, arbitraryPolicy, request } from '../../support/arbitraries/policies.ts';
 
@@ -11,7 +11,7 @@ export const validRequest = request.filter(
   (one) =>
     ![one.resource, one.subresource].some((part) => part.includes('/')) &&
     ![one.user, ...one.groups].includes('*') &&
-    hasVerb(one),
+    isVerbSupported(one),
 );
 
 const words = (...choices: string[]) => fc.constantFrom(...choices);

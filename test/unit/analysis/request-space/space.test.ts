@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { hasVerb } from '../../../../src/policy/kubernetes-api.ts';
+import { isVerbSupported } from '../../../../src/policy/kubernetes-api.ts';
 import { type RequestAttributes, compilePolicy, compileRule } from '../../../../src/policy/evaluate.ts';
 import type { RequestPattern } from '../../../../src/analysis/request-space/request-condition.ts';
 import { RequestSpace } from '../../../../src/analysis/request-space/space.ts';
@@ -173,7 +173,7 @@ describe('unreachable rules', () => {
         const reached = new Set(requests.map((one) => decide(one).rule));
         for (const index of (policy.rules ?? []).keys())
           expect([index, space.reach(index).state === 'reachable']).toEqual([index, reached.has(index)]);
-        const isLeft = requests.some((one) => hasVerb(one) && decide(one).rule === -1);
+        const isLeft = requests.some((one) => isVerbSupported(one) && decide(one).rule === -1);
         expect(space.findRequest(-1, {}) !== undefined).toBe(isLeft);
       }),
       { numRuns: 400 },
@@ -240,7 +240,7 @@ describe('findRequest', () => {
   ];
 
   test('findRequest agrees with evaluating each request individually', () => {
-    const requests = listAllRequests().filter(hasVerb);
+    const requests = listAllRequests().filter(isVerbSupported);
     fc.assert(
       fc.property(smallPolicy, (policy) => {
         const space = new RequestSpace(policy);
