@@ -7,7 +7,7 @@ import { POLICY_API_VERSION, POLICY_KIND } from '../policy/decode/policy.ts';
 import type { AuditPolicy } from '../policy/types.ts';
 import { html, type Html } from '../logs/report/html.ts';
 import { renderHtmlTable } from '../logs/report/parts.ts';
-import type { NoisePolicy, Simulate } from '../logs/simulate/suggest/against-log.ts';
+import type { NoisePolicy, Simulator } from '../logs/simulate/suggest/against-log.ts';
 import { suggestPolicyChanges } from '../logs/simulate/suggest/against-policy.ts';
 import { describeActivities, createActivityLabels } from '../logs/simulate/evaluate/groups.ts';
 import { totalBytes } from '../logs/simulate/evaluate/reliability.ts';
@@ -77,7 +77,7 @@ export function renderSuggestions(
   given: AuditPolicy,
   content: PolicyContent,
   text: string,
-  simulate: Simulate,
+  simulate: Simulator,
 ): Html {
   const { log, policies } = simulate({ policies: [given] });
   const [written] = policies;

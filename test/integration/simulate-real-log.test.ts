@@ -1,6 +1,6 @@
 import { explainMissingBody } from '../../src/analysis/recorded-bodies.ts';
 import type { AuditPolicy } from '../../src/policy/types.ts';
-import type { RuleResult, Simulation, Unknown } from '../../src/logs/simulate/model/result.ts';
+import type { RuleResult, Simulation, Caveat } from '../../src/logs/simulate/model/result.ts';
 import { diffEvents } from '../support/audit-log/differences.ts';
 import { maskLine } from '../support/audit-log/mask.ts';
 import {
@@ -185,7 +185,7 @@ describe('on a recording that is missing a stage and most bodies', () => {
 function findFalseClaims(
   rules: ReadonlyMap<number, RuleResult>,
   truth: Volumes,
-  open: readonly Unknown['reason'][] = [],
+  open: readonly Caveat['reason'][] = [],
 ): string[] {
   return [...rules].flatMap(([number, { written, estimated, unknown, level }]) => {
     const { events, bytes } = truth[number] ?? { events: 0, bytes: 0 };

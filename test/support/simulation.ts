@@ -8,7 +8,7 @@ import type {
   Activity,
   Cell,
   Change,
-  Count,
+  NamedVolume,
   PolicyResult,
   RuleResult,
   Simulation,
@@ -352,7 +352,7 @@ function buildRuleResult(rule: number, levels: Levels): RuleResult {
   const rows = ROWS.filter((row) => getRuleNumber(row, levels) === rule);
   const seen = sumVolumes(rows.map(getRecordedVolume));
   const written = sumVolumes(rows.map((row) => computeWrittenVolume(row, levels)));
-  const counts = (index: 0 | 2): Count[] =>
+  const counts = (index: 0 | 2): NamedVolume[] =>
     rows.slice(0, 10).map((row) => ({ name: row[index], ...getRecordedVolume(row) }));
   return {
     rule,

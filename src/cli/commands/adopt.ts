@@ -56,7 +56,7 @@ Until this project's CRDs are installed, policies can only be supplied with -f.
 Exit code: 0 no rollout and nothing rejected, 1 a rollout (now or later) or a
 rejection, 2 usage error, or the management cluster cannot be read.`;
 
-const IMPACTS: View<ClusterImpact> = {
+const IMPACT_VIEW: View<ClusterImpact> = {
   list: 'clusters',
   resource: 'clusterdeployment.k0rdent.mirantis.com',
   columns: [
@@ -179,7 +179,7 @@ function print(
   const summary = summarize(impacts);
   const isTable = options.output === undefined || options.output === 'wide';
   if (impacts.length > 0 || !isTable)
-    new Printer(IMPACTS, options, io).printAll(impacts, {
+    new Printer(IMPACT_VIEW, options, io).printAll(impacts, {
       references: references.map(referenceToJson),
       summary,
     });
@@ -189,19 +189,19 @@ function print(
   else io.out(`\n${formatSummary(impacts.length, summary)}\n`);
 }
 
-interface Summary {
+interface ForecastSummary {
   willRoll: number;
   byOutlook: Readonly<Record<string, number>>;
 }
 
-function summarize(impacts: readonly ClusterImpact[]): Summary {
+function summarize(impacts: readonly ClusterImpact[]): ForecastSummary {
   return {
     willRoll: impacts.filter(({ willRoll }) => willRoll).length,
     byOutlook: countLabels(impacts.map(({ outlook }) => outlook).sort()),
   };
 }
 
-function formatSummary(clusters: number, { willRoll, byOutlook }: Summary): string {
+function formatSummary(clusters: number, { willRoll, byOutlook }: ForecastSummary): string {
   const rolls = willRoll === 0 ? 'no rollout' : `${count(willRoll, 'control plane')} would start a rollout`;
   return `${count(clusters, 'cluster')}: ${formatCounts(byOutlook)}; ${rolls}`;
 }

@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
 import type { EventLine } from '../../logs/audit-log/event-line.ts';
-import type { Decoded } from '../../logs/audit-log/json-text.ts';
+import type { DecodedText } from '../../logs/audit-log/json-text.ts';
 import { MAX_BODY_DEPTH, MAX_FIELD_DEPTH } from '../../logs/audit-log/nesting.ts';
 import { COLLECTORS, renderCollectorConfig, type Collector } from '../../logs/collectors/collector-text.ts';
 import { compilePolicy } from '../../policy/evaluate.ts';
@@ -174,7 +174,7 @@ async function filterLogs(
       if (lacksRequestBody || lacksResponseBody)
         bodyWarning = `The recording policy omits bodies that ${formatRule(decision.rule)} of ${title} records, such as those of ${verb} ${resource}.`;
     },
-    damaged: (problem: string, [text, encoding]: Decoded = ['', 'utf8']): void => {
+    damaged: (problem: string, [text, encoding]: DecodedText = ['', 'utf8']): void => {
       if (damaged++ === 0) first = problem;
       hasCutOff ||= text !== '';
       if (passesDamaged) print(text, encoding);

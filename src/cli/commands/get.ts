@@ -24,7 +24,7 @@ For the fields of -o json and -o yaml, run "${name} docs cli".
 Exit code: 0 success, 1 a name was not found, 2 usage error, or the management
 cluster cannot be read.`;
 
-const POLICIES: View<PolicyState> = {
+const POLICY_VIEW: View<PolicyState> = {
   list: 'policies',
   resource: 'clusterauditpolicy.k0rdent.mirantis.com',
   columns: [
@@ -42,7 +42,7 @@ const POLICIES: View<PolicyState> = {
   ],
 };
 
-const CLUSTERS: View<ClusterState> = {
+const CLUSTER_VIEW: View<ClusterState> = {
   list: 'clusters',
   resource: 'clusterdeployment.k0rdent.mirantis.com',
   columns: [
@@ -94,8 +94,8 @@ export function addGet(program: Command, io: Io, finish: Finish): void {
         const readClusters = () => selectClusters(fleet, selection, buildForecastSettings(options));
         const items: readonly NamespacedName[] =
           kind === 'policies'
-            ? await show(POLICIES, createFleetSource(fleet, readPolicies), options, io)
-            : await show(CLUSTERS, createFleetSource(fleet, readClusters), options, io);
+            ? await show(POLICY_VIEW, createFleetSource(fleet, readPolicies), options, io)
+            : await show(CLUSTER_VIEW, createFleetSource(fleet, readClusters), options, io);
         return {
           items,
           where: namespace === undefined ? 'any namespace' : `namespace "${namespace}"`,

@@ -5,11 +5,11 @@ import type { RunningCluster } from './running-policy.ts';
 
 /** Ordered from worst to best. */
 const RESULTS = ['broken', 'noPolicy', 'unknown', 'unconfirmed', 'kept'] as const;
-export type Result = (typeof RESULTS)[number];
+export type ComplianceResult = (typeof RESULTS)[number];
 
 /** Explains why a group of clusters does not meet a requirement. */
 export interface Finding {
-  result: Exclude<Result, 'kept'>;
+  result: Exclude<ComplianceResult, 'kept'>;
   /** Each entry has the form `namespace/name`. */
   clusters: string[];
   message: string;
@@ -22,7 +22,7 @@ export interface RequirementResult {
   rule: number;
   reason: string;
   isWarning: boolean;
-  result: Result;
+  result: ComplianceResult;
   /** The number of clusters that are known to meet the requirement. */
   kept: number;
   /** The time (RFC 3339) since which all compliant clusters have run their current policy. Null if unknown for any of them. */
@@ -94,11 +94,17 @@ function mergeFindings(findings: readonly Finding[]): Finding[] {
     .sort((a, b) => RESULTS.indexOf(a.result) - RESULTS.indexOf(b.result));
 }
 
-export type Summary = { result: Result; clusters: number } & Record<Result, number>;
+export type ComplianceSummary = { result: ComplianceResult; clusters: number } & Record<
+  ComplianceResult,
+  number
+>;
 
 /** Counts each cluster once, under its worst result. */
-export function summarizeCompliance(requirements: readonly RequirementResult[], clusters: number): Summary {
-  const worst = new Map<string, Result>();
+export function summarizeCompliance(
+  requirements: readonly RequirementResult[],
+  clusters: number,
+): ComplianceSummary {
+  const worst = new Map<string, ComplianceResult>();
   for (const finding of mergeFindings(requirements.flatMap(({ findings }) => findings)).reverse())
     for (const cluster of finding.clusters) worst.set(cluster, finding.result);
   const counts = { kept: clusters - worst.size, broken: 0, noPolicy: 0, unknown: 0, unconfirmed: 0 };

@@ -43,7 +43,7 @@ export async function follow<T extends NamespacedName>(
     ...(namespace === undefined ? {} : { namespaces: [namespace] }),
   });
   const watching = reflectors.run(signal);
-  await waitForFirstLists(fleet, signal);
+  await waitForInitialSync(fleet, signal);
   while (!signal.aborted) {
     const change = new Promise<void>((resolve) => (wake = resolve));
     try {
@@ -67,7 +67,7 @@ export async function follow<T extends NamespacedName>(
 }
 
 /** Waits for the caches of all readable kinds to sync, so that a current HelmRelease is never evaluated against a stale Cluster. */
-async function waitForFirstLists(fleet: Fleet, signal: AbortSignal): Promise<void> {
+async function waitForInitialSync(fleet: Fleet, signal: AbortSignal): Promise<void> {
   const skipped = [...fleet.notServed, ...fleet.unreadable];
   const isPending = (): boolean =>
     mapObservedKinds(

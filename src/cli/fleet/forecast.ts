@@ -34,9 +34,9 @@ export interface ForecastOptions {
   isChanged: boolean;
 }
 
-type Effect = Pick<ClusterImpact, 'outlook' | 'willRoll' | 'reason' | 'message'>;
+type ForecastEffect = Pick<ClusterImpact, 'outlook' | 'willRoll' | 'reason' | 'message'>;
 
-const PRUNED: Effect = {
+const PRUNED_EFFECT: ForecastEffect = {
   outlook: 'impossible',
   willRoll: false,
   reason: null,
@@ -72,9 +72,9 @@ export function forecastImpact(
 function forecastEffect(
   cluster: Assessment,
   { isChanged, isReferencePruned }: ForecastOptions,
-): Effect | undefined {
+): ForecastEffect | undefined {
   const hasReference = cluster.deployment.auditPolicy !== undefined;
-  if (isReferencePruned) return hasReference ? PRUNED : undefined;
+  if (isReferencePruned) return hasReference ? PRUNED_EFFECT : undefined;
   const byKcm = isChanged && cluster.isObserver ? forecastKcm(cluster) : undefined;
   if (byKcm !== undefined) return byKcm;
   const plan = planWithReason(cluster);
@@ -97,7 +97,7 @@ function planWithReason(cluster: Assessment): Plan {
 }
 
 /** KCM applies a change immediately, without any rollout checks. Returns undefined if KCM would not change anything. */
-function forecastKcm(cluster: Assessment): Effect | undefined {
+function forecastKcm(cluster: Assessment): ForecastEffect | undefined {
   const { deployed, deployment, desired, helmRelease, policy } = cluster;
   const { auditPolicy, deleting, dryRun } = deployment;
   if (auditPolicy !== undefined && policy === undefined) {

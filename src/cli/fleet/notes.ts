@@ -6,7 +6,7 @@ import { count, formatList } from '../../text/format.ts';
 import { wrap } from '../output/wrap.ts';
 
 /** Clusters with the same policy in one of these states usually have the same root cause, so only the first message is printed. */
-const SHARED_CAUSE: ReadonlySet<string> = new Set([
+const SHARED_CAUSE_STATES: ReadonlySet<string> = new Set([
   ...([
     'CanaryDeleted',
     'ChangeHalted',
@@ -61,7 +61,7 @@ export function formatNotes(
 
 /** A cluster whose Helm values have no policy gets a separate note, because it is not being audited while it waits. */
 function identifyCause({ helmRelease, message, policy, state, wave }: ClusterState): string {
-  if (!SHARED_CAUSE.has(state)) return message;
+  if (!SHARED_CAUSE_STATES.has(state)) return message;
   return JSON.stringify([policy, Boolean(helmRelease?.hash), state === 'ChangeQueued' ? wave : 0]);
 }
 

@@ -11,7 +11,7 @@ import { UsageError } from '../io.ts';
 import type { Fleet } from './read-fleet.ts';
 
 /** A `spec.auditPolicy` value and the policy that it resolves to. */
-export interface Reference {
+export interface ResolvedReference {
   name: string;
   policy: ClusterAuditPolicy | undefined;
   /** Set if the policy comes from the input files. */
@@ -24,8 +24,8 @@ export interface ChangedReference {
   namespace: string;
   name: string;
   /** The reference and its policy before the files were applied. */
-  from: Reference | undefined;
-  to: Reference | undefined;
+  from: ResolvedReference | undefined;
+  to: ResolvedReference | undefined;
 }
 
 /** Describes what applying the input files changes in a fleet. */
@@ -47,7 +47,7 @@ export function applyOverlay(
   policies: readonly DesiredPolicy[],
   deployments: readonly ClusterDeployment[],
 ): Overlay {
-  const readReference = (deployment: ClusterDeployment | undefined): Reference | undefined =>
+  const readReference = (deployment: ClusterDeployment | undefined): ResolvedReference | undefined =>
     deployment?.auditPolicy === undefined
       ? undefined
       : {

@@ -28,7 +28,7 @@ import { toState } from '../../operator/plan/status/state-names.ts';
 import { listChanged } from './follow.ts';
 import { compareByKey, isSelected, type Selection } from './selection.ts';
 import type { Session } from './session.ts';
-import type { Source } from './show.ts';
+import type { ItemSource } from './show.ts';
 
 const POLL_MS = 2000;
 
@@ -37,7 +37,7 @@ export function createReportSource(
   { client, clock }: Session,
   selection: Selection,
   adjust: (state: ClusterState) => ClusterState,
-): Source<ClusterState> {
+): ItemSource<ClusterState> {
   const { namespace, selector } = selection;
   const read = async (): Promise<ClusterState[]> => {
     const [deployments, reports] = await Promise.all([
@@ -100,7 +100,7 @@ export function deriveReportedState(
       configMap === null ? null : { name: configMap, hash: readField('written', 'configMap', 'hash') },
     helmRelease: { name, hash: deployed, rollOut: null },
     ...NO_FACTS,
-    ...(report && readRecordedFacts(report, deployed !== null)),
+    ...(report && readRecordedStatus(report, deployed !== null)),
     delivered: auditPolicy === undefined ? null : isDelivered,
     wave,
   };
@@ -124,7 +124,7 @@ function evaluate({ auditPolicy }: ClusterDeployment, report: ClusterAuditReport
   return { ok: false, state: isRemoval ? 'Clearing' : reason, message };
 }
 
-function readRecordedFacts(report: ClusterAuditReport, hasValues: boolean): Partial<ControlPlaneFacts> {
+function readRecordedStatus(report: ClusterAuditReport, hasValues: boolean): Partial<ControlPlaneFacts> {
   const changes = report.changes.map(toPastChange);
   const running = findRunningRevision(changes, {
     isVerified: report.verified !== undefined,

@@ -20,11 +20,11 @@ export interface RolloutState {
 }
 
 const HALTED = 'ChangeHalted';
-const SOAKS = 'soaks';
+const SOAKING = 'soaks';
 const STUCK = 'stuck';
-const CHANGING = ['RollingOut', 'RollInProgress'];
+const ROLLING_STATES = ['RollingOut', 'RollInProgress'];
 /** Clusters in these states proceed automatically once other clusters have finished. */
-const QUEUED = ['ChangeQueued', 'Pending'];
+const QUEUED_STATES = ['ChangeQueued', 'Pending'];
 
 export function listRollouts(clusters: readonly ClusterState[]): RolloutState[] {
   return groupByPolicy(clusters).flatMap((group) => summarizeRollout(group) ?? []);
@@ -37,7 +37,7 @@ export function summarizeRollout(group: readonly ClusterState[]): RolloutState |
   // Once every cluster is done, any remaining soak time no longer delays anything.
   const open = done === group.length ? [] : group.filter(({ ok, soaksUntil }) => !ok || soaksUntil !== null);
   const active = open.filter((cluster) =>
-    [...CHANGING, ...QUEUED, 'CanaryDeleted', SOAKS].includes(getRolloutStatus(cluster)),
+    [...ROLLING_STATES, ...QUEUED_STATES, 'CanaryDeleted', SOAKING].includes(getRolloutStatus(cluster)),
   );
   const waves = (active.length > 0 ? active : open).map(({ wave }) => wave);
   return {
@@ -53,14 +53,15 @@ export function summarizeRollout(group: readonly ClusterState[]): RolloutState |
 }
 
 function getRolloutStatus({ changes: [last], ok, state }: ClusterState): string {
-  if (ok) return SOAKS;
-  return last?.state === STUCK && CHANGING.includes(state) ? STUCK : state;
+  if (ok) return SOAKING;
+  return last?.state === STUCK && ROLLING_STATES.includes(state) ? STUCK : state;
 }
 
 function listBlockers(open: readonly ClusterState[]): RolloutState['heldUpBy'] {
   const hasBroken = open.some(({ state }) => state === FAILED_STATE);
   // Halted clusters wait for the broken cluster. If the broken cluster is not in this group, they need manual action.
-  const waitsForOthers = ({ state }: ClusterState) => (state === HALTED ? hasBroken : QUEUED.includes(state));
+  const waitsForOthers = ({ state }: ClusterState) =>
+    state === HALTED ? hasBroken : QUEUED_STATES.includes(state);
   return open
     .filter((cluster) => !waitsForOthers(cluster))
     .map((cluster) => ({ cluster: cluster.name, state: getRolloutStatus(cluster) }))
@@ -69,7 +70,7 @@ function listBlockers(open: readonly ClusterState[]): RolloutState['heldUpBy'] {
 
 /** Failures come first, then clusters that need manual action, then clusters that will finish on their own. */
 function rank(state: string): number {
-  return state === FAILED_STATE ? 0 : [...CHANGING, SOAKS].indexOf(state) + 2;
+  return state === FAILED_STATE ? 0 : [...ROLLING_STATES, SOAKING].indexOf(state) + 2;
 }
 
 export function groupByPolicy(clusters: readonly ClusterState[]): ClusterState[][] {
@@ -94,6 +95,6 @@ export function formatRollout(rollout: RolloutState, isAcrossNamespaces = false)
     if (first === undefined) return '';
     return ` ${what}: ${first.cluster}${more.length === 0 ? '' : ` and ${more.length} more`}.`;
   };
-  const changing = formatGroup('Changing', CHANGING);
-  return wrap(`${progress}${waves}${changing}${formatGroup('Soaking', [SOAKS])}`);
+  const changing = formatGroup('Changing', ROLLING_STATES);
+  return wrap(`${progress}${waves}${changing}${formatGroup('Soaking', [SOAKING])}`);
 }

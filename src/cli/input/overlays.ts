@@ -22,7 +22,7 @@ const KIND = 'ClusterAuditPolicy';
 /** Prevents infinite recursion when kustomizations include each other. */
 const MAX_LAYERS = 500;
 
-interface Id {
+interface ResourceId {
   name: string;
   namespace: string;
 }
@@ -31,16 +31,16 @@ interface Id {
 interface Resource {
   /** Undefined if a patch has deleted the object. */
   object: TracedValue<Input> | undefined;
-  id: Id;
+  id: ResourceId;
   /** A patch may also target the object by the name or namespace that it had in a base. */
-  formerIds: readonly Id[];
+  formerIds: readonly ResourceId[];
   patches: readonly Patch[];
   /** Explains why the result of the patches cannot be computed. */
   obstacle?: string;
 }
 
 /** A ClusterAuditPolicy with an overlay's patches applied. */
-export interface PatchedPolicy extends Id {
+export interface PatchedPolicy extends ResourceId {
   kustomization: Input;
   /** The file that the positions in `content` refer to. */
   source: Input;
@@ -117,7 +117,7 @@ function resolveWithoutBase(patch: Patch): Resource {
     : { ...resource, obstacle: `no local ${KIND} matches it` };
 }
 
-interface Build {
+interface BuildContext {
   reader: KustomizationReader;
   layersLeft: number;
 }
@@ -128,7 +128,7 @@ function resolvePaths({ value, folder }: Kustomization, ...fields: string[]): st
 }
 
 /** Returns the policies that a kustomization includes, before its own patches are applied. */
-async function buildResources(kustomization: Kustomization, build: Build): Promise<Resource[]> {
+async function buildResources(kustomization: Kustomization, build: BuildContext): Promise<Resource[]> {
   const resources: Resource[] = [];
   for (const path of resolvePaths(kustomization, 'resources', 'bases')) {
     const source = await build.reader.readFile(path);
@@ -152,7 +152,7 @@ function readResources(source: Input): Resource[] {
     }));
 }
 
-function readId(object: unknown): Id {
+function readId(object: unknown): ResourceId {
   const [name = '', namespace = ''] = ['name', 'namespace'].map((field) =>
     getString(object, 'metadata', field),
   );
@@ -160,7 +160,11 @@ function readId(object: unknown): Id {
 }
 
 /** Applies a kustomization's components, patches and name transformations in the same order as kustomize. */
-async function transform(bases: Resource[], kustomization: Kustomization, build: Build): Promise<Resource[]> {
+async function transform(
+  bases: Resource[],
+  kustomization: Kustomization,
+  build: BuildContext,
+): Promise<Resource[]> {
   const { value, patches } = kustomization;
   let resources = bases;
   for (const path of resolvePaths(kustomization, 'components')) {
@@ -168,7 +172,9 @@ async function transform(bases: Resource[], kustomization: Kustomization, build:
     if (component && build.layersLeft-- > 0) resources = await transform(resources, component, build);
   }
   const apply = (resource: Resource, patch: Patch) =>
-    resource.object !== undefined && selects(patch, resource) ? applyPatch(resource, patch) : resource;
+    resource.object !== undefined && targetsResource(patch, resource)
+      ? applyPatch(resource, patch)
+      : resource;
   const early = patches.filter(({ field }) => field !== 'patchesJson6902');
   const late = patches.filter(({ field }) => field === 'patchesJson6902');
   return resources.map((resource) => late.reduce(apply, rename(early.reduce(apply, resource), value)));
@@ -182,12 +188,12 @@ function rename(resource: Resource, kustomization: unknown): Resource {
   return { ...resource, id: { name: prefix + id.name + suffix, namespace }, formerIds: [...formerIds, id] };
 }
 
-function selects({ object, target }: Patch, { id, formerIds }: Resource): boolean {
+function targetsResource({ object, target }: Patch, { id, formerIds }: Resource): boolean {
   const ids = [...formerIds, id];
-  const getNamespace = ({ namespace }: Id) => namespace || 'default';
+  const getNamespace = ({ namespace }: ResourceId) => namespace || 'default';
   if (target === undefined) {
     const own = readId(object.value);
-    const isSame = (id: Id) => id.name === own.name && getNamespace(id) === getNamespace(own);
+    const isSame = (id: ResourceId) => id.name === own.name && getNamespace(id) === getNamespace(own);
     return findKnownKind(object) === KIND && ids.some(isSame);
   }
   const allows = (field: string, ...values: string[]) =>

@@ -37,12 +37,12 @@ function formatProblem(file: string, problem: Problem, lines: readonly string[],
   );
 }
 
-const LINES = new WeakMap<Input, readonly string[]>();
+const LINE_CACHE = new WeakMap<Input, readonly string[]>();
 
 /** Splits an input into lines. The result is cached, because a file may contain thousands of policies. */
 export function splitLines(source: Input): readonly string[] {
-  const lines = LINES.get(source) ?? source.text.split(LINE_BREAK);
-  LINES.set(source, lines);
+  const lines = LINE_CACHE.get(source) ?? source.text.split(LINE_BREAK);
+  LINE_CACHE.set(source, lines);
   return lines;
 }
 
@@ -55,7 +55,7 @@ export function formatWithExcerpt(
 ): string {
   if (position === undefined) return `${file}: ${message}`;
   const { line, column } = position;
-  const { text, caretAt } = cutExcerpt(lines[line - 1] ?? '', column);
+  const { text, caretAt } = extractExcerpt(lines[line - 1] ?? '', column);
   const gutter = ' '.repeat(String(line).length);
   return [
     `${file}:${line}:${column}: ${message}`,
@@ -65,7 +65,7 @@ export function formatWithExcerpt(
 }
 
 /** Returns the part of a line around `column` (1-based, in code points), and the terminal column at which to draw the caret. */
-function cutExcerpt(line: string, column: number): { text: string; caretAt: number } {
+function extractExcerpt(line: string, column: number): { text: string; caretAt: number } {
   const characters = Array.from(line);
   const place = Math.min(column - 1, characters.length);
   const isLong = characters.length > EXCERPT_COLUMNS;

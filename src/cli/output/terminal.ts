@@ -56,4 +56,4 @@ function hex(number: number, digits: number): string {
 /* The symbols that the flux CLI uses for success, failure and information. */
 export const TICK = '✔';
 export const CROSS = '✗';
-export const MARKER = '►';
+export const INFO_MARK = '►';

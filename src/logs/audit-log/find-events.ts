@@ -1,19 +1,19 @@
 import { HardWrappedEvent } from './hard-wrapped-event.ts';
 import { type EventLine, tryReadEventLine } from './event-line.ts';
-import { type Decoded, tryParse } from './json-text.ts';
+import { type DecodedText, tryParse } from './json-text.ts';
 import { MAX_VALUE_BYTES } from './line-framer.ts';
-import { identifyOtherFile, type Hint } from './other-files.ts';
+import { identifyOtherFile, type InputHint } from './other-files.ts';
 import { FragmentBuffer, type Source } from './source.ts';
-import { readLeftover, unwrapItems, unwrapJson, unwrapString } from './unwrappers.ts';
+import { readUnrecognizedText, unwrapItems, unwrapJson, unwrapString } from './unwrappers.ts';
 
 /** Receives the contents of a log. `place` is the position that the caller passed to `EventFinder.read`. */
 export interface EventSink<Place> {
   /** @param wrapper the field that the event was unwrapped from, or undefined for a native kube-apiserver line */
   event(event: EventLine, place: Place, wrapper: string | undefined): void;
   /** Reports an unreadable event. `message` never quotes the log. `text` is the raw event, or empty if it is unavailable. */
-  damaged(place: Place, message: string, text: Decoded): void;
+  damaged(place: Place, message: string, text: DecodedText): void;
   /** Reports a line that does not contain an audit event. The hint describes what the line contains instead. */
-  other(hint: Hint | undefined): void;
+  other(hint: InputHint | undefined): void;
 }
 
 const TOO_LARGE = `the JSON value is larger than ${MAX_VALUE_BYTES / 1024 / 1024} MiB; write one event per line, as jq -c does`;
@@ -52,7 +52,7 @@ export class EventFinder<Place> {
   }
 
   /** Reads one line and sends its events to the sink. Also returns the event if the line is a native kube-apiserver line. */
-  read(line: Decoded, place: Place): EventLine | undefined {
+  read(line: DecodedText, place: Place): EventLine | undefined {
     const [text, encoding] = line;
     if (this.#wrapped?.canAppend(text) === false) this.#abandonJoin(this.#wrapped);
     if (this.#wrapped !== undefined) this.#join(this.#wrapped, line, place);
@@ -74,7 +74,7 @@ export class EventFinder<Place> {
     this.#file.fragments.flushAll();
   }
 
-  #createSource(place: Place, encoding: Decoded[1] = 'utf8'): Source {
+  #createSource(place: Place, encoding: DecodedText[1] = 'utf8'): Source {
     return {
       event: (event, wrapper) => this.#sink.event(event, place, wrapper),
       damaged: (message, text) => this.#sink.damaged(place, message, text),
@@ -87,7 +87,7 @@ export class EventFinder<Place> {
   }
 
   /** Appends a line to a hard-wrapped event, and reads the event once it is complete. */
-  #join(wrapped: HardWrappedEvent<Place>, line: Decoded, place: Place): void {
+  #join(wrapped: HardWrappedEvent<Place>, line: DecodedText, place: Place): void {
     this.#wrapped = wrapped;
     const ended = wrapped.add(line, place);
     if (ended === undefined) return;
@@ -109,9 +109,10 @@ export class EventFinder<Place> {
   }
 
   /** Reads a line that no unwrapper recognized. The line may still be an item of a JSON array. */
-  #readSingleLine(line: Decoded, place: Place): void {
+  #readSingleLine(line: DecodedText, place: Place): void {
     const source = this.#createSource(place);
-    if (!/^\s*\[|[,\]]\s*$/.test(line[0]) || !unwrapItems(line[0], source)) readLeftover(line, source);
+    if (!/^\s*\[|[,\]]\s*$/.test(line[0]) || !unwrapItems(line[0], source))
+      readUnrecognizedText(line, source);
   }
 
   /**
@@ -135,7 +136,7 @@ export class EventFinder<Place> {
       const source = this.#createSource(place);
       if (isTooLarge) source.damaged(TOO_LARGE, ['', 'utf8']);
       else if (/\w/.test(whole) && !unwrapJson(whole, source) && !unwrapItems(whole, source))
-        readLeftover([whole.trimEnd(), 'utf8'], source);
+        readUnrecognizedText([whole.trimEnd(), 'utf8'], source);
     });
     if (isLast) fragments.flush(MULTILINE_JSON);
     return true;

@@ -1,4 +1,4 @@
-import type { Decoded } from './json-text.ts';
+import type { DecodedText } from './json-text.ts';
 
 /** Limits the amount of text held in memory. Events that users paste from a terminal are shorter than this. */
 const MAX_LENGTH = 1024 * 1024;
@@ -7,7 +7,7 @@ const MAX_LENGTH = 1024 * 1024;
 const START = /^[^"{]{0,200}(?=\{"kind": ?"Event")/;
 
 interface Line<Place> {
-  line: Decoded;
+  line: DecodedText;
   place: Place;
 }
 
@@ -31,7 +31,7 @@ export class HardWrappedEvent<Place> {
   }
 
   /** Appends a line. Returns the complete event and the rest of the line, or undefined if more lines are needed. */
-  add(line: Decoded, place: Place): { whole: string; rest: string } | undefined {
+  add(line: DecodedText, place: Place): { whole: string; rest: string } | undefined {
     if (this.lines.length === 0) this.#prefix = START.exec(line[0])?.[0] ?? '';
     const text = line[0].startsWith(this.#prefix) ? line[0].slice(this.#prefix.length) : line[0];
     this.lines.push({ line, place });

@@ -96,10 +96,10 @@ export function splitCsvRow(row: string, separator: string): string[] {
 }
 
 /** Decoded text, together with the encoding that converts it back to the original bytes. */
-export type Decoded = [text: string, encoding: 'utf8' | 'latin1'];
+export type DecodedText = [text: string, encoding: 'utf8' | 'latin1'];
 
 /** Decodes UTF-8. Falls back to Latin-1 for invalid input, which occurs when a program splits a line mid-character. */
-export function decodeBytes(bytes: Buffer, start = 0, end = bytes.length): Decoded {
+export function decodeBytes(bytes: Buffer, start = 0, end = bytes.length): DecodedText {
   const text = bytes.toString('utf8', start, end);
   const isUtf8 = !text.includes('\ufffd') || Buffer.from(text).equals(bytes.subarray(start, end));
   return isUtf8 ? [text, 'utf8'] : [bytes.toString('latin1', start, end), 'latin1'];

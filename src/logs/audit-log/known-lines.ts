@@ -9,7 +9,7 @@ export interface LineMatch<Payload> {
   stageTimestamp: string;
 }
 
-interface KnownLine<Payload> {
+interface CachedLine<Payload> {
   bytes: DataView;
   /** For each byte, the class of bytes that a matching line may have at that position, or 0 if the byte must be identical. */
   mask: Uint8Array;
@@ -31,14 +31,14 @@ const HEAD =
 const TIMES = /,"requestReceivedTimestamp":"[\d:.TZ-]{27}","stageTimestamp":"[\d:.TZ-]{27}"$/;
 const ID_LENGTH = 36;
 const TIME_LENGTH = 27;
-const BEFORE_TIMES = ',"requestReceivedTimestamp":"'.length;
+const TIME_PREFIX_LENGTH = ',"requestReceivedTimestamp":"'.length;
 const TIMES_LENGTH = 2 * TIME_LENGTH + '","stageTimestamp":"'.length;
 const PARAMETERS = /(?:\?|\\u0026)(?:resourceVersion|timeout|timeoutSeconds)=([\dms]{1,18})/dg;
 const VERSIONS = /"resourceVersion":"(\d+)"/dg;
 const UIDS = /"uid":"([\da-f-]{36})"/dg;
 
 /** A byte offset that falls after the audit ID, regardless of the audit level. */
-const AFTER_ID = 121;
+const AFTER_ID_OFFSET = 121;
 /** The verb and the username fall within this many bytes after the URI. */
 const USER_BYTES = 96;
 const MIN_LINE_BYTES = 300;
@@ -52,8 +52,8 @@ const SLOTS = 1 << 16;
  * This is true of most lines, which then do not need to be parsed. All other bytes must be identical, so a client cannot pass off one
  * request as another, and every part of the event has the same size.
  */
-export class KnownLines<Payload> {
-  readonly #byHash = new Map<number, KnownLine<Payload>[]>();
+export class LineCache<Payload> {
+  readonly #byHash = new Map<number, CachedLine<Payload>[]>();
   #cachedBytes = 0;
   /** For each slot, the hash of the last unrecognized line and the number of times it has been seen. */
   readonly #missedHashes = new Int32Array(SLOTS);
@@ -62,10 +62,10 @@ export class KnownLines<Payload> {
   #view: DataView = new DataView(new ArrayBuffer(0));
 
   find(block: Buffer, start: number, end: number): LineMatch<Payload> | undefined {
-    if (this.#byHash.size === 0 || !hasUsualLength(end - start)) return undefined;
+    if (this.#byHash.size === 0 || !hasTypicalLength(end - start)) return undefined;
     const view = this.#getView(block);
     for (const known of this.#byHash.get(hashLine(view, start, end)) ?? []) {
-      if (known.mask.length !== end - start || !matchesKnownLine(known, view, start)) continue;
+      if (known.mask.length !== end - start || !matchesCachedLine(known, view, start)) continue;
       const [idOffset, timesOffset] = [start + known.idOffset, start + known.timesOffset];
       const times = block.toString('latin1', timesOffset, timesOffset + TIMES_LENGTH);
       return {
@@ -80,7 +80,7 @@ export class KnownLines<Payload> {
 
   /** Caches a parsed line that `find` did not recognize, if the line is worth caching. */
   learn(block: Buffer, start: number, end: number, event: EventLine, payload: Payload): void {
-    if (!hasUsualLength(end - start)) return;
+    if (!hasTypicalLength(end - start)) return;
     const hash = hashLine(this.#getView(block), start, end);
     if (!this.#isWorthLearning(hash)) return;
     const layout = getLayout(block.toString('latin1', start, end), event);
@@ -112,7 +112,7 @@ export class KnownLines<Payload> {
   }
 }
 
-function hasUsualLength(bytes: number): boolean {
+function hasTypicalLength(bytes: number): boolean {
   return bytes >= MIN_LINE_BYTES && bytes <= MAX_LINE_BYTES;
 }
 
@@ -120,7 +120,7 @@ function hasUsualLength(bytes: number): boolean {
 function hashLine(view: DataView, start: number, end: number): number {
   const last = Math.min(end, start + 1000) - USER_BYTES;
   let hash = end - start;
-  let at = start + AFTER_ID;
+  let at = start + AFTER_ID_OFFSET;
   // Hash up to the query string, or up to the quote that precedes `,"verb"`.
   for (; at < last; at++) {
     const byte = view.getUint8(at);
@@ -134,7 +134,7 @@ function hashLine(view: DataView, start: number, end: number): number {
   return hash >> 2;
 }
 
-function matchesKnownLine({ bytes, mask }: KnownLine<unknown>, view: DataView, start: number): boolean {
+function matchesCachedLine({ bytes, mask }: CachedLine<unknown>, view: DataView, start: number): boolean {
   const { length } = mask;
   for (let at = 0; at < length;) {
     // Compare eight bytes at a time as doubles. This is safe: only 0 and -0 are equal with different bits, and JSON has no NUL bytes.
@@ -148,7 +148,7 @@ function matchesKnownLine({ bytes, mask }: KnownLine<unknown>, view: DataView, s
 }
 
 /** Computes which bytes of a Latin-1 line may vary. Returns undefined if the line was reformatted, as its offsets are unreliable. */
-function getLayout(text: string, line: EventLine): Omit<KnownLine<never>, 'bytes' | 'payload'> | undefined {
+function getLayout(text: string, line: EventLine): Omit<CachedLine<never>, 'bytes' | 'payload'> | undefined {
   const { event, requestObject, responseObject } = line;
   const [, id, query] = HEAD.exec(text)?.indices ?? [];
   if (id === undefined || query === undefined || !isCanonical(line, text.length)) return undefined;
@@ -156,7 +156,7 @@ function getLayout(text: string, line: EventLine): Omit<KnownLine<never>, 'bytes
     json === undefined ? 0 : Buffer.byteLength(`,"${field}":${json}`);
   const annotations = event.annotations === undefined ? undefined : toGoJson(event.annotations);
   const timesEnd = text.length - '}'.length - measureField('annotations', annotations);
-  const bodiesEnd = timesEnd - '"'.length - TIMES_LENGTH - BEFORE_TIMES;
+  const bodiesEnd = timesEnd - '"'.length - TIMES_LENGTH - TIME_PREFIX_LENGTH;
   if (!TIMES.test(text.slice(bodiesEnd, timesEnd))) return undefined;
   const bodies =
     measureField('requestObject', requestObject) + measureField('responseObject', responseObject);
@@ -177,7 +177,7 @@ function getLayout(text: string, line: EventLine): Omit<KnownLine<never>, 'bytes
   allowMatches(DIGIT, VERSIONS, query[1], bodiesEnd - bodies);
   allowClass(DIGIT, bodiesEnd - bodies, timesEnd);
   allowMatches(HEX, UIDS, query[1], bodiesEnd);
-  return { mask, idOffset: id[0], timesOffset: bodiesEnd + BEFORE_TIMES };
+  return { mask, idOffset: id[0], timesOffset: bodiesEnd + TIME_PREFIX_LENGTH };
 }
 
 function isCanonical(line: EventLine, bytes: number): boolean {

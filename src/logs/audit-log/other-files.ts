@@ -4,7 +4,7 @@ const AUDIT_LOG = 'kube-apiserver writes its audit log to the file set by --audi
 export const TABLE_HEADER = /(?:^|[,;|│\t]) *"?\w*audit_?id"? *(?:[,;|│\t]|$)/i;
 
 /** Describes an input that does not contain any audit events. */
-export interface Hint {
+export interface InputHint {
   /** Explains what the input is and what a command-line user should do. */
   answer: string;
   /** Lets callers other than the CLI identify the input and give their own advice. */
@@ -12,7 +12,7 @@ export interface Hint {
 }
 
 /** Files that users mistake for audit logs. Each entry has a pattern unique to that kind of file, and advice for the user. */
-const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string, code?: Hint['code']])[] = [
+const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string, code?: InputHint['code']])[] = [
   [
     /\bprotoPayload\b/,
     'These are Google Cloud Logging entries, and GKE does not expose raw audit events. Record on a cluster whose audit policy you control.',
@@ -55,7 +55,7 @@ const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string, code?: H
 /** Only the start of a line is searched, because the patterns appear early and a line can be up to 128 MiB long. */
 const MAX_LENGTH = 10_000;
 
-export function identifyOtherFile(text: string): Hint | undefined {
+export function identifyOtherFile(text: string): InputHint | undefined {
   const head = text.slice(0, MAX_LENGTH);
   const [, answer, code] = OTHER_FILES.find(([pattern]) => pattern.test(head)) ?? [];
   return answer === undefined ? undefined : { answer, ...(code && { code }) };

@@ -1,12 +1,12 @@
 import type { EventLine } from './event-line.ts';
-import { type Decoded, decodeBytes } from './json-text.ts';
+import { type DecodedText, decodeBytes } from './json-text.ts';
 import { MAX_VALUE_BYTES } from './line-framer.ts';
 
 /** Tracks where a piece of content came from. Each unwrapper passes it along with the extracted content. */
 export interface Source {
   /** The `EventSink` methods, bound to the line on which the content starts. */
   event: (event: EventLine, wrapper: string | undefined) => void;
-  damaged: (message: string, text: Decoded) => void;
+  damaged: (message: string, text: DecodedText) => void;
   other: (text: string) => void;
   /** State that is shared by all lines of the file. */
   file: { fragments: FragmentBuffer; isTable: boolean; lineColumn?: { index: number; separator: string } };
@@ -15,22 +15,22 @@ export interface Source {
   depth: number;
   /** The name of the field that contains the content, if any. */
   wrapper?: string;
-  encoding: Decoded[1];
+  encoding: DecodedText[1];
 }
 
 /** Receives the joined text, which is truncated if `isTooLarge` is set. */
-type OnJoined = (whole: Decoded, isTooLarge: boolean) => void;
+type JoinCallback = (whole: DecodedText, isTooLarge: boolean) => void;
 
 /** Reassembles text that is split across several lines, with one buffer per stream. */
 export class FragmentBuffer {
-  readonly #streams = new Map<string, { fragments: Decoded[]; size: number; read: OnJoined }>();
+  readonly #streams = new Map<string, { fragments: DecodedText[]; size: number; read: JoinCallback }>();
 
   has(stream: string): boolean {
     return this.#streams.has(stream);
   }
 
   /** @param read the callback for the joined text; only used for the stream's first fragment */
-  add(stream: string, fragment: Decoded, read: OnJoined): void {
+  add(stream: string, fragment: DecodedText, read: JoinCallback): void {
     const text = this.#streams.get(stream) ?? { fragments: [], size: 0, read };
     this.#streams.set(stream, text);
     text.size += fragment[0].length;
@@ -50,7 +50,7 @@ export class FragmentBuffer {
 }
 
 /** Joins raw bytes when necessary, because a multi-byte character may be split across two fragments. */
-function joinFragments(fragments: readonly Decoded[]): Decoded {
+function joinFragments(fragments: readonly DecodedText[]): DecodedText {
   if (fragments.every(([, encoding]) => encoding === 'utf8'))
     return [fragments.map(([text]) => text).join(''), 'utf8'];
   return decodeBytes(Buffer.concat(fragments.map((fragment) => Buffer.from(...fragment))));

@@ -3,7 +3,7 @@ import { isBareEvent, tryReadEventLine } from './event-line.ts';
 import {
   splitCsvRow,
   decodeCsvField,
-  type Decoded,
+  type DecodedText,
   decodeBytes,
   findObjectEnd,
   findStringEnd,
@@ -54,7 +54,7 @@ const LINE_FIELDS = ['_msg', 'message', 'log', 'msg', '_raw', 'line', '@message'
 const CLIENT_CONTROLLED = /(?:request|response)object|user.?agent|ur[il]$/i;
 /** Matches `auditID` as a JSON key, including when it is escaped inside a string or a CSV cell. */
 const AUDIT_ID = /auditID[\\"]+ ?:/i;
-const DAMAGED = 'the audit event is damaged or cut off';
+const DAMAGED_MESSAGE = 'the audit event is damaged or cut off';
 const OMITTED_BY_JOURNALCTL = 'journalctl omitted a long message that may be an event; add --all';
 
 /** Returns whether the text contains an event or a line fragment. */
@@ -91,8 +91,8 @@ export function unwrapJson(untrimmed: string, source: Source): boolean {
   if (parts.length === 1) return false;
   for (const [index, part] of parts.entries())
     // If the start of the line is missing, what looks like an event in the first part may actually be nested inside a body.
-    if (index === 0 && tryParse(part) === undefined) source.damaged(DAMAGED, [part, source.encoding]);
-    else if (!unwrapJson(part, source)) readLeftover([part, source.encoding], source);
+    if (index === 0 && tryParse(part) === undefined) source.damaged(DAMAGED_MESSAGE, [part, source.encoding]);
+    else if (!unwrapJson(part, source)) readUnrecognizedText([part, source.encoding], source);
   return true;
 }
 
@@ -199,7 +199,7 @@ function unwrapLineField(record: JsonObject, source: Source): true | undefined {
     const mayBeDocker = isOpen && 'stream' in record;
     // CRI marks a partial line with `logtag`, and journald marks it with `_LINE_BREAK`.
     const isMarked = record.logtag === 'P' || record._LINE_BREAK === 'line-max';
-    const isSplit = isMarked || (mayBeDocker && hasDockerSize(text));
+    const isSplit = isMarked || (mayBeDocker && isDockerChunkSize(text));
     if (isSplit || source.file.fragments.has(stream))
       return joinFragment(text, !isSplit && !isOpen, inner) || undefined;
     if (unwrapString(text, inner) || (mayBeDocker && AUDIT_ID.test(text) && joinFragment(text, false, inner)))
@@ -209,7 +209,7 @@ function unwrapLineField(record: JsonObject, source: Source): true | undefined {
 }
 
 /** Docker splits lines at 16 KiB. If that splits a character, each of its bytes (up to three) is replaced with U+FFFD. */
-function hasDockerSize(text: string): boolean {
+function isDockerChunkSize(text: string): boolean {
   const excess = Buffer.byteLength(text) - 16 * 1024;
   return excess >= 0 && excess <= 6;
 }
@@ -265,10 +265,10 @@ function unwrapList(values: readonly unknown[], source: Source): boolean {
   const missed = values.filter((value) => !unwrapValue(value, source));
   if (missed.length === values.length) return false;
   for (const line of missed)
-    if (typeof line === 'string' && AUDIT_ID.test(line)) source.damaged(DAMAGED, [line, 'utf8']);
+    if (typeof line === 'string' && AUDIT_ID.test(line)) source.damaged(DAMAGED_MESSAGE, [line, 'utf8']);
   // Use only the field names to detect a damaged event, because a client may control the values.
   for (const record of missed.filter(isObject))
-    readLeftover([`${Object.keys(record).join('":')}":`, 'utf8'], source, serializeRecord(record));
+    readUnrecognizedText([`${Object.keys(record).join('":')}":`, 'utf8'], source, serializeRecord(record));
   return true;
 }
 
@@ -283,9 +283,9 @@ function joinFragment(text: string, isLast: boolean, source: Source): boolean {
   return true;
 }
 
-function readJoined([untrimmed, encoding]: Decoded, source: Source): void {
+function readJoined([untrimmed, encoding]: DecodedText, source: Source): void {
   const text = untrimmed.trim();
-  if (!unwrapString(text, { ...source, encoding })) readLeftover([text, encoding], source);
+  if (!unwrapString(text, { ...source, encoding })) readUnrecognizedText([text, encoding], source);
 }
 
 /** @param text the original JSON, if it contains only the event */
@@ -318,7 +318,7 @@ const MAX_DAMAGED = 3;
  * body or a User-Agent header.
  * @param shown the text to report instead of `line`
  */
-export function readLeftover(line: Decoded, source: Source, shown = line): void {
+export function readUnrecognizedText(line: DecodedText, source: Source, shown = line): void {
   const [text, encoding] = line;
   let [done, damaged, rest] = [0, 0, ''];
   for (const { index } of text.matchAll(EVENT_START)) {
@@ -331,19 +331,19 @@ export function readLeftover(line: Decoded, source: Source, shown = line): void 
       done = end;
     } else if (damaged++ === 0) done = index;
   }
-  if (damaged > 0) source.damaged(DAMAGED, [rest + text.slice(done), encoding]);
+  if (damaged > 0) source.damaged(DAMAGED_MESSAGE, [rest + text.slice(done), encoding]);
   else if (done > 0) return;
-  else if (AUDIT_ID.test(text) || EVENT_TAIL.test(text)) source.damaged(DAMAGED, shown);
+  else if (AUDIT_ID.test(text) || EVENT_TAIL.test(text)) source.damaged(DAMAGED_MESSAGE, shown);
   else if (text.endsWith(' blob data]')) source.damaged(OMITTED_BY_JOURNALCTL, ['', 'utf8']);
   else source.other(text);
 }
 
-function serializeRecord(record: JsonObject): Decoded {
+function serializeRecord(record: JsonObject): DecodedText {
   return [tryToGoJson(record) ?? '', 'utf8'];
 }
 
 /** journalctl prints a field as an array of bytes if the field contains an unprintable character. */
-function decodeLineField(value: unknown): Decoded | undefined {
+function decodeLineField(value: unknown): DecodedText | undefined {
   if (typeof value === 'string') return [value, 'utf8'];
   const isBytes = Array.isArray(value) && value.every((byte) => typeof byte === 'number');
   return isBytes ? decodeBytes(Buffer.from(value)) : undefined;

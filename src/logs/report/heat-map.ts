@@ -2,7 +2,14 @@ import { sumVolumes } from '../simulate/model/outcome.ts';
 import type { Cell, Volume } from '../simulate/model/result.ts';
 import { formatBytes, formatCount } from '../../text/format.ts';
 import { html, type Html } from './html.ts';
-import { clip, MAX_POLICIES, renderFold, renderOmitted, renderName, type ReportEntry } from './parts.ts';
+import {
+  clip,
+  MAX_POLICIES,
+  renderCollapsible,
+  renderOmitted,
+  renderName,
+  type ReportEntry,
+} from './parts.ts';
 
 const MAX_RESOURCES = 30;
 const MAX_VERBS = 12;
@@ -18,7 +25,7 @@ export function renderHeatMaps(entries: readonly ReportEntry[]): Html {
 function renderHeatMap(name: string, cells: readonly Cell[], max: number): Html {
   const map = buildHeatMap(cells);
   const size = `${formatCount(map.rows.length, 'resource')} and ${formatCount(map.verbs.length, 'verb')}`;
-  return renderFold(name, `heat map of ${size}`, renderGrid(name, map, max));
+  return renderCollapsible(name, `heat map of ${size}`, renderGrid(name, map, max));
 }
 
 function renderGrid(name: string, { verbs, rows, left }: HeatMap, max: number): Html {

@@ -2,7 +2,7 @@ import { listLogNotes, describeRecordingPolicy } from '../simulate/evaluate/log-
 import type { LogSummary, Simulation } from '../simulate/model/result.ts';
 import { formatBytes, formatCount, formatDuration, formatTime } from '../../text/format.ts';
 import { html, type Html } from './html.ts';
-import { clip, renderFold, renderOmitted } from './parts.ts';
+import { clip, renderCollapsible, renderOmitted } from './parts.ts';
 
 const MAX_FILES = 20;
 
@@ -27,6 +27,6 @@ export function renderLogDetails({ log, policies }: Simulation, hasOptions: bool
     </ul>
     ${renderOmitted(problems.count - problems.first.length, 'part')}`;
   return html`${notes.map((text) => html`<p>${clip(text, 600)}</p>`)}
-  ${renderFold('Files', `${formatCount(files.length, 'file')}, ${formatBytes(log.bytes)}`, fileList)}
-  ${problems.count > 0 && renderFold('Errors', `${formatCount(problems.count, 'part')} could not be read`, problemList)}`;
+  ${renderCollapsible('Files', `${formatCount(files.length, 'file')}, ${formatBytes(log.bytes)}`, fileList)}
+  ${problems.count > 0 && renderCollapsible('Errors', `${formatCount(problems.count, 'part')} could not be read`, problemList)}`;
 }

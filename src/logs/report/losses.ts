@@ -10,11 +10,11 @@ import {
 import type { Change, Comparison, DetectionChange } from '../simulate/model/result.ts';
 import { formatChangeMarks } from '../simulate/evaluate/saving-text.ts';
 import { formatCount, formatList, formatNumber } from '../../text/format.ts';
-import { html, type Html, type Value } from './html.ts';
+import { html, type Html, type HtmlValue } from './html.ts';
 import {
   clip,
   MAX_POLICIES,
-  renderFold,
+  renderCollapsible,
   renderOmitted,
   renderName,
   sum,
@@ -49,7 +49,7 @@ function renderComparison(entries: readonly ReportEntry[], comparison: Compariso
     ${renderCollapsed('More security-relevant losses', lost.slice(MAX_VISIBLE_ROWS))}
     ${
       weakened.length > 0 &&
-      renderFold(
+      renderCollapsible(
         'Falco rules that lose events',
         formatCount(weakened.length, 'rule'),
         renderLossTable('Falco rule', weakened.map(toDetectionRow)),
@@ -110,7 +110,7 @@ function formatRequestCount(changes: readonly Change[]): string {
 function renderCollapsed(title: string, changes: readonly Change[]): Html | false {
   return (
     changes.length > 0 &&
-    renderFold(
+    renderCollapsible(
       title,
       `${formatRequestCount(changes)} in ${formatCount(changes.length, 'row')}`,
       renderLossTable('Request', changes.map(toChangeRow)),
@@ -119,10 +119,10 @@ function renderCollapsed(title: string, changes: readonly Change[]): Html | fals
 }
 
 interface Row {
-  name: Value;
+  name: HtmlValue;
   example: string;
-  before: Value;
-  after: Value;
+  before: HtmlValue;
+  after: HtmlValue;
   requests: string;
 }
 

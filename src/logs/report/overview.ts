@@ -41,9 +41,9 @@ export function selectBestComparison(
   entries: readonly ReportEntry[],
   comparisons: readonly Comparison[],
 ): Comparison | undefined {
-  const writesNothing = ({ to }: Comparison): boolean => !entries[to] || totalBytes(entries[to].result) === 0;
+  const hasNoOutput = ({ to }: Comparison): boolean => !entries[to] || totalBytes(entries[to].result) === 0;
   return comparisons.toSorted(
-    (a, b) => Number(writesNothing(a)) - Number(writesNothing(b)) || b.saving.lowBytes - a.saving.lowBytes,
+    (a, b) => Number(hasNoOutput(a)) - Number(hasNoOutput(b)) || b.saving.lowBytes - a.saving.lowBytes,
   )[0];
 }
 

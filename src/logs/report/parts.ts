@@ -2,7 +2,7 @@ import { shortenTitles } from '../simulate/model/strings.ts';
 import type { LogSummary, PolicyResult, Simulation } from '../simulate/model/result.ts';
 import { printableLine } from '../../text/escape.ts';
 import { formatCount } from '../../text/format.ts';
-import { html, type Html, type Value } from './html.ts';
+import { html, type Html, type HtmlValue } from './html.ts';
 
 /** The number of policies shown with charts and details. The remaining policies are only shown as a bar. */
 export const MAX_POLICIES = 6;
@@ -53,7 +53,7 @@ export function clip(text: string, max = 100): string {
 const MIN_BREAKABLE_LENGTH = 30;
 
 /** Truncates a name like `clip`, and lets long names wrap after punctuation rather than in the middle of a word. */
-export function renderName(text: string, max?: number): Value {
+export function renderName(text: string, max?: number): HtmlValue {
   const name = clip(text, max);
   if (name.length < MIN_BREAKABLE_LENGTH) return name;
   return name.split(/(?<=[.:/@=])(?=\w)/).map((part, at) => (at === 0 ? part : html`<wbr />${part}`));
@@ -66,7 +66,12 @@ export function renderOmitted(omitted: number, singular: string, plural?: string
 }
 
 /** Renders a collapsible section whose summary shows a title and a description of the contents. */
-export function renderFold(title: Value, contents: Value, body: Value, isOpen = false): Html {
+export function renderCollapsible(
+  title: HtmlValue,
+  contents: HtmlValue,
+  body: HtmlValue,
+  isOpen = false,
+): Html {
   return html`<details class="fold" ${isOpen && html` open`}>
     <summary><b>${title}</b> <span class="note">${contents}</span></summary>
     ${body}
@@ -75,7 +80,7 @@ export function renderFold(title: Value, contents: Value, body: Value, isOpen = 
 
 export interface Column<T> {
   title: string;
-  cell: (row: T) => Value;
+  cell: (row: T) => HtmlValue;
   isNumber?: boolean;
 }
 

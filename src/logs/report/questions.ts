@@ -1,11 +1,11 @@
 import type { QuestionResult } from '../../analysis/lint/questions.ts';
 import { describeRequest } from '../../analysis/request-space/describe.ts';
-import { html, type Html, type Value } from './html.ts';
+import { html, type Html, type HtmlValue } from './html.ts';
 
 /** Shows whether a policy records Secret reads, shell sessions and permission changes, and which rule matches each of them. */
 export function renderQuestions(
   answers: readonly QuestionResult[],
-  renderRule: (rule: number) => Value,
+  renderRule: (rule: number) => HtmlValue,
   subject = 'this policy',
 ): Html {
   return html`<p>With ${subject}, does the log show…</p>
@@ -14,7 +14,10 @@ export function renderQuestions(
     </ul>`;
 }
 
-function renderReason({ answer, example }: QuestionResult, renderRule: (rule: number) => Value): Value {
+function renderReason(
+  { answer, example }: QuestionResult,
+  renderRule: (rule: number) => HtmlValue,
+): HtmlValue {
   if (example === undefined) return ', because the policy is too large';
   const { rule, request } = example;
   if (answer === 'yes') return html`, by ${renderRule(rule)}`;

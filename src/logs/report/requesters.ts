@@ -5,11 +5,11 @@ import { type ActivityGroup, toActivityGroup } from '../simulate/evaluate/groups
 import { limitActivities } from '../simulate/evaluate/limits.ts';
 import type { Activity, PolicyResult, Requester, Simulation, Volume } from '../simulate/model/result.ts';
 import { formatBytes, formatCount, formatNumber, formatShare } from '../../text/format.ts';
-import { html, type Html, type Value } from './html.ts';
+import { html, type Html, type HtmlValue } from './html.ts';
 import {
   clip,
   MAX_POLICIES,
-  renderFold,
+  renderCollapsible,
   renderOmitted,
   listPolicyNames,
   renderName,
@@ -49,7 +49,7 @@ export function renderRequesters({ log, policies }: Simulation): Html {
     const isPerson = requester === 'person';
     return (
       accounts.length > 0 &&
-      renderFold(
+      renderCollapsible(
         title,
         summarizeAccounts(accounts, log.recorded),
         accounts.map((account) => renderAccount(account, log.recorded, isPerson, describeOmission)),
@@ -101,14 +101,14 @@ function renderAccount(
   </details>`;
 }
 
-function renderPreview(activities: readonly Activity[]): Value {
+function renderPreview(activities: readonly Activity[]): HtmlValue {
   return [
     activities.slice(0, MAX_PREVIEWED).map((activity, at) => [at > 0 && ', ', renderRequest(activity)]),
     activities.length > MAX_PREVIEWED && `, and ${activities.length - MAX_PREVIEWED} more`,
   ];
 }
 
-function renderRequest(activity: Activity): Value {
+function renderRequest(activity: Activity): HtmlValue {
   const failures = formatFailures([activity]);
   return [clip(activity.verb, 24), ' ', renderName(activity.resource), failures && renderName(failures, 200)];
 }

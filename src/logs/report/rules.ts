@@ -7,9 +7,16 @@ import { isLowerBound, getRulePrecision, totalBytes } from '../simulate/evaluate
 import type { PolicyResult, RuleResult } from '../simulate/model/result.ts';
 import { describeRules } from '../simulate/evaluate/spread.ts';
 import { formatBytes, formatCount, formatNumber, formatRule } from '../../text/format.ts';
-import { html, escapeLines, type Html, type Value } from './html.ts';
+import { html, escapeLines, type Html, type HtmlValue } from './html.ts';
 import { renderBar } from './overview.ts';
-import { clip, MAX_POLICIES, renderFold, renderOmitted, listPolicyNames, renderName } from './parts.ts';
+import {
+  clip,
+  MAX_POLICIES,
+  renderCollapsible,
+  renderOmitted,
+  listPolicyNames,
+  renderName,
+} from './parts.ts';
 import { extractRuleSources } from './rule-source.ts';
 
 export interface PolicyText {
@@ -39,7 +46,7 @@ export function renderRules(
   const titles = listPolicyNames(policies);
   const shown = texts.slice(0, MAX_POLICIES);
   return html`${shown.map((text, index) =>
-    renderFold(
+    renderCollapsible(
       titles[index],
       summarizeRules(policies[index], text),
       renderRuleList(policies[index], text, names),
@@ -48,7 +55,7 @@ export function renderRules(
   ${renderOmitted(policies.length - shown.length, 'policy', 'policies')}`;
 }
 
-function summarizeRules(policy: PolicyResult | undefined, { findings }: PolicyText): Value {
+function summarizeRules(policy: PolicyResult | undefined, { findings }: PolicyText): HtmlValue {
   const rules = policy?.rules.filter(({ rule }) => rule >= 0) ?? [];
   const counts = (['error', 'warning'] as const).map((level) => {
     const { length } = findings.filter(({ severity }) => severity === level);

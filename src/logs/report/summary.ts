@@ -5,7 +5,7 @@ import { getPolicyPrecision, totalBytes } from '../simulate/evaluate/reliability
 import { formatActor } from '../simulate/model/actors.ts';
 import type { Comparison, LogSummary, PolicyResult, Simulation } from '../simulate/model/result.ts';
 import { formatBytes, formatCount, formatNumber, formatShare } from '../../text/format.ts';
-import { html, type Html, type Value } from './html.ts';
+import { html, type Html, type HtmlValue } from './html.ts';
 import { summarizeLogSize } from './log.ts';
 import { describeLoss, formatLostRequests, hasLosses } from './losses.ts';
 import { describeComparison, formatVolume, selectBestComparison } from './overview.ts';
@@ -16,7 +16,7 @@ interface KeyFigure {
   label: string;
   value: string;
   /** Explains the value, including any assumptions behind it. */
-  detail: Value;
+  detail: HtmlValue;
   isWarning?: boolean;
 }
 

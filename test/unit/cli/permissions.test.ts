@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import {
-  DEFINITION_PERMISSIONS,
+  CRD_PERMISSIONS,
   LEASE_PERMISSION,
-  WORK_PERMISSIONS,
+  NAMESPACE_PERMISSIONS,
   type Permission,
 } from '../../../src/cli/commands/check/permissions.ts';
 
@@ -43,12 +43,12 @@ const WEBHOOK_ONLY = ['get /namespaces'];
 
 test('the check command verifies exactly the permissions in the ClusterRole, except those for the webhook', () => {
   const all = listGranted('ClusterRole', 'audit-policy-operator');
-  expect([...listRequired(WORK_PERMISSIONS), ...WEBHOOK_ONLY].sort()).toEqual(all.sort());
+  expect([...listRequired(NAMESPACE_PERMISSIONS), ...WEBHOOK_ONLY].sort()).toEqual(all.sort());
 });
 
 test('the roles grant the CRD and Lease permissions that the check command verifies', () => {
   expect(listGranted('ClusterRole', 'audit-policy-operator-cluster')).toEqual(
-    expect.arrayContaining(listRequired([DEFINITION_PERMISSIONS])),
+    expect.arrayContaining(listRequired([CRD_PERMISSIONS])),
   );
   expect(listGranted('Role', 'audit-policy-operator')).toEqual(
     expect.arrayContaining(listRequired([LEASE_PERMISSION])),
@@ -56,5 +56,5 @@ test('the roles grant the CRD and Lease permissions that the check command verif
   const named = roles
     .flatMap(({ rules }) => rules)
     .find(({ resources }) => resources.includes('customresourcedefinitions'));
-  expect(named?.resourceNames).toEqual(DEFINITION_PERMISSIONS.names);
+  expect(named?.resourceNames).toEqual(CRD_PERMISSIONS.names);
 });

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { inspectApiServers, type Inspection } from '../../../src/cli/commands/verify/api-servers.ts';
+import { inspectApiServers, type ApiServerReport } from '../../../src/cli/commands/verify/api-servers.ts';
 import { createAuthority } from '../../support/certificates.ts';
 import { sendJson, sendStatus, startServer, type TestServer } from '../../support/http-server.ts';
 import { TestConnection } from '../../support/test-connection.ts';
@@ -44,7 +44,7 @@ function lease(ageSeconds: number): object {
   return { spec: { renewTime: new Date(NOW - ageSeconds * 1000).toISOString() } };
 }
 
-function inspect(ca = authority.ca, signal = new AbortController().signal): Promise<Inspection> {
+function inspect(ca = authority.ca, signal = new AbortController().signal): Promise<ApiServerReport> {
   const connection = new TestConnection(server.url);
   connection.current = { headers: {}, tls: { ca }, proxyAgent: undefined };
   return inspectApiServers(connection, 'test', () => NOW, signal);

@@ -4,8 +4,8 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
 import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
-import type { Definitions } from './definitions.ts';
-import { info, ok, unchecked, type Finding } from './finding.ts';
+import type { CrdChecks } from './definitions.ts';
+import { info, ok, reportSkipped, type Finding } from './finding.ts';
 
 const CHECK = 'backup';
 /** KCM's ManagementBackup selects objects by this label. KCM sets it on ClusterDeployments, but not on policies. */
@@ -16,7 +16,7 @@ const MAX_NAMES = 5;
 export async function checkBackup(
   client: KubeClient,
   namespaces: readonly string[],
-  { hasPolicies, kcmPresent }: Definitions,
+  { hasPolicies, kcmPresent }: CrdChecks,
 ): Promise<Finding[]> {
   if (!kcmPresent || !hasPolicies) return [];
   const scopes = namespaces.length === 0 ? [{}] : namespaces.map((namespace) => ({ namespace }));
@@ -40,6 +40,6 @@ export async function checkBackup(
     ];
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
-    return [unchecked(CHECK, 'backup', error.message)];
+    return [reportSkipped(CHECK, 'backup', error.message)];
   }
 }

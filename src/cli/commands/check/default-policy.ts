@@ -4,8 +4,8 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { count } from '../../../text/format.ts';
 import { forEachLimit } from '../../fleet/read-fleet.ts';
-import { info, ok, unchecked, type Finding } from './finding.ts';
-import type { Modes } from './operator.ts';
+import { info, ok, reportSkipped, type Finding } from './finding.ts';
+import type { ClustersByMode } from './operator.ts';
 
 const CHECK = 'default-policy';
 const MAX_PARALLEL_READS = 10;
@@ -19,7 +19,7 @@ export async function checkDefaultPolicy(
   client: KubeClient,
   operatorName: string,
   namespaces: readonly string[],
-  modes: Modes,
+  modes: ClustersByMode,
 ): Promise<Finding[]> {
   try {
     const binding = await client.find(MUTATING_ADMISSION_POLICY_BINDINGS, {
@@ -37,7 +37,7 @@ export async function checkDefaultPolicy(
     return [evaluate(name, checked.length, missing.sort())];
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
-    return [unchecked(CHECK, 'default policy', error.message)];
+    return [reportSkipped(CHECK, 'default policy', error.message)];
   }
 }
 

@@ -5,12 +5,12 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
 import { getAnnotation, getLabel } from '../../../operator/plan/objects/object-meta.ts';
-import { findDefinition, isServed, POLICIES_HINT } from '../../fleet/read-fleet.ts';
+import { findRawCrd, isServed, POLICIES_HINT } from '../../fleet/read-fleet.ts';
 import { failed, info, ok, type Finding } from './finding.ts';
 import { checkAccess } from './permissions.ts';
 
 /** Information about the installed CRDs that other checks depend on. */
-export interface Definitions {
+export interface CrdChecks {
   findings: Finding[];
   /** True if KCM 1.10 or newer is installed. */
   kcmPresent: boolean;
@@ -22,7 +22,7 @@ export interface Definitions {
   hasHelmReleases: boolean;
 }
 
-interface Definition {
+interface CrdCheck {
   finding?: Finding;
   isServed: boolean;
   /** Undefined if the CRD could not be read. */
@@ -32,8 +32,8 @@ interface Definition {
 }
 
 /** Checks that the CRDs are installed and served. With `acceptsOldKcm`, KCM older than 1.10 does not fail the check. */
-export async function checkDefinitions(client: KubeClient, acceptsOldKcm = false): Promise<Definitions> {
-  const check = (kind: kinds.Resource, missing: IfMissing) => checkDefinition(client, kind, missing);
+export async function checkDefinitions(client: KubeClient, acceptsOldKcm = false): Promise<CrdChecks> {
+  const check = (kind: kinds.Resource, missing: MissingCrdOptions) => checkDefinition(client, kind, missing);
   const [policies, deployments, helmReleases, reports, managements] = await Promise.all([
     check(kinds.CLUSTER_AUDIT_POLICIES, {
       isRequired: true,
@@ -78,7 +78,7 @@ export async function checkDefinitions(client: KubeClient, acceptsOldKcm = false
 
 const UPGRADE_WARNING = `warning: KCM 1.10 has its own CRD ${kinds.crdName(kinds.CLUSTER_AUDIT_POLICIES)}, so "helm upgrade" of KCM fails with "invalid ownership metadata". Add --take-ownership to that command`;
 
-interface IfMissing {
+interface MissingCrdOptions {
   isRequired: boolean;
   hint: string;
 }
@@ -86,11 +86,11 @@ interface IfMissing {
 async function checkDefinition(
   client: KubeClient,
   kind: kinds.Resource,
-  missing: IfMissing,
-): Promise<Definition> {
+  missing: MissingCrdOptions,
+): Promise<CrdCheck> {
   const name = kinds.crdName(kind);
   const check = `crd/${name}`;
-  const absent = (): Definition => ({
+  const absent = (): CrdCheck => ({
     isServed: false,
     ...(missing.hint === ''
       ? {}
@@ -99,7 +99,7 @@ async function checkDefinition(
         }),
   });
   try {
-    const raw = await findDefinition(client, kind);
+    const raw = await findRawCrd(client, kind);
     return raw === undefined ? absent() : evaluate(raw, kind, check);
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
@@ -115,7 +115,7 @@ async function checkDefinition(
   }
 }
 
-function evaluate(raw: unknown, kind: kinds.Resource, check: string): Definition {
+function evaluate(raw: unknown, kind: kinds.Resource, check: string): CrdCheck {
   const { served, keepsAuditPolicy, isSpecImmutable = false } = readCrd(raw, kind);
   const name = kinds.crdName(kind);
   const origin = [describeSchema(raw, kind), describeOwner(raw)]
@@ -190,7 +190,7 @@ const CLEAR_BUG_ADVICE =
   'Without that permission, KCM cannot clear a policy, and then applies no further change of that cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations"';
 
 /** Reports the KCM version, which is read from the Release that the Management object references. */
-export async function checkKcm(client: KubeClient, { hasManagements }: Definitions): Promise<Finding> {
+export async function checkKcm(client: KubeClient, { hasManagements }: CrdChecks): Promise<Finding> {
   if (!hasManagements) return info(CHECK, 'KCM: not installed, so the operator writes all policies');
   try {
     const names = await listAll(

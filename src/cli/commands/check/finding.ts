@@ -1,4 +1,4 @@
-import { CROSS, MARKER, printableLine, TICK } from '../../output/terminal.ts';
+import { CROSS, INFO_MARK, printableLine, TICK } from '../../output/terminal.ts';
 
 /** The result of one check, as printed by `-o json`. */
 export interface Finding {
@@ -11,7 +11,7 @@ export interface Finding {
   unseen?: 'matters' | 'aside';
 }
 
-const MARKS: Readonly<Record<Finding['status'], string>> = { ok: TICK, failed: CROSS, info: MARKER };
+const MARKS: Readonly<Record<Finding['status'], string>> = { ok: TICK, failed: CROSS, info: INFO_MARK };
 
 export function formatFinding({ status, message }: Finding): string {
   return `${MARKS[status]} ${printableLine(message)}\n`;
@@ -30,7 +30,7 @@ export function info(check: string, message: string): Finding {
 }
 
 /** Reports a check that was skipped because the user is not allowed to run it. */
-export function unchecked(
+export function reportSkipped(
   check: string,
   subject: string,
   why: string,

@@ -6,7 +6,7 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { count } from '../../../text/format.ts';
 import { readMinimums } from '../../../operator/webhook/minimum.ts';
-import { info, ok, unchecked, type Finding } from './finding.ts';
+import { info, ok, reportSkipped, type Finding } from './finding.ts';
 
 /**
  * Checks that the webhook can load the minimum audit policy from the operator's namespace. Problems are reported as warnings, because a
@@ -26,6 +26,6 @@ export async function checkMinimum(client: KubeClient, namespace: string): Promi
   } catch (error) {
     if (isKubeError(error, 'NotFound')) return [];
     if (!isKubeError(error, 'Forbidden')) throw error;
-    return [unchecked('minimum', 'minimum', error.message)];
+    return [reportSkipped('minimum', 'minimum', error.message)];
   }
 }

@@ -9,7 +9,7 @@ import { WATCHED_CRDS } from '../../../operator/controllers/watched-kinds.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { OperatorLocation } from '../../fleet/operator.ts';
-import { failed, ok, unchecked, type Finding } from './finding.ts';
+import { failed, ok, reportSkipped, type Finding } from './finding.ts';
 
 const CHECK = 'rbac';
 
@@ -48,11 +48,11 @@ export async function checkPermissions(client: KubeClient, options: PermissionsO
         isAllowed: await checkAccess(client, attributes, isSelf ? undefined : account),
       })),
     );
-    const isLocked = (namespace: string) =>
+    const hasNoAccess = (namespace: string) =>
       reviews.every(
         ({ question: attributes, isAllowed }) => attributes.namespace !== namespace || !isAllowed,
       );
-    const locked = options.namespaces.filter(isLocked);
+    const locked = options.namespaces.filter(hasNoAccess);
     const missing = [
       ...locked.map((namespace) => `all permissions in namespace "${namespace}", so its clusters wait`),
       ...reviews
@@ -71,19 +71,19 @@ export async function checkPermissions(client: KubeClient, options: PermissionsO
     return failed(CHECK, `${title}: is missing ${missing.join(', ')}`);
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
-    return unchecked(CHECK, title, error.message, 'matters');
+    return reportSkipped(CHECK, title, error.message, 'matters');
   }
 }
 
 function buildAccessReviews({ namespaces, operator }: PermissionsOptions): ResourceAttributes[] {
   const places = namespaces.length === 0 ? [{}] : namespaces.map((namespace) => ({ namespace }));
-  const work = WORK_PERMISSIONS.flatMap((permission) =>
+  const work = NAMESPACE_PERMISSIONS.flatMap((permission) =>
     expandPermission(permission).flatMap((attributes) =>
       places.map((place) => ({ ...attributes, ...place })),
     ),
   );
-  const definitions = expandPermission(DEFINITION_PERMISSIONS).flatMap((attributes) =>
-    DEFINITION_PERMISSIONS.names.map((name) => ({ ...attributes, name })),
+  const definitions = expandPermission(CRD_PERMISSIONS).flatMap((attributes) =>
+    CRD_PERMISSIONS.names.map((name) => ({ ...attributes, name })),
   );
   const { name, namespace } = operator;
   const leases = expandPermission(LEASE_PERMISSION).map((attributes) => ({
@@ -155,7 +155,7 @@ export interface Permission {
 }
 
 /** Permissions needed in every watched namespace. A test checks all the permission lists in this file against `config/rbac`. */
-export const WORK_PERMISSIONS: readonly Permission[] = [
+export const NAMESPACE_PERMISSIONS: readonly Permission[] = [
   { kind: kinds.CLUSTER_AUDIT_POLICIES, verbs: ['get', 'list', 'watch'] },
   { kind: kinds.CLUSTER_DEPLOYMENTS, verbs: ['get', 'list', 'watch'] },
   { kind: kinds.CLUSTER_AUDIT_POLICIES, subresource: 'status', verbs: ['patch'] },
@@ -172,7 +172,7 @@ export const WORK_PERMISSIONS: readonly Permission[] = [
 ];
 
 /** The operator watches a few CRDs to learn their schemas and to detect whether KCM is installed. */
-export const DEFINITION_PERMISSIONS = {
+export const CRD_PERMISSIONS = {
   kind: kinds.CUSTOM_RESOURCE_DEFINITIONS,
   names: WATCHED_CRDS.map(kinds.crdName),
   verbs: ['list', 'watch'],

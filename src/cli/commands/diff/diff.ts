@@ -16,7 +16,7 @@ import { resolveRunningPolicy } from '../../input/running-policy.ts';
 import { EXIT, UsageError, type ExitCode, type Finish, type Io } from '../../io.ts';
 import { formatProblems } from '../../output/problems.ts';
 import { toJson } from '../../output/terminal.ts';
-import { compare, comparisonToJson, formatComparison, isLeak, toPolicySide } from './comparison.ts';
+import { compare, comparisonToJson, formatComparison, isLeak, toComparedPolicy } from './comparison.ts';
 import { diffFleet, fleetDiffToJson, formatFleetDiff, isDifferent } from './fleet.ts';
 
 interface Options extends ConnectionOptions, AssumedVersionOption {
@@ -94,8 +94,8 @@ export function addDiff(program: Command, io: Io, finish: Finish): void {
 
 async function diffFiles(paths: readonly string[], options: Options, io: Io): Promise<ExitCode> {
   const [before, after] = await readPolicyPair(paths, options, io);
-  const old = resolveRunningPolicy(before, io) && toPolicySide(before);
-  const now = after.accepted && toPolicySide(after);
+  const old = resolveRunningPolicy(before, io) && toComparedPolicy(before);
+  const now = after.accepted && toComparedPolicy(after);
   if (old === undefined || now === undefined) return reportInvalid(now ? [] : [after], io);
   const compared = compare(old, now);
   io.out(options.output === 'json' ? toJson(comparisonToJson(compared)) : formatComparison(compared));

@@ -1,6 +1,6 @@
 import { diffRequests, type RequestChanges } from '../../../analysis/diff/changes.ts';
 import { count } from '../../../text/format.ts';
-import type { ChangedReference, Reference } from '../../fleet/overlay.ts';
+import type { ChangedReference, ResolvedReference } from '../../fleet/overlay.ts';
 import { printableLine } from '../../output/terminal.ts';
 import {
   changeToJson,
@@ -10,20 +10,20 @@ import {
   isLeak,
   formatLeaks,
   NO_RULES,
-  toPolicySide,
+  toComparedPolicy,
   type PolicyComparison,
-  type PolicySide,
+  type ComparedPolicy,
 } from './comparison.ts';
 
 /** A group of clusters in one namespace that have the same change to `spec.auditPolicy`. */
 export interface ReferenceChange {
   namespace: string;
   clusters: readonly string[];
-  from: Reference | undefined;
-  to: Reference | undefined;
+  from: ResolvedReference | undefined;
+  to: ResolvedReference | undefined;
   /** Undefined unless both references resolve to a valid policy. */
   compared: PolicyComparison | undefined;
-  after: PolicySide | undefined;
+  after: ComparedPolicy | undefined;
   /** If the old policy is missing or invalid, every request that the new policy records counts as a change. */
   requests: RequestChanges;
 }
@@ -37,17 +37,20 @@ export function compareReferences(changes: readonly ChangedReference[]): Referen
     const [first] = group;
     if (first === undefined) return [];
     const { namespace, from, to } = first;
-    const [before, after] = [readSide(namespace, from), readSide(namespace, to)];
+    const [before, after] = [resolveComparedPolicy(namespace, from), resolveComparedPolicy(namespace, to)];
     const compared = before && after && compare(before, after);
     const requests = compared?.diff.requests ?? diffRequests(NO_RULES.policy, (after ?? NO_RULES).policy);
     return { namespace, clusters: group.map(({ name }) => name), from, to, compared, after, requests };
   });
 }
 
-function readSide(namespace: string, reference: Reference | undefined): PolicySide | undefined {
+function resolveComparedPolicy(
+  namespace: string,
+  reference: ResolvedReference | undefined,
+): ComparedPolicy | undefined {
   const accepted = reference?.policy?.content.accepted;
   if (reference === undefined || accepted === undefined) return undefined;
-  if (reference.file) return toPolicySide(reference.file);
+  if (reference.file) return toComparedPolicy(reference.file);
   return {
     ...NO_RULES,
     title: `${namespace}/${reference.name} as deployed`,
@@ -74,7 +77,7 @@ export function formatReferenceChange(change: ReferenceChange): string {
   return lines.map((line) => `${printableLine(line)}\n`).join('') + comparison;
 }
 
-function explainNotCompared(reference: Reference | undefined): string[] {
+function explainNotCompared(reference: ResolvedReference | undefined): string[] {
   if (reference === undefined || reference.policy?.content.accepted) return [];
   const problem = reference.policy === undefined ? 'does not exist' : 'is invalid';
   return [`not compared, because ClusterAuditPolicy "${reference.name}" ${problem}`];

@@ -17,7 +17,7 @@ import type { Action, Observed } from '../../../operator/plan/types.ts';
 import { describeActions } from '../../../operator/plan/status/cluster-state.ts';
 import type { Fleet } from '../../fleet/read-fleet.ts';
 
-export interface Outcome {
+export interface ReleaseResult {
   isReleased: boolean;
   /** True if the release failed in a way that could also affect the remaining clusters. */
   isFatal: boolean;
@@ -51,7 +51,7 @@ export class Releaser {
   }
 
   /** Runs until the cluster is released or cannot make progress. Steps completed by an earlier run are skipped. */
-  async release(key: string): Promise<Outcome> {
+  async release(key: string): Promise<ReleaseResult> {
     try {
       return await this.#runSteps(key);
     } catch (error) {
@@ -61,7 +61,7 @@ export class Releaser {
     }
   }
 
-  async #runSteps(key: string): Promise<Outcome> {
+  async #runSteps(key: string): Promise<ReleaseResult> {
     const { fleet, onProgress, pollMs, signal, timeoutMs } = this.#options;
     const { clock } = fleet.session;
     const deadline = clock.monotonic() + timeoutMs;
@@ -129,7 +129,7 @@ export class Releaser {
   }
 
   /** Removes the stale condition. This is best effort: the release succeeds even if the user cannot update the status. */
-  async #finish(observed: Observed, note = 'released'): Promise<Outcome> {
+  async #finish(observed: Observed, note = 'released'): Promise<ReleaseResult> {
     const { fleet, signal } = this.#options;
     const { client, clock } = fleet.session;
     const { deployment } = observed;
@@ -148,19 +148,19 @@ function removesReference({ type }: Action): boolean {
   return type === 'ReleasePolicyRef' || type === 'RemovePolicyRef';
 }
 
-function released(message: string): Outcome {
+function released(message: string): ReleaseResult {
   return { isReleased: true, isFatal: false, message };
 }
 
-function notReleased(message: string): Outcome {
+function notReleased(message: string): ReleaseResult {
   return { isReleased: false, isFatal: false, message };
 }
 
-function fatal(message: string): Outcome {
+function fatal(message: string): ReleaseResult {
   return { isReleased: false, isFatal: true, message };
 }
 
-export type Step =
+export type ReleaseStep =
   | { type: 'write'; actions: readonly Action[] }
   /** Flux or the API server has not finished yet. */
   | { type: 'wait'; why: string }
@@ -182,7 +182,7 @@ const WAIT_MESSAGES: Partial<Record<Reason, string>> = {
 };
 
 /** Returns the next step of a release by running the operator's planner as if `spec.auditPolicy` had been cleared. */
-export function planRelease(observed: Observed): Step {
+export function planRelease(observed: Observed): ReleaseStep {
   if (observed.deployment.deleting) return { type: 'done', note: 'the ClusterDeployment is being deleted' };
   if (isObserver(observed)) return planKcmRelease(observed);
   if (observed.deployment.dryRun) {
@@ -230,7 +230,7 @@ export function planRelease(observed: Observed): Step {
 }
 
 /** KCM would restore the Helm values, so only KCM can remove the policy from a cluster that it manages. */
-function planKcmRelease({ deployment: { auditPolicy }, helmRelease }: Observed): Step {
+function planKcmRelease({ deployment: { auditPolicy }, helmRelease }: Observed): ReleaseStep {
   if (auditPolicy !== undefined)
     return {
       type: 'left',

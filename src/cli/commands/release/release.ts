@@ -22,7 +22,7 @@ import {
 } from '../../fleet/session.ts';
 import { createDurationOption, parseCount } from '../../input/options.ts';
 import { EXIT, UsageError, type ExitCode, type Finish, type Io } from '../../io.ts';
-import { CROSS, MARKER, printableLine, TICK } from '../../output/terminal.ts';
+import { CROSS, INFO_MARK, printableLine, TICK } from '../../output/terminal.ts';
 import { confirm, formatKey, describeOrphans, formatPreview, requireStoppedOperator } from './preflight.ts';
 import { planRelease, Releaser } from './release-cluster.ts';
 
@@ -109,7 +109,7 @@ async function release(
   const all = fleet.cache.deployments.list();
   const hint = await suggestOtherNamespaces(session, CLUSTER_DEPLOYMENTS, { ...options, namespace }, all);
   const clusters = await selectTargets(fleet, names, options, hint);
-  const todo = clusters.filter((observed) => !isDone(observed)).sort(byStartedFirst);
+  const todo = clusters.filter((observed) => !isDone(observed)).sort(compareByProgress);
   for (const observed of clusters) {
     if (names.length > 0 && isDone(observed)) io.out(`${TICK} ${formatKey(observed)}: nothing to release\n`);
   }
@@ -147,7 +147,7 @@ function isDone(observed: Observed): boolean {
 }
 
 /** Sorts partially released clusters first, because their rollouts are already in progress. */
-function byStartedFirst(a: Observed, b: Observed): number {
+function compareByProgress(a: Observed, b: Observed): number {
   const isUntouched = ({ deployment, helmRelease }: Observed) =>
     helmRelease?.policyRef?.name === configMapName(deployment.name) ? 1 : 0;
   return isUntouched(a) - isUntouched(b);
@@ -165,7 +165,7 @@ async function releaseAll(
     fleet,
     timeoutMs: timeout,
     pollMs: POLL_MS,
-    onProgress: (key, text) => print(MARKER, key, text),
+    onProgress: (key, text) => print(INFO_MARK, key, text),
     signal: io.stopSignal(),
   });
   let isHalted = false;

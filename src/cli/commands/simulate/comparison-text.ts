@@ -65,7 +65,7 @@ function formatMissedTable(missed: readonly Change[], maxRows: number): string {
     .map((change) => [
       formatNumber(change.requests),
       formatChangedRequest(change),
-      `${formatSide(change.before)} → ${formatSide(change.kind === 'lost' ? { ...change.after, level: 'None' } : change.after)}`,
+      `${formatRuleLevel(change.before)} → ${formatRuleLevel(change.kind === 'lost' ? { ...change.after, level: 'None' } : change.after)}`,
       describeRequest({ ...change.example, groups: [] }),
     ]);
   const table = new Table(['REQUESTS', 'ACTION', 'FROM → TO', 'EXAMPLE']).indented(rows);
@@ -76,7 +76,7 @@ function formatMoreRows(rows: number, shown: number): string {
   return rows > shown ? `\n  and ${formatNumber(rows - shown)} more (--top ${rows} shows them)` : '';
 }
 
-function formatSide({ rule, level }: Change['before']): string {
+function formatRuleLevel({ rule, level }: Change['before']): string {
   if (isAsRecorded({ rule, level })) return level;
   return rule < 0 ? `${level} (no rule)` : `${level} (rule ${rule + 1})`;
 }

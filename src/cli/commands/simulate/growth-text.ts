@@ -3,7 +3,7 @@ import {
   computeByteChange,
   type Growth,
   type GrowthRow,
-  type Rates,
+  type DailyRates,
   sumRates,
 } from '../../../logs/simulate/evaluate/growth.ts';
 import { listDailyCaveats } from '../../../logs/simulate/evaluate/log-notes.ts';
@@ -16,7 +16,7 @@ import { printableLine } from '../../output/terminal.ts';
 export function formatGrowth(growth: Growth, changes: readonly GrowthRow[][], maxRows: number): string {
   const { since, before, after } = growth;
   const { who, what, kinds } = createActivityLabels({ activities: changes.flat() });
-  const cells = (rates: Rates, name: string): string[] => [
+  const cells = (rates: DailyRates, name: string): string[] => [
     formatChange(rates),
     formatFactor(rates),
     `${formatNumber(rates.before.events)} → ${formatNumber(rates.after.events)}`,
@@ -42,12 +42,12 @@ export function formatGrowth(growth: Growth, changes: readonly GrowthRow[][], ma
   return `${lines.map(printableLine).join('\n  ')}\n${table}\n`;
 }
 
-function formatChange(rates: Rates): string {
+function formatChange(rates: DailyRates): string {
   return `${computeByteChange(rates) < 0 ? '-' : '+'}${formatBytes(Math.abs(computeByteChange(rates)))}`;
 }
 
 /** Formats growth as a factor (`× 3.2`) if the volume has at least doubled, and as a percentage (`+12 %`) otherwise. */
-function formatFactor(rates: Rates): string {
+function formatFactor(rates: DailyRates): string {
   const [before, after] = [rates.before.bytes, rates.after.bytes];
   if (before === 0) return 'new';
   if (after === 0) return 'gone';

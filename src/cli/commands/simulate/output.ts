@@ -16,8 +16,8 @@ import type { CheckedPolicy } from '../../input/policies.ts';
 import { type Io, VERSION } from '../../io.ts';
 import { printableJson, printableLine } from '../../output/terminal.ts';
 
-const WIDTH = 30;
-const STEP_MS = 100;
+const BAR_WIDTH = 30;
+const REDRAW_MS = 100;
 
 /** Shows a progress bar if standard error is a terminal. `total` is the number of bytes to read, or 0 if unknown. */
 export class Progress {
@@ -34,7 +34,7 @@ export class Progress {
   }
 
   update(bytes: number): void {
-    if (this.#io.isErrTerminal !== true || this.#now() - this.#shownMs < STEP_MS) return;
+    if (this.#io.isErrTerminal !== true || this.#now() - this.#shownMs < REDRAW_MS) return;
     this.#shownMs = this.#now();
     this.#isShown = true;
     this.#io.progress?.(`\r${formatBar(bytes, this.#total)}\x1b[K`);
@@ -48,8 +48,8 @@ export class Progress {
 function formatBar(bytes: number, total: number): string {
   if (total === 0) return `read ${formatBytes(bytes)}`;
   const share = Math.min(1, bytes / total);
-  const full = Math.floor(share * WIDTH);
-  const rest = WIDTH - full;
+  const full = Math.floor(share * BAR_WIDTH);
+  const rest = BAR_WIDTH - full;
   return `[${'#'.repeat(full)}${'.'.repeat(rest)}] ${Math.floor(share * 100)} % of ${formatBytes(total)}`;
 }
 

@@ -6,7 +6,7 @@ import { readPolicySpec } from '../../../policy/content.ts';
 import { POLICY_API_VERSION, POLICY_KIND } from '../../../policy/decode/policy.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import type { AuditPolicy } from '../../../policy/types.ts';
-import { suggestNoisePolicy, type Simulate } from '../../../logs/simulate/suggest/against-log.ts';
+import { suggestNoisePolicy, type Simulator } from '../../../logs/simulate/suggest/against-log.ts';
 import { suggestPolicyChanges } from '../../../logs/simulate/suggest/against-policy.ts';
 import {
   describeActivities,
@@ -26,7 +26,7 @@ import {
 } from '../../../logs/simulate/suggest/suggestion-text.ts';
 import {
   listRetainedActivities,
-  type LeanPolicy,
+  type ReducedPolicy,
   type VerifiedSuggestion,
 } from '../../../logs/simulate/suggest/suggestions.ts';
 import { formatList, formatRule, formatShare } from '../../../text/format.ts';
@@ -39,7 +39,7 @@ const NO_NOISE = 'no routine activity accounts for 1 % or more of the output';
 /** Returns YAML for a complete policy that drops the noise in a log. */
 export function formatSuggestedPolicy(
   log: LogSummary,
-  simulate: Simulate,
+  simulate: Simulator,
   version?: KubernetesVersion,
 ): string {
   const found = suggestNoisePolicy(simulate, version);
@@ -80,7 +80,7 @@ function commentLastRule(policy: AuditPolicy, version?: KubernetesVersion): Pick
 export function formatSuggestedRules(
   { log, policies: [given] }: Simulation,
   current: SimulatedPolicy,
-  simulate: Simulate,
+  simulate: Simulator,
   version?: KubernetesVersion,
 ): string {
   if (given === undefined) return '';
@@ -101,7 +101,11 @@ export function formatSuggestedRules(
     .map(([place, some], index, parts) => {
       const [before, heading] = index === 0 ? [advice + order, `\n${all}`] : ['', ''];
       const rules = formatRulesToPaste(heading, some, current, place);
-      return indentLikeRules(before + rules + (index === parts.length - 1 ? retained : ''), current, place);
+      return indentToMatchRules(
+        before + rules + (index === parts.length - 1 ? retained : ''),
+        current,
+        place,
+      );
     })
     .join('\n');
 }
@@ -125,7 +129,7 @@ function formatTotalSaving(tried: readonly VerifiedSuggestion[], whole: PolicyRe
 /** Explains how to omit RequestReceived so that each request is recorded only once. */
 function formatOmitStagesAdvice(
   { title, locate }: SimulatedPolicy,
-  { policy, rules }: LeanPolicy,
+  { policy, rules }: ReducedPolicy,
   saved: string,
 ): string {
   const line = locate?.([policy.omitStages?.length === 1 ? 'rules' : 'omitStages'], 'key')?.line;
@@ -168,7 +172,7 @@ function formatRetainedNoise(
 }
 
 /** Indents text to match the rules in the policy file, so that it can be pasted as is. */
-function indentLikeRules(text: string, { locate }: SimulatedPolicy, place: number): string {
+function indentToMatchRules(text: string, { locate }: SimulatedPolicy, place: number): string {
   const { column = 0 } = locate?.(['rules', place], 'value') ?? {};
   return text.replace(/^(?=.)/gm, ' '.repeat(Math.max(0, column - '- '.length - 1)));
 }

@@ -56,11 +56,11 @@ function formatDelivered({ delivered, helmRelease }: ClusterState): string {
 /** Formats an age like kubectl does: `4d`, `3h`, `12m` or `5s`. */
 function formatAge(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1000));
-  const [size, unit] = AGES.find(([unitSeconds]) => seconds >= unitSeconds) ?? [1, 's'];
+  const [size, unit] = AGE_UNITS.find(([unitSeconds]) => seconds >= unitSeconds) ?? [1, 's'];
   return `${Math.floor(seconds / size)}${unit}`;
 }
 
-const AGES = [
+const AGE_UNITS = [
   [86_400, 'd'],
   [3_600, 'h'],
   [60, 'm'],

@@ -31,10 +31,14 @@ export interface MinimumOptions extends ShowOptions {
 }
 
 /** Prints the compliance report and returns whether the clusters meet the minimum. */
-type ShowMinimum = (fleet: Fleet, states: readonly ClusterState[], selection: Selection) => Promise<boolean>;
+type MinimumPrinter = (
+  fleet: Fleet,
+  states: readonly ClusterState[],
+  selection: Selection,
+) => Promise<boolean>;
 
 /** Reads the `--minimum` file early, so that errors are reported before the fleet is read. Returns undefined if the flag is unset. */
-export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<ShowMinimum | undefined> {
+export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<MinimumPrinter | undefined> {
   const { minimum: path, output, report } = options;
   if (path === undefined && report !== undefined) throw new UsageError('--report needs --minimum.');
   if (path === undefined) return undefined;

@@ -6,7 +6,7 @@ import { CLUSTERS_HINT, isServed, readFleet, requireKind, type Fleet } from '../
 import { createReportSource } from '../../fleet/report-source.ts';
 import { selectClusters, selectOrphans, type Selection } from '../../fleet/selection.ts';
 import type { Session } from '../../fleet/session.ts';
-import { createFleetSource, type Source } from '../../fleet/show.ts';
+import { createFleetSource, type ItemSource } from '../../fleet/show.ts';
 import { UsageError, type Io } from '../../io.ts';
 
 const CLUSTERS_UNREADABLE =
@@ -25,7 +25,7 @@ export interface SourceOptions {
 }
 
 /** Provides the cluster states for `status`. If `fleet` is undefined, the states come from ClusterAuditReports. */
-export interface StatusSource extends Source<ClusterState> {
+export interface StatusSource extends ItemSource<ClusterState> {
   fleet?: Fleet;
 }
 

@@ -10,7 +10,7 @@ import type { Fleet } from '../../fleet/read-fleet.ts';
 import { formatRollout, listRollouts } from '../../fleet/rollout-state.ts';
 import { suggestOtherNamespaces, listMissingNames } from '../../fleet/selection.ts';
 import { buildForecastSettings, resolveNamespace, withSession } from '../../fleet/session.ts';
-import { addShowOptions, show, type Extras } from '../../fleet/show.ts';
+import { addShowOptions, show, type ShowHooks } from '../../fleet/show.ts';
 import { parseDuration } from '../../input/options.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';
 import { listColumns } from './columns.ts';
@@ -149,7 +149,7 @@ async function showClusters(
       gap: COLUMN_GAP,
       columns,
     };
-    const extras: Extras<ClusterState> = {
+    const extras: ShowHooks<ClusterState> = {
       summary: async (all) => ({
         summary: summarize(all),
         rollouts: listRollouts(all),

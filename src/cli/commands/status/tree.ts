@@ -8,7 +8,7 @@ import type { TriState } from '../../../operator/plan/status/control-plane-facts
 import { COLUMN_GAP } from '../../fleet/overview.ts';
 import { formatState } from '../../../operator/plan/status/state-names.ts';
 import { Table } from '../../output/table.ts';
-import { CROSS, MARKER, printableLine, TICK } from '../../output/terminal.ts';
+import { CROSS, INFO_MARK, printableLine, TICK } from '../../output/terminal.ts';
 import { wrap } from '../../output/wrap.ts';
 
 /** These states are not failures: the cluster is rolling out, queued, waiting for another controller, or deliberately paused. */
@@ -33,20 +33,20 @@ const IN_PROGRESS: ReadonlySet<string> = new Set([
   'Pending',
 ]);
 
-interface Step {
+interface DeliveryStep {
   /** Undefined if the step is in progress or its result is unknown. */
   isOk: boolean | undefined;
   text: string;
 }
 
-const ROLL_OUT: Readonly<Record<FluxProgress, string>> = {
+const ROLLOUT_LABELS: Readonly<Record<FluxProgress, string>> = {
   done: 'finished by Flux',
   underWay: 'in progress',
   failed: 'failed',
   suspended: 'the HelmRelease is suspended',
 };
 
-const MODES: Readonly<Record<Mode, string>> = {
+const MODE_LABELS: Readonly<Record<Mode, string>> = {
   writer: 'managed by the operator',
   observer: 'managed by KCM',
   impossible: 'cannot reference a policy',
@@ -59,19 +59,19 @@ export function formatTree(cluster: ClusterState): string {
   const hasProblem = !ok && (!IN_PROGRESS.has(state) || changes[0]?.state === 'stuck');
   const firstFailed = hasProblem ? steps.findIndex(({ isOk }) => isOk === false) : -1;
   const checked =
-    kubernetesVersion === '' ? '' : ` (${MODES[mode]}, checked for Kubernetes ${kubernetesVersion})`;
+    kubernetesVersion === '' ? '' : ` (${MODE_LABELS[mode]}, checked for Kubernetes ${kubernetesVersion})`;
   const lines = [
-    `${ok ? TICK : hasProblem ? CROSS : MARKER} ${namespace}/${name}: ${formatState(state)}${checked}`,
+    `${ok ? TICK : hasProblem ? CROSS : INFO_MARK} ${namespace}/${name}: ${formatState(state)}${checked}`,
     ...steps.map(({ isOk, text }, index) => {
       const branch = index === steps.length - 1 ? '└─' : '├─';
-      return `${branch} ${isOk ? TICK : index === firstFailed ? CROSS : MARKER} ${text}`;
+      return `${branch} ${isOk ? TICK : index === firstFailed ? CROSS : INFO_MARK} ${text}`;
     }),
   ];
   const reason = message === '' ? '' : wrap(`   ${message}`, '   ');
   return `${lines.map((line) => `${printableLine(line)}\n`).join('')}${reason}${formatHistory(cluster)}`;
 }
 
-const CHANGES: Readonly<Record<Phase, string>> = {
+const PHASE_LABELS: Readonly<Record<Phase, string>> = {
   rolling: 'rolling out',
   done: 'on all nodes',
   applied: 'applied by Flux',
@@ -85,18 +85,18 @@ function formatHistory({ changes }: ClusterState): string {
   if (changes.length === 0) return '';
   const rows = changes.map(({ hash, since, state }, index) => {
     const isReplaced = index > 0 && state === 'rolling';
-    return [formatTime(Date.parse(since)), hash, isReplaced ? 'superseded' : CHANGES[state]];
+    return [formatTime(Date.parse(since)), hash, isReplaced ? 'superseded' : PHASE_LABELS[state]];
   });
   return `\n${new Table(['SINCE', 'HASH', 'POLICY'], COLUMN_GAP).withHeader(rows)}`;
 }
 
-const NODES: Readonly<Record<TriState, string>> = {
+const NODE_SUFFIXES: Readonly<Record<TriState, string>> = {
   yes: ', on all nodes',
   no: ', but not on all nodes yet',
   unknown: ', but its nodes cannot be observed',
 };
 
-function describeControlPlane({ consumed, helmRelease, policy, rolledOut }: ClusterState): Step {
+function describeControlPlane({ consumed, helmRelease, policy, rolledOut }: ClusterState): DeliveryStep {
   const isDesired = helmRelease?.hash === policy?.hash;
   const revision = isDesired ? 'the policy' : `hash ${helmRelease?.hash ?? ''}`;
   if (consumed === 'no') return { isOk: false, text: `control plane: does not read ${revision}` };
@@ -104,11 +104,11 @@ function describeControlPlane({ consumed, helmRelease, policy, rolledOut }: Clus
     return { isOk: undefined, text: `control plane: unknown whether it reads ${revision}` };
   return {
     isOk: rolledOut === 'unknown' ? undefined : isDesired && rolledOut === 'yes',
-    text: `control plane: reads ${revision}${NODES[rolledOut ?? 'unknown']}`,
+    text: `control plane: reads ${revision}${NODE_SUFFIXES[rolledOut ?? 'unknown']}`,
   };
 }
 
-function listSteps(cluster: ClusterState): Step[] {
+function listSteps(cluster: ClusterState): DeliveryStep[] {
   const { name, policy, configMap, consumed, helmRelease, ok } = cluster;
   const desired = policy?.hash ?? null;
   const isDesired = (hash: string | null | undefined) => desired !== null && hash === desired;
@@ -140,7 +140,7 @@ function listSteps(cluster: ClusterState): Step[] {
       : [
           {
             isOk: rollOut === 'underWay' ? undefined : rollOut === 'done',
-            text: `upgrade: ${ROLL_OUT[rollOut]}`,
+            text: `upgrade: ${ROLLOUT_LABELS[rollOut]}`,
           },
         ]),
     ...(consumed === null ? [] : [describeControlPlane(cluster)]),

@@ -12,11 +12,11 @@ import type { ClusterState } from '../../../operator/plan/status/cluster-state.t
 import type { Fleet } from '../../fleet/read-fleet.ts';
 import { formatAddress } from '../../fleet/session.ts';
 import { VERSION } from '../../io.ts';
-import { inspectApiServers, type Inspection } from './api-servers.ts';
+import { inspectApiServers, type ApiServerReport } from './api-servers.ts';
 import { evaluateApiServer, evaluateCluster, type ApiServer, type Verdict } from './verdict.ts';
 
 /** The result of verifying one cluster, as printed by `-o json`. Unknown fields are null. */
-export interface Proof extends Verdict {
+export interface Verification extends Verdict {
   namespace: string;
   name: string;
   policy: string | null;
@@ -29,14 +29,14 @@ export interface Proof extends Verdict {
   /** Where the kubeconfig was read from. */
   kubeconfig: string | null;
   server: string | null;
-  method: Inspection['method'] | null;
+  method: ApiServerReport['method'] | null;
   /** The number of running API servers. */
   live: number | null;
   apiServers: (Omit<ApiServer, 'startedMs'> & Verdict)[];
 }
 
 /** A connection to a workload cluster, with a description of where its kubeconfig came from. */
-export interface Access {
+export interface ClusterAccess {
   connection: Connection;
   kubeconfig: string;
 }
@@ -47,12 +47,16 @@ const TIMEOUT_SECONDS = 30;
  * Determines which policy a cluster's API servers are running. Errors from that cluster are reported in the result, not thrown.
  * @param access defaults to the kubeconfig in the cluster's Secret
  */
-export async function prove(fleet: Fleet, cluster: ClusterState, access?: Access): Promise<Proof> {
+export async function verifyEnforcement(
+  fleet: Fleet,
+  cluster: ClusterState,
+  access?: ClusterAccess,
+): Promise<Verification> {
   const { client, clock } = fleet.session;
   const { namespace, name } = cluster;
   const [observed] = await fleet.observe([`${namespace}/${name}`]);
   const accepted = observed && getAcceptedPolicy(observed);
-  const proof: Proof = {
+  const proof: Verification = {
     namespace,
     name,
     result: 'not enforced',
@@ -111,7 +115,7 @@ async function findWriteTime(client: KubeClient, cluster: ClusterState, hash: st
 }
 
 /** Reads the kubeconfig that Cluster API stores in a Secret. */
-async function readKubeconfigSecret(client: KubeClient, observed: Observed): Promise<Access> {
+async function readKubeconfigSecret(client: KubeClient, observed: Observed): Promise<ClusterAccess> {
   const { namespace, name } = observed.deployment;
   const secret = { namespace, name: `${observed.capiCluster?.name ?? name}-kubeconfig` };
   const kubeconfig = `Secret "${namespace}/${secret.name}"`;

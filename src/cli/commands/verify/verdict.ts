@@ -1,9 +1,9 @@
 import { quoted } from '../../../text/escape.ts';
 
-export type Result = 'enforced' | 'not enforced' | 'unknown';
+export type EnforcementStatus = 'enforced' | 'not enforced' | 'unknown';
 
 export interface Verdict {
-  result: Result;
+  result: EnforcementStatus;
   /** Empty if the result is `enforced`. */
   reason: string;
 }
@@ -19,7 +19,7 @@ export interface ApiServer {
   auditWebhookConfigFile: string;
 }
 
-export interface Desired {
+export interface DesiredRevision {
   hash: string;
   /** When the hash was first written for this cluster, in epoch milliseconds. Infinity if it was never written. */
   writtenMs: number;
@@ -28,7 +28,7 @@ export interface Desired {
 /** Combines the verdicts of a cluster's API servers. The worst verdict wins. `live` is the number of running API servers. */
 export function evaluateCluster(apiServers: readonly Verdict[], live: number): Verdict {
   const all = Math.max(live, apiServers.length);
-  const worst = (result: Result): Verdict | undefined => {
+  const worst = (result: EnforcementStatus): Verdict | undefined => {
     const found = apiServers.filter((server) => server.result === result);
     const subject = all === 1 ? 'kube-apiserver' : `${found.length} of ${all} API servers`;
     return found[0] && { result, reason: `${subject}: ${found[0].reason}` };
@@ -45,7 +45,7 @@ export function evaluateCluster(apiServers: readonly Verdict[], live: number): V
 }
 
 /** kube-apiserver reads its policy file only at startup, so the file name and the start time together identify the policy. */
-export function evaluateApiServer(server: ApiServer, { hash, writtenMs }: Desired): Verdict {
+export function evaluateApiServer(server: ApiServer, { hash, writtenMs }: DesiredRevision): Verdict {
   const { auditLogPath, auditPolicyFile, auditWebhookConfigFile, startedMs } = server;
   const notEnforced = (reason: string): Verdict => ({ result: 'not enforced', reason });
   const unknown = (reason: string): Verdict => ({ result: 'unknown', reason });

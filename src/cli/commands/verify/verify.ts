@@ -19,7 +19,7 @@ import { orDash, Printer, type View } from '../../fleet/printer.ts';
 import { suggestOtherNamespaces, listMissingNames, selectClusters } from '../../fleet/selection.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';
 import { printableLine } from '../../output/terminal.ts';
-import { prove, type Access, type Proof } from './prove.ts';
+import { verifyEnforcement, type ClusterAccess, type Verification } from './prove.ts';
 import { countLabels, formatCounts } from '../../output/counts.ts';
 
 interface Options extends ScopeOptions {
@@ -50,7 +50,7 @@ Exit code: 0 every policy is enforced, 1 a policy is not enforced or unknown, a
 name was not found, or no cluster has a policy, 2 usage error, or the management
 cluster cannot be read.`;
 
-const VIEW: View<Proof> = {
+const VIEW: View<Verification> = {
   list: 'clusters',
   resource: 'clusterdeployment.k0rdent.mirantis.com',
   gap: COLUMN_GAP,
@@ -106,7 +106,7 @@ export function addVerify(program: Command, io: Io, finish: Finish): void {
               kubeconfig: file,
             };
       const proofs = await withSession(options, io, (session) =>
-        proveAll(session, names, options, access, io),
+        verifyClusters(session, names, options, access, io),
       );
       if (proofs.length > 0 || output !== undefined) new Printer(VIEW, options, io).printAll(proofs);
       if (proofs.length > 0 && output === undefined) {
@@ -119,13 +119,13 @@ export function addVerify(program: Command, io: Io, finish: Finish): void {
     });
 }
 
-async function proveAll(
+async function verifyClusters(
   session: Session,
   names: readonly string[],
   options: Options,
-  access: Access | undefined,
+  access: ClusterAccess | undefined,
   io: Io,
-): Promise<Proof[]> {
+): Promise<Verification[]> {
   const namespace = resolveNamespace(options, session);
   const fleet = await readFleet(session, { namespace, isReadOnly: true });
   requireKind(fleet, CLUSTER_DEPLOYMENTS, CLUSTERS_HINT);
@@ -140,16 +140,16 @@ async function proveAll(
     throw new UsageError(
       '--child-kubeconfig needs exactly one cluster, but several namespaces have this one. Choose one with -n.',
     );
-  const proofs: Proof[] = [];
+  const proofs: Verification[] = [];
   await forEachLimit(clusters.entries(), MAX_PARALLEL_CLUSTERS, async ([index, cluster]) => {
-    proofs[index] = await prove(fleet, cluster, access);
+    proofs[index] = await verifyEnforcement(fleet, cluster, access);
   });
   return proofs;
 }
 
 /** Explains why a policy could not be verified, and lists the API servers that are not confirmed to enforce it. */
 function formatNote(
-  { namespace, name, result, reason, apiServers }: Proof,
+  { namespace, name, result, reason, apiServers }: Verification,
   isAcrossNamespaces = false,
 ): string {
   if (result === 'enforced') return '';
@@ -162,7 +162,7 @@ function formatNote(
   return wrap(`${cluster}: ${reason}`, '  ') + lines.map((line) => `${printableLine(line)}\n`).join('');
 }
 
-function formatSummary(proofs: readonly Proof[]): string {
+function formatSummary(proofs: readonly Verification[]): string {
   const counts = countLabels(proofs.map(({ result }) => result).sort());
   return `${count(proofs.length, 'cluster')}: ${formatCounts(counts)}\n`;
 }

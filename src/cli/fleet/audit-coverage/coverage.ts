@@ -1,13 +1,18 @@
 import type { Minimum } from '../../../analysis/minimum/minimum.ts';
 import { count, formatNumber, formatTime } from '../../../text/format.ts';
-import { evaluateRequirements, type Finding, type RequirementResult, type Result } from '../compliance.ts';
+import {
+  evaluateRequirements,
+  type Finding,
+  type RequirementResult,
+  type ComplianceResult,
+} from '../compliance.ts';
 import type { RunningCluster } from '../running-policy.ts';
 
 /** The words that users see, from worst to best. */
 export const VERDICTS = ['Fail', 'Not verified', 'Pass'] as const;
 export type Verdict = (typeof VERDICTS)[number];
 
-const VERDICT_BY_RESULT: Readonly<Record<Result, Verdict>> = {
+const VERDICT_BY_RESULT: Readonly<Record<ComplianceResult, Verdict>> = {
   broken: 'Fail',
   noPolicy: 'Fail',
   unknown: 'Not verified',

@@ -1,4 +1,4 @@
-import { html, type Html, type Value } from '../../../logs/report/html.ts';
+import { html, type Html, type HtmlValue } from '../../../logs/report/html.ts';
 import {
   capitalize,
   type ClusterRow,
@@ -51,7 +51,7 @@ export function renderBadge(verdict: Verdict): Html {
 }
 
 /** Keeps a line from breaking at the hyphens of a date. */
-export function renderDates(text: string): Value {
+export function renderDates(text: string): HtmlValue {
   return text
     .split(/(\d{4}-\d\d-\d\d)/)
     .map((part, index) => (index % 2 === 0 ? part : html`<time>${part}</time>`));

@@ -1,77 +1,81 @@
 import { copyString } from '../../../text/escape.ts';
 import { REQUEST, REQUEST_RESPONSE } from '../model/outcome.ts';
-import type { Sums } from '../model/recorded-event.ts';
+import type { SizeTotals } from '../model/recorded-event.ts';
 import type { Row } from '../model/row.ts';
 
 /** Statistics on the body sizes of one kind of request, used to estimate bodies that were not recorded. */
-export interface Moments {
+export interface SizeStats {
   count: number;
   sum: number;
   sumOfSquares: number;
 }
 
 interface BodySample {
-  request: Moments;
-  response: Moments;
-  requestWithoutManagedFields: Moments;
-  responseWithoutManagedFields: Moments;
+  request: SizeStats;
+  response: SizeStats;
+  requestWithoutManagedFields: SizeStats;
+  responseWithoutManagedFields: SizeStats;
 }
 
-export type Samples = Map<string, BodySample>;
+export type BodySamples = Map<string, BodySample>;
 
 /** A typical cluster has only a few hundred kinds of requests. */
 const MAX_KINDS = 5000;
 
-export function createMoments(): Moments {
+export function createSizeStats(): SizeStats {
   return { count: 0, sum: 0, sumOfSquares: 0 };
 }
 
-export function addMoment(moments: Moments, value: number): void {
+export function addSize(moments: SizeStats, value: number): void {
   moments.count++;
   moments.sum += value;
   moments.sumOfSquares += value * value;
 }
 
 /** Returns the sample for a kind, creating it if necessary. Returns undefined if there are already too many kinds. */
-export function ensureSample(samples: Samples, kind: string): BodySample | undefined {
+export function ensureSample(samples: BodySamples, kind: string): BodySample | undefined {
   let sample = samples.get(kind);
   if (sample === undefined && samples.size < MAX_KINDS) {
     sample = {
-      request: createMoments(),
-      response: createMoments(),
-      requestWithoutManagedFields: createMoments(),
-      responseWithoutManagedFields: createMoments(),
+      request: createSizeStats(),
+      response: createSizeStats(),
+      requestWithoutManagedFields: createSizeStats(),
+      responseWithoutManagedFields: createSizeStats(),
     };
     samples.set(copyString(kind), sample);
   }
   return sample;
 }
 
-export function addBodies(samples: Samples, { kind, isEnd, level, isTruncated }: Row, sizes: Sums): void {
+export function addBodies(
+  samples: BodySamples,
+  { kind, isEnd, level, isTruncated }: Row,
+  sizes: SizeTotals,
+): void {
   const sample = isEnd && level >= REQUEST && !isTruncated ? ensureSample(samples, kind) : undefined;
   if (sample === undefined) return;
-  addMoment(sample.request, sizes.requestBody);
-  addMoment(sample.requestWithoutManagedFields, sizes.requestBody - sizes.managedInRequest);
+  addSize(sample.request, sizes.requestBody);
+  addSize(sample.requestWithoutManagedFields, sizes.requestBody - sizes.managedInRequest);
   if (level < REQUEST_RESPONSE) return;
-  addMoment(sample.response, sizes.responseBody);
-  addMoment(sample.responseWithoutManagedFields, sizes.responseBody - sizes.managedInResponse);
+  addSize(sample.response, sizes.responseBody);
+  addSize(sample.responseWithoutManagedFields, sizes.responseBody - sizes.managedInResponse);
 }
 
-export function mergeSamples(into: Samples, from: Samples): void {
+export function mergeSamples(into: BodySamples, from: BodySamples): void {
   for (const [kind, sample] of from) {
     const known = ensureSample(into, kind);
     if (known === undefined) continue;
-    for (const part of Object.keys(sample) as (keyof BodySample)[]) mergeMoments(known[part], sample[part]);
+    for (const part of Object.keys(sample) as (keyof BodySample)[]) mergeSizeStats(known[part], sample[part]);
   }
 }
 
-function mergeMoments(into: Moments, from: Moments): void {
+function mergeSizeStats(into: SizeStats, from: SizeStats): void {
   into.count += from.count;
   into.sum += from.sum;
   into.sumOfSquares += from.sumOfSquares;
 }
 
-export function computeMean({ count, sum }: Moments): number | undefined {
+export function computeMean({ count, sum }: SizeStats): number | undefined {
   return count === 0 ? undefined : sum / count;
 }
 
@@ -84,7 +88,7 @@ interface Projection {
 const MIN_SAMPLES = 5;
 
 /** Estimates the total size of `missing` bodies. Returns undefined if there are too few samples. */
-export function projectSum({ count, sum, sumOfSquares }: Moments, missing: number): Projection | undefined {
+export function projectSum({ count, sum, sumOfSquares }: SizeStats, missing: number): Projection | undefined {
   if (count < MIN_SAMPLES) return undefined;
   const mean = sum / count;
   const variance = Math.max(0, (sumOfSquares - count * mean * mean) / (count - 1));

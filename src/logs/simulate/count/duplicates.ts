@@ -1,4 +1,4 @@
-import type { Identity } from '../model/recorded-event.ts';
+import type { EventHash } from '../model/recorded-event.ts';
 
 /** The number of slots per generation. When half of them are in use, the older generation is discarded. */
 const SLOTS = 1 << 22;
@@ -8,11 +8,11 @@ const MAX_MAP_SIZE = 4096;
 
 /** Remembers the last 2 to 4 million events to detect duplicates, which come from overlapping files and resent webhook batches. */
 export class SeenEvents {
-  readonly #map = new Map<string, [Identity, source: number]>();
+  readonly #map = new Map<string, [EventHash, source: number]>();
   #table: HashTable | undefined;
 
   /** Records an event with its `source` ID, which must be below 256. For a duplicate, returns the source where it was first seen. */
-  add({ high, low }: Identity, source = 0): number | undefined {
+  add({ high, low }: EventHash, source = 0): number | undefined {
     if (this.#table !== undefined) return this.#table.add(high, low, source);
     const key = `${high}/${low}`;
     const known = this.#map.get(key);

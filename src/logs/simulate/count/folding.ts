@@ -15,9 +15,9 @@ import { clip, mapRequest, MAX_VALUE_LENGTH } from '../model/strings.ts';
  * - `accounts`: users and groups
  * - `kinds`: verbs, resources and URLs
  */
-export type Fold = 'objects' | 'accounts' | 'kinds';
+export type FoldCategory = 'objects' | 'accounts' | 'kinds';
 
-function listReferencedNames(rules: readonly PolicyRule[]): Record<Fold, string[]> {
+function listReferencedNames(rules: readonly PolicyRule[]): Record<FoldCategory, string[]> {
   const all = (field: 'users' | 'userGroups' | 'verbs' | 'namespaces' | 'nonResourceURLs'): string[] =>
     rules.flatMap((rule) => rule[field] ?? []);
   const entries = rules.flatMap(({ resources = [] }) => resources);
@@ -66,8 +66,8 @@ function listBuiltInRules(): PolicyRule[] {
 }
 
 /** Replaces the names in a row key with `OTHER`. Names that a rule references are kept, so that policy decisions do not change. */
-export class Folding {
-  readonly #referenced: Record<Fold, ReadonlySet<string>>;
+export class NameFolder {
+  readonly #referenced: Record<FoldCategory, ReadonlySet<string>>;
   /** The URL prefixes that rules reference, longest first. */
   readonly #prefixes: readonly string[];
 
@@ -83,8 +83,8 @@ export class Folding {
   }
 
   /** Whether a policy makes the same decisions after the names have been replaced with placeholders. */
-  preserves({ rules = [] }: AuditPolicy, folds: ReadonlySet<Fold>): boolean {
-    return (Object.entries(listReferencedNames(rules)) as [Fold, string[]][]).every(([fold, names]) =>
+  preserves({ rules = [] }: AuditPolicy, folds: ReadonlySet<FoldCategory>): boolean {
+    return (Object.entries(listReferencedNames(rules)) as [FoldCategory, string[]][]).every(([fold, names]) =>
       names.every(
         (name) => this.#referenced[fold].has(name) || (!folds.has(fold) && name.length < MAX_VALUE_LENGTH),
       ),
@@ -145,7 +145,7 @@ export class Folding {
   }
 
   /** Keeps an empty name, which denotes cluster scope or a collection. Also keeps `prefix`, because rules or detections match on it. */
-  #foldName(fold: Fold, name: string, prefix = ''): string {
+  #foldName(fold: FoldCategory, name: string, prefix = ''): string {
     if (name === '' || this.#referenced[fold].has(name)) return name;
     return name.startsWith(prefix) ? prefix + OTHER : OTHER;
   }

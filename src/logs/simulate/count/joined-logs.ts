@@ -21,7 +21,7 @@ interface Run {
  * Detects a file that concatenates the logs of several API servers. A backward jump in time is not enough, because a batch can arrive late
  * and rotated files can be concatenated in any order. Two runs must also overlap in time.
  */
-export class JoinedLogs {
+export class JoinedLogDetector {
   readonly #runs: Run[] = [];
   #run: Run | undefined;
 

@@ -1,16 +1,16 @@
 import type { EventLine } from '../../audit-log/event-line.ts';
 import { FileReader } from '../../audit-log/file-reader.ts';
-import { KnownLines } from '../../audit-log/known-lines.ts';
-import type { Hint } from '../../audit-log/other-files.ts';
+import { LineCache } from '../../audit-log/known-lines.ts';
+import type { InputHint } from '../../audit-log/other-files.ts';
 import type { AuditPolicy } from '../../../policy/types.ts';
 import { copyString } from '../../../text/escape.ts';
 import { OTHER } from '../model/actors.ts';
-import { addBodies, type Samples } from './body-samples.ts';
+import { addBodies, type BodySamples } from './body-samples.ts';
 import { SeenEvents } from './duplicates.ts';
-import { JoinedLogs } from './joined-logs.ts';
-import { formatLogProblem, type OtherLines } from '../evaluate/log-notes.ts';
+import { JoinedLogDetector } from './joined-logs.ts';
+import { formatLogProblem, type NonEventLines } from '../evaluate/log-notes.ts';
 import { identifyEvent, toRecordedEvent } from './read-event.ts';
-import type { Identity } from '../model/recorded-event.ts';
+import type { EventHash } from '../model/recorded-event.ts';
 import { type TableEntry, toTableEntry, RequestTable } from './request-table.ts';
 import type { LogProblem } from '../model/result.ts';
 import { type SourceFile, toLogSource } from './servers.ts';
@@ -21,7 +21,7 @@ export interface RecordedLog {
   files: RecordedFile[];
   /** The total size of all files after decompression. */
   bytes: number;
-  samples: Samples;
+  samples: BodySamples;
   duplicates: number;
   ambiguous: number;
   wrappers: Map<string, number>;
@@ -34,8 +34,8 @@ export interface RecordedFile extends SourceFile {
   hasEvent: boolean;
   /** The number of lines that contain no audit event. `hint` describes these lines if they were recognized. */
   foreign: number;
-  hint: Hint | undefined;
-  joinedLogs: JoinedLogs;
+  hint: InputHint | undefined;
+  joinedLogs: JoinedLogDetector;
 }
 
 const MAX_PROBLEMS = 20;
@@ -47,7 +47,7 @@ export class LogReader {
   readonly log: RecordedLog;
   readonly #seen = new SeenEvents();
   readonly #sources: string[] = [];
-  readonly #known = new KnownLines<TableEntry>();
+  readonly #known = new LineCache<TableEntry>();
 
   /** @param policies the policies whose results must be exact regardless of the log's size; see `RequestTable.isExact` */
   constructor(policies: readonly AuditPolicy[], maxRows?: number) {
@@ -77,7 +77,7 @@ export class LogReader {
       hasEvent: false,
       foreign: 0,
       hint: undefined,
-      joinedLogs: new JoinedLogs(),
+      joinedLogs: new JoinedLogDetector(),
     };
     this.log.files.push(file);
     let last: TableEntry | undefined;
@@ -131,7 +131,7 @@ export class LogReader {
   /** Duplicates must be dropped here, because an event cannot be removed from the sums later. */
   #count(
     entry: TableEntry,
-    identity: Identity | undefined,
+    identity: EventHash | undefined,
     writtenMs: number,
     file: RecordedFile,
     line: number,
@@ -166,7 +166,7 @@ export class LogReader {
 }
 
 /** Summarizes the contents of a log that has no audit events. Returns undefined if the log has any events. */
-export function summarizeNonEvents({ table, files, problems }: RecordedLog): OtherLines | undefined {
+export function summarizeNonEvents({ table, files, problems }: RecordedLog): NonEventLines | undefined {
   if (table.rows.length > 0) return undefined;
   return {
     damaged: problems.first.map(formatLogProblem)[0],

@@ -6,7 +6,7 @@ import type { RequestAttributes } from '../../../policy/evaluate.ts';
 import { LEVELS } from '../../../policy/types.ts';
 import { classifyUser } from '../model/actors.ts';
 import { measureManagedFields } from '../model/managed-fields.ts';
-import type { Identity, RecordedEvent } from '../model/recorded-event.ts';
+import type { EventHash, RecordedEvent } from '../model/recorded-event.ts';
 
 /** Measures the parts of an event. Returns undefined if the event has no valid level or no stage. */
 export function toRecordedEvent(line: EventLine): RecordedEvent | undefined {
@@ -156,10 +156,10 @@ function measureLaterFields(event: JsonObject, { name, namespace }: RequestAttri
   return laterBytes + asString(event.stage).length - 'RequestReceived'.length;
 }
 
-const SEED: Identity = { high: 0x811c9dc5, low: 0x9e3779b1 };
+const SEED: EventHash = { high: 0x811c9dc5, low: 0x9e3779b1 };
 
 /** Hashes the stage, verb and path. The query is excluded, because it can differ between lines that `KnownLines` matches. */
-function hashRequest({ stage, timestamp, verb, requestURI, objectRef }: JsonObject): Identity {
+function hashRequest({ stage, timestamp, verb, requestURI, objectRef }: JsonObject): EventHash {
   const target = typeof requestURI === 'string' ? requestURI : toGoJson(objectRef ?? {});
   const query = target.indexOf('?');
   const path = query < 0 ? target : target.slice(0, query);
@@ -167,12 +167,12 @@ function hashRequest({ stage, timestamp, verb, requestURI, objectRef }: JsonObje
 }
 
 /** The audit ID alone is not enough: a client can send the same `Audit-ID` with many requests. */
-export function identifyEvent(requestHash: Identity, auditID: string, receivedTimestamp: string): Identity {
+export function identifyEvent(requestHash: EventHash, auditID: string, receivedTimestamp: string): EventHash {
   const { high, low } = updateHash(updateHash(requestHash, auditID), receivedTimestamp);
   return { high: high ^ (high >>> 15), low };
 }
 
-function updateHash({ high, low }: Identity, text: string): Identity {
+function updateHash({ high, low }: EventHash, text: string): EventHash {
   for (let at = 0; at < text.length; at++) {
     const unit = text.charCodeAt(at);
     high = Math.imul(high ^ unit, 0x01000193);

@@ -1,10 +1,10 @@
 import type { AuditPolicy } from '../../../policy/types.ts';
 import { copyString } from '../../../text/escape.ts';
 import { classifyRequester } from '../model/actors.ts';
-import { type Fold, Folding } from './folding.ts';
+import { type FoldCategory, NameFolder } from './folding.ts';
 import { measureEvent } from '../model/outcome.ts';
-import type { RecordedEvent, Sums } from '../model/recorded-event.ts';
-import type { Place } from '../model/result.ts';
+import type { RecordedEvent, SizeTotals } from '../model/recorded-event.ts';
+import type { LogPosition } from '../model/result.ts';
 import { addSums, createRow, createSums, encodeKey, type Row, type RowKey, castVote } from '../model/row.ts';
 import { MANY_ACTIVITIES } from '../evaluate/spread.ts';
 import { clip, copyRequest, mapRequest, MAX_VALUE_LENGTH } from '../model/strings.ts';
@@ -20,7 +20,7 @@ const MIN_LARGE_ACCOUNT_SHARE = 0.01;
 /** An event with all the data needed to evaluate any policy. Repeated lines reuse the same entry. */
 export interface TableEntry {
   event: RecordedEvent;
-  sums: Sums;
+  sums: SizeTotals;
   receivedBytes: number;
   /** The object as `namespace/name`, or an empty string for a collection. */
   object: string;
@@ -50,8 +50,8 @@ export class RequestTable {
   periodMs = choosePeriodMs(0, 0);
   #rows = new Map<string, Row>();
   #maxRows: number;
-  readonly #folding: Folding;
-  readonly #folds = new Set<Fold>();
+  readonly #folding: NameFolder;
+  readonly #folds = new Set<FoldCategory>();
   #compactions = 0;
   #periods = 0;
   #fromMs = Infinity;
@@ -59,7 +59,7 @@ export class RequestTable {
 
   /** @param policies the names that these policies reference are never replaced with placeholders */
   constructor(policies: readonly AuditPolicy[], maxRows = MAX_ROWS) {
-    this.#folding = new Folding(policies);
+    this.#folding = new NameFolder(policies);
     this.#maxRows = maxRows;
   }
 
@@ -74,7 +74,7 @@ export class RequestTable {
   }
 
   /** @param writtenMs NaN if unknown */
-  add(entry: TableEntry, source: string, writtenMs: number, place: Place): Row {
+  add(entry: TableEntry, source: string, writtenMs: number, place: LogPosition): Row {
     let { row } = entry;
     if (row?.source !== source || entry.compactions !== this.#compactions) {
       row = entry.row = this.#ensureRow(entry.event, source, place);
@@ -91,7 +91,7 @@ export class RequestTable {
     return row;
   }
 
-  #ensureRow(event: RecordedEvent, source: string, place: Place): Row {
+  #ensureRow(event: RecordedEvent, source: string, place: LogPosition): Row {
     if (this.#rows.size >= this.#maxRows) this.#compact();
     let key: RowKey = { ...event, source, requester: classifyRequester(event) };
     if (this.#folds.has('objects')) key = this.#folding.foldObjects(key);
@@ -125,7 +125,7 @@ export class RequestTable {
     }
     const large = this.#findLargeAccounts();
     const isMachine = (row: Row): boolean => row.requester !== 'person';
-    const steps: readonly [Fold[], (row: Row) => RowKey][] = [
+    const steps: readonly [FoldCategory[], (row: Row) => RowKey][] = [
       [['accounts'], (row) => (isMachine(row) ? folding.foldAccounts(row, large) : row)],
       [['kinds'], (row) => (isMachine(row) && large.has(row.request.user) ? folding.foldKinds(row) : row)],
       [['accounts'], (row) => folding.foldAccounts(row, large)],
@@ -188,7 +188,7 @@ export class RequestTable {
     }
   }
 
-  #addPeriod({ periods }: Row, timeMs: number, sums: Sums): void {
+  #addPeriod({ periods }: Row, timeMs: number, sums: SizeTotals): void {
     const startMs = Math.floor(timeMs / this.periodMs) * this.periodMs;
     // Search backwards, because an event almost always belongs to the last period.
     let at = periods.length - 1;

@@ -15,13 +15,13 @@ export function toLogSource(file: string): string {
   return file.replace(DATE, '').replace(FILE_SUFFIX, '');
 }
 
-interface Span {
+interface TimeSpan {
   fromMs: number;
   toMs: number;
 }
 
 /** One file of a log. Its span runs from its first event to its last, or from Infinity to -Infinity if it has no timestamps. */
-export interface SourceFile extends Span {
+export interface SourceFile extends TimeSpan {
   /** The result of `toLogSource`, or `OTHER` if the log has too many sources. */
   source: string;
   /** The number of events, excluding duplicates. */
@@ -31,7 +31,7 @@ export interface SourceFile extends Span {
 }
 
 /** The API servers that wrote a log, with the factors that convert their totals to daily figures. */
-export interface Servers extends Span {
+export interface ServerSet extends TimeSpan {
   count: number;
   spans: ServerSpan[];
   /** Whether each server is measured over its own time span. If not, all are assumed to span the whole log with equal load. */
@@ -49,7 +49,7 @@ const MIN_SPAN_MS = 1000;
 const TOLERANCE = 0.1;
 
 /** @param given the number of API servers, if the user specified it */
-export function identifyServers(files: readonly SourceFile[], given?: number): Servers {
+export function identifyServers(files: readonly SourceFile[], given?: number): ServerSet {
   const whole = mergeSpans(files);
   const copies = mergeCopies(files).filter(
     (group) => group.reduce((sum, { events }) => sum + events, 0) >= MIN_EVENTS,
@@ -95,7 +95,7 @@ function mergeCopies(files: readonly SourceFile[]): SourceFile[][] {
  * Merges groups that follow each other in time, such as the parts of an export, or a server and its replacement. Nothing is merged if a
  * resulting server would stop before the log ends, because that means a clock is wrong or the files cover different periods.
  */
-function mergeSuccessors(groups: readonly SourceFile[][], whole: Span): readonly SourceFile[][] {
+function mergeSuccessors(groups: readonly SourceFile[][], whole: TimeSpan): readonly SourceFile[][] {
   const servers: SourceFile[][] = [];
   for (const group of groups.toSorted((a, b) => mergeSpans(a).fromMs - mergeSpans(b).fromMs)) {
     const next = mergeSpans(group);
@@ -109,16 +109,16 @@ function mergeSuccessors(groups: readonly SourceFile[][], whole: Span): readonly
 }
 
 /** Whether two servers ran concurrently for longer than it takes to replace a server. */
-export function spansOverlap(a: Span, b: Span): boolean {
+export function spansOverlap(a: TimeSpan, b: TimeSpan): boolean {
   const sharedMs = Math.min(a.toMs, b.toMs) - Math.max(a.fromMs, b.fromMs);
   return sharedMs >= TOLERANCE * Math.min(measureSpan(a), measureSpan(b));
 }
 
-function measureSpan({ fromMs, toMs }: Span): number {
+function measureSpan({ fromMs, toMs }: TimeSpan): number {
   return toMs - fromMs;
 }
 
-function mergeSpans(spans: readonly Span[]): Span {
+function mergeSpans(spans: readonly TimeSpan[]): TimeSpan {
   return {
     fromMs: spans.reduce((least, { fromMs }) => Math.min(least, fromMs), Infinity),
     toMs: spans.reduce((most, { toMs }) => Math.max(most, toMs), -Infinity),

@@ -7,9 +7,9 @@ import { formatActor } from '../model/actors.ts';
 import { isSuspicious } from '../model/security-relevant.ts';
 import { readResponses, sumResponses } from '../model/failures.ts';
 import { type EvaluatedRow, sumRecorded, sumVolumes, sumWritten } from '../model/outcome.ts';
-import type { Activity, Cell, Count, Share, Volume } from '../model/result.ts';
+import type { Activity, Cell, NamedVolume, NameCount, Volume } from '../model/result.ts';
 import type { Row } from '../model/row.ts';
-import type { Servers } from '../count/servers.ts';
+import type { ServerSet } from '../count/servers.ts';
 import { compareStrings } from '../model/strings.ts';
 
 type ActivityRow = Pick<EvaluatedRow, 'row'> | EvaluatedRow;
@@ -20,7 +20,7 @@ const sumOutput = (rows: readonly ActivityRow[]): Volume =>
   isEvaluated(rows) ? sumWritten(rows) : sumRecorded(rows);
 
 /** Groups rows into activities, sorted by written bytes in descending order. The list is not truncated. */
-export function listActivities(all: readonly ActivityRow[], servers: Servers): Activity[] {
+export function listActivities(all: readonly ActivityRow[], servers: ServerSet): Activity[] {
   const toKey = ({ row }: ActivityRow): string =>
     JSON.stringify([row.who, row.impersonatedUser, row.person, row.requester, row.verb, row.resource]);
   const toSortKey = (activity: Activity): string =>
@@ -35,7 +35,7 @@ export function listActivities(all: readonly ActivityRow[], servers: Servers): A
     );
 }
 
-function buildActivity(first: Row, rows: readonly ActivityRow[], servers: Servers): Activity {
+function buildActivity(first: Row, rows: readonly ActivityRow[], servers: ServerSet): Activity {
   const { who, impersonatedUser, person, requester, verb, resource } = first;
   const seen = sumRecorded(rows);
   const countEvents = (predicate: (row: Row) => boolean): number =>
@@ -79,7 +79,7 @@ export function scaleVolume({ events, bytes }: Volume, factor: number): Volume {
 const MIN_MAJORITY_EVENTS = 20;
 
 /** Returns the name that accounts for more than half of all events, if there is one. */
-export function findMajority(parts: readonly Share[], all: number): Share | undefined {
+export function findMajority(parts: readonly NameCount[], all: number): NameCount | undefined {
   if (all < MIN_MAJORITY_EVENTS) return undefined;
   return [...Map.groupBy(parts, ({ name }) => name)]
     .map(([name, shares]) => ({ name, events: shares.reduce((sum, { events }) => sum + events, 0) }))
@@ -129,7 +129,7 @@ export function listTopNames(
   evaluated: readonly EvaluatedRow[],
   level: Level,
   getName: (row: Row) => string,
-): Count[] {
+): NamedVolume[] {
   return [...Map.groupBy(evaluated, ({ row }) => getName(row))]
     .map(([name, rows]) => ({ name, ...(level === 'None' ? sumRecorded(rows) : sumWritten(rows)) }))
     .filter(({ events }) => events > 0)

@@ -14,7 +14,7 @@ import {
   isSuspicious,
 } from '../model/security-relevant.ts';
 import { isFailure } from '../model/failures.ts';
-import { differInBodies, type EvaluatedRow, type Outcome, sumRecorded } from '../model/outcome.ts';
+import { differInBodies, type EvaluatedRow, type PredictedEvent, sumRecorded } from '../model/outcome.ts';
 import type { Change, Comparison, DetectionChange } from '../model/result.ts';
 import type { Row } from '../model/row.ts';
 import { compareStrings } from '../model/strings.ts';
@@ -85,8 +85,8 @@ function countUnfinished(rows: readonly Row[]): Map<Row, number> {
 
 function classifyChange(
   event: Row,
-  before: Outcome | undefined,
-  after: Outcome | undefined,
+  before: PredictedEvent | undefined,
+  after: PredictedEvent | undefined,
 ): Change['kind'] | undefined {
   if (before === undefined) return after === undefined ? undefined : 'gained';
   if (after === undefined) return 'lost';

@@ -34,9 +34,9 @@ import {
   UNKNOWN_RECORDING_POLICY,
 } from './recording-policy.ts';
 import { totalBytes } from './reliability.ts';
-import type { PolicyResult, RuleResult, Saving, Simulation, Unknown, Volume } from '../model/result.ts';
+import type { PolicyResult, RuleResult, Saving, Simulation, Caveat, Volume } from '../model/result.ts';
 import type { Period } from '../model/row.ts';
-import { type Servers, identifyServers } from '../count/servers.ts';
+import { type ServerSet, identifyServers } from '../count/servers.ts';
 import { buildSeries, type TimeAxis, buildTimeAxis } from '../model/time-series.ts';
 
 export interface ResultContext extends DailyOptions {
@@ -55,10 +55,10 @@ export interface ResultContext extends DailyOptions {
   servers?: number | undefined;
 }
 
-interface Inputs {
+interface SimulationInputs {
   log: RecordedLog;
   context: ResultContext;
-  servers: Servers;
+  servers: ServerSet;
   axis: TimeAxis;
   isOmitted: StageCheck;
   /** True if the recording policy is known and no event contradicts it. */
@@ -102,13 +102,13 @@ export function computeSimulation(log: RecordedLog, context: ResultContext): Sim
   };
 }
 
-type Simulated = EvaluatedPolicy & { result: PolicyResult };
+type SimulatedOutput = EvaluatedPolicy & { result: PolicyResult };
 
 /** Events that are missing from the log do not affect the savings if both policies would write them. */
 function computeSaving(
-  first: Simulated,
-  second: Simulated,
-  { log, context, isRecorderKnown }: Inputs,
+  first: SimulatedOutput,
+  second: SimulatedOutput,
+  { log, context, isRecorderKnown }: SimulationInputs,
 ): Saving {
   const [from, to] = [first.result, second.result];
   const before = estimateBodies(first.evaluated, log.samples, second.evaluated);
@@ -131,7 +131,11 @@ function computeSaving(
   };
 }
 
-function evaluatePolicy({ policy, evaluated }: EvaluatedPolicy, index: number, inputs: Inputs): PolicyResult {
+function evaluatePolicy(
+  { policy, evaluated }: EvaluatedPolicy,
+  index: number,
+  inputs: SimulationInputs,
+): PolicyResult {
   const { context, servers, axis } = inputs;
   const recordingPolicy = new RecordingPolicy(policy, context.recordedWith);
   const byRule = Map.groupBy(evaluated, ({ decision }) => decision.rule);
@@ -171,7 +175,7 @@ function matchesRecording(policy: AuditPolicy, { table: { rows } }: RecordedLog)
   return isDistinctive && findMismatchedRows(rows, compilePolicy(policy)).length === 0;
 }
 
-function sumTotal(evaluated: readonly EvaluatedRow[], { log, isOmitted }: Inputs): Volume {
+function sumTotal(evaluated: readonly EvaluatedRow[], { log, isOmitted }: SimulationInputs): Volume {
   const byRule = [...Map.groupBy(evaluated, ({ decision }) => decision.rule).values()];
   return sumVolumes([
     sumWritten(evaluated),
@@ -187,7 +191,7 @@ function evaluateRule(
   head: Pick<RuleResult, 'rule' | 'level' | 'line'>,
   evaluated: readonly EvaluatedRow[],
   recordingPolicy: RecordingPolicy,
-  inputs: Inputs,
+  inputs: SimulationInputs,
 ): RuleResult {
   const { estimate, usual, cut, ...kinds } = estimateRule(evaluated, inputs.log.samples, inputs.isOmitted);
   const { perDay } = computeDailyOutput(evaluated, (part) => sumTotal(part, inputs), inputs.servers, {});
@@ -212,9 +216,9 @@ function evaluateRule(
 function listUnknowns(
   { rule, isDead }: Pick<RuleResult, 'rule' | 'isDead'>,
   recordingPolicy: RecordingPolicy,
-  { isRecorderKnown }: Inputs,
+  { isRecorderKnown }: SimulationInputs,
   { usualKinds, cutKinds }: Pick<RuleEstimate, 'usualKinds' | 'cutKinds'>,
-): Unknown[] {
+): Caveat[] {
   const unreachable = isDead ? recordingPolicy.explainUnreachable(rule) : undefined;
   if (unreachable) return [unreachable];
   return [

@@ -2,7 +2,13 @@ import type { Evaluator } from '../../../policy/evaluate.ts';
 import { LEVELS } from '../../../policy/types.ts';
 import { type EvaluatedRow, sumVolumes } from '../model/outcome.ts';
 import type { Estimate, Volume } from '../model/result.ts';
-import { computeMargin, computeMean, projectSum, type Moments, type Samples } from '../count/body-samples.ts';
+import {
+  computeMargin,
+  computeMean,
+  projectSum,
+  type SizeStats,
+  type BodySamples,
+} from '../count/body-samples.ts';
 import { compareStrings } from '../model/strings.ts';
 import type { Row } from '../model/row.ts';
 import { getTypicalSize } from './usual-sizes.ts';
@@ -95,7 +101,7 @@ function countMissingBodies(
 /** Estimates the output that a rule would write in addition to what the log contains. */
 export function estimateRule(
   evaluated: readonly EvaluatedRow[],
-  samples: Samples,
+  samples: BodySamples,
   isOmitted: StageCheck,
 ): RuleEstimate {
   const stages = sumVolumes(evaluated.flatMap((row) => estimateStages(row, isOmitted)));
@@ -115,7 +121,7 @@ export function estimateRule(
 
 export function estimateBodies(
   evaluated: readonly EvaluatedRow[],
-  samples: Samples,
+  samples: BodySamples,
   others: readonly EvaluatedRow[] = [],
 ): BodiesEstimate {
   let [bytes, usualBytes, variance, usual, cut] = [0, 0, 0, 0, 0];
@@ -152,7 +158,7 @@ function sortByFrequency(bodies: ReadonlyMap<string, MissingBodies>): [string, M
 }
 
 /** If there are too few samples to compute a variance, the sample mean is still a better estimate than the typical size. */
-function projectBodies(sample: Moments | undefined, missing: number, usualSize: number) {
+function projectBodies(sample: SizeStats | undefined, missing: number, usualSize: number) {
   if (missing === 0) return { sum: 0, variance: 0, usual: 0 };
   const projection = sample && projectSum(sample, missing);
   if (projection) return { ...projection, usual: 0 };

@@ -1,7 +1,7 @@
 import { formatList, formatNumber } from '../../../text/format.ts';
 import { findMajority } from './activities.ts';
 import { formatActor, OTHER } from '../model/actors.ts';
-import { formatFailures, listFailureCodes, type Responses } from '../model/failures.ts';
+import { formatFailures, listFailureCodes, type ResponseStats } from '../model/failures.ts';
 import { sumVolumes } from '../model/outcome.ts';
 import type { Activity, Volume } from '../model/result.ts';
 
@@ -60,7 +60,8 @@ export function listDecidingRules(activities: readonly Activity[]): number[] {
   return [...new Set(activities.flatMap(({ rules }) => rules.map(({ rule }) => rule)))].sort((a, b) => a - b);
 }
 
-type NamedActivity = Pick<Activity, 'who' | 'impersonatedUser' | 'person' | 'verb' | 'resource'> & Responses;
+type NamedActivity = Pick<Activity, 'who' | 'impersonatedUser' | 'person' | 'verb' | 'resource'> &
+  ResponseStats;
 
 export interface ActivityLabels {
   /** Example: `ci:deployer and 2 more`. */
@@ -135,9 +136,9 @@ export function describeMajority({ activities, seen }: ActivityGroup): string {
   ].join('');
 }
 
-type Shorten = (name: string) => string;
+type NameShortener = (name: string) => string;
 
-function createShortener(names: readonly string[], shorten: Shorten): Shorten {
+function createShortener(names: readonly string[], shorten: NameShortener): NameShortener {
   const meanings = Map.groupBy(new Set(names), shorten);
   return (name) => (meanings.get(shorten(name))?.length === 1 ? shorten(name) : name);
 }

@@ -1,31 +1,31 @@
 import { formatActor } from '../model/actors.ts';
-import { listFailureCodes, type Responses, sumResponses } from '../model/failures.ts';
+import { listFailureCodes, type ResponseStats, sumResponses } from '../model/failures.ts';
 import { findBotSessions } from './groups.ts';
 import { sumVolumes } from '../model/outcome.ts';
 import type { Activity, LogSummary, Volume } from '../model/result.ts';
 import { compareStrings } from '../model/strings.ts';
 
-type Key = Pick<Activity, 'who' | 'impersonatedUser' | 'person' | 'requester' | 'verb' | 'resource'>;
+type GrowthKey = Pick<Activity, 'who' | 'impersonatedUser' | 'person' | 'requester' | 'verb' | 'resource'>;
 
 /** Daily events and bytes in the baseline log (`before`) and in the current log (`after`). */
-export interface Rates {
+export interface DailyRates {
   before: Volume;
   after: Volume;
 }
 
 /** Accounts that share an activity. `who` is the one that changed most. Response codes come from the latest log with the activity. */
-export interface GrowthRow extends Key, Rates, Responses {
+export interface GrowthRow extends GrowthKey, DailyRates, ResponseStats {
   accounts: number;
 }
 
 /** Compares two logs from different periods. All volumes are per day, because the logs can differ in length. */
-export interface Growth extends Rates {
+export interface Growth extends DailyRates {
   /** The baseline log. */
   since: Pick<LogSummary, 'files' | 'fromMs' | 'toMs' | 'covered' | 'joinedFiles'>;
   /** The largest increases and decreases, up to `MAX_ROWS`. */
   rows: readonly GrowthRow[];
   /** The totals of the rows that were omitted because of the limit. */
-  rest: Rates & { rows: number };
+  rest: DailyRates & { rows: number };
 }
 
 const MAX_ROWS = 500;
@@ -108,11 +108,11 @@ function splitOffLargest(accounts: readonly GrowthRow[]): GrowthRow[][] {
 }
 
 /** Returns the increase in bytes per day, which is negative for a decrease. */
-export function computeByteChange({ before, after }: Rates): number {
+export function computeByteChange({ before, after }: DailyRates): number {
   return after.bytes - before.bytes;
 }
 
-export function sumRates(rates: readonly Rates[]): Rates {
+export function sumRates(rates: readonly DailyRates[]): DailyRates {
   return {
     before: sumVolumes(rates.map(({ before }) => before)),
     after: sumVolumes(rates.map(({ after }) => after)),

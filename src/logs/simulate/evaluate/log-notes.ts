@@ -1,4 +1,4 @@
-import type { Hint } from '../../audit-log/other-files.ts';
+import type { InputHint } from '../../audit-log/other-files.ts';
 import {
   formatCount,
   formatDuration,
@@ -87,21 +87,21 @@ export function formatLogProblem({ file, line, message }: LogProblem): string {
   return `${file}:${line}: ${message}`;
 }
 
-export interface OtherLines {
+export interface NonEventLines {
   /** The position and message of the first damaged event. */
   damaged: string | undefined;
   others: number;
-  hint: Hint | undefined;
+  hint: InputHint | undefined;
 }
 
 /** Explains why a log has no audit events and what to do. The result is appended to another sentence and may be empty. */
-export function explainMissingEvents({ damaged, others, hint }: OtherLines, hasOptions = true): string {
+export function explainMissingEvents({ damaged, others, hint }: NonEventLines, hasOptions = true): string {
   const found = others > 0 ? `It has ${formatCount(others, 'line')} from other programs.` : undefined;
   return [damaged && `${damaged}.`, hint ? formatHint(hint, hasOptions) : found]
     .map((text) => (text ? ` ${text}` : ''))
     .join('');
 }
 
-function formatHint({ answer, code }: Hint, hasOptions: boolean): string {
+function formatHint({ answer, code }: InputHint, hasOptions: boolean): string {
   return code === 'policy' && !hasOptions ? 'This is an audit policy. Open it in the other tab.' : answer;
 }

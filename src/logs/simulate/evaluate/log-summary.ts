@@ -15,11 +15,11 @@ import {
 } from '../model/result.ts';
 import { planLogRotation, computeRetention, type LogLimits } from './retention.ts';
 import type { Period, Row } from '../model/row.ts';
-import type { Servers } from '../count/servers.ts';
+import type { ServerSet } from '../count/servers.ts';
 import { compareStrings } from '../model/strings.ts';
 import { buildSeries, type TimeAxis } from '../model/time-series.ts';
 
-interface Item {
+interface RowItem {
   row: Row;
 }
 
@@ -34,7 +34,7 @@ const MAX_STAGES = 20;
 
 export function summarizeLog(
   log: RecordedLog,
-  servers: Servers,
+  servers: ServerSet,
   axis: TimeAxis,
   options: DailyOptions,
 ): Omit<LogSummary, 'bodiesFrom' | 'recordedWith'> {
@@ -87,7 +87,7 @@ function listOtherFiles(files: readonly RecordedFile[]): OtherFiles[] {
   });
 }
 
-export function findMismatchedRows(rows: readonly Row[], recorder: Evaluator): Item[] {
+export function findMismatchedRows(rows: readonly Row[], recorder: Evaluator): RowItem[] {
   return rows.flatMap((row) => {
     const { level, omitStages } = recorder(row.request);
     return level !== LEVELS[row.level] || omitStages.includes(row.stage) ? [{ row }] : [];
@@ -95,16 +95,16 @@ export function findMismatchedRows(rows: readonly Row[], recorder: Evaluator): I
 }
 
 /** Splits rows into groups that are each measured over their own time span. */
-function splitByServer<T extends Item>(
+function splitByServer<T extends RowItem>(
   items: readonly T[],
-  servers: Servers,
+  servers: ServerSet,
 ): { group: T[]; perDay: number }[] {
   const parts = Map.groupBy(items, ({ row }) => servers.findServer(row.source)).values();
   return [...parts].map((group) => ({ group, perDay: servers.perDay(group[0]?.row.source ?? '') }));
 }
 
 /** Returns the fraction of the time range that has no gaps. Each server's gaps are weighted by the volume that it writes. */
-function computeCoverage(all: readonly Item[], servers: Servers, axis: TimeAxis): number {
+function computeCoverage(all: readonly RowItem[], servers: ServerSet, axis: TimeAxis): number {
   const parts = splitByServer(all, servers).map(({ group, perDay }) => {
     const series = buildSeries(group, axis, ({ events }) => events);
     const trimmed = series.slice(series.findIndex(Boolean), series.findLastIndex(Boolean) + 1);
@@ -117,10 +117,10 @@ function computeCoverage(all: readonly Item[], servers: Servers, axis: TimeAxis)
 }
 
 /** Sums the daily rates of all API servers. Retention is computed for the busiest server. */
-export function computeDailyOutput<T extends Item>(
+export function computeDailyOutput<T extends RowItem>(
   items: readonly T[],
   measure: (group: readonly T[]) => Volume,
-  servers: Servers,
+  servers: ServerSet,
   { limits = {}, keepDays, pricePerGb }: DailyOptions,
 ): DailyOutput {
   if (!(servers.toMs > servers.fromMs)) return {};
@@ -137,7 +137,7 @@ export function computeDailyOutput<T extends Item>(
   };
 }
 
-export function buildTimeline<T extends Item>(
+export function buildTimeline<T extends RowItem>(
   items: readonly T[],
   axis: TimeAxis,
   getBytes: (period: Period, item: T) => number,

@@ -4,14 +4,14 @@ import { PolicyPair } from '../../../analysis/request-space/pair.ts';
 import { RequestSpace } from '../../../analysis/request-space/space.ts';
 import { LEVELS, type AuditPolicy, type Level } from '../../../policy/types.ts';
 import { formatList, formatRule } from '../../../text/format.ts';
-import type { Unknown } from '../model/result.ts';
+import type { Caveat } from '../model/result.ts';
 
 /** Finds events that a rule would write but that the log's original policy omitted, with an example request for each difference. */
 export class RecordingPolicy {
   readonly #policy: AuditPolicy;
   readonly #space: RequestSpace;
   readonly #recordedWith: AuditPolicy | undefined;
-  readonly #byRule = new Map<number, Unknown[]>();
+  readonly #byRule = new Map<number, Caveat[]>();
 
   constructor(policy: AuditPolicy, recordedWith: AuditPolicy | undefined) {
     this.#policy = policy;
@@ -20,7 +20,7 @@ export class RecordingPolicy {
     if (recordedWith !== undefined) this.#compareWith(recordedWith);
   }
 
-  listUnknowns(rule: number): readonly Unknown[] {
+  listUnknowns(rule: number): readonly Caveat[] {
     return this.#byRule.get(rule) ?? [];
   }
 
@@ -36,7 +36,7 @@ export class RecordingPolicy {
   }
 
   /** Explains why no request can reach a rule. Returns undefined if the rule is reachable. */
-  explainUnreachable(rule: number): Unknown | undefined {
+  explainUnreachable(rule: number): Caveat | undefined {
     if (rule < 0) return undefined;
     const reach = this.#space.reach(rule);
     if (reach.state === 'empty')
@@ -69,7 +69,7 @@ export class RecordingPolicy {
     }
   }
 
-  #add(rule: number, unknown: Unknown): void {
+  #add(rule: number, unknown: Caveat): void {
     const known = this.#byRule.get(rule) ?? [];
     if (!known.some(({ reason }) => reason === unknown.reason)) known.push(unknown);
     this.#byRule.set(rule, known);
@@ -110,7 +110,7 @@ function omitsManagedFields({ level, omitManagedFields }: Decision): boolean {
 }
 
 /** Returns the parts of a request that `desired` records but `recorded` does not. */
-function listUnrecordedParts(desired: Decision, recorded: Decision): [Unknown['reason'], string][] {
+function listUnrecordedParts(desired: Decision, recorded: Decision): [Caveat['reason'], string][] {
   const depth = LEVELS.indexOf(desired.level as Level);
   const recordedDepth = LEVELS.indexOf(recorded.level as Level);
   if (depth <= 0)
@@ -120,23 +120,23 @@ function listUnrecordedParts(desired: Decision, recorded: Decision): [Unknown['r
   const hasBodies = depth >= LEVELS.indexOf('Request');
   return [
     ...(stages.length > 0
-      ? [['stages', `stage ${stages.join(', ')} of some requests`] satisfies [Unknown['reason'], string]]
+      ? [['stages', `stage ${stages.join(', ')} of some requests`] satisfies [Caveat['reason'], string]]
       : []),
     ...(hasBodies && omitsManagedFields(recorded) && !desired.omitManagedFields
-      ? [['managed-fields', 'managed fields of some requests'] satisfies [Unknown['reason'], string]]
+      ? [['managed-fields', 'managed fields of some requests'] satisfies [Caveat['reason'], string]]
       : []),
   ];
 }
 
 /** This caveat applies to every rule if the policy that recorded the log is unknown. */
-export const UNKNOWN_RECORDING_POLICY: Unknown = {
+export const UNKNOWN_RECORDING_POLICY: Caveat = {
   reason: 'recorder',
   message:
     'The policy that recorded the log is unknown (--recorded-with). The log is missing what that policy omitted, so the figures are lower bounds.',
 };
 
 /** @param isCounted whether typical sizes are assumed for the bodies */
-export function describeUnknownBodies(kinds: readonly string[], isCounted: boolean): Unknown {
+export function describeUnknownBodies(kinds: readonly string[], isCounted: boolean): Caveat {
   const named = kinds.slice(0, 3).join(', ') + (kinds.length > 3 ? ` and ${kinds.length - 3} more` : '');
   return {
     reason: 'bodies',

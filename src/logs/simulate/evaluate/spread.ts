@@ -10,7 +10,10 @@ import {
 import type { Activity, Volume } from '../model/result.ts';
 
 /** The requests that one account makes with one verb on one resource. */
-type Item = Pick<Activity, 'who' | 'impersonatedUser' | 'person' | 'requester' | 'verb' | 'resource'>;
+type AccountActivity = Pick<
+  Activity,
+  'who' | 'impersonatedUser' | 'person' | 'requester' | 'verb' | 'resource'
+>;
 
 /** Rows are merged only for accounts with at least this many activities. With fewer, a busy account has large rows anyway. */
 export const MIN_SPREAD_ACTIVITIES = 5;
@@ -26,7 +29,7 @@ export interface TopRow<T> {
 }
 
 /** Groups activities by account. Each person behind a shared account counts separately. */
-function groupByAccount<T extends Item>(items: readonly T[]): T[][] {
+function groupByAccount<T extends AccountActivity>(items: readonly T[]): T[][] {
   const automated = findBotSessions(items);
   const named = items.filter(({ who }) => who !== OTHER);
   const accounts = Map.groupBy(named, (item) =>
@@ -35,7 +38,7 @@ function groupByAccount<T extends Item>(items: readonly T[]): T[][] {
   return [...accounts.values()];
 }
 
-function countActivities(items: readonly Item[]): number {
+function countActivities(items: readonly AccountActivity[]): number {
   return new Set(items.map(({ verb, resource }) => `${verb} ${resource}`)).size;
 }
 
@@ -44,7 +47,7 @@ function countActivities(items: readonly Item[]): number {
  * into one row, which is ranked by the account's total size. Each item appears in exactly one row of the result.
  * @param rows sorted by size in descending order
  */
-export function selectTopRows<T extends Item>(
+export function selectTopRows<T extends AccountActivity>(
   rows: readonly (readonly T[])[],
   top: number,
   measure: (items: readonly T[]) => number,

@@ -1,11 +1,11 @@
 /** An object's size in bytes, as sent in a create request and as returned by kube-apiserver. */
-type Size = readonly [created: number, stored: number];
+type TypicalSize = readonly [created: number, stored: number];
 
 /**
  * Typical body sizes, used when a log contains no bodies. `bench/simulate/sizes/measure.ts` generates this table by creating typical
  * objects on a real kube-apiserver and recording them with `examples/recording/bodies.yaml`.
  */
-const SIZES = new Map<string, Size>([
+const TYPICAL_SIZES = new Map<string, TypicalSize>([
   ['customresourcedefinitions.apiextensions.k8s.io', [39590, 47930]],
   ['namespaces', [350, 860]],
   ['nodes', [1230, 12080]],
@@ -48,7 +48,7 @@ const SIZES = new Map<string, Size>([
 ]);
 
 /** The fallback for all other resources: the mean of the table above, excluding CRDs. */
-const AVERAGE: Size = [1400, 2900];
+const AVERAGE_SIZE: TypicalSize = [1400, 2900];
 /** The assumed number of objects in a list, based on a typical namespace. Real lists vary widely. */
 const LIST_OBJECTS = 20;
 /** The size of a Status response, such as the response to a rejected request. */
@@ -58,7 +58,8 @@ const STATUS_BYTES = 250;
 export function getTypicalSize(kind: string): { request: number; response: number } {
   const [verb, resource = ''] = kind.split(' ');
   if (resource.startsWith('/')) return { request: 0, response: STATUS_BYTES };
-  const [created, stored] = SIZES.get(resource) ?? SIZES.get(resource.replace(/\/.*/, '')) ?? AVERAGE;
+  const [created, stored] =
+    TYPICAL_SIZES.get(resource) ?? TYPICAL_SIZES.get(resource.replace(/\/.*/, '')) ?? AVERAGE_SIZE;
   const isList = verb === 'list' || verb === 'deletecollection';
   return {
     request: verb === 'create' || verb === 'patch' ? created : verb === 'update' ? stored : 0,

@@ -7,7 +7,7 @@ import { formatActor } from '../model/actors.ts';
 import { SeenEvents } from '../count/duplicates.ts';
 import { isEviction } from '../model/security-relevant.ts';
 import { identifyEvent, readAddresses } from '../count/read-event.ts';
-import type { Identity } from '../model/recorded-event.ts';
+import type { EventHash } from '../model/recorded-event.ts';
 import type { LoggedRequest } from './selectors.ts';
 
 export const COLUMNS = ['TIME', 'USER', 'SOURCE', 'CODE', 'VERB', 'OBJECT'];
@@ -24,7 +24,7 @@ const MAX_NAME_LENGTH = 400;
  */
 export class RequestRows {
   readonly #shown = new SeenEvents();
-  readonly #pending = new Map<string, [Identity, row: string[]]>();
+  readonly #pending = new Map<string, [EventHash, row: string[]]>();
   readonly #ready: string[][] = [];
 
   add(fields: JsonObject, event: LoggedRequest): void {
@@ -59,7 +59,7 @@ export class RequestRows {
 }
 
 /** Hashes the fields that all stages of a request share, because a client can reuse the same `Audit-ID` for many requests. */
-function identifyRequest(fields: JsonObject, { request }: LoggedRequest): Identity | undefined {
+function identifyRequest(fields: JsonObject, { request }: LoggedRequest): EventHash | undefined {
   const auditID = getString(fields, 'auditID');
   if (auditID === undefined) return undefined;
   const text = JSON.stringify([auditID, request.user, request.verb, request.path]);

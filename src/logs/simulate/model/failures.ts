@@ -1,8 +1,8 @@
 import { NO_USER_LABEL } from '../../../analysis/request-space/describe.ts';
-import type { Activity, Share } from './result.ts';
+import type { Activity, NameCount } from './result.ts';
 import type { Row } from './row.ts';
 
-export type Responses = Pick<Activity, 'responseCodes' | 'topSource'>;
+export type ResponseStats = Pick<Activity, 'responseCodes' | 'topSource'>;
 
 const MAX_CODES = 3;
 
@@ -15,14 +15,14 @@ export function isDenial(code: number): boolean {
 }
 
 /** Events at the RequestReceived stage have no response, so their rows have no response codes. */
-export function readResponses({ status, sums, who, topUser }: Row): Responses {
+export function readResponses({ status, sums, who, topUser }: Row): ResponseStats {
   return {
     ...(status !== 0 && { responseCodes: { [status]: sums.events } }),
     ...(who === NO_USER_LABEL && topUser.name !== '' && { topSource: topUser }),
   };
 }
 
-export function sumResponses(parts: readonly Responses[]): Responses {
+export function sumResponses(parts: readonly ResponseStats[]): ResponseStats {
   const codes = parts.flatMap(listCodes);
   const [topSource] = sumShares(parts.flatMap((part) => part.topSource ?? []));
   const responseCodes = Object.fromEntries(sumShares(codes).map(({ name, events }) => [name, events]));
@@ -30,20 +30,22 @@ export function sumResponses(parts: readonly Responses[]): Responses {
 }
 
 /** Returns the failure codes, most frequent first. Returns an empty list unless most requests failed. */
-export function listFailureCodes(responses: Responses): number[] {
+export function listFailureCodes(responses: ResponseStats): number[] {
   const all = listCodes(responses);
   const failures = sumShares(all.filter(({ name }) => isFailure(Number(name))));
   return countEvents(failures) * 2 > countEvents(all) ? failures.map(({ name }) => Number(name)) : [];
 }
 
 /** Returns a suffix such as ` (denied: 401, from 10.0.3.17)` or ` (mostly failed: 404)` if most requests failed. */
-export function formatFailures(parts: readonly Responses[]): string {
+export function formatFailures(parts: readonly ResponseStats[]): string {
   const responses = sumResponses(parts);
   const codes = listFailureCodes(responses);
   if (codes.length === 0) return '';
   const all = listCodes(responses);
   const { topSource } = responses;
-  const source = topSource ? `, ${qualify(topSource.events / countEvents(all))}from ${topSource.name}` : '';
+  const source = topSource
+    ? `, ${formatQuantifier(topSource.events / countEvents(all))}from ${topSource.name}`
+    : '';
   return ` (${codes.length < all.length ? 'mostly ' : ''}${formatCodes(codes)}${source})`;
 }
 
@@ -53,21 +55,21 @@ export function formatCodes(codes: readonly number[]): string {
   return `${codes.every(isDenial) ? 'denied' : 'failed'}: ${shown.join(', ')}`;
 }
 
-function qualify(share: number): string {
+function formatQuantifier(share: number): string {
   if (share >= 1) return '';
   return share > 0.5 ? 'mostly ' : 'partly ';
 }
 
-function listCodes({ responseCodes = {} }: Responses): Share[] {
+function listCodes({ responseCodes = {} }: ResponseStats): NameCount[] {
   return Object.entries(responseCodes).map(([name, events]) => ({ name, events }));
 }
 
-function sumShares(shares: readonly Share[]): Share[] {
+function sumShares(shares: readonly NameCount[]): NameCount[] {
   return [...Map.groupBy(shares, ({ name }) => name)]
     .map(([name, group]) => ({ name, events: countEvents(group) }))
     .sort((a, b) => b.events - a.events);
 }
 
-function countEvents(shares: readonly Share[]): number {
+function countEvents(shares: readonly NameCount[]): number {
   return shares.reduce((sum, { events }) => sum + events, 0);
 }

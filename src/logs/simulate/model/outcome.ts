@@ -1,6 +1,6 @@
 import { compilePolicy, type Decision } from '../../../policy/evaluate.ts';
 import { LEVELS, type AuditPolicy, type Level } from '../../../policy/types.ts';
-import type { EventKind, RecordedEvent, Sums } from './recorded-event.ts';
+import type { EventKind, RecordedEvent, SizeTotals } from './recorded-event.ts';
 import type { Volume } from './result.ts';
 import type { Row } from './row.ts';
 
@@ -9,7 +9,7 @@ export const REQUEST = LEVELS.indexOf('Request');
 export const REQUEST_RESPONSE = LEVELS.indexOf('RequestResponse');
 
 /** The event that a policy would write. For a row, the sizes are totals over all of the row's events. */
-export interface Outcome {
+export interface PredictedEvent {
   level: Level;
   /** The index of `level` in LEVELS. */
   depth: number;
@@ -26,7 +26,7 @@ export interface Outcome {
 export interface EvaluatedRow {
   row: Row;
   decision: Decision;
-  outcome: Outcome | undefined;
+  outcome: PredictedEvent | undefined;
 }
 
 /** @param isCollector if true, the policy only filters the log, so it cannot raise an event's level */
@@ -60,7 +60,7 @@ export function sumVolumes(volumes: readonly Volume[]): Volume {
 }
 
 /** Returns the event that a decision would write, if any. The size is exact unless the level is higher than the recorded level. */
-export function computeOutcome(event: RecordedEvent | Row, decision: Decision): Outcome | undefined {
+export function computeOutcome(event: RecordedEvent | Row, decision: Decision): PredictedEvent | undefined {
   const depth = LEVELS.indexOf(decision.level as Level);
   if (depth < METADATA || decision.omitStages.includes(event.stage)) return undefined;
   const isMissing = (needed: number, hasBody: boolean): boolean =>
@@ -77,11 +77,11 @@ export function computeOutcome(event: RecordedEvent | Row, decision: Decision): 
 
 /** Converts event sizes from the `recorded` level to the level `depth`. Both levels are indices in LEVELS. */
 export function computeSizes(
-  sums: Sums,
+  sums: SizeTotals,
   recorded: number,
   depth: number,
   omitsManagedFields: boolean,
-): Pick<Outcome, 'bytes' | 'requestBody' | 'responseBody'> {
+): Pick<PredictedEvent, 'bytes' | 'requestBody' | 'responseBody'> {
   const requestBody =
     depth < REQUEST ? 0 : sums.requestBody - (omitsManagedFields ? sums.managedInRequest : 0);
   const responseBody =
@@ -92,7 +92,7 @@ export function computeSizes(
   return { bytes: rest + requestBody + responseBody + levelNameBytes, requestBody, responseBody };
 }
 
-export function differInBodies(event: EventKind, a: Outcome, b: Outcome): boolean {
+export function differInBodies(event: EventKind, a: PredictedEvent, b: PredictedEvent): boolean {
   const low = Math.min(a.depth, b.depth);
   const high = Math.max(a.depth, b.depth);
   return (
@@ -102,7 +102,7 @@ export function differInBodies(event: EventKind, a: Outcome, b: Outcome): boolea
 }
 
 /** Measures one event. A patch keeps its managed fields, because kube-apiserver records patches verbatim. */
-export function measureEvent(event: RecordedEvent): Sums {
+export function measureEvent(event: RecordedEvent): SizeTotals {
   const { bytes, requestBody, responseBody, patchAnnotations, request } = event;
   const managed = event.managedFields();
   return {

@@ -38,13 +38,13 @@ export interface RecordedEvent extends EventKind {
   /** True if `objectRef` and the URI refer to different objects. */
   isAmbiguous: boolean;
   /** A hash for detecting duplicates, or undefined if the event has no audit ID. */
-  identity: Identity | undefined;
+  identity: EventHash | undefined;
   /** The part of the event's hash that does not depend on the audit ID or the timestamp. */
-  requestHash: Identity;
+  requestHash: EventHash;
 }
 
 /** The total sizes of one or more events, from which the output of any rule can be computed. See `RecordedEvent`. */
-export interface Sums {
+export interface SizeTotals {
   events: number;
   bytes: number;
   requestBody: number;
@@ -60,7 +60,7 @@ export interface ManagedFields {
   response: number;
 }
 
-export interface Identity {
+export interface EventHash {
   high: number;
   low: number;
 }

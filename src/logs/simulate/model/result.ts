@@ -1,4 +1,4 @@
-import type { Hint } from '../../audit-log/other-files.ts';
+import type { InputHint } from '../../audit-log/other-files.ts';
 import type { Level } from '../../../policy/types.ts';
 import type { RequestAttributes } from '../../../policy/evaluate.ts';
 import type { Gap } from './gaps.ts';
@@ -28,7 +28,7 @@ export interface Volume {
   bytes: number;
 }
 
-export interface OtherFiles extends Hint {
+export interface OtherFiles extends InputHint {
   files: readonly string[];
   /** The number of lines in these files, which are also counted in `foreign`. */
   lines: number;
@@ -63,7 +63,7 @@ export interface LogSummary extends DailyOutput {
   /** Gaps that last longer than both adjacent files. Omitted if there are none. */
   gaps?: readonly Gap[];
   /** Files that appear to combine the logs of several API servers, each with the line where the second log starts. */
-  joinedFiles?: readonly Place[];
+  joinedFiles?: readonly LogPosition[];
   /** Event counts by stage and by recorded level. */
   stages: Readonly<Record<string, number>>;
   levels: Readonly<Record<string, number>>;
@@ -86,7 +86,7 @@ export interface LogSummary extends DailyOutput {
     title: string;
     /** The number of events that this policy would have written differently. `example` is the position of the first such event. */
     disagreeing: number;
-    example?: Place;
+    example?: LogPosition;
   };
 }
 
@@ -97,7 +97,7 @@ export interface ServerSpan {
   toMs: number;
 }
 
-export interface Place {
+export interface LogPosition {
   file: string;
   /** The 1-based line number. */
   line: number;
@@ -132,22 +132,22 @@ export interface Activity {
   /** The number of recorded events from dry runs (`dryRun=All`). Omitted if there are none. */
   dryRuns?: number;
   /** The object (`namespace/name`) and the node with more than half of the events. Set only if there are at least 20 events. */
-  topObject?: Share;
-  topNode?: Share;
+  topObject?: NameCount;
+  topNode?: NameCount;
   /** Recorded event counts by HTTP status code. Omitted if no event has a response. */
   responseCodes?: Readonly<Record<string, number>>;
   /** For authentication failures, the source address of most of the events, or an arbitrary one if none has a majority. */
-  topSource?: Share;
+  topSource?: NameCount;
 }
 
-export interface Share {
+export interface NameCount {
   name: string;
   /** The count is a lower bound in large clusters. */
   events: number;
 }
 
 /** An unreadable part of a log. The message never includes log content. */
-export interface LogProblem extends Place {
+export interface LogProblem extends LogPosition {
   message: string;
 }
 
@@ -219,8 +219,8 @@ export interface RuleResult {
   perDay?: Volume;
   perSecond?: number;
   /** The top ten users and resources by written bytes, or by recorded bytes if the rule's level is None. */
-  topUsers: readonly Count[];
-  topResources: readonly Count[];
+  topUsers: readonly NamedVolume[];
+  topResources: readonly NamedVolume[];
   /** True if no event in the log reaches this rule. */
   isDead: boolean;
   /** If the rule did not match any events, the condition that was never satisfied. Omitted if the rule is unreachable. */
@@ -230,12 +230,12 @@ export interface RuleResult {
   unknownBodies: number;
   usualBodies: number;
   /** Reasons why the numbers may be incomplete. */
-  unknown: readonly Unknown[];
+  unknown: readonly Caveat[];
   /** Bytes in each bucket of the policy's timeline. */
   series: readonly number[];
 }
 
-export interface Count extends Volume {
+export interface NamedVolume extends Volume {
   name: string;
 }
 
@@ -248,7 +248,7 @@ export interface Count extends Volume {
  * - `recorder`: the recording policy is unknown (`--recorded-with`), so any of the above may apply.
  * - `unreachable`: no request can reach this rule.
  */
-export interface Unknown {
+export interface Caveat {
   reason: 'unrecorded' | 'stages' | 'bodies' | 'managed-fields' | 'recorder' | 'unreachable';
   /** An explanation in complete sentences. */
   message: string;

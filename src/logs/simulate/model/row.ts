@@ -2,8 +2,8 @@ import { isLongRunning } from '../../../analysis/recorded-stages.ts';
 import { formatResource } from '../../../analysis/request-space/describe.ts';
 import type { RequestAttributes } from '../../../policy/evaluate.ts';
 import { type Actor, toActor } from './actors.ts';
-import type { EventKind, Sums } from './recorded-event.ts';
-import type { Change, Place, Requester } from './result.ts';
+import type { EventKind, SizeTotals } from './recorded-event.ts';
+import type { Change, LogPosition, Requester } from './result.ts';
 import { clip } from './strings.ts';
 
 /** The fields that all events in a row share. When the table is full, some of the names are replaced with `OTHER`. */
@@ -23,32 +23,32 @@ export interface Row extends RowKey, Actor {
   /** True if the row holds final events. Each request has exactly one final event. */
   isEnd: boolean;
   isLongRunning: boolean;
-  sums: Sums;
+  sums: SizeTotals;
   /** The total size of the same requests' RequestReceived events. */
   receivedBytes: number;
   /** The sums for each time period that has events. */
   periods: Period[];
   /** The original request and position of the row's first event, before any names were replaced. */
   example: Change['example'];
-  place: Place;
+  place: LogPosition;
   /** The most frequent object and user, tracked even after names are merged. The source address is used if there is no user. */
-  topObject: Majority;
-  topUser: Majority;
+  topObject: MajorityVote;
+  topUser: MajorityVote;
 }
 
-export interface Period extends Sums {
+export interface Period extends SizeTotals {
   startMs: number;
 }
 
 /** State of a Boyer-Moore majority vote, which finds the majority name without storing the other names. */
-export interface Majority {
+export interface MajorityVote {
   name: string;
   /** A lower bound on the number of events with this name. */
   events: number;
   lead: number;
 }
 
-export function castVote(majority: Majority, name: string, events = 1, lead = events): void {
+export function castVote(majority: MajorityVote, name: string, events = 1, lead = events): void {
   if (name === majority.name) {
     majority.events += events;
     majority.lead += lead;
@@ -74,7 +74,7 @@ export function createSums(startMs = NaN): Period {
   };
 }
 
-export function addSums(into: Sums, from: Sums): void {
+export function addSums(into: SizeTotals, from: SizeTotals): void {
   into.events += from.events;
   into.bytes += from.bytes;
   into.requestBody += from.requestBody;
@@ -84,7 +84,7 @@ export function addSums(into: Sums, from: Sums): void {
   into.managedInResponse += from.managedInResponse;
 }
 
-export function createRow(key: RowKey, example: Row['example'], place: Place): Row {
+export function createRow(key: RowKey, example: Row['example'], place: LogPosition): Row {
   const { request, stage } = key;
   const { who, impersonatedUser, person } = toActor(key);
   const [verb, resource] = [clip(request.verb), clip(formatRowResource(request))];

@@ -14,9 +14,9 @@ import {
 } from './suggestions.ts';
 
 /** Simulates policies against a log that has already been read. */
-export type Simulate = (plan: { policies: readonly AuditPolicy[]; isCollector?: boolean }) => Simulation;
+export type Simulator = (plan: { policies: readonly AuditPolicy[]; isCollector?: boolean }) => Simulation;
 
-export function createSimulator(log: RecordedLog, context: Partial<ResultContext> = {}): Simulate {
+export function createSimulator(log: RecordedLog, context: Partial<ResultContext> = {}): Simulator {
   return (plan) => computeSimulation(log, { ...context, titles: [], ruleLines: [], ...plan });
 }
 
@@ -25,7 +25,7 @@ const RECORD_ALL: AuditPolicy = { rules: [{ level: 'RequestResponse' }] };
 const RECORD_ALL_ONCE: AuditPolicy = { ...RECORD_ALL, omitStages: ['RequestReceived'] };
 
 /** Compares a policy with the log as recorded. The savings are exact, because a collector only receives what is in the log. */
-export function compareWithLog(simulate: Simulate, policy: AuditPolicy): Comparison {
+export function compareWithLog(simulate: Simulator, policy: AuditPolicy): Comparison {
   const { policies, comparisons } = simulate({ policies: [RECORD_ALL, policy], isCollector: true });
   const [[before, after], [comparison]] = [policies, comparisons];
   if (!before || !after || !comparison) throw new Error('two policies have no comparison');
@@ -57,7 +57,7 @@ export interface NoisePolicy {
 }
 
 /** Suggests a policy that drops the noise in a log whose original policy is unknown. All figures refer to this log. */
-export function suggestNoisePolicy(simulate: Simulate, version?: KubernetesVersion): NoisePolicy {
+export function suggestNoisePolicy(simulate: Simulator, version?: KubernetesVersion): NoisePolicy {
   const simulateCollector = (policy: AuditPolicy): PolicyResult => {
     const [result] = simulate({ policies: [policy], isCollector: true }).policies;
     if (result === undefined) throw new Error('a policy has no result');

@@ -1,6 +1,6 @@
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import type { AuditPolicy } from '../../../policy/types.ts';
-import type { Simulate } from './against-log.ts';
+import type { Simulator } from './against-log.ts';
 import type { PolicyResult } from '../model/result.ts';
 import { formatPolicySaving } from './suggestion-text.ts';
 import { suggestRules, buildTrialPolicy, verifySuggestions, withoutReceived } from './suggestions.ts';
@@ -9,7 +9,7 @@ import { suggestRules, buildTrialPolicy, verifySuggestions, withoutReceived } fr
 export function suggestPolicyChanges(
   given: AuditPolicy,
   written: PolicyResult,
-  simulate: Simulate,
+  simulate: Simulator,
   version?: KubernetesVersion,
 ) {
   const lean = withoutReceived(given);

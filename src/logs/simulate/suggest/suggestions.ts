@@ -72,7 +72,7 @@ const MAX_RULES = 10;
 
 const RECEIVED = 'RequestReceived';
 
-export interface LeanPolicy {
+export interface ReducedPolicy {
   policy: AuditPolicy;
   /** The indices of the rules that now omit the stage. Not set if the stage is omitted at the policy level. */
   rules?: readonly number[];
@@ -82,7 +82,7 @@ export interface LeanPolicy {
  * Omits the RequestReceived stage. Returns undefined if the policy already omits it, or if that would leave some requests without any
  * event. If the policy omits the stage per rule, as the presets do, the stage is still recorded for RBAC changes (AP049).
  */
-export function withoutReceived(policy: AuditPolicy): LeanPolicy | undefined {
+export function withoutReceived(policy: AuditPolicy): ReducedPolicy | undefined {
   const recording = [...listDecisions(policy).byRule.entries()].filter(([, { level }]) => level !== 'None');
   const twice = recording.filter(([, { omitStages }]) => !omitStages.includes(RECEIVED));
   if (twice.length === 0 || recording.some(([, { omitStages }]) => omitStages.includes('ResponseComplete')))
@@ -180,7 +180,7 @@ function getRecordingRule([first]: readonly Activity[]): number {
   return first?.rules[0]?.rule ?? 0;
 }
 
-const MERGES = [
+const MERGE_DIMENSIONS = [
   ['who', 'resource'],
   ['verb', 'resource'],
   ['who', 'verb'],
@@ -188,14 +188,14 @@ const MERGES = [
 
 /** Merges activities only if they form a full cross product of users, verbs and resources, so a group's rule matches nothing else. */
 function mergeActivities(activities: readonly Activity[]): Activity[][] {
-  return MERGES.reduce(
+  return MERGE_DIMENSIONS.reduce(
     (groups, parts) => mergeGroups(groups, parts),
     activities.map((activity) => [activity]),
   );
 }
 
 /** Merges groups that are equal in two of the three dimensions: user, verb and resource. */
-function mergeGroups(groups: readonly Activity[][], parts: (typeof MERGES)[number]): Activity[][] {
+function mergeGroups(groups: readonly Activity[][], parts: (typeof MERGE_DIMENSIONS)[number]): Activity[][] {
   const toKey = (group: readonly Activity[]) =>
     JSON.stringify([
       getRuleShape(group),

@@ -1,13 +1,13 @@
 import { getTypicalSize } from '../../../../../src/logs/simulate/evaluate/usual-sizes.ts';
 import { estimateRule, sumEstimates } from '../../../../../src/logs/simulate/evaluate/estimate.ts';
 import {
-  addMoment,
-  createMoments,
+  addSize,
+  createSizeStats,
   computeMargin,
   mergeSamples,
   projectSum,
   ensureSample,
-  type Samples,
+  type BodySamples,
 } from '../../../../../src/logs/simulate/count/body-samples.ts';
 import { evaluateRows } from '../../../../../src/logs/simulate/model/outcome.ts';
 import { createRandom } from '../../../../support/random.ts';
@@ -23,8 +23,8 @@ test.each([
     const draws = 2000;
     let held = 0;
     for (let i = 0; i < draws; i++) {
-      const known = createMoments();
-      for (let n = 0; n < 40; n++) addMoment(known, size(draw));
+      const known = createSizeStats();
+      for (let n = 0; n < 40; n++) addSize(known, size(draw));
       let truth = 0;
       const missing = 100;
       for (let n = 0; n < missing; n++) truth += size(draw);
@@ -37,22 +37,22 @@ test.each([
 );
 
 test('body sizes are not estimated from fewer than five samples', () => {
-  const known = createMoments();
-  for (let n = 0; n < 4; n++) addMoment(known, 100);
+  const known = createSizeStats();
+  for (let n = 0; n < 4; n++) addSize(known, 100);
   expect(projectSum(known, 10)).toBeUndefined();
-  addMoment(known, 100);
+  addSize(known, 100);
   expect(projectSum(known, 10)).toEqual({ sum: 1000, variance: 0 });
 });
 
 test('merging body samples sums them, and kinds beyond the limit do not evict existing kinds', () => {
-  const add = (samples: Samples, kind: string) => {
+  const add = (samples: BodySamples, kind: string) => {
     const sample = ensureSample(samples, kind);
-    if (sample) addMoment(sample.request, 10);
+    if (sample) addSize(sample.request, 10);
   };
-  const into: Samples = new Map();
+  const into: BodySamples = new Map();
   for (let i = 0; i < 6000; i++) add(into, `kind ${i}`);
   expect(into.size).toBe(5000);
-  const from: Samples = new Map();
+  const from: BodySamples = new Map();
   for (const kind of ['unknown', 'kind 1']) add(from, kind);
   mergeSamples(into, from);
   expect(into.size).toBe(5000);
@@ -73,9 +73,9 @@ test("a rule's estimate lists the kinds of requests that have no body samples in
     cut,
   ]).table;
   const rule = evaluateRows(rows, policyWithRules({ level: 'Request' }));
-  const samples: Samples = new Map();
+  const samples: BodySamples = new Map();
   const sample = ensureSample(samples, 'create pods');
-  for (const size of [90, 110, 90, 110, 100]) addMoment(sample?.request ?? createMoments(), size);
+  for (const size of [90, 110, 90, 110, 100]) addSize(sample?.request ?? createSizeStats(), size);
   const { estimate: whole, ...bodies } = estimateRule(rule, samples, () => false);
   const usual = 2 * getTypicalSize('create secrets').request;
   expect(whole.bytes).toBe(200 + usual);

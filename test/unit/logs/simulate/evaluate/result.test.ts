@@ -1,6 +1,6 @@
 import { compilePolicy } from '../../../../../src/policy/evaluate.ts';
 import type { PolicyRule } from '../../../../../src/policy/types.ts';
-import type { Unknown } from '../../../../../src/logs/simulate/model/result.ts';
+import type { Caveat } from '../../../../../src/logs/simulate/model/result.ts';
 import {
   CATCH_ALL,
   event,
@@ -146,8 +146,7 @@ describe('rule results', () => {
 
 describe('missing information in the log', () => {
   const WIDE: PolicyRule = { level: 'RequestResponse' };
-  const reasons = (unknown: readonly Unknown[] | undefined) =>
-    unknown?.map(({ reason }) => reason).toSorted();
+  const reasons = (unknown: readonly Caveat[] | undefined) => unknown?.map(({ reason }) => reason).toSorted();
 
   test.each<[string, PolicyRule[], string[]]>([
     ['everything', [WIDE], []],
