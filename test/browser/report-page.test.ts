@@ -1,11 +1,13 @@
-import { readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { jest } from '@jest/globals';
 import axe from 'axe-core';
 import type { Page } from 'playwright-core';
 import { renderReport } from '../../src/logs/report/report.ts';
 import { hostileSimulation, policyTexts, simulation } from '../support/simulation.ts';
 import { startServer } from '../support/http-server.ts';
-import { run, TestFolder } from '../unit/cli/run.ts';
 import {
   findBrokenWords,
   findLowContrasts,
@@ -28,8 +30,8 @@ beforeAll(async () => {
 });
 afterAll(() => browser.stop());
 
-const folder = new TestFolder();
-afterAll(() => folder.remove());
+const folder = mkdtempSync(join(tmpdir(), 'audit-policy-report-'));
+afterAll(() => rmSync(folder, { recursive: true }));
 
 const LOST = 'Security-relevant requests lost';
 const NO_READS = `apiVersion: audit.k8s.io/v1
@@ -42,20 +44,16 @@ rules:
 `;
 
 /** Returns the report for a log from a real kubeadm node, with zero, one or two policies. */
-async function simulateKubeadmLog(policies: number): Promise<string> {
-  const files = [
-    folder.write('running.yaml', readFileSync('examples/hosts/kubeadm/policy-1.yaml', 'utf8')),
-    folder.write('no-reads.yaml', NO_READS),
-  ];
-  const report = folder.write('report.html', '');
-  const options = files.slice(0, policies).flatMap((file) => ['-f', file]);
-  await run([
-    'simulate',
-    ...options,
-    '--report',
-    report,
-    'test/corpus/logs/recorded/kubeadm-baseline.log.gz',
-  ]);
+function simulateKubeadmLog(policies: number): string {
+  const [running, noReads] = [join(folder, 'running.yaml'), join(folder, 'no-reads.yaml')];
+  writeFileSync(running, readFileSync('examples/hosts/kubeadm/policy-1.yaml'));
+  writeFileSync(noReads, NO_READS);
+  const report = join(folder, 'report.html');
+  const options = [running, noReads].slice(0, policies).flatMap((file) => ['-f', file]);
+  const log = 'test/corpus/logs/recorded/kubeadm-baseline.log.gz';
+  execFileSync(process.execPath, ['src/main.ts', 'simulate', ...options, '--report', report, log], {
+    stdio: 'pipe',
+  });
   return readFileSync(report, 'utf8');
 }
 
@@ -113,7 +111,7 @@ const SIMULATIONS = [
 describe.each(SIMULATIONS)('the report for %s, from a kubeadm log', (_, policies, title, labels) => {
   let report: string;
   beforeAll(async () => {
-    report = await simulateKubeadmLog(policies);
+    report = simulateKubeadmLog(policies);
   });
 
   test.each([
@@ -151,7 +149,7 @@ describe.each(SIMULATIONS)('the report for %s, from a kubeadm log', (_, policies
 });
 
 test('lower bounds and security-relevant losses are visible without expanding anything', async () => {
-  const { page } = await browser.open(await simulateKubeadmLog(2));
+  const { page } = await browser.open(simulateKubeadmLog(2));
   expect(await page.innerText('header')).toMatch(
     /≥ [\d.]+ MB per day[^]*requests lost\s+≥ [\d,]+[^]*All figures are lower bounds/,
   );

@@ -168,10 +168,10 @@ async function filterLogs(
       print(written ?? '');
       const levelDiffers = title !== undefined && decision.level !== line.event.level;
       if (!levelDiffers || bodyWarning !== '' || event.isTruncated) return;
-      const { missingRequestBody: lacksRequestBody = false, missingResponseBody: lacksResponseBody = false } =
+      const { missingRequestBody = false, missingResponseBody = false } =
         computeOutcome(event, decision) ?? {};
       const { verb, resource } = event.request;
-      if (lacksRequestBody || lacksResponseBody)
+      if (missingRequestBody || missingResponseBody)
         bodyWarning = `The recording policy omits bodies that ${formatRule(decision.rule)} of ${title} records, such as those of ${verb} ${resource}.`;
     },
     damaged: (problem: string, [text, encoding]: DecodedText = ['', 'utf8']): void => {

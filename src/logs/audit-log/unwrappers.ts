@@ -274,12 +274,12 @@ function unwrapList(values: readonly unknown[], source: Source): boolean {
 
 /** Appends a fragment to its stream's buffer, and reads the line once the last fragment arrives. */
 function joinFragment(text: string, isLast: boolean, source: Source): boolean {
-  const { fragments: pieces } = source.file;
+  const { fragments } = source.file;
   // A new event starts here, so any buffered event was truncated.
-  if (text.startsWith('{"kind":"Event"')) pieces.flush(source.stream);
-  if (isLast && !pieces.has(source.stream)) return unwrapString(text.trim(), source);
-  pieces.add(source.stream, [text, source.encoding], (whole) => readJoined(whole, source));
-  if (isLast) pieces.flush(source.stream);
+  if (text.startsWith('{"kind":"Event"')) fragments.flush(source.stream);
+  if (isLast && !fragments.has(source.stream)) return unwrapString(text.trim(), source);
+  fragments.add(source.stream, [text, source.encoding], (whole) => readJoined(whole, source));
+  if (isLast) fragments.flush(source.stream);
   return true;
 }
 

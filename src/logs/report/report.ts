@@ -1,10 +1,9 @@
-import { createHash } from 'node:crypto';
 import { createActivityLabels } from '../simulate/evaluate/groups.ts';
 import { listDailyCaveats } from '../simulate/evaluate/log-notes.ts';
 import type { Comparison, Simulation } from '../simulate/model/result.ts';
 import { formatRule, formatTime } from '../../text/format.ts';
 import { renderHeatMaps } from './heat-map.ts';
-import { html, Html } from './html.ts';
+import { html, type Html } from './html.ts';
 import { renderLogDetails, summarizeLogSize } from './log.ts';
 import { renderLosses } from './losses.ts';
 import { renderBars, renderHeadline } from './overview.ts';
@@ -12,7 +11,7 @@ import { listPolicyNames, listReportEntries } from './parts.ts';
 import { renderQuestions } from './questions.ts';
 import { renderRequesters } from './requesters.ts';
 import { type PolicyText, renderRules } from './rules.ts';
-import { STYLE } from './style.ts';
+import { renderDocument } from './document.ts';
 import { formatTitle, renderSummary } from './summary.ts';
 import { renderTimelines } from './timeline.ts';
 
@@ -107,24 +106,4 @@ function renderSection([id, title, content]: Section): Html {
     <h2>${title}</h2>
     ${content}
   </section>`;
-}
-
-/** Wraps a body in an HTML document whose Content-Security-Policy allows only the built-in stylesheet. */
-export function renderDocument(title: string, body: Html): string {
-  const hash = createHash('sha256').update(STYLE).digest('base64');
-  const policy = `default-src 'none'; style-src 'sha256-${hash}'; base-uri 'none'; form-action 'none'`;
-  const document = html`<html lang="en">
-    <head>
-      <meta charset="utf-8" />
-      <meta http-equiv="Content-Security-Policy" content="${policy}" />
-      <meta name="viewport" content="width=device-width, initial-scale=1" />
-      <meta name="referrer" content="no-referrer" />
-      <title>${title}</title>
-      ${new Html(`<style>${STYLE}</style>`)}
-    </head>
-    <body>
-      ${body}
-    </body>
-  </html>`;
-  return `<!doctype html>\n${document.toString()}\n`;
 }

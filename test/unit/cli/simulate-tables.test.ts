@@ -57,7 +57,7 @@ test("simulate warns if the API servers' logs cover different periods", async ()
   expect((await simulate(whole, short)).out).toMatch(
     /The logs of the API servers differ in length, from 1 \w+ to .*\. Each server is measured over its own period\./,
   );
-  expect((await simulate(whole, alike)).out).not.toContain('unequally');
+  expect((await simulate(whole, alike)).out).not.toContain('differ in length');
 });
 
 /** jq may not be installed. */

@@ -1,6 +1,5 @@
-import { createHash } from 'node:crypto';
-import { html, Html } from '../../../logs/report/html.ts';
-import { STYLE } from '../../../logs/report/style.ts';
+import { html, type Html } from '../../../logs/report/html.ts';
+import { renderDocument } from '../../../logs/report/document.ts';
 import { count, formatTime } from '../../../text/format.ts';
 import { countVerdicts, type Coverage, type Reason } from './coverage.ts';
 import { renderBadge, renderDates, renderMatrix, VERDICT_CLASSES } from './matrix.ts';
@@ -80,7 +79,7 @@ export function renderCoverageReport(coverage: Coverage, scope: Scope): string {
           </section>`,
       )}
     </main>`;
-  return renderDocument(title, body);
+  return renderDocument(title, body, COVERAGE_STYLE);
 }
 
 function renderReason({ verdict, text, clusters, violations }: Reason, index: number): Html {
@@ -124,23 +123,4 @@ function renderScope({ server, source, selection, canListClusters, program }: Sc
           <dd>${value}</dd>`,
     )}
   </dl>`;
-}
-
-function renderDocument(title: string, body: Html): string {
-  const style = `${STYLE}${COVERAGE_STYLE}`;
-  const hash = createHash('sha256').update(style).digest('base64');
-  const policy = `default-src 'none'; style-src 'sha256-${hash}'; base-uri 'none'; form-action 'none'`;
-  const document = html`<html lang="en">
-    <head>
-      <meta charset="utf-8" />
-      <meta http-equiv="Content-Security-Policy" content="${policy}" />
-      <meta name="viewport" content="width=device-width, initial-scale=1" />
-      <title>${title}</title>
-      ${new Html(`<style>${style}</style>`)}
-    </head>
-    <body>
-      ${body}
-    </body>
-  </html>`;
-  return `<!doctype html>\n${document.toString()}\n`;
 }

@@ -158,7 +158,7 @@ function measureLaterFields(event: JsonObject, { name, namespace }: RequestAttri
 
 const SEED: EventHash = { high: 0x811c9dc5, low: 0x9e3779b1 };
 
-/** Hashes the stage, verb and path. The query is excluded, because it can differ between lines that `KnownLines` matches. */
+/** Hashes the stage, verb and path. The query is excluded, because it can differ between lines that `LineCache` matches. */
 function hashRequest({ stage, timestamp, verb, requestURI, objectRef }: JsonObject): EventHash {
   const target = typeof requestURI === 'string' ? requestURI : toGoJson(objectRef ?? {});
   const query = target.indexOf('?');
