@@ -110,7 +110,7 @@ const SIMULATIONS = [
 
 describe.each(SIMULATIONS)('the report for %s, from a kubeadm log', (_, policies, title, labels) => {
   let report: string;
-  beforeAll(async () => {
+  beforeAll(() => {
     report = simulateKubeadmLog(policies);
   });
 

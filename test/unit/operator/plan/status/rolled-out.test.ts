@@ -30,7 +30,7 @@ function observed(
     report: readClusterAuditReport({ metadata: { annotations } }),
     ...parts,
   });
-  return parts.values === 'none' ? { ...cluster, configMap: undefined as never } : cluster;
+  return parts.values === 'none' ? { ...cluster, configMap: undefined } : cluster;
 }
 
 function rolledOut(cluster: Observed): string {
