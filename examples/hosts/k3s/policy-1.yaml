@@ -115,14 +115,14 @@ rules:
           - services/proxy
           - nodes/proxy
 
-  # Changes of roles and their bindings, with their content.
+  # Changes to roles and their bindings, with their content.
   # RequestReceived is kept: up to Kubernetes 1.36 a server-side apply in YAML leaves no other event.
   - level: Request
     verbs: [create, update, patch, delete, deletecollection]
     resources:
       - group: rbac.authorization.k8s.io
 
-  # Changes of namespaces and service accounts, with their content.
+  # Changes to namespaces and service accounts, with their content.
   - level: Request
     verbs: [create, update, patch, delete, deletecollection]
     omitStages: [RequestReceived]
@@ -130,7 +130,7 @@ rules:
       - group: ""
         resources: [namespaces, serviceaccounts]
 
-  # Changes of the API itself: webhooks, admission policies, definitions and aggregated APIs. Also network policies.
+  # Changes to the API itself: webhooks, admission policies, definitions and aggregated APIs. Also network policies.
   - level: Request
     verbs: [create, update, patch, delete, deletecollection]
     omitStages: [RequestReceived]
@@ -141,7 +141,7 @@ rules:
       - group: networking.k8s.io
         resources: [networkpolicies]
 
-  # Changes of workloads, with their content. This includes values in "env", so keep passwords out of them.
+  # Changes to workloads, with their content. This includes values in "env", so keep passwords out of them.
   - level: Request
     verbs: [create, update, patch, delete, deletecollection]
     omitStages: [RequestReceived]

@@ -26,7 +26,7 @@ const QUESTIONS: readonly (readonly [
 ])[] = [
   ['who read a secret', { ...getRequests('access to secrets'), verbs: READS }, UNPRIVILEGED_COMPONENTS],
   ['who opened a shell', getRequests('kubectl exec'), SYSTEM_COMPONENTS],
-  ['who changed permissions', getRequests('changes of RBAC'), SYSTEM_COMPONENTS],
+  ['who changed permissions', getRequests('changes to RBAC'), SYSTEM_COMPONENTS],
 ];
 
 /** Checks whether the log can answer the three most basic questions of an investigation for all authenticated users. */

@@ -28,7 +28,7 @@ export const SECURITY_RELEVANT: readonly RelevantRequests[] = [
       'kubectl port-forward': { verbs: ['get', 'create'], resources: [{ resources: ['pods/portforward'] }] },
     },
   },
-  { recordedAs: 'rbac', parts: { 'changes of RBAC': { verbs: CHANGE_VERBS, resources: [...RBAC_OBJECTS] } } },
+  { recordedAs: 'rbac', parts: { 'changes to RBAC': { verbs: CHANGE_VERBS, resources: [...RBAC_OBJECTS] } } },
   {
     isRequired: true,
     includesComponents: true,
@@ -66,7 +66,7 @@ export const SECURITY_RELEVANT: readonly RelevantRequests[] = [
   {
     recordedAs: 'changes',
     parts: {
-      'changes of webhooks or namespaces': {
+      'changes to webhooks or namespaces': {
         verbs: CHANGE_VERBS,
         resources: [
           { group: 'admissionregistration.k8s.io' },
@@ -83,7 +83,7 @@ export const SECURITY_RELEVANT: readonly RelevantRequests[] = [
     isRequired: true,
     recordedAs: 'changes',
     parts: {
-      'changes of workloads': {
+      'changes to workloads': {
         verbs: CHANGE_VERBS,
         resources: [
           { resources: ['pods'] },

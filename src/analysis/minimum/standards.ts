@@ -17,7 +17,7 @@ ${HEADER}
   # CIS 3.2.2: access to secrets.
   - level: Metadata
     resources: [{ group: "", resources: [secrets] }]
-  # CIS 3.2.2: changes of pods and deployments.
+  # CIS 3.2.2: changes to pods and deployments.
   - level: Metadata
     verbs: ${WRITES}
     resources:
@@ -53,13 +53,13 @@ ${HEADER}
   - level: Metadata
     verbs: [update, patch]
     resources: [{ group: "", resources: [pods/ephemeralcontainers] }]
-  # PCI DSS 10.2.1.5: changes of permissions, with their content.
+  # PCI DSS 10.2.1.5: changes to permissions, with their content.
   - level: Request
     verbs: ${WRITES}
     resources:
       - group: rbac.authorization.k8s.io
         resources: [roles, rolebindings, clusterroles, clusterrolebindings]
-  # PCI DSS 10.2.1.5: changes of accounts and credentials.
+  # PCI DSS 10.2.1.5: changes to accounts and credentials.
   - level: Metadata
     verbs: ${WRITES}
     resources:
@@ -82,7 +82,7 @@ ${HEADER}
       - system:kube-controller-manager
       - system:kube-proxy
       - system:kube-scheduler
-  # PCI DSS 10.2.1.2: changes by administrators. Add the groups of yours.
+  # PCI DSS 10.2.1.2: changes by administrators. Add your own groups.
   - level: Metadata
     userGroups: [system:masters, kubeadm:cluster-admins]
     verbs: ${WRITES}

@@ -167,7 +167,7 @@ export function recordRemoteAccess(): CommentedRule {
 
 export function recordRbacChanges(level: 'Request' | 'RequestResponse' = 'Request'): CommentedRule {
   return {
-    why: 'Changes of roles and their bindings, with their content.\nRequestReceived is kept: up to Kubernetes 1.36 a server-side apply in YAML leaves no other event.',
+    why: 'Changes to roles and their bindings, with their content.\nRequestReceived is kept: up to Kubernetes 1.36 a server-side apply in YAML leaves no other event.',
     rule: { level, verbs: [...WRITES], resources: [{ group: 'rbac.authorization.k8s.io' }] },
     hasTwoEvents: true,
   };
@@ -175,7 +175,7 @@ export function recordRbacChanges(level: 'Request' | 'RequestResponse' = 'Reques
 
 export function recordIdentityChanges(): CommentedRule {
   return {
-    why: 'Changes of namespaces and service accounts, with their content.',
+    why: 'Changes to namespaces and service accounts, with their content.',
     rule: {
       level: 'Request',
       verbs: [...WRITES],
@@ -186,7 +186,7 @@ export function recordIdentityChanges(): CommentedRule {
 
 export function recordApiExtensions(): CommentedRule {
   return {
-    why: 'Changes of the API itself: webhooks, admission policies, definitions and aggregated APIs. Also network policies.',
+    why: 'Changes to the API itself: webhooks, admission policies, definitions and aggregated APIs. Also network policies.',
     rule: {
       level: 'Request',
       verbs: [...WRITES],
@@ -202,7 +202,7 @@ export function recordApiExtensions(): CommentedRule {
 
 export function recordWorkloads(): CommentedRule {
   return {
-    why: 'Changes of workloads, with their content. This includes values in "env", so keep passwords out of them.',
+    why: 'Changes to workloads, with their content. This includes values in "env", so keep passwords out of them.',
     rule: {
       level: 'Request',
       verbs: [...WRITES],

@@ -9,7 +9,7 @@ test.each([
   ['an empty editor', '', 'There is no policy yet.</summary>'],
   ['a missing field', HEAD.replace(/api.*\n/, ''), 'apiVersion is missing'],
   ['a missing level', `${HEAD}- users: [jane]\n`, 'level: Required value'],
-  ['a level that is too low', `${HEAD}- level: Metadata\n`, 'Changes of RBAC are recorded'],
+  ['a level that is too low', `${HEAD}- level: Metadata\n`, 'Changes to RBAC are recorded'],
 ])('the finding for %s is a sentence that preserves the spelling of field names', (_, text, expected) => {
   expect(renderLintResult(text, readPolicy(text)).findings).toContain(`<summary>${expected}`);
 });
