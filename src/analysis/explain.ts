@@ -47,7 +47,7 @@ function explainMissingObject(request: RequestAttributes): string | undefined {
   return request.verb.startsWith('delete') ? 'a deletion sends at most its options' : 'a read sends none';
 }
 
-/** The first condition that fails, in the order in which the upstream checker evaluates them. */
+/** The first rule condition that a request fails. Conditions are checked in the same order as in kube-apiserver. */
 interface Mismatch {
   field: 'users' | 'userGroups' | 'verbs' | 'namespaces' | 'resources' | 'nonResourceURLs';
   /** Describes how the request's value differs from the rule's values. */
@@ -104,7 +104,7 @@ function describeMismatch(field: Mismatch['field'], rule: PolicyRule, request: R
   }
 }
 
-/** Explains the nearest miss: either the group matches but the resource does not, or the resource matches but the name does not. */
+/** Describes the closest mismatch: either the group matches but the resource does not, or the resource matches but the name does not. */
 function describeResourceMismatch(entries: readonly GroupResources[], request: RequestAttributes): string {
   const { apiGroup, resource, subresource, name } = request;
   const groupEntries = entries.filter(({ group = '' }) => group === '*' || group === apiGroup);
@@ -132,7 +132,7 @@ function formatGroup(group: string): string {
   return group === '' ? 'the core group' : `group ${quote(group)}`;
 }
 
-/** Formats a list in which `*` has no special meaning. */
+/** Formats a list of literal values, with a note that `*` is not a wildcard if the list contains it. */
 function formatLiterals(items: readonly string[] = []): string {
   return list(items) + (items.includes('*') ? ' ("*" is not a wildcard here)' : '');
 }

@@ -2,7 +2,7 @@ import { compileRule, type RequestAttributes } from '../policy/evaluate.ts';
 import { isLongRunning, LONG_RUNNING } from './recorded-stages.ts';
 import type { RequestPattern } from './request-space/request-condition.ts';
 
-/** Aggregated API servers serve these groups. kube-apiserver proxies the requests without reading their bodies. */
+/** These groups are served by aggregated API servers. kube-apiserver proxies their requests without reading the bodies. */
 const AGGREGATED_GROUPS: readonly string[] = [
   'metrics.k8s.io',
   'custom.metrics.k8s.io',
@@ -15,14 +15,14 @@ const AGGREGATED_GROUPS: readonly string[] = [
 export const DISCOVERY: RequestPattern = { nonResourceURLs: ['/api', '/api/*', '/apis', '/apis/*'] };
 const isDiscovery = compileRule({ level: '', ...DISCOVERY });
 
-/** Requests whose bodies kube-apiserver never records, apart from discovery responses and errors. */
+/** The requests for which kube-apiserver never records a body, except for discovery responses and errors. */
 export const WITHOUT_BODIES: readonly RequestPattern[] = [
   ...LONG_RUNNING,
   { nonResourceURLs: ['*'] },
   { resources: AGGREGATED_GROUPS.map((group) => ({ group })) },
 ];
 
-/** Requests that send an object. Reads have no body and deletes only send options, so the Request level logs no object for them. */
+/** The requests that send an object. The Request level does not log an object for reads (no body) or deletes (only options). */
 export const SENDS_OBJECT: RequestPattern = {
   verbs: ['create', 'update', 'patch'],
   resources: [{ group: '*' }],

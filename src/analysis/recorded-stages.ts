@@ -29,7 +29,7 @@ export function isLongRunning({ verb, subresource, isResourceRequest, path }: Re
   return STREAMED_VERBS.includes(verb) || STREAMED_SUBRESOURCES.includes(subresource);
 }
 
-/** Patterns that match the same requests as `isLongRunning`. */
+/** The patterns that match the same requests as `isLongRunning`. */
 export const LONG_RUNNING: readonly RequestPattern[] = [
   { verbs: [...STREAMED_VERBS], resources: [{ group: '*' }] },
   { resources: [{ group: '*', resources: STREAMED_SUBRESOURCES.map((name) => `*/${name}`) }] },

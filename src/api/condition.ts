@@ -47,7 +47,7 @@ export function readCondition(raw: unknown): Condition | undefined {
     type: getShortString(raw, 'type') ?? '',
     status: status === 'True' || status === 'False' ? status : 'Unknown',
     reason: getShortString(raw, 'reason') ?? '',
-    // Keep one character more than the operator's longest message, so that a truncated message never compares equal to one of ours.
+    // Keep one character more than the longest message the operator writes, so a truncated message never matches an expected one.
     message: cutString(getString(raw, 'message') ?? '', MAX_MESSAGE_LENGTH + 1),
     lastTransitionTime: getShortString(raw, 'lastTransitionTime') ?? '',
     ...(observedGeneration !== undefined ? { observedGeneration } : {}),

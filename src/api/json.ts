@@ -26,7 +26,7 @@ export function getString(value: unknown, ...path: string[]): string | undefined
 /** Legitimate names, uids, digests and timestamps all fit within this length. */
 const MAX_SHORT_STRING = 256;
 
-/** Reads a string that will be cached. Long strings are truncated, because other clients can put anything into an object's fields. */
+/** Reads a string for the cache. Long strings are truncated, because other clients can write arbitrary data to an object. */
 export function getShortString(value: unknown, ...path: string[]): string | undefined {
   const text = getString(value, ...path);
   return text && cutString(text, MAX_SHORT_STRING);

@@ -11,7 +11,7 @@ export interface ReportReasonDoc {
   remedy: string;
 }
 
-/** The reasons of the `Agrees` condition. `npm run generate` writes docs/reference/reports.md from this table. */
+/** The possible reasons for the `Agrees` condition. `npm run generate` writes docs/reference/reports.md from this table. */
 const table = {
   Succeeded: {
     status: 'True',

@@ -1,6 +1,6 @@
 /**
- * The condition on a ClusterAuditPolicy or ClusterAuditReport. If the policy cannot be delivered at all, the condition mirrors the reason
- * from `ClusterAuditPolicyReady` or `Agrees`. `npm run generate` writes the reference docs from the reasons below.
+ * The rollout condition on a ClusterAuditPolicy or ClusterAuditReport. If the policy cannot be delivered at all, this condition copies the
+ * reason from `ClusterAuditPolicyReady` or `Agrees`. `npm run generate` writes the reference docs from the reasons below.
  */
 export const ROLLED_OUT = 'RolledOut';
 

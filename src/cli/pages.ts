@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** Reads `docs/<path>.md`. The package and the image have no docs folder, so build.mjs replaces this module with embedded pages. */
+/** Reads `docs/<path>.md`. The npm package and the image lack a docs folder, so build.mjs replaces this module with embedded pages. */
 export function readPage(path: string): string {
   return readFileSync(new URL(`../../docs/${path}.md`, import.meta.url), 'utf8');
 }

@@ -7,7 +7,7 @@ export const COMPLETE = '__complete';
 
 export type AddCommand = (program: Command, io: Io, finish: Finish) => void;
 
-/** All commands, in the order shown in the help and the reference. They are loaded on demand to keep startup fast. */
+/** All commands, in the order used by `--help` and the CLI reference. They are loaded on demand to keep startup fast. */
 export const COMMANDS = {
   validate: async () => (await import('./commands/validate.ts')).addValidate,
   lint: async () => (await import('./commands/lint/lint.ts')).addLint,
@@ -29,7 +29,7 @@ export const COMMANDS = {
   version: async () => (await import('./commands/version.ts')).addVersion,
 } as const satisfies Record<string, () => Promise<AddCommand>>;
 
-/** The command groups in the help. All other commands are listed under `Other:`. */
+/** The command groups in the help output. All other commands are listed under `Other:`. */
 const HELP_GROUPS: Readonly<Record<string, readonly (keyof typeof COMMANDS)[]>> = {
   'Policies:': ['validate', 'lint', 'explain', 'generate', 'test', 'diff'],
   'Logs:': ['simulate', 'filter'],
@@ -85,13 +85,13 @@ function normalizeShortOptions(args: readonly string[]): readonly string[] {
   return args.map((arg, index) => (index < end ? arg.replace(/^(-[A-Za-z])=(?=.)/, '$1') : arg));
 }
 
-/** Drops empty options such as `--flag=` for the commands that Helm charts run, because charts render unset values that way. */
+/** Helm charts render an unset value as `--flag=`, so drop such empty options from the commands that the charts run. */
 function withoutEmptyOptions(args: readonly string[]): readonly string[] {
   const isRunByCharts = args[0] === 'manager' || args[0] === 'check';
   return isRunByCharts ? args.filter((arg) => !/^--[a-z-]+=$/.test(arg)) : args;
 }
 
-/** This value is low enough for the help of every command to be wrapped at 80 columns. */
+/** This value is low enough that every command's help text wraps at 80 columns. */
 export const MIN_HELP_COLUMNS = 30;
 
 function createProgram(io: Io, finish: Finish, commands: readonly AddCommand[]): Command {

@@ -12,7 +12,7 @@ interface Page {
   showExample: () => void;
 }
 
-/** Initializes the page from the history, a link or an example, and wires up "Copy link". Call the result after each change. */
+/** Loads the initial state from the history, a link or an example, and sets up "Copy link". Returns a callback to run after each edit. */
 export function connectAddress({ read, restore, showExample }: Page): () => void {
   const button = getElement('copy-link', HTMLButtonElement);
   const status = getElement('link-status', HTMLElement);
@@ -32,7 +32,7 @@ export function connectAddress({ read, restore, showExample }: Page): () => void
   };
   const save = (): void => {
     const state = read();
-    // Remove the fragment after an edit, because the link in the address bar would open a different policy.
+    // Remove the URL fragment after an edit, because it still encodes the old policy.
     const isCurrent = JSON.stringify(state) === linkedState;
     history.replaceState(state, '', isCurrent ? undefined : location.href.split('#')[0]);
   };
@@ -57,7 +57,7 @@ export function connectAddress({ read, restore, showExample }: Page): () => void
     }
   };
   window.addEventListener('popstate', () => void open());
-  // Defer the first load, because it triggers a change and the caller does not have the returned function yet.
+  // Defer the first load. It fires the change handler, which needs the function that has not been returned yet.
   queueMicrotask(() => void open(showExample));
   return () => {
     status.textContent = '';

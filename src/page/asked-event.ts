@@ -1,7 +1,7 @@
 import { at, type JsonObject } from '../api/json.ts';
 import { EventFinder } from '../logs/audit-log/find-events.ts';
 
-/** Whether the input looks like an audit event. A brace alone is not enough, because kubectl options can contain JSON. */
+/** Reports whether the input looks like an audit event. Checking for any brace is not enough, since kubectl flags can contain JSON. */
 export function isEvent(request: string): boolean {
   return /auditID|^\W*\{/.test(request);
 }
@@ -18,7 +18,7 @@ export function findFirstEvent(text: string): JsonObject | undefined {
   return found[0];
 }
 
-/** Reduces an audit event to the fields that rules match on before it is shared, because bodies can contain secrets. */
+/** Strips an audit event down to the fields that rules can match. Bodies may contain secrets, so they must not end up in a link. */
 export function redactForLink(request: string): string {
   if (!isEvent(request)) return request;
   const event = findFirstEvent(request);

@@ -6,23 +6,23 @@ import { HTTP_METHODS, RESOURCE_VERBS } from '../policy/kubernetes-api.ts';
 import { LEVELS, STAGES } from '../policy/types.ts';
 
 export interface Completions {
-  /** The offsets of the word that an option replaces. */
+  /** The start and end offsets of the word that a completion replaces. */
   from: number;
   to: number;
   options: { label: string; apply: string }[];
 }
 
-/** The position of the cursor in the schema. */
+/** The part of the policy schema that the cursor is in. */
 interface Place {
   shape: Shape;
-  /** The closest field around the cursor, and the object that contains this field. */
+  /** The innermost field that encloses the cursor, and the object that contains that field. */
   field: string;
   owner: unknown;
-  /** Set if the cursor is on a key: the object that contains the key. */
+  /** If the cursor is on a key, this is the object that contains the key. */
   siblings?: object;
 }
 
-/** Replaces the word at the cursor, so that the YAML parser reveals where the cursor is. */
+/** A marker that replaces the word at the cursor, so that the cursor can be found in the parsed YAML. */
 const CURSOR = '__cursor__';
 const CLUSTER_AUDIT_POLICY = struct('the object', { spec: struct('spec', { policy: POLICY_SPEC }) });
 
@@ -33,7 +33,7 @@ export function findCompletions(text: string, offset: number): Completions | und
   while (/\w/.test(text[to] ?? '')) to++;
   const [before, after] = [text.slice(0, from), text.slice(to)];
   const hasColon = /^["']?:/.test(after);
-  // A word at the start of a line is not valid YAML between other fields until it has a colon.
+  // Add a colon, because a bare word on a line between other fields is not valid YAML.
   const needsColon = !hasColon && /^[ -]*$/.test(before.slice(before.lastIndexOf('\n') + 1));
   const place = locateCursor(`${before}${CURSOR}${needsColon ? ': ' : ''}${after}`);
   if (place === undefined) return undefined;
@@ -72,7 +72,7 @@ function locateCursor(text: string): Place | undefined {
   return undefined;
 }
 
-/** Walks a value together with its shape. Fields that the schema does not know are skipped. */
+/** Searches a value and its schema for the cursor marker. Fields that are not in the schema are skipped. */
 function findPlace(value: unknown, place: Place): Place | undefined {
   if (value === CURSOR) return place;
   if (typeof value !== 'object' || value === null) return undefined;

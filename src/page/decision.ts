@@ -14,7 +14,7 @@ import { findFirstEvent, isEvent } from './asked-event.ts';
 import { renderLineLink, asSentence } from './findings.ts';
 
 export interface RequestForm {
-  /** A kubectl command, or an audit event in any supported wrapping. */
+  /** A kubectl command, or an audit event in any supported log format. */
   request: string;
   user: string;
   /** Group names separated by commas or spaces. */
@@ -27,7 +27,7 @@ export interface DecisionView {
   verdict: string;
   /** The arguments of the equivalent CLI command. */
   command: string;
-  /** The index of the rule that decides the first request, or -1 if no rule matches. */
+  /** The index of the rule that applies to the first request, or -1 if no rule matches. */
   rule: number;
 }
 
@@ -48,7 +48,7 @@ const HINTS = {
   apiGroup: 'Append its API group, as in widgets.example.com',
 };
 
-/** Explains which rule decides a request and why the earlier rules do not match. */
+/** Explains which rule applies to a request and why the earlier rules do not match. */
 export function renderDecisionView(content: PolicyContent, form: RequestForm): DecisionView {
   const toNotice = (text: string): DecisionView => ({
     decision: html`<p>${text}</p>`.toString(),
@@ -76,7 +76,7 @@ export function renderDecisionView(content: PolicyContent, form: RequestForm): D
   }
 }
 
-/** Renders the answers to the standard investigation questions, or an empty string if the policy cannot be loaded. */
+/** Renders which common incident-response questions the policy can answer. Returns "" if the policy cannot be loaded. */
 export function renderPolicyQuestions(content: PolicyContent): string {
   const policy = content.accepted?.policy ?? content.running;
   const subject = content.accepted ? 'this policy' : 'this policy and its errors';
@@ -93,7 +93,7 @@ function quoteShellWord(word: string): string {
   return /^[\w@%+:,./-][\w@%+=:,./-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-/** Converts the form to requests and to the arguments of the equivalent `explain` command. Throws `UnclearRequest`. */
+/** Parses the form into requests, and builds the arguments for the equivalent `explain` command. Throws `UnclearRequest`. */
 function parseRequestForm(form: RequestForm): { requests: SentRequest[]; notes: string[]; args: string[] } {
   const { request } = form;
   const user = form.user.trim();
@@ -110,7 +110,7 @@ function parseRequestForm(form: RequestForm): { requests: SentRequest[]; notes: 
     };
   }
   const who = toRequestUser({ ...(user === '' ? {} : { user }), groups });
-  // Strip a copied shell prompt, and line continuations whose newline the browser removed or replaced with a space.
+  // Strip a pasted shell prompt and any line-continuation backslashes. The browser has already removed or replaced the newlines.
   const words = splitShellWords(request.replaceAll(/^\s*\$ |\\(?=\s|$)/g, ''));
   if (listManifestFiles(words).length > 0)
     throw new UnclearRequest(
@@ -140,7 +140,7 @@ function renderExplanation(
   link: (rule: number) => Html,
 ): Html {
   const { decision, rules, whyNoBody } = explanation;
-  // List the deciding rule first, because the preceding rules could push it out of view.
+  // List the matching rule first, because a long list of earlier rules could push it out of view.
   const evaluated =
     decision.rule < 0
       ? rules

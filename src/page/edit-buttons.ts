@@ -3,8 +3,8 @@ import type { Editor } from './editor.ts';
 import { getBaseText, getElement } from './elements.ts';
 
 /**
- * Handles clicks in the rendered results: links select a line of the policy, and buttons edit the policy. A button's offsets are valid only
- * in the text that the worker saw, so the button does nothing between a change to the text and the worker's next answer.
+ * Handles clicks in the rendered results: links select a line of the policy, and buttons edit the policy. A button's offsets are only valid
+ * for the text that was last checked, so after an edit the buttons are ignored until the worker returns new results.
  */
 export function handleResultClicks(editor: Editor): void {
   const findings = getElement('findings', HTMLElement);
@@ -12,15 +12,15 @@ export function handleResultClicks(editor: Editor): void {
 
   const applyFix = (button: HTMLElement): void => {
     const base = getBaseText(findings);
-    // Move the focus, because the button disappears with its finding.
+    // Move the focus, because the button is removed once the finding is fixed.
     if (editor.write(base, applyEdit(base, readEdit(button)))) findings.focus({ preventScroll: true });
   };
-  /** Suggestions are independent insertions, so more of them can be added while the worker is still busy with the first. */
+  /** Suggestions are independent insertions, so the user can add several without waiting for the worker to recheck the policy. */
   const addSuggestions = (isChosen: (button: HTMLElement) => boolean): void => {
     const offered = [...suggestions.querySelectorAll<HTMLElement>('[data-start]')];
     const isAdded = (button: HTMLElement): boolean => button.ariaDisabled === 'true';
     const chosen = offered.filter((button) => isAdded(button) || isChosen(button));
-    // Apply the edits in reverse, because each insertion lands before earlier insertions at the same offset.
+    // Apply the edits in reverse, so that insertions at the same offset end up in their original order.
     const apply = (buttons: HTMLElement[]): string =>
       buttons.map(readEdit).reduceRight(applyEdit, getBaseText(suggestions));
     if (!editor.write(apply(offered.filter(isAdded)), apply(chosen))) return;

@@ -4,7 +4,7 @@ import { tags } from '@lezer/highlight';
 
 const MONOSPACE = 'ui-monospace, monospace';
 
-/** The editor's appearance. The stylesheet of the page does not reach into the shadow root, but its colour variables do. */
+/** The editor's theme. The page's stylesheet does not apply inside the shadow root, but its CSS colour variables are inherited. */
 export const EDITOR_THEME = [
   syntaxHighlighting(
     HighlightStyle.define([

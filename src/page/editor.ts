@@ -21,8 +21,8 @@ const DECIDING_LINES = StateField.define<DecorationSet>({
 });
 
 /**
- * The policy editor. It is mounted in a shadow root, where CodeMirror uses a constructed stylesheet. Anywhere else it adds a `<style>`
- * element, which the Content-Security-Policy blocks: https://github.com/marijnh/style-mod/blob/master/src/style-mod.js
+ * The policy editor. It is mounted in a shadow root, where CodeMirror uses a constructed stylesheet. Outside a shadow root, CodeMirror adds
+ * a `<style>` element, which the Content-Security-Policy blocks: https://github.com/marijnh/style-mod/blob/master/src/style-mod.js
  */
 export class Editor {
   readonly element = getElement('text', HTMLElement);
@@ -38,7 +38,7 @@ export class Editor {
       history(),
       yaml(),
       autocompletion({ override: [complete], icons: false, activateOnCompletion: () => true }),
-      // Tab is not bound, so that it moves the focus out of the editor.
+      // The Tab key is deliberately left unbound, so that users can tab out of the editor.
       keymap.of([...defaultKeymap, ...historyKeymap, { key: 'F8', run: nextDiagnostic }]),
       EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
       EditorView.lineWrapping,
@@ -60,7 +60,7 @@ export class Editor {
     return selection.main.from === 0 && selection.main.to === doc.length;
   }
 
-  /** Changes the text from `base` to `text` in one undo step. Returns false, and changes nothing, if the text is no longer `base`. */
+  /** Replaces `base` with `text` as a single undo step. If the editor no longer contains `base`, returns false without editing. */
   write(base: string, text: string): boolean {
     if (this.text !== base) return false;
     const { start: from, end: to, text: insert } = computeLineEdit(base, text);
@@ -74,7 +74,7 @@ export class Editor {
     this.#onChange();
   }
 
-  /** Replaces the text without moving the focus, because the on-screen keyboard would cover the findings on a phone. */
+  /** Replaces the text without focusing the editor. On a phone, focus would open the keyboard and hide the findings. */
   replaceAll(text: string): void {
     this.#view.dispatch({
       changes: { from: 0, to: this.#view.state.doc.length, insert: text },
@@ -101,7 +101,7 @@ export class Editor {
     });
   }
 
-  /** Underlines the findings and highlights the lines of the deciding rule, unless the text is no longer `base`. */
+  /** Underlines the findings and highlights the matching rule. Does nothing if the editor no longer contains `base`. */
   mark(base: string, notes: readonly Note[], [first, last]: readonly [number, number] = [1, 0]): void {
     if (this.text !== base) return;
     const lines = Array.from({ length: last - first + 1 }, (_, index) => this.#findLine(first + index));
@@ -131,7 +131,7 @@ export class Editor {
   }
 }
 
-/** Chromium would give the new text the inline style of the selected text, which violates the Content-Security-Policy. */
+/** Handles typing over a selection. Chromium would copy the selection's inline style, which violates the Content-Security-Policy. */
 function typeOverSelection({ inputType, data }: InputEvent, view: EditorView): boolean {
   if (inputType !== 'insertText' || data === null || view.state.selection.main.empty) return false;
   view.dispatch(view.state.replaceSelection(data), { userEvent: 'input.type', scrollIntoView: true });
@@ -146,11 +146,11 @@ function createHoverText({ sentence, details }: Note): Node {
 }
 
 function complete({ state, pos, explicit }: CompletionContext): CompletionResult | null {
-  // Stay closed after other characters, so that Enter starts a new line.
+  // Do not open the completion list after any other character, so that Enter still starts a new line.
   const isStarted = /(?:\w|\[|level: )$/.test(state.sliceDoc(state.doc.lineAt(pos).from, pos));
   const found = explicit || isStarted ? findCompletions(state.doc.toString(), pos) : undefined;
   if (found === undefined) return null;
-  // Keep the order of the schema among equally good matches.
+  // List equally good matches in schema order.
   const options = found.options.map((option, index) => ({ ...option, boost: -index }));
   return { ...found, options, validFor: /^\w*$/ };
 }

@@ -13,7 +13,7 @@ export interface PolicyVersions {
 
 const MAX_CHANGES = 50;
 
-/** Renders the requests that two policies record differently, with leaks and losses first. */
+/** Renders the requests that two policies log differently. Changes that leak data or lose events are listed first. */
 export function renderPolicyDiff({ before, after }: PolicyVersions): string {
   if (before === after)
     return html`<p>

@@ -8,7 +8,7 @@ const baseTexts = new WeakMap<HTMLElement, string>();
 
 /**
  * Sets the HTML content of each element, keyed by element ID.
- * @param base the text of the policy that the content was computed from
+ * @param base the policy text from which the content was rendered
  */
 export function showParts(parts: Readonly<Record<string, string | undefined>>, base = ''): void {
   for (const [id, markup] of Object.entries(parts)) {
@@ -24,7 +24,7 @@ export function showParts(parts: Readonly<Record<string, string | undefined>>, b
   }
 }
 
-/** Returns the text of the policy that an element's content was computed from. */
+/** Returns the policy text from which an element's content was rendered. */
 export function getBaseText(box: HTMLElement): string {
   return baseTexts.get(box) ?? '';
 }

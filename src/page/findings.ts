@@ -13,13 +13,13 @@ import { html, type Html } from '../logs/report/html.ts';
 import { count, formatList } from '../text/format.ts';
 import { computeEdit, readPolicy } from './read-policy.ts';
 
-/** A finding in plain text, for both the list and the editor. */
+/** The plain-text form of a finding, which is shown in the findings list and in the editor. */
 export interface Note {
   line: number;
   severity: Severity;
-  /** What is wrong, in one sentence. */
+  /** A one-sentence description of the problem. */
   sentence: string;
-  /** The advice, and the side effect of the edit if `lint --fix` would not apply it. */
+  /** The advice for the user. If `lint --fix` would skip the edit, this also describes the edit's side effect. */
   details: string[];
   edit?: Edit;
   /** The label of the button that applies the edit. */
@@ -33,10 +33,10 @@ const SEVERITY_LABELS: Readonly<Record<Severity, string>> = {
 };
 /** Limits the number of edits, because checking each one requires parsing the policy again. */
 const MAX_EDITS = 20;
-/** Advice longer than this is shown above the button instead of on it. */
+/** Advice that is longer than this is shown above the button instead of being used as its label. */
 const MAX_BUTTON_LENGTH = 70;
 
-/** Returns the findings that the page shows. A loaded log replaces the findings that guess at the traffic. */
+/** Returns the findings to display. Once a log is loaded, findings that rely on assumptions about the traffic are hidden. */
 export function listFindings(
   text: string,
   content: PolicyContent,
@@ -59,7 +59,7 @@ export function renderLintResult(
   const { minimums = [], problems = [] } = minimumYaml === undefined ? {} : readMinimumFile(minimumYaml);
   const hasMinimum = minimums.length > 0;
   const visible = listFindings(text, content, minimums, hasLog);
-  // Lint has already checked its fixes for leaks, but not against the minimum.
+  // The linter has already checked that its fixes do not leak data, but not that they meet the minimum audit requirements.
   const countErrors = (policy: PolicyContent): number => {
     const all =
       hasMinimum && content.accepted

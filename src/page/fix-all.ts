@@ -12,14 +12,14 @@ export interface FixInput {
 }
 
 export interface FixOutput {
-  /** The text that was fixed. */
+  /** The policy text before the fixes were applied. */
   base: string;
   text: string;
-  /** HTML that says what was changed and what remains. */
+  /** An HTML summary of the applied fixes and the remaining problems. */
   summary: string;
 }
 
-/** Makes the changes of `lint --fix`, or of `lint --fix --minimum` if a minimum is loaded. */
+/** Applies the same fixes as `lint --fix`, or as `lint --fix --minimum` if the user has loaded minimum audit requirements. */
 export function fixAll({ text: base, minimum, hasLog }: FixInput): FixOutput {
   const { minimums = [] } = minimum === undefined ? {} : readMinimumFile(minimum);
   const read = (candidate: string) =>

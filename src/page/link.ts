@@ -8,7 +8,7 @@ export interface PageState extends RequestForm {
 export const LINK_PREFIX = '#policy=';
 /** The maximum URL length varies by browser. This value is below the limit of all common browsers. */
 const MAX_LINK_LENGTH = 32_000;
-/** A short link can decompress to a thousand times its size. */
+/** Limits the decompressed size, because a short link can expand to a thousand times its length. */
 const MAX_UNPACKED_BYTES = 256 * 1024;
 const MAX_LINES = 10_000;
 

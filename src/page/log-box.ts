@@ -12,7 +12,7 @@ export interface EditedPolicy extends PolicyVersions {
   isExample: boolean;
 }
 
-/** The panel that accepts an audit log and shows its figures. */
+/** The panel where the user loads an audit log and sees its statistics. */
 export class LogBox {
   readonly #stop = getElement('stop', HTMLButtonElement);
   readonly #price = getElement('price', HTMLInputElement);
@@ -22,7 +22,7 @@ export class LogBox {
   #logId = 0;
   #hasLog = false;
   #policy: EditedPolicy = { before: '', after: '', isExample: true };
-  /** The most recently loaded example. It is never used as a baseline, because the user does not actually run it. */
+  /** The most recently loaded example policy. It is never used as a baseline, because it is not what the user's cluster runs. */
   #example = '';
 
   constructor(onBusy: (name: string, isBusy: boolean) => void, onLog: () => void) {

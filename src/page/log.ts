@@ -11,7 +11,7 @@ import { readPolicy } from './read-policy.ts';
 import { renderNoiseHeadline, renderNoiseOffer, renderSuggestions } from './suggestions.ts';
 
 export interface LogTaskInput {
-  /** Changes whenever the files change. The worker receives copies of the files, so it cannot compare them by identity. */
+  /** An ID that changes whenever the user selects different files. The worker only gets copies, so it cannot compare the files itself. */
   logId: number;
   files: readonly File[];
   text: string;
@@ -22,25 +22,25 @@ export interface LogTaskInput {
   pricePerGb: number | undefined;
 }
 
-/** HTML for parts of the page. Parts that are omitted keep their current content. */
+/** The HTML for each section of the page. Omitted sections keep their current content. */
 export interface LogTaskOutput {
-  /** The reading progress, or the reason why the files cannot be used. */
+  /** A progress message, or an error message if the files cannot be used. */
   status: string;
   /** Empty if the files cannot be used. */
   headline?: string;
   report?: string;
   suggestions?: string;
-  /** The text of the policy that the suggestions edit. */
+  /** The policy text that the suggested edits apply to. */
   base?: string;
 }
 
 /** Uses a no-break space, because `shortenTitles` drops everything before a title's last space. */
 const TITLE = 'Your\u00a0policy';
 
-/** Cached in the worker between tasks, so that editing the policy does not reread the files. */
+/** The worker caches the log between tasks, so that the files are not read again after each policy edit. */
 let loaded: { id: number; log: LoadedLog } | undefined;
 
-/** Reports the size of a log, what the edited policy would write for it, and which rules would reduce the output. */
+/** Reports the size of a log, how much the edited policy would log for the same requests, and which rules would reduce that volume. */
 export async function analyzeLog(input: LogTaskInput, emit: (output: LogTaskOutput) => void): Promise<void> {
   const { logId, files, text, isExample, before, pricePerGb } = input;
   if (loaded?.id !== logId) loaded = { id: logId, log: new LoadedLog(files) };
@@ -76,9 +76,9 @@ export async function analyzeLog(input: LogTaskInput, emit: (output: LogTaskOutp
   const ruleLines = locateRules(content);
   const context = { policies: [policy], titles: [TITLE], ruleLines: [ruleLines], pricePerGb };
   const result = computeSimulation(log, context);
-  // Measure losses against the log, because the policy may have dropped the same requests before it was edited.
+  // Compare with the log itself to find lost events, because the unedited policy may already drop the same requests.
   const simulation = { ...result, logComparison: compareWithLog(simulate, policy) };
-  // Emit the saving first, because computing the suggestions doubles the time.
+  // Send the savings estimate first, because computing the suggestions doubles the running time.
   const { headline, report } = renderOutput(simulation, [{ text, ruleLines, findings: [] }], html``);
   emit({ status: '', headline, report });
   const suggestions = html`${old && renderEditSaving(simulate({ policies: [old, policy] }))}

@@ -18,9 +18,9 @@ const EXAMPLES = JSON.parse(strFromU8(gunzipSync(Buffer.from(__EXAMPLES__, 'base
 /** The number of bytes to read in order to distinguish a log from a policy. */
 const HEAD_BYTES = 64 * 1024;
 const MAX_POLICY_BYTES = 1024 * 1024;
-/** Matches an audit event or the NUL byte of a compressed file. */
+/** Matches text that identifies a log: an `auditID` key, or a NUL byte, which indicates a compressed file. */
 const LOG_MARKER = /auditID|\0/;
-/** Matches the `auditID` JSON key, including when it is escaped inside a wrapper string. */
+/** Matches the `auditID` JSON key, even if the event is embedded in another JSON string and its quotes are escaped. */
 const EVENT_IDS = /auditID\\*"\s*:/g;
 const MANIFEST_HEADER = /^[ \t{]*["']?(?:apiVersion|kind)["']? *:/m;
 
@@ -158,7 +158,7 @@ export function startPage(): void {
 
   connectTabs();
   handleResultClicks(editor);
-  // Undo also works outside the editor, because fixes and examples leave the focus elsewhere.
+  // Handle undo outside the editor too, because the editor does not have the focus after a fix is applied or an example is loaded.
   document.addEventListener('keydown', (event) => {
     const isUndoKey = (event.ctrlKey || event.metaKey) && event.key.toLowerCase() === 'z';
     if (!isUndoKey || event.target === editor.element || event.target instanceof HTMLInputElement) return;
@@ -188,13 +188,13 @@ export function startPage(): void {
     event.preventDefault();
     void open(files);
   };
-  // Capture these events, because the editor would otherwise insert a log into the policy.
+  // Listen in the capture phase, because the editor would otherwise insert a pasted or dropped log into the policy.
   document.addEventListener('paste', onPaste, { capture: true });
   document.addEventListener('drop', onDrop, { capture: true });
   document.addEventListener('dragover', (event) => event.preventDefault());
 }
 
-/** Whether a file is small, readable and free of audit events. Unless a policy is expected, the file must also look like a manifest. */
+/** Reports whether a file is small, readable and has no audit events. Unless `isExpected` is set, it must also look like a manifest. */
 async function isPolicy(file: File, isExpected: boolean): Promise<boolean> {
   const head = await file
     .slice(0, HEAD_BYTES)

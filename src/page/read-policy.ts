@@ -7,7 +7,7 @@ import { readPolicyFile, readPolicySpec, locateRules, type PolicyContent } from 
 import { documentProblem, type Problem } from '../policy/problem.ts';
 import { findLastRuleLine } from '../logs/report/rule-source.ts';
 
-/** Parses the editor's text as a policy file, the first ClusterAuditPolicy, or the first policy embedded in another object. */
+/** Parses the editor's text as a policy file. For manifests, it uses the first ClusterAuditPolicy or the first embedded policy. */
 export function readPolicy(text: string): PolicyContent {
   if (text.trim() === '')
     return { problems: [createWrongKind('there is no policy yet', 'paste one, or choose an example')] };

@@ -25,7 +25,7 @@ import { formatBytes, count, formatList, formatRule, formatShare } from '../text
 import { renderEditButton } from './findings.ts';
 import { computeEdit, readPolicy } from './read-policy.ts';
 
-/** A change that reduces the log. If `edit` is missing, the user must make the change manually. */
+/** A suggested change that reduces log volume. If `edit` is missing, the user must make the change manually. */
 interface Row {
   drops: string;
   saves: string;
@@ -48,7 +48,7 @@ export function renderNoiseHeadline({ left: { atFirst, withRules }, rules }: Noi
     }`;
 }
 
-/** Offers to replace the editor's text with a complete policy that drops the log's noise. */
+/** Offers to replace the editor's text with a generated policy that filters out the noisy requests in the log. */
 export function renderNoiseOffer(
   { policy, rules, left }: NoisePolicy,
   log: LogSummary,
@@ -153,7 +153,7 @@ function renderRows(rows: readonly Row[]): Html {
   ]);
 }
 
-/** Allows only pure insertions, because "Add all" applies the edits in sequence. */
+/** Returns the edit only if it is a pure insertion, because "Add all" applies the edits one after another. */
 function toInsertion(text: string, content: PolicyContent, changes: readonly Change[]): Edit | undefined {
   const edit = computeEdit(text, content, changes);
   return edit?.start === edit?.end ? edit : undefined;

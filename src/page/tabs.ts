@@ -9,7 +9,7 @@ export function isTabSelected(tab: Tab): boolean {
   return getTab(tab).ariaSelected === 'true';
 }
 
-/** Shows the tab's panel. If the focus was in the other panel, it moves to the tab. */
+/** Shows the panel for a tab. If the focus was in the other panel, the selected tab receives the focus. */
 export function selectTab(selected: Tab): void {
   if (isTabSelected(selected)) return;
   const hadFocus = document.activeElement?.closest('[role=tabpanel], [role=tab]');

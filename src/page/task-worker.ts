@@ -12,7 +12,7 @@ export class TaskWorker<Name extends TaskName> {
   readonly #name: Name;
   readonly #onOutput: (output: TaskOutput<Name>) => void;
   readonly #onBusy: (name: Name, isBusy: boolean) => void;
-  /** Started on first use, because each worker has to parse the whole script. */
+  /** The worker is started on first use, because each worker has to parse the whole script. */
   #worker: Worker | undefined;
   #isBusy = false;
   #next: TaskInput<Name> | undefined;

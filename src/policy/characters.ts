@@ -1,4 +1,4 @@
-/** Characters that chat tools, web pages and word processors substitute for ASCII, each with its replacement. */
+/** The lookalike characters that chat tools, web pages and word processors substitute for ASCII, with their ASCII replacements. */
 const LOOKALIKES: readonly (readonly [name: string, pattern: RegExp, written: string])[] = [
   ['the typographic quote', /[[\p{Quotation_Mark}´′″]--["']]/v, '"'],
   ['the space', /[[\p{White_Space}\u2800\u3164]--[\t\n\r ]]/v, ' '],
@@ -10,7 +10,7 @@ const LOOKALIKES: readonly (readonly [name: string, pattern: RegExp, written: st
 ];
 const ANY_LOOKALIKE =
   /[[\p{Quotation_Mark}´′″\p{White_Space}\u2800\u3164\p{Cc}\p{Cf}\p{Dash}•‣◦●▪\uff01-\uff5e`]--["'\-\t\n\r \u{e0000}-\u{e007f}]]/gv;
-/** Longer strings are never shown in full, so only this many characters are searched. */
+/** Only this many characters are searched, because messages never show more of a string than that. */
 const MAX_SEARCH_LENGTH = 2000;
 
 /** Formats a character as its code point, such as `U+201C`. */
@@ -61,7 +61,7 @@ function toAscii(character: string): string {
   return /[\uff01-\uff5e]/.test(character) ? character.normalize('NFKC') : replacement;
 }
 
-/** Reports whether a character is whitespace, an invisible character or a typographic quote. A name cannot start or end with these. */
+/** Reports whether a character is whitespace, invisible, or a typographic quote. A valid name never starts or ends with one. */
 export function isBlankOrQuote(character: string): boolean {
   return /\s/.test(character) || LOOKALIKES.slice(0, 3).some(([, pattern]) => pattern.test(character));
 }

@@ -34,14 +34,14 @@ export const MAX_STORED_BYTES = 1536 * 1024 - 16 * 1024;
 /** A policy that has been decoded and rendered, and is valid for the newest Kubernetes version. */
 export interface AcceptedPolicy {
   policy: AuditPolicy;
-  /** The ConfigMap content, byte for byte as KCM would write it. */
+  /** The ConfigMap content, which is byte-for-byte identical to what KCM would write. */
   yaml: string;
   /** The hex-encoded SHA-256 of `yaml`. */
   sha256: string;
   /** The first 8 digits of `sha256`, as used in `policyRef.hash`. */
   hash: string;
   rules: number;
-  /** Returns a digest that does not depend on how the policy is formatted or how its order-independent lists are sorted. */
+  /** Returns a digest that ignores formatting, and ignores the order of items in lists where order does not matter. */
   fingerprint(): string;
   /** Returns the errors that the given kube-apiserver version would report, if any. */
   checkVersion(version: KubernetesVersion): readonly Problem[];
@@ -54,8 +54,9 @@ export interface PolicyContent {
   /** The part of an invalid policy that could be decoded. Use it only to find more errors. */
   draft?: AuditPolicy;
   /**
-   * The policy that kube-apiserver would run even though we consider the file invalid, since it ignores unknown fields and older versions
-   * accept older apiVersions. Unset if the policy is valid, if no kube-apiserver would load it, or if there is no source text.
+   * The policy that kube-apiserver would load from a file that fails our stricter validation. kube-apiserver ignores unknown fields, and
+   * older versions accept older apiVersions. Unset if the policy is valid, if no kube-apiserver would load it, or if there is no source
+   * text.
    */
   running?: AuditPolicy;
   /** Finds positions in the source text. Paths are relative to the policy. */
@@ -64,7 +65,7 @@ export interface PolicyContent {
 
 /**
  * Decodes and validates the `spec` of a ClusterAuditPolicy.
- * @param locate finds positions in the source text, if there is one, for paths relative to `spec`
+ * @param locate maps a path within `spec` to its position in the source text, if the text is available
  */
 export function readPolicySpec(spec: unknown, locate?: Locate): PolicyContent {
   const decoded = decodePolicyManifestSpec(spec, locate);
@@ -92,14 +93,14 @@ export function readPolicyFile(text: string, place?: PositionMapper): PolicyCont
   return withRunning(content, () => loadLeniently(parseLeniently(text)));
 }
 
-/** Decodes and validates a policy that is embedded in another object. apiVersion and kind must be both set or both omitted. */
+/** Decodes and validates a policy that is embedded in another object. The policy must set both apiVersion and kind, or neither. */
 export function readPolicyField(value: unknown, locate: Locate): PolicyContent {
   const embedded = at(value, 'apiVersion') === undefined && at(value, 'kind') === undefined;
   const decoded = decodePolicyObject(value, { basePath: '', embedded, findPosition: locate });
   return withRunning({ ...validateDecoded(decoded, locate), locate }, () => loadFieldLeniently(value));
 }
 
-/** Adds `running` to an invalid policy, unless the policy is too large to analyse. */
+/** Records what kube-apiserver would load from an invalid policy in `running`, unless the policy is too large to analyse. */
 function withRunning(content: PolicyContent, load: () => AuditPolicy | undefined): PolicyContent {
   if (content.accepted !== undefined || content.problems.some(({ code }) => code === 'TooLarge'))
     return content;
@@ -107,7 +108,7 @@ function withRunning(content: PolicyContent, load: () => AuditPolicy | undefined
   return running === undefined ? content : { ...content, running };
 }
 
-/** Marks a policy as invalid because of errors in the enclosing document. It can still run if the only errors are duplicate keys. */
+/** Marks a policy as invalid because the enclosing document has errors. If they are all duplicate keys, `running` is still set. */
 export function markInvalid(errors: readonly Problem[], content: PolicyContent): PolicyContent {
   if (errors.length === 0) return content;
   const { accepted, running = accepted?.policy, ...rest } = content;
@@ -115,7 +116,7 @@ export function markInvalid(errors: readonly Problem[], content: PolicyContent):
   return { ...rest, ...(accepted && { draft: accepted.policy }), ...(canRun && { running }) };
 }
 
-/** Returns the starting line of each rule, where known, for a policy that is valid or that kube-apiserver would still load. */
+/** Returns the line on which each rule starts, if known. This also works for an invalid policy that kube-apiserver would load. */
 export function locateRules({
   accepted,
   running,

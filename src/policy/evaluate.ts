@@ -25,7 +25,7 @@ export interface Decision {
   rule: number;
   /** The level of the matching rule, or `None` if no rule matches. */
   level: string;
-  /** The union of the policy's and the rule's omitted stages, sorted. */
+  /** The stages that either the policy or the rule omits, in sorted order. */
   omitStages: readonly string[];
   omitManagedFields: boolean;
 }
@@ -76,8 +76,9 @@ export type RequestMatcher = (request: RequestAttributes) => boolean;
 /**
  * Compiles a rule into a predicate, like `ruleMatches` in k8s.io/apiserver, pkg/audit/policy/checker.go.
  *
- * Every non-empty list is a condition. `*` is not a wildcard in users, groups, verbs, namespaces or names. A rule with namespaces or
- * resources matches only resource requests, and its URLs are ignored. A rule with none of the three matches both kinds of request.
+ * A request must match every non-empty list in the rule. `*` is not a wildcard in users, groups, verbs, namespaces or names. A rule with
+ * namespaces or resources matches only resource requests, and its URLs are ignored. A rule without namespaces, resources or URLs matches
+ * both resource and non-resource requests.
  */
 export function compileRule(rule: PolicyRule): RequestMatcher {
   const conditions: RequestMatcher[] = [];

@@ -36,7 +36,7 @@ export function fixEnumValue(original: string, allowed: readonly string[], at: P
   return suggestion === undefined ? {} : withFix({ suggestion }, at, () => isTypo(original, suggestion));
 }
 
-/** Fixes the group of a `resources` entry. An entry whose resources belong to several groups is split. */
+/** Fixes the group of a `resources` entry. If its resources belong to several groups, the entry is split by group. */
 export function fixGroup({ group = '', resources = [], resourceNames }: GroupResources, at: Path): Remedy {
   const isCertain = isUnambiguousGroup(group);
   if (isSwapped({ group, resources }))

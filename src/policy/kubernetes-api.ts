@@ -100,7 +100,7 @@ const TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** The core group comes first, so that `pods` and `events` resolve to the core resources. */
+/** The core group comes first, so that `pods` and `events` resolve to the core API group. */
 export const API_RESOURCES: readonly ApiResource[] = Object.entries(TABLE).flatMap(([groupVersion, rows]) => {
   const [group = '', version = ''] = groupVersion.split('/');
   return rows.map((row) => {
@@ -262,7 +262,7 @@ const SERVED_RESOURCES: readonly (readonly [
   ['metrics.k8s.io', false, GET_LIST, 'nodes'],
 ];
 
-/** The most common resources come first, because searches for example requests use the first match. */
+/** The most common resources come first, because example requests are built from the first resource that matches. */
 export const KNOWN_RESOURCES: readonly KnownResource[] = SERVED_RESOURCES.flatMap(
   ([group, isNamespaced, verbs, names]) =>
     names.split(' ').map((name) => {
@@ -288,7 +288,7 @@ for (const { group, resource, subresource, verbs } of KNOWN_RESOURCES) {
 /** The `extensions` group has been empty since Kubernetes 1.22, because all of its resources moved to other groups. */
 byGroup.set('extensions', new Map());
 
-/** Resources that were removed without a successor, and the version that removed each. */
+/** The resources that were removed without a replacement, mapped to the Kubernetes version that removed them. */
 const REMOVED = new Map<string, KubernetesVersion>([
   ['policy/podsecuritypolicies', { major: 1, minor: 25 }],
   ['extensions/podsecuritypolicies', { major: 1, minor: 25 }],
@@ -317,7 +317,7 @@ export const RESOURCE_VERBS = [...READS, ...WRITES];
 export const HTTP_METHODS = ['get', 'head', 'post', 'put', 'patch', 'delete', 'options', 'connect', 'trace'];
 export const ALL_VERBS: readonly string[] = [...new Set([...ALL, ...HTTP_METHODS])];
 
-/** Reports whether the request's target supports its verb. Custom resources are assumed to support all resource verbs. */
+/** Reports whether the requested resource or URL supports the verb. Custom resources are assumed to support all resource verbs. */
 export function isVerbSupported(
   request: Pick<RequestAttributes, 'isResourceRequest' | 'apiGroup' | 'resource' | 'subresource' | 'verb'>,
 ): boolean {

@@ -26,7 +26,7 @@ export interface InvalidName extends Pick<Remedy, 'changes'> {
   message: string;
   /** The names that the author probably intended. */
   meant: readonly string[];
-  /** Advice for the user in case there is no replacement name to suggest. */
+  /** The advice to show if there is no replacement name to suggest. */
   advice?: string;
 }
 
@@ -73,7 +73,7 @@ function* checkNameList(
 
 /** Reports whether the suggested names are complete and preserve the full meaning of the original. */
 function isFixCertain(original: string, field: NameField, meant: readonly string[]): boolean {
-  // Without its namespace, `prod/db` would match in every namespace.
+  // Do not shorten `prod/db` to `db` automatically, because the rule would then match that name in every namespace.
   if (meant.length === 0 || (field === 'resourceNames' && original.includes('/'))) return false;
   if (field === 'nonResourceURLs') return meant.every(isUrl);
   const isSubjectField = field === 'users' || field === 'userGroups';
@@ -124,7 +124,7 @@ function describeInvalidName(name: string, field: NameField, wrong: string): str
   return `no ${FIELD_NOUNS[field]} is called ${quote(name)}, because of ${wrong}`;
 }
 
-/** Removes invalid names from a rule, which does not change what it matches. Returns undefined if the rule can never match. */
+/** Removes invalid names from a rule. The rule still matches the same requests. Returns undefined if it can never match. */
 export function dropInvalidNames(rule: PolicyRule): PolicyRule | undefined {
   const lists = NAME_FIELDS.map((field) => [field, filterValid(rule[field], field)] as const);
   const entries = (rule.resources ?? []).flatMap((entry): GroupResources[] => {
@@ -170,7 +170,7 @@ function findInvalidCharacter(name: string, field: NameField, group?: string): s
   return [name.charAt(0), name.slice(-1), ...inner].find(isBlankOrQuote) ?? pair;
 }
 
-/** Resources whose names may contain the same characters as RBAC role names. This was verified against a real kube-apiserver. */
+/** The resources that follow the same relaxed naming rules as RBAC roles. This was verified against a real kube-apiserver. */
 const FREE_FORM_RESOURCES: readonly string[] = [
   'certificatesigningrequests',
   'events',
@@ -182,7 +182,7 @@ function getNamingGroup({ group, resources = [] }: GroupResources): string | und
   return resources.some((name) => FREE_FORM_RESOURCES.includes(name)) ? '*' : group;
 }
 
-/** Reports whether a name must be lower case. This is known only for built-in groups, since other API servers have their own rules. */
+/** Reports whether a name must be lower case. This applies only to built-in groups, since other API servers may use different rules. */
 function requiresLowerCase(field: NameField, group = ''): boolean {
   return field === 'resourceNames' && !RBAC_GROUPS.includes(group) && getGroupResources(group) !== undefined;
 }

@@ -4,7 +4,7 @@ import type { RequestAttributes } from './evaluate.ts';
 export type RequestTarget = Omit<RequestAttributes, 'user' | 'groups'>;
 
 const NO_RESOURCE = { namespace: '', apiGroup: '', apiVersion: '', resource: '', subresource: '', name: '' };
-/** Use Maps instead of objects, so that a verb such as `constructor` cannot hit the prototype. */
+/** Use Maps instead of objects, so that a verb such as `constructor` does not resolve to an inherited property. */
 const VERBS: ReadonlyMap<string, string> = new Map([
   ['post', 'create'],
   ['get', 'get'],
@@ -43,8 +43,8 @@ export function parseRequest(method: string, uri: string): RequestTarget {
 }
 
 /**
- * Parses the URI of an audit event, whose verb is already known. A list or watch can take its name from a field selector. This is a hot
- * path for large logs, so URIs without a query or percent-encoding skip decoding.
+ * Parses the URI of an audit event, using the verb from the event. For a list or watch, the object name can come from a field selector.
+ * This is a hot path for large logs, so URIs without a query or percent-encoding are not decoded.
  */
 export function parseEventUri(verb: string, uri: string): RequestTarget {
   const { path, query } = splitUri(uri);
@@ -134,8 +134,8 @@ function getSelectedName(parameters: URLSearchParams): string {
 }
 
 /**
- * Returns the name that a field selector requires, or "" if there is none or it is not a valid path segment. As in apimachinery's
- * `fields.ParseSelector`, terms are sorted, so the alphabetically first name wins.
+ * Returns the object name in a field selector, or "" if there is none or it is not a valid path segment. As in apimachinery's
+ * `fields.ParseSelector`, terms are sorted, so the first name in alphabetical order wins.
  */
 export function parseSelectedName(selector: string): string {
   let name: string | undefined;
@@ -159,7 +159,7 @@ function unescapeValue(value: string): string | undefined {
   return undefined;
 }
 
-/** Requests with these verbs have no name in the URL. A create request has the name in its body. */
+/** Requests with these verbs do not have an object name in the URL. For a create request, the name is in the body. */
 const COLLECTION_VERBS: readonly string[] = ['list', 'watch', 'create', 'deletecollection'];
 
 export function isCollectionRequest(verb: string, subresource: string): boolean {

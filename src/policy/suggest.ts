@@ -1,7 +1,7 @@
 import { distance } from 'fastest-levenshtein';
 import { stripLookalikes } from './characters.ts';
 
-/** Longer words are unlikely to be typos, and the cost of edit distance grows with the product of the lengths. */
+/** Longer words are skipped, because they are unlikely to be typos and computing the edit distance takes quadratic time. */
 const MAX_WORD_LENGTH = 40;
 
 /**
@@ -26,8 +26,8 @@ export function findClosest(word: string, candidates: Iterable<string>): string 
 }
 
 /**
- * Reports whether a word is clearly a typo. Similar words such as `emitStages` or `noNamespaces` can have the opposite meaning, so the
- * first letter must match and at most one extra letter is allowed.
+ * Reports whether a word is clearly a typo. The first letter must match and at most one extra letter is allowed, because similar words such
+ * as `emitStages` or `noNamespaces` can have the opposite meaning.
  */
 export function isTypo(word: string, intended: string): boolean {
   const [first, other] = [normalise(stripLookalikes(word)), normalise(intended)];

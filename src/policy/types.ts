@@ -3,7 +3,7 @@
  * only during validation. Lists that are null in the source are omitted.
  */
 export interface AuditPolicy {
-  /** Unset if the source has no rules or `rules: null`. kube-apiserver rejects both cases, as well as an empty list. */
+  /** Unset if `rules` is missing or null in the source. kube-apiserver rejects both cases, as well as an empty list. */
   rules?: PolicyRule[];
   omitStages?: string[];
   omitManagedFields?: boolean;

@@ -1,4 +1,4 @@
-/** Characters that can move the cursor, change colours or reverse text in a terminal. Any untrusted input may contain them. */
+/** Matches characters that can move the cursor, change colours or reverse text in a terminal. Untrusted input may contain them. */
 const UNSAFE_CHARS = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 const ALLOWED_CHARS = new Set(['\n', '\t']);
 
@@ -13,12 +13,12 @@ export function printable(text: string): string {
   return escapeUnsafe(text, (character) => `\\u{${(character.codePointAt(0) ?? 0).toString(16)}}`);
 }
 
-/** Also escapes line feeds and tabs, for text that must stay on one line. */
+/** Like `printable`, but also escapes line feeds and tabs so that the text stays on one line. */
 export function printableLine(text: string): string {
   return printable(text).replaceAll('\n', '\\n').replaceAll('\t', '\\t');
 }
 
-/** Copies a string before it is cached, because V8 keeps the whole source of a substring in memory. */
+/** Copies a string for caching. Without the copy, V8 would keep the entire parent of a substring in memory. */
 export function copyString(text: string): string {
   // Use UTF-16, because UTF-8 cannot represent lone surrogates.
   return Buffer.from(text, 'utf16le').toString('utf16le');
@@ -29,7 +29,7 @@ export function cutString(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : copyString(text.slice(0, maxLength));
 }
 
-/** The API server accepts condition messages of up to 32,768 characters, but nobody could read a message that long. */
+/** The API server accepts condition messages of up to 32,768 characters, but such long messages are unreadable. */
 export const MAX_MESSAGE_LENGTH = 4096;
 
 /** Formats a condition or Event message as one escaped line of at most 4,096 characters. */

@@ -80,7 +80,7 @@ export function formatShortTime(ms: number, to: 'minutes' | 'seconds' = 'minutes
   return formatInstant(ms, to)?.slice(5) ?? UNKNOWN;
 }
 
-/** Returns undefined unless the year has four digits, since any other year indicates a faulty clock. */
+/** Formats a UTC timestamp. Returns undefined if the year does not have four digits, because that indicates a faulty clock. */
 function formatInstant(ms: number, to: 'minutes' | 'seconds'): string | undefined {
   if (!Number.isFinite(ms) || Math.abs(ms) > 8.64e15) return undefined;
   const text = new Date(ms).toISOString();
@@ -118,7 +118,7 @@ export function formatList(items: readonly string[], last: keyof typeof LIST_FOR
   return LIST_FORMATS[last].format(more > 0 ? [...shown, `${more} more`] : shown);
 }
 
-/** Formats a zero-based rule index for users, who count from 1, as in `rule 2 (line 14)`. */
+/** Formats a zero-based rule index as a one-based label for users, as in `rule 2 (line 14)`. */
 export function formatRule(index: number, line?: number): string {
   return `rule ${index + 1}${line === undefined ? '' : ` (line ${line})`}`;
 }
@@ -126,8 +126,8 @@ export function formatRule(index: number, line?: number): string {
 const MAX_FINDINGS = 3;
 
 /**
- * Joins the first few findings into one sentence and counts the rest, to keep condition messages readable in a terminal.
- * @param isTruncated true if the list is incomplete, so that the rest cannot be counted
+ * Joins the first few findings into one sentence and appends the number of omitted findings, to keep condition messages readable.
+ * @param isTruncated true if the list is incomplete, in which case the number of omitted findings is unknown
  */
 export function summarize(findings: readonly string[], isTruncated = false): string {
   const shown = findings.slice(0, MAX_FINDINGS).join('; ');

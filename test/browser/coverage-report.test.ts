@@ -34,7 +34,7 @@ async function findClipped(page: Page): Promise<string[]> {
   return [...clipped, ...(await page.evaluate(findOverflowing))];
 }
 
-test('the title is followed by the matrix with failures first, and then by the other sections', async () => {
+test('the report shows the title, then the matrix with failures listed first, then the other sections', async () => {
   const { page } = await browser.open(REPORT);
   expect(await page.locator('h1, h2').allInnerTexts()).toEqual([
     'Audit coverage, 2026-12-26: 3 of 7 clusters meet the minimum',
@@ -74,7 +74,7 @@ test.each([
   ['light', LAPTOP],
   ['dark', PHONE],
 ] as const)(
-  'in %s mode at %j, nothing is clipped and axe-core reports nothing',
+  'in %s mode at %j, nothing is clipped and axe-core reports no violations',
   async (colorScheme, viewport) => {
     const { page } = await browser.open(REPORT, { colorScheme, viewport });
     expect(await findClipped(page)).toEqual([]);
@@ -100,7 +100,7 @@ const MANY_RULES = Array.from(
 test.each([
   ['the largest built-in minimum', PCI],
   ['20 requirements', HEADER + MANY_RULES.join('')],
-])('with %s and long names, the printed report shows everything within A4', async (_, minimum) => {
+])('with %s and long names, the printed report fits on A4 paper', async (_, minimum) => {
   const clusters = buildLargeFleet(7, 'x'.repeat(55)).concat(
     Array.from({ length: 13 }, (_, index) =>
       buildCluster(`lab-${index}`, { evidence: 'none', revisions: [] }),
@@ -123,7 +123,7 @@ test('with 1,000 clusters, the headings stay in view and each reason is stated o
   expect(await page.locator('thead').boundingBox()).toMatchObject({ y: 0 });
 });
 
-test("markup in a cluster's name, a policy's name and the minimum stays text", async () => {
+test('HTML in a cluster name, a policy name or the minimum policy is rendered as plain text', async () => {
   const mark = (place: string) => `<img src=x alt="${place}">`;
   const minimum = `# ${mark('preamble')}\n${HEADER}# ${mark('comment')}\n- {level: Metadata, users: ['${mark('user')}']}\n`;
   const revisions = [{ hash: '5321b167', name: mark('policy'), policy: { rules: [{ level: 'None' }] } }];

@@ -57,7 +57,7 @@ test('the hover text describes the side effect of a fix', async () => {
   expect(await readHoverText(page, '.cm-lint-marker >> nth=1')).toContain('This fix drops user=');
 });
 
-test('markup in a policy stays text in the editor, the findings and the hover text', async () => {
+test('HTML in a policy is rendered as plain text in the editor, the findings and the hover text', async () => {
   const { page } = await openBuiltPage();
   await typePolicy(page, TYPO.replace('user:', "'<img src=x>':"));
   expect(await readHoverText(page, '.cm-lintRange-error')).toContain('<img src=x>');
@@ -65,7 +65,7 @@ test('markup in a policy stays text in the editor, the findings and the hover te
   expect(await page.locator('img').count()).toBe(0);
 });
 
-test('typing completes a field and then its value, and Tab leaves the editor', async () => {
+test('autocomplete suggests a field and then its value, and Tab moves focus out of the editor', async () => {
   const { page } = await openBuiltPage();
   await typePolicy(page, TYPO);
   await page.focus('.cm-content');
@@ -97,7 +97,7 @@ test('loading an example can be undone', async () => {
   expect(await readEditor(page)).toBe(TYPO);
 });
 
-test('"Fix all" says what it did and what remains, and is one undo step', async () => {
+test('"Fix all" reports what it fixed and what remains, and can be undone in one step', async () => {
   const { page } = await openBuiltPage();
   const text = `${TYPO}    verb: [get]\n`;
   await typePolicy(page, text);
@@ -113,7 +113,7 @@ test('"Fix all" says what it did and what remains, and is one undo step', async 
   expect(await page.innerText('#fixed')).toBe('');
 });
 
-test('an edit that was computed for an earlier text is not applied', async () => {
+test('an edit that was computed for an earlier version of the text is not applied', async () => {
   const { page } = await openBuiltPage();
   await typePolicy(page, TYPO);
   await clickAndEdit(page, '#findings button', 'edit first');
@@ -124,7 +124,7 @@ test('an edit that was computed for an earlier text is not applied', async () =>
   expect(await readEditor(page)).toBe('# new\n'.repeat(3) + TYPO);
 });
 
-test('suggestions can be added in quick succession, but not after another change', async () => {
+test('several suggestions can be added in quick succession, but a suggestion is ignored if the user has edited the policy', async () => {
   const { page } = await openBuiltPage();
   const text = TYPO.replace('user:', 'users:');
   await typePolicy(page, text);

@@ -12,7 +12,7 @@ const listBottoms = (page: Page, selector: string) =>
   page.locator(selector).evaluateAll((all) => all.map((element) => element.getBoundingClientRect().bottom));
 const readSelectedTab = (page: Page) => page.getByRole('tab', { selected: true }).innerText();
 
-test('the page is at most 1 MB, has the licences of its packages, and allows only its own script and style', () => {
+test('the page is at most 1 MB, includes the licences of its dependencies, and allows only its own script and style', () => {
   expect(Buffer.byteLength(html)).toBeLessThanOrEqual(1_000_000);
   expect(html).toMatch(/^@codemirror\/view [\d.]+ \(MIT\)$/m);
   expect(
@@ -42,7 +42,7 @@ test.each([LAPTOP, PHONE])(
   },
 );
 
-test('the check for clipping reports a scrolling box, a cut label, a narrow menu and a control beside the window', async () => {
+test('the clipping check detects a scrolling box, a truncated label, a menu that is too narrow and an off-screen control', async () => {
   const { page } = await openBuiltPage({ viewport: LAPTOP });
   for (const [selector, style, expected] of [
     ['#findings', 'max-height: 6rem; overflow: auto', 'LI hint'],
@@ -70,7 +70,7 @@ test('the arrow keys switch between the tabs, and only the selected panel is sho
   }
 });
 
-test('dropping a log on the editor opens the log tab, and dropping a policy there goes back', async () => {
+test('dropping a log on the editor opens the log tab, and dropping a policy on the log tab switches back to the editor', async () => {
   const { page } = await openBuiltPage();
   const policy = await readEditor(page);
   const drop = async (selector: string, file: string) => {

@@ -88,7 +88,7 @@ test('a shared link includes the request of a pasted event, but not its bodies o
   expect(await other.innerText('#decision')).toBe(await page.innerText('#decision'));
 });
 
-test('an edit survives reload and Back without using web storage, and removes the stale link from the URL', async () => {
+test('an edit survives a reload and the Back button without using web storage, and the stale link is removed from the URL', async () => {
   const page = await visit(buildLink({ ...QUESTION, text: '# sent' }));
   await typePolicy(page, TYPO);
   await waitUntilSaved(page, TYPO);
@@ -108,7 +108,7 @@ test('an edit survives reload and Back without using web storage, and removes th
   await waitForPolicy(page, TYPO);
 });
 
-test('rejects truncated, malformed and oversized links, and creates no link for an oversized policy', async () => {
+test('the page rejects truncated, malformed and oversized links, and does not create a link for an oversized policy', async () => {
   const page = await visit();
   const example = await readEditor(page);
   for (const link of [

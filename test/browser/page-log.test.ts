@@ -42,7 +42,7 @@ async function openLog(page: Page, ...files: ReturnType<typeof createFile>[]): P
   await waitUntilIdle(page);
 }
 
-test('without a policy, shows the size, noise and cost of a log and offers the "simulate --suggest" policy', async () => {
+test('without a policy, the page shows the size, noise and cost of a log, and offers the policy from "simulate --suggest"', async () => {
   const { page, consoleMessages } = await openBuiltPage();
   await openLog(page);
   expect(await page.innerText('#headline h2')).toMatch(
@@ -71,7 +71,7 @@ test('without a policy, shows the size, noise and cost of a log and offers the "
   expect(consoleMessages).toEqual([]);
 });
 
-test('reports losses relative to the log, including losses that predate the edit', async () => {
+test('the page reports the logged requests that the policy would miss, even if it already missed them before the edit', async () => {
   const { page } = await openBuiltPage();
   const blind = USER_POLICY.replace('rules:\n', 'rules:\n  - level: None\n    verbs: [get, list, watch]\n');
   await openPolicy(page, blind);
@@ -129,7 +129,7 @@ test('dropping a small file without events on the log tab does not replace the p
   expect(await readEditor(page)).toBe(policy);
 });
 
-test('once a log is loaded, lint stops guessing about noise, and notes mention no CLI options', async () => {
+test('once a log is loaded, the generic warning about routine traffic disappears, and notes do not mention CLI options', async () => {
   const { page } = await openBuiltPage();
   await typePolicy(page, USER_POLICY);
   expect(await page.textContent('#findings')).toMatch(/logs routine traffic/i);
@@ -146,7 +146,7 @@ test('once a log is loaded, lint stops guessing about noise, and notes mention n
   expect(text).not.toMatch(/[ (]--?[a-z]/);
 });
 
-test('reads a multi-member gzip log, matches the figures of "simulate", and applies all suggestions with "Add all"', async () => {
+test('the page reads a multi-member gzip log, shows the same figures as "simulate", and applies every suggestion with "Add all"', async () => {
   const { page, consoleMessages, requests } = await openBuiltPage();
   await openPolicy(page, USER_POLICY.replace('rules:\n', 'rules:\n  - level: None\n    verbs: [watch]\n'));
   const log = Buffer.concat([LOG.slice(0, 300), LOG.slice(300)].map((part) => gzipSync(part.join(''))));
@@ -212,7 +212,7 @@ test('reading a log can be cancelled, and later edits do not restart it', async 
   expect(await page.innerText('#headline')).toBe('');
 });
 
-test('shows savings without buttons for a single-line policy, and only the log size for an invalid policy', async () => {
+test('the page shows savings without buttons for a single-line policy, and only the log size for an invalid policy', async () => {
   const { page } = await openBuiltPage();
   await typePolicy(
     page,
@@ -229,7 +229,7 @@ test('shows savings without buttons for a single-line policy, and only the log s
   expect(await page.innerText('#suggestions')).toMatch(/^Your policy has errors/);
 });
 
-test('escapes HTML in names from a log, and reports files that are not audit logs', async () => {
+test('the page escapes HTML in names from a log, and reports files that are not audit logs', async () => {
   const { page } = await openBuiltPage();
   const name = '<img src=x onerror=window.hurt=1>';
   const log = LOG.join('').replaceAll('system:serviceaccount:ci:deployer', name);
@@ -254,7 +254,7 @@ test('escapes HTML in names from a log, and reports files that are not audit log
   }
 });
 
-test('reports an error when a folder is dropped', async () => {
+test('the page reports an error when a folder is dropped on it', async () => {
   const { page } = await openBuiltPage();
   const session = await page.context().newCDPSession(page);
   const data = { items: [], files: [folder], dragOperationsMask: 1 };

@@ -30,7 +30,7 @@ test('one click fixes a policy inside a ConfigMap, and a ConfigMap without a pol
   expect(await page.locator('#findings').innerText()).toContain('This is a ConfigMap');
 });
 
-test('one click fixes a misspelled field, and the deciding rule is highlighted', async () => {
+test('one click fixes a misspelled field, and the rule that matches the request is highlighted', async () => {
   const { page, consoleMessages, requests } = await openBuiltPage();
   await typePolicy(page, TYPO);
   expect(await page.innerText('#count')).toContain('1 error');
@@ -119,7 +119,7 @@ test('a pasted policy replaces the example and becomes the baseline for edits', 
   expect(await readEditor(page)).toBe(`${TYPO}  - level: Request\n`);
 });
 
-test('a 1,600-line policy with CRLF can be opened and undone, and a rule link scrolls to its line', async () => {
+test('opening a 1,600-line policy with CRLF line endings can be undone, and a link to a rule scrolls to that rule', async () => {
   const { page } = await openBuiltPage();
   const example = await readEditor(page);
   const rule = `  - level: None\n    users: [jane]\n    resources:\n      - group: ''\n${'        # <b>&amp;\n'.repeat(4)}`;
@@ -144,7 +144,7 @@ test('a 1,600-line policy with CRLF can be opened and undone, and a rule link sc
   expect(await readEditor(page)).toBe(example);
 });
 
-test('lists the requests that are lost and gained after a policy is edited', async () => {
+test('after a policy is edited, the page lists the requests that are no longer logged and those that are newly logged', async () => {
   const { page } = await openBuiltPage();
   await typePolicy(page, (await readEditor(page)).replace('verbs: [get, list, watch]', 'verbs: [delete]'));
   const rows = await page.locator('#changes tbody tr').allInnerTexts();
@@ -152,7 +152,7 @@ test('lists the requests that are lost and gained after a policy is edited', asy
   expect(rows.at(-1)).toMatch(/^gained/);
 });
 
-test('escapes HTML in names from a policy', async () => {
+test('the page escapes HTML in names from a policy', async () => {
   const { page } = await openBuiltPage();
   const name = '<img src=x onerror="window.hurt=1">';
   await typePolicy(page, TYPO.replace('user: [jane]', `users: ['${name}']\n    '${name}': 1`));
@@ -268,7 +268,7 @@ test.each(['light', 'dark'] as const)(
   },
 );
 
-test('on load, shows three answers with their rules, announces a short summary, and focuses the tabs on the first Tab', async () => {
+test('on load, the page answers three audit questions with the matching rules and announces a summary, and Tab focuses the tab bar', async () => {
   const { page } = await openBuiltPage();
   expect(await page.locator('#questions li').allInnerTexts()).toEqual([
     'who read a secret: no, because rule 1 drops it',
@@ -289,7 +289,7 @@ test('on load, shows three answers with their rules, announces a short summary, 
   expect(selected).toBe('  - level: Metadata\n');
 });
 
-test('buttons apply the fixes for bare resource names and for long advice', async () => {
+test('a fix button corrects a resource that has no group, and a finding with long advice also has a working fix button', async () => {
   const { page } = await openBuiltPage();
   const text = TYPO.replace('user: [jane]', 'resources: ["secrets"]');
   await typePolicy(page, text);
@@ -310,7 +310,7 @@ test('buttons apply the fixes for bare resource names and for long advice', asyn
   expect(await page.textContent('#count')).not.toContain('error');
 });
 
-test('for kubectl exec, shows one result per kubectl version with the deciding rule first, and the equivalent command', async () => {
+test('for kubectl exec, the page shows one result per kubectl version, starting with the matching rule, and the equivalent command', async () => {
   const { page } = await openBuiltPage();
   await page.fill('#request', 'kubectl exec web -- sh');
   await page.fill('#user', "o'brien");
@@ -345,7 +345,7 @@ test('pasting one audit event into the editor fills the request field, and pasti
   expect(await page.textContent('#report')).toContain('alice@example.com get /version');
 });
 
-test('loading a minimum adds its findings, and one click meets a requirement', async () => {
+test('loading a minimum policy adds findings for unmet requirements, and one click fixes such a finding', async () => {
   const { page } = await openBuiltPage();
   await page.setInputFiles('#open-minimum', 'examples/minimum.yaml');
   await page.waitForSelector('#minimum >> text=The findings now include the minimum');

@@ -108,45 +108,51 @@ const SIMULATIONS = [
   ],
 ] as const;
 
-describe.each(SIMULATIONS)('the report for %s, from a kubeadm log', (_, policies, title, labels) => {
-  let report: string;
-  beforeAll(() => {
-    report = simulateKubeadmLog(policies);
-  });
+describe.each(SIMULATIONS)(
+  'the report for %s, generated from a kubeadm log',
+  (_, policies, title, labels) => {
+    let report: string;
+    beforeAll(() => {
+      report = simulateKubeadmLog(policies);
+    });
 
-  test.each([
-    [1366, 768],
-    [390, 844],
-  ])('starts with its title, three figures and caveats, unclipped at %i×%i', async (width, height) => {
-    const { page } = await browser.open(report, { viewport: { width, height } });
-    expect((await page.innerText('body')).split('\n')[0]).toBe(title);
-    expect(await page.locator('h1 + p + .key-figures dt').allInnerTexts()).toEqual(labels);
-    expect(await page.innerText('.key-figures + .caveats')).toContain('extrapolated from 7 min');
-    const clipped = await page.locator('h1, .key-figures :is(dt, dd), .caveats li').evaluateAll((all) =>
-      all
-        .filter((element) => {
-          const { right, bottom } = element.getBoundingClientRect();
-          return right > innerWidth || bottom > innerHeight || element.scrollWidth > element.clientWidth;
-        })
-        .map(({ textContent }) => textContent),
+    test.each([
+      [1366, 768],
+      [390, 844],
+    ])(
+      'the report starts with its title, three key figures and the caveats, and none of them is clipped at %i×%i',
+      async (width, height) => {
+        const { page } = await browser.open(report, { viewport: { width, height } });
+        expect((await page.innerText('body')).split('\n')[0]).toBe(title);
+        expect(await page.locator('h1 + p + .key-figures dt').allInnerTexts()).toEqual(labels);
+        expect(await page.innerText('.key-figures + .caveats')).toContain('extrapolated from 7 min');
+        const clipped = await page.locator('h1, .key-figures :is(dt, dd), .caveats li').evaluateAll((all) =>
+          all
+            .filter((element) => {
+              const { right, bottom } = element.getBoundingClientRect();
+              return right > innerWidth || bottom > innerHeight || element.scrollWidth > element.clientWidth;
+            })
+            .map(({ textContent }) => textContent),
+        );
+        expect(clipped).toEqual([]);
+      },
     );
-    expect(clipped).toEqual([]);
-  });
 
-  test('collapses the long tables, and every link leads to a visible heading', async () => {
-    const { page } = await browser.open(report, { viewport: { width: 1366, height: 768 } });
-    expect(await page.locator(':is(#who, #what, #rules) :is(table, pre):visible').count()).toBe(0);
-    expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBeLessThan(3500);
-    for (const link of await page.locator('a').all()) {
-      await link.click();
-      expect(await page.locator(':target > h2').isVisible()).toBe(true);
-    }
-    const summary = page.locator('#what summary').first();
-    expect(await summary.innerText()).toMatch(/heat map of 30 resources and \d+ verbs/);
-    await summary.click();
-    expect(await page.locator('#what table:visible').count()).toBe(1);
-  });
-});
+    test('long tables are collapsed, and every link leads to a visible heading', async () => {
+      const { page } = await browser.open(report, { viewport: { width: 1366, height: 768 } });
+      expect(await page.locator(':is(#who, #what, #rules) :is(table, pre):visible').count()).toBe(0);
+      expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBeLessThan(3500);
+      for (const link of await page.locator('a').all()) {
+        await link.click();
+        expect(await page.locator(':target > h2').isVisible()).toBe(true);
+      }
+      const summary = page.locator('#what summary').first();
+      expect(await summary.innerText()).toMatch(/heat map of 30 resources and \d+ verbs/);
+      await summary.click();
+      expect(await page.locator('#what table:visible').count()).toBe(1);
+    });
+  },
+);
 
 test('lower bounds and security-relevant losses are visible without expanding anything', async () => {
   const { page } = await browser.open(simulateKubeadmLog(2));

@@ -80,7 +80,7 @@ describe.each([
   });
 
   test.each([...others])(
-    "the operator may not delete another writer's %s, even if it has the operator's label",
+    "the operator may not delete someone else's object %s, even if that object has the operator's label",
     async (name) => {
       await s.api.create(collection(), manifest(name));
       await expectDenied(thief.delete(path(s.namespace, name)), 'may write only ConfigMaps named');

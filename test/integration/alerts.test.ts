@@ -92,7 +92,7 @@ const FIRING = `count by (alertname, ${NAMING_LABELS.join()}) (ALERTS{alertstate
 const buildFiringQuery = (minutes: number): string =>
   `count_over_time(ALERTS{alertstate="firing"}[${minutes}m])`;
 
-test('every alert has one test case that triggers it and one that narrowly does not', () => {
+test('every alert has one test case that triggers it and one that falls just short', () => {
   const tested = Object.entries(ALERT_CASES)
     .filter(([, { fires, isSilent }]) => fires.length > 0 && isSilent.length > 0)
     .map(([alert]) => alert);
@@ -135,7 +135,7 @@ describe('cluster states', () => {
     expect(await runPromtool({ series, minutes }, firing, [{ alertname }], '5m')).toBe('SUCCESS');
   });
 
-  test('non-alerting states and states with no clusters do not raise an alert within three hours', async () => {
+  test('no alert fires within three hours for a non-alerting state, or for a state that no cluster is in', async () => {
     const series = Object.fromEntries(
       CLUSTER_STATES.map((state) => [clusters(state), state in SILENT_STATES ? '1x200' : '0x200']),
     );

@@ -70,7 +70,7 @@ async function expectRepaired(
   return whole;
 }
 
-describe('a foreign ConfigMap occupies the name that the operator needs', () => {
+describe('a ConfigMap that the operator does not own has the name that the operator needs', () => {
   const foreign = { policy: 'theirs', other: 'too' };
 
   async function createForeignConfigMap(cluster: string): Promise<KubeObject> {
@@ -88,7 +88,7 @@ describe('a foreign ConfigMap occupies the name that the operator needs', () => 
     expect(after?.metadata).toEqual(before.metadata);
   }
 
-  test('the operator reports NameConflict before the first delivery, and never modifies the foreign ConfigMap', async () => {
+  test('the operator reports NameConflict before the first delivery, and never modifies the conflicting ConfigMap', async () => {
     const before = await createForeignConfigMap('first');
     await s.fleet.createRelease('first');
     await s.fleet.createDeployment('first', { auditPolicy: 'metadata' });
@@ -102,7 +102,7 @@ describe('a foreign ConfigMap occupies the name that the operator needs', () => 
     await expectUntouched('first', before);
   });
 
-  test('the operator reports NameConflict for a foreign ConfigMap created after its own was removed, and leaves it unchanged', async () => {
+  test('if someone reuses the name of a ConfigMap that the operator deleted, the operator reports NameConflict and leaves it unchanged', async () => {
     await s.restartOperator({ settings: { configMapRetentionMs: 1 } });
     await s.deliver('later', 'metadata');
     await s.fleet.setReference('later', null);
@@ -181,7 +181,7 @@ describe('the operator repairs its ConfigMap after a tenant edits it', () => {
     );
   });
 
-  test("the operator repairs a ConfigMap whose annotations leave no room for the operator's own", async () => {
+  test("the operator repairs a ConfigMap whose annotations are too large to leave room for the operator's annotations", async () => {
     const full = { filler: 'x'.repeat(256 * 1024 - 'filler'.length) };
     await expectRepaired('edited', 'full annotations', () =>
       tenant.mergePatch(path('edited'), {

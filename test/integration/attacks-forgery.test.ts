@@ -84,31 +84,31 @@ async function expectConflict(cluster: string, before: KubeObject): Promise<void
   await expectUntouched(before);
 }
 
-describe('the operator does not touch a foreign ConfigMap with forged metadata', () => {
-  test("a foreign ConfigMap with the operator's label is left unchanged", async () => {
+describe("the operator does not touch someone else's ConfigMap that has forged metadata", () => {
+  test("someone else's ConfigMap is left unchanged even if it has the operator's label", async () => {
     await prepare('label');
     await expectConflict('label', await forgeConfigMap('label-audit-policy', { labels: LABELS }));
   });
 
-  test("a foreign ConfigMap with KCM's label is left unchanged", async () => {
+  test("someone else's ConfigMap is left unchanged even if it has KCM's label", async () => {
     await prepare('kcm');
     const labels = { 'k0rdent.mirantis.com/managed': 'true' };
     await expectConflict('kcm', await forgeConfigMap('kcm-audit-policy', { labels }));
   });
 
-  test("a ConfigMap that forges the operator's metadata but has another ClusterDeployment's UID is left unchanged", async () => {
+  test("a ConfigMap with forged operator metadata and another ClusterDeployment's UID is left unchanged", async () => {
     await prepare('uid');
     const { annotations, ...marks } = await buildForgedMetadata('uid');
     const other = { ...annotations, 'auditpolicy.dev/cluster-deployment-uid': 'another' };
     await expectConflict('uid', await forgeConfigMap('uid-audit-policy', { ...marks, annotations: other }));
   });
 
-  test("a ConfigMap that forges all of the operator's metadata, including the ClusterDeployment's UID, is not overwritten", async () => {
+  test("a ConfigMap with a forged copy of all the operator's metadata, including the ClusterDeployment's UID, is not overwritten", async () => {
     await prepare('all');
     await expectConflict('all', await forgeConfigMap('all-audit-policy', await buildForgedMetadata('all')));
   });
 
-  test("a ConfigMap that forges the operator's metadata and the digest of a stored revision is not overwritten", async () => {
+  test('a ConfigMap with forged operator metadata and the digest of a stored revision is not overwritten', async () => {
     await s.deliver('kept', 'metadata');
     const annotations = (await s.configMap('kept'))?.metadata.annotations;
     await prepare('digest');
@@ -116,7 +116,7 @@ describe('the operator does not touch a foreign ConfigMap with forged metadata',
     await expectConflict('digest', await forgeConfigMap('digest-audit-policy', marks));
   });
 
-  test("a ConfigMap that forges the operator's metadata is not deleted when its retention period has expired", async () => {
+  test('a ConfigMap with forged operator metadata is not deleted when its retention period expires', async () => {
     await s.restartOperator({ settings: { configMapRetentionMs: 1 } });
     await prepare('due');
     const marks = await buildForgedMetadata('due');
@@ -125,7 +125,7 @@ describe('the operator does not touch a foreign ConfigMap with forged metadata',
     await s.restartOperator();
   });
 
-  test("a ConfigMap that forges the operator's metadata but does not belong to any cluster is left unchanged", async () => {
+  test('a ConfigMap with forged operator metadata is left unchanged if it does not belong to any cluster', async () => {
     await prepare('some');
     const marks = await buildForgedMetadata('some');
     const found = [
@@ -144,7 +144,7 @@ describe('the operator does not touch a foreign ConfigMap with forged metadata',
 });
 
 describe('a tenant gains nothing by forging metadata on a ConfigMap with the correct policy', () => {
-  test('a ConfigMap with the desired policy is adopted, and keeps its foreign owner', async () => {
+  test('the operator adopts a ConfigMap that contains the desired policy, and preserves its existing owner reference', async () => {
     await s.deliver('model', 'metadata');
     await prepare('adopted');
     const theirs = { apiVersion: 'v1', kind: 'ConfigMap', name: 'theirs', uid: 'theirs' };
@@ -179,7 +179,7 @@ describe('a tenant gains nothing by forging metadata on a ConfigMap with the cor
   });
 });
 
-test('a forged revert count blocks a pending first delivery, and the condition reports it', async () => {
+test('a forged auditpolicy.dev/reverted annotation blocks the first delivery of a policy, and the condition reports this', async () => {
   await s.deliver('pattern', 'metadata');
   const made = await s.configMap('pattern');
   await prepare('counted');

@@ -28,7 +28,7 @@ afterAll(async () => {
 
 const path = (cluster: string) => configMaps(s.namespace, `${cluster}-audit-policy`);
 
-test('a tenant can lift the hold on an edit by changing a ConfigMap annotation', async () => {
+test('a tenant can release a policy edit that is on hold by changing a ConfigMap annotation', async () => {
   await s.fleet.createPolicy('held', METADATA_RULES);
   await s.deliver('held', 'held');
   await s.api.mergePatch(auditPolicies(s.namespace, 'held'), {

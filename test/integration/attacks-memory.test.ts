@@ -61,7 +61,7 @@ test('the operator starts with a small heap even if every object is a megabyte i
   }
 });
 
-test('an oversized list is requested again in smaller pages', async () => {
+test('the operator retries an oversized list request with a smaller page size', async () => {
   const connected = createTestClient(sharedKubeconfig());
   const listWatcher = connected.client.listWatcher(HELM_RELEASES, { namespace });
   const { reflector, store } = startReflector({ listWatcher: withoutWatchList(listWatcher) });

@@ -150,7 +150,7 @@ describe('names at the length limit', () => {
     );
   });
 
-  test('the Cluster owns the ConfigMap if its name fits in a label; otherwise the HelmRelease does', async () => {
+  test("the Cluster owns the ConfigMap if the Cluster's name fits in a label; otherwise the HelmRelease owns it", async () => {
     const name = 'l'.repeat(63);
     await s.deliver(name, 'metadata');
     const cluster = await s.api.create(capiClusters(s.namespace), {
@@ -199,7 +199,7 @@ describe("a cluster is named after another cluster's ConfigMap", () => {
   const PAIR = ['a', 'a-audit-policy', 'a-audit-policy-audit-policy'];
   const findConfigMap = (name: string) => s.api.find(configMaps(s.namespace, name));
 
-  test('each cluster has its own ConfigMap, which survives when the other cluster is cleared', async () => {
+  test("each cluster has its own ConfigMap, which is kept when the other cluster's policy is cleared", async () => {
     for (const [i, name] of PAIR.entries()) await s.deliver(name, i === 1 ? 'request' : 'metadata');
     const uids = await Promise.all(PAIR.map(async (name) => (await s.configMap(name))?.metadata.uid));
     expect(new Set(uids).size).toBe(3);
@@ -232,7 +232,7 @@ describe("a cluster is named after another cluster's ConfigMap", () => {
     expect(await s.configMap('thief')).toBeUndefined();
   });
 
-  test('a foreign ConfigMap blocks only the cluster whose ConfigMap name it occupies', async () => {
+  test('a ConfigMap that the operator does not own blocks only the cluster that needs that ConfigMap name', async () => {
     const name = 'b-audit-policy-audit-policy';
     const before = await s.api.create(configMaps(s.namespace), {
       apiVersion: 'v1',

@@ -24,7 +24,7 @@ test.each([
   ['0.9 MiB', Math.floor(0.9 * MIB)],
   ['just 1 MiB', MIB],
 ])(
-  'a rendered policy of %s is delivered, stored, and restored from the stored revision',
+  'a rendered policy of %s is delivered and stored as a revision, and can be restored from that revision',
   async (_, bytes) => {
     const name = `fits-${bytes}`;
     await s.fleet.createPolicy(name, buildRulesWithSize(bytes));

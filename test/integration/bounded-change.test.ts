@@ -249,7 +249,7 @@ describe('auditpolicy.dev/propagation', () => {
     await s.waitFor('c-00', 'False', 'ChangeHeld');
   });
 
-  test('with Hold propagation, a reference that another writer removes is restored to the deployed policy', async () => {
+  test('with Hold propagation, if another writer removes the reference, the operator restores the reference to the deployed policy', async () => {
     await s.api.mergePatch(helmReleases(s.namespace, 'c-01'), { spec: { values: { audit: null } } });
     await s.waitForHash('c-01', METADATA);
     await s.waitFor('c-01', 'False', 'ChangeHeld', `Hash ${METADATA} stays deployed.`);

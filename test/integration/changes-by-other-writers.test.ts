@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => s.stop());
 
-test('a paused cluster whose ConfigMap was changed no longer counts as deployed', async () => {
+test('a paused cluster no longer counts as deployed after its ConfigMap is modified', async () => {
   const waitForUpToDateCount = (count: number) =>
     eventually(async () => {
       const { status } = await s.api.get(auditPolicies(s.namespace, 'p'));

@@ -122,7 +122,7 @@ describe("the post-install check, run with the Job's arguments", () => {
     },
   );
 
-  test('Helm waits for the post-install Job, and removes its ServiceAccount and role once it succeeds', async () => {
+  test("Helm waits for the post-install Job, and removes the Job's ServiceAccount and role once the Job succeeds", async () => {
     const account = serviceAccounts(NAMESPACE, `${RELEASE}-check`);
     const job = `/apis/batch/v1/namespaces/${NAMESPACE}/jobs/${RELEASE}-check`;
     const flags = ['--namespace', NAMESPACE, ...set({ 'crds.standaloneClusterDeployment': true })];
@@ -150,7 +150,7 @@ describe("the post-install check, run with the Job's arguments", () => {
     await release.uninstall();
   });
 
-  test('with KCM before 1.10, the check and the chart notes report that no cluster can reference a policy', async () => {
+  test('with KCM older than 1.10, the post-install check and the chart notes report that clusters cannot reference a policy', async () => {
     await installCrdFiles(api, [join(REPO_ROOT, 'test/crds/kcm-1.9/clusterdeployments.yaml')]);
     const values = { 'webhook.enabled': false, 'crds.k0rdent': 'never' };
     await expect(release.install({ ...values, requirePolicy: true })).rejects.toThrow(

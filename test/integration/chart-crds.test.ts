@@ -212,7 +212,7 @@ describe('webhook.enabled=false', () => {
         expect([file, (await dryRun(extractPolicy(example))).spec]).toEqual([file, example.spec]);
   });
 
-  test('upgrading to the strict CRD fails while an existing policy is not accepted', async () => {
+  test('upgrading to the strict CRD fails while an invalid policy exists', async () => {
     await release.upgrade();
     await eventually(() => dryRun(TYPO));
     await createPolicy('fine');

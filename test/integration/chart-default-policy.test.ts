@@ -92,7 +92,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRD set "%s"', (crds) =>
       expect(await readPolicyName(create(cluster(`${prefix}-own`, OWN)))).toBe('own');
     });
 
-    test('an existing cluster without a policy can be edited without being assigned one', async () => {
+    test('editing an existing cluster that has no policy does not assign it the default policy', async () => {
       expect(await readPolicyName(patch('old', { spec: { template: prefix } }))).toBeUndefined();
       expect(await readPolicyName(patch('old', { metadata: { finalizers: null } }))).toBeUndefined();
       await patch('old', { metadata: FINALIZER });
@@ -104,7 +104,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRD set "%s"', (crds) =>
       expect(await readPolicyName(clear(`${prefix}-leaves`, OPT_OUT))).toBeUndefined();
     });
 
-    test('a terminating cluster can drop its policy reference and its finalizer', async () => {
+    test('the policy reference and the finalizer can be removed from a terminating cluster', async () => {
       const name = `${prefix}-deleted`;
       await create(cluster(name, OWN, FINALIZER));
       await api.delete(clusterDeployments('fleet', name));
@@ -124,7 +124,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRD set "%s"', (crds) =>
       await waitUntilDenied('fleet');
     });
 
-    test('requirePolicy denies a cluster that does not reference a policy or removes its reference', async () => {
+    test('requirePolicy denies creating a cluster without a policy reference, and denies removing the reference', async () => {
       await expect(create(cluster('empty', { auditPolicy: '' }))).rejects.toThrow(REFUSAL);
       await create(cluster('keeps', OWN));
       await expect(clear('keeps')).rejects.toThrow(REFUSAL);
@@ -144,7 +144,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRD set "%s"', (crds) =>
       await eventually(() => probe('bare'));
     });
 
-    test('defaultPolicy sets the policy of a new cluster without owning the field, so reapplying the cluster is a no-op', async () => {
+    test('defaultPolicy sets the policy of a new cluster without taking ownership of the field, so reapplying the manifest is a no-op', async () => {
       const first = await apply('new');
       expect(dig(first, 'spec', 'auditPolicy')).toBe('baseline');
       expect(JSON.stringify(dig(first, 'metadata', 'managedFields'))).not.toContain('auditPolicy');

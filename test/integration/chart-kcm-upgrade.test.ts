@@ -11,7 +11,7 @@ import { createHelmRelease } from '../support/helm-release.ts';
 import { auditPolicies } from '../support/kinds.ts';
 import { runHelm } from '../support/run-helm.ts';
 
-test('with KCM 1.9, the chart notes and check recommend --take-ownership, which lets KCM upgrade', async () => {
+test('with KCM 1.9, the chart notes and the check command recommend --take-ownership, which allows KCM to be upgraded', async () => {
   const chart = await mkdtemp(join(tmpdir(), 'audit-policy-kcm-chart-'));
   const controlPlane = await startControlPlane();
   const { kubeconfig } = controlPlane;

@@ -176,7 +176,7 @@ describe('values.schema.json', () => {
 });
 
 test.each(readdirSync(RELEASED))(
-  'helm upgrade --reuse-values from release %s uses defaults for new values, and the operator accepts all flags',
+  'helm upgrade --reuse-values from release %s uses the defaults for newly added values, and the operator accepts the rendered flags',
   async (file) => {
     const values = join(RELEASED, file);
     // Helm renders the current templates with the released values.yaml instead of the current file.
@@ -351,7 +351,7 @@ function indexById(manifests: readonly Manifest[]): Record<string, Manifest> {
 }
 
 describe('chart values', () => {
-  test('the manager command parses every rendered flag and environment variable as intended', async () => {
+  test('the manager command correctly parses every flag and environment variable that the chart renders', async () => {
     const parseManagerOptions = async (args: string[]): Promise<unknown> => {
       const deployment = findOnly(await renderChart(args), 'Deployment');
       const [command, ...flags] = readArgs(deployment);
@@ -478,7 +478,7 @@ describe('chart values', () => {
     const count = async (args: string[]): Promise<number> =>
       (await renderChart(args)).filter((each) => each.kind === kind).length;
 
-    test('skipIfMissing renders the object only if its kind is served', async () => {
+    test('skipIfMissing renders the object only if the API server serves its kind', async () => {
       const served = ['--api-versions', `monitoring.coreos.com/v1/${kind}`];
       expect([await count(set(on)), await count([...set(on), ...served])]).toEqual([0, 1]);
     });
@@ -490,12 +490,12 @@ describe('chart values', () => {
       );
     });
 
-    test('alwaysRender renders the object even if its kind is not served', async () => {
+    test('alwaysRender renders the object even if the API server does not serve its kind', async () => {
       expect(await count(set({ ...on, [`metrics.${value}.renderMode`]: 'alwaysRender' }))).toBe(1);
     });
   });
 
-  test("alerts select this release's metrics, and each has a summary and a description", async () => {
+  test("the alerts select this release's metrics, and each alert has a summary and a description", async () => {
     const rule = findOnly(await renderChart(EVERYTHING), 'PrometheusRule');
     const alerts = asArray(dig(rule, 'spec', 'groups', 0, 'rules'), 'rules');
     expect(alerts.length).toBeGreaterThan(5);

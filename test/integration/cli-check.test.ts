@@ -45,7 +45,7 @@ function filterLines({ out }: RunResult, part: string): string[] {
 const WITHOUT_KCM = 'Without KCM, install the chart with crds.standaloneClusterDeployment=true.\n';
 
 describe('before anything is installed', () => {
-  test('check reports each missing CRD and how to install it, with exit code 1', async () => {
+  test('the check command reports each missing CRD, explains how to install it, and exits with code 1', async () => {
     const ended = await kubectl(['check']);
     expect(ended.code).toBe(1);
     expect([...filterLines(ended, ': not installed. '), ...filterLines(ended, '► operator: ')]).toEqual([
@@ -100,16 +100,19 @@ spec: {auditPolicy: p}
       'Or give ClusterDeployments with -f.\n',
     ],
     ['release', ['release', '--all', '--yes'], 'ClusterDeployment', WITHOUT_KCM],
-  ])('%s reports that the kind is not served, with exit code 2', async (_, args, kind, hint) => {
-    const { code, out, err } = await kubectl(args);
-    expect({ code, out }).toEqual({ code: 2, out: '' });
-    expect(err).toMatch(
-      new RegExp(
-        `^error: the API server at https://\\S+ does not serve ${kind} of k0rdent.mirantis.com/v1beta1 \\(CRD cluster\\w+\\.k0rdent\\.mirantis\\.com\\). `,
-      ),
-    );
-    expect(err).toContain(hint);
-  });
+  ])(
+    '%s reports that the API server does not serve the kind, and exits with code 2',
+    async (_, args, kind, hint) => {
+      const { code, out, err } = await kubectl(args);
+      expect({ code, out }).toEqual({ code: 2, out: '' });
+      expect(err).toMatch(
+        new RegExp(
+          `^error: the API server at https://\\S+ does not serve ${kind} of k0rdent.mirantis.com/v1beta1 \\(CRD cluster\\w+\\.k0rdent\\.mirantis\\.com\\). `,
+        ),
+      );
+      expect(err).toContain(hint);
+    },
+  );
 
   test('check --wait reports a missing CRD, then succeeds once everything is installed', async () => {
     let told = '';
@@ -128,7 +131,7 @@ spec: {auditPolicy: p}
 describe('CRDs', () => {
   const CRD = 'clusterauditpolicies.k0rdent.mirantis.com';
 
-  test('the check command reports the schema of each CRD and who wrote it', async () => {
+  test('the check command reports which schema each CRD has and who installed it', async () => {
     const ended = await kubectl(['check']);
     expect(filterLines(ended, CRD)).toEqual([
       `✔ CRD ${CRD}: served; this project's schema, written by "install-crds"`,
@@ -151,7 +154,7 @@ describe('CRDs', () => {
       'Flux Kustomization f/k',
     ],
     ['Argo CD', { labels: { 'argocd.argoproj.io/instance': 'app' } }, 'Argo CD application app'],
-  ])('check reports the owner of a CRD that is managed by %s', async (_, metadata, words) => {
+  ])('the check command reports the owner of a CRD that is managed by %s', async (_, metadata, words) => {
     await api.mergePatch(crds(CRD), { metadata });
     const ended = await kubectl(['check']);
     expect(filterLines(ended, CRD)).toEqual([`✔ CRD ${CRD}: served; this project's schema, ${words}`]);
@@ -164,7 +167,7 @@ describe('CRDs', () => {
     await api.mergePatch(crds(CRD), { metadata: nulls });
   });
 
-  test('check fails for a CRD whose names conflict with another CRD', async () => {
+  test("the check command fails if a CRD's names conflict with those of another CRD", async () => {
     const taken = (await api.get(crds('clusterauditreports.auditpolicy.dev'))) as unknown as Record<
       string,
       unknown
@@ -228,7 +231,7 @@ describe('permissions', () => {
     operator = await writeOperatorKubeconfig(api, join(folder, 'operator'));
   });
 
-  test('check, run as the operator, confirms that config/rbac grants every required permission', async () => {
+  test('when run as the operator, the check command confirms that config/rbac grants every required permission', async () => {
     const ended = await runOn(operator, ['check']);
     expect(ended.code).toBe(0);
     const all = /^✔ ServiceAccount audit-policy-system\/audit-policy-operator: has all \d+ permissions/;
@@ -239,7 +242,7 @@ describe('permissions', () => {
     );
   });
 
-  test('check reports a missing permission, whether run as the operator or as an administrator', async () => {
+  test('the check command reports a missing permission, whether it is run as the operator or as an administrator', async () => {
     const role = await api.get(clusterRoles('audit-policy-operator'));
     const rules = (role as unknown as { rules: { resources: string[]; verbs: string[] }[] }).rules;
     await api.mergePatch(clusterRoles('audit-policy-operator'), {
@@ -252,14 +255,17 @@ describe('permissions', () => {
     const wrong = '✗ ServiceAccount audit-policy-system/audit-policy-operator: is missing patch helmreleases';
     await eventually(async () => {
       const ended = await runOn(operator, ['check']);
-      expect({ code: ended.code, lines: filterLines(ended, ': is missing ') }).toEqual({ code: 1, lines: [wrong] });
+      expect({ code: ended.code, lines: filterLines(ended, ': is missing ') }).toEqual({
+        code: 1,
+        lines: [wrong],
+      });
     });
     expect(filterLines(await kubectl(['check']), ': is missing ')).toEqual([wrong]);
     await installRbac(api);
     await eventually(async () => expect((await kubectl(['check'])).code).toBe(0));
   });
 
-  test('check reports that the 0.2.0 role is missing the permissions to observe nodes', async () => {
+  test('the check command reports that the role from release 0.2.0 cannot list Machines or get StatefulSets', async () => {
     const [role] = await readDocuments('test/fixtures/released/program/0.2.0/role.yaml');
     await api.mergePatch(clusterRoles('audit-policy-operator'), { rules: dig(role, 'rules') });
     await eventually(async () =>
@@ -271,7 +277,7 @@ describe('permissions', () => {
     await eventually(async () => expect((await kubectl(['check'])).code).toBe(0));
   });
 
-  test("with -n, check requires the operator's permissions only in that namespace", async () => {
+  test("with -n, the check command requires the operator's permissions only in the given namespace", async () => {
     await createServiceAccount(api, 'audit-policy-system', 'small');
     const args = ['check', '--service-account', 'audit-policy-system/small'];
     expect(filterLines(await kubectl(args), 'has none of the permissions')).toHaveLength(1);
@@ -290,7 +296,7 @@ describe('permissions', () => {
     });
   });
 
-  test('check reports a watched namespace in which the operator has no permissions', async () => {
+  test('the check command reports a watched namespace in which the operator has no permissions', async () => {
     const args = ['--watch-namespace=default', '--watch-namespace=kube-system'];
     const deployments = '/apis/apps/v1/namespaces/audit-policy-system/deployments';
     await api.create(deployments, deploymentManifest('small', 'example.org/operator:1', args));
@@ -302,7 +308,7 @@ describe('permissions', () => {
     expect(line).not.toContain('in namespace "default"');
   });
 
-  test('for a user without permissions, check lists the skipped checks and exits immediately with code 1', async () => {
+  test('for a user without permissions, the check command lists what it skipped and exits immediately with code 1', async () => {
     await createServiceAccount(api, 'default', 'nobody');
     const ended = await runOn(await createKubeconfig(api, 'default', 'nobody'), [
       'check',
@@ -414,7 +420,7 @@ describe('the webhook', () => {
     expect(await api.list('/apis/k0rdent.mirantis.com/v1beta1/clusterauditpolicies')).toEqual([]);
   });
 
-  test('check fails if the webhook skips the namespace used for the dry run', async () => {
+  test('the check command fails if the webhook skips the namespace used for the dry run', async () => {
     await configure(WEBHOOK, { namespaceSelector: { matchLabels: { nobody: 'has-it' } } });
     const ended = await waitForOutput(
       'installed (ValidatingWebhookConfiguration "check"), but namespace "default" accepted a bad policy',
@@ -430,7 +436,7 @@ describe('the webhook', () => {
     expect(ended.code).toBe(0);
   });
 
-  test('check fails if the webhook denies a valid policy', async () => {
+  test('the check command fails if the webhook denies a valid policy', async () => {
     await configure();
     await waitForOutput('✔ webhook');
     const refuseAll = await startServer(
@@ -455,7 +461,7 @@ describe('the webhook', () => {
     }
   });
 
-  test("check fails with the API server's error if the webhook is unreachable", async () => {
+  test("the check command fails with the API server's error if the webhook is unreachable", async () => {
     await configure(WEBHOOK, {
       clientConfig: {
         url: server.url.href,
@@ -482,7 +488,7 @@ describe('the operator itself', () => {
   });
   const formatMicroTime = (ms: number) => `${new Date(ms).toISOString().slice(0, -1)}000Z`;
 
-  test("check fails while the operator's Deployment is unavailable", async () => {
+  test("the check command fails while the operator's Deployment is unavailable", async () => {
     await api.create(DEPLOYMENT, deploymentManifest(NAME, 'example.org/operator:1'));
     const down = await kubectl(['check']);
     expect(down.code).toBe(1);
@@ -500,23 +506,26 @@ describe('the operator itself', () => {
     [{ env: ZERO }, 1],
     [{ args: ['--max-concurrent-changes=10'], env: ZERO }, 0],
     [{}, 0],
-  ])('check warns if a limit of 0 disables the canary: %j', async (options, warnings) => {
-    const containers = [{ name: 'manager', image: 'example.org/operator:1', ...options }];
-    await api.mergePatch(`${DEPLOYMENT}/${NAME}`, { spec: { template: { spec: { containers } } } });
-    const ended = await kubectl(['check']);
-    const warning = '► warning: --max-concurrent-changes=0 also switches off the canary';
-    expect(filterLines(ended, warning)).toHaveLength(warnings);
-    expect(ended.code).toBe(0);
-  });
+  ])(
+    'the check command warns that --max-concurrent-changes=0 also disables the canary: %j',
+    async (options, warnings) => {
+      const containers = [{ name: 'manager', image: 'example.org/operator:1', ...options }];
+      await api.mergePatch(`${DEPLOYMENT}/${NAME}`, { spec: { template: { spec: { containers } } } });
+      const ended = await kubectl(['check']);
+      const warning = '► warning: --max-concurrent-changes=0 also switches off the canary';
+      expect(filterLines(ended, warning)).toHaveLength(warnings);
+      expect(ended.code).toBe(0);
+    },
+  );
 
-  test('check, run by a ServiceAccount in another namespace, finds the operator and verifies its permissions', async () => {
+  test("when run by a ServiceAccount in another namespace, the check command finds the operator and verifies the operator's permissions", async () => {
     const user = ['--as', 'system:serviceaccount:ci:runner', '--as-group', 'system:masters'];
     const ended = await kubectl(['check', ...user]);
     expect(filterLines(ended, `✔ ServiceAccount ${NAMESPACE}/${NAME}: has all`)).toHaveLength(1);
     expect(ended.code).toBe(0);
   });
 
-  test('check reports whether the Lease is expired, released or held', async () => {
+  test('the check command reports whether the Lease is expired, released or held', async () => {
     await api.create(leases(NAMESPACE), lease(formatMicroTime(Date.now() - 3_600_000)));
     const stale = await kubectl(['check']);
     expect(stale.code).toBe(1);
@@ -577,7 +586,7 @@ describe('output', () => {
     expect(out).toContain('✗ webhook policies.auditpolicy.dev: not installed');
   });
 
-  test('an unreachable API server is a failed check, not a usage error', async () => {
+  test('an unreachable API server is reported as a failed check, not as a usage error', async () => {
     const { token } = await readKubeconfig(controlPlane.kubeconfig);
     const nowhere = await startServer(() => undefined);
     await nowhere.close();

@@ -70,7 +70,7 @@ clusters that could lose etcd's quorum (one node, or an even number): 2: ${s.nam
   );
 });
 
-test('diff predicts no rollout for an unchanged policy, and exits with code 0', async () => {
+test('diff reports that an unchanged policy will not cause a rollout, and exits with code 0', async () => {
   expect(await diffInNamespace(manifest('p', '[{level: Metadata}]'))).toEqual({
     code: 0,
     out: '1 policy: 1 unchanged\n4 clusters: 0 would start a rollout\n',
@@ -78,7 +78,7 @@ test('diff predicts no rollout for an unchanged policy, and exits with code 0', 
   });
 });
 
-test('for an equivalent policy, diff exits with 0 if the policy is unused, and with 1 if it would trigger a rollout', async () => {
+test('for an edit that does not change what is logged, diff exits with 0 if the policy is unused, and with 1 if a rollout would start', async () => {
   const buildReorderedPolicy = (name: string) => manifest(name, '[{level: None, users: [b, a]}]');
   const unused = await diffInNamespace(buildReorderedPolicy('unused'));
   expect(unused.code).toBe(0);
@@ -115,7 +115,7 @@ test('diff compares a plain policy file with the named policy, or reports it as 
   expect(fresh.out).toContain(`${s.namespace}/not-there: new (hash `);
 });
 
-test('with several policies, diff compares against the stored version even if that version is invalid', async () => {
+test('when given several policies, diff compares each with its stored version, even if that version is invalid', async () => {
   const ended = await diffInNamespace(
     [manifest('p', '[{level: Metadata}]'), manifest('refused', '[{level: Metadata}]')].join('---\n'),
     ['-o', 'json'],
@@ -149,7 +149,7 @@ test.each([
   expect(out.match(/^the content of secrets /gm) ?? []).toHaveLength(expected);
 });
 
-test('diff reports rollouts as "later" when an annotation holds the edit', async () => {
+test('diff reports rollouts as "later" when an annotation puts the edit on hold', async () => {
   const held = manifest('p', NONE_FOR_BOB, s.namespace, ', annotations: {auditpolicy.dev/propagation: Hold}');
   const { out } = await diffInNamespace(held);
   expect(parseTable(out.split('\n\n')[1] ?? '').map((row) => [row.CLUSTER, row.ROLLOUT])).toEqual([
@@ -177,7 +177,7 @@ test('diff reports a usage error for a policy in another namespace, or for a nam
   expect(missing.code).toBe(2);
 });
 
-test('for changed references, diff compares the policies and lists only the clusters that switch', async () => {
+test('when policy references change, diff compares the old and new policies and lists only the clusters that switch', async () => {
   const moves = [
     deploymentManifest('three', { auditPolicy: 'q' }),
     deploymentManifest('single'),
@@ -258,7 +258,7 @@ describe('a policy that requires Kubernetes 1.36, when only the control plane re
     },
   );
 
-  test('diff predicts a delayed rollout of a second edit while the control plane is unreachable', async () => {
+  test('diff predicts that a second edit will be delayed while the control plane is unreachable', async () => {
     proxy.add({ match: { kind: 'kubeadmcontrolplanes' }, fault: { do: 'answer', status: 500 } });
     const found = await findCluster('diff -f -', manifest('versioned', NONE_FOR_BOB));
     expect(found).toMatchObject({ outlook: 'waits', willRoll: true, unread: ['controlPlane'] });

@@ -105,7 +105,7 @@ describe('get', () => {
     expect(err).toMatch(/ \(\d+\)(?: and \d+ more)?\. Choose one with -n, or all with -A\.\n$/);
   });
 
-  test.each(['get', 'status'])('%s --no-headers prints only rows', async (command) => {
+  test.each(['get', 'status'])('%s --no-headers prints the rows without a header', async (command) => {
     const kind = command === 'get' ? ['clusters'] : [];
     const { out } = await kubectl([command, ...kind, '--no-headers']);
     const names = out.split('\n').map((line) => line.split(' ')[0]);
@@ -316,7 +316,7 @@ describe('a rollout that waits for Flux', () => {
     expect(await status()).toEqual({ code: 0, state: 'InPlace', rollOut: 'done' });
   });
 
-  test('without a running operator, an edit is reported as pending', async () => {
+  test('without a running operator, a policy edit is reported as pending', async () => {
     await own.operator.stop();
     await own.fleet.editPolicy('p', [{ level: 'Request' }]);
     const ended = await runOn(sharedKubeconfig(), ['status', '-n', own.namespace]);
@@ -335,7 +335,7 @@ describe('-w', () => {
     return { lines, stop: () => (stop.abort(), ended) };
   };
 
-  test('status -w prints the table once, then only changed clusters', async () => {
+  test('status -w prints the table once, and then prints only the clusters that change', async () => {
     await s.fleet.createPolicy('watched');
     await s.deliver('watched', 'watched');
     const { lines, stop } = watch(['status', '-w']);
@@ -576,7 +576,7 @@ rules: [{level: Metadata}]
     );
   });
 
-  test('adopt --check reports nothing to do and exits with code 0 once the clusters are adopted', async () => {
+  test('once the clusters are adopted, adopt --check reports that there is nothing to do and exits with code 0', async () => {
     const operator = startOperator({ namespace: own });
     try {
       await s.api.delete(`/api/v1/namespaces/${own}/configmaps/foreign-audit-policy`);

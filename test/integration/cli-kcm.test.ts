@@ -71,7 +71,7 @@ describe('alongside KCM 1.10 or newer', () => {
     expect(out).toContain(`    observer ${namespace}/agrees\n    observer ${namespace}/differs\n`);
   });
 
-  test('check reports the KCM version, or why it is unknown', async () => {
+  test('the check command reports the KCM version, or explains why the version is unknown', async () => {
     const readVersion = async (): Promise<unknown> => {
       const json = parseOutput(await run('check', '-o', 'json'));
       return (json.findings as { check: string; message: string }[]).find(({ check }) => check === 'kcm')
@@ -110,7 +110,7 @@ describe('alongside KCM 1.10 or newer', () => {
     );
   });
 
-  test('check detects that KCM 1.11 has been granted the documented permission', async () => {
+  test('the check command detects that KCM 1.11 has been granted the documented permission', async () => {
     await runInShell(
       readSectionCommands('docs/operations.md').filter((command) => command.includes('kcm-clear-policies')),
     );
@@ -123,7 +123,7 @@ describe('alongside KCM 1.10 or newer', () => {
     ['one namespace', () => ['-n', namespace]],
     ['all namespaces', () => ['-A']],
   ])(
-    "checking %s lists the policies that KCM's backup omits, and the printed command labels them",
+    "checking %s lists the policies that are missing from KCM's backup, and prints a command that labels them for backup",
     async (_, scope) => {
       const check = async () => (await runOn(controlPlane.kubeconfig, ['check', ...scope()])).out;
       await api.mergePatch(auditPolicies(namespace, 'p'), { metadata: { labels: null } });
@@ -169,7 +169,7 @@ describe('alongside KCM 1.10 or newer', () => {
     ]);
   });
 
-  test('adopt --check predicts no rollout for clusters that KCM manages', async () => {
+  test('adopt --check does not predict a rollout for clusters that KCM manages', async () => {
     const { code, out } = await run('adopt --check');
     expect(code).toBe(0);
     expect(parseTable(out).map(({ OUTLOOK, ROLLOUT }) => [OUTLOOK, ROLLOUT])).toEqual([
@@ -191,7 +191,7 @@ describe('alongside KCM 1.10 or newer', () => {
     expect(ref).toMatchObject({ audit: { policyRef: { hash: 'da099788' } } });
   });
 
-  test("check treats a HelmRelease without KCM's label as written by the operator", async () => {
+  test("the check command assumes that the operator, not KCM, delivers the policy if a HelmRelease lacks KCM's label", async () => {
     await api.create(helmReleases(namespace), releaseManifest('free'));
     await clusters.createDeployment('free', { auditPolicy: 'p' });
     expect((await run('check')).out).toContain(
@@ -203,7 +203,7 @@ describe('alongside KCM 1.10 or newer', () => {
   });
 });
 
-describe('alongside KCM before 1.10', () => {
+describe('alongside KCM older than 1.10', () => {
   beforeAll(async () => {
     await installCrdFiles(api, [join(REPO_ROOT, 'test/crds/kcm-1.9/clusterdeployments.yaml')]);
   });
@@ -223,7 +223,7 @@ describe('alongside KCM before 1.10', () => {
     expect(out).toContain('► 3 clusters: 0 written by the operator, 0 by KCM, 3 cannot reference a policy\n');
   });
 
-  test('the release command refuses to run alongside KCM before 1.10', async () => {
+  test('the release command refuses to run alongside KCM older than 1.10', async () => {
     expect(await run('release --all --yes')).toMatchObject({
       code: 2,
       err: 'error: the ClusterDeployment CRD drops spec.auditPolicy (KCM before 1.10): upgrade KCM.\n',

@@ -35,7 +35,7 @@ test.each([
   ['--rollout-scope=namespace', ['Succeeded', 'Succeeded'], 0],
   ['--max-concurrent-changes=0', ['Succeeded', 'Succeeded'], 1],
 ])(
-  'manager %s: the clusters in two namespaces are %j, with %d warnings',
+  'with manager %s, the clusters in two namespaces report the reasons %j, and %d warnings are logged',
   async (option, reasons, warnings) => {
     const tenants = await Promise.all([createTenant(), createTenant()]);
     const namespaces = tenants.map(({ namespace }) => `--watch-namespace=${namespace}`);

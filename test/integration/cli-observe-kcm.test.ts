@@ -121,7 +121,7 @@ describe('a new policy and changed references', () => {
     },
   );
 
-  test('diff reports that a reference to a missing policy would freeze the cluster', async () => {
+  test('diff reports that a reference to a missing policy would stop KCM from applying any change to the cluster', async () => {
     const { out } = await run('diff -f -', reference('three', 'typo'));
     expect(out).toContain('not compared, because ClusterAuditPolicy "typo" does not exist\n');
     expect(out).toContain('KCM applies no change to this cluster');
@@ -185,7 +185,7 @@ describe('status', () => {
   });
 
   test.each(['clusters', 'kubeadmcontrolplanes'])(
-    'status does not report success based on Flux alone if the user may not read %s',
+    'if the user is not allowed to read %s, status does not report success based on Flux alone',
     async (kind) => {
       const minimum = { apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules: METADATA_RULES };
       expect((await run('status three --minimum -', minimum)).code).toBe(0);

@@ -60,7 +60,7 @@ test("release --all announces the rollout, removes the operator's values, and fi
   });
 });
 
-test('the release command releases only the cluster that is given by name', async () => {
+test('the release command releases only the named cluster', async () => {
   await start(['a', 'b']);
   expect((await release(['a', '--yes'])).code).toBe(0);
   expect(await s.hash('a')).toBeUndefined();
@@ -204,7 +204,7 @@ describe('a running operator would restore the policy', () => {
     await s.api.delete(leases(s.namespace, OPERATOR));
   });
 
-  test('release refuses to run while the Lease is held, and prints the command that stops the operator', async () => {
+  test('the release command refuses to run while the Lease is held, and prints the command that stops the operator', async () => {
     await start(['a']);
     await lease(0);
     const { code, err } = await release(['--all', '--yes']);
@@ -217,14 +217,14 @@ describe('a running operator would restore the policy', () => {
     expect(await s.hash('a')).toBe('da099788');
   });
 
-  test("release refuses to run while the operator's Deployment has replicas", async () => {
+  test("the release command refuses to run while the operator's Deployment has replicas", async () => {
     await start(['a']);
     await deployment(2);
     expect((await release(['--all', '--yes'])).err).toContain('has 2 replicas');
     expect(await s.hash('a')).toBe('da099788');
   });
 
-  test('release finds a renamed operator by its labels, and refuses to run', async () => {
+  test('the release command finds a renamed operator Deployment by its labels, and refuses to run', async () => {
     await start(['a']);
     const labels = {
       'app.kubernetes.io/name': 'audit-policy-operator',
@@ -305,7 +305,7 @@ describe('a running operator would restore the policy', () => {
   });
 });
 
-test("release succeeds with only the operator's permissions, using --as", async () => {
+test('the release command succeeds when it impersonates the operator with --as', async () => {
   await start(['a']);
   const user = 'system:serviceaccount:audit-policy-system:audit-policy-operator';
   const { code, err } = await release(['--all', '--yes', '--operator-stopped', '--as', user]);
@@ -332,7 +332,7 @@ test('a ConfigMap whose ClusterDeployment was deleted is reported, with the comm
   expect(await s.configMap('gone')).toBeDefined();
 });
 
-describe('clusters that release must not change', () => {
+describe('clusters that the release command must not change', () => {
   test('the release command keeps a reference that another writer applied, reports its owner, and exits with code 1', async () => {
     await start(['a']);
     await s.api.apply(
@@ -354,7 +354,7 @@ describe('clusters that release must not change', () => {
     expect(await s.configMap('a')).toBeDefined();
   });
 
-  test('release keeps a foreign ConfigMap and a manually written reference', async () => {
+  test('the release command keeps a manually written reference and a ConfigMap that the operator does not own', async () => {
     await start([]);
     const ref = { name: 'hand-audit-policy', key: 'policy', hash: '00000000' };
     await s.fleet.createRelease('hand', { audit: { policyRef: ref } });
@@ -372,7 +372,7 @@ describe('clusters that release must not change', () => {
     expect((await s.configMap('hand'))?.data).toEqual({ policy: 'mine' });
   });
 
-  test('release does not remove the reference from a suspended HelmRelease', async () => {
+  test('the release command does not remove the reference from a suspended HelmRelease', async () => {
     await start(['a']);
     await s.api.mergePatch(helmReleases(s.namespace, 'a'), { spec: { suspend: true } });
     const { code, out } = await release(['--all', '--yes']);

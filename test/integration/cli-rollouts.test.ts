@@ -136,7 +136,7 @@ test('status -A shows which cluster halted the rollout in another namespace, and
   ]);
 });
 
-describe('a halt that is not blocking any cluster', () => {
+describe('a halted rollout that is not blocking any cluster', () => {
   /** Lets an edit break the canary, and waits until the operator has copied the halt to the other namespaces. */
   async function halt(user: string, canary: Cluster, ...tenants: Cluster[]): Promise<string> {
     const bad = String(await canary.apply(() => canary.fleet.editPolicy('p', buildRules(user))));
@@ -175,7 +175,7 @@ describe('a halt that is not blocking any cluster', () => {
 
   const unwrapLines = (text: string) => text.replaceAll(/\n +/g, ' ');
 
-  test('status shows a halt in a namespace without clusters, and the suggested command also lifts its copy in another namespace', async () => {
+  test('status shows a halted rollout in a namespace without clusters, and the suggested command also lifts the halt in another namespace', async () => {
     const [canary, tenant] = await start('broken', 'waiting');
     const hash = await halt('deleted', canary, tenant);
     const policies = [canary, tenant].map(({ namespace }) => ({ namespace, name: 'p' }));
@@ -212,7 +212,7 @@ describe('a halt that is not blocking any cluster', () => {
     await eventually(async () => expect(await listHalts(tenant)).toEqual([]));
   });
 
-  test('status shows a halt if only its copies remain, and the suggested command for one copy lifts them all', async () => {
+  test('status shows a halt that is recorded only in other namespaces, and running one suggested command lifts it in all of them', async () => {
     const [canary, idle, tenant] = await start('broken', 'idle', 'waiting');
     const hash = await halt('copies', canary, idle, tenant);
     await remove(canary);
@@ -233,7 +233,7 @@ describe('a halt that is not blocking any cluster', () => {
     expect(await listFleetHalts(hash)).toEqual([]);
   });
 
-  test('status shows only a short note for a halted revision that no policy uses, with a command that lifts the halt', async () => {
+  test('if no policy uses a halted revision, status shows only a short note and a command that lifts the halt', async () => {
     const [canary, tenant] = await start('moved-on', 'later');
     const hash = await halt('unused', canary);
     await canary.apply(() => canary.fleet.editPolicy('p', buildRules('unused-corrected')));

@@ -94,7 +94,7 @@ async function render(cluster: string, hash: string | undefined): Promise<void> 
   await s.flux.settle(s.namespace, cluster);
 }
 
-test('status shows the revision of a finished rollout, and tells a tenant where the result came from', async () => {
+test('status shows the revision of a finished rollout, and tells a tenant the source of that information', async () => {
   for (const name of ['broken', 'cleared'])
     await expectStatus(name, 0, { running: GOOD, desired: GOOD, state: 'InPlace' });
   const { code, err, out } = await runOn(tenant, ['status', '-n', s.namespace, 'cleared']);
@@ -103,7 +103,7 @@ test('status shows the revision of a finished rollout, and tells a tenant where 
   expect(out).toContain('✔ control plane: reads the policy, on all nodes');
 });
 
-test('an adopted cluster is not reported as done', async () => {
+test("a cluster created from KCM's adopted-cluster template is reported as not using the policy", async () => {
   await expectStatus('adopted', 1, { running: 'unknown', desired: GOOD, state: 'NotConsumed' });
   expect(parseTable((await run('get', 'clusters', 'adopted')).out)).toMatchObject([{ READY: 'False' }]);
   expect(parseTable((await run('get', 'policies', 'good')).out)).toMatchObject([
@@ -129,7 +129,7 @@ test('changing workersNumber does not affect the age or the history that status 
   expect(await readTimes()).toEqual(before);
 });
 
-test('get policies does not claim that Hold delays anything', async () => {
+test('get policies does not report a policy as on hold when KCM delivers it, because Hold has no effect', async () => {
   const annotations = { 'auditpolicy.dev/propagation': 'Hold' };
   await s.api.mergePatch(auditPolicies(s.namespace, 'good'), { metadata: { annotations } });
   expect(parseOutput(await run('get', 'policies', 'good', '-o', 'json')).policies).toMatchObject([

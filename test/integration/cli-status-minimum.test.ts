@@ -64,7 +64,7 @@ afterAll(async () => {
   await s.stop();
 });
 
-test('the status table and HTML report show the unmet requirement, its rule, and the cluster without a policy', async () => {
+test('the status table and the HTML report show an unmet requirement, the rule responsible, and a cluster that has no policy', async () => {
   const page = folder.write('audit.html', '');
   const { code, out, err } = await status('--report', page);
   expect({ code, err }).toEqual({ code: 1, err: `report: ${page}\n` });
@@ -93,12 +93,12 @@ Pass: ns/edge
   expect(readFileSync(page, 'utf8')).toContain('Shells in &#60;containers&#62;');
 });
 
-test('the exit code is 0 only if every selected cluster meets every requirement', async () => {
+test('the exit code is 0 only if every selected cluster meets every requirement of the minimum policy', async () => {
   const ended = await Promise.all([status('edge'), status('edge', 'lab'), status('edge', 'missing')]);
   expect(ended.map(({ code }) => code)).toEqual([0, 1, 1]);
 });
 
-test("if no minimum file is given, the minimum is read from the webhook's ConfigMap", async () => {
+test("if no file is given, the minimum policy is read from the webhook's ConfigMap", async () => {
   const fromCluster = (...args: string[]) =>
     runOn(sharedKubeconfig(), [
       'status',
@@ -124,7 +124,7 @@ test('a cluster that cannot be found is reported as not verified', async () => {
   expect(out).toMatch(/: 1 of 2 clusters .*\nNot verified: \S+\/typo\n {2}It was not found\.\n/s);
 });
 
-test('a corrected policy meets the minimum only once all nodes are running it', async () => {
+test('after a policy is corrected, the cluster meets the minimum requirements only once all nodes are running the new policy', async () => {
   const expectSummary = async (result: string, findings: object[]) =>
     expect(parseOutput(await status('shop', '-o', 'json'))).toMatchObject({
       summary: { result },
@@ -146,7 +146,7 @@ test('after its policy is deleted, a cluster is evaluated against the revision i
   });
 });
 
-test('control-plane changes made after a finished rollout affect whether the cluster meets the minimum', async () => {
+test('changing the control plane after a finished rollout can change whether the cluster meets the minimum requirements', async () => {
   const expectCluster = async (result: string, note: string) =>
     expect(parseOutput(await status('edge', '-o', 'json'))).toMatchObject({
       summary: { result },

@@ -98,7 +98,7 @@ const withoutAges = (text: string) =>
   text.replaceAll(/(?<= )\d+[smd] +/g, 'now  ').replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d/g, '2026-01-01 00:00');
 const status = (...args: string[]) => runOn(sharedKubeconfig(), ['status', '-n', s.namespace, ...args]);
 
-test('status for the whole fleet shows rollout progress, every cluster, and each message once', async () => {
+test('status for the whole fleet shows the rollout progress and every cluster, and prints each message only once', async () => {
   const { code, out, err } = await status();
   expect({ code, err }).toEqual({ code: 1, err: '' });
   expect(
@@ -210,7 +210,7 @@ describe('the exit code', () => {
     expect((await status('edge-1', '--require-policy')).code).toBe(0);
   });
 
-  test('status exits with 1 for a misspelled reference, even though the cluster does not reference a policy', async () =>
+  test('status exits with 1 if the reference field is misspelled, even though the cluster therefore has no policy', async () =>
     expect((await status('typo')).code).toBe(1));
 
   test('status exits with 1 for an empty namespace', async () => {

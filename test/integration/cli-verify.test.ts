@@ -122,7 +122,7 @@ describe('a cluster with one API server', () => {
     expect(await readResult('edge-1')).toMatchObject({ result: 'enforced', live: 1 });
   });
 
-  test('verify reports an old policy as not enforced, or as unknown if the API server started before the delivery', async () => {
+  test('verify reports "not enforced" for an old policy, or "unknown" if the API server started before the policy was delivered', async () => {
     await pointKubeconfig('edge-1', old.url);
     expect(await readResult('edge-1')).toMatchObject({
       result: 'not enforced',
@@ -145,7 +145,7 @@ describe('a cluster with one API server', () => {
     });
   });
 
-  test('verify reports an API server without a policy as not enforced', async () => {
+  test('verify reports "not enforced" for an API server that has no policy', async () => {
     await storeKubeconfig('edge-1', await readFile(sharedKubeconfig(), 'utf8'));
     expect(await readResult('edge-1')).toMatchObject({
       result: 'not enforced',

@@ -58,7 +58,7 @@ describe.each([
     await eventually(async () => expect(await s.configMap('c')).toBeUndefined());
   });
 
-  test('a failover to a machine with a skewed clock does not cause any writes to a settled fleet', async () => {
+  test('failing over to a machine with a skewed clock does not cause any writes if all clusters are up to date', async () => {
     await s.deliver('d', 'metadata');
     await s.restartOperator({ clock: createSkewedClock(-skewMs) });
     await s.settledWrites();

@@ -266,7 +266,7 @@ describe('the KubeadmControlPlane webhook denies removing clusterConfiguration',
     await planes.create('never-audited', 'KubeadmControlPlane');
   });
 
-  test('clusterConfiguration is kept after clearing the policy if the patch created it', async () => {
+  test('if the ClusterClass patch created clusterConfiguration, the field is kept after the policy is cleared', async () => {
     expect(await applyClassPatches('bare', await render('bare', {}, 'audited'))).toEqual({
       ...BARE,
       kubeadmConfigSpec: { clusterConfiguration: { certificateValidityPeriodDays: 365 } },

@@ -88,14 +88,14 @@ describe('an upgrade from a released chart', () => {
     },
   );
 
-  test('a chart upgrade repairs a k0s cluster that had no policy and could not create Machines', async () => {
+  test('a chart upgrade repairs a k0s cluster that could not create Machines because it had no policy', async () => {
     const { objects = [], values } = RECORDINGS.find(({ name }) => name === 'k0s-none') ?? {};
     const api = ['spec', 'k0sConfigSpec', 'k0s', 'spec', 'api'];
     expect(dig((await bench.apply(objects))[1], ...api)).toBeNull();
     expect(dig(await deploy('k0s', 'k0s-none', values), ...api)).toEqual({ port: 6443 });
   });
 
-  test('a chart upgrade stops a busy-looping batch timer, and renames the policy file because k0smotron does not compare flags', async () => {
+  test('a chart upgrade fixes a busy-looping audit batch timer, and renames the policy file because k0smotron does not detect flag changes', async () => {
     const { objects = [], values } = RECORDINGS.find(({ name }) => name === SPINNING) ?? {};
     await bench.deliver(SPINNING, POLICY);
     const [, released] = await bench.apply(objects);
@@ -179,7 +179,7 @@ describe.each(['k0s', 'rke2'])('the policy file of the %s chart', (chart) => {
     return Object.values((await buildNodeLayout(bench.api, controlPlane)).files)[0];
   }
 
-  test('the policy file is unchanged while Helm has not applied a ConfigMap edit', async () => {
+  test('the policy file does not change until Helm applies the edited ConfigMap', async () => {
     expect(await readAfterUnappliedEdit(`${chart}-inline`)).toBe(POLICY);
   });
 
@@ -206,7 +206,7 @@ describe.each(['k0s', 'rke2'])('the policy file of the %s chart', (chart) => {
     expect(await readAfterUnappliedEdit(name)).toBe(POLICY);
   });
 
-  test('the policy is inlined up to 128 KiB of JSON, and referenced above that size', async () => {
+  test('a policy of up to 128 KiB of JSON is inlined, and a larger policy is referenced', async () => {
     const largest = '#'.repeat(128 * 1024 - '""'.length);
     expect(await readAfterUnappliedEdit(`${chart}-large`, {}, largest)).toBe(largest);
     expect(await readAfterUnappliedEdit(`${chart}-large`, {}, `${largest}#`)).toBe(EDITED);
@@ -357,8 +357,8 @@ describe('k0smotron', () => {
   });
 });
 
-describe('user-supplied additions', () => {
-  test('user-supplied additions are passed to the Cluster, and a name that looks like a number stays a string', async () => {
+describe('extra fields supplied by the user', () => {
+  test('extra fields from the user are passed to the Cluster, and a name that looks like a number stays a string', async () => {
     const cluster = {
       metadata: { labels: { cni: 'calico' } },
       spec: { clusterNetwork: { pods: { cidrBlocks: ['192.168.0.0/16'] } } },
@@ -368,7 +368,7 @@ describe('user-supplied additions', () => {
     expect(dig(stored, 'spec', 'controlPlaneRef', 'name')).toBe('123');
   });
 
-  test('user-supplied additions override a chart default, even with 0, but null does not remove the default', async () => {
+  test('a value from the user overrides a chart default even if it is 0, but null does not remove the default', async () => {
     const rolloutStrategy = { rollingUpdate: { maxSurge: 0 } };
     const values = { ...own({ rolloutStrategy, files: null }), ...(await withPolicy('surge')) };
     const { spec } = await deploy('rke2', 'surge', values);
@@ -402,7 +402,7 @@ describe('user-supplied additions', () => {
       'apiServer.extraArgs: must be a list',
     ],
     ['a second replica count', 'k0s', { replicas: 5 }, 'the value replicas sets it'],
-  ])('user-supplied additions are rejected if they contain %s', async (_, chart, spec, message) => {
+  ])('extra fields from the user are rejected if they contain %s', async (_, chart, spec, message) => {
     const values = { ...own(spec), ...(await withPolicy('refused')) };
     await expect(render(chart, 'refused', values)).rejects.toThrow(message);
   });

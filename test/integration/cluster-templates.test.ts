@@ -129,7 +129,7 @@ describe.each(CHARTS)('$chart', ({ chart, kind, kubernetes, audit }) => {
     expect(JSON.stringify(spec)).not.toContain('audit');
   });
 
-  test('an edit causes one Helm upgrade, and the operator detects that the control plane reads the policy', async () => {
+  test('a policy edit causes one Helm upgrade, and the operator detects that the control plane is using the policy', async () => {
     const planes = new ControlPlanes(s.api, s.namespace);
     const charts = await serveChart(`${FOLDER}/${chart}`);
     await charts.publish(s.api, s.namespace, chart);
@@ -178,7 +178,7 @@ describe.each(CHARTS)('$chart', ({ chart, kind, kubernetes, audit }) => {
       });
   });
 
-  test('kube-apiserver starts with the rendered configuration, and records events as explain predicts', async () => {
+  test('kube-apiserver starts with the rendered configuration, and records the events that the explain command predicts', async () => {
     const layout = await buildNodeLayout(s.api, await controlPlane());
     expect(hasSpinningBatchTimer(layout.flags)).toBe(false);
     const node = await startNode(layout);
@@ -226,7 +226,7 @@ test.each(['k0s', 'rke2'])(
   },
 );
 
-describe('Jinja cannot reach user data', () => {
+describe("Jinja syntax cannot end up in a node's user data", () => {
   test.each<[string, object]>([
     ['logPath', { logPath: '/var/log/{{6}}/a.log' }],
     ['logFormat', { logFormat: '{{6}}' }],

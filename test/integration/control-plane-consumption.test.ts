@@ -79,7 +79,7 @@ describe('a policy counts as deployed when the control plane reads it', () => {
     expect(await s.hash('deaf')).toBe(METADATA);
   });
 
-  test('a control plane that reads a user-supplied audit-policy-file is reported', async () => {
+  test('the operator reports a control plane that uses an audit-policy-file supplied by the user', async () => {
     await createCluster('own', 'K0sControlPlane');
     await s.fleet.setReference('own', 'p');
     await rollOut('own', 'K0sControlPlane', METADATA);

@@ -48,7 +48,7 @@ test.each(SCENARIOS.map((scenario, index) => ({ ...scenario, parity: index % 2 }
 );
 
 test.each(EDITED_WHILE_DOWN)(
-  '$name while the operator is down: no partially written change remains',
+  '$name while the operator is down: the change is not left partially written',
   async (scenario) => {
     // These kills cover the writes from the first ConfigMap to the first values. `npm run test:long` covers more writes.
     const runs = await killAfterEach(labs, scenario, CLUSTERS, [2, 3, 4]);
@@ -56,7 +56,7 @@ test.each(EDITED_WHILE_DOWN)(
   },
 );
 
-test('an operator crash loop is not mistaken for another writer', async () => {
+test('the operator does not mistake its own crash loop for interference from another writer', async () => {
   const [lab] = labs;
   if (lab === undefined) throw new Error('no lab');
   const create = findScenario('create');

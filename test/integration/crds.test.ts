@@ -165,7 +165,7 @@ describe('the CRDs of a fleet without KCM', () => {
     );
   });
 
-  test('kubectl shows the released columns in their original order, followed by the rollout result', async () => {
+  test('kubectl shows the columns from earlier releases in their original order, followed by the rollout result', async () => {
     const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io';
     const readColumns = async (path: string): Promise<unknown> => {
       const { body } = await api.raw('GET', path, { headers: { accept } });

@@ -16,7 +16,7 @@ const METADATA = {
 const REQUEST_HASH = '61d03756';
 
 describe('delivery on a real API server', () => {
-  test("a delivery takes three writes, and Flux's rollout does not cause any more", async () => {
+  test('delivering a policy takes three writes, and the Flux rollout does not cause any more', async () => {
     await s.deliver('first', 'metadata');
     await s.fleet.createRelease('rolled');
     await s.waitUntilSettled('rolled');

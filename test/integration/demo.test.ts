@@ -233,7 +233,7 @@ describe('on a machine without kube-apiserver and etcd', () => {
     };
   }
 
-  test('the demo runs its offline part during the build, and Ctrl-C aborts the build', async () => {
+  test('the demo runs its offline steps while the binaries are being built, and Ctrl-C aborts the build', async () => {
     await mkdir(join(home, 'bin'));
     // Like the real `go`, this one has a child process, and leaves its temporary folder behind when it is interrupted.
     const go = `#!/bin/sh
@@ -256,7 +256,7 @@ tail -f "$0"
     await expectNothingLeft();
   });
 
-  test('without Go, the demo runs its offline part and then recommends installing Go', async () => {
+  test('without Go, the demo runs its offline steps and then recommends installing Go', async () => {
     const run = startDemo([], buildBareEnv());
     expect(await run.exit).toBe(1);
     expectNoiseScene(run.out());

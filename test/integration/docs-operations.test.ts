@@ -57,7 +57,7 @@ test('the values in docs/operations.md add the ServiceMonitor, the alerts and th
   }
 });
 
-test('the commands in docs/minimum.md install a minimum policy, move it to the "refuse" key, and save it', async () => {
+test('the commands in docs/minimum.md install a minimum policy, move it to the "refuse" key, and save a copy of it', async () => {
   const blocks = (await readFile('docs/minimum.md', 'utf8')).matchAll(/^```sh\n(kubectl .*?)^```/gms);
   const [warn = '', refuse = '', save = '', ...more] = [...blocks].map(([, block]) => block);
   expect(more).toEqual([]);

@@ -68,7 +68,7 @@ async function findBack(watched: number): Promise<void> {
   expect(faulty.proxy.openWatches().length).toBeGreaterThanOrEqual(watched);
 }
 
-test('the operator sends few requests during a ten-minute API server outage, then delivers the edit without a burst', async () => {
+test('the operator sends few requests during a ten-minute API server outage, then delivers the edit without a burst of requests', async () => {
   faulty = await startFaultyScenario(
     'downtime',
     { settings: { rollDeadlineMs: 24 * 60 * MINUTE_MS } },

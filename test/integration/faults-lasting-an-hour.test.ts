@@ -75,7 +75,7 @@ function expectTransitionsOnly(seen: readonly SeenStatus[]): void {
 const values: Match = { method: 'PATCH', kind: 'helmreleases' };
 const filterWrites = (kind: string) => faulty.proxy.writes.filter((write) => write.kind === kind).length;
 
-describe('an hour of rejected writes', () => {
+describe('the API server rejects writes for an hour', () => {
   const REFUSALS: Record<string, { fault: Fault; reason: string }> = {
     'values writes fail with 500': { fault: { do: 'answer', status: 500 }, reason: 'Succeeded' },
     'values writes are forbidden': { fault: { do: 'answer', status: 403 }, reason: 'Forbidden' },

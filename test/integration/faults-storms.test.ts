@@ -57,7 +57,7 @@ describe('watches and lists fail for five minutes', () => {
     },
   ];
   test.each(STORMS)(
-    '$of: the operator retries sparingly and with jitter, and deploys the next edit afterwards',
+    '$of: the operator retries infrequently and with jitter, and deploys the next edit once the failures stop',
     async ({ fault, leastGapMs }) => {
       const { chronicle, clock, proxy, scenario } = faulty;
       const writes = await scenario.settledWrites();

@@ -209,7 +209,7 @@ describe('the API server no longer has old resource versions', () => {
   });
 });
 
-describe('a watch hangs half-open', () => {
+describe('a watch hangs on a half-open connection', () => {
   test('the operator restarts a watch after 150 s of silence, and delivers the missed edit', async () => {
     const { chronicle, clock, proxy, scenario } = faulty;
     await clock.pass(5 * MINUTE_MS);

@@ -44,7 +44,7 @@ edits.push({
 
 describe('HelmRelease writes fail for a while', () => {
   test.each(edits)(
-    '$how: the ConfigMap keeps the old policy until the values can be written',
+    '$how: the ConfigMap keeps the old policy until the HelmRelease values can be written',
     async ({ fault, match }) => {
       const { chronicle, clock, proxy, scenario } = faulty;
       await scenario.deliver('c', 'p');
@@ -105,7 +105,7 @@ describe('the API server performs a write, but the response is lost', () => {
     Object.entries(LOST).map(([how, fault]) => ({ what, how, match, fault })),
   );
   test.each(cases)(
-    '$what, $how: creation and edit still cause exactly one rollout each',
+    '$what, $how: the first delivery and a later edit still cause exactly one rollout each',
     async ({ match, fault }) => {
       const { chronicle, clock, proxy, scenario } = faulty;
       proxy.add({ match, fault, times: 1 });

@@ -133,7 +133,7 @@ async function denyPodTemplate(name: string): Promise<() => Promise<void>> {
 }
 
 describe('cluster lifecycle', () => {
-  test('a policy created before the chart is part of the first Helm release', async () => {
+  test('a policy that is delivered before the chart is available is included in the first Helm release', async () => {
     await s.fleet.createPolicy('lives');
     await s.fleet.createRelease('lives', {}, { chartRef: { kind: 'HelmChart', name: 'late' } });
     await s.fleet.createDeployment('lives', { auditPolicy: 'lives' });
@@ -254,7 +254,7 @@ describe('an upgrade that the API server rejects', () => {
     expect(await s.waitFor('fails', 'True', 'Succeeded')).not.toContain('could not');
   });
 
-  test('the command in the condition message makes Flux retry every time it has given up', async () => {
+  test('the command in the condition message makes Flux retry, even if Flux has given up more than once', async () => {
     await installCluster('retried');
     const allow = await denyPodTemplate('retried-control-plane');
     await waitForFailure('retried');
@@ -374,7 +374,7 @@ describe('a HelmRelease that another Helm release manages', () => {
     await waitForRollout('child');
   });
 
-  test('Helm 3: a chart that sets its own policy reference keeps it, and FieldConflict is reported', async () => {
+  test('Helm 3: if the chart sets a policy reference, the operator leaves it unchanged and reports FieldConflict', async () => {
     await s.fleet.createPolicy('owned');
     const theirs = 'audit.policyRef.name=theirs,audit.policyRef.key=policy,audit.policyRef.hash=deadbeef';
     await helm('install', 'owned-parent', FLEET, '--set', 'cluster=owned', '--set-string', theirs);
@@ -443,7 +443,7 @@ describe('a HelmRelease that another Helm release manages', () => {
   });
 });
 
-test('if Flux gives up during a rollout, the nodes determine the outcome, and no cluster is halted', async () => {
+test('if Flux gives up during a rollout, the operator judges the result by the state of the nodes and does not halt the rollout', async () => {
   const kind = 'K0sControlPlane';
   const charts = await serveChart('charts/cluster-templates/k0s');
   const own = await world.scenario('waits', { pollIntervalMs: 300 });

@@ -113,7 +113,7 @@ test('an operator restart does not cause any writes', async () => {
   expect(await readResourceVersions()).toEqual(before);
 });
 
-test('during 90 idle seconds, the operator does not write, and only runs its watches and polls one foreign ConfigMap', async () => {
+test('while idle for 90 seconds, the operator only runs its watches and polls one ConfigMap that it does not own', async () => {
   const before = await readResourceVersions();
   const from = s.operator.exchanges.length;
   await sleep(IDLE_MS / SPEED);

@@ -121,13 +121,13 @@ function pickComparable({ metadata, spec, data }: KubeObject): object {
 test.each([
   ['helm-release', () => helmReleases(namespace, 'git')],
   ['config-map', () => configMaps(namespace, 'git-audit-policy')],
-])('the fake KCM writes the recorded %s', (name, path) =>
+])('the fake KCM writes the same %s as in the recording of the real KCM', (name, path) =>
   eventually(async () =>
     expect(pickComparable(await api.get(path()))).toEqual(pickComparable(readObject(name))),
   ),
 );
 
-test('the ClusterDeployment has the recorded finalizer, label and status', async () => {
+test('the ClusterDeployment has the same finalizer, label and status as in the recording of the real KCM', async () => {
   const summarize = (deployment: KubeObject) => ({
     finalizers: deployment.metadata.finalizers,
     labels: deployment.metadata.labels,
@@ -147,7 +147,7 @@ test('the ClusterDeployment has the recorded finalizer, label and status', async
   );
 });
 
-test('with a bad policy, Ready follows Flux and then the Cluster, while ClusterAuditPolicyReady stays True', async () => {
+test("with a bad policy, the Ready condition reflects Flux's status and then the Cluster's, while ClusterAuditPolicyReady stays True", async () => {
   await clusters.createPolicy('bad');
   await clusters.setReference('git', 'bad');
   await eventually(async () => expect((await clusters.release('git')).metadata.generation).toBe(2));

@@ -81,7 +81,7 @@ describe('a reflector on a real API server', () => {
     },
   );
 
-  test("the reflector does not report the watch event for the operator's own write as a change", async () => {
+  test("the reflector does not treat a watch event caused by the operator's own write as a change", async () => {
     const { changes, reflector, store } = startReflector({
       listWatcher: client.listWatcher(CONFIG_MAPS, { namespace, fieldSelector: 'metadata.name=cm-7' }),
     });

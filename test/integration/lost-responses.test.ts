@@ -26,7 +26,7 @@ async function countReleasesWithHash(hash: string): Promise<number> {
     .length;
 }
 
-test('lost responses do not make an edit exceed the concurrency limit', async () => {
+test('a policy rollout stays within the concurrency limit even if API responses are lost', async () => {
   const { clock, proxy, scenario } = faulty;
   const clusters = ['a', 'b', 'c', 'd'];
   for (const name of clusters) await scenario.deliver(name, 'p');
@@ -53,7 +53,7 @@ test('lost responses do not make an edit exceed the concurrency limit', async ()
   for (const name of clusters) await scenario.waitForHash(name, REQUEST);
 });
 
-test('lost responses do not count as reverts, so the operator still restores its values twice', async () => {
+test('the operator does not count a lost response as a revert by another writer, so it still restores its values twice', async () => {
   const { clock, proxy, scenario } = faulty;
   await scenario.deliver('c', 'p', { theirs: 0 });
   proxy.add({ match: valuesWrite, fault: { do: 'reset', when: 'after' }, times: 2 });

@@ -121,7 +121,7 @@ describe('manager', () => {
     expect(await readResourceVersions()).toEqual(before);
   });
 
-  test('with --dry-run, the manager logs each write, without its content, instead of sending it', async () => {
+  test('with --dry-run, the manager logs each write instead of sending it, and omits the request body from the log', async () => {
     await objects.createRelease('dry');
     await objects.createDeployment('dry', { auditPolicy: 'request' });
     const before = await readResourceVersions();
@@ -230,7 +230,7 @@ describe('as a process', () => {
     expect(started).toMatchObject({ out: `${String(version)}\n`, err: '' });
   });
 
-  test("the kubectl plugin's help shows the plugin command", async () => {
+  test("the help output of the kubectl plugin shows the plugin's command name", async () => {
     const plugin = join(program.home, 'kubectl-audit_policy');
     symlinkSync(program.path, plugin);
     const started = start(['render', '--help'], {}, plugin);

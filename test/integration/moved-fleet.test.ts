@@ -119,7 +119,7 @@ test.each([
   { given: 'a move during a halt', hasConfigMaps: true, suspend: true, isHalted: true },
   { given: 'a rebuild from Git', hasConfigMaps: false, suspend: false, isHalted: false },
 ])(
-  'after $given, references are restored before Flux runs, despite a hold and waves, and no node is replaced',
+  'after $given, references are restored before Flux runs, regardless of holds and rollout waves, and no node is replaced',
   async ({ hasConfigMaps, isHalted, suspend }) => {
     await s.fleet.createPolicy('p', METADATA_RULES);
     await hold(s, 'p');
@@ -145,7 +145,7 @@ test.each([
   },
 );
 
-describe('a held edit', () => {
+describe('a policy edit that is on hold', () => {
   let writeStatus: () => Promise<void>;
   beforeEach(async () => {
     await s.fleet.createPolicy('p', REQUEST_RULES);
@@ -153,7 +153,7 @@ describe('a held edit', () => {
     writeStatus = await moveControlPlane('kubeadm');
   });
 
-  test('a held edit stays on hold after a move, and the suggested resume command does not replace any nodes', async () => {
+  test('an edit stays on hold after the clusters are moved, and the suggested resume command does not replace any nodes', async () => {
     await moveConfigMap('kubeadm');
     await applyFromGit('kubeadm');
     await s.waitForHash('kubeadm', METADATA);
@@ -172,7 +172,7 @@ describe('a held edit', () => {
     expect(await listNodes('kubeadm')).toEqual(nodes);
   });
 
-  test('after a rebuild that lost the running revision, a held edit is applied only by the suggested change-now command', async () => {
+  test('if a rebuild loses the running revision, an edit on hold is applied only when the suggested change-now command is run', async () => {
     await unpause('kubeadm');
     await writeStatus();
     await applyFromGit('kubeadm');

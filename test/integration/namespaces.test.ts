@@ -119,7 +119,7 @@ async function hash(clusters: Fleet, cluster = 'c'): Promise<unknown> {
   return dig(await clusters.release(cluster), 'spec', 'values', 'audit', 'policyRef', 'hash');
 }
 
-test('with Roles in two namespaces, the operator serves both and leaves a third untouched', async () => {
+test('with Roles in two namespaces, the operator manages both and leaves a third namespace untouched', async () => {
   const untouched = await Promise.all([third.release('c'), third.deployment('c')]);
   const { exchanges, writes } = start();
   await eventually(async () => expect([await hash(first), await hash(second)]).toEqual([METADATA, METADATA]));
@@ -153,7 +153,7 @@ test('an operator restart does not cause any writes in either namespace', async 
   expect(writes).toEqual([]);
 });
 
-test('an unreadable namespace is reported, and only its clusters wait for the missing permissions', async () => {
+test('the operator reports a namespace that it cannot read, and only the clusters in that namespace are blocked', async () => {
   const log: string[] = [];
   const metrics = new Metrics('test');
   const fourth = fleet(api, await createNamespace(api, 'ns-d'));

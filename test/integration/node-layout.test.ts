@@ -39,7 +39,7 @@ test.each<[string, NodeLayout]>([
     },
   ],
   ['standard output', { flags: [POLICY_FLAG, '--audit-log-path=-'], files: FILES, mounts: MOUNTS }],
-])('%s: kube-apiserver records the events that explain predicts', async (_, layout) => {
+])('%s: kube-apiserver records the events that the explain command predicts', async (_, layout) => {
   const node = await startNode(layout);
   try {
     await expectAsExplained(node, POLICY);
@@ -48,7 +48,7 @@ test.each<[string, NodeLayout]>([
   }
 });
 
-test('a webhook set up as in docs/shipping.md receives the events that explain predicts', async () => {
+test('a webhook set up as in docs/shipping.md receives the events that the explain command predicts', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'falco-'));
   for (const { command } of readShownCommands('docs/shipping.md'))
     await promisify(exec)(command, { cwd: folder });

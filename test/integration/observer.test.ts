@@ -146,7 +146,7 @@ describe('alongside a running KCM', () => {
   });
 });
 
-test('the operator soon stops rewriting its condition if KCM keeps removing it without setting a label or owner', async () => {
+test('the operator soon stops rewriting its condition if KCM keeps removing it and has not marked the HelmRelease with a label or owner', async () => {
   const own = await Scenario.start('unlabelled', { kubeconfig: controlPlane.kubeconfig }, api);
   await own.fleet.createPolicy('metadata');
   const kcm = startKcm(api, { namespace: own.namespace, labels: false });
@@ -281,7 +281,7 @@ describe("a user removes KCM's label from a HelmRelease", () => {
   });
 });
 
-test('when KCM before 1.10 prunes the reference, the operator logs a recommendation to upgrade and does not write anything', async () => {
+test('when KCM older than 1.10 prunes the reference, the operator recommends an upgrade in its log and does not write anything', async () => {
   const older = await startControlPlane();
   const admin = await apiFromKubeconfig(older.kubeconfig);
   const operator = spawn(process.execPath, ['src/main.ts', 'manager', '--kubeconfig', older.kubeconfig]);

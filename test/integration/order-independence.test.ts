@@ -207,7 +207,7 @@ describe('undoing a change restores the previous state', () => {
     },
   );
 
-  test('values that another writer removes are restored, leaving only a revert count behind', async () => {
+  test('the operator restores values that another writer removes, and the only lasting change is the count of reverts', async () => {
     await s.fleet.createPolicy('rival-policy', METADATA_RULES);
     await s.deliver('rival', 'rival-policy', { other: 1 });
     await s.settledWrites();
@@ -242,7 +242,7 @@ describe('creation order does not affect the final state', () => {
   test.each([
     ['with the operator settling after each step', 'slow', () => s.settledWrites()],
     ['with no pause between steps', 'fast', () => Promise.resolve(0)],
-  ] as const)('all 24 creation orders converge, %s', async (_, prefix, look) => {
+  ] as const)('all 24 creation orders lead to the same state, %s', async (_, prefix, look) => {
     expect(orders).toHaveLength(24);
     const names = orders.map((_order, index) => `${prefix}-${String.fromCharCode(97 + index)}-order`);
     const steps = [0, 1, 2, 3] as const;

@@ -136,7 +136,7 @@ describe('KCM does not label its HelmReleases', () => {
 
   const addComment = (yaml: string) => `# stamped\n${yaml}`;
 
-  test('the operator soon stops writing if KCM wrote different content under the same names first', async () => {
+  test('the operator soon stops writing if KCM has already written different content under the same names', async () => {
     await withKcm({ render: addComment }, async (own) => {
       await own.fleet.createDeployment('c', { auditPolicy: 'metadata' });
       await eventually(async () => expect(await own.hash('c')).toEqual(expect.any(String)));
@@ -235,7 +235,7 @@ describe('kustomize-controller force-applies the whole HelmRelease server-side',
     expect(await values('git-other')).toEqual(policyRef('git-other', METADATA));
   });
 
-  test('a key that the Git repository sets to the same hash remains after the reference is cleared, and is reported as a conflict', async () => {
+  test('if the Git repository sets the key to the same hash, the key remains after the reference is cleared and a conflict is reported', async () => {
     await deliverFromGit('git-same');
     await s.settledWrites();
     const writes = s.operator.writes.length;
@@ -313,7 +313,7 @@ function mergeDeep(a: Json, b: Json): Json {
   return result;
 }
 
-test('when Argo CD keeps replacing the values, the operator rewrites them twice, reports Argo CD as the writer, and stops', async () => {
+test('when Argo CD keeps replacing the values, the operator rewrites them twice, reports the conflict with Argo CD, and stops', async () => {
   const fieldManager = 'argocd-controller';
   await s.api.create(helmReleases(s.namespace), releaseManifest('argo', { workers: 3 }), { fieldManager });
   await s.fleet.createDeployment('argo', { auditPolicy: 'metadata' });

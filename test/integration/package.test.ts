@@ -65,7 +65,7 @@ test('the package includes the examples that the single-cluster quick start copi
   expect(list(packed)).toEqual(list('examples/hosts'));
 });
 
-test('the package has no script that npm 12 would block with a warning', () => {
+test('the package does not have any scripts that npm 12 would block with a warning', () => {
   const manifest = readFileSync(join(home, 'node_modules/audit-policy-operator/package.json'), 'utf8');
   const { scripts } = JSON.parse(manifest) as { scripts: object };
   expect(['preinstall', 'install', 'postinstall', 'prepare'].filter((name) => name in scripts)).toEqual([]);

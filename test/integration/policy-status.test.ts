@@ -13,7 +13,7 @@ afterAll(() => s.stop());
 const status = async (name: string) => (await s.api.get(auditPolicies(s.namespace, name))).status;
 
 describe('ClusterAuditPolicy status, as read by kstatus', () => {
-  test('a valid policy gets its hash, its rule count and Ready=True in one write', async () => {
+  test('the status of a valid policy is set to its hash, its rule count and Ready=True in a single write', async () => {
     await s.fleet.createPolicy('good', METADATA_RULES);
     await eventually(async () => {
       expect(await status('good')).toMatchObject({

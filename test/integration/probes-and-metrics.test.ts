@@ -82,7 +82,7 @@ describe('probes', () => {
 });
 
 describe('metrics and logs', () => {
-  test('metrics count a delivery, a repair and their API requests, and each reconcile is logged with an ID', async () => {
+  test('the metrics count a delivery, a repair and their API requests, and each reconcile is logged with an ID', async () => {
     await objects.createRelease('c');
     await objects.createDeployment('c', { auditPolicy: 'metadata' });
     const process = start();

@@ -71,7 +71,7 @@ test('a paused KubeadmControlPlane does not observe changes to its spec', async 
   expect(await read()).toMatchObject({ lag: 0, Paused: 'False', MachinesUpToDate: 'False' });
 });
 
-test('after a pause, a StatefulSet gets the policy only once its control plane is annotated', async () => {
+test('after a hosted control plane is unpaused, its StatefulSet is not updated until an annotation on the control plane changes', async () => {
   const read = async () => {
     const { metadata, spec, status } = await api.get(statefulSets(namespace, 'kmc-hosted'));
     const file = dig(spec, 'template', 'spec', 'volumes', 0, 'configMap', 'items', 0, 'path');

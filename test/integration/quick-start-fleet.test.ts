@@ -204,7 +204,7 @@ describe('Cluster API, with the real helm-controller', () => {
     expect(row).toContain(ADMIN_USER);
   });
 
-  test('Flux takes over an existing Cluster unchanged, delivers the policy, and leaves the Cluster behind', async () => {
+  test('Flux takes over an existing Cluster without changing it, delivers the policy, and keeps the Cluster when the HelmRelease is deleted', async () => {
     const [, shown] = parseAllDocuments(await readManifests(PAGE));
     const release = asRecord(shown?.toJS(), 'the HelmRelease');
     const spec = asRecord(release.spec, 'spec');

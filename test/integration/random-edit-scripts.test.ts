@@ -211,7 +211,7 @@ async function runTogether(scripts: readonly Script[], from: number): Promise<st
 }
 
 test(
-  `${SCRIPTS} random scripts (seed ${SEED}) converge to the same state as an undisturbed cluster`,
+  `${SCRIPTS} random edit sequences (seed ${SEED}) converge to the same state as an undisturbed cluster`,
   async () => {
     const scripts = fc.sample(script, { numRuns: SCRIPTS, seed: SEED });
     const failures: string[] = [];

@@ -223,7 +223,7 @@ test('the log contains neither the token nor policy content, even at the most ve
   expect(log).not.toContain('PRIVATE KEY');
 });
 
-test('no request is forbidden, and every permission is used here or by another test', async () => {
+test("none of the operator's requests is forbidden, and every granted permission is used by this test or another one", async () => {
   const permissions = listGrants(OPERATOR_NAME, await readConfigObjects('rbac'));
   const made = await readRequests();
   expect(made.length).toBeGreaterThan(50);

@@ -11,7 +11,7 @@ test.each([
   { given: 'with Cluster API and without its ConfigMap', hasClusterApi: true, keepsConfigMap: false },
   { given: 'without Cluster API', hasClusterApi: false, keepsConfigMap: true },
 ])(
-  'a HelmRelease that is deleted and reapplied $given does not receive a held edit',
+  'a HelmRelease that is deleted and reapplied $given does not receive a policy edit that is on hold',
   async ({ hasClusterApi, keepsConfigMap }) => {
     s = await (hasClusterApi ? Scenario.startWithoutFlux('recreated') : Scenario.start('recreated'));
     await s.fleet.createPolicy('p');

@@ -26,7 +26,7 @@ const METADATA_HASH = 'da099788';
 const NONE = { policy: 'rules: [{level: None}]' };
 
 describe('the API server rejects a write', () => {
-  test('a rejected write whose error message keeps changing is reported, and is not retried for 3 seconds', async () => {
+  test('the operator reports a rejected write and waits 3 seconds before retrying, even if the error message keeps changing', async () => {
     const allow = await deny(s.api, s.namespace, 'no-config-maps', {
       apiGroup: '',
       apiVersion: 'v1',
@@ -115,7 +115,7 @@ test('the operator restores the reference twice and then gives up if another wri
   await s.waitFor('contested', 'True', 'Succeeded');
 });
 
-describe('damage by another writer', () => {
+describe("another writer modifies the operator's objects", () => {
   test.each([
     [
       'replaced entirely',
@@ -221,7 +221,7 @@ describe('damage by another writer', () => {
   });
 });
 
-test('the operator detects the removal of an unwatched foreign ConfigMap, and deploys the policy', async () => {
+test('the operator deploys the policy once a conflicting ConfigMap is deleted, even though it does not watch that ConfigMap', async () => {
   const own = await Scenario.start('look-again', { settings: { pollIntervalMs: 500 } });
   try {
     await own.fleet.createPolicy('metadata');
@@ -241,7 +241,7 @@ test('the operator detects the removal of an unwatched foreign ConfigMap, and de
   }
 });
 
-test('clearing the reference also warns about a single-node control plane', async () => {
+test('the operator also warns about a single-node control plane when the reference is cleared', async () => {
   await s.deliver('lonely', 'metadata', { controlPlaneNumber: 1 });
   expect(await s.events('lonely')).toEqual(['Warning SingleControlPlane']);
   await s.fleet.setReference('lonely', null);

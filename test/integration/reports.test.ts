@@ -90,7 +90,7 @@ test('without the report CRD, KCM delivers the policy and the operator does not 
   expect(s.operator.writes).toEqual([]);
 });
 
-test('once the report CRD is installed, a report is created that is named after and owned by its ClusterDeployment', async () => {
+test('once the report CRD is installed, the operator creates a report that is named after and owned by the ClusterDeployment', async () => {
   await installCrdFiles(api, [REPORTS_CRD]);
   const report = await expectReport('c', 'True', 'Succeeded', 'hash da099788');
   const deployment = await s.fleet.deployment('c');
@@ -150,7 +150,7 @@ const chatter = {
   lastTransitionTime: '2026-11-01T00:00:00Z',
 };
 
-test('unrelated updates by KCM do not cause any writes or ConfigMap reads', async () => {
+test('unrelated updates by KCM do not cause the operator to write anything or to read ConfigMaps', async () => {
   await countWritesWhenQuiet();
   const [write, read, turns] = [s.operator.writes.length, s.operator.exchanges.length, kcm.turns];
   for (let round = 0; round < 8; round += 1) {
@@ -288,7 +288,7 @@ test('after a restart, the operator does not rewrite a report that is up to date
   expect(writes()).toEqual([]);
 });
 
-test('after a cluster drops its policy, the report is kept until KCM has removed the ConfigMap', async () => {
+test("after a cluster's policy reference is removed, the report is kept until KCM has deleted the ConfigMap", async () => {
   await kcm.stop();
   await s.fleet.setReference('c', null);
   await expectReport('c', 'False', 'LeftBehind', 'ConfigMap "c-audit-policy"');

@@ -73,7 +73,7 @@ async function createUnreadable(name: string, auditPolicy?: string): Promise<voi
   });
 }
 
-test('without permission to annotate ControllerRevisions, a failed rollout is still reported and its fix delivered', async () => {
+test('without permission to annotate ControllerRevisions, the operator still reports a failed rollout and delivers the fix', async () => {
   await s.fleet.createPolicy('breaking');
   await s.deliver('broken', 'breaking');
   await s.pauseFlux();
@@ -89,7 +89,7 @@ test('without permission to annotate ControllerRevisions, a failed rollout is st
   s.resumeFlux();
 });
 
-test('after an operator rollback, the older release does not change paused clusters, and Hold blocks only edits', async () => {
+test('after an operator rollback, the older release does not change paused clusters, and Hold propagation blocks only policy edits', async () => {
   await s.fleet.createPolicy('p');
   await s.fleet.createPolicy('other', NONE_FOR_BOB);
   const clusters = ['edited', 'moved', 'cleared', 'first'];

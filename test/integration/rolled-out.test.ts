@@ -118,7 +118,7 @@ describe('without KCM', () => {
     await s.pauseFlux();
   });
 
-  test('kubectl wait right after an edit does not see the previous success', async () => {
+  test('running kubectl wait right after an edit does not return the result of the previous rollout', async () => {
     await s.fleet.editPolicy('shops', REQUEST_RULES);
     expect(await kubectlWait('cap/shops', 'RolledOut')).toBe(false);
     await expectRows('cap', [
@@ -126,7 +126,7 @@ describe('without KCM', () => {
     ]);
   });
 
-  test('a broken canary is reported on every object, while the policy stays Ready', async () => {
+  test('a failed canary cluster is reported on every related object, while the policy stays Ready', async () => {
     await breakCanary();
     const message = `Halted: broke shop-1; 2 clusters keep ${GOOD}`;
     await expectRows('cap', [{ READY: 'True', 'ROLLED OUT': 'False', STATUS: message }]);
@@ -209,7 +209,7 @@ describe('alongside KCM', () => {
     await s.pauseFlux();
   });
 
-  test('a broken canary is reported on every object, even though KCM wrote the correct objects', async () => {
+  test('a failed canary cluster is reported on every related object, even though KCM wrote the correct objects', async () => {
     await s.fleet.setReference('shop-1', 'bad');
     await expectCanary({ POLICY: 'bad', 'ROLLED OUT': 'Unknown', STATUS: 'RollingOut' });
     await breakCanary();
@@ -223,7 +223,7 @@ describe('alongside KCM', () => {
     expect(await status()).toEqual({ code: 1, states: ['RollOutFailed', 'InPlace', 'InPlace'] });
   });
 
-  test('a failure survives an operator restart, and is cleared by a revert', async () => {
+  test('a rollout failure is still reported after an operator restart, and is cleared when the policy is reverted', async () => {
     await s.restartOperator();
     await s.writesAfterQuiet(1500);
     await expectCanary({ 'ROLLED OUT': 'False' });
@@ -234,7 +234,7 @@ describe('alongside KCM', () => {
     expect((await status()).code).toBe(0);
   });
 
-  test('the report tracks a removal until it completes', async () => {
+  test('the report tracks the removal of a policy until the removal is complete', async () => {
     await s.fleet.setReference('shop-1', null);
     await render('shop-1', undefined);
     await expectCanary({ POLICY: '', AGREES: 'True', 'ROLLED OUT': 'Unknown', STATUS: 'RollingOut' });

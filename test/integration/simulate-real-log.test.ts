@@ -79,7 +79,7 @@ test('every step of the recording has the expected status, stages and events', (
   expect(unwritten).toBe(LOST_WITH_BODIES.length);
 });
 
-test('every audit event is parsed into the request that the audit rules were evaluated against', () => {
+test('parsing each audit event yields the request that kube-apiserver evaluated the audit rules against', () => {
   const events = readWrittenEvents(everything, EVERYTHING);
   // At this stage the objectRef has not been completed yet, so it is exactly what the API server's audit rules saw.
   for (const { event, request } of events.filter(({ event }) => event.stage === 'RequestReceived')) {

@@ -186,7 +186,7 @@ describe('alongside KCM', () => {
       await expect(push('baseline-v1', NONE_FOR_BOB)).rejects.toThrow('Spec is immutable');
     });
 
-    test('a wave waits while the report still shows success for the old policy, and while the nodes are outdated', async () => {
+    test('a rollout wave waits while the report still shows success for the old policy, and while the nodes are out of date', async () => {
       await push('baseline-v2', NONE_FOR_BOB);
       await expectReason('edge-1', 'Succeeded');
       expect(await checkHealth(waves[0])).toEqual(['InProgress']);
@@ -208,7 +208,7 @@ describe('alongside KCM', () => {
       expect(await readHashes()).toEqual([BAD, GOOD, GOOD]);
     });
 
-    test('a revert reaches the broken cluster, and the old failure does not fail its wave', async () => {
+    test("a revert reaches the broken cluster, and the earlier failure does not cause that cluster's wave to fail", async () => {
       await push('baseline-v2', NONE_FOR_BOB);
       expect(await checkHealth(waves[0])).toEqual(['InProgress']);
       expect(await syncWaves()).toEqual(['wave-1', 'wave-2']);
@@ -221,7 +221,7 @@ describe('alongside KCM', () => {
       expect(await evaluateHealth(waves[0]?.spec, { ...report, status })).toBe('InProgress');
     });
 
-    test('a cluster whose nodes cannot be observed stays in progress', async () => {
+    test('a cluster stays in progress if the state of its nodes cannot be determined', async () => {
       await s.fleet.createDeployment('unobserved', { auditPolicy: 'baseline-v2' });
       await s.waitForHash('unobserved', GOOD);
       await s.flux.settle('fleet', 'unobserved');

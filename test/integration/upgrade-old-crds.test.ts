@@ -47,7 +47,7 @@ describe.each<CrdSet>(['standalone', 'kcm'])('with the CRD set %s', (set) => {
   }
 
   test.each(VERSIONS)(
-    'an upgrade from %s reports RolledOut and settles without starting a rollout',
+    'after an upgrade from %s, the operator reports RolledOut and goes idle without starting a rollout',
     async (version) => {
       await installReleasedCrds(version);
       const { kubeconfig } = controlPlane;

@@ -166,7 +166,7 @@ describe('the canary annotation', () => {
     expect(await s.hash('deleted-next')).toBe(METADATA);
   }
 
-  test('the operator reads the three-part canary annotation of release 0.3.0', async () => {
+  test('the operator can read the three-part canary annotation that release 0.3.0 writes', async () => {
     await runRelease(s, '0.3.0', () => expectWritten(3));
     await deleteCanary();
     await s.restartOperator();

@@ -46,7 +46,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
     await s.restartOperator();
   }
 
-  test('after an upgrade, a cluster on which Flux has failed blocks the others until it recovers', async () => {
+  test('after an operator upgrade, a cluster whose HelmRelease has failed blocks the other clusters until it recovers', async () => {
     await runWithRelease(async (editPolicy) => {
       await Promise.all([install(s, 'canary'), install(s, 'next', { wave: 1 })]);
       await editPolicy('p', REQUEST_RULES);
@@ -69,7 +69,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
     ['rolled out', true],
     ['only verified', false],
   ])(
-    'across repeated upgrades, an unfinished rollback to a revision that the new operator has %s is not reported as done',
+    'after repeated operator upgrades, an unfinished rollback is not reported as done if the new operator has %s the target revision',
     async (_, rollsOut) => {
       const edit = async (rules: unknown, hash: string) => {
         await s.fleet.editPolicy('p', rules);
@@ -100,7 +100,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
     },
   );
 
-  test('a downgrade does not lift a halt or its copy in another namespace', async () => {
+  test('downgrading the operator does not resume a halted rollout in either namespace', async () => {
     await Promise.all([
       install(s, 'canary'),
       install(s, 'next', { wave: 1 }),

@@ -143,7 +143,7 @@ test('upgrading, downgrading and upgrading again during an edit does not modify 
   }
 });
 
-test('an older version preserves the status fields, labels and annotations of a newer version', async () => {
+test('an older operator version preserves the status fields, labels and annotations that a newer version wrote', async () => {
   const namespace = await createNamespace(api, 'unknown');
   const crd = crds('clusterauditpolicies.k0rdent.mirantis.com');
   const status = '/spec/versions/0/schema/openAPIV3Schema/properties/status/properties';

@@ -12,7 +12,7 @@ beforeAll(async () => {
 });
 afterAll(() => s.stop());
 
-test('the operator reports WriteRefused and stops retrying if admission drops the values', async () => {
+test('the operator reports WriteRefused and stops retrying if an admission controller drops the Helm values', async () => {
   const allow = await dropAuditValues(s.api, s.namespace);
   await s.fleet.createRelease('dropped', { other: 1 });
   await s.fleet.createDeployment('dropped', { auditPolicy: 'metadata' });
@@ -30,7 +30,7 @@ test('the operator reports WriteRefused and stops retrying if admission drops th
   expect(await s.hash('dropped')).toBe('da099788');
 });
 
-test("the operator restores the ConfigMap's label even while admission denies the values", async () => {
+test("the operator restores the ConfigMap's label even while an admission controller denies changes to the Helm values", async () => {
   await s.fleet.createPolicy('edited', METADATA_RULES);
   await s.deliver('c', 'edited');
   const allow = await deny(s.api, s.namespace, 'values', {

@@ -49,7 +49,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-test('the chart creates Roles in two namespaces, and ClusterRoles for named objects only', () => {
+test('the chart creates Roles in two namespaces, and its ClusterRoles are restricted to named objects', () => {
   const where = permissions
     .filter(({ kind }) => kind === 'Role')
     .map(({ metadata }) => dig(metadata, 'namespace'));

@@ -56,7 +56,7 @@ const expectWarning = (send: () => Promise<RawResponse>, part: string | undefine
     expect(headers.warning).toEqual(part && expect.stringContaining(part));
   });
 
-test('a reference to a missing policy gets a warning that KCM will freeze the cluster', async () => {
+test('a reference to a missing policy triggers a warning that KCM will stop applying changes to the cluster', async () => {
   await expectWarning(
     () => post(clusterDeployments(namespace), deploymentManifest('new', { auditPolicy: 'misspelt' })),
     'KCM applies nothing to this cluster, not even its deletion.',

@@ -59,14 +59,14 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
     await rm(dir, { recursive: true });
   });
 
-  test('a minimum under the "warn" key admits a weak policy with a warning', async () => {
+  test('with a minimum policy under the "warn" key, the webhook admits a non-compliant policy with a warning', async () => {
     await setMinimum('warn', MINIMUM);
     const { status, headers } = await create('warned', NO_SHELLS);
     expect(status).toBe(201);
     expect(headers.warning).toMatch(SENTENCE);
   });
 
-  test('a minimum under the "refuse" key denies a weak policy and admits a compliant one', async () => {
+  test('with a minimum policy under the "refuse" key, the webhook denies a non-compliant policy and admits a compliant one', async () => {
     await setMinimum('refuse', MINIMUM);
     expect((await create('good', [EVERYTHING])).status).toBe(201);
     const { status, body } = await create('weak', NO_SHELLS);
@@ -74,7 +74,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
     expect(dig(body, 'message')).toMatch(SENTENCE);
   });
 
-  test('a weak policy that predates the minimum can be deleted, but not recreated', async () => {
+  test('a non-compliant policy that was created before the minimum policy can be deleted, but not recreated', async () => {
     await setMinimum('warn', MINIMUM);
     await create('deleted', NO_SHELLS);
     await setMinimum('refuse', MINIMUM);
@@ -84,7 +84,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
 
   // KCM's CRD makes the spec immutable.
   if (crds === 'standalone') {
-    test('a weak policy that predates the minimum can be edited, but not weakened', async () => {
+    test('a non-compliant policy that was created before the minimum policy can be edited, but not weakened further', async () => {
       await setMinimum('warn', MINIMUM);
       await create('old', NO_SHELLS);
       await setMinimum('refuse', MINIMUM);
@@ -95,7 +95,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
     });
   }
 
-  test('an unreadable minimum does not block requests, and is reported by a warning, a metric and the check command', async () => {
+  test('an unreadable minimum policy does not block requests, and is reported by a warning, a metric and the check command', async () => {
     const problem = /key \\?"refuse\\?" of ConfigMap audit-policy-minimum is ignored: .*Metdata/;
     await setMinimum('refuse', MINIMUM.replace('Metadata', 'Metdata'));
     expect(await replica.metrics.render()).toContain('\naudit_policy_minimum_problems 1\n');
@@ -109,7 +109,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
     expect(await replica.metrics.render()).toContain('\naudit_policy_minimum_problems 0\n');
   });
 
-  test("check passes even if the webhook's minimum is stricter than the dry-run policy", async () => {
+  test("the check command passes even if the policy that it uses for the dry run does not meet the webhook's minimum policy", async () => {
     await setMinimum('refuse', MINIMUM.replaceAll('Metadata', 'RequestResponse'));
     expect((await create('metadata', [EVERYTHING])).status).toBe(403);
     const { out } = await check();

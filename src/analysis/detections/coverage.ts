@@ -9,7 +9,7 @@ import { RequestSpace, type Witness } from '../request-space/space.ts';
 import { type Detection, compileDetection } from './detection.ts';
 import { EXAMPLE_NAMES, buildCoverageQueries, collectNames } from './patterns.ts';
 
-/** Whether all, some or none of the requests that a detection needs are logged in enough detail. Appears in `simulate -o json`. */
+/** Whether the policy logs all, some or none of the requests that a detection needs in enough detail. Shown by `simulate -o json`. */
 export type Coverage = 'sees' | 'partly' | 'blind' | 'undecided';
 
 /** Returns a predicate that tests whether a rule (-1: no rule) records enough detail for the detection. */
@@ -29,7 +29,7 @@ export function compileCoverageCheck(
     (isUnauthenticated ? coversFailedLogins : coversUsers)[rule] ?? false;
 }
 
-/** Derives the coverage from an example of a covered request and an example of an uncovered one. Either may not exist. */
+/** Classifies coverage from two example requests, one covered and one not covered. Either example may be missing. */
 function classifyCoverage(seen: Answer<object>, unseen: Answer<object>): Coverage {
   if (seen === 'undecided' || unseen === 'undecided') return 'undecided';
   if (unseen === undefined) return 'sees';
@@ -39,7 +39,7 @@ function classifyCoverage(seen: Answer<object>, unseen: Answer<object>): Coverag
 interface DetectionCoverage {
   detection: Detection;
   coverage: Coverage;
-  /** An example of a request that the policy hides from the detection. */
+  /** An example request that the detection misses because of the policy. */
   unseen?: Witness;
 }
 
@@ -90,7 +90,7 @@ interface CoverageChange {
   gained: Answer<ChangeWitness>;
 }
 
-/** Compares two policies request by request, because the set of covered requests can change even if coverage stays `partly`. */
+/** Compares two policies request by request, because they can cover different requests even if both are rated `partly`. */
 export function compareDetections(
   before: AuditPolicy,
   after: AuditPolicy,

@@ -10,11 +10,11 @@ export interface Detection {
   requests: readonly RequestFilter[];
   /** The lowest audit level that records every field that the detection's condition reads. */
   level: Exclude<Level, 'None'>;
-  /** Set if the alert message prints body fields that require a higher level than the condition does. */
+  /** The level needed for the alert message. Set only if the message prints body fields that `level` does not record. */
   alertLevel?: Level;
   /** The audit stages that the detection listens to. An event at any one of these stages is sufficient. */
   stages: readonly Stage[];
-  /** Tests the HTTP status code of the response (0 if there is none). Omitted if the condition ignores the status. */
+  /** Tests the response's HTTP status code (0 if there is none). Omitted if the detection does not check the status. */
   firesOn?: (status: number) => boolean;
   /**
    * Whether the detection also matches failed logins. These have no user and produce a single event, at the ResponseStarted stage (see
@@ -30,7 +30,7 @@ export interface Detection {
 /** Selects requests by the attributes that are visible to audit rules. An omitted field matches everything. */
 export interface RequestFilter {
   verbs?: readonly string[];
-  /** For example `pods`, `pods/exec` or `deployments.apps`; subresources are not implied. If omitted, non-resource URLs match too. */
+  /** A resource such as `pods/exec` or `deployments.apps`. `pods` excludes its subresources. If omitted, non-resource URLs match too. */
   resource?: string;
   users?: StringSet;
   namespaces?: StringSet;
@@ -117,8 +117,8 @@ export function compileStringSet({
 }
 
 /**
- * Picks enough members to represent the whole set. A policy treats all strings that it does not reference alike, so one such string is
- * enough. That string is built from `preferred` and comes first.
+ * Picks sample strings that represent the whole set. A policy treats all the strings that it does not mention the same way, so one sample
+ * covers them all. That sample is derived from `preferred` and is returned first.
  */
 export function pickRepresentatives(
   set: StringSet,

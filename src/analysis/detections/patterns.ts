@@ -6,7 +6,7 @@ import type { RequestPattern } from '../request-space/request-condition.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { type Detection, pickRepresentatives, type RequestFilter, type StringSet } from './detection.ts';
 
-/** The names that a policy references. The policy treats all other names identically. */
+/** The names that a policy mentions. The policy treats all other names the same way. */
 export interface ReferencedNames {
   users: readonly string[];
   namespaces: readonly string[];
@@ -38,7 +38,7 @@ export interface CoverageQuery {
   except: readonly RequestPattern[];
 }
 
-/** Translates a detection into request patterns. The patterns are exact for any policy that references only the given names. */
+/** Translates a detection into request patterns. The patterns are accurate as long as the policy mentions only the given names. */
 export function buildCoverageQueries(
   { requests, includesUnauthenticated = false }: Detection,
   referenced: ReferencedNames,

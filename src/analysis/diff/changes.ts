@@ -34,9 +34,9 @@ export interface RequestChange {
 }
 
 export interface RequestChanges {
-  /** Contains one entry per rule pair and kind of change. Credential leaks come first, followed by the largest losses of detail. */
+  /** One entry per rule pair and kind of change. Credential leaks come first, followed by the largest losses of detail. */
   changes: readonly RequestChange[];
-  /** Rule pairs whose search exceeded the work limit. An entry without `after` covers every pair with that `before` rule. */
+  /** The rule pairs whose search hit the work limit. If `after` is omitted, the entry applies to all pairs with that `before` rule. */
   undecided: readonly { before: number; after?: number }[];
 }
 
@@ -67,7 +67,7 @@ export function diffRequests(
     within: () => WITHOUT_USER,
   });
   const undecided = [...withUser.undecided, ...withoutUser.undecided];
-  // Use a fresh work limit, so that the pairs found so far are still checked for leaks if the first search ran out of budget.
+  // Start with a fresh budget, so that the pairs already found are checked for leaks even if the first search hit the work limit.
   const details = new PolicyPair(before, after, bounds);
   const createSearch = ({ a, b }: Overlap): PairSearch => ({
     before: old(a).decision,
@@ -108,7 +108,7 @@ interface PairSearch {
   find: (within: Limits) => RequestAttributes | undefined;
 }
 
-/** Returns a rule pair's credential leaks, plus one change of each other kind. `example` must match the pair and have a user. */
+/** Returns all credential leaks for a rule pair, plus one change per other kind. `example` must match both rules and have a user. */
 function findPairChanges(
   search: PairSearch,
   example: RequestAttributes,
@@ -124,7 +124,7 @@ function findPairChanges(
   for (const { category, any, none = [] } of USER_CATEGORIES) {
     const candidate = diffCategory(search, category);
     const known = candidate && byKind.get(candidate.kind);
-    // Prefer an example whose recorded body changes over an example where only the stages change.
+    // Prefer an example that shows a change in body logging to one that only shows a change in stages.
     if (!candidate || (known && (changesBody(known) || !changesBody(candidate)))) continue;
     const reported = leaks
       .filter(({ change }) => change.kind === candidate.kind)

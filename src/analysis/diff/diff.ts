@@ -7,7 +7,7 @@ import { diffRules, type RuleEdit } from './rules.ts';
 export interface PolicyDiff {
   /** Whether the policies are identical after normalization. If so, all other fields are empty. */
   isSame: boolean;
-  /** Changes to top-level fields other than `rules`. */
+  /** The changes to top-level fields other than `rules`. */
   fields: readonly FieldChange[];
   rules: readonly RuleEdit[];
   requests: RequestChanges;

@@ -42,7 +42,7 @@ export function diffPolicyFields(before: AuditPolicy, after: AuditPolicy): Field
   ];
 }
 
-/** Limits the values shown per field, so that a rule fits on one line. */
+/** The maximum number of values shown per field, so that a rule fits on one line. */
 export const MAX_LISTED = 6;
 
 /** Formats a rule on one line: `Metadata verbs=get,list resources=secrets,deployments.apps`. */
@@ -73,7 +73,7 @@ function diffField(field: string, before: FieldValue, after: FieldValue): FieldC
   const [a, b] = [listValues(before), listValues(after)];
   const removed = a.filter((value) => !b.includes(value));
   const added = b.filter((value) => !a.includes(value));
-  // If the same resources are only grouped differently, print the complete entries.
+  // If the resources are the same and only their grouping changed, print the entries in full.
   return removed.length + added.length > 0
     ? [{ field, removed, added }]
     : [{ field, removed: formatEntries(before), added: formatEntries(after) }];

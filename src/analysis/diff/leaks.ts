@@ -7,13 +7,13 @@ import type { Limits } from '../request-space/pair.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 import type { Outcome } from './outcome.ts';
 
-/** The requests that would start exposing one kind of credentials in the log. */
+/** The requests that would start leaking a particular kind of credential into the log. */
 export interface PossibleLeak {
   credentials: CredentialKind;
   within: Limits;
 }
 
-/** Returns the requests that would leak credentials if they moved from one rule to another. Both outcomes must be for a write. */
+/** Returns the requests that would leak credentials if their outcome changed from `before` to `after`. Both must be write outcomes. */
 export function findPossibleLeaks(
   kinds: readonly CredentialKind[],
   before: Outcome,
@@ -27,7 +27,7 @@ export function findPossibleLeaks(
     const verbs = listExposedVerbs(now).filter(
       (verb) => verb === 'patch' || !listExposedVerbs(old).includes(verb),
     );
-    // A delete response contains the object only if the deletion is deferred, so prefer any other verb for the example.
+    // A delete response contains the object only if the deletion is deferred. Prefer another verb for the example.
     const any = verbs
       .toSorted((a, b) => Number(a === 'delete') - Number(b === 'delete'))
       .flatMap((verb) => credentials.resources.map((entry) => matchSuccessful(entry, verb)));
@@ -55,7 +55,7 @@ function matchSuccessful(entry: GroupResources, verb: string): RequestPattern {
   };
 }
 
-/** Matches requests for a namespaced resource that omit the namespace. They are impossible, as only a list can span namespaces. */
+/** Matches requests for a namespaced resource without a namespace. Such requests cannot occur, as only lists can span namespaces. */
 function matchMissingNamespace(entry: GroupResources): RequestPattern {
   return { resources: [entry], namespaces: [''], verbs: RESOURCE_VERBS.filter((verb) => verb !== 'list') };
 }

@@ -17,7 +17,7 @@ interface RulePair {
   after: number;
 }
 
-/** The fraction of conditions that two rules must share to count as one edited rule. The threshold is higher if the rule moved. */
+/** The fraction of conditions that an old and a new rule must share to be reported as an edit. Moved rules need a higher fraction. */
 const MIN_SIMILARITY = 1 / 3;
 const MIN_SIMILARITY_IF_MOVED = 1 / 2;
 /** The maximum number of rule comparisons. Any rules left over are reported as removed and added. */
@@ -116,7 +116,7 @@ function groupByGap(stable: readonly RulePair[], left: RuleIndices): { before: n
   return gaps;
 }
 
-/** Pairs each old rule with the new rule that is probably its edited version, best match first. Pairs in a gap must keep their order. */
+/** Pairs each old rule with the most similar new rule, best match first. Pairs between the same unmoved rules keep their order. */
 function pairSimilarRules(
   before: readonly PolicyRule[],
   after: readonly PolicyRule[],

@@ -86,7 +86,7 @@ function toOffset(text: string, { line, column }: Position): number {
   return [...lines, start.join('')].join('\n').length;
 }
 
-/** Splits a one-to-many replacement into a single replacement followed by insertions. */
+/** Splits a change that replaces one value with several into one replacement followed by insertions. */
 function splitChange(change: Change): Change[] {
   const index = change.at.at(-1);
   if (change.kind !== 'replace' || change.values.length < 2 || typeof index !== 'number') return [change];
@@ -158,7 +158,7 @@ function remove({ text, owner, entries }: EditTarget, entry: Entry): Edit | unde
   const [previous, next] = [entries[index - 1], entries[index + 1]];
   if (isBlock(owner) && isFirstInLine(text, entry.start)) {
     const lines = findEntryLines(text, entry);
-    // If the rule were removed, its comments would appear to describe the next rule.
+    // Do not remove a rule that has comments, because the comments would then appear to describe the next rule.
     if (isSeq(owner) && isMap(entry.value) && extractComments(text.slice(lines.start, lines.end)).length > 0)
       return undefined;
     const end = text.indexOf('\n', entry.end) + 1 || text.length;
@@ -168,7 +168,7 @@ function remove({ text, owner, entries }: EditTarget, entry: Entry): Edit | unde
   return { start: previous?.end ?? entry.start, end: entry.end, text: isBlock(owner) ? '{}' : '' };
 }
 
-/** Inserts comments on their own lines above an edit. */
+/** Adds comment lines above the edited text. */
 function withComments(text: string, entry: Span, edit: Edit, comments: readonly string[]): Edit {
   if (comments.length === 0) return edit;
   const start = findLineStart(text, Math.min(edit.start, entry.start));

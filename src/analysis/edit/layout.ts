@@ -26,7 +26,7 @@ export interface Entry extends Span {
 
 /** The maximum length of text to parse, which is twice the maximum size of a policy. */
 const MAX_LENGTH = 2 * 1024 * 1024;
-/** Matches an unindented line that is still part of the policy, unlike `EOF` or `---`. */
+/** Matches an unindented line that is still part of the policy. `EOF` and `---` do not match. */
 const CONTINUATION_LINE = /^(?:[#\]}]|-(?:\s|$)|\S.*:(?:\s|$))/;
 
 /** Parses the YAML collection, if any, that starts at an offset. Surrounding text is ignored, and node ranges are file offsets. */
@@ -109,7 +109,7 @@ export function isFirstInLine(text: string, offset: number): boolean {
   return text.slice(findLineStart(text, offset), offset).trim() === '';
 }
 
-/** Returns the lines of a block entry, including the comments directly above it and the comments indented below it. */
+/** Returns the line range of a block entry, including the comments directly above it and any indented comments below it. */
 export function findEntryLines(text: string, { start, end }: Span): Span {
   const { length: column } = getIndent(text, start);
   const lines = { start: findLineStart(text, start), end: findLineEnd(text, end) };

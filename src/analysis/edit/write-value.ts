@@ -1,10 +1,10 @@
 import { isObject } from '../../api/json.ts';
 import { scalarStyle } from '../../policy/render/style.ts';
 
-/** The formatting of the surrounding text, which new values should match. */
+/** The formatting style of the existing file. New values are written in the same style. */
 export interface Style {
   isJson: boolean;
-  /** The quote character that neighbouring values use, or empty if they are unquoted. */
+  /** The quote character used by neighboring values, or "" if they are unquoted. */
   quote: string;
   /** The indentation of a list's dashes relative to its key. */
   listIndent: string;

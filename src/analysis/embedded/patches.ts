@@ -12,7 +12,7 @@ export interface TracedValue<Source> {
   scalar?: unknown;
 }
 
-/** The patch uses a kustomize feature that is not implemented here, or does not apply to its base. */
+/** Thrown if a patch uses an unsupported kustomize feature or cannot be applied to its base. */
 export class UnsupportedPatchError extends Error {}
 
 const DIRECTIVE = '$patch';

@@ -29,7 +29,7 @@ export function findWitness(
   return typeof witness === 'object' && isServed(witness) ? witness : undefined;
 }
 
-/** Filters out artifacts of the search: invented resources, and object names on requests that never have a name. */
+/** Rejects unrealistic search results: made-up resources, and object names on requests that never have a name. */
 function isServed({ request }: Witness): boolean {
   const { isResourceRequest, apiGroup, verb, subresource, name } = request;
   if (!isResourceRequest) return true;
@@ -78,10 +78,10 @@ export function isReachable(analysis: PolicyAnalysis, index: number): boolean {
   return ['reachable', 'undecided'].includes(checkReach(analysis, index).state);
 }
 
-/** Limits the number of rules to compare, because the cost of comparing them is quadratic. */
+/** The maximum number of rules to compare, because the cost grows quadratically. */
 const MAX_COMPARED = 500;
 
-/** Marks the lint rule as undecided if there are too many rules to compare. */
+/** Whether the policy has too many rules to compare. If so, also marks the current lint rule as undecided. */
 export function hasTooManyRules(context: LintContext): boolean {
   if (context.rules.length <= MAX_COMPARED) return false;
   context.undecided();

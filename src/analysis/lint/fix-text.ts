@@ -28,7 +28,7 @@ export interface FixResult {
 export interface FixOptions extends LintOptions {
   /** If true, fixes that add, move or remove list items are skipped. */
   keepsIndices?: boolean;
-  /** Fixing stops once the number of applied fixes multiplied by the number of rules reaches this limit. */
+  /** The work limit for fixing, measured as the number of applied fixes multiplied by the number of policy rules. */
   maxLintedRules?: number;
 }
 
@@ -41,7 +41,7 @@ interface FixState extends Omit<FixResult, 'skipped'> {
   origins: readonly number[];
 }
 
-/** The number of fixes is limited because each fix parses and lints the policy again. */
+/** The maximum number of fixes. A limit is needed because the policy is parsed and linted again after each fix. */
 const MAX_FIXES = 200;
 
 /**

@@ -9,11 +9,11 @@ import { toMatchable } from './matchable.ts';
 /** The edits that implement a finding's hint. Every inserted rule comes with a comment that explains its purpose. */
 export interface Fix {
   changes: readonly Change[];
-  /** A description of the edits, set only if they do not implement the entire hint. */
+  /** A description of the edits. Set only if the edits implement just part of the hint. */
   summary?: string;
 }
 
-/** Fixes are not tested on policies with more rules than this, because each test costs about as much as a full lint run. */
+/** Fixes are only tested on policies with at most this many rules, because each test costs about as much as a full lint run. */
 export const MAX_TRIED_RULES = 100;
 
 /** Appends values to a list, creating the list if necessary. */
@@ -53,7 +53,7 @@ export function replaceValues(
   };
 }
 
-/** Inserts a rule before `index` (-1: at the end), restricted to what the rule at `index` matches so later rules are unaffected. */
+/** Inserts a rule before `index` (-1: at the end). The new rule is narrowed to that rule's requests, so later rules are unaffected. */
 export function insertRuleBefore(
   rules: readonly PolicyRule[],
   index: number,

@@ -11,7 +11,7 @@ export function fromProblems(
   return ({ problems }) =>
     problems.filter(isSelected).map((problem) => ({
       at: [],
-      // Prefer the detail to the message, because the detail omits the field name unless the sentence needs it.
+      // Prefer `detail` to `message`, because `detail` includes the field name only when the sentence needs it.
       message: (problem.detail ?? problem.message).replace(/\.$/, ''),
       isFieldNamed: problem.predicate !== undefined,
       hint: buildHint(problem),

@@ -10,21 +10,21 @@ import { insertRuleBefore } from './fix.ts';
 import type { LintContext, RawFinding } from './rule.ts';
 import { recordsBodies } from './sensitive.ts';
 
-/** Routine traffic that policies drop intentionally, even if their other rules would match it. */
+/** Routine traffic that policies often drop on purpose, even though other rules in the policy would match it. */
 const NOISE: readonly RequestPattern[] = [
   { users: [ANONYMOUS] },
   ...dropInternalTraffic().map(({ rule }) => rule),
 ];
 
-/** Requests that a rule would match if it were not missing a verb or a subresource. */
+/** The requests that a rule misses because it does not list a verb or a subresource. */
 export interface Gap {
   rule: number;
   pattern: RequestPattern;
-  /** One example request for each rule that currently matches these requests first, in rule order. */
+  /** One example request for each rule that currently handles some of these requests, in rule order. */
   examples: readonly Witness[];
 }
 
-/** Checks how the policy handles the requests that a rule would match if its verbs or resources were replaced with `overrides`. */
+/** Replaces a rule's verbs or resources with `overrides`, then checks how the current policy handles the resulting requests. */
 export function findGap(
   context: LintContext,
   rule: number,
@@ -44,14 +44,14 @@ export function findGap(
   return { rule, pattern, examples };
 }
 
-/** Returns the examples that fall through to a later rule or match no rule, and that extending this rule would therefore capture. */
+/** Returns the examples that currently fall through to a later rule or match no rule. Extending this rule would capture them. */
 export function listLaterExamples({ rule, examples }: Gap): Witness[] {
   return examples.filter((example) => example.rule < 0 || example.rule > rule);
 }
 
 /**
- * Recommends extending the rule, unless that would reduce the detail that a later rule records. In that case, recommends a new rule before
- * the rule that decides the example. `name` describes the requests in the hint.
+ * Recommends extending the rule, unless that would log some requests in less detail than a later rule does. In that case, recommends
+ * inserting a new rule before the one that handles the example. `name` is how the hint refers to the requests.
  */
 export function adviseOnGap(
   { rules, formatRule }: LintContext,
@@ -78,8 +78,8 @@ export function adviseOnGap(
 }
 
 /**
- * Inserts a recording rule before the rule at `index`. The new rule normally does not copy that rule's verbs, which would leave another
- * gap. It copies them only if a later rule lists some of these resources or records their bodies.
+ * Inserts a rule that logs requests before the rule at `index`. The new rule normally does not inherit the existing rule's verbs, because
+ * that would leave another gap. It inherits them only if a later rule lists some of the same resources or logs their bodies.
  */
 export function insertRecordingRule(
   context: LintContext,

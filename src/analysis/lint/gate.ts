@@ -9,7 +9,7 @@ import { LINT_RULES } from './registry.ts';
 import type { LintContext, LintRule, RawFinding } from './rule.ts';
 import { findSideEffect } from './safety.ts';
 
-/** Whether a finding is worth reporting. If no request reaches a rule, only the findings that explain the cause are reported. */
+/** Whether a finding is worth reporting. For an unreachable rule, only findings that explain why it is unreachable are reported. */
 export function isRelevant(context: LintContext, rule: LintRule, { at }: RawFinding): boolean {
   const [field, index] = at;
   if (field !== 'rules' || typeof index !== 'number' || rule.explains === 'any') return true;
@@ -18,7 +18,7 @@ export function isRelevant(context: LintContext, rule: LintRule, { at }: RawFind
   return state !== 'unreachable';
 }
 
-/** Adds guard rules to a fix that would otherwise log credentials, for example by correcting `secret` to `secrets`. */
+/** Adds rules to a fix so that it does not start logging credentials, as correcting `secret` to `secrets` otherwise could. */
 export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawFinding): RawFinding {
   const { fix, ...unfixed } = finding;
   const { hint, witness } = finding;
@@ -28,7 +28,7 @@ export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawF
   if (guard === undefined) return finding;
   const { names, guards } = guard;
   const getWitnessLevel = (candidate: AuditPolicy) => witness && evaluate(candidate, witness.request).level;
-  // Discard the fix if adding the guard rules would bring the policy below the minimum again.
+  // Discard the fix if the rules that protect credentials would make the policy violate the minimum again.
   if (rule.isMandatory && getWitnessLevel(withChanges(fixed, guards)) !== getWitnessLevel(fixed))
     return {
       ...unfixed,
@@ -41,7 +41,7 @@ export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawF
   };
 }
 
-/** Extends a fix so that it also removes any rules that it makes unreachable, whether they are newly added or superseded. */
+/** Extends a fix to remove any new or existing rules that would be unreachable after the fix. */
 export function withoutDeadRules(context: LintContext, finding: RawFinding): RawFinding {
   const { fix, witness, ...unfixed } = finding;
   const added = fix?.changes.flatMap((change) =>
@@ -62,14 +62,14 @@ export function withoutDeadRules(context: LintContext, finding: RawFinding): Raw
   // Anonymous requests can still reach a replaced rule, and only the author can decide whether that matters.
   const anonymousOnly = dead.some(({ index, old }) => old >= 0 && checkReach(after, index).anonymousOnly);
   if (anonymousOnly && findSideEffect(after.policy, withChanges(context.policy, changes)))
-    // The fix is discarded, so also discard the example request unless it belongs to the rule in the finding.
+    // Discard the fix. Keep the example request only if it is handled by the rule that the finding points to.
     return witness && witness.rule === finding.at[1] ? { ...unfixed, witness } : unfixed;
   const replaced = formatList(dead.flatMap(({ old }) => (old < 0 ? [] : context.formatRule(old))));
   const removal = replaced && `. Then remove ${replaced}, which no request reaches any more`;
   return { ...finding, hint: finding.hint + removal, fix: { ...fix, changes } };
 }
 
-/** Adds a warning to a hint that would drop security-relevant requests, for example by fixing a typo in a rule at level None. */
+/** Adds a warning if following the hint would drop security-relevant requests, as fixing a typo in a None rule can. */
 export function withLossWarning({ policy }: LintContext, finding: RawFinding): RawFinding {
   const { fix, hint } = finding;
   if (fix === undefined) return finding;

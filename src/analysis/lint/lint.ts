@@ -30,7 +30,7 @@ export interface Finding {
   severity: Severity;
   /** The zero-based index of the policy rule. */
   ruleIndex?: number;
-  /** The field path in upstream's notation, such as `rules[3].level`. */
+  /** The field path in Kubernetes notation, such as `rules[3].level`. */
   path: string;
   message: string;
   /** Whether the message starts with the field name, as in "apiVersion is missing". */
@@ -51,7 +51,7 @@ export interface Finding {
 export interface LintResult {
   /** The findings, sorted by severity and then by position. */
   findings: Finding[];
-  /** Lint rules that reached the work limit. They may have missed a finding. */
+  /** The lint rules that hit the work limit and may have missed a finding. */
   undecided: string[];
   /** The lint rules that ran to completion. For an invalid policy, this is only the rule that checks suppression comments. */
   checked: ReadonlySet<string>;
@@ -66,17 +66,17 @@ export interface LintOptions {
   credentials?: readonly GroupResources[];
   /** The minimum logging requirements that the platform imposes on every policy. */
   minimums?: readonly Minimum[];
-  /** If true, only validation problems are reported. This is used to lint a minimum, which is never deployed to a cluster. */
+  /** If true, only validation problems are reported. Used for minimum policies, which are never deployed to a cluster. */
   validateOnly?: boolean;
   /** The work limits for the request search. */
   space?: WorkLimits;
-  /** Skips checking fixes for side effects. This saves time for callers that do not show hints. */
+  /** If true, fixes are not checked for side effects. This saves time for callers that do not show hints. */
   skipFixTrials?: boolean;
-  /** If true, only fixes from mandatory lint rules are tested, since `--fix` ignores all other fixes when a minimum is given. */
+  /** If true, only the fixes of mandatory lint rules are tested, since `--fix` ignores all others when a minimum policy is given. */
   triesOnlyMandatory?: boolean;
 }
 
-/** Limits how many fixes are tested, since users are unlikely to act on more hints than this in one pass. */
+/** The maximum number of fixes to test. Users are unlikely to act on more hints than this in one pass. */
 const MAX_TRIED_FIXES = 20;
 
 /**
@@ -96,7 +96,7 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
     raw.problem !== undefined ||
     rule.checksInvalidPolicy === true ||
     (!isInvalid && isRelevant(context, rule, raw));
-  // Mandatory rules have their own budget, so that other findings cannot use it up.
+  // Mandatory lint rules have a separate budget for testing fixes, so that other findings cannot use it up.
   let triesForMinimum = isInvalid || options.skipFixTrials === true ? 0 : MAX_TRIED_FIXES;
   let triesLeft = options.triesOnlyMandatory ? 0 : triesForMinimum;
   const withAdvice = (rule: LintRule, raw: RawFinding): RawFinding => {
@@ -109,11 +109,11 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
     const isTried = advised.fix !== undefined && (rule.isMandatory ? triesForMinimum-- : triesLeft--) > 0;
     if (!isTried || context.rules.length > MAX_TRIED_RULES) return advised;
     const safe = withoutLeaks(context, rule, advised);
-    // A fix for a violation of the minimum only inserts rules, so it cannot cause any requests to be dropped.
+    // Fixing a violation of the minimum policy only inserts rules, so no requests can be dropped.
     return rule.isMandatory ? safe : withoutDeadRules(context, withLossWarning(context, safe));
   };
-  // Validation explains an invalid name better than a lint rule can. However, names with upper-case letters are left to the lint rules,
-  // unless the caller's validation problems already include them.
+  // Validation gives a better message for an invalid name than a lint rule can. However, the lint rules report names with upper-case
+  // letters, unless the caller's validation has already reported them.
   const reportsCapitals = content.problems.some(({ code }) => code === 'CapitalLetter');
   const impossible = new Set(
     checkNames(context.policy)
@@ -213,7 +213,7 @@ function choosePart(at: RawFinding['at']): 'key' | 'value' {
   return at.length === 1 ? 'key' : 'value';
 }
 
-/** Turns the first sentence of a reference page section into a hint for the terminal. */
+/** Builds a terminal hint from the first sentence of a lint rule's Markdown documentation. */
 function extractHint(markdown: string): string {
   const [sentence = ''] = markdown.split(/[.;](?: |$)/);
   return `${sentence.charAt(0).toLowerCase()}${sentence.slice(1)}`.replaceAll('`', '');
@@ -235,7 +235,7 @@ export function compareFindings(a: Finding, b: Finding): number {
   return place || (a.ruleIndex ?? -1) - (b.ruleIndex ?? -1) || (a.id < b.id ? -1 : Number(a.id > b.id));
 }
 
-/** Selects the findings for `--fix`: only validation errors if the policy is invalid, and only mandatory ones if there is a minimum. */
+/** Selects the findings that `--fix` handles: validation errors if the policy is invalid, or mandatory findings if a minimum is given. */
 export function selectFixable(
   findings: readonly Finding[],
   { accepted }: PolicyContent,

@@ -10,7 +10,7 @@ export const NAMELESS_VERBS: readonly string[] = ['create', 'deletecollection'];
 /** Matches forms such as `*`, `pods`, `pods/log` and `pods/*`. */
 export const WELL_FORMED_RESOURCE = /^(?:\*|[^*/.]+)(?:\/(?:\*|[^*/]+))?$/;
 
-/** Matches cluster-scoped resources except Namespaces, whose requests use the object's name as the namespace. */
+/** Matches cluster-scoped resources. Namespaces are excluded, because a request for one has its name in the namespace attribute. */
 export const CLUSTER_SCOPED: RequestPattern = {
   resources: KNOWN_RESOURCES.filter(
     ({ isNamespaced, resource }) => !isNamespaced && resource !== 'namespaces',
@@ -20,7 +20,7 @@ const CLUSTER_SCOPED_NAMES = new Set(
   CLUSTER_SCOPED.resources?.map(({ group, resources }) => [group, resources].join('/')),
 );
 
-/** Strips the values that no request can have, such as the verb `*`. Returns undefined if the rule then matches nothing. */
+/** Removes the values that can never match a request, such as the verb `*`. Returns undefined if the whole rule can never match. */
 export function toMatchable(input: PolicyRule): PolicyRule | undefined {
   const rule = dropInvalidNames(input);
   if (rule === undefined) return undefined;
@@ -63,7 +63,7 @@ export function isValidResource(group: string, input: string): boolean {
   return isWellFormed && (input.startsWith('*/') || names === undefined);
 }
 
-/** Whether the resource is cluster-scoped even though the rule only matches requests in a namespace. */
+/** Whether a rule can never match the resource because the resource is cluster-scoped and the rule is limited to namespaces. */
 export function isOutsideNamespaces(rule: RequestPattern, group: string, name: string): boolean {
   return needsNamespace(rule) && CLUSTER_SCOPED_NAMES.has(`${group}/${name}`);
 }

@@ -7,9 +7,9 @@ import { UNPRIVILEGED_COMPONENTS, SYSTEM_COMPONENTS } from './sensitive.ts';
 import { UNAUTHENTICATED_REQUESTS } from './unauthenticated.ts';
 
 /**
- * Lists the security-relevant requests that a fix would cause a None rule to drop, because that rule now matches them or has moved up.
- * Requests that a corrected recording rule no longer matches are ignored, since the author never intended to record them. If a search
- * reaches its work limit, the requests are assumed to be dropped.
+ * Lists the security-relevant requests that a None rule would start dropping after a fix, because the rule now matches them or has moved
+ * up. Requests that a corrected logging rule no longer matches are ignored, since the author never intended to log them. If a search hits
+ * the work limit, the requests are assumed to be dropped.
  */
 export function findNewlyDropped(before: AuditPolicy, after: AuditPolicy): string[] {
   const serializeRules = ({ rules = [] }: AuditPolicy) => rules.map((rule) => JSON.stringify(rule));

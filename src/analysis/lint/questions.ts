@@ -8,7 +8,7 @@ import { analyzePolicy, listRuleStages, findWitness } from './decisions.ts';
 import { SECURITY_RELEVANT } from './security-relevant.ts';
 import { UNPRIVILEGED_COMPONENTS, SYSTEM_COMPONENTS } from './sensitive.ts';
 
-/** Whether a policy's audit log can answer a typical question in an investigation. */
+/** Whether the audit log that a policy produces can answer a typical question from a security investigation. */
 export interface QuestionResult {
   question: string;
   answer: 'yes' | 'no' | 'only in part' | 'unknown';
@@ -29,7 +29,7 @@ const QUESTIONS: readonly (readonly [
   ['who changed permissions', getRequests('changes to RBAC'), SYSTEM_COMPONENTS],
 ];
 
-/** Checks whether the log can answer the three most basic questions of an investigation for all authenticated users. */
+/** Checks whether the audit log can answer three basic security questions, for any authenticated user. */
 export function answerQuestions(policy: AuditPolicy): QuestionResult[] {
   const analysis = analyzePolicy(policy);
   return QUESTIONS.map(([question, requests, except]): QuestionResult => {

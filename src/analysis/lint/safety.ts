@@ -12,8 +12,8 @@ import type { Exemption } from './rule.ts';
 import { recordsBodies } from './sensitive.ts';
 
 /**
- * Checks whether a fix is safe to apply automatically, by comparing all possible requests before and after it. No request may lose an event
- * or have its level lowered, and no new body may be recorded.
+ * Checks whether a fix is safe to apply automatically, by comparing how every possible request is logged before and after the fix. A safe
+ * fix does not drop any event, lower any level or log any additional body.
  * @returns the first violation, such as `drops user=jane verb=get secrets`, or undefined if the fix is safe
  */
 export function findSideEffect(
@@ -42,7 +42,7 @@ export function findSideEffect(
 
 interface Violation {
   describe: (request: string) => string;
-  /** Requests for which the change is harmless or intended. */
+  /** The requests for which the change is harmless or intended. */
   except?: readonly RequestPattern[];
 }
 
@@ -66,19 +66,19 @@ function listViolations(old: Decision, now: Decision, exemption: Exemption): Vio
   return violations;
 }
 
-/** Ranks how many bodies a decision records. Only ResponseComplete events contain bodies. */
+/** Ranks a decision by how many bodies it records. Only ResponseComplete events contain bodies. */
 function rankBodies({ level, omitStages }: Decision): number {
   return recordsBodies(level) && !omitStages.includes('ResponseComplete') ? levelRank(level) : 0;
 }
 
-/** Lists the rules plus a final "no match" entry. `end` is set on the leading and trailing rules that both policies share. */
+/** Lists the rules, followed by a "no match" entry. `end` marks the rules at the start or end that are the same in both policies. */
 function listDeciders(policy: AuditPolicy, { rules: others = [] }: AuditPolicy, solver: Solver) {
   const { rules = [] } = policy;
   const shorter = Math.min(rules.length, others.length);
   let [head, tail] = [0, 0];
   while (head < shorter && isDeepStrictEqual(rules[head], others[head])) head++;
   while (head + tail < shorter && isDeepStrictEqual(rules.at(-1 - tail), others.at(-1 - tail))) tail++;
-  // A misspelled name matches no request, so fixing the name cannot lose any events.
+  // A misspelled name does not match any request, so correcting it cannot lose any events.
   const conditions = rules.map((rule) => solver.compile(toMatchable(rule) ?? MATCH_NOTHING));
   const { byRule, noMatch } = listDecisions(policy);
   return [...byRule, noMatch].map((decision, index) => ({

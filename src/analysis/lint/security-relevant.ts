@@ -6,15 +6,15 @@ import { RBAC_OBJECTS } from './sensitive.ts';
 export interface RelevantRequests {
   /** Whether CIS 3.2.2 and PCI DSS 10.2.1 require these requests to be recorded. */
   isRequired?: boolean;
-  /** Whether the credentials of a node or of the controller manager are enough to make these requests. */
+  /** Whether an attacker could make these requests with the credentials of a node or of the controller manager. */
   includesComponents?: boolean;
   /** Which kind of rule should log these requests: `access` covers all verbs, `changes` covers writes, and `rbac` also logs bodies. */
   recordedAs: 'access' | 'changes' | 'rbac';
-  /** The request patterns by display name, most important first. A finding uses the name of the first pattern that is dropped. */
+  /** The request patterns, keyed by display name, most important first. A finding names the first pattern that the policy drops. */
   parts: Readonly<Record<string, RequestPattern>>;
 }
 
-/** The write verbs except deletecollection, which few policies list and which does not indicate an attack on its own. */
+/** All write verbs except deletecollection. Few policies list that verb, and on its own it does not indicate an attack. */
 const CHANGE_VERBS = WRITES.filter((verb) => verb !== 'deletecollection');
 
 /** The classes of security-relevant requests, from most to least important. */

@@ -34,7 +34,7 @@ export interface CredentialKind {
   response: boolean;
 }
 
-/** Built-in kinds that contain credentials. CSRs are not secret, and secret operators only store references or ciphertext. */
+/** The built-in kinds that contain credentials. CSRs are not secret, and secret management CRDs hold only references or ciphertext. */
 const CREDENTIAL_KINDS: readonly CredentialKind[] = [
   { name: 'secrets', resources: [{ resources: ['secrets'] }], request: true, response: true },
   {
@@ -74,12 +74,12 @@ export function matchExposed(level: string, kind: CredentialKind): RequestPatter
   return recordsBodies(level) && kind.request ? matchRequests(kind.resources, VERBS_WITH_BODY) : undefined;
 }
 
-/** Components that cannot read Secrets or tokens. `system:apiserver` is included because its token exists only in memory. */
+/** The components that cannot read Secrets or tokens. `system:apiserver` is included because its token exists only in memory. */
 export const UNPRIVILEGED_COMPONENTS: readonly RequestPattern[] = [
   { users: ['system:apiserver', 'system:kube-proxy', 'system:kube-scheduler'] },
 ];
 
-/** Components that are not permitted to exec into pods or to change workloads or RBAC. */
+/** The components that are not permitted to exec into pods or to change workloads or RBAC. */
 export const SYSTEM_COMPONENTS: readonly RequestPattern[] = [
   ...UNPRIVILEGED_COMPONENTS,
   { users: ['system:kube-controller-manager'] },

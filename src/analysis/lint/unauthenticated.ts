@@ -4,7 +4,7 @@ import { ANONYMOUS, AUTHENTICATED, NO_USER, UNAUTHENTICATED } from '../request-s
 import { parseRequest } from '../../policy/request-path.ts';
 import type { LintContext } from './rule.ts';
 
-/** A request with an invalid token, which therefore has no user. */
+/** An example request that has no user because its token is invalid. */
 export const FAILED_LOGIN: RequestAttributes = {
   ...NO_USER,
   ...parseRequest('get', '/api/v1/namespaces/default/pods'),
@@ -24,7 +24,7 @@ const AUTHENTICATED_ONLY = `userGroups: [${AUTHENTICATED}]`;
 export function adviseOnFailedLogins({ rules, decide, formatRule, space }: LintContext, own: number): string {
   const matching = [...rules.entries()].filter(([, rule]) => compileRule(rule)(FAILED_LOGIN));
   const hasUsers = (index: number) => space.findRequest(index, { userGroups: [AUTHENTICATED] }) !== undefined;
-  // A rule that only unauthenticated requests reach can simply be changed to record them.
+  // If only unauthenticated requests reach a rule, it is enough to raise that rule's level.
   const recording = matching.findIndex(([index, { level }]) => level !== 'None' || !hasUsers(index));
   const raised = matching.flatMap(([index, { level }], i) =>
     i === recording && level === 'None' ? [index] : [],

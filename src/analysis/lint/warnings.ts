@@ -8,7 +8,7 @@ const MAX_WARNINGS = 5;
 /** If the warnings in a response exceed 4 KiB in total, the API server truncates each warning to this length. */
 const MAX_CHARACTERS = 256;
 
-/** These limits allow fifty times the work that a typical policy needs, and take less than 0.1 s to reach. */
+/** The work limits. They are fifty times what a typical policy needs, and a search reaches them in under 0.1 s. */
 const BOUNDS = { maxPerQuestion: 100_000, maxTotal: 300_000 };
 
 /** Returns up to five one-line admission warnings, errors first. The last warning lists any checks that reached the work limit. */

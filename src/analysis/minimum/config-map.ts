@@ -13,10 +13,10 @@ export function isMinimumObject(value: unknown): boolean {
   );
 }
 
-/** One key of the ConfigMap. `minimum` is set only if the webhook would accept the key. */
+/** One key of the minimum policy ConfigMap. `minimum` is set only if the webhook would accept the key. */
 type MinimumKey = EmbeddedPolicy & { minimum?: Minimum };
 
-/** Reads each key of the minimum ConfigMap as a policy. Keys that the webhook would ignore are reported as invalid. */
+/** Reads each key of the ConfigMap as a minimum policy. Keys that the webhook would ignore are reported as invalid. */
 export function readMinimumKeys(object: ParsedObject, lines: readonly string[]): MinimumKey[] {
   return ['data', 'binaryData'].flatMap((field) => {
     const data = at(object.value, field);
@@ -37,7 +37,7 @@ export function readMinimumKeys(object: ParsedObject, lines: readonly string[]):
 
 function rejectKey(key: string, why: string, content: PolicyContent, line = 1): PolicyContent {
   const isKnown = MINIMUM_KEYS.some((known) => known === key);
-  // An invalid policy already has its own problems to report.
+  // If the policy is invalid, its validation errors already explain the problem.
   if (isKnown && content.accepted === undefined) return content;
   const problem = documentProblem(line, {
     code: isKnown ? 'TooLarge' : 'UnknownField',
@@ -47,7 +47,7 @@ function rejectKey(key: string, why: string, content: PolicyContent, line = 1): 
   return { ...markInvalid([problem], content), problems: [problem, ...content.problems] };
 }
 
-/** Reads either a policy file as a single minimum, or a ConfigMap manifest as one minimum per key. */
+/** Reads minimum policies from a file, which is either a single policy or a ConfigMap manifest with one policy per key. */
 export function readMinimumFile(text: string): { minimums: Minimum[]; problems: readonly Problem[] } {
   const keys = readObjects(text)
     .filter(({ value }) => isMinimumObject(value))

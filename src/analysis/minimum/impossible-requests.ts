@@ -10,7 +10,7 @@ import type { GroupResources } from '../../policy/types.ts';
 import { isValidResource, toMatchable, NAMELESS_VERBS, WELL_FORMED_RESOURCE } from '../lint/matchable.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 
-/** Writes to read-only URLs. `/debug` is not listed, because `PUT /debug/flags/v` changes the API server's log verbosity. */
+/** The write requests to read-only URLs. `/debug` is not listed, because `PUT /debug/flags/v` changes the API server's log verbosity. */
 const WRITES_TO_READ_ONLY_URLS: RequestPattern = {
   verbs: HTTP_METHODS.filter((method) => method !== 'get' && method !== 'head'),
   nonResourceURLs: [
@@ -31,8 +31,8 @@ const MISSING_NAMESPACE: RequestPattern = {
 };
 
 /**
- * Selects requests that match both rules but that no API server would serve. The search only uses the result to skip requests, so adding a
- * pattern here can never cause the webhook to deny a policy.
+ * Selects requests that match both rules but that no API server would serve. The search skips these requests. Adding a pattern here can
+ * therefore only hide a violation, and can never cause the webhook to deny a policy.
  */
 export function findImpossibleRequests(
   requirement: RequestPattern = {},
@@ -42,7 +42,7 @@ export function findImpossibleRequests(
   const namespaces = [requirement, rule].flatMap((source) => source.namespaces ?? []);
   const patterns: RequestPattern[] = [
     WRITES_TO_READ_ONLY_URLS,
-    // If a requirement lists specific URLs, they may belong to another server, whose supported methods are unknown.
+    // If a requirement lists specific URLs, they may belong to another server, which may support other methods.
     ...(requirement.nonResourceURLs?.some((url) => url !== '*') ? [] : [URL_MUTATIONS]),
     ...(namespaces.includes('') ? [MISSING_NAMESPACE] : []),
     { namespaces: namespaces.filter((name) => name.includes('*')) },
@@ -68,7 +68,7 @@ function selectNamedObjects({ group = '', resources = [], resourceNames = [] }: 
   return entry.resources.length > 0 && entry.resourceNames.length > 0 ? [entry] : [];
 }
 
-/** Selects resources that are clearly wrong, such as `secret` or core `deployments`. Other unknown names may just be new resources. */
+/** Selects resources that are clearly wrong, such as `secret` or `deployments` in the core group. Other unknown names may just be new. */
 function selectWrongResources({ group = '', resources = [] }: GroupResources): GroupResources[] {
   if (toMatchable({ level: '', resources: [{ group }] }) === undefined) return [{ group }];
   const wrong = resources.filter((written) => {

@@ -4,7 +4,7 @@ import { toMatchable } from '../lint/matchable.ts';
 import { RequestSpace } from '../request-space/space.ts';
 import type { Minimum } from './minimum.ts';
 
-/** Describes the requirements that have no effect, because they match no request or are shadowed by a rule that requires less. */
+/** Describes the requirements that have no effect, because they never match a request or are shadowed by a less strict rule. */
 export function findIneffectiveRequirements({ policy, reasons }: Minimum): string[] {
   const { rules = [] } = policy;
   const space = new RequestSpace(policy, undefined, toMatchable);

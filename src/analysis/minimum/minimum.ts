@@ -4,14 +4,14 @@ import type { AuditPolicy } from '../../policy/types.ts';
 import { cutString, printableLine } from '../../text/escape.ts';
 
 /**
- * The baseline that every policy must record. A minimum is itself a policy: the first matching rule sets the required level. Requests that
- * match a rule at level None, or no rule at all, are exempt.
+ * A minimum policy defines what every other policy must log. It is written as an audit policy, and the first matching rule sets the
+ * required level. Requests are exempt if they match a rule at level None or do not match any rule.
  */
 export interface Minimum {
   policy: AuditPolicy;
-  /** The comment above each rule, which messages quote as the reason for the requirement. */
+  /** The comment above each rule. Messages quote it as the reason for the requirement. */
   reasons: readonly string[];
-  /** The comment lines at the top of the file, if any. The built-in minimums use them to state the limits of audit logging. */
+  /** The comment lines at the top of the file, if any. In the built-in minimum policies, they explain the limits of audit logging. */
   preamble?: readonly string[];
   /** Whether the minimum comes from the ConfigMap's `warn` key. */
   isWarning?: boolean;
@@ -44,13 +44,13 @@ export function toMinimum(content: PolicyContent, text: string): Minimum | undef
   return { policy: content.accepted.policy, reasons, ...(preamble.length > 0 && { preamble }) };
 }
 
-/** The keys that are read from the platform's minimum ConfigMap. */
+/** The keys that are read from the ConfigMap that holds the platform's minimum policies. */
 export const MINIMUM_KEYS = ['refuse', 'warn'] as const;
-/** A larger minimum would use up too much of the webhook's search budget. */
+/** A minimum policy with more rules would use up too much of the webhook's search budget. */
 const MAX_RULES = 100;
 const MAX_BYTES = 64 * 1024;
 
-/** Reads a key of the minimum ConfigMap as the webhook does. Returns the minimum, or the reason why the key is ignored. */
+/** Parses one ConfigMap key the way the webhook does. Returns the minimum policy, or the reason why the key is ignored. */
 export function readMinimumKey(key: string, text: string): Minimum | string {
   if (!MINIMUM_KEYS.some((known) => known === key)) return 'only the keys "warn" and "refuse" are read';
   if (Buffer.byteLength(text) > MAX_BYTES) return `it is larger than ${MAX_BYTES / 1024} KiB`;

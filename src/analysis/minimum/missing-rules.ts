@@ -6,15 +6,15 @@ import type { RequestPattern } from '../request-space/request-condition.ts';
 import { Solver } from '../request-space/solver.ts';
 import type { Minimum } from './minimum.ts';
 
-/** A rule to insert before the rule that violates a minimum. */
+/** A rule that must be inserted before an existing rule so that the policy meets the minimum. */
 export interface MissingRule {
   level: string;
   conditions: RequestPattern;
-  /** The requirements that this rule satisfies. Empty for an exemption, which logs its requests the same way as the violating rule. */
+  /** The requirements that this rule satisfies. Empty if the rule only keeps exempt requests logged as they were before. */
   reasons: readonly string[];
 }
 
-/** The rule that violates a minimum, and a function for searching the space of possible requests. */
+/** The rule that violates the minimum policy, and a function that searches all possible requests. */
 interface SearchScope {
   rules: readonly PolicyRule[];
   /** The index of the violating rule, or -1 if no rule matches. */
@@ -25,8 +25,9 @@ interface SearchScope {
 }
 
 /**
- * Returns the rules to insert before the policy rule at `index` (-1: no rule). They are copies of the minimum's rules, in order and
- * narrowed to that rule's requests: one for each requirement in `violated`, and one for each exemption that would otherwise be recorded.
+ * Returns the rules to insert before the policy rule at `index` (-1: no rule). Each one is a copy of a rule from the minimum policy,
+ * narrowed to the requests that the rule at `index` matches. The result keeps the original order, and has one rule for each requirement in
+ * `violated` and one for each exemption whose requests would otherwise be logged.
  */
 export function findMissingRules(
   { policy: { rules: requirements = [] }, reasons }: Minimum,
@@ -64,7 +65,7 @@ export function findMissingRules(
     const exempt = narrowToRequests(scope, requirement, (accounts) =>
       higher.some((later) => isDecided(i, accounts, later)),
     );
-    // An exemption must not capture requests that later rules in the policy currently handle.
+    // A rule that is inserted for an exemption must not capture requests that later rules currently handle.
     const groups = exempt?.userGroups?.filter((group) => isWithinOwnGroups(scope, group));
     if (exempt === undefined || groups?.length === 0 || violated.includes(i)) return [];
     const level = rules[index]?.level ?? 'None';
@@ -94,9 +95,9 @@ function narrowToRequests(
 }
 
 /**
- * Chooses the groups for a new rule, which cannot require membership in two groups at once. The requirement's groups are the default,
- * although they capture requests from later rules. The violating rule's groups are used instead if a later rule logs more or drops exempt
- * requests.
+ * Chooses the groups for a new rule, since a rule cannot require membership in two groups at once. By default it uses the requirement's
+ * groups, even though the new rule then captures requests from later rules. It uses the violating rule's groups instead if a later rule
+ * logs more detail or drops exempt requests.
  */
 function chooseGroups(
   scope: SearchScope,

@@ -2,7 +2,7 @@ const HEADER = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:';
 const DISCLAIMER = '# An aid, not the opinion of an assessor. Read it, and adapt it to your platform.';
 const WRITES = '[create, update, patch, delete, deletecollection]';
 
-/** The built-in minimums, keyed by the name that `generate` accepts. The comment above each requirement starts with its control number. */
+/** The built-in minimum policies, keyed by their name in `generate`. Each requirement's comment starts with its control number. */
 export const STANDARD_MINIMUMS: ReadonlyMap<string, string> = new Map([
   [
     'minimum-cis',

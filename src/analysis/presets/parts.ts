@@ -103,7 +103,7 @@ export function dropInternalTraffic(): CommentedRule[] {
   ];
 }
 
-/** The subset of `dropInternalTraffic` that is still needed when a policy drops all reads. */
+/** The rules from `dropInternalTraffic` that are still needed if a policy already drops all reads. */
 export function dropInternalWrites(): CommentedRule[] {
   return dropInternalTraffic().filter(({ rule }) => rule.verbs?.some((verb) => WRITES.includes(verb)));
 }

@@ -4,7 +4,7 @@ import type { AuditPolicy, PolicyRule } from '../../policy/types.ts';
 export interface CommentedRule {
   why: string;
   rule: PolicyRule;
-  /** Whether the RequestReceived stage is recorded too. By default, each request has one event. */
+  /** Whether the RequestReceived stage is also recorded. By default, each request produces a single event. */
   hasTwoEvents?: boolean;
 }
 
@@ -13,7 +13,7 @@ export interface PresetPolicy {
 }
 
 export interface PresetParameters {
-  /** API groups whose bodies are safe to record. "" is the core group. */
+  /** The API groups whose request and response bodies are safe to record. "" is the core group. */
   knownApis: readonly string[];
   /** The names of user groups, exactly as the API server's authenticator reports them. */
   groups: readonly string[];

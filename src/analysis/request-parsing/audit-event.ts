@@ -13,9 +13,10 @@ export interface EventRequest {
  * Reconstructs the request that the audit rules saw. Rules see the authenticated user rather than the impersonated user, and no user if
  * authentication failed.
  *
- * The object is taken from the URI, or from the objectRef if the URI is missing or is not a resource. kube-apiserver adds names from the
- * body to the objectRef after evaluating the policy (`LogRequestObject` in k8s.io/apiserver, pkg/audit/request.go), so no rule saw the name
- * of a create. A list or watch has no body, so its name, which comes from a valid field selector, is taken from the objectRef.
+ * The object is taken from the URI, or from the objectRef if the URI is missing or is not a resource. kube-apiserver copies names from the
+ * body to the objectRef only after evaluating the policy (`LogRequestObject` in k8s.io/apiserver, pkg/audit/request.go), so rules never see
+ * the name in a create request. A list or watch has no body, so its name can only come from a valid field selector and is taken from the
+ * objectRef.
  */
 export function toEventRequest(event: JsonObject): EventRequest {
   const verb = readString(event, 'verb');
@@ -64,7 +65,7 @@ function readObjectRef(verb: string, path: string, reference: JsonObject): Reque
   };
 }
 
-/** Also reads `audit.k8s.io/v1alpha1`, where apiVersion includes the group. */
+/** Returns the API group. Also supports `audit.k8s.io/v1alpha1` events, where apiVersion includes the group. */
 function readGroup(reference: JsonObject): string {
   const version = readString(reference, 'apiVersion');
   const slash = version.indexOf('/');
@@ -75,7 +76,7 @@ function hasNameInBody(verb: string, subresource: string): boolean {
   return verb === 'create' && subresource === '';
 }
 
-/** Whether the URI conflicts with the objectRef. Missing values are ignored, as the API server may add them and collectors strip them. */
+/** Whether the URI conflicts with the objectRef. Ignores missing values, as the API server can add values and collectors drop some. */
 function contradicts(target: RequestTarget, reference: JsonObject): boolean {
   return (
     areDifferent(target.resource, readString(reference, 'resource')) ||

@@ -77,7 +77,7 @@ export const COMMANDS: Readonly<Record<string, Command>> = {
     line.args[0] === 'dump' ? dump(line) : [step(line, 'list', collection('services', 'kube-system'))],
 };
 
-/** kubectl commands that do not send any API requests themselves. */
+/** The kubectl commands that do not send any API requests themselves. */
 export const COMMANDS_WITHOUT_REQUESTS: readonly string[] = [
   'config',
   'completion',
@@ -333,7 +333,7 @@ function auth(line: KubectlCommand): Step[] {
   throw new UnclearRequest(`unknown command: kubectl auth ${what ?? ''}. Use can-i, reconcile or whoami`);
 }
 
-/** Handles `auth reconcile`, which ignores all objects but roles and their bindings. */
+/** Handles `auth reconcile`, which only processes roles and role bindings. */
 function reconcileRbac(line: KubectlCommand): Step[] {
   if (!line.flags.has('filename') && !line.flags.has('kustomize'))
     throw new UnclearRequest('kubectl auth reconcile needs the roles and bindings. Name them by -f FILE');
@@ -345,7 +345,7 @@ function reconcileRbac(line: KubectlCommand): Step[] {
     const ensuresNamespace = object.resource.isNamespaced && line.flags.get('dry-run')?.at(-1) !== 'client';
     return [
       readObject,
-      // The roleRef of a binding is immutable.
+      // A binding's roleRef is immutable, so kubectl deletes the binding in order to change it.
       ...(isBinding
         ? [step(line, 'delete', object, { note: 'if the binding references another role' })]
         : []),

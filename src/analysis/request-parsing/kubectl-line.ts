@@ -4,7 +4,7 @@ export interface KubectlLine {
   command: string;
   /** The positional arguments after the command, excluding anything after `--`. */
   args: readonly string[];
-  /** Flag values by long name. A boolean flag has the value "true". */
+  /** The flag values, keyed by long name. A boolean flag has the value "true". */
   flags: ReadonlyMap<string, readonly string[]>;
 }
 

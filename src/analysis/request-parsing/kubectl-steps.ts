@@ -81,7 +81,7 @@ function resolveNamespace({ flags }: KubectlLine, { resource, name, namespace }:
 
 export interface Step {
   target: RequestTarget;
-  /** False for requests that only prepare for the main request or wait for its result. */
+  /** False for supporting requests, which prepare for the main request or wait for its result. */
   isMain: boolean;
   /** The condition under which kubectl sends the request. Omitted if the request is always sent. */
   note?: string;
@@ -89,7 +89,7 @@ export interface Step {
 
 export interface KubectlCommand extends KubectlLine {
   objects?: readonly ManifestObject[];
-  /** The API group of a resource that is not in the built-in table. */
+  /** The API group to use for a resource that this tool does not know. */
   apiGroup?: string;
 }
 
@@ -123,7 +123,7 @@ export function step(
     name: verb === 'create' && subresource === '' ? '' : name,
     isResourceRequest: true,
   };
-  // A request for the collection of Namespaces has an empty namespace attribute, unlike a request for a single Namespace.
+  // A request for all Namespaces has an empty namespace attribute, unlike a request for a single Namespace.
   if (isCollectionRequest(verb, subresource) && !resource.isNamespaced) attributes.namespace = '';
   return {
     target: { ...attributes, path: toRequestPath(attributes) },

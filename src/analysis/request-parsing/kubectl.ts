@@ -49,7 +49,7 @@ function findCommand(word: string): (typeof COMMANDS)[string] | undefined {
   return Object.hasOwn(COMMANDS, word) ? COMMANDS[word] : undefined;
 }
 
-/** Returns the `-f` files for the caller to read. With `--raw`, no files are needed. */
+/** Returns the files passed with `-f`, which the caller must read. The list is empty if `--raw` is set. */
 export function listManifestFiles(line: readonly string[]): readonly string[] {
   const { flags } = parse(line);
   return flags.has('raw') ? [] : (flags.get('filename') ?? []);

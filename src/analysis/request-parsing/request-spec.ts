@@ -15,10 +15,10 @@ import { formatList } from '../../text/format.ts';
 
 /** A request as the user describes it in flags or in a test file. */
 export interface RequestSpec {
-  /** The user name. The default is a placeholder that no rule references. */
+  /** The user name. Defaults to a placeholder name that no rule mentions. */
   user?: string;
   groups?: readonly string[];
-  /** Whether authentication failed, so that the request has no user and no groups. */
+  /** Whether authentication failed, in which case the request has no user and no groups. */
   noUser?: boolean;
   verb?: string;
   resource?: string;
@@ -30,13 +30,13 @@ export interface RequestSpec {
   url?: string;
 }
 
-/** A parsed request, with notes that explain any surprising differences from what the user described. */
+/** A parsed request, with notes that explain where it differs from what the user might expect. */
 export interface DescribedRequest {
   request: RequestAttributes;
   notes: readonly string[];
 }
 
-/** A note about a request. Each front end appends its own hint on how to supply the value named in `missing`. */
+/** A note about a request. If `missing` is set, each user interface appends a hint on how to supply that value. */
 export interface RequestNote {
   message: string;
   missing?: 'user' | 'apiGroup';

@@ -6,7 +6,7 @@ export const UNAUTHENTICATED = 'system:unauthenticated';
 
 /** The group memberships of a user. */
 export interface Account {
-  /** The groups that the user always belongs to. */
+  /** The groups that the user is always a member of. */
   groups: readonly string[];
   /** Whether the user can also belong to the given group. */
   mayJoin: (group: string) => boolean;
@@ -25,7 +25,7 @@ const KUBERNETES_ACCOUNTS: readonly (readonly [name: RegExp, groups: readonly st
 ];
 /** Groups that only built-in accounts can belong to. */
 const RESERVED_GROUP = /^system:(?:unauthenticated|nodes|serviceaccounts(?::[^:*]+)?|bootstrappers(?::.+)?)$/;
-/** Built-in groups whose members are chosen by an administrator. */
+/** The built-in groups whose members are chosen by an administrator. */
 const OPEN_GROUP = /^(?:system:(?:authenticated|masters|monitoring)|kubeadm:cluster-admins)$/;
 /** Additional groups that built-in accounts may belong to. EKS, for example, adds its nodes to extra groups. */
 const EXTRA_GROUPS: readonly (readonly [name: RegExp, groups: RegExp])[] = [
@@ -47,7 +47,7 @@ export type AccountField = 'users' | 'userGroups';
 
 /**
  * Suggests the correct name and field for a built-in name that is misspelled or in the wrong field. Components such as
- * `system:kube-scheduler` are accepted in both fields, because some distributions have groups with these names.
+ * `system:kube-scheduler` are accepted in both `users` and `userGroups`, because some distributions have groups with these names.
  */
 export function suggestAccount(
   field: AccountField,
@@ -65,7 +65,7 @@ export function suggestAccount(
 
 /** Matches abbreviated ServiceAccount names such as `kube-system/coredns` and `kube-system:coredns`. */
 const SHORT_ACCOUNT_NAME = /^(?:([a-z0-9-]+)\/|(default|kube-[a-z-]+):)?([a-z0-9.-]+)$/;
-/** Names that almost always refer to ServiceAccounts. `cluster-autoscaler` is excluded because it is a user on GKE. */
+/** Matches names that almost always refer to ServiceAccounts. `cluster-autoscaler` is excluded because it is a user on GKE. */
 const TYPICAL_SERVICE_ACCOUNT = /^(?:default|coredns|.+-(?:controller|operator|provisioner|collector))$/;
 const COMPONENT = /^kube-(?:proxy|scheduler|controller-manager)$/;
 
@@ -79,8 +79,9 @@ export function suggestFullName(user: string): string | undefined {
 }
 
 /**
- * Returns a user's groups, or undefined if the name is impossible. Ordinary users can be in any unreserved group. Unknown `system:` names
- * count as ordinary users, because distributions add accounts (`system:k3s-controller`) and groups (k0s: `system:kube-scheduler`).
+ * Returns a user's groups, or undefined if no user can have this name. Ordinary users can be in any group that is not reserved. Unknown
+ * `system:` names count as ordinary users, because distributions add their own accounts (`system:k3s-controller`) and groups
+ * (`system:kube-scheduler` in k0s).
  */
 export function findAccount(user: string): Account | undefined {
   const account = KUBERNETES_ACCOUNTS.find(([name]) => name.test(user));

@@ -10,8 +10,9 @@ import {
 } from './request-condition.ts';
 
 /**
- * Intersects two patterns into the conditions of one rule, or returns undefined if they are disjoint. A rule cannot require two groups, so
- * if neither group list contains the other, the groups of `inner` are used and the result matches more requests.
+ * Combines two patterns into one that matches their intersection, or returns undefined if they are disjoint. A rule cannot require two
+ * groups at once. If neither group list contains the other, the groups of `inner` are used, so the result is broader than the true
+ * intersection.
  */
 export function narrowPattern(outer: RequestPattern, inner: RequestPattern): RequestPattern | undefined {
   const [first, other] = [compileCondition(outer), compileCondition(inner)];

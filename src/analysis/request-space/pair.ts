@@ -3,7 +3,7 @@ import type { AuditPolicy } from '../../policy/types.ts';
 import { type RequestCondition, selectConditions, type RequestPattern } from './request-condition.ts';
 import { findFirst, Solver, type Answer, type WorkLimits } from './solver.ts';
 
-/** A request that first matches rule `a` in policy A and rule `b` in policy B. An index of -1 means that no rule matches. */
+/** A request whose first matching rule is `a` in policy A and `b` in policy B. An index of -1 means that no rule matches. */
 export interface Overlap {
   a: number;
   b: number;
@@ -13,14 +13,14 @@ export interface Overlap {
 export interface OverlapResult {
   /** One request for each pair of rules that overlap, sorted by `a`, then by `b`; -1 comes last. */
   found: readonly Overlap[];
-  /** Rule pairs whose search hit the work limit. An entry without `b` covers all relevant pairs with `a` that are not in `found`. */
+  /** The rule pairs whose search hit the work limit. If `b` is omitted, the entry applies to all relevant pairs with `a` not in `found`. */
   undecided: readonly { a: number; b?: number }[];
 }
 
 export interface OverlapQuery {
   /** Limits the search to certain pairs of rules. By default, all pairs are searched. */
   isRelevant?: (a: number, b: number) => boolean;
-  /** Limits the requests that are searched for a pair. By default, all requests are searched. */
+  /** Restricts which requests are searched for a given pair of rules. By default, all requests are searched. */
   within?: (a: number, b: number) => Limits | undefined;
 }
 
@@ -38,7 +38,7 @@ interface DecidingRule {
   before: readonly RequestCondition[];
 }
 
-/** Like `RequestSpace`, but for two policies: finds requests by the rule that they match in each. Queries share one work limit. */
+/** Like `RequestSpace`, but finds requests by the rule that they match in each of two policies. All queries share one work limit. */
 export class PolicyPair {
   readonly #solver: Solver;
   readonly #a: readonly DecidingRule[];
@@ -56,7 +56,7 @@ export class PolicyPair {
     const found: Overlap[] = [];
     const undecided: { a: number; b?: number }[] = [];
     for (const a of this.#a) {
-      // Count irrelevant pairs as work too, because two huge policies have too many pairs to visit.
+      // Irrelevant pairs also count toward the work limit, because two huge policies have too many pairs to visit.
       this.#solver.spend(this.#b.length);
       for (const b of this.#b) {
         if (this.#solver.isExhausted) {
@@ -90,7 +90,7 @@ export class PolicyPair {
     );
   }
 
-  /** Finds a request that satisfies `within` and first matches rule `a` in policy A and rule `b` in policy B. */
+  /** Finds a request that satisfies `within` and whose first matching rule is `a` in policy A and `b` in policy B. */
   findBetween(a: number, b: number, within: Limits): Answer<Overlap> {
     const [first, other] = [this.#a.find(({ rule }) => rule === a), this.#b.find(({ rule }) => rule === b)];
     return first && other && this.#findOverlap(first, other, within);

@@ -2,10 +2,10 @@ import type { RequestAttributes } from '../../policy/evaluate.ts';
 import { ALL_VERBS, KNOWN_RESOURCES } from '../../policy/kubernetes-api.ts';
 import { isCollectionRequest, toRequestPath } from '../../policy/request-path.ts';
 
-/** A placeholder for any value that no rule references. A policy can never contain this character, because it cannot be rendered. */
+/** A placeholder for any value that no rule mentions. This character is not printable, so it can never appear in a policy. */
 export const OTHER = '\uFFFF';
 
-/** Replacements for `OTHER`, most familiar first. */
+/** The example values that replace `OTHER`, most familiar first. */
 const EXAMPLE_VALUES = {
   verb: ALL_VERBS,
   apiGroup: ['example.com', 'other'],

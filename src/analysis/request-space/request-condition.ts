@@ -19,7 +19,7 @@ export interface RequestCondition {
   targets: readonly ResourceTarget[];
   /** The number of values in each of the pattern's lists, used to estimate the cost of a search. */
   sizes: readonly number[];
-  /** Matchers for target, namespace, verb and user. A request must pass all four. */
+  /** The matchers for the target, namespace, verb and user. A request must satisfy all four. */
   parts: readonly RequestMatcher[];
 }
 
@@ -54,7 +54,7 @@ export function selectConditions(rules: readonly RequestCondition[], rule: numbe
   };
 }
 
-/** Like the evaluator, ignores the resourceNames of an entry that has no resources. */
+/** Ignores resourceNames in an entry that has no resources, as policy evaluation does. */
 function toTargets({ group = '', resources = [], resourceNames = [] }: GroupResources): ResourceTarget[] {
   const apiGroup = group === '*' ? {} : { apiGroup: group };
   if (resources.length === 0) return [apiGroup];
@@ -64,7 +64,7 @@ function toTargets({ group = '', resources = [], resourceNames = [] }: GroupReso
     .map((target) => ({ ...apiGroup, ...target, ...names }));
 }
 
-/** Resource and subresource names cannot contain `/`, so a string with two slashes matches nothing. */
+/** Resource and subresource names cannot contain `/`, so a string with two slashes never matches. */
 function parseResource(text: string): ResourceTarget[] {
   if (text === '*') return [{}];
   const [resource = '', subresource, ...more] = text.split('/');

@@ -22,15 +22,16 @@ export interface WorkLimits {
 type Choice = Partial<RequestAttributes>;
 export type Answer<Found = RequestAttributes> = Found | undefined | 'undecided';
 
-/** The work limit for making an example readable. */
+/** The maximum number of search steps to spend on making an example request readable. */
 const MAX_COSMETIC_STEPS = 50_000;
-/** The minimum number of steps charged for a query. */
+/** The minimum number of steps that each query counts toward the work limit. */
 const MIN_STEPS = 20;
 const EMPTY_REQUEST: RequestAttributes = { ...NO_USER, ...urlTarget('', '') };
 
 /**
- * Finds a request that matches all of the required conditions and none of the excluded ones. Rules can only match values that they list, so
- * an unlisted value is the best way to avoid them. It is therefore enough to try the required values, and `OTHER` for unconstrained fields.
+ * Finds a request that matches all of the required conditions and none of the excluded ones. A rule can only match values that it lists, so
+ * an unlisted value is the best way to avoid the excluded conditions. It is therefore enough to try the required values, plus `OTHER` for
+ * unconstrained fields.
  */
 export class Solver {
   readonly #maxPerQuestion: number;
@@ -48,7 +49,7 @@ export class Solver {
     return this.#leftInTotal < 0;
   }
 
-  /** Charges steps against the work limit, and returns false once the limit is reached. */
+  /** Counts steps toward the work limit, and returns false once the limit is reached. */
   spend(steps: number): boolean {
     this.#left -= steps;
     this.#leftInTotal -= steps;
@@ -61,7 +62,7 @@ export class Solver {
     return condition;
   }
 
-  /** Finds a request whose verb is supported by its resource, and fills it in with readable example values. */
+  /** Finds a request with a verb that the resource supports, and replaces placeholders with readable example values. */
   find(required: readonly RequestCondition[], excluded: readonly RequestCondition[]): Answer {
     const found = this.findAny(required, excluded);
     if (typeof found !== 'object') return found;
@@ -108,7 +109,7 @@ export class Solver {
     const verbs = (verb === undefined ? (intersectLists(lists('verbs')) ?? [OTHER]) : [verb]).map((name) => ({
       verb: name,
     }));
-    // Check these lists first, because most rule pairs differ in one of them and the candidate users are the slowest to compute.
+    // Check these lists first. Most rule pairs differ in one of them, which avoids the slow step of computing candidate users.
     if (namespaces.length === 0 || verbs.length === 0 || generateTargets(required).next().done)
       return undefined;
     const choices = [namespaces, verbs, listRequesters(required)];
@@ -188,7 +189,7 @@ function* generateTargets(required: readonly RequestCondition[]): Generator<Choi
   }
 }
 
-/** Returns candidate users, each with the fewest groups that satisfy the conditions. The request without a user comes last. */
+/** Returns the candidate users, each with the fewest groups that satisfy the conditions. The "no user" candidate comes last. */
 function listRequesters(required: readonly RequestCondition[]): Choice[] {
   const patterns = required.map(({ pattern }) => pattern);
   const lists = patterns.flatMap(({ userGroups = [] }) => (userGroups.length > 0 ? [userGroups] : []));

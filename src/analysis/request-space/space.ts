@@ -10,7 +10,7 @@ import {
 } from './request-condition.ts';
 import { Solver, type Answer, type WorkLimits } from './solver.ts';
 
-/** This pattern matches no request, because no resource name contains two slashes. */
+/** This pattern never matches, because a resource name cannot contain two slashes. */
 export const MATCH_NOTHING: RequestPattern = { resources: [{ resources: ['//'] }] };
 
 const REQUESTERS = { anybody: [], loggedIn: [compileCondition({ userGroups: [AUTHENTICATED] })] };
@@ -29,7 +29,7 @@ export type Reachability =
   | { state: 'reachable' | 'undecided' }
   /** `coveredBy` is a minimal set of earlier rules that together match all of the rule's requests. */
   | { state: 'unreachable'; coveredBy: readonly number[] }
-  /** The rule would match no request even if it came first. */
+  /** The rule would not match any request, even if it came first. */
   | { state: 'empty' };
 
 /** Answers queries about all possible requests, even unrealistic ones. Answers are exact, or 'undecided' if the work limit is hit. */
@@ -39,7 +39,7 @@ export class RequestSpace {
   readonly #solver: Solver;
   readonly #reach = new Map<string, Reachability>();
 
-  /** @param toMatchable strips the values that no request can have from a rule, and returns undefined if nothing is left */
+  /** @param toMatchable removes the values that can never match from a rule, and returns undefined if nothing is left */
   constructor(
     { rules = [] }: AuditPolicy,
     bounds: WorkLimits = {},
@@ -69,7 +69,7 @@ export class RequestSpace {
       : { state: 'unreachable', coveredBy: this.#minimizeCover(own, used) };
   }
 
-  /** Finds a request that matches the pattern, matches nothing in `except`, and is decided by the given rule (-1: no rule). */
+  /** Finds a request that is handled by the given rule (-1: no rule) and matches `pattern` but none of the patterns in `except`. */
   findRequest(
     rule: number,
     pattern: RequestPattern,

@@ -112,9 +112,9 @@ const BLOCKED_OUTLOOKS: ReadonlySet<ClusterImpact['outlook']> = new Set(['refuse
 interface Forecast {
   impacts: ClusterImpact[];
   references: ReferenceChange[];
-  /** The number of policies in the input files that are invalid or whose update the API server would reject. */
+  /** The number of policies in the input files that are invalid or that the API server would refuse to update. */
   invalid: number;
-  /** A hint about other namespaces, if the selected namespace has no clusters. */
+  /** If the selected namespace has no clusters, this hint suggests other namespaces. */
   hint: string;
 }
 

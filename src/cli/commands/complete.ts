@@ -21,7 +21,7 @@ interface Completion {
   description?: string;
 }
 
-/** Completions for commands whose arguments are not files. */
+/** The argument completions for commands that do not take file names. */
 const ARGUMENTS: ReadonlyMap<string, readonly Completion[]> = new Map([
   [
     'generate',

@@ -113,7 +113,7 @@ function writePolicy(
     return EXIT.problems;
   }
   const { yaml, policy } = accepted;
-  // Unsafe characters can only be escaped inside quoted strings, so serialize the policy again if its YAML contains any.
+  // Unsafe characters can only be escaped inside quoted strings, so reserialize the policy if it contains such characters.
   io.out(
     isPrintable(yaml) ? yaml : toYaml([{ apiVersion: POLICY_API_VERSION, kind: POLICY_KIND, ...policy }]),
   );
@@ -205,7 +205,7 @@ function renderCluster(
   };
 }
 
-/** Input files have no managed fields, so assume that the operator has long owned any reference to its ConfigMap. */
+/** Input files lack managed fields. If the values reference the operator's ConfigMap, assume that the operator set them long ago. */
 function withAssumedOwner(
   { name, namespace }: ClusterDeployment,
   found: HelmRelease = readHelmRelease({ metadata: { name, namespace } }),

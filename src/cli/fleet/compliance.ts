@@ -25,7 +25,7 @@ export interface RequirementResult {
   result: ComplianceResult;
   /** The number of clusters that are known to meet the requirement. */
   kept: number;
-  /** The time (RFC 3339) since which all compliant clusters have run their current policy. Null if unknown for any of them. */
+  /** The time (RFC 3339) since which all compliant clusters have run their current policy. Null if any cluster's time is unknown. */
   since: string | null;
   findings: Finding[];
 }
@@ -99,7 +99,7 @@ export type ComplianceSummary = { result: ComplianceResult; clusters: number } &
   number
 >;
 
-/** Counts each cluster once, under its worst result. */
+/** Counts the clusters by result. Each cluster is counted once, using its worst result. */
 export function summarizeCompliance(
   requirements: readonly RequirementResult[],
   clusters: number,

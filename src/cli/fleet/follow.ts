@@ -4,7 +4,7 @@ import { Reflectors } from '../../operator/controllers/reflectors.ts';
 import { mapObservedKinds } from '../../operator/controllers/watched-kinds.ts';
 import type { Fleet } from './read-fleet.ts';
 
-/** Changes come in bursts: a rollout touches several objects of each cluster. */
+/** Watch events arrive in bursts, because a rollout updates several objects for each cluster. */
 const DEBOUNCE_MS = 300;
 const SYNC_POLL_MS = 50;
 const RETRY_MS = 5000;
@@ -17,7 +17,7 @@ export interface NamespacedName {
 }
 
 /**
- * Keeps a fleet up to date until `signal` is aborted, and reports the items that are new or have changed.
+ * Keeps the cached fleet objects up to date until `signal` is aborted, and reports the items that are new or have changed.
  * @param known the items that were already reported
  * @param onChange receives the changed items, followed by the full list
  */
@@ -53,7 +53,7 @@ export async function follow<T extends NamespacedName>(
       before = items;
       if (changed.length > 0 || isSmaller) onChange(changed, items);
     } catch (error) {
-      // API errors are retried, just as the watches retry them.
+      // Retry after an API error, as the watches do.
       if (!isKubeError(error)) throw error;
       await session.clock.sleep(RETRY_MS, signal).catch(() => undefined);
       continue;
@@ -66,7 +66,7 @@ export async function follow<T extends NamespacedName>(
   await watching;
 }
 
-/** Waits for the caches of all readable kinds to sync, so that a current HelmRelease is never evaluated against a stale Cluster. */
+/** Waits until the cache of every readable kind has synced, so that an up-to-date HelmRelease is never paired with a stale Cluster. */
 async function waitForInitialSync(fleet: Fleet, signal: AbortSignal): Promise<void> {
   const skipped = [...fleet.notServed, ...fleet.unreadable];
   const isPending = (): boolean =>

@@ -20,17 +20,17 @@ export interface ClusterImpact {
   /** The short hashes of the deployed and the desired policy, or null if there is no such policy. */
   inPlace: string | null;
   wanted: string | null;
-  /** The condition reason if something prevents the change, otherwise null. */
+  /** If something blocks the change, this is the reason from the status condition. Otherwise it is null. */
   reason: string | null;
   message: string;
-  /** The objects that the forecast depends on but that could not be read. */
+  /** The objects that are needed for the forecast but could not be read. */
   unread: readonly OptionalInput[];
 }
 
 export interface ForecastOptions {
   settings: PlanSettings;
   isReferencePruned: boolean;
-  /** True if the input files change the cluster's policy or its reference, in which case KCM would update a cluster that it manages. */
+  /** True if the input files change the cluster's policy or policy reference. If KCM manages the cluster, KCM would then update it. */
   isChanged: boolean;
 }
 
@@ -87,7 +87,7 @@ function forecastEffect(
   return { outlook, willRoll, reason, message: needsWarning ? `${description} ${warning}` : description };
 }
 
-/** A delayed change may keep the existing condition. To find the reason for the delay, plan again without that condition. */
+/** The plan for a delayed change may keep the existing condition, so plan again without that condition to find the cause of the delay. */
 function planWithReason(cluster: Assessment): Plan {
   const plan = planAssessedCluster(cluster);
   if (plan.heldBy === undefined) return plan;
@@ -124,11 +124,11 @@ const DEFAULT_MESSAGES: Partial<Record<PlanEffect, string>> = {
   observer: 'KCM writes the audit policy of this cluster. The operator would only report.',
 };
 
-/** A forecast that includes the risk to etcd, as printed by `diff -o json`. */
+/** A forecast that includes the risk of etcd losing quorum, as printed by `diff -o json`. */
 export interface EditImpact extends ClusterImpact {
   /** The number of control-plane nodes, or null if unknown. */
   nodes: number | null;
-  /** True if the control plane would roll and etcd could lose quorum, because it has one node or an even number of nodes. */
+  /** True if a rollout would occur and could cost etcd its quorum, because the control plane has one node or an even number of nodes. */
   isRisky: boolean;
 }
 

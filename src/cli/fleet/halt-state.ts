@@ -11,13 +11,13 @@ import type { Fleet } from './read-fleet.ts';
 /** A halted rollout, as printed by `-o json`. */
 export interface HaltState {
   hash: string;
-  /** Null if the halt was written by version 0.1.0, which did not record a timestamp. */
+  /** Null if the halt was recorded by operator version 0.1.0, which did not store a timestamp. */
   since: string | null;
-  /** The policies that currently render to the halted revision. */
+  /** The policies whose current content matches the halted revision. */
   policies: readonly NamespacedName[];
-  /** Null if only a copy of the halt was found, because the broken cluster's namespace was deleted or was not read. */
+  /** The cluster that the revision broke. Null if its namespace was deleted or not read, so that only a copy of the halt was found. */
   broke: (NamespacedName & { error: string }) | null;
-  /** `repair` if the broken cluster still has the revision, `changeNow` if another cluster is waiting for the revision, else `removal`. */
+  /** `repair` if the broken cluster still has the revision, `changeNow` if another cluster is waiting for it, otherwise `removal`. */
   endsBy: 'repair' | 'changeNow' | 'removal';
   /** The command that ends the halt. Null if `endsBy` is `repair`. */
   command: string | null;
@@ -39,7 +39,7 @@ export async function listHalts(
   return Promise.all(halts);
 }
 
-/** Groups halts by timestamp, which a copy shares with its original. With `--rollout-scope=namespace`, there can be several originals. */
+/** Groups halts by timestamp, since a copy keeps the original's timestamp. `--rollout-scope=namespace` allows several originals. */
 function findHalts(copies: readonly StoredRevision[]): Halt[] {
   const ends = copies.filter(({ haltEndedMs }) => haltEndedMs !== undefined);
   const byTime = Map.groupBy(copies, ({ halt }) => halt?.sinceMs);
@@ -86,8 +86,8 @@ async function findRemedy(
 }
 
 /**
- * The command leaves the broke-at annotation in place, which ends the halt and its copies in other namespaces. It also removes the canary
- * annotation, because deleting the broken cluster would otherwise leave the other clusters waiting with `CanaryDeleted`.
+ * The command keeps the broke-at annotation, which ends the halt both here and in the namespaces that it was copied to. The command also
+ * removes the canary annotation. Otherwise, deleting the broken cluster would leave the other clusters waiting with `CanaryDeleted`.
  */
 function formatRemovalCommand({ cache }: Fleet, sha256: string, { cluster, namespace }: Halt): string {
   const name = revisionName(sha256);

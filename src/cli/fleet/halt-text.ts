@@ -8,8 +8,8 @@ import type { HaltState } from './halt-state.ts';
 const MAX_NAMED_POLICIES = 3;
 
 /**
- * Describes each halt and how to end it. A halted revision that is no longer used by any policy does not block anything, so it only gets a
- * short note.
+ * Describes each halted rollout and how to resume it. A halted revision that is no longer used by any policy does not block anything, so it
+ * only gets a short note.
  * @param hasMessages whether the cluster messages are printed next. They already contain the change-now command.
  */
 export function formatHalts(
@@ -62,7 +62,7 @@ function formatSince({ since }: HaltState): string {
   return since === null ? '' : ` since ${formatTime(Date.parse(since))}`;
 }
 
-/** A tenant may have written the halt message. Replace double quotes so that it cannot be mistaken for a suggested command. */
+/** The halt message may come from a tenant. Replace its double quotes so that it cannot be mistaken for a suggested command. */
 function replaceQuotes(text: string): string {
   return text.replaceAll('"', "'");
 }

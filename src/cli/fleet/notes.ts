@@ -5,7 +5,7 @@ import { FAILED_STATE, formatState } from '../../operator/plan/status/state-name
 import { count, formatList } from '../../text/format.ts';
 import { wrap } from '../output/wrap.ts';
 
-/** Clusters with the same policy in one of these states usually have the same root cause, so only the first message is printed. */
+/** Clusters that share a policy and one of these states usually have the same root cause, so only the first message is printed. */
 const SHARED_CAUSE_STATES: ReadonlySet<string> = new Set([
   ...([
     'CanaryDeleted',
@@ -59,7 +59,7 @@ export function formatNotes(
   return notes.map((note) => wrap(note, '  ')).join('');
 }
 
-/** A cluster whose Helm values have no policy gets a separate note, because it is not being audited while it waits. */
+/** A waiting cluster is not audited if its Helm values do not contain a policy, so such a cluster gets a separate note. */
 function identifyCause({ helmRelease, message, policy, state, wave }: ClusterState): string {
   if (!SHARED_CAUSE_STATES.has(state)) return message;
   return JSON.stringify([policy, Boolean(helmRelease?.hash), state === 'ChangeQueued' ? wave : 0]);

@@ -28,12 +28,12 @@ export interface ChangedReference {
   to: ResolvedReference | undefined;
 }
 
-/** Describes what applying the input files changes in a fleet. */
+/** Describes how applying the input files would change a fleet. */
 export interface Overlay {
-  /** The keys of the policies whose update the API server would reject because the spec is immutable. They are left unchanged. */
+  /** The keys of the policies that the API server would refuse to update because their spec is immutable. They are left unchanged. */
   rejected: ReadonlySet<string>;
   references: readonly ChangedReference[];
-  /** The keys of the clusters whose reference or policy content changes. */
+  /** The keys of the clusters whose policy reference or policy content changes. */
   changed: ReadonlySet<string>;
 }
 

@@ -14,7 +14,7 @@ export const COLUMN_GAP = 2;
 
 /**
  * Lists the clusters whose rollout has failed, followed by the halted rollouts.
- * @param halts the halts that the user was allowed to read. Other halts are inferred from the state of the clusters.
+ * @param halts the halted rollouts that the user was allowed to read. The others are inferred from the state of the clusters.
  * @param hasMessages whether the cluster messages are printed next. If not, they are included here.
  */
 export function formatFailures(
@@ -40,9 +40,9 @@ export function formatFailures(
 }
 
 /**
- * Formats a heading and a table for each policy, followed by the distinct messages.
- * @param columns the table columns, ending with the state. If the state column does not fit, it is dropped and each message lists its
- * clusters instead.
+ * Formats a heading and a table for each policy, followed by the deduplicated cluster messages.
+ * @param columns the table columns, ending with the state. If the state column does not fit, it is dropped and each message lists the
+ * affected clusters instead.
  */
 export function formatOverview(
   clusters: readonly ClusterState[],
@@ -66,7 +66,7 @@ export function formatOverview(
   return [broken, ...sections, notes].filter((part) => part !== '').join('\n');
 }
 
-/** Sizes the columns for all clusters, so that groups that are printed separately line up. */
+/** Computes the column widths across all clusters, so that the tables of different groups line up. */
 function fitTable(clusters: readonly ClusterState[], columns: readonly Column<ClusterState>[]) {
   const headers = columns.map(({ header }) => header);
   const table = new Table(headers, COLUMN_GAP);

@@ -11,7 +11,7 @@ import type { Observed } from '../../operator/plan/types.ts';
 import { listSelectedKeys, type Fleet } from './read-fleet.ts';
 import { compareByKey, isSelected, type Selection } from './selection.ts';
 
-/** A policy and its cluster counts, as printed by `-o json`. */
+/** A policy and the number of clusters that use it, as printed by `-o json`. */
 export interface PolicyState {
   namespace: string;
   name: string;
@@ -22,7 +22,7 @@ export interface PolicyState {
   rules: number | null;
   /** The number of ClusterDeployments that reference the policy. */
   clusters: number;
-  /** The number of referencing clusters whose ConfigMap and Helm values are up to date. */
+  /** The number of clusters that reference the policy and have an up-to-date ConfigMap and Helm values. */
   clustersInPlace: number;
   propagation: string;
   paused: boolean;
@@ -57,7 +57,7 @@ function withReportedCondition(cluster: Observed): Observed {
   return { ...cluster, deployment: { ...deployment, condition } };
 }
 
-/** KCM ignores the annotations that delay a rollout, so remove them to keep their effect out of the messages. */
+/** KCM ignores the annotations that delay a rollout. Remove them so that the messages do not report a delay. */
 function withoutDelays(policy: ClusterAuditPolicy): ClusterAuditPolicy {
   const copy = { ...policy, soakMs: 0 };
   delete copy.propagation;

@@ -32,7 +32,7 @@ import type { ItemSource } from './show.ts';
 
 const POLL_MS = 2000;
 
-/** Derives cluster states from ClusterDeployments and reports only, because k0rdent's tenant roles cannot list HelmReleases. */
+/** Derives cluster states from only ClusterDeployments and ClusterAuditReports, since k0rdent's tenant roles cannot list HelmReleases. */
 export function createReportSource(
   { client, clock }: Session,
   selection: Selection,

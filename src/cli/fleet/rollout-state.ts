@@ -12,7 +12,9 @@ export interface RolloutState {
   /** The number of clusters that reference the policy. `done` counts those that have finished the rollout. */
   clusters: number;
   done: number;
-  /** The earliest wave that is still rolling out or soaking, or else the earliest unfinished wave. Null if all clusters are done. */
+  /**
+   * The earliest wave that is still rolling out or soaking, falling back to the earliest unfinished wave. Null if all clusters are done.
+   */
   wave: number | null;
   lastWave: number | null;
   /** The clusters that block the others or need manual action, most severe first. */
@@ -59,7 +61,7 @@ function getRolloutStatus({ changes: [last], ok, state }: ClusterState): string 
 
 function listBlockers(open: readonly ClusterState[]): RolloutState['heldUpBy'] {
   const hasBroken = open.some(({ state }) => state === FAILED_STATE);
-  // Halted clusters wait for the broken cluster. If the broken cluster is not in this group, they need manual action.
+  // Halted clusters wait for the cluster whose rollout failed. If that cluster is not in this group, they need manual action.
   const waitsForOthers = ({ state }: ClusterState) =>
     state === HALTED ? hasBroken : QUEUED_STATES.includes(state);
   return open

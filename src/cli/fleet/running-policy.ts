@@ -25,13 +25,13 @@ export interface RunningPolicy {
   evidence: 'confirmed' | 'unconfirmed' | 'unknown' | 'none' | 'noLog';
   /** Sorted newest first. There is more than one hash during a rollout. */
   hashes: string[];
-  /** When the operator confirmed the newest revision on all nodes (RFC 3339). */
+  /** The time (RFC 3339) at which the operator confirmed that all nodes were running the newest revision. */
   since: string | null;
   /** Empty if all nodes run the referenced policy. */
   note: string;
 }
 
-/** The current state of the control plane. The rollout record does not reflect changes that others have made since. */
+/** The current state of the control plane. The rollout-state annotation does not reflect later changes made by others. */
 export interface NodeStatus {
   nodes: 'current' | 'outdated' | 'unseen';
   hasLog: boolean;
@@ -57,7 +57,7 @@ function readNodeStatus(observed: Observed | undefined): NodeStatus {
   };
 }
 
-/** Determines which revisions a cluster is running. `recorded` is the latest entry in the cluster's stored rollout record. */
+/** Determines which policy revisions a cluster is running. `recorded` is the latest entry in the cluster's stored rollout history. */
 export function determineRunningPolicy(
   cluster: ClusterState,
   status: NodeStatus,
@@ -89,7 +89,7 @@ export function determineRunningPolicy(
   if (configMap?.hash !== hash || changes[0]?.hash !== hash)
     return running('unknown', 'its ConfigMap and its HelmRelease values disagree');
   if (policy === null) return running('none', `its policy is being removed (${state})`);
-  // During a rollout, a node may be running the last fully rolled out revision or any later one.
+  // During a rollout, a node may be running the revision from the last completed rollout or any later revision.
   const last = changes.findIndex((change) => isFinished(change.state));
   const hashes = [...new Set(changes.slice(0, last < 0 ? undefined : last + 1).map((each) => each.hash))];
   const policies = hashes.filter((each) => each !== NO_POLICY);
@@ -108,7 +108,7 @@ export function determineRunningPolicy(
   if (rolledOut !== 'yes') return running('confirmed', `its rollout has not finished (${state})`, hashes);
   if (status.nodes === 'outdated')
     return running('unknown', 'not all its nodes have the current spec of the control plane', hashes);
-  // In observer mode, the operator misses rollouts that happen while it is down, so the entry may belong to an earlier rollout.
+  // If KCM manages the cluster, a rollout can happen while the operator is down, so the stored entry may be for an earlier rollout.
   const isRecorded = mode === 'writer' && recorded?.hash === hash && recorded.state === 'done';
   const note =
     delivered === true

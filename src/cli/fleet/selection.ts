@@ -43,7 +43,7 @@ export async function selectClusters(
     });
 }
 
-/** Returns the selected HelmReleases that installed a cluster but do not have a ClusterDeployment. */
+/** Returns the selected HelmReleases that have a Cluster API Cluster but no ClusterDeployment. */
 export function selectOrphans({ cache }: Fleet, selection: Selection): ClusterState[] {
   // A label selector only applies to ClusterDeployments.
   if (selection.selector !== undefined) return [];
@@ -65,7 +65,7 @@ export function compareByKey(a: { key: string }, b: { key: string }): number {
   return a.key < b.key ? -1 : 1;
 }
 
-/** If nothing matches in the selected namespace, suggests other namespaces with matching objects, provided the user can list them. */
+/** If nothing matches in the selected namespace, suggests other namespaces that have matches, provided the user can list them. */
 export async function suggestOtherNamespaces(
   { client }: Session,
   kind: Resource,

@@ -145,12 +145,12 @@ export async function withSession<T>(
   }
 }
 
-/** Resolves the API server as kubectl does. @throws UsageError if the kubeconfig or a file that it references is unreadable */
+/** Finds the API server in the same way as kubectl. @throws UsageError if the kubeconfig or a file that it references is unreadable */
 export async function connect(
   { kubeconfig, context, ...overrides }: KubeconfigOptions & ConfigOverrides,
   { env }: Pick<Io, 'env'>,
 ): Promise<Connection> {
-  // Imported lazily, because kubeconfig support loads the heaviest modules and `--help` does not need them.
+  // Import lazily, because the kubeconfig modules are the slowest to load and `--help` does not need them.
   const { KubeConfigError, loadConnection } = await import('../../framework/kube/kubeconfig.ts');
   try {
     const connection = loadConnection({ path: kubeconfig, context, env, overrides });
@@ -162,7 +162,7 @@ export async function connect(
   }
 }
 
-/** Fails only if a credential file is unreadable or an exec plugin is denied. Other errors may be transient and are retried later. */
+/** Throws only if a credential file is unreadable or an exec plugin is not allowed. Other errors may be transient and are retried later. */
 async function requireCredentials(connection: Connection): Promise<void> {
   try {
     await connection.credentials(false);

@@ -6,13 +6,13 @@ export interface LintedPolicy {
   policy: CheckedPolicy;
   /** Sorted by severity, then by position in the file. */
   findings: readonly Finding[];
-  /** Findings suppressed by a `lint-ignore` comment. */
+  /** The findings that were suppressed by a `lint-ignore` comment. */
   ignored: readonly IgnoredFinding[];
-  /** IDs of the lint rules that reached their work limit before finishing. */
+  /** The IDs of the lint rules that reached their work limit before finishing. */
   undecided: readonly string[];
 }
 
-/** Lints all policies in one input. Findings about suppression comments, which apply to the whole input, go to the first policy. */
+/** Lints all policies in one input. Suppression comments apply to the whole input, so findings about them go to the first policy. */
 export function lintInput(policies: readonly CheckedPolicy[], options: LintOptions): LintedPolicy[] {
   const results = policies.map((policy) =>
     lintPolicy(policy, { ...options, validateOnly: policy.isMinimum === true }),
@@ -27,7 +27,7 @@ export function lintInput(policies: readonly CheckedPolicy[], options: LintOptio
   const unsuppressed = new Set(suppressed.findings);
   const known = new Set(all);
   const commentFindings = suppressed.findings.filter((finding) => !known.has(finding));
-  // A patched policy shares its source lines and most findings with its base, so report each finding only once.
+  // A patched policy has the same source lines as its base and repeats most of the base's findings. Report each finding only once.
   const reported = new Set<string>();
   const isNew = ({ patchedBy }: CheckedPolicy, { id, position, message }: Finding): boolean => {
     const key = JSON.stringify([id, position, message]);

@@ -38,7 +38,7 @@ export function qualifyObject(
 ): unknown {
   const fail = (problem: string) =>
     new UsageError(`${formatLocation(source, object)}: this ${kind} has ${problem}.`);
-  // For a policy, a missing apiVersion is reported along with its other problems.
+  // If a ClusterAuditPolicy is missing its apiVersion, that is reported later, together with the policy's other problems.
   if (kind !== 'ClusterAuditPolicy' && !getString(object.value, 'apiVersion')) throw fail('no apiVersion');
   const name = at(object.value, 'metadata', 'name');
   if (name === undefined || name === null || name === '') throw fail('no metadata.name');

@@ -27,12 +27,12 @@ interface ResourceId {
   namespace: string;
 }
 
-/** A ClusterAuditPolicy as it passes through the layers of an overlay. */
+/** A ClusterAuditPolicy as it passes through the layers of a kustomize overlay. */
 interface Resource {
   /** Undefined if a patch has deleted the object. */
   object: TracedValue<Input> | undefined;
   id: ResourceId;
-  /** A patch may also target the object by the name or namespace that it had in a base. */
+  /** The object's earlier names and namespaces. A patch can still target the object by the ones that it had in a base. */
   formerIds: readonly ResourceId[];
   patches: readonly Patch[];
   /** Explains why the result of the patches cannot be computed. */
@@ -50,14 +50,14 @@ export interface PatchedPolicy extends ResourceId {
 export interface Overlays {
   /** The kustomizations and patch files, which must not be treated as policy files. */
   files: ReadonlySet<Input>;
-  /** The patches in the inputs that target a policy. */
+  /** The patches from the input files that target a policy. */
   patches: readonly Patch[];
   policies: readonly PatchedPolicy[];
   /** A message for each patch whose result cannot be computed. */
   skipped: readonly string[];
 }
 
-/** Finds the kustomize patches in the inputs that target a policy, and applies them. The bases do not have to be among the inputs. */
+/** Finds and applies the kustomize patches that target a policy. The patches come from the inputs, but their bases may be elsewhere. */
 export async function readOverlays(inputs: readonly Input[]): Promise<Overlays> {
   const reader = new KustomizationReader(inputs);
   const kustomizations = await reader.findNearInputs();
@@ -108,7 +108,7 @@ function isPolicyPatch({ object, target }: Patch): boolean {
   );
 }
 
-/** A patch that contains rules can be checked without its base, because its rules replace the base's rules. */
+/** A patch that contains rules can be checked without its base, because it replaces all the rules in the base. */
 function resolveWithoutBase(patch: Patch): Resource {
   const { value } = patch.object;
   const resource = { object: undefined, id: readId(value), formerIds: [], patches: [] };
@@ -127,7 +127,7 @@ function resolvePaths({ value, folder }: Kustomization, ...fields: string[]): st
   return entries.filter((entry) => typeof entry === 'string').map((entry) => resolvePath(folder, entry));
 }
 
-/** Returns the policies that a kustomization includes, before its own patches are applied. */
+/** Returns the policies that a kustomization includes, without applying that kustomization's patches. */
 async function buildResources(kustomization: Kustomization, build: BuildContext): Promise<Resource[]> {
   const resources: Resource[] = [];
   for (const path of resolvePaths(kustomization, 'resources', 'bases')) {
@@ -253,8 +253,8 @@ function applyPatch(resource: Resource, patch: Patch): Resource {
 }
 
 /**
- * Reads a merged policy. All positions must refer to the same file, so prefer a file that contains an error. Otherwise, use the last file
- * that set the rules, because its comments can suppress findings.
+ * Reads a merged policy. All positions must refer to a single file, so choose one that contains an error. If there is none, choose the last
+ * file that set the rules, because comments in that file can suppress findings.
  */
 function readMergedPolicy(object: TracedValue<Input>): Pick<PatchedPolicy, 'source' | 'content'> {
   const spec = at(toPlainValue(object), 'spec');

@@ -25,7 +25,7 @@ export interface RequestInput {
   isMain: boolean;
   /** The condition under which kubectl sends the request, if it is not always sent. */
   when?: string;
-  /** The level and stage of the source audit event. Undefined if they are unknown or the request is ambiguous. */
+  /** The level and stage of the audit event that the request came from. Undefined if they are unknown or the request is ambiguous. */
   recorded?: { level: string; stage: string };
   /** The ID shared by all events of the same request. */
   auditID?: string;
@@ -43,7 +43,8 @@ export function readSpecRequest(spec: RequestSpec): RequestInputs {
 }
 
 /**
- * Returns the requests that a kubectl command would send as the user in `spec`. Reads the command's `-f` files but does not run kubectl.
+ * Returns the requests that a kubectl command would send when run by the user in `spec`. Reads the command's `-f` files but does not run
+ * kubectl.
  * @throws UnclearRequest, or UsageError if a file cannot be read
  */
 export async function readKubectlRequests(
@@ -83,7 +84,7 @@ function readManifestObjects(inputs: readonly Input[]): ManifestObject[] {
   );
 }
 
-/** Larger logs should be summarized with `simulate` instead. */
+/** Logs with more events than this should be summarized with `simulate` instead. */
 const MAX_EVENTS = 100;
 
 /** Reads the requests from the audit events in a log. Throws a UsageError if the log contains no events. */

@@ -65,7 +65,7 @@ function parseVerbs(text: string, before?: readonly string[]): string[] {
 
 const TIMESTAMP = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(:\d\d)?(\.\d+)?)?(?:Z| UTC|([+-]\d\d:\d\d))?$/;
 
-/** Returns the first and last millisecond of the given day, minute or second. A duration is interpreted as a time in the past. */
+/** Returns the first and last millisecond of the given day, minute or second. A duration such as `1h` means that long ago. */
 function parseTime(text: string): { firstMs: number; lastMs: number } {
   const agoMs = parseGoDuration(text.replace(/^(\d+)d/, (_, days: string) => `${Number(days) * 24}h`));
   if (agoMs !== undefined) return { firstMs: Date.now() - agoMs, lastMs: Date.now() - agoMs };

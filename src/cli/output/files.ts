@@ -25,7 +25,7 @@ export async function writeFiles(folder: string, files: readonly OutputFile[]): 
       await writeFile(file, text);
     }
     for (const { path } of files) await mkdir(join(folder, path[0]), { recursive: true });
-    // Check all targets first, so that a folder with the same name as a target cannot cause a failure after some files were renamed.
+    // Check that none of the targets is a folder first. Otherwise a rename could fail after other files have already been replaced.
     for (const { path } of files) await requireNotFolder(join(folder, ...path));
     for (const { path } of files) await rename(join(temporary, ...path), join(folder, ...path));
   } catch (error) {

@@ -56,7 +56,7 @@ export function wrapInManifest(text: string, locate: Locate, metadata: ManifestN
     .join('');
 }
 
-/** Updates the schema comment. Otherwise an editor would validate the manifest against the policy file schema. */
+/** Updates the comment that sets the YAML schema. Otherwise an editor would validate the manifest as a policy file. */
 function withManifestSchema(comment: string): string {
   return comment.replace(
     'audit.k8s.io/policy_v1.json',

@@ -9,7 +9,7 @@ const MAX_FLOW_LENGTH = 70;
 export interface Comments {
   /** The comment at the top of the document. */
   heading: string;
-  /** One comment per rule. */
+  /** The comments to place above the rules, one per rule. */
   comments: readonly Pick<CommentedRule, 'why'>[];
 }
 

@@ -8,7 +8,7 @@ const EXCERPT_COLUMNS = 100;
 const LEAD_CHARACTERS = 50;
 const TAB = '    ';
 const LINE_BREAK = /\r\n|\r|\n/;
-/** Limits the problems shown per file. A higher count indicates a repeated mistake or malicious input. */
+/** The maximum number of problems shown per file. More than this suggests a repeated mistake or malicious input. */
 const MAX_SHOWN = 100;
 
 /** Formats each problem as `file:line:column: error: …`, followed by the source line and a caret. */

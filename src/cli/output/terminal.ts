@@ -20,7 +20,7 @@ export function printableYaml(yaml: string): string {
   );
 }
 
-/** Matches table cells that indicate a failure, the failure symbol, and the `error` severity of a problem. */
+/** Matches the table cells that indicate a failure, as well as the failure symbol and the `error` severity label. */
 const FAILURE_WORDS =
   /(?<=^| {2})(?:False|RolloutFailed|NotConsumed|not enforced)(?= {2}|$)|✗|(?<=\d: )error(?=: )/gm;
 

@@ -6,7 +6,7 @@ export const MAX_COLUMNS = 80;
 /** Matches a quoted command in a message. Users copy these commands, so they are never truncated or wrapped. */
 const COMMAND = /("kubectl [^"]*")/;
 
-/** Wraps a string at spaces, or a list at item boundaries. Continuation lines start with `indent`. */
+/** Wraps text. A string is broken at spaces, and a list is broken between items. Continuation lines start with `indent`. */
 export function wrap(text: string | readonly string[], indent = ''): string {
   const lines: string[] = [];
   for (const part of typeof text === 'string' ? splitWords(text) : text.map(printableLine)) {

@@ -5,12 +5,12 @@ export function toYaml(objects: readonly object[]): string {
   return objects.map((object) => stringifyYaml(createDocument(object))).join('---\n');
 }
 
-/** kubectl parses YAML 1.1, where an unquoted hash such as 0b110101 would be read as a number. */
+/** Uses YAML 1.1 because kubectl does. In that version, an unquoted hash such as 0b110101 would be parsed as a number. */
 export function createDocument(object: object): Document {
   return new Document(object, { version: '1.1' });
 }
 
-/** Quotes and escapes strings that contain control characters, so that values are preserved but a terminal does not interpret them. */
+/** Quotes and escapes strings that contain control characters. This preserves the values and stops a terminal from interpreting them. */
 export function stringifyYaml(document: Document, options: ToStringOptions = {}): string {
   visit(document, {
     Scalar(_, scalar) {

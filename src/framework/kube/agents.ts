@@ -42,7 +42,7 @@ export class AgentCache {
   }
 
   /**
-   * @param rejected if set, the server rejected these agents' credentials, so they are reloaded
+   * @param rejected the agents whose credentials the server rejected, if any. Passing them forces a reload.
    * @throws KubeError Network if no credentials are available
    */
   get(rejected?: HttpAgents): HttpAgents | Promise<HttpAgents> {

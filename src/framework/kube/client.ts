@@ -104,7 +104,7 @@ export class KubeClient {
 
   /**
    * Creates an object. `name` must match the name (or generateName) and namespace in the object's metadata.
-   * @throws KubeError such as AlreadyExists, Invalid or Forbidden (exceeded quota, terminating namespace)
+   * @throws KubeError such as AlreadyExists, Invalid or Forbidden (the quota is exceeded or the namespace is terminating)
    */
   create(
     resource: Resource,

@@ -1,7 +1,7 @@
 import { getList, getNumber, getString } from '../../api/json.ts';
 import type { RetryClass } from '../runtime/retry.ts';
 
-/** Error codes that callers can match on. The last four mean that no usable response was received. */
+/** The error codes that callers can check for. The last four mean that no usable response was received. */
 export type KubeErrorCode =
   | 'BadRequest' // 400
   | 'Unauthorized' // 401
@@ -25,7 +25,7 @@ export type KubeErrorCode =
 /** Classifies error codes by how the failure can be resolved. The class determines the retry policy. */
 export type KubeErrorClass = 'terminal' | 'wait' | 'conflict' | 'transient' | 'permission' | 'aborted';
 
-/** An entry of `details.causes` in a Status, which explains why a field was rejected or who owns it. */
+/** An entry in the `details.causes` list of a Status. It explains why a field was rejected, or which manager owns the field. */
 export interface StatusCause {
   readonly reason: string;
   readonly field: string;
@@ -54,13 +54,13 @@ const MAX_MESSAGE_LENGTH = 1024;
 // Field conflicts and missing permissions need manual action, so frequent retries would only add noise.
 const FIELD_CONFLICT_RETRY_MS = 300_000;
 const WAIT_RETRY_MS = 60_000;
-// Retry 403 errors sooner, because a freshly started API server returns them until its RBAC informers have synced.
+// Retry 403 errors sooner, because a freshly started API server returns 403 until its RBAC informers have synced.
 // https://github.com/kubernetes/kubernetes/issues/121635
 const PERMISSION_RETRY_MS = 30_000;
 
 /**
- * A failed request to the Kubernetes API. The message is a truncated copy of the server's. It never contains headers or bodies, so it is
- * safe to log and display. `retry` is the retry policy for controllers (see runtime/retry.ts).
+ * The error for a failed Kubernetes API request. Its message is the server's message, truncated, and never contains headers or bodies, so
+ * it is safe to log and display. `retry` is the retry policy for controllers (see runtime/retry.ts).
  */
 export class KubeError extends Error {
   override readonly name = 'KubeError';
@@ -114,7 +114,7 @@ export function errorFromStatus(status: number, body: unknown, retryAfterMs?: nu
 }
 
 /**
- * The API server returns a generic 500 for an object that is too large for etcd. Only the message shows that retrying is pointless.
+ * The API server returns a generic 500 for an object that is too large for etcd, so the case can only be detected from the message.
  * https://github.com/kubernetes/apiserver/blob/24a394e516bfda066d7e2221d7d92c052de27c54/pkg/endpoints/handlers/responsewriters/status.go#L61
  */
 function isTooLargeForStorage(status: number, message: string): boolean {

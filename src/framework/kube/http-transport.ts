@@ -23,7 +23,7 @@ export interface HttpTransportOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly userAgent: string;
-  /** The maximum number of concurrent requests, excluding streams. Each uses its own keep-alive connection. Defaults to 32. */
+  /** The maximum number of concurrent requests, excluding streams. Each request uses a separate keep-alive connection. Defaults to 32. */
   readonly maxInFlight?: number | undefined;
   /** Overrides the timeout of all requests except streams. If unset, each request uses its own timeout, which defaults to 30 seconds. */
   readonly timeoutMs?: number | undefined;
@@ -55,8 +55,8 @@ const STREAM_HEAD_TIMEOUT_MS = 60_000;
 
 /**
  * Sends requests with the built-in Node.js HTTP client, which is the fastest option (see docs/performance.md). Compression is disabled,
- * because the API server's CPU is the bottleneck and gzip would cost more than it saves. There is no client-side rate limit either, because
- * the API server enforces its own.
+ * because the API server's CPU is the bottleneck and gzip would cost more than it saves. There is no client-side rate limit, because the
+ * API server already throttles requests.
  */
 export class HttpTransport implements Transport {
   readonly #options: HttpTransportOptions;
@@ -197,7 +197,7 @@ function queryString(query: Query | undefined): string {
   return parameters.size === 0 ? '' : `?${parameters.toString()}`;
 }
 
-/** Makes an abort while waiting fail with the same error as an abort during a request. */
+/** Converts an abort during a wait into the same error that an aborted request throws. */
 async function wrapAbortError<T>(waiting: Promise<T>): Promise<T> {
   try {
     return await waiting;

@@ -161,7 +161,7 @@ function readFile(file: string): KubeConfig {
 function readErrorMessage(error: unknown): string {
   const message = getString(error, 'message');
   if (message !== undefined && getString(error, 'syscall') !== undefined) return message;
-  // Use only the reason. The rest of a YAML error quotes the file, which may contain a private key.
+  // Report only the error's `reason`. The full YAML error quotes the file, which may contain a private key.
   const reason = getString(error, 'reason');
   return reason === undefined ? 'not a kubeconfig' : `invalid YAML: ${reason}`;
 }
@@ -234,7 +234,7 @@ function selectContext(config: KubeConfig, source: KubeConfigSource, description
     // client-node rejects plain HTTP unless TLS verification is disabled.
     // https://github.com/kubernetes-client/javascript/blob/072811b3615b6d97a56448c89f6674574cebd0bb/src/config.ts#L635
     clusters: [cluster.server.startsWith('http:') ? { ...cluster, skipTLSVerify: true } : cluster],
-    // Always set a user, because client-node ignores the CA without one.
+    // Always set a user, because client-node ignores the CA if there is no user.
     // https://github.com/kubernetes-client/javascript/blob/072811b3615b6d97a56448c89f6674574cebd0bb/src/config.ts#L715
     users: [token === undefined ? user : { name: user.name, token }],
     contexts: [{ ...context, user: user.name }],

@@ -5,7 +5,7 @@ import type { ExecCredentialPluginPolicy } from '@kubernetes/client-node/dist/ex
 import { parseAllDocuments } from 'yaml';
 
 const API_GROUP = 'kubectl.config.k8s.io/';
-/** This kuberc version has no credential plugin policy. */
+/** This version of the kuberc format does not support a credential plugin policy. */
 const ALPHA_VERSION = `${API_GROUP}v1alpha1`;
 
 /**

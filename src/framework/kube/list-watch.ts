@@ -10,7 +10,7 @@ import type { ListWatcher, WatchRequest } from '../runtime/list-watcher.ts';
 export function createListWatcher(transport: Transport, resource: Resource, scope: ListScope): ListWatcher {
   const path = collectionPath(resource, scope.namespace);
   return {
-    // The reflector has its own back-off.
+    // The reflector handles retries and back-off itself.
     list: createPageReader(transport, resource, scope, { isRetried: false }),
 
     watch(request: WatchRequest): Promise<void> {

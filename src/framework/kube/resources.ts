@@ -38,7 +38,7 @@ export function objectPath(
 }
 
 function encodeSegment(segment: string): string {
-  // URL parsers resolve dot segments even when they are encoded, so these names would address a different object.
+  // Reject these names, because URL parsers resolve even encoded dot segments and the request would reach a different object.
   if (segment === '' || segment === '.' || segment === '..') {
     throw new RangeError(`API path: "${segment}" is not a valid name`);
   }

@@ -3,7 +3,7 @@ import { at, getList, getString } from '../../api/json.ts';
 import type { Connection, Credentials } from './connection.ts';
 import { KubeError } from './errors.ts';
 
-/** Fields that would let the author of a kubeconfig access this machine or spoof the server. */
+/** The kubeconfig fields that an attacker could use to access this machine or to spoof the server. */
 const FORBIDDEN_FIELDS: Readonly<Record<string, string>> = {
   exec: 'would run a program on this machine',
   'auth-provider': 'could run a program on this machine',
@@ -17,7 +17,7 @@ const FORBIDDEN_FIELDS: Readonly<Record<string, string>> = {
 
 /**
  * Parses an untrusted kubeconfig, such as the one in a cluster's Secret. The kubeconfig must be self-contained.
- * @param source identifies the kubeconfig in error messages, which never quote its content because it holds a private key
+ * @param source identifies the kubeconfig in error messages. Errors never quote the kubeconfig, because it contains a private key.
  * @throws KubeError InvalidResponse
  */
 export function loadSecretConnection(text: string, source: string): Connection {

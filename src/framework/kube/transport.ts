@@ -20,11 +20,11 @@ export interface KubeRequest {
    * Called before each attempt, once the connection is ready. If the guard throws, nothing is sent and the request fails with that error.
    */
   readonly guard?: (() => void) | undefined;
-  /** Set to false to disable the transport's retries (retry-rules.ts) if the caller has its own back-off. */
+  /** Set this to false to disable the transport's retries (retry-rules.ts) when the caller handles retries itself. */
   readonly isRetried?: boolean | undefined;
 }
 
-/** Undefined parameters are omitted. */
+/** The query parameters of a request. Parameters with an undefined value are omitted. */
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
 /** A 2xx response. Any other status is thrown as a `KubeError`. */

@@ -2,13 +2,13 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { once } from 'node:events';
 import { isAborted } from '../runtime/clock.ts';
 
-/** If `host` is unset, the server listens on all interfaces. */
+/** The address that a server listens on. If `host` is unset, the server listens on all interfaces. */
 export interface BindAddress {
   readonly host?: string | undefined;
   readonly port: number;
 }
 
-/** The status defaults to 200, and the content type to plain text. */
+/** The response from a route handler. The status defaults to 200, and the content type defaults to plain text. */
 export interface RouteResponse {
   readonly status?: number;
   readonly contentType?: string;

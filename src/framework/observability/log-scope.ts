@@ -7,7 +7,7 @@ export function withLogFields<T>(fields: object, work: () => T): T {
   return scope.run(fields, work);
 }
 
-/** Returns a fresh object each time, because pino mutates it. */
+/** Returns a new object on each call, because pino mutates the result. */
 export function getLogFields(): object {
   return { ...scope.getStore() };
 }

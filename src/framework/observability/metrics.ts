@@ -5,13 +5,13 @@ import type { ReconcileOutcome } from '../runtime/controller.ts';
 
 /** Provides metric values that are computed at scrape time. */
 export interface MetricSources {
-  /** Returns the number of waiting keys in each work queue. */
+  /** Returns the number of keys waiting in each work queue. */
   queueDepths(): Readonly<Record<string, number>>;
   /** Returns, for each kind, the milliseconds since its watch last received data. */
   watchAges(): ReadonlyMap<string, number>;
   /** Returns the watched namespaces that the operator is not permitted to read. */
   unreadableNamespaces(): readonly string[];
-  /** Returns the number of clusters in each of a fixed set of states. */
+  /** Returns the number of clusters in each state. The set of states is fixed. */
   clusters(): ReadonlyMap<string, number>;
   isLeading(): boolean;
 }
@@ -20,8 +20,8 @@ const RESULTS = { done: 'success', requeued: 'requeued', failed: 'error', aborte
 const DURATION_BUCKETS = [0.01, 0.1, 1, 10, 60];
 
 /**
- * Defines all Prometheus metrics of the process. Labels never identify a cluster or user, and only namespaces from `--watch-namespace`
- * appear in them. This keeps cardinality independent of fleet size and avoids leaking names.
+ * Defines all of the process's Prometheus metrics. Labels never identify a cluster or user, and they only include namespaces from
+ * `--watch-namespace`. This keeps cardinality independent of fleet size and avoids leaking names.
  */
 export class Metrics {
   readonly #registry = new Registry();
@@ -89,7 +89,7 @@ export class Metrics {
     this.#addProcess();
   }
 
-  /** Sets the sources of the scrape-time metrics, which have no samples until this is called. */
+  /** Registers the callbacks for metrics that are computed at scrape time. Those metrics have no samples until this is called. */
   setSources(sources: MetricSources): void {
     this.#sources = sources;
   }

@@ -8,8 +8,8 @@ export interface BackoffOptions {
 }
 
 /**
- * Computes exponential back-off for a loop that retries forever. The n-th delay is a random value between `baseMs * 2^n` and twice that, so
- * loops that failed together do not retry together. Jitter also applies at the maximum delay.
+ * Computes exponential back-off for a loop that retries forever. The n-th delay is a random value between `baseMs * 2^n` and twice that
+ * amount, so loops that fail at the same time retry at different times. Jitter also applies at the maximum delay.
  */
 export class Backoff {
   readonly #clock: Clock;

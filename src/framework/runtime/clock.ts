@@ -14,7 +14,7 @@ export interface Timer {
   cancel(): void;
 }
 
-// Node.js replaces any longer timer delay with 1 ms.
+// The longest delay that Node.js timers support. A longer delay would fire after 1 ms.
 // https://github.com/nodejs/node/blob/95c556f0f46be9b1301c18266952f27cf3916240/doc/api/timers.md#settimeoutcallback-delay-args
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
@@ -53,7 +53,7 @@ export function sleepWithClock(
   });
 }
 
-/** Returns the reason of an aborted signal, always as an Error. */
+/** Returns the signal's abort reason, converted to an Error if necessary. */
 export function abortReason(signal: AbortSignal | undefined): Error {
   const reason: unknown = signal?.reason;
   return reason instanceof Error ? reason : new DOMException('The operation was aborted', 'AbortError');
@@ -71,12 +71,12 @@ export const systemClock: Clock = {
   sleep: (delayMs, signal) => sleepWithClock(systemClock, delayMs, signal),
 };
 
-// Tolerates the one-second resolution of the Date header, plus network latency.
+// This tolerance allows for network latency and for the one-second resolution of the Date header.
 const MAX_SKEW_MS = 3_000;
 
 /**
- * A clock whose wall time follows the API server. Deadlines are measured from timestamps that the server wrote, so local clock skew must
- * not make them expire early. Durations still use the local monotonic clock.
+ * A clock that follows the API server's wall time. Deadlines are measured from server timestamps, so a skewed local clock could make them
+ * expire early. Durations still use the local monotonic clock.
  */
 export class ServerClock implements Clock {
   readonly #base: Clock;
@@ -94,7 +94,7 @@ export class ServerClock implements Clock {
 
   /**
    * Synchronizes with the `Date` header of a response that has just arrived.
-   * @param elapsedMs the time since the request was sent. Slow responses are ignored, because a paused process would read a stale date.
+   * @param elapsedMs the time since the request was sent. Slow responses are ignored, because the date is stale if the process was paused.
    */
   synchronize(date: string, elapsedMs = 0): void {
     if (date === this.#lastDate || elapsedMs > MAX_SKEW_MS) return;
@@ -114,7 +114,7 @@ export class ServerClock implements Clock {
     return this.#base.now() - this.#skewMs - this.#measureJumpMs();
   }
 
-  /** Returns how far the local clock has jumped since the last synchronization, because the next one may be minutes away. */
+  /** Returns how far the local clock has jumped since the last sync. The next sync, which would correct it, may be minutes away. */
   #measureJumpMs(): number {
     if (this.#offsetMs === undefined) return 0;
     const jumpMs = this.#base.now() - this.#base.monotonic() - this.#offsetMs;

@@ -1,12 +1,12 @@
 import { readIdentity } from './object-identity.ts';
 import type { StoreItem } from './store.ts';
 
-/** Accumulates the objects in a list response. Each is converted by `project` on arrival, so the raw JSON can be garbage-collected. */
+/** Accumulates the objects in a list response. `project` converts each object on arrival, so the raw JSON can be garbage-collected. */
 export class Collection<T extends StoreItem> {
   readonly #project: (raw: unknown) => T;
   readonly #hooks: ReflectorHooks | undefined;
   readonly #items = new Map<string, T>();
-  /** Keys of objects that exist but for which `project` threw an error. */
+  /** The keys of objects that exist on the server but were skipped because `project` threw an error. */
   readonly #skipped = new Set<string>();
 
   constructor(project: (raw: unknown) => T, hooks: ReflectorHooks | undefined) {
@@ -63,7 +63,7 @@ export interface SyncInfo {
   readonly items: number;
   readonly durationMs: number;
   readonly by: 'list' | 'watchList';
-  /** True if etcd was restored from a backup, so the list was accepted even though it is older than the store. */
+  /** True if the list was older than the store but was accepted anyway, because etcd had been restored from a backup. */
   readonly isReset: boolean;
 }
 

@@ -20,13 +20,13 @@ export interface ReconcileOutcome {
   readonly key: string;
   readonly durationMs: number;
   readonly outcome: 'done' | 'requeued' | 'failed' | 'aborted';
-  /** The requeue delay that the reconcile requested. Undefined if the reconcile failed or did not request a requeue. */
+  /** The requeue delay returned by the reconcile. Undefined if the reconcile failed or did not ask to be requeued. */
   readonly requeueAfterMs: number | undefined;
 }
 
 export interface ReconcileFailure {
   readonly key: string;
-  /** The original thrown value, so that its stack trace is preserved. */
+  /** The value that was thrown. It is not wrapped, so its stack trace is preserved. */
   readonly error: unknown;
   readonly retry: RetryClass;
   /** Undefined if the key will not be retried. */
@@ -79,7 +79,7 @@ export class Controller {
 
   /**
    * Runs the workers until `signal` is aborted, and resolves once all running reconciles have finished.
-   * @param abortNow aborts running reconciles immediately, for when the process must stop writing
+   * @param abortNow aborts running reconciles immediately. Use it when the process must stop writing.
    */
   async run(signal: AbortSignal, abortNow?: AbortSignal): Promise<void> {
     const { clock, workers, drainTimeoutMs = 10_000 } = this.#options;
@@ -176,6 +176,6 @@ function ignoreErrors(hook: () => void): void {
   try {
     hook();
   } catch {
-    // Errors are reported through the hooks, so a failing hook cannot be reported anywhere.
+    // Ignore the error. Hooks are the only way to report errors, so there is nowhere to report a failing hook.
   }
 }

@@ -21,7 +21,7 @@ export interface EventContent {
   readonly message: string;
 }
 
-/** Writes Events to the API server. The recorder inspects only the HTTP `status` of errors. */
+/** Writes Events to the API server. When a write fails, the recorder only checks the error's HTTP `status`. */
 export interface EventWriter {
   create(namespace: string, event: CoreEvent, signal: AbortSignal): Promise<void>;
   /** Increments the count of an existing Event. Rejects with status 404 if the Event has expired. */

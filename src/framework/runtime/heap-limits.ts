@@ -1,7 +1,7 @@
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
-/** This is several times the memory that all in-flight requests need, so their garbage never reaches the old generation. */
+/** The young generation is several times larger than in-flight requests need, so their garbage never reaches the old generation. */
 export const YOUNG_GENERATION_BYTES = 16 * 2 ** 20;
 
 // Collect the old generation after it has grown by 25%. By default, V8 lets it grow up to fourfold.
@@ -9,12 +9,12 @@ const OLD_GENERATION_GROWTH_PERCENT = 25;
 
 /**
  * Keeps the V8 heap small in a long-running process that allocates a lot but retains little. On a large machine, V8 grows the young
- * generation to 128 MiB of resident memory to save a few collections. `--max-semi-space-size` would cap it, but works only on the command
- * line, which the program does not control. The flags used here work at run time.
+ * generation to 128 MiB of resident memory just to avoid a few collections. `--max-semi-space-size` would cap that growth, but it must be
+ * passed on the command line, which the program does not control. The flags used here can be set at run time.
  */
 export function limitHeap(): void {
   setFlagsFromString(`--heap-growing-percent=${OLD_GENERATION_GROWTH_PERCENT}`);
-  // The image sets a heap limit on the command line, which would override each worker's lower limit. The main heap is unaffected.
+  // Clear the heap limit that the container image sets, because it would override each worker's lower limit. The main heap is unaffected.
   // https://nodejs.org/api/worker_threads.html#new-workerfilename-options
   setFlagsFromString('--max-old-space-size=0');
   let growth = 2;

@@ -11,7 +11,7 @@ export interface LeaderElectorOptions {
   readonly identity: string;
   /** Other replicas may take over the lease after observing no renewal for this long. */
   readonly leaseDurationMs: number;
-  /** The leader stops writing after this long without a renewal. Keep it far enough below `leaseDurationMs` for one write to finish. */
+  /** The leader stops writing if it cannot renew for this long. Leave enough time before `leaseDurationMs` for one write to finish. */
   readonly renewDeadlineMs: number;
   /** The interval between attempts to renew or acquire the lease. */
   readonly retryPeriodMs: number;
@@ -43,9 +43,9 @@ export interface Leadership {
  */
 export class LeaderElector {
   readonly #options: LeaderElectorOptions;
-  /** The last observed lease (undefined if it does not exist), and the monotonic time at which it becomes free. */
+  /** The last observed lease (undefined if it does not exist), and the monotonic time at which another process may acquire it. */
   #observed: { readonly lease: StoredLease | undefined; readonly freeAt: number } | undefined;
-  /** True if the observed lease may be stale, for example after a write that got no response. */
+  /** True if the observed lease may be stale, for example because a write never received a response. */
   #mustRead = true;
   /** True while a write that acquires or renews the lease is still awaiting a response. */
   #isWritePending = false;
@@ -121,7 +121,7 @@ export class LeaderElector {
       try {
         await leases.watch((lease) => {
           const known = this.#observed?.lease;
-          // Ignore watch events that are older than the last read. Only a read may return an older version, as after an etcd restore.
+          // Ignore watch events that are older than the last read. After an etcd restore, the older version is picked up by the next read.
           if (lease && known && isOlder(lease.resourceVersion, known.resourceVersion)) return;
           this.#observe(lease);
           if (this.#isFree()) this.#wake?.();
@@ -203,7 +203,7 @@ export class LeaderElector {
   }
 
   async #acquireIfFree(signal: AbortSignal): Promise<StoredLease | undefined> {
-    // Skip the read if the lease is free or ours, because the API server rejects an update with a stale resourceVersion.
+    // Skip the read if the lease is free or held by this process. That is safe, because an update with a stale resourceVersion fails.
     if (this.#mustRead || !(this.#isHolder() || this.#isFree())) {
       this.#observe(await this.#options.leases.read(signal));
       this.#mustRead = false;
@@ -216,7 +216,7 @@ export class LeaderElector {
     const before = this.#observed?.lease;
     const isMine = this.#isHolder();
     const now = clock.now();
-    // Start the deadline before the request is sent, because other processes cannot observe the renewal any earlier.
+    // Measure the deadline from before the request is sent, because no other process can observe the renewal earlier than that.
     const sentAt = clock.monotonic();
     this.#isWritePending = true;
     const lease = await this.#write(
@@ -265,7 +265,7 @@ export class LeaderElector {
     if (lease !== undefined && lease.resourceVersion === known?.resourceVersion) return;
     const now = this.#options.clock.monotonic();
     if (lease === undefined) {
-      // The lease was deleted, but its holder may not have noticed yet and will recreate it.
+      // The lease was deleted, but its holder may still be running and about to recreate it.
       this.#observed = { lease, freeAt: this.#isHolder() ? now : (this.#observed?.freeAt ?? now) };
       return;
     }

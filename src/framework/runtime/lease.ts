@@ -15,7 +15,7 @@ export interface StoredLease extends LeaseRecord {
   readonly resourceVersion: string;
 }
 
-/** Reads and writes one Lease. The elector inspects only the `status` of errors: 409 for a lost race, and 404 for a missing Lease. */
+/** Reads and writes one Lease. The elector only checks an error's `status`: 409 means a lost race, and 404 means a missing Lease. */
 export interface LeaseClient {
   /** Returns undefined if the lease does not exist. */
   read(signal: AbortSignal): Promise<StoredLease | undefined>;

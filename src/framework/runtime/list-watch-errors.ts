@@ -37,7 +37,7 @@ export function inspectError(error: unknown): ErrorDetails {
   return {
     status,
     isExpired: status === 410 || reason === 'Expired' || reason === 'Gone',
-    // Honour the delay only if the server is overloaded. For other errors, `retryAfterMs` holds the controller's requeue delay.
+    // Use the delay only if the server is overloaded. For other errors, `retryAfterMs` is the controller's requeue delay.
     retryAfterMs: status === 429 || status === 503 ? Math.max(0, readNumber(error, 'retryAfterMs') ?? 0) : 0,
   };
 }

@@ -35,7 +35,7 @@ export interface WatchRequest {
   readonly signal: AbortSignal;
   /** Called when the server accepts the watch. */
   readonly onOpen: () => void;
-  /** Called when bytes arrive, which proves that the connection is alive. */
+  /** Called whenever data arrives, to show that the connection is alive. */
   readonly onBytes: () => void;
   /** Called for each ADDED, MODIFIED, DELETED or BOOKMARK event. */
   readonly onEvent: (type: string, object: unknown) => void;

@@ -22,7 +22,7 @@ export interface EventRecorderOptions {
   readonly instance: string;
   /** The maximum number of distinct queued events. The oldest event is dropped when the queue is full. Defaults to 1000. */
   readonly capacity?: number | undefined;
-  /** While this returns true, events are deferred in favour of more important work, for at most five minutes. */
+  /** While this returns true, sending events is postponed so that more important work can run. The delay is at most five minutes. */
   readonly isBusy?: (() => boolean) | undefined;
   /** How long to keep sending queued events after shutdown begins. Defaults to two seconds. */
   readonly flushTimeoutMs?: number | undefined;
@@ -72,10 +72,10 @@ const MAX_NAME_LENGTH = 253;
 /**
  * Records the Events that `kubectl describe` shows for an object.
  *
- * Events are a controller's least important writes, so `event` never blocks. It passes the event through the correlator and queues it,
- * merging it with an identical queued event. `run` sends the queued events one at a time, and defers them while the process is busy. A new
- * event is created, and a repeated event is patched with a higher count. Transient errors are retried with back-off. An event is dropped
- * and counted if it is rate-limited, overflows the queue, cannot be written, or is still queued after the shutdown flush.
+ * Events are a controller's least important writes, so the `event` method never blocks. It passes the event through the correlator and
+ * queues it, or merges it with an identical queued event. `run` sends the queued events one at a time, and pauses while the process is
+ * busy. The first occurrence creates an Event, and each repeat increments its count. Transient errors are retried with back-off. An event
+ * is dropped and counted if it is rate-limited, overflows the queue, cannot be written, or is still queued after the shutdown flush.
  */
 export class EventRecorder {
   readonly #options: EventRecorderOptions;
@@ -247,7 +247,7 @@ export class EventRecorder {
     };
   }
 
-  /** Generates a unique name from the time, a counter and a random suffix that avoids collisions with other processes. */
+  /** Generates a unique name from the time, a counter and a random suffix. The suffix avoids collisions with other processes. */
   #generateName(object: string, at: number): string {
     this.#serial = (this.#serial + 1) % 0x1000;
     const random = Math.floor(this.#options.random() * 0x10000);

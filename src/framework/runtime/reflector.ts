@@ -46,12 +46,12 @@ const RELIST_INTERVAL_MS = 3_600_000;
  */
 const STALL_TIMEOUT_MS = 150_000;
 const INITIAL_EVENTS_END = 'k8s.io/initial-events-end';
-// If a WatchList goes silent before its initial events have ended, the server has ignored `sendInitialEvents`.
+// If a WatchList is silent for this long before its initial events end, assume that the server ignored `sendInitialEvents`.
 const INITIAL_STALL_TIMEOUT_MS = 30_000;
 const MAX_FAILED_WATCH_LISTS = 2;
-// Relist after this many server errors, because the server may not know the resourceVersion that the watch resumes from.
+// Relist after this many server errors, because the server may not recognize the resourceVersion of the watch.
 const MAX_FAILED_RESUMES = 3;
-// A lagging API server replica eventually catches up. If lists are still stale after both limits, etcd must have been restored.
+// A lagging API server catches up eventually. If lists are still stale after this many attempts and this long, etcd was restored.
 const MIN_STALE_LISTS = 3;
 const MIN_STALE_MS = 30_000;
 
@@ -104,7 +104,7 @@ export class Reflector<T extends StoreItem> {
     return this.#ready.promise;
   }
 
-  /** The monotonic time at which data was last received from the server, if ever. */
+  /** The monotonic time at which data last arrived from the server, or undefined if none has arrived yet. */
   get lastContactAt(): number | undefined {
     return this.#lastContactAt;
   }
@@ -206,7 +206,7 @@ export class Reflector<T extends StoreItem> {
     }
   }
 
-  /** Picks a random watch timeout that does not run past the next relist. */
+  /** Picks a random watch timeout that expires no later than the next relist. */
   #watchTimeoutSeconds(): number {
     const { clock, random } = this.#options;
     const untilRelist = Math.ceil((this.#relistAt - clock.monotonic()) / 1000);
@@ -238,7 +238,7 @@ export class Reflector<T extends StoreItem> {
   }
 
   /**
-   * Detects an etcd restore, which shows up as a list resourceVersion that stays older than the store's.
+   * Detects an etcd restore. After a restore, lists keep returning an older resourceVersion than the store has seen.
    * @returns true if the list must be accepted even though it is older than the store
    * @throws StaleListError if the older version might still come from a lagging replica
    */
@@ -277,7 +277,7 @@ export class Reflector<T extends StoreItem> {
     }
     const resourceVersion = readResourceVersion(object);
     if (resourceVersion === undefined) return;
-    // Do this after the upsert, because the store ignores an uncached object unless it is newer than the last observed version.
+    // Record the version after the upsert, because the store only accepts a new object if it is newer than the recorded version.
     sink.observe(resourceVersion);
     this.#resumeFrom = pickNewer(this.#resumeFrom, resourceVersion);
   }

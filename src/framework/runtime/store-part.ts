@@ -8,7 +8,7 @@ export interface StoreItem {
 }
 
 export interface ReplaceOptions<T extends StoreItem = StoreItem> {
-  /** Keys of listed objects for which `project` threw an error. The store keeps their previous versions. */
+  /** The keys of listed objects that `project` failed to convert. The store keeps the previous versions of these objects. */
   readonly retain?: ReadonlySet<string>;
   /** Accepts the list regardless of its resourceVersion, because etcd was restored from a backup. */
   readonly reset?: boolean;

@@ -10,7 +10,7 @@ export interface StoreChange<T> {
   readonly after: T | undefined;
 }
 
-/** Computes the index values for an item. The result must not depend on anything but the item. */
+/** Computes the index values for an item. The result must depend only on the item. */
 export type Indexer<T> = (item: T) => readonly string[];
 
 /** The read-only view of a store that controllers use. */
@@ -40,12 +40,12 @@ export interface ReadonlyStore<T extends StoreItem> {
  * Caches the last known state of one API collection, by key.
  *
  * An item is never replaced by an older version of itself, and storing the same version again does not notify listeners. A controller can
- * therefore store the response to its own write immediately with `upsert(project(body))`. The next reconcile sees that write, and the
- * resulting watch event does not enqueue anything.
+ * therefore store the response to a write immediately with `upsert(project(body))`. The next reconcile sees that write, and the resulting
+ * watch event does not enqueue anything.
  *
- * A write response can arrive after the watch has reported the object's deletion. It does not resurrect the object, because the store has
- * already observed a later resourceVersion. The controller's own deletions are left to the watch, since delete responses have no
- * resourceVersion.
+ * A write response can arrive after the watch has reported the object's deletion. Such a response does not bring the object back, because
+ * the store has already observed a later resourceVersion. When the controller deletes an object, the store waits for the watch event, since
+ * delete responses have no resourceVersion.
  */
 export class Store<T extends StoreItem> implements ReadonlyStore<T> {
   readonly #items = new Map<string, T>();
@@ -67,8 +67,8 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
   }
 
   /**
-   * Returns the view for a reflector that watches a single namespace. The view tracks its own resourceVersion, and its lists do not affect
-   * other namespaces. A store must be populated either as a whole or through parts, never both.
+   * Returns the view for a reflector that watches a single namespace. Each view has a separate resourceVersion, and relisting one namespace
+   * does not affect the others. A store must be populated either directly or through these views, never both.
    */
   part(namespace: string): StorePart<T> {
     let part = this.#parts.get(namespace);
@@ -130,14 +130,14 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
     return true;
   }
 
-  /** Stores an item even if it is older than the cached version, which is needed after an etcd restore. */
+  /** Stores an item even if it is older than the cached version. This is needed after an etcd restore. */
   restore(item: T): void {
     if (this.#items.get(item.key)?.resourceVersion !== item.resourceVersion) this.#notify([this.#put(item)]);
   }
 
   /**
    * Removes an item, unless the cached version is newer than the deletion.
-   * @param resourceVersion the version from the DELETED event, which is marked as observed
+   * @param resourceVersion the version from the DELETED event. The store records it as observed.
    * @returns whether the store changed
    * @throws AggregateError if any listener throws
    */
@@ -166,8 +166,8 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
   }
 
   /**
-   * Replaces the contents of the store with a full list, and notifies listeners of each change. Items newer than the list come from our own
-   * writes and are kept. A stale list never resurrects deleted items.
+   * Replaces the contents of the store with a full list, and notifies listeners of each change. Cached items that are newer than the list
+   * were written by this process and are kept. A stale list never brings back deleted items.
    * @throws AggregateError if any listener throws
    */
   replaceAll(items: Iterable<T>, resourceVersion: string, options: ReplaceOptions<T> = {}): void {
@@ -198,7 +198,7 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
     this.#resourceVersion = pickNewer(this.#resourceVersion, resourceVersion);
   }
 
-  /** @param seen the latest observed resourceVersion. An uncached item that is not newer than this has been deleted. */
+  /** @param seen the latest observed resourceVersion. If an item is not in the cache and is not newer than this, it was deleted. */
   #isNewer(item: T, seen: string | undefined): boolean {
     const known = this.#items.get(item.key);
     if (known !== undefined) {

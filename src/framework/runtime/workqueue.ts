@@ -31,7 +31,7 @@ export class WorkQueue {
   readonly #onWaited: ((waitedMs: number) => void) | undefined;
   readonly #ready = new ReadyKeys();
   readonly #processing = new Set<string>();
-  // Keys that were added again while they were being processed.
+  // The keys that were added again while they were being processed.
   readonly #dirty = new Set<string>();
   readonly #delayed = new Map<string, DelayedKey>();
   readonly #getters: ((key: string | undefined) => void)[] = [];
@@ -140,7 +140,7 @@ export class WorkQueue {
 
   #startProcessing(key: string): void {
     this.#processing.add(key);
-    // Cancel any scheduled retry. If it fired while the key is being processed, it would run right afterwards and bypass the new back-off.
+    // Cancel any scheduled retry. Otherwise it could fire during processing and requeue the key without waiting for the new back-off.
     const waiting = this.#delayed.get(key);
     if (waiting?.isRetry !== true) return;
     waiting.timer.cancel();
@@ -194,7 +194,7 @@ class ReadyKeys {
   }
 }
 
-/** Computes per-key exponential back-off, with up to 10% jitter to spread out keys that failed together. */
+/** Computes per-key exponential back-off. Up to 10% jitter spreads out the retries of keys that failed at the same time. */
 class KeyBackoff {
   readonly #failures = new Map<string, number>();
   readonly #random: Random;

@@ -49,7 +49,7 @@ export const FIELDS: ReadonlyMap<string, FieldType> = new Map([
 const REQUEST = ',"requestObject":';
 const RESPONSE = ',"responseObject":';
 
-/** Parses a kube-apiserver log line, leaving its bodies unparsed. Returns undefined if `restoreEvent` is needed. Throws on bad JSON. */
+/** Parses a log line except for its bodies. Returns undefined if the event must go through `restoreEvent`. Throws on invalid JSON. */
 export function readEventLine(text: string): EventLine | undefined {
   if (isReformatted(text)) return undefined;
   // One search that starts with a rare letter is faster than two searches that start with a common character.
@@ -90,7 +90,7 @@ function findBodyEnd(text: string, start: number): number {
 }
 
 function parseEventLine(text: string, withoutBodies: string): EventLine | undefined {
-  // kube-apiserver omits missing fields, whereas table exports write null for them, so a null means that the line was converted.
+  // kube-apiserver omits missing fields, but table exports write them as null. A null therefore means that a tool converted the line.
   if (withoutBodies.includes(':null')) return undefined;
   const event: unknown = JSON.parse(withoutBodies);
   if (!isObject(event) || !hasNativeShape(event)) return undefined;
@@ -100,7 +100,7 @@ function parseEventLine(text: string, withoutBodies: string): EventLine | undefi
   return { event, text, bytes: Buffer.byteLength(text) + 1, isBodySkipped: false };
 }
 
-/** Whether a parsed value is a kube-apiserver event with no extra fields. Its formatting may still differ from the original. */
+/** Whether a parsed value is an audit event with no extra fields. The event may still have been reformatted. */
 export function isBareEvent(value: unknown): value is JsonObject {
   if (!isObject(value)) return false;
   const event = { ...value };

@@ -6,7 +6,7 @@ import type { LineSink } from './line-framer.ts';
 const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 
-/** Handles kube-apiserver log lines without parsing them. Each line is passed as the range `start` to `end` in `block`. */
+/** A fast path that skips parsing for kube-apiserver log lines. Each line is passed as the range `start` to `end` in `block`. */
 export interface FastPath {
   /** Returns true if the fast path handled the line, in which case the sink is not called. */
   take(block: Buffer, start: number, end: number, line: number): boolean;

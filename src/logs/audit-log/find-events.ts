@@ -6,7 +6,7 @@ import { identifyOtherFile, type InputHint } from './other-files.ts';
 import { FragmentBuffer, type Source } from './source.ts';
 import { readUnrecognizedText, unwrapItems, unwrapJson, unwrapString } from './unwrappers.ts';
 
-/** Receives the contents of a log. `place` is the position that the caller passed to `EventFinder.read`. */
+/** Receives the events and errors found in a log. `place` is the position that the caller passed to `EventFinder.read`. */
 export interface EventSink<Place> {
   /** @param wrapper the field that the event was unwrapped from, or undefined for a native kube-apiserver line */
   event(event: EventLine, place: Place, wrapper: string | undefined): void;
@@ -17,9 +17,9 @@ export interface EventSink<Place> {
 }
 
 const TOO_LARGE = `the JSON value is larger than ${MAX_VALUE_BYTES / 1024 / 1024} MiB; write one event per line, as jq -c does`;
-/** Computing a hint takes several regex searches, and the first 1,000 lines are enough to identify a file. */
+/** The first 1,000 lines are enough to identify a file. The limit saves time, because each hint takes several regex searches. */
 const MAX_HINTS = 1000;
-/** The `FragmentBuffer` stream that collects multi-line JSON. */
+/** The key under which `FragmentBuffer` collects multi-line JSON. */
 const MULTILINE_JSON = 'JSON';
 /** Matches a line that contains only `{`, `[` or `[{`, with any indentation. */
 const OPENING_LINE = /^\s*(?:\[\s*)?[[{]\s*$/;
@@ -46,7 +46,7 @@ export class EventFinder<Place> {
     this.#sink = sink;
   }
 
-  /** Whether the finder is between values, so that the next line cannot continue an earlier line. */
+  /** Whether the finder is between JSON values. If so, the next line cannot be a continuation of an earlier line. */
   get isIdle(): boolean {
     return this.#wrapped === undefined && !this.#file.fragments.has(MULTILINE_JSON);
   }
@@ -92,7 +92,7 @@ export class EventFinder<Place> {
     const ended = wrapped.add(line, place);
     if (ended === undefined) return;
     const { whole, rest } = ended;
-    // An event that fits on one line was not wrapped. It may be forged, because a client can put an event in its User-Agent header.
+    // Reject an event that fits on one line. It was not wrapped, and a client may have forged it in the User-Agent header.
     const isJoined = wrapped.lines.length > 1 && tryParse(whole) !== undefined;
     if (isJoined && unwrapJson(whole, this.#createSource(wrapped.place))) {
       this.#wrapped = undefined;
@@ -148,7 +148,7 @@ export class EventFinder<Place> {
     this.#previous = text;
     if (!OPENING_LINE.test(text)) return false;
     const indent = text.slice(0, text.search(/\S/));
-    // If the file starts in the middle of an event, an indented bracket may open an array item inside a client-controlled body.
+    // Ignore an indented array item. If the file starts in the middle of an event, the item may be part of a client-controlled body.
     if (indent !== '' && /[[,]\s*$/.test(previous)) return false;
     this.#indent = indent;
     this.#previous = '';

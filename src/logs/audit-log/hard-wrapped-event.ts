@@ -3,7 +3,7 @@ import type { DecodedText } from './json-text.ts';
 /** Limits the amount of text held in memory. Events that users paste from a terminal are shorter than this. */
 const MAX_LENGTH = 1024 * 1024;
 
-/** Matches an optional shell prompt before an event. Quotes are excluded, because kube-apiserver logs quote client-supplied names. */
+/** Matches an optional shell prompt before an event. The prompt cannot contain quotes, as kube-apiserver quotes client-supplied names. */
 const START = /^[^"{]{0,200}(?=\{"kind": ?"Event")/;
 
 interface Line<Place> {
@@ -11,7 +11,7 @@ interface Line<Place> {
   place: Place;
 }
 
-/** Reassembles an event that a terminal hard-wrapped at its width. Each character is scanned only once. */
+/** Reassembles an event that a terminal hard-wrapped across several lines. Each character is scanned only once. */
 export class HardWrappedEvent<Place> {
   readonly place: Place;
   readonly lines: Line<Place>[] = [];

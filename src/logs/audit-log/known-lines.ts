@@ -1,7 +1,7 @@
 import { serializeEvent, type EventLine } from './event-line.ts';
 import { toGoJson } from './json-text.ts';
 
-/** The payload cached for the matching line, and the fields that differ in the new line. */
+/** A cache hit. Contains the cached line's payload, and the audit ID and timestamps of the new line. */
 export interface LineMatch<Payload> {
   payload: Payload;
   auditID: string;
@@ -11,7 +11,7 @@ export interface LineMatch<Payload> {
 
 interface CachedLine<Payload> {
   bytes: DataView;
-  /** For each byte, the class of bytes that a matching line may have at that position, or 0 if the byte must be identical. */
+  /** For each position, the character class that a matching line may have there, or 0 if the byte must be identical. */
   mask: Uint8Array;
   idOffset: number;
   timesOffset: number;
@@ -20,7 +20,7 @@ interface CachedLine<Payload> {
 
 const DIGIT = 1;
 const HEX = 2;
-/** Maps each byte value to a bit mask of its classes. */
+/** Maps each byte value to a bit mask of the character classes that it belongs to. */
 const BYTE_CLASSES = Uint8Array.from({ length: 256 }, (_, byte) => {
   const char = String.fromCharCode(byte);
   return (/\d/.test(char) ? DIGIT : 0) | (/[\da-f]/.test(char) ? HEX : 0);
@@ -48,9 +48,9 @@ const MAX_LINES_PER_HASH = 16;
 const SLOTS = 1 << 16;
 
 /**
- * Recognizes kube-apiserver log lines that differ from an earlier line only in IDs, timestamps, resource versions and digits in bodies.
- * This is true of most lines, which then do not need to be parsed. All other bytes must be identical, so a client cannot pass off one
- * request as another, and every part of the event has the same size.
+ * Recognizes log lines that differ from an earlier line only in IDs, timestamps, resource versions and digits in bodies. Most lines match,
+ * so they do not have to be parsed. All other bytes must be identical. This prevents a client from disguising one request as another, and
+ * guarantees that the parts of both events have the same sizes.
  */
 export class LineCache<Payload> {
   readonly #byHash = new Map<number, CachedLine<Payload>[]>();
@@ -96,7 +96,7 @@ export class LineCache<Payload> {
     this.#byHash.set(hash, [{ ...layout, bytes, payload }, ...others]);
   }
 
-  /** Caching a line costs more than parsing it and some lines never repeat, so only cache on the 4th, 8th, 16th miss and so on. */
+  /** Caching a line costs more than parsing it, and some lines never repeat. Only cache a line after 4, 8, 16, … misses. */
   #isWorthLearning(hash: number): boolean {
     const slot = hash & (SLOTS - 1);
     const misses = this.#missedHashes[slot] === hash ? (this.#misses[slot] ?? 0) + 1 : 1;
@@ -137,7 +137,7 @@ function hashLine(view: DataView, start: number, end: number): number {
 function matchesCachedLine({ bytes, mask }: CachedLine<unknown>, view: DataView, start: number): boolean {
   const { length } = mask;
   for (let at = 0; at < length;) {
-    // Compare eight bytes at a time as doubles. This is safe: only 0 and -0 are equal with different bits, and JSON has no NUL bytes.
+    // Compare eight bytes at a time as doubles. Only 0 and -0 compare equal despite different bits, and JSON never contains NUL bytes.
     while (at + 8 <= length && bytes.getFloat64(at, true) === view.getFloat64(start + at, true)) at += 8;
     for (const stop = Math.min(length, at + 8); at < stop; at++) {
       const byte = view.getUint8(start + at);
@@ -147,7 +147,7 @@ function matchesCachedLine({ bytes, mask }: CachedLine<unknown>, view: DataView,
   return true;
 }
 
-/** Computes which bytes of a Latin-1 line may vary. Returns undefined if the line was reformatted, as its offsets are unreliable. */
+/** Computes which bytes of a Latin-1 line may vary. Returns undefined for a reformatted line, where the offsets would be unreliable. */
 function getLayout(text: string, line: EventLine): Omit<CachedLine<never>, 'bytes' | 'payload'> | undefined {
   const { event, requestObject, responseObject } = line;
   const [, id, query] = HEAD.exec(text)?.indices ?? [];

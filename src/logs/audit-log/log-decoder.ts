@@ -2,7 +2,7 @@ const UTF_16 = new Map([
   ['fffe', 'utf-16le'],
   ['feff', 'utf-16be'],
 ]);
-/** Archive formats that are detected but not supported, with the command that unpacks each one. */
+/** The archive formats that are detected but not supported. Each entry includes the command that unpacks the archive. */
 const ARCHIVES: readonly (readonly [magic: string, at: number, name: string, command: string])[] = [
   ['PK\x03\x04', 0, 'a zip archive', 'unzip -p'],
   ['\xfd7zXZ', 0, 'compressed with xz', 'xz -dc'],

@@ -1,8 +1,8 @@
 /** Real event fields are nested only a few levels deep, and JSON.stringify overflows the stack at a few thousand levels. */
 export const MAX_FIELD_DEPTH = 1000;
 /**
- * Clients control their request bodies, so a lower limit would let them hide a request. This value matches kube-apiserver's own decoder:
- * see `maxNestingDepth` in https://go.dev/src/encoding/json/scanner.go.
+ * The body depth limit matches that of kube-apiserver's decoder: see `maxNestingDepth` in https://go.dev/src/encoding/json/scanner.go. With
+ * a lower limit, a client could hide a request by sending a deeply nested body.
  */
 export const MAX_BODY_DEPTH = 10_000;
 

@@ -11,7 +11,7 @@ export interface InputHint {
   code?: 'policy';
 }
 
-/** Files that users mistake for audit logs. Each entry has a pattern unique to that kind of file, and advice for the user. */
+/** The kinds of files that users mistake for audit logs. Each entry has an identifying pattern and advice for the user. */
 const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string, code?: InputHint['code']])[] = [
   [
     /\bprotoPayload\b/,

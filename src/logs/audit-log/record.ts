@@ -12,7 +12,7 @@ export class EventTooDeep extends Error {
   override readonly name = 'EventTooDeep';
 }
 
-/** Field names keyed by their lowercase form, because Azure tables capitalize column names. */
+/** Maps lowercase field names to their canonical spelling, because Azure tables capitalize column names. */
 const FIELD_NAMES: ReadonlyMap<string, string> = new Map([
   ...[...FIELDS.keys()].map((field) => [field.toLowerCase(), field] as const),
   ['requestreceivedtime', 'requestReceivedTimestamp'],
@@ -22,7 +22,7 @@ const FIELD_NAMES: ReadonlyMap<string, string> = new Map([
 /** Marks a user that was flattened into fields such as `user_username`. Flattening drops lists, so the groups are unknown. */
 const FLATTENED = Symbol('flattened');
 
-/** Extracts the event fields, including flattened ones such as `user.username`, from a log collector's record, if it is an event. */
+/** Extracts the audit event, if any, from a log collector's record. Flattened fields such as `user.username` are supported. */
 export function extractEvent(record: JsonObject): JsonObject | undefined {
   const event: Record<string, unknown> = {};
   const nested: Record<string, Record<string, unknown>> = {};
@@ -35,7 +35,7 @@ export function extractEvent(record: JsonObject): JsonObject | undefined {
   }
   // OpenShift's ClusterLogForwarder overwrites the level.
   if (typeof record.k8s_audit_level === 'string') event.level = record.k8s_audit_level;
-  // Loki's `| json` and Graylog flatten field names with underscores. `restoreEvent` rejects these copies.
+  // Loki's `| json` and Graylog flatten nested fields into names with underscores. `restoreEvent` rejects such events.
   if ('user_username' in record) event.user ??= FLATTENED;
   const all = { ...nested, ...event };
   const isAuditEvent = 'stage' in all || all.kind === 'Event';
@@ -147,7 +147,7 @@ export function fromKibana(record: JsonObject): JsonObject | undefined {
   if (prefix === undefined) return undefined;
   return Object.fromEntries(
     names
-      // Elasticsearch indexes each string twice. Fields outside the prefix, such as `user.name`, belong to the collector.
+      // Skip the duplicate string fields that Elasticsearch adds, and the collector's fields outside the prefix, such as `user.name`.
       .filter((name) => !/\.(?:keyword|text)$/.test(name) && (name.startsWith(prefix) || name === 'message'))
       .map((name) => {
         const values = getList(record, name);

@@ -2,13 +2,13 @@ import type { EventLine } from './event-line.ts';
 import { type DecodedText, decodeBytes } from './json-text.ts';
 import { MAX_VALUE_BYTES } from './line-framer.ts';
 
-/** Tracks where a piece of content came from. Each unwrapper passes it along with the extracted content. */
+/** Tracks the origin of the text or value being unwrapped. Each unwrapper passes the source on to the next layer. */
 export interface Source {
   /** The `EventSink` methods, bound to the line on which the content starts. */
   event: (event: EventLine, wrapper: string | undefined) => void;
   damaged: (message: string, text: DecodedText) => void;
   other: (text: string) => void;
-  /** State that is shared by all lines of the file. */
+  /** The state that is shared by all lines of the file. */
   file: { fragments: FragmentBuffer; isTable: boolean; lineColumn?: { index: number; separator: string } };
   /** Distinguishes the lines of different programs that write to the same file. */
   stream: string;
@@ -18,7 +18,7 @@ export interface Source {
   encoding: DecodedText[1];
 }
 
-/** Receives the joined text, which is truncated if `isTooLarge` is set. */
+/** Receives the reassembled text. The text is truncated if `isTooLarge` is true. */
 type JoinCallback = (whole: DecodedText, isTooLarge: boolean) => void;
 
 /** Reassembles text that is split across several lines, with one buffer per stream. */

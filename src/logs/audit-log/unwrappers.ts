@@ -36,7 +36,7 @@ const TEXT_UNWRAPPERS: readonly Unwrapper<string>[] = [
   unwrapJsonString,
   unwrapEmbeddedJson,
 ];
-/** Try the unwrappers that recover the original line first, because extracted copies of its fields lose their types and arrays. */
+/** The unwrappers that recover the original line come first, because fields extracted by a collector lose their types and arrays. */
 const RECORD_UNWRAPPERS: readonly Unwrapper<JsonObject>[] = [
   unwrapLineField,
   unwrapLokiStream,
@@ -48,7 +48,7 @@ const RECORD_UNWRAPPERS: readonly Unwrapper<JsonObject>[] = [
 ];
 
 const MAX_DEPTH = 12;
-/** Fields in which log collectors store the original line. */
+/** The fields in which log collectors store the original line. */
 const LINE_FIELDS = ['_msg', 'message', 'log', 'msg', '_raw', 'line', '@message', 'MESSAGE', 'original'];
 /** Clients control these fields, so an event found inside one of them may be forged. */
 const CLIENT_CONTROLLED = /(?:request|response)object|user.?agent|ur[il]$/i;
@@ -90,7 +90,7 @@ export function unwrapJson(untrimmed: string, source: Source): boolean {
   const parts = text.split(/(?<=\})\s*(?=\{\s*"[\w@])/);
   if (parts.length === 1) return false;
   for (const [index, part] of parts.entries())
-    // If the start of the line is missing, what looks like an event in the first part may actually be nested inside a body.
+    // If the start of the line is missing, the first object may come from a request or response body, even if it looks like an event.
     if (index === 0 && tryParse(part) === undefined) source.damaged(DAMAGED_MESSAGE, [part, source.encoding]);
     else if (!unwrapJson(part, source)) readUnrecognizedText([part, source.encoding], source);
   return true;
@@ -101,7 +101,7 @@ export function unwrapItems(text: string, source: Source): boolean {
   const [start, end] = [text.indexOf('{'), text.lastIndexOf('}') + 1];
   if (start < 0 || /[^\s,[\]]/.test(text.slice(0, start) + text.slice(end))) return false;
   const items = text.slice(start, end);
-  // Do not wrap a single event in an array, so that its original bytes are preserved.
+  // Pass a single event on without wrapping it in an array. This preserves the event's original bytes.
   return unwrapJson(findObjectEnd(items, 0) === items.length ? items : `[${items}]`, source);
 }
 
@@ -179,7 +179,7 @@ function unwrapEmbeddedJson(text: string, source: Source): boolean {
     return false;
   }
   if (!text.startsWith('{""', start)) return unwrapJson(text.slice(start), source);
-  // In a table with one column per field, a cell that contains JSON may be a forged user agent.
+  // If the table has one column per event field, JSON in a cell may be a forged event that a client sent as its user agent.
   return !source.file.isTable && unwrapString(decodeCsvField(text, start), source);
 }
 
@@ -194,7 +194,7 @@ function unwrapLineField(record: JsonObject, source: Source): true | undefined {
     const [text, encoding] = decodeLineField(record[wrapper]) ?? [];
     if (text === undefined || encoding === undefined) continue;
     const inner = { ...source, stream, wrapper, encoding };
-    // Docker ends only the last fragment with a newline, but collectors may also strip the newline from complete lines.
+    // Docker adds a newline only to the last fragment of a line. However, collectors may strip that newline from complete lines.
     const isOpen = wrapper === 'log' && record.logtag !== 'F' && !text.endsWith('\n');
     const mayBeDocker = isOpen && 'stream' in record;
     // CRI marks a partial line with `logtag`, and journald marks it with `_LINE_BREAK`.
@@ -208,7 +208,7 @@ function unwrapLineField(record: JsonObject, source: Source): true | undefined {
   return undefined;
 }
 
-/** Docker splits lines at 16 KiB. If that splits a character, each of its bytes (up to three) is replaced with U+FFFD. */
+/** Docker splits lines at 16 KiB. If the split falls inside a character, up to three bytes are each replaced with U+FFFD. */
 function isDockerChunkSize(text: string): boolean {
   const excess = Buffer.byteLength(text) - 16 * 1024;
   return excess >= 0 && excess <= 6;
@@ -246,7 +246,7 @@ function unwrapEventFields(record: JsonObject, source: Source): true | undefined
   return event && emitRestored(event, source);
 }
 
-/** Reads the first field that contains events, and later fields of the same shape (more query results). Other fields are duplicates. */
+/** Reads the first field that contains events. Later fields with the same shape are read as more results; the rest are duplicates. */
 function unwrapAnyField(record: JsonObject, source: Source): boolean {
   const getShape = (value: unknown) =>
     isObject(value) ? Object.keys(value).sort().join() : Array.isArray(value);
@@ -306,10 +306,10 @@ function emitRestored(event: JsonObject, source: Source, text?: string): true {
 /** Matches the last field of most events. Used to detect an event whose beginning was cut off. */
 const EVENT_TAIL = /stageTimestamp[\\"]+ ?:[\\" ]+[\w:.-]+[\\"]+(?:\}|, ?[\\"])/;
 const EVENT_START = /\{"kind":"Event","apiVersion":"audit\.k8s\.io\//g;
-/** Matches the few brackets that surround an array item. More brackets suggest that the event is inside a body. */
+/** Matches the few brackets that can precede an array item. If there are more, the event is probably nested inside a body. */
 const BEFORE_ITEM = /^(?:\{"kind":"EventList"[^[]{0,200})?[\s,[]{0,4}$/;
 const AFTER_ITEM = /^[\s,"}\]]{0,4}$/;
-/** Limits the work per line: a body can contain thousands of unterminated events, each requiring a scan to the end of the line. */
+/** Limits the work per line. A body can contain thousands of unterminated events, and each one is scanned to the end of the line. */
 const MAX_DAMAGED = 3;
 
 /**

@@ -19,7 +19,7 @@ interface AnyCondition {
 
 export type Condition = Comparison | AnyCondition | { all: readonly Condition[] };
 
-/** The first rule whose conditions all match determines how an event is handled. If no rule matches, the event is dropped. */
+/** A rule in a collector's filter. The first matching rule determines how an event is handled, and unmatched events are dropped. */
 export interface FilterRule {
   conditions: readonly Condition[];
   decision: Decision;
@@ -31,7 +31,7 @@ export function toFilterRules(policy: AuditPolicy): FilterRule[] {
   return byRule.map((decision, i) => ({ decision, conditions: buildConditions(policy.rules?.[i] ?? {}) }));
 }
 
-/** Whether any rule records bodies without their managed fields. */
+/** Whether any rule strips managed fields from the bodies that it records. */
 export function omitsManagedFields(rules: readonly FilterRule[]): boolean {
   return rules.some(({ decision }) => decision.omitManagedFields && decision.level.startsWith('Request'));
 }

@@ -1,7 +1,7 @@
 import type { Comparison, Condition, FilterRule } from './filter-rules.ts';
 
 export interface Language {
-  /** Combines conditions into a conjunction that is safe to use as an operand of `or`. */
+  /** Joins conditions with a logical AND. The result is safe to use as an operand of `or`. */
   and: (conditions: readonly string[]) => string;
   or: string;
   compare: Readonly<Record<Comparison['relation'], (field: string, text: string) => string>>;

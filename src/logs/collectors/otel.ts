@@ -17,7 +17,7 @@ const OTTL: Language = {
     quoteWith((code) => String.raw`\U${code.padStart(8, '0')}`, /["\\]/g, text).replaceAll('$', '$$$$'),
 };
 
-/** OTTL functions fail on a missing field, and the collector skips a statement whose condition fails. */
+/** OTTL functions fail on a missing field, and the collector skips a statement if its condition fails to evaluate. */
 const PARSE_EVENT = `
 set(log.body, String(log.body)) where IsMap(log.body)
 set(log.cache, {"apiGroup": "", "namespace": "", "subresource": "", "name": "", "groups": [], "omitStages": []})
@@ -42,7 +42,7 @@ delete_key(log.cache["event"], "requestObject") where log.cache["cut"] == true a
 delete_matching_keys(log.cache["event"]["annotations"], "^patch[.]webhook[.]admission[.]k8s[.]io/") where log.cache["cut"] == true and log.cache["level"] == "Metadata" and log.cache["event"]["annotations"] != nil
 delete_key(log.cache["event"], "annotations") where log.cache["cut"] == true and log.cache["event"]["annotations"] != nil and Len(log.cache["event"]["annotations"]) == 0`;
 
-/** Also updates the attributes, because a `json_parser` in the receiver may have copied the event's fields there. */
+/** These statements also update the log attributes, because the receiver's `json_parser` may have copied event fields into them. */
 const WRITE_EVENT = `
 set(log.body, String(log.cache["event"])) where log.cache["cut"] == true
 delete_matching_keys(log.attributes, "^(requestObject|responseObject|annotations)$") where log.cache["cut"] == true and log.attributes["auditID"] != nil

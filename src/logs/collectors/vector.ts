@@ -16,7 +16,7 @@ const VRL: Language = {
   quote: (text) => quoteWith((code) => `\\u{${code}}`, /["\\{}]/g, text),
 };
 
-/** Handles single objects, lists and tables. Patches are skipped, because kube-apiserver records them verbatim. */
+/** Removes managed fields from objects, lists and tables. Patches are skipped, because kube-apiserver records them verbatim. */
 const OMIT_MANAGED_FIELDS = `
   if decision.omitManagedFields {
     if request.verb != "patch" { del(event.requestObject.metadata.managedFields) }

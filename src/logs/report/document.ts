@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { html, Html } from './html.ts';
 import { STYLE } from './style.ts';
 
-/** Wraps a body in an HTML document whose Content-Security-Policy allows only its own stylesheet. */
+/** Wraps `body` in an HTML document. The Content-Security-Policy allows only the embedded stylesheet. */
 export function renderDocument(title: string, body: Html, extraStyle = ''): string {
   const style = STYLE + extraStyle;
   const hash = createHash('sha256').update(style).digest('base64');

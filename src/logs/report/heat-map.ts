@@ -76,7 +76,7 @@ type HeatCell = Pick<Cell, 'seen' | 'written'>;
 interface HeatMap {
   verbs: readonly string[];
   rows: readonly { resource: string; cells: readonly HeatCell[] }[];
-  /** The recorded events and written bytes of the cells that do not fit in the table. */
+  /** The total recorded events and written bytes for all cells that do not fit in the table. */
   left: Volume;
 }
 

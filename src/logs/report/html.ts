@@ -1,6 +1,6 @@
 import { printableLine } from '../../text/escape.ts';
 
-/** Text that is already HTML. Only `html` and `escapeLines` create it, so external text is always escaped. */
+/** A string of safe HTML. Only `html` and `escapeLines` create instances, so untrusted text is always escaped. */
 export class Html {
   readonly #text: string;
 

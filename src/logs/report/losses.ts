@@ -23,10 +23,10 @@ import {
 } from './parts.ts';
 
 const MAX_ROWS = 100;
-/** Security-relevant losses beyond this number of rows are collapsed. */
+/** The number of security-relevant losses shown by default. Additional rows are collapsed. */
 const MAX_VISIBLE_ROWS = 5;
 
-/** Lists what an investigation would miss under each policy, compared with the first policy. */
+/** Lists the requests that the first policy records but that each of the other policies drops or records in less detail. */
 export function renderLosses(entries: readonly ReportEntry[], comparisons: readonly Comparison[]): Html {
   const shown = comparisons.slice(0, MAX_POLICIES);
   return html`${shown.map(
@@ -89,12 +89,12 @@ export function formatLostRequests(entries: readonly ReportEntry[], comparison: 
   return lost === 0 ? 'none' : getLossPrecision(entries, comparison) + formatNumber(lost);
 }
 
-/** Checks the `to` entry, because the `from` entry may be the raw log, which has no rules and therefore no request counts. */
+/** Whether losses can be counted. Checks the `to` entry, because `from` may be the raw log, which has no per-rule request counts. */
 function canShowLosses(entries: readonly ReportEntry[], { to }: Comparison): boolean {
   return entries[to] === undefined || hasCompletedRequests(entries[to].result);
 }
 
-/** Requests that are missing from the log cannot be counted as lost, so the count may be a lower bound. */
+/** The number of lost requests may be a lower bound, because requests that are missing from the log cannot be counted. */
 function getLossPrecision(entries: readonly ReportEntry[], { from }: Comparison): Precision {
   return choosePrecision(entries[from] !== undefined && writesMissingRequests(entries[from].result), false);
 }

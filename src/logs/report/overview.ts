@@ -13,7 +13,7 @@ import { html, type Html } from './html.ts';
 import { describeLoss } from './losses.ts';
 import { renderOmitted, renderHtmlTable, type ReportEntry } from './parts.ts';
 
-/** Renders the headline of an embedded report: the savings if there is a comparison, or else the log volume, with any caveats. */
+/** Renders an embedded report's headline and caveats. The headline shows the savings, or the log volume if there is no comparison. */
 export function renderHeadline(
   entries: readonly ReportEntry[],
   comparisons: readonly Comparison[],
@@ -36,7 +36,7 @@ export function renderHeadline(
     : html`<h1>The log ${last?.result.perDay ? 'grows by' : 'has'} ${amount}</h1>`;
 }
 
-/** Prefers guaranteed savings to larger but uncertain savings. A policy that does not record anything is ranked last. */
+/** Selects the comparison with the best savings, preferring guaranteed to uncertain ones. A policy without any output ranks last. */
 export function selectBestComparison(
   entries: readonly ReportEntry[],
   comparisons: readonly Comparison[],
@@ -47,7 +47,7 @@ export function selectBestComparison(
   )[0];
 }
 
-/** Describes the savings in bytes, and also the cost savings if a price is known and the result is conclusive. */
+/** Describes the savings in bytes. Also describes the cost savings if a price is known and the result is conclusive. */
 export function describeComparison(
   best: Comparison,
   entries: readonly ReportEntry[],

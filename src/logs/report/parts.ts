@@ -7,13 +7,13 @@ import { html, type Html, type HtmlValue } from './html.ts';
 /** The number of policies shown with charts and details. The remaining policies are only shown as a bar. */
 export const MAX_POLICIES = 6;
 
-/** A policy, or the log as it was recorded. */
+/** An entry in the report: either a simulated policy or the original log. */
 export interface ReportEntry {
   name: string;
   result: PolicyResult;
 }
 
-/** Lists the entries to report on. A single policy is shown next to the log, so that there is a baseline to compare with. */
+/** Lists the report's entries. If there is only one policy, the original log is added as a baseline. */
 export function listReportEntries({ log, policies }: Simulation): ReportEntry[] {
   const names = listPolicyNames(policies);
   const entries = policies.map((result, index) => ({ name: names[index] ?? '', result }));
@@ -22,7 +22,7 @@ export function listReportEntries({ log, policies }: Simulation): ReportEntry[] 
     : [{ name: 'the log as recorded', result: toPolicyResult(log) }, ...entries];
 }
 
-/** Represents the log as the result of a policy that writes every recorded event. */
+/** Converts a log summary to a `PolicyResult`, as if a policy had written every event in the log. */
 function toPolicyResult(log: LogSummary): PolicyResult {
   const levels = { None: 0, Metadata: 0, Request: 0, RequestResponse: 0 };
   return {

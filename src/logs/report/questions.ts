@@ -2,7 +2,7 @@ import type { QuestionResult } from '../../analysis/lint/questions.ts';
 import { describeRequest } from '../../analysis/request-space/describe.ts';
 import { html, type Html, type HtmlValue } from './html.ts';
 
-/** Shows whether a policy records Secret reads, shell sessions and permission changes, and which rule matches each of them. */
+/** Shows whether a policy records Secret reads, shell sessions and permission changes, along with the matching rules. */
 export function renderQuestions(
   answers: readonly QuestionResult[],
   renderRule: (rule: number) => HtmlValue,

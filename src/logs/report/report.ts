@@ -47,7 +47,7 @@ export function renderReport(simulation: Simulation, texts: readonly PolicyText[
 interface ReportOptions {
   /** Whether notes may mention the command-line options of `simulate`. Defaults to true. */
   hasOptions?: boolean;
-  /** Replaces the default headline. */
+  /** A custom headline that replaces the default one. */
   lead?: Html | undefined;
 }
 

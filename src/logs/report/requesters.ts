@@ -25,7 +25,7 @@ export const REQUESTER_TITLES: Readonly<Record<Requester, string>> = {
   'control-plane': 'Control plane',
 };
 
-/** An account with at least this share of the log is listed even if each of its activities is too small to be listed. */
+/** The share of the log at which an account is always listed, even if each of its activities is small. */
 const MIN_LISTED_SHARE = 0.01;
 
 /** The list of human users starts expanded if it has at most this many accounts. */
@@ -113,7 +113,7 @@ function renderRequest(activity: Activity): HtmlValue {
   return [clip(activity.verb, 24), ' ', renderName(activity.resource), failures && renderName(failures, 200)];
 }
 
-/** Returns a function that lists the policies that drop all of an activity's events. */
+/** Returns a lookup function that, given an activity, lists the policies that drop all of the activity's events. */
 function createOmissionLookup(policies: readonly PolicyResult[]): (activity: Activity) => string {
   const toKey = (activity: Activity): string =>
     JSON.stringify([formatActor(activity), activity.verb, activity.resource]);

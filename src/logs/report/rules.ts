@@ -24,11 +24,11 @@ export interface PolicyText {
   /** The 1-based line number of each rule, or undefined if unknown. */
   ruleLines: readonly (number | undefined)[];
   findings: readonly Finding[];
-  /** IDs of the lint rules that reached the work limit. */
+  /** The IDs of the lint rules whose analysis stopped early at the work limit. */
   undecided?: readonly string[];
   /** The number of findings that are suppressed by comments. */
   ignored?: number;
-  /** Answers to the standard investigation questions. The report shows the answers for the last policy. */
+  /** Whether the policy records Secret reads, shell sessions and permission changes. Shown only for the last policy. */
   answers?: readonly QuestionResult[] | undefined;
 }
 

@@ -1,6 +1,6 @@
 const css = String.raw;
 
-/** Text has a contrast ratio of at least 4.5 in both colour schemes (tested). Machine accounts are blue or grey, and users orange. */
+/** Tests check for a text contrast of at least 4.5 in both colour schemes. Machine accounts are blue or grey; people are orange. */
 export const STYLE = css`
   :root {
     color-scheme: light dark;

@@ -11,7 +11,7 @@ import { describeLoss, formatLostRequests, hasLosses } from './losses.ts';
 import { describeComparison, formatVolume, selectBestComparison } from './overview.ts';
 import { listPolicyNames, renderName, type ReportEntry } from './parts.ts';
 
-/** One of the three figures below the title. */
+/** One of the three key figures shown below the report's title. */
 interface KeyFigure {
   label: string;
   value: string;
@@ -27,7 +27,7 @@ export function formatTitle({ policies }: Simulation): string {
   return `Audit policy comparison: ${policies.length > 2 ? `${policies.length} policies` : `${first} and ${second}`}`;
 }
 
-/** Renders the top of the report: the title, the three main figures, and the caveats that qualify them. */
+/** Renders the top of the report: the title, the three key figures and any caveats. */
 export function renderSummary(
   simulation: Simulation,
   entries: readonly ReportEntry[],
@@ -75,7 +75,7 @@ function toSavingFigure(best: Comparison, entries: readonly ReportEntry[], isAga
   const { before, amount, after, cost } = describeComparison(best, entries, isAgainstLog);
   return {
     label: before.trim(),
-    // Keep the direction next to the number, because "per day" is set in small type.
+    // Move "less" or "more" next to the number, because "per day" is displayed in a smaller font.
     value: amount.replaceAll(/ per day (less|more)/g, ' $1 per day'),
     detail: [after.replace(/^,? /, ''), cost !== undefined && html` <br />${cost}`],
   };

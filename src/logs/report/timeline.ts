@@ -9,7 +9,7 @@ import { REQUESTER_TITLES } from './requesters.ts';
 
 const ORDER = Object.keys(REQUESTER_TITLES) as readonly Requester[];
 
-/** Charts each policy's output over time, stacked by requester, and lists its largest activities. All charts share one scale. */
+/** Renders each policy's output over time as a stacked chart, with a list of the largest activities. All charts share one scale. */
 export function renderTimelines(entries: readonly ReportEntry[], names: ActivityLabels): Html {
   const max = Math.max(0, ...entries.flatMap(({ result }) => result.timeline.bytes));
   return html`${max === 0 && html`<p class="note">The events have no timestamps, so there is no timeline.</p>`}

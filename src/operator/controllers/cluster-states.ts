@@ -17,7 +17,7 @@ export const CLUSTER_STATES: readonly string[] = [
 
 type Cluster = Pick<Observed, 'deployment' | 'kcmPresent' | 'helmRelease' | 'capiCluster' | 'report'>;
 
-/** Counts the clusters in each state. Unknown reasons count as `Other`, so other writers cannot add label values to the metric. */
+/** Counts the clusters in each state. Unknown reasons are counted as `Other`, which keeps the metric's label cardinality bounded. */
 export function countByState(clusters: Iterable<Cluster>): Map<string, number> {
   const counts = new Map(CLUSTER_STATES.map((state) => [state, 0]));
   for (const cluster of clusters) {
@@ -34,7 +34,7 @@ function readState(cluster: Cluster): string {
   // https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/controller/clusterdeployment_controller.go#L1074
   const reason = isObserver(cluster) ? readReportReason(cluster) : deployment.condition?.reason;
   if (reason === undefined) return deployment.auditPolicy === undefined ? 'Unassigned' : 'Pending';
-  // A managed control plane cannot be fixed by changing the chart, so it must not trigger the NotConsumed alert.
+  // A managed control plane must not trigger the NotConsumed alert, because changing the chart would not fix it.
   return reason === 'NotConsumed' && isManaged(cluster) ? 'Managed' : reason;
 }
 
@@ -43,10 +43,10 @@ function readReportReason({ deployment, report }: Cluster): string | undefined {
   const agrees = conditions.find(({ type }) => type === REPORT_CONDITION);
   const rolledOut = conditions.find(({ type }) => type === ROLLED_OUT);
   if (rolledOut?.status === 'False') return rolledOut.reason;
-  // KCM does not write anything during a dry run, so the cluster must not trigger the alert for undelivered policies.
+  // KCM does not write anything for a dry-run ClusterDeployment, so do not trigger the alert for undelivered policies.
   if (deployment.dryRun && rolledOut?.reason === 'RollingOut' && agrees?.status === 'False') return 'DryRun';
   if (agrees?.status !== 'True') return agrees?.reason;
   if (rolledOut?.reason === 'RollingOut') return rolledOut.reason;
-  // A cluster whose nodes cannot be observed counts as Succeeded, just as it does without KCM.
+  // If the nodes cannot be observed, the cluster is counted as Succeeded, the same as when KCM is not installed.
   return deployment.auditPolicy === undefined ? undefined : 'Succeeded';
 }

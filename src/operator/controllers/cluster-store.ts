@@ -15,7 +15,7 @@ import { readIdentity } from '../../framework/runtime/object-identity.ts';
 import { isOlder, pickNewer } from '../../framework/runtime/resource-version.ts';
 import { Store, type ReplaceOptions, type StoreItem } from '../../framework/runtime/store.ts';
 
-/** Ignores ConfigMaps that are not named like a policy ConfigMap. The watch returns them if someone else sets the operator's label. */
+/** Ignores ConfigMaps that are not named like a policy ConfigMap. They appear in the watch if someone adds the operator's label. */
 class ConfigMapStore extends Store<PolicyConfigMap> {
   override upsert(item: PolicyConfigMap): boolean {
     return parseConfigMapName(item.name) !== undefined && super.upsert(item);
@@ -61,13 +61,13 @@ export class ClusterStore {
   readonly crds = new Store<Crd>();
   /** Incremented on every initial list, which invalidates any earlier uncached reads. */
   listEpoch = 0;
-  /** One entry per HelmRelease watch. See `unreachableUntil`. */
+  /** The API server outages, tracked separately for each HelmRelease watch. See `unreachableUntil`. */
   readonly outages: { readonly until: number | undefined }[] = [];
 
   readonly #acceptedPolicies = new LruMap<string, WeakRef<AcceptedPolicy>>(1_000);
   /** The digests of each namespace's stored revisions, computed once for all clusters in the namespace. */
   readonly #storedRevisions = new Map<string, readonly string[]>();
-  /** For each collection, the highest resourceVersion that counts as part of the initial list. */
+  /** The resourceVersion up to which each collection's objects are treated as part of the initial list. */
   readonly #initialLists = new Map<object, string>();
 
   constructor() {
@@ -126,7 +126,7 @@ export class ClusterStore {
     return known ?? accepted;
   }
 
-  /** When the last outage ended (epoch milliseconds), or now if it is ongoing. It only counts if all HelmRelease watches failed. */
+  /** When the last outage ended (epoch milliseconds), or now if it is ongoing. An outage means that all HelmRelease watches failed. */
   get unreachableUntil(): number | undefined {
     let first: number | undefined;
     for (const { until } of this.outages) {
@@ -143,7 +143,7 @@ export class ClusterStore {
     return first !== undefined && !isOlder(first, item.resourceVersion);
   }
 
-  /** Marks everything in a collection up to this resourceVersion, and everything already cached, as part of the initial list. */
+  /** Treats all cached objects in a collection, and any others up to this resourceVersion, as part of the initial list. */
   markInitialList(collection: Pick<Store<never>, 'resourceVersion'>, resourceVersion: string): void {
     this.listEpoch += 1;
     const seen = pickNewer(collection.resourceVersion, resourceVersion);

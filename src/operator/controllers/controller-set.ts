@@ -31,13 +31,13 @@ export interface ControllerSettings {
   settings: PlanSettings;
   /** The number of clusters that are reconciled concurrently. */
   workers: number;
-  /** The number of unused revisions kept in a namespace. */
+  /** The number of unused revisions to keep in each namespace. */
   revisionHistoryLimit: number;
-  /** The minimum interval between updates of a policy's cluster counts. Defaults to 30,000. A new rollout result waits 1/15 of this. */
+  /** The minimum interval between updates of a policy's cluster counts (default 30,000). Rollout results use 1/15 of this interval. */
   countIntervalMs?: number;
   /** Identifies this process in Events. */
   instance: string;
-  /** Called with the outcome of each reconcile of a controller (`clusters`, `policies`, `reports`, `revisions`). */
+  /** Called after each reconcile with the controller name (`clusters`, `policies`, `reports` or `revisions`) and the outcome. */
   onOutcome?: (controller: string, outcome: ReconcileOutcome) => void;
   metrics?: Metrics;
 }
@@ -60,7 +60,7 @@ const UNSYNCED_RETRY_MS = 10_000;
 const POLICY_WORKERS = 4;
 const REPORT_WORKERS = 4;
 
-/** The controllers for one leadership term. They start with fresh state and enqueue every cached object. */
+/** The controllers that run during one leadership term. They start with empty state and enqueue every cached object. */
 export class ControllerSet {
   readonly #queues: Record<'clusters' | 'policies' | 'revisions' | 'reports', WorkQueue>;
   readonly #controllers: readonly Controller[];
@@ -173,7 +173,7 @@ export class ControllerSet {
 
   /**
    * Runs until `stop` is aborted, then lets the in-flight reconciles finish.
-   * @param lost also aborts the in-flight reconciles, because another process may be the leader by now
+   * @param lost signals the loss of leadership. It also aborts the in-flight reconciles, because another process may be the leader.
    */
   async run(stop: AbortSignal, lost?: AbortSignal): Promise<void> {
     const recording = this.#recorder.run(this.#ended.signal);
@@ -187,7 +187,7 @@ export class ControllerSet {
   }
 }
 
-/** Eight hex digits are enough to tell apart one day's reconciles in the logs. */
+/** Eight hex digits are enough to distinguish a day's worth of reconciles in the logs. */
 function createReconcileId(random: Random): string {
   return Math.floor(random() * 0x1_0000_0000)
     .toString(16)

@@ -15,7 +15,7 @@ export interface Queues {
   revisions: WorkQueue;
 }
 
-/** Enqueues the clusters and namespaces that a change in the cache affects. */
+/** Enqueues the clusters and namespaces affected by a change in the cache. */
 export function enqueueOnChange(
   cache: ClusterStore,
   memory: ControllerMemory,
@@ -61,8 +61,8 @@ export function enqueueOnChange(
 }
 
 /**
- * Reports whether a ConfigMap event was caused by the operator's own failing attempt to write the values. Each attempt updates and then
- * restores the ConfigMap, and those events must not bypass the back-off. An edit by anyone else must trigger a reconcile, even if the
+ * Reports whether a ConfigMap event was caused by the operator's own failed attempt to update the Helm values. Each attempt updates and
+ * then restores the ConfigMap, and those events must not bypass the back-off. An edit by anyone else must trigger a reconcile, even if the
  * policy stays the same.
  */
 export function isOwnRetryWrite(cluster: ClusterMemory | undefined, configMap?: PolicyConfigMap): boolean {
@@ -103,7 +103,7 @@ export function isEquivalentPolicy(before?: ClusterAuditPolicy, after?: ClusterA
 /** KCM makes several writes per change. This delay batches them into a single report update. */
 export const REPORT_DEBOUNCE_MS = 1_000;
 
-/** Enqueues the reports that a change in the cache affects. Without KCM, only existing reports need to be reconciled. */
+/** Enqueues the reports affected by a change in the cache. Without KCM, only existing reports need to be reconciled. */
 export function enqueueReports(cache: ClusterStore, reports: WorkQueue, until: AbortSignal): void {
   const add = (key: string): void => {
     if (cache.kcmPresent || cache.reports.get(key)) reports.addAfter(key, REPORT_DEBOUNCE_MS);

@@ -41,7 +41,7 @@ export interface Service {
   run(signal: AbortSignal): Promise<void>;
 }
 
-/** The dependencies of a service. Its client can write without holding the lease. */
+/** The dependencies of a service. The client can write even when this replica is not the leader. */
 export interface ServiceContext {
   cache: ClusterStore;
   /** Whether the cache has synced for a namespace, so that an object missing from the cache really does not exist. */
@@ -155,7 +155,7 @@ async function runAsLeader(logger: Logger, { lost }: Leadership, work: () => Pro
   else logger.info('no longer leading');
 }
 
-/** Blocks writes once the lease may have expired, because they could undo the new leader's work. */
+/** Rejects writes if the lease may have expired, so that this process cannot undo the new leader's work. */
 function requireLease(elector: LeaderElector): void {
   if (elector.isHeld()) return;
   throw new KubeError({

@@ -18,7 +18,7 @@ export interface ReflectorsOptions {
   namespaces?: readonly string[];
 }
 
-/** Keeps the cache up to date with one watch per kind, or one per kind and namespace if several namespaces are configured. */
+/** Keeps the cache up to date. Runs one watch per kind, or one per kind and namespace if several namespaces are configured. */
 export class Reflectors {
   readonly #cache: ClusterStore;
   readonly #options: ReflectorsOptions;
@@ -58,8 +58,8 @@ export class Reflectors {
   }
 
   /**
-   * Whether every kind has been listed once or is known not to be served. A namespace that returns 403 may have been deleted by its team,
-   * so it does not block readiness unless it is the only watched namespace.
+   * Whether every kind has either been listed once or turned out not to be served. A namespace that returns 403 does not block readiness
+   * unless it is the only watched namespace, because its team may have deleted it.
    */
   get isReady(): boolean {
     const { namespaces = [] } = this.#options;
@@ -83,7 +83,7 @@ export class Reflectors {
     return [...new Set(this.#forbidden.values())];
   }
 
-  /** Returns the milliseconds since the last API server response for each served kind. With several watches, the highest value is used. */
+  /** Returns the milliseconds since the last API server response for each served kind. If a kind has several watches, uses the maximum. */
   watchAges(): ReadonlyMap<string, number> {
     const now = this.#options.clock.monotonic();
     const ages = new Map<string, number>();
@@ -235,8 +235,8 @@ const MIN_OUTAGE_MS = 60_000;
 
 /**
  * Tracks the most recent API server outage. Flux and the control planes cannot report progress during an outage, so that time must not
- * count against their deadlines. An outage starts with a failed list or watch, counts once it has lasted a minute, and ends with the next
- * successful request. A newly started process knows nothing about earlier outages.
+ * count against their deadlines. An outage starts with a failed list or watch and ends with the next successful request. Outages shorter
+ * than a minute are ignored, and a newly started process is unaware of earlier outages.
  */
 export class ApiOutage {
   readonly #clock: Clock;

@@ -10,13 +10,13 @@ import type { Observed, PlanSettings } from './types.ts';
 export interface Assessment extends ClusterFacts {
   settings: PlanSettings;
   rollout: Rollout;
-  /** The lowest Kubernetes version that might currently have to load the policy. */
+  /** The lowest Kubernetes version that any of the cluster's API servers may currently be running. */
   target: TargetVersion;
-  /** The target version when no rollout is in progress. Messages use this version, so that they do not change with every rollout. */
+  /** The target version, ignoring any rollout in progress. Messages use this version so that they stay the same during a rollout. */
   settledTarget: TargetVersion;
-  /** The other field managers that own keys that must change in order to deliver the desired policy. */
+  /** The other field managers that own fields that the operator must change to deliver the desired policy. */
   conflictingManagers: readonly PolicyRefOwner[];
-  /** How many times another writer has overwritten the desired revision. Undefined unless it is overwritten at the moment. */
+  /** How many times another writer has overwritten the desired revision. Only set while the revision is overwritten. */
   desiredReverts: RevertCount | undefined;
 }
 
@@ -24,7 +24,7 @@ export function assessCluster(observed: Observed, settings: PlanSettings): Asses
   const facts = deriveFacts(observed);
   const { controlPlane, deployment, desired, helmRelease, replaced, reverted } = facts;
   const runningVersion = controlPlane.object?.version;
-  // Extend the new object in place, because copying it would cost more than building it did.
+  // Mutate the new object, because copying it would be more expensive than building it.
   return Object.assign(facts, {
     settings,
     rollout: evaluateRollout(facts, settings),

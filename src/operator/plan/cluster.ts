@@ -52,7 +52,7 @@ export function planAssessedCluster(cluster: Assessment): Plan {
     ...releaseCanary(cluster),
   ];
   const actions = [...records, ...plan.actions];
-  // Writing the values triggers the next reconcile through the HelmRelease watch, so no polling is needed.
+  // There is no need to poll after updating the Helm values, because the HelmRelease watch triggers the next reconcile.
   const pollMs = plan.actions.some(changesValues) ? Infinity : cluster.rollout.requeueAfterMs;
   const requeueAfterMs = Math.min(plan.requeueAfterMs ?? Infinity, pollMs);
   return { ...plan, actions, ...(requeueAfterMs === Infinity ? {} : { requeueAfterMs }) };
@@ -98,7 +98,7 @@ function planPaused(cluster: Assessment): Plan {
   return planReportOnly(cluster, 'Paused', `${object}: paused by annotation auditpolicy.dev/paused.`);
 }
 
-/** Reports the deployed and the desired hash without changing either. */
+/** Reports the deployed and desired hashes without making any changes. */
 function planReportOnly(cluster: Assessment, reason: Reason, why: string): Plan {
   const deployed = cluster.deployed?.hash;
   const desired = cluster.desired?.hash;
@@ -146,7 +146,7 @@ function describeDeletingRelease(name: string): FailedCheck {
   return { reason: 'HelmReleaseDeleting', message: `HelmRelease "${name}": being deleted.` };
 }
 
-/** Withholds the desired policy, but still repairs the revision that is already deployed. */
+/** Does not deliver the desired policy, but still repairs the revision that is already deployed. */
 function planHold(cluster: Assessment, failed: FailedCheck): Plan {
   const { actions, events, loss } = repairInPlace(cluster);
   const plan = planStop(cluster, { ...failed, message: joinSentences(failed.message, loss) });

@@ -13,9 +13,9 @@ export const DEFAULT_SETTINGS: PlanSettings = {
   pollIntervalMs: MINUTE_MS,
 };
 
-/** How many times the operator restores values that another writer has replaced. Each write rolls the control plane (ADR 5). */
+/** How many times the operator restores Helm values that someone else has overwritten. Each restore rolls the control plane (ADR 5). */
 export const MAX_REWRITES = 2;
 
-/** How long an API server can be unreachable before it is considered down. A single node is always unreachable during replacement. */
+/** How long an API server can be unreachable before it is considered down. Replacing a cluster's only node always causes downtime. */
 export const API_SERVER_DOWN_MS = 4 * MINUTE_MS;
 export const SINGLE_NODE_DOWN_MS = 15 * MINUTE_MS;

@@ -31,7 +31,7 @@ import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
 import { listForeignOwners, buildSecondOwner } from './state/deployed-state.ts';
 import type { ConfigMapWrite, RecordUpdate } from './types.ts';
 
-/** This module builds the request bodies for all writes. Objects read from files lack a uid, so fields that require one are omitted. */
+/** This module builds all request bodies. Objects loaded from files do not have a uid, so fields that require one are omitted. */
 
 export interface DesiredConfigMap extends Omit<ConfigMapWrite, 'content'> {
   yaml: string;
@@ -111,7 +111,7 @@ export function buildLabelPatch({ uid, resourceVersion }: PolicyConfigMap): obje
   return { metadata: { uid, resourceVersion, labels: { [LABEL_MANAGED_BY]: FIELD_MANAGER } } };
 }
 
-/** Removes all finalizers from a ConfigMap that is being replaced. The uid precondition keeps the patch off the new ConfigMap. */
+/** Removes all finalizers from a ConfigMap that is being replaced. The uid precondition prevents patching the replacement. */
 export function buildFinalizerRemoval({ uid }: PolicyConfigMap): object {
   return { metadata: { uid, finalizers: null } };
 }
@@ -161,7 +161,7 @@ function toNullEntries(keys: readonly string[]): Record<string, null> {
   return Object.fromEntries(keys.map((key) => [key, null]));
 }
 
-/** Formats a rollout record as annotations. A finished rollout is also written in the format that version 0.1.0 reads. */
+/** Formats the rollout state as annotations. A finished rollout is also written in the legacy format for version 0.1.0. */
 function formatRecord(record: RecordUpdate): Record<string, string> {
   const { before, changes, isVerified, release, stateBefore } = record;
   const [last] = changes;
@@ -182,8 +182,8 @@ function formatRecord(record: RecordUpdate): Record<string, string> {
 }
 
 /**
- * Removes the annotations of the previous record, unless the new record overwrites them. A rollout started by an older operator has no
- * release snapshot, so its verification is tied to the generation and expires if that operator writes the values again.
+ * Removes the previous rollout's annotations, unless they are about to be overwritten. A rollout started by an older operator lacks a
+ * release snapshot, so its verification is tied to the generation. It expires if the older operator updates the values again.
  */
 function clearOldRecord(
   { before, release }: PolicyConfigMap,
@@ -196,7 +196,7 @@ function clearOldRecord(
   };
 }
 
-/** Updates the rollout record, with a resourceVersion precondition. */
+/** Updates the rollout-state annotations, with a resourceVersion precondition. */
 export function buildRecordPatch(configMap: PolicyConfigMap, record: RecordUpdate): object {
   return buildAnnotationPatch(configMap, {
     ...clearOldRecord(configMap, record),
@@ -206,8 +206,8 @@ export function buildRecordPatch(configMap: PolicyConfigMap, record: RecordUpdat
 }
 
 /**
- * Annotates a ConfigMap that the values no longer reference. From now on, only the label and the ClusterDeployment uid identify the
- * ConfigMap as ours, so both are rewritten.
+ * Annotates a ConfigMap that the Helm values no longer reference. The label and the ClusterDeployment uid are set again, because they are
+ * now the only evidence that the operator owns the ConfigMap.
  */
 export function buildReleasedPatch(
   configMap: PolicyConfigMap,
@@ -239,7 +239,7 @@ export function buildAnnotationPatch(
 /** Version 0.1.0 ignores longer halt annotations, so exceeding this limit would end the halt after a downgrade. */
 const MAX_HALT_LENGTH = 256;
 
-/** Records a halt on a stored revision. Without `halt`, it records when the previous halt ended. */
+/** Builds a patch that marks a stored revision as halted. If `halt` is omitted, the patch records when the previous halt ended. */
 export function buildHaltPatch(revision: StoredRevision, halt?: Required<Halt>, endedMs?: number): object {
   const text = ({ cluster, error }: Halt) => JSON.stringify({ [cluster]: error });
   const truncated = halt && {
@@ -277,7 +277,7 @@ export function buildPolicyRefApply(
   };
 }
 
-/** Builds a server-side apply body with no fields, which removes the keys that only the operator owns. */
+/** Builds an empty server-side apply body, which removes the keys owned solely by the operator. */
 export function buildEmptyApply({ name, namespace, uid }: HelmRelease) {
   return {
     apiVersion: HELM_RELEASE_API_VERSION,
@@ -295,7 +295,7 @@ export function buildPolicyRefRemoval({ uid, resourceVersion }: HelmRelease): ob
   ];
 }
 
-/** Builds the ControllerRevision that stores a copy of a policy. It has no owner, so it outlives every ConfigMap that uses it. */
+/** Builds the ControllerRevision that stores a copy of a policy. The revision has no owner, so that it outlives the ConfigMaps. */
 export function buildRevision(namespace: string, sha256: string, yaml: string): object {
   return {
     apiVersion: 'apps/v1',

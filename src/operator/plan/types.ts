@@ -13,11 +13,11 @@ import type { HelmRelease, PolicyRef, ReleaseInfo } from './objects/helm-release
 import type { NodeReport } from './objects/nodes.ts';
 import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
 
-/** The objects and timings that the planner receives for one cluster. state/facts.ts derives all other state from them. */
+/** The objects and timings that the planner receives for one cluster. All other state is derived from them in state/facts.ts. */
 export interface Observed {
   /** The current time in epoch milliseconds. */
   now: number;
-  /** When the last API server outage ended (epoch milliseconds), or `now` during one. Outages do not count towards deadlines. */
+  /** When the last API server outage ended (epoch milliseconds), or `now` if it is ongoing. Outages do not count towards deadlines. */
   unreachableUntil?: number | undefined;
   /** True if KCM 1.10 or newer is installed. These versions implement `spec.auditPolicy` themselves. */
   kcmPresent: boolean;
@@ -29,7 +29,7 @@ export interface Observed {
   /** The ConfigMap with the expected name, regardless of which controller wrote it. */
   configMap?: PolicyConfigMap | undefined;
   capiCluster?: CapiCluster | undefined;
-  /** In observer mode, the report holds the rollout record. */
+  /** The report, which stores the rollout state if KCM delivers the policy. */
   report?: ClusterAuditReport | undefined;
   /** Undefined if the control plane was not read. */
   controlPlaneStatus?: ControlPlaneStatus | undefined;
@@ -69,7 +69,7 @@ export interface ControlPlaneStatus {
 
 /** Durations measured on this process's monotonic clock. They reset when the process restarts. */
 export interface ElapsedTimes {
-  /** Time since the current values were first seen, or since the control plane started acting on them. */
+  /** Time since the operator first saw the current values, or since the control plane started applying them. */
   rolloutMs: number;
   /** How long an unrelated problem has been blocking the rollout, or 0. */
   obstructedMs: number;
@@ -90,7 +90,7 @@ export interface FleetState {
   /** The number of other clusters that are currently rolling out a change. */
   changing: number;
   gate?: Gate | undefined;
-  /** The state of the revision that the cluster should run. `recorded` is the state of the revision in its rollout record. */
+  /** The state of the revision that the cluster should run. `recorded` describes the revision of its most recent rollout. */
   desired?: RevisionState;
   recorded?: RevisionState;
 }
@@ -135,7 +135,7 @@ export interface PlanSettings {
 /** The `ClusterAuditPolicyReady` condition. */
 export type ClusterCondition = ConditionContent & { reason: Reason };
 
-/** A single write. A plan's writes are sent in order and stop at the first failure. */
+/** A single API write. A plan's actions run in order, and execution stops at the first failure. */
 export type Action =
   | { type: 'KeepRevision'; sha256: string; yaml: string }
   | ({ type: 'CreateConfigMap' } & ConfigMapWrite)
@@ -150,7 +150,7 @@ export type Action =
   | { type: 'MarkCanary'; sha256: string; canary?: Canary }
   /** If `toMakeRoom` is set, the ConfigMap is about to be recreated, so its finalizers are removed. */
   | { type: 'DeleteConfigMap'; configMap: PolicyConfigMap; toMakeRoom?: true }
-  /** If `overLeftBehind` is set, overwrites keys left by another field manager, unless they have changed since they were read. */
+  /** If `overLeftBehind` is set, keys left behind by another field manager are overwritten, unless they changed after being read. */
   | { type: 'SetPolicyRef'; helmRelease: HelmRelease; hash: string; overLeftBehind: boolean }
   /** Removes only the keys that the operator owns. */
   | { type: 'ReleasePolicyRef'; helmRelease: HelmRelease }
@@ -167,11 +167,11 @@ export interface ConfigMapWrite extends RecordUpdate {
   owner: Owner;
   /** The ClusterAuditPolicy that the content comes from, if it is known. */
   policy?: string;
-  /** The sha256 of the delivered revision if another writer has overwritten it. It is kept so that overwrites can be counted. */
+  /** The sha256 of the delivered revision, if someone else has overwritten that revision. It is used to count the overwrites. */
   delivered?: string;
 }
 
-/** The rollout record to write to the ConfigMap. If `stateBefore` or `before` is omitted, the stored value is preserved. */
+/** The rollout state to write to the ConfigMap. If `stateBefore` or `before` is omitted, the stored value is preserved. */
 export interface RecordUpdate {
   /** The cluster's rollouts, newest first. */
   changes: readonly RolloutEntry[];
@@ -200,7 +200,7 @@ export interface FailedCheck {
   event?: EventReason;
   /** If set, the existing condition is kept, because it is more informative or the new observation is inconclusive. */
   keepsReport?: true;
-  /** When to requeue the cluster if no watch event will signal that the cause has cleared. */
+  /** The requeue delay. It is needed if the problem can clear without producing a watch event. */
   requeueAfterMs?: number;
 }
 

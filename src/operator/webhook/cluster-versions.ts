@@ -10,7 +10,7 @@ import { determineTargetVersion, type TargetVersion } from '../plan/state/versio
 import { parseKubernetesVersion, type KubernetesVersion } from '../../policy/kubernetes-version.ts';
 import type { PolicyCluster } from './version-warnings.ts';
 
-/** The maximum number of control planes that are read for one admission request. */
+/** The maximum number of control planes to read per admission request. */
 export const MAX_CONTROL_PLANE_READS = 50;
 /** The time limit for all API reads during one admission request. The ClusterDeployment webhook times out after two seconds. */
 const READ_TIMEOUT_MS = 1_000;
@@ -38,7 +38,7 @@ export async function readClusterVersion(
   return determineTargetVersion({ deployment, helmRelease, runningVersion }, assumedVersion);
 }
 
-/** Returns the clusters that reference a policy, with their versions. The version in a report is preferred, since it is cached. */
+/** Returns the clusters that reference a policy, with their Kubernetes versions. Uses the version in the cached report if possible. */
 export function readPolicyClusters(options: VersionReaderOptions, policy: string): Promise<PolicyCluster[]> {
   const { cache, assumedVersion } = options;
   const signal = AbortSignal.timeout(READ_TIMEOUT_MS);

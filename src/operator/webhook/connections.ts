@@ -8,7 +8,7 @@ export class ConnectionLimit {
   readonly #max: number;
   /** Ordered from least to most recently active. */
   readonly #open = new Map<string, Socket>();
-  /** Connections whose client is waiting for a response. */
+  /** The connections on which a client is waiting for a response. */
   readonly #busy = new Set<string>();
 
   constructor(max: number) {

@@ -10,7 +10,7 @@ import {
 export interface DeletionInput {
   /** Whether the cache has synced, so that all references are known. */
   isSynced: boolean;
-  /** ClusterDeployments that reference the policy. */
+  /** The ClusterDeployments that reference the policy. */
   references: readonly ClusterDeployment[];
   /** True if the policy's namespace is being deleted. Undefined if the namespace could not be read. */
   isNamespaceTerminating?: boolean;
@@ -22,8 +22,8 @@ export function isInUse({ references }: Pick<DeletionInput, 'references'>): bool
 }
 
 /**
- * Denies deleting a policy that a cluster references, unless that cluster is also being deleted. If the check cannot be made, the deletion
- * is allowed, which is safe because clusters keep their deployed policy. Deleting a namespace must never be blocked.
+ * Denies the deletion of a policy that a cluster references, unless that cluster is also being deleted. If references cannot be checked,
+ * the deletion is allowed, which is safe because clusters keep their deployed policy. Deleting a namespace must never be blocked.
  */
 export function admitDeletion(
   { namespace, name, oldObject }: RequestSummary,

@@ -13,7 +13,7 @@ import {
   denyAsForbidden,
 } from './review.ts';
 
-/** The parsed minimum ConfigMap. This is plain data, so it can be posted to a worker thread. */
+/** The parsed ConfigMap of minimum audit requirements. This is plain data, so it can be posted to a worker thread. */
 export interface Minimums {
   refuse?: Minimum;
   warn?: Minimum;
@@ -49,8 +49,8 @@ const SEARCH_BOUNDS = { maxTotal: 10_000_000 };
 const MAX_REQUIREMENT_WARNINGS = 5;
 
 /**
- * Denies a policy that falls below the `refuse` minimum, and warns about a policy that falls below the `warn` minimum. An update is only
- * denied if it introduces new violations, because a partial fix must be allowed.
+ * Denies a policy that does not meet the `refuse` requirements, and warns about one that does not meet the `warn` requirements. An update
+ * is only denied if it introduces new violations, so that partial fixes are allowed.
  */
 export function admitByMinimums(request: AdmissionRequest, minimums: Minimums): AdmissionResponse {
   if (isBeingDeleted(request.object) || !isSpecChange(request)) return allow();

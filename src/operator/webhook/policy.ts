@@ -34,7 +34,7 @@ export const MAX_RULES_WITHOUT_WARNING = 1_000;
 
 const MAX_UPSTREAM_LENGTH = 2_500;
 
-/** Denies a policy that every supported kube-apiserver rejects. Otherwise returns lint warnings and any versions that reject it. */
+/** Denies a policy that all supported Kubernetes versions reject. Otherwise returns lint warnings and the versions that reject it. */
 export function admitPolicy(request: AdmissionRequest, facts: PolicyFacts): PolicyResponse {
   const { object } = request;
   if (isBeingDeleted(object) || !isSpecChange(request)) return allow();
@@ -109,7 +109,7 @@ export interface AdmissionLint {
   profiles: readonly Profile[];
 }
 
-/** Linting a larger policy would hold up other requests for longer than validation does. */
+/** Larger policies are not linted, because linting them would delay other requests more than validation does. */
 export const MAX_LINTED_VALUES = 5_000;
 export const MAX_LINTED_BYTES = 256 * 1024;
 

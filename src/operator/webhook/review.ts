@@ -23,7 +23,7 @@ export interface RequestSummary extends Omit<AdmissionRequest, 'object' | 'oldOb
   /** If the object is not a ClusterDeployment, only the metadata is meaningful. */
   object: ClusterDeployment;
   oldObject: ClusterDeployment;
-  /** The annotations that the request sets to pause or delay a rollout. */
+  /** The annotations that this request sets in order to pause or delay a rollout. */
   newDelays: readonly string[];
 }
 
@@ -122,7 +122,7 @@ export interface AdmissionResponse {
   reason?: string;
   /** A machine-readable reason, returned in `details.causes`. */
   cause?: string;
-  /** Shown by kubectl, and in the logs of GitOps tools. */
+  /** The warnings, which appear in kubectl output and in the logs of GitOps tools. */
   warnings: readonly string[];
 }
 

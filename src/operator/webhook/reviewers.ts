@@ -54,7 +54,7 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
     const validated = await validate(request, body);
     const minimums = options.minimums?.();
     if (!validated.allowed || minimums === undefined) return validated;
-    // Run the comparison as a separate task, so that the policy is not denied if it exceeds the worker's deadline.
+    // Check the minimum requirements in a separate task, so that a timeout in this check does not cause the policy to be denied.
     const compared = await validator.admitByMinimums(body, minimums).catch(() => allow([UNDECIDED_WARNING]));
     if (!compared.allowed) return compared;
     return { ...compared, warnings: [...compared.warnings, ...validated.warnings] };
@@ -74,7 +74,7 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
   const reviewAnnotations = (request: RequestSummary): AdmissionResponse => {
     if (!cache.kcmPresent || request.newDelays.length === 0) return allow();
     const references = cache.deployments.byIndex('policy', toKey(request));
-    // The annotations do take effect if the operator, rather than KCM, delivers the policy to all of its clusters.
+    // The annotations do take effect if the operator, rather than KCM, delivers the policy to every cluster that references it.
     if (references.length > 0 && !references.some((reference) => isKcmManaged(cache, reference)))
       return allow();
     return allow(warnAboutIgnoredDelays(`ClusterAuditPolicy "${request.name}"`, request.newDelays));

@@ -6,7 +6,7 @@ import {
 } from '../../api/names.ts';
 import { getAnnotation } from '../plan/objects/object-meta.ts';
 
-/** The annotations that can pause or delay a rollout, each with a predicate for the values that do. KCM ignores all of them. */
+/** The annotations that can pause or delay a rollout, each with a function that tests its value. KCM ignores all of them. */
 const DELAYS: Readonly<Record<string, (value: string) => boolean>> = {
   [ANNOTATION_PAUSED]: (value) => value === 'true',
   [ANNOTATION_PROPAGATION]: (value) => value !== 'Immediate',
@@ -14,7 +14,7 @@ const DELAYS: Readonly<Record<string, (value: string) => boolean>> = {
   [ANNOTATION_WAVE]: () => true,
 };
 
-/** Returns the annotations that a request adds or changes to pause or delay a rollout. */
+/** Returns the annotations that pause or delay a rollout and that this request adds or changes. */
 export function findNewDelays(object: unknown, oldObject: unknown): string[] {
   return Object.entries(DELAYS).flatMap(([name, isDelay]) => {
     const value = getAnnotation(object, name);

@@ -28,12 +28,12 @@ const MIN_TLS_VERSION = 'TLSv1.2';
 /** The API server closes idle connections after 90 seconds. Closing them sooner could race with a new request. */
 const KEEP_ALIVE_MS = 120_000;
 const SHUTDOWN_GRACE_MS = 5_000;
-/** The total memory for request bodies that are being read or reviewed. */
+/** The total memory limit for request bodies that are being read or reviewed. */
 const MAX_BUFFERED_BYTES = 64 * 1024 * 1024;
 
 /**
- * Serves admission requests over HTTPS. The webhooks do not have side effects, so any client other than the API server only gets a 4xx
- * error or a response about the object that it submitted.
+ * Serves admission requests over HTTPS. The webhooks do not have side effects. A client other than the API server can only get a 4xx error
+ * or a verdict on the object that it submitted.
  */
 export class WebhookServer {
   readonly #options: WebhookServerOptions;
@@ -137,7 +137,7 @@ export class WebhookServer {
 
   #send(response: ServerResponse, { status, headers = {}, body }: Reply): void {
     if (response.destroyed || response.headersSent) return;
-    // A connection with an unread body cannot be reused. A 4xx response means that the client is not an API server.
+    // Close the connection if the body was not fully read, or after a 4xx response, which means that the client is not an API server.
     const isLast = this.#isClosing || !response.req.complete || (status >= 400 && status < 500);
     response.writeHead(status, {
       'content-type': typeof body === 'string' ? 'text/plain; charset=utf-8' : 'application/json',
@@ -225,7 +225,7 @@ export class BodyBudget {
     }
   }
 
-  /** Aborts older uploads until the bodies fit. Returns false if that does not free enough memory. */
+  /** Aborts older uploads until the buffered bodies fit within the limit. Returns false if that does not free enough memory. */
   #makeRoom(buffered: BufferedBody): boolean {
     for (const oldest of this.#incomplete) {
       if (this.#heldBytes <= this.#maxBytes) break;

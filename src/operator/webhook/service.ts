@@ -19,14 +19,14 @@ export interface WebhookOptions {
   assumedVersion: KubernetesVersion;
   /** Omit to disable linting. */
   lint?: AdmissionLint | undefined;
-  /** The directory in which the minimum ConfigMap is mounted. */
+  /** The directory in which the ConfigMap of minimum audit requirements is mounted. */
   minimumDir?: string | undefined;
   /** The watched namespaces. Defaults to all. In other namespaces, policies are validated but references are not checked. */
   namespaces?: readonly string[];
   certificates: SelfSignedCertificateNames | { dir: string };
   /** See `WebhookServerOptions`. */
   requestTimeoutMs?: number;
-  /** Starts the worker thread that runs `serveValidator`. If omitted, requests are validated on the main thread. */
+  /** Starts the worker thread that runs `runValidatorWorker`. If omitted, requests are validated on the main thread. */
   startThread?: (() => Worker) | undefined;
   /** See `ValidatorThreadOptions`. */
   deadlineMs?: number;

@@ -15,7 +15,7 @@ export class ValidationAbortedError extends Error {
   override readonly name: string = 'NotValidated';
 }
 
-/** Clients may retry immediately, so this error can be very frequent. */
+/** Thrown when the queue is full. This can happen very often, because clients may retry immediately. */
 export class QueueFullError extends ValidationAbortedError {
   override readonly message = 'webhook: too many objects wait for their check. Try again.';
 }
@@ -55,7 +55,7 @@ export class ValidatorThread implements Validator {
   }
 
   admitPolicy(body: Buffer, facts: PolicyFacts): Promise<PolicyResponse> {
-    // This request has already waited in the queue for `read`, so put it at the front.
+    // This request has already waited its turn for `read`, so put it at the front of the queue.
     return this.#submit({ body, facts }, (job) => this.#queue.unshift(job)) as Promise<AdmissionResponse>;
   }
 

@@ -24,7 +24,7 @@ export interface PolicyCluster {
 
 export const KCM_DELIVERS_ANYWAY = 'KCM delivers it anyway, and such a kube-apiserver does not start.';
 
-/** Returns the tested Kubernetes versions that reject a policy. Usually there are none, so cluster versions need not be read. */
+/** Returns the tested Kubernetes versions that reject a policy. If there are none, as is usual, cluster versions need not be read. */
 export function findRejections(policy: AcceptedPolicy): VersionRejection[] {
   const rejections: VersionRejection[] = [];
   for (let { minor } = OLDEST_TESTED; minor <= NEWEST_TESTED.minor; minor += 1) {
@@ -35,7 +35,7 @@ export function findRejections(policy: AcceptedPolicy): VersionRejection[] {
   return rejections;
 }
 
-/** Warns about clusters that are too old for a policy. Clusters whose version is only assumed get a separate warning. */
+/** Warns about clusters whose Kubernetes version is too old for a policy. Clusters with an unknown version get a separate warning. */
 export function warnAboutVersions(
   policy: string,
   rejections: readonly VersionRejection[],
@@ -59,7 +59,7 @@ export function warnAboutVersions(
   });
 }
 
-/** Versions outside the tested range count as the nearest tested version. */
+/** A version outside the tested range is treated as the nearest tested version. */
 function findRejection(
   rejections: readonly VersionRejection[],
   version: KubernetesVersion,

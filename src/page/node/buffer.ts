@@ -8,7 +8,7 @@ type Encoding = 'utf8' | 'latin1' | 'utf16le' | 'hex' | 'base64';
 /** Hides the static methods of Uint8Array, because Buffer declares them with different signatures. */
 const Bytes: new (content: ArrayLike<number> | number) => Uint8Array<ArrayBuffer> = Uint8Array;
 
-/** The subset of the Node.js Buffer that the pure folders use. The build substitutes it for the global Buffer. */
+/** The subset of the Node.js Buffer API that the code shared with the CLI needs. The build substitutes it for the global Buffer. */
 class PageBuffer extends Bytes {
   static from(source: string | ArrayLike<number>, encoding: Encoding = 'utf8'): PageBuffer {
     return new PageBuffer(typeof source === 'string' ? encodeString(source, encoding) : source);

@@ -1,4 +1,4 @@
-/** Browser shims for the parts of `node:util`, `node:crypto` and `object-hash` that the pure folders use. */
+/** Browser shims for the parts of `node:util`, `node:crypto` and `object-hash` that the code shared with the CLI needs. */
 
 /** Serializes a JSON value with sorted keys, so that equal values produce equal strings. */
 export default function toCanonicalJson(value: unknown): string {

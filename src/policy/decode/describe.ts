@@ -3,7 +3,7 @@ import { isGoPrintable } from '../go-printable.ts';
 import type { ProblemCode } from '../problem.ts';
 
 const MAX_QUOTED = 80;
-/** A match stops at the next opening delimiter, which keeps the scan linear for thousands of unclosed delimiters. */
+/** The pattern stops at the next opening delimiter, so matching takes linear time even with thousands of unclosed delimiters. */
 const PLACEHOLDER =
   /[$%]\{(?:(?![$%]\{)[^}]){0,200}\}|\{[{%#](?:(?!\{[{%#]).){0,200}?[}%#]\}|<%(?:(?!<%).){0,200}?%>/su;
 /** Only unindented lines match, because an indented line could be valid content of a block scalar. */
@@ -78,7 +78,7 @@ export function describePlaceholder(placeholder: string): string {
 const SPACED_NAME =
   /(?:\b(?:users|userGroups|resourceNames): +(?:\[ *)?(?!name:)|(?=\b(?:system|kubeadm): ))((?:[\w.-]+: +)+[\w.@/-]+)/;
 const CODE_BLOCK = /^(?:`{3,}|~{3,}).*/m;
-/** Matches quoted strings, comments and apostrophes, where lookalike characters cannot cause a syntax error. */
+/** Matches quoted strings, comments and apostrophes. Lookalike characters in those places cannot cause a syntax error. */
 const STRING_OR_COMMENT = /"[^"\n]*"|'[^'\n]*'|(?<=[ \t])#.*|^#.*|(?<=\p{L})’(?=\p{L})/gu;
 
 /** Non-YAML text that is often copied along with a policy, such as template or shell syntax. */
@@ -130,7 +130,7 @@ function blankOutStrings(line: string): string {
   return line.replaceAll(STRING_OR_COMMENT, (any) => ' '.repeat(any.length));
 }
 
-/** Reports whether a lookalike character replaces a YAML indicator, which turns the line into the start of a multi-line scalar. */
+/** Reports whether YAML would parse the line as the start of a multi-line scalar because a lookalike character replaced `-` or `:`. */
 function isContinued(line: string): boolean {
   const index = findLookalike(line);
   return index >= 0 && (/^\s*$|[:-]$/.test(line.slice(0, index)) || line.charAt(index) === '：');

@@ -46,8 +46,8 @@ export function parseLeniently(text: string): unknown {
 }
 
 /**
- * Reports whether kube-apiserver would parse the same value as we do, in spite of the given problem. In JSON, Go decodes a duplicate key
- * into the existing value, so list items are merged and null leaves the earlier value in place.
+ * Reports whether kube-apiserver would parse the same value as this parser despite the given problem. For a duplicate JSON key, Go decodes
+ * the second value into the first, so list items are merged and null leaves the first value unchanged.
  */
 function preservesValue(
   { code, severity, path }: Problem,

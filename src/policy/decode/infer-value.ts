@@ -7,7 +7,7 @@ import type { Path } from '../yaml/tree.ts';
 import { quote } from './describe.ts';
 import { GROUP_RESOURCES, POLICY_RULE, type Shape } from './schema.ts';
 
-/** A guess at what the author intended by a value that has the wrong type. */
+/** A guess at what the author meant when a value has the wrong type. */
 export interface InferredValue {
   /** The value converted to the expected type. A single list item can expand to several. */
   values?: readonly unknown[];
@@ -97,7 +97,7 @@ function inferItems(value: unknown, item: Shape, path: Path): InferredValue {
   if (item === GROUP_RESOURCES) return inferResourceEntries(stripLookalikes(value).split(/[, ]+/));
   if (value.length > MAX_SPLIT_LENGTH) return { values: [value] };
   const values = value.split(',').map(stripLookalikes);
-  // A comma can be part of a name, as in `CN=jane,O=dev`. Brackets and dashes suggest a malformed list.
+  // Do not trust a split on commas in a name such as `CN=jane,O=dev`. Brackets and dashes suggest a malformed list.
   const doubtful = values[0] === value ? /^-|[[\]\n]/ : /^-|^$|[[\]\s=]/;
   return { values, isSure: !values.some((item) => doubtful.test(item)) };
 }

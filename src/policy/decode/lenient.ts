@@ -35,12 +35,12 @@ export function loadLeniently(file: unknown): AuditPolicy | undefined {
   }
 }
 
-/** Like `loadLeniently`, but for a policy embedded in another object, whose controller adds the apiVersion. */
+/** Like `loadLeniently`, but for a policy embedded in another object. That object's controller adds the apiVersion. */
 export function loadFieldLeniently(field: unknown): AuditPolicy | undefined {
   return isObject(field) ? loadLeniently({ apiVersion: POLICY_API_VERSION, ...field }) : undefined;
 }
 
-/** Reads apiVersion or kind, the only fields that upstream matches case-insensitively. The last key in sorted order wins. */
+/** Reads apiVersion or kind. Upstream matches only these two fields case-insensitively, and uses the last key in sorted order. */
 function readTypeMeta(file: JsonObject, lowerCase: string): unknown {
   const keys = Object.keys(file).filter((key) => key.toLowerCase() === lowerCase && file[key] !== null);
   const key = keys.sort().at(-1);

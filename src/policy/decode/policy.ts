@@ -27,14 +27,14 @@ export interface DecodedPolicy {
   policy?: AuditPolicy;
   /** The part of an invalid policy that could be decoded. Use it only to find more errors. */
   draft?: AuditPolicy;
-  /** Problems are sorted by source position if it is known, and otherwise by field order. */
+  /** The problems, sorted by source position if it is known and by field order otherwise. */
   problems: Problem[];
 }
 
 export interface DecodeOptions {
   /** The prefix for problem paths, either `spec.policy` or "". */
   basePath: string;
-  /** True inside a ClusterAuditPolicy, where apiVersion, kind and metadata do not belong but are often pasted in. */
+  /** True if the policy is inside a ClusterAuditPolicy. Users often paste apiVersion, kind and metadata there by mistake. */
   embedded: boolean;
   findPosition?: Locate;
 }
@@ -93,7 +93,7 @@ function reportNonObject(context: DecodeContext, value: unknown): AuditPolicy | 
   return undefined;
 }
 
-/** Reports whether apiVersion or kind has the expected value. In a ClusterAuditPolicy, even the correct value triggers a warning. */
+/** Reports whether apiVersion or kind has the expected value. Inside a ClusterAuditPolicy, setting either field causes a warning. */
 function checkTypeMeta(
   context: DecodeContext,
   field: 'apiVersion' | 'kind',

@@ -4,7 +4,7 @@ import type { GroupResources } from '../types.ts';
 import type { Path } from '../yaml/tree.ts';
 import { GROUP_RESOURCES, POLICY_RULE, type StructShape } from './schema.ts';
 
-/** Resources that were written in RBAC syntax instead of audit policy syntax. */
+/** A resource list that uses RBAC syntax instead of audit policy syntax. */
 interface RbacResources {
   /** The offending field, such as `apiGroups`. */
   key: string;
@@ -45,7 +45,7 @@ export function findRbacResources(
   return { key, entries, advice: `write resources: [${texts.join(', ')}]`, ...(isSure && { changes }) };
 }
 
-/** Fixes an entry by changing only its group, if possible. Other fields are never dropped, because they may be conditions. */
+/** Fixes an entry, changing only its group if possible. Other fields are never dropped, because they may restrict the rule. */
 function fixEntry(
   value: Readonly<Record<string, unknown>>,
   key: string,

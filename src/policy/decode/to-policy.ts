@@ -1,9 +1,7 @@
 import { isObject } from '../../api/json.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from '../types.ts';
 
-/**
- * Converts a decoded value to a policy. Omits empty lists other than `rules`, the core group, and a top-level `omitManagedFields: false`.
- */
+/** Converts a decoded value to a policy. Drops empty lists (except `rules`), `group: ""` and a top-level `omitManagedFields: false`. */
 export function toAuditPolicy(decoded: unknown): AuditPolicy {
   const { list, flag, strings } = createReader(decoded);
   const rules = list('rules');

@@ -31,7 +31,7 @@ export class YamlEmitter {
   #column = 0;
   /** True if the last token counts as whitespace, so the next token needs no leading space. */
   #afterSpace = true;
-  /** True while the current line contains only indentation and `-`. */
+  /** True if the current line contains only indentation and `-` so far. */
   #inIndentation = true;
 
   /** Writes a mapping key, which must not require quoting. The caller writes the value next. */
@@ -95,7 +95,7 @@ export class YamlEmitter {
 
   #plain(text: string, indent: number): void {
     this.#token('');
-    // A line can break only at a single space, so split there.
+    // Split at single spaces, because those are the only places where a line can be wrapped.
     for (const [i, word] of splitAtSingleSpaces(text).entries()) {
       if (i > 0) {
         if (this.#column > WIDTH) this.#startLine(indent);

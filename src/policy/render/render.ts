@@ -8,11 +8,11 @@ type RenderResult = { ok: true; yaml: string } | { ok: false; error: string };
 type Node = string | boolean | null | Node[] | { [key: string]: Node | undefined };
 
 /**
- * Renders a policy for kube-apiserver, byte for byte as KCM does with sigs.k8s.io/yaml v1.6.0 and go.yaml.in/yaml/v2 v2.4.4. Like those
- * libraries, it returns an error for strings that contain raw control characters.
+ * Renders a policy for kube-apiserver. The output is byte-for-byte identical to KCM's, which uses sigs.k8s.io/yaml v1.6.0 and
+ * go.yaml.in/yaml/v2 v2.4.4. Like those libraries, this function returns an error for strings that contain raw control characters.
  *
  * Empty lists, an empty `group` and a top-level `omitManagedFields: false` are omitted. A rule's `omitManagedFields: false` and `level` are
- * always written, and so is `rules`, as `null` if it is missing.
+ * always written. A missing `rules` field is written as `null`.
  */
 export function renderPolicy(policy: AuditPolicy): RenderResult {
   const read = roundTripPolicy(policy);
@@ -112,8 +112,8 @@ const INDICATOR_AFTER_NEL = /\x85(?:---|\.\.\.)[ \x85]/;
  * Returns a string as it will appear in the rendered file. sigs.k8s.io/yaml marshals to JSON and parses the result as YAML 1.1, which
  * rejects raw control characters.
  *
- * The parser folds U+0085 like a line break: one becomes a space, n become n-1 newlines, and surrounding spaces are dropped. Lone
- * surrogates become U+FFFD as in Go, because JSON cannot carry them to the API server.
+ * The parser folds U+0085 like a line break: a single one becomes a space, a run of n becomes n-1 newlines, and surrounding spaces are
+ * dropped. Lone surrogates become U+FFFD as in Go, because JSON cannot carry them to the API server.
  */
 function roundTripJson(text: string): JsonRoundTrip {
   if (!SPECIAL_CHARACTER.test(text)) return { ok: true, text };
@@ -138,7 +138,7 @@ function foldBreaks(run: string): string {
   return breaks === 1 ? ' ' : '\n'.repeat(breaks - 1);
 }
 
-/** Maps a string, given its path such as `rules[0].users[1]`. */
+/** A callback that transforms a string. It also receives the string's path, such as `rules[0].users[1]`. */
 type StringMapper = (text: string, path: string) => string;
 
 /** Maps every string in a policy, in field order. Missing fields remain missing. */

@@ -6,7 +6,7 @@ export type Node =
   | { kind: 'scalar'; text: string; isPlain: boolean; tag: string; start: number }
   | { kind: 'list'; items: Node[]; start: number }
   | { kind: 'map'; fields: (readonly [key: Node, value: Node])[]; start: number }
-  /** `target` is the node that the alias refers to. It is set only if that node ends before the alias. */
+  /** `target` is the node that the alias refers to. It is set only if that node is fully defined before the alias. */
   | { kind: 'alias'; start: number; target: Node | undefined };
 
 const CORE = 'tag:yaml.org,2002:';

@@ -20,7 +20,7 @@ const FLOAT_WORDS = new Map<string, number>([
 const DECIMAL_FLOAT = /^[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?$/;
 const GO_LEADING_DOT_FLOAT = /^\.[0-9](?:_?[0-9])*(?:[eE][-+]?[0-9](?:_?[0-9])*)?$/;
 const BASE_60 = /^[-+]?[0-9][0-9_]*(?::[0-5]?[0-9])+(?:\.[0-9_]*)?$/;
-/** Matches the four layouts that yaml.v2 passes to Go's `time.Parse`. Only times that follow a `T` have a zone. */
+/** Matches the four layouts that yaml.v2 passes to Go's `time.Parse`. Only the layouts with a `T` separator include a time zone. */
 const TIMESTAMP =
   /^([0-9]{4})-([0-9]{1,2})-([0-9]{1,2})(?:(?:[Tt](?=[0-9:.,]*[-+Z])| +(?=[0-9:.,]*$))([0-9]{1,2}):([0-9]{1,2}):([0-9]{1,2})(?:[.,][0-9]+)?(?:Z|[-+]([0-9]{2}):([0-9]{2}))?)?$/;
 
@@ -30,8 +30,8 @@ const MAX_UINT64 = 2n ** 64n - 1n;
 
 /**
  * Resolves an untagged plain scalar like `resolve` in go.yaml.in/yaml/v2 v2.4.4, which both kube-apiserver and sigs.k8s.io/yaml use.
- * Integers above 2^53 become bigints, and base-60 numbers remain strings. Timestamps keep their text, because only the emitter cares about
- * that type.
+ * Integers above 2^53 become bigints, and base-60 numbers remain strings. Timestamps are not parsed into dates, because only the emitter
+ * needs to recognize them.
  */
 export function resolvePlainScalar(text: string): PlainScalar {
   if (NULLS.has(text)) return { kind: 'null', value: null };
@@ -61,7 +61,7 @@ export function resolveTagged(tag: string, text: string): PlainScalar | undefine
   return scalar.kind === type ? scalar : undefined;
 }
 
-/** Decodes base64, and rejects data that is not valid UTF-8 because it would be corrupted. */
+/** Decodes base64. Data that is not valid UTF-8 is rejected, because converting it to a string would corrupt it. */
 function decodeBinary(base64: string): PlainScalar | undefined {
   const value = Buffer.from(base64, 'base64').toString();
   return Buffer.from(value).toString('base64') === base64 ? { kind: 'str', value } : undefined;
@@ -98,7 +98,7 @@ function parseInteger(plain: string): PlainScalar | undefined {
   return toInt64(sign, octal === undefined ? parseMagnitude('', decimal) : parseMagnitude('0o', octal));
 }
 
-/** Truncates to 66 significant digits, which already overflow 64 bits, so that huge inputs do not create huge bigints. */
+/** Keeps at most 66 significant digits, which is enough to overflow 64 bits. This stops a huge input from creating a huge bigint. */
 function parseMagnitude(prefix: string, digits: string): bigint {
   const significant = digits.replace(/^0+/, '').slice(0, 66);
   return significant === '' ? 0n : BigInt(prefix + significant);

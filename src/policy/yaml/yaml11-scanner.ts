@@ -1,6 +1,6 @@
 import { syntaxError, tooDeep, type Reporter } from './tree.ts';
 
-/** A block collection starts with `map` or `list` and finishes with `end`. `key`, `value` and `item` introduce its entries. */
+/** A scanner token. `map` and `list` open a block collection, and `end` closes it. `key`, `value` and `item` start its entries. */
 export interface Token {
   type:
     | ('directive' | 'document' | 'eof' | 'alias' | 'anchor' | 'tag' | 'plain' | 'quoted')
@@ -53,7 +53,7 @@ export class Scanner {
   #taken = 0;
   #at = 0;
   #lineStart = 0;
-  /** The indentation of the innermost block collection, followed by the stack of enclosing indentations. */
+  /** The indentation of the innermost block collection. The next field holds the indentation of the enclosing collections. */
   #indent = -1;
   readonly #indents: number[] = [];
   #key: PossibleKey = { isPossible: false, isRequired: false, token: 0, start: 0, lineStart: 0 };

@@ -113,7 +113,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
     );
   });
 
-  test('the operator changes only the caBundle of webhooks that call its Service', async () => {
+  test("the operator changes only the caBundle, and only in webhooks that call the operator's Service", async () => {
     await stage.installWebhooks();
     const foreign = {
       name: 'foreign.example.com',
@@ -145,7 +145,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
     ]);
   });
 
-  test('the operator restores a modified caBundle, and injects it into a configuration installed later', async () => {
+  test('the operator restores a modified caBundle, and injects the caBundle into a webhook configuration that is installed later', async () => {
     const replica = start();
     await eventually(() => expect(replica.service.isReady()).toBe(true));
     await stage.installWebhooks();

@@ -52,7 +52,7 @@ export function describeCheckCommand(getStage: () => WebhookStage): void {
     expect(await stage.api.list(auditPolicies('default'))).toEqual([]);
   });
 
-  test("check fails in the operator's namespace, where the webhook is not called", async () => {
+  test("the check command fails in the operator's namespace, where the webhook is not called", async () => {
     const ended = await waitForOutput(
       'but namespace "audit-policy-system" accepted a bad policy',
       '--webhook-namespace',
@@ -61,7 +61,7 @@ export function describeCheckCommand(getStage: () => WebhookStage): void {
     expect(ended.code).toBe(1);
   });
 
-  test('the check command fails with the reason while the webhook is down, and check --wait succeeds once it is back', async () => {
+  test('the check command fails and explains why while the webhook is down, and check --wait succeeds once the webhook is back', async () => {
     await replica.stop();
     const ended = await waitForOutput('✗ webhook policies.auditpolicy.dev: the API server cannot call it. ');
     expect(ended.code).toBe(1);

@@ -75,7 +75,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
   }
 
   describe('while the webhook is unavailable', () => {
-    test('only new policies are denied while the webhook is down, and they are admitted once it is back', async () => {
+    test('while the webhook is down, only new policies are denied, and they are admitted once it is back', async () => {
       await stage.installWebhooks(stage.port, withShortTimeout);
       let replica = stage.startReplica();
       await waitUntilTrusted(stage, replica);
@@ -88,7 +88,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
       await replica.stop();
     });
 
-    test('only new policies are denied while the webhook does not respond', async () => {
+    test('while the webhook is unresponsive, only new policies are denied', async () => {
       const server = await listenWith(createTcpServer());
       try {
         await stage.installWebhooks(stage.port, withShortTimeout);
@@ -99,7 +99,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
       }
     });
 
-    test("only new policies are denied while the webhook's certificate is from another CA", async () => {
+    test("while the webhook's certificate is signed by another CA, only new policies are denied", async () => {
       const { cert, key } = createAuthority('impostor').issue('impostor', [NAME]);
       const server = await listenWith(createTlsServer({ cert, key }));
       const caBundle = Buffer.from(createAuthority('right').ca).toString('base64');
@@ -115,7 +115,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
       }
     });
 
-    test("only new policies are denied while the webhook's certificate is expired, until it is renewed", async () => {
+    test("after the webhook's certificate expires, only new policies are denied, until the certificate is renewed", async () => {
       let offset = -120 * DAY;
       const clock: Clock = {
         ...systemClock,
@@ -158,7 +158,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
 
   const STUCK = "require('node:worker_threads').parentPort.on('message', () => { for (;;); });";
 
-  test('the webhook still responds if a check never finishes, and recovers with a new thread', async () => {
+  test('the webhook still responds if a validation hangs, and recovers by starting a new worker thread', async () => {
     const threads: Worker[] = [];
     const startThread = (): Worker => {
       const thread = threads.length === 1 ? new Worker(STUCK, { eval: true }) : startValidator();

@@ -87,7 +87,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
   }
 
   describe('a policy that every supported kube-apiserver rejects', () => {
-    test("creating an invalid policy is denied, with k0rdent's wording and a suggestion", async () => {
+    test("creating an invalid policy is denied, and the message uses k0rdent's wording and includes a suggestion", async () => {
       const response = await createPolicy('typo', BAD_RULES);
       expect(response.status).toBe(422);
       expect(readMessage(response)).toBe(
@@ -166,7 +166,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
     expect(readMessage(response)).toContain('more than 20000 fields and list entries');
   });
 
-  test('a policy with too many errors to report is denied, and the message lists the first ones', async () => {
+  test('a policy with too many errors to report is denied, and the message lists only the first few', async () => {
     // Thousands of errors would take seconds, and the API server has a timeout. test/unit/operator/webhook/policy.test.ts covers that case.
     const fields = Array.from({ length: MAX_PROBLEMS + 1 }, (_, i) => [`user-${i}`, 1]);
     const rules = [{ ...Object.fromEntries(fields), level: 'Metdata' }];
@@ -185,7 +185,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
   });
 
   describe('clusters whose Kubernetes version does not support a policy', () => {
-    test('clusters that are too old for a policy are listed in a warning, and the policy is admitted', async () => {
+    test('the policy is admitted with a warning that lists the clusters whose Kubernetes version is too old for it', async () => {
       await createCluster('too-old', { auditPolicy: 'newest' });
       await createCluster('new-enough', { auditPolicy: 'newest' }, namespace, {
         'auditpolicy.dev/kubernetes-version': 'v1.36',
@@ -324,7 +324,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
     });
   });
 
-  test('check succeeds because the webhook denies a bad policy and admits a good one', async () => {
+  test('the check command succeeds because the webhook denies an invalid policy and admits a valid one', async () => {
     const own = createTestClient(stage.kubeconfig);
     try {
       expect(await checkWebhook(own.client, { namespace, requireWebhook: true })).toEqual([

@@ -20,7 +20,7 @@ const LOG = toJsonLines([
   ...Array.from({ length: 1000 }, () => request('poller', 200)),
 ]);
 
-test('--suggest rereads the file if a rule has a folded name, and counts everything that the rule drops', async () => {
+test('--suggest rereads the log if a name in a rule was replaced with a placeholder, so that it counts every event the rule drops', async () => {
   const { out } = await run(['simulate', '--suggest', folder.write('accounts.log', LOG)]);
   expect(out).toMatch(/ops:poller get pods: saves .* It also drops 1 denied request in this log/);
 });

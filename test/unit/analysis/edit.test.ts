@@ -70,7 +70,7 @@ test.each<[string, string, Change, string]>([
 
 const TWO_RULES = `${HEAD}rules:\n  # Reads.\n  - level: None\n    verbs: [get]\n\n  # The rest.\n  - level: Metadata`;
 
-test("a new rule is inserted above the next rule's comments and keeps the surrounding spacing", () => {
+test("a new rule is inserted above the next rule's comments, and the surrounding spacing is preserved", () => {
   const rule = { level: 'Metadata', resources: [{ group: '', resources: ['secrets'] }] };
   expect(edit(TWO_RULES, insertAt(['rules', 1], rule, 'Secrets.'))).toBe(
     TWO_RULES.replace(

@@ -83,7 +83,7 @@ function isBelow(minimum: AuditPolicy, one: AuditPolicy, request: RequestAttribu
   );
 }
 
-test('the minimum check finds exactly the requests that are recorded below the minimum, even when it is limited to regressions from an older policy', () => {
+test('checkMinimum finds exactly the requests recorded below the required level, or only the new violations if it is given the previous policy', () => {
   let found = 0;
   fc.assert(
     fc.property(policy, policy, fc.option(policy, { nil: undefined }), (minimum, now, before) => {
@@ -105,7 +105,7 @@ test('the minimum check finds exactly the requests that are recorded below the m
   expect(found).toBeGreaterThan(25);
 });
 
-test('the RequestReceived stage does not satisfy a minimum, and ResponseStarted satisfies it only for streaming requests', () => {
+test('a RequestReceived event does not satisfy a minimum policy, and a ResponseStarted event does so only for streaming requests', () => {
   const withOmittedStages = (...omitStages: string[]) => ({ omitStages, rules: [CATCH_ALL] });
   expect(
     findShortfalls({ ...CATCH_ALL, ...forResources('pods/exec') }, withOmittedStages('ResponseComplete')),
@@ -176,7 +176,7 @@ test.each<[string, PolicyRule, PolicyRule[]]>([
     [{ level: 'None', namespaces: ['shop'] }, CATCH_ALL],
   ],
   ['the body of a read', { level: 'Request', verbs: ['get'] }, [CATCH_ALL]],
-])('%s does not violate the minimum', (_, requirement, rules) => {
+])('%s does not violate the minimum policy', (_, requirement, rules) => {
   expect(findShortfalls(requirement, { rules })).toEqual([]);
 });
 
@@ -196,7 +196,7 @@ test.each<[string, PolicyRule, Partial<PolicyRule>]>([
   ['the deletion of a namespace', { ...CHANGES, ...forResources('namespaces') }, { namespaces: ['shop'] }],
   ['a resource from a newer Kubernetes version', CHANGES, forResources('pods/checkpoint')],
   ['a custom resource with a known name', CHANGES, { resources: [{ group: 'a.io', resources: ['pods'] }] }],
-])('%s violates the minimum', (_, requirement, dropped) => {
+])('%s violates the minimum policy', (_, requirement, dropped) => {
   expect(findShortfalls(requirement, { rules: [{ level: 'None', ...dropped }, CATCH_ALL] })).toHaveLength(1);
 });
 
@@ -211,16 +211,20 @@ test.each<[string, string, Partial<PolicyRule>]>([
   expect(checkMinimum(minimum!, { rules }).shortfalls).toHaveLength(1);
 });
 
-test.each([...STANDARD_MINIMUMS])('every preset except "humans" meets the standard minimum %s', (_, text) => {
-  const parameters = { knownApis: KUBERNETES_APIS, groups: ['admins'] };
-  const failing = PRESETS.filter(
-    (preset) =>
-      checkMinimum(readMinimum(text).minimum!, toAuditPolicy(preset.build(parameters))).shortfalls.length > 0,
-  );
-  expect(failing.map(({ name }) => name)).toEqual(['humans']);
-});
+test.each([...STANDARD_MINIMUMS])(
+  'every preset except "humans" meets the built-in minimum policy %s',
+  (_, text) => {
+    const parameters = { knownApis: KUBERNETES_APIS, groups: ['admins'] };
+    const failing = PRESETS.filter(
+      (preset) =>
+        checkMinimum(readMinimum(text).minimum!, toAuditPolicy(preset.build(parameters))).shortfalls.length >
+        0,
+    );
+    expect(failing.map(({ name }) => name)).toEqual(['humans']);
+  },
+);
 
-test('a violation of a requirement for a whole API group notes that the example resource is hypothetical', () => {
+test('when a requirement that covers a whole API group is violated, the report notes that the example resource is hypothetical', () => {
   const group = 'rbac.authorization.k8s.io';
   const resources = [{ group, resources: ['roles', 'rolebindings', 'clusterroles', 'clusterrolebindings'] }];
   const [shortfall] = findShortfalls(
@@ -232,21 +236,21 @@ test('a violation of a requirement for a whole API group notes that the example 
   );
 });
 
-test('the minimum check is inconclusive if its search exceeds the work limit', () => {
+test('the check against a minimum policy is inconclusive if the search exceeds the work limit', () => {
   const rules = Array.from({ length: 300 }, (_, i) => ({ level: 'None', users: [`user-${i}`] }));
   expect(checkMinimum(buildMinimum(CATCH_ALL), { rules }, { bounds: { maxTotal: 1000 } }).isUndecided).toBe(
     true,
   );
 });
 
-test('the comment above a rule in a minimum becomes the one-line reason for that requirement', () => {
+test('the comment above a rule in a minimum policy is used as the one-line reason for that requirement', () => {
   const text =
     'apiVersion: audit.k8s.io/v1\r\nkind: Policy\r\nrules:\r\n# Who used\r\n# a secret.\r\n- level: Metadata\r\n- level: None\r\n';
   expect(readMinimum(text).minimum?.reasons).toEqual(['Who used a secret', 'rule 2 of the minimum']);
 });
 
 test.each([...STANDARD_MINIMUMS])(
-  'the standard minimum %s is valid, cites its compliance controls and uses only names that can match a request',
+  'the built-in minimum policy %s is valid, cites its compliance controls and uses only names that can match a request',
   (_, text) => {
     const { minimum, problems } = readMinimum(text);
     const demands = minimum!.reasons.filter((_reason, i) => minimum!.policy.rules![i]!.level !== 'None');
@@ -297,7 +301,7 @@ test.each([
   },
 );
 
-test('fixing a policy to meet an arbitrary minimum never drops events that the policy recorded', () => {
+test('fixing a policy to meet a random minimum policy never drops events that were recorded before', () => {
   fc.assert(
     fc.property(policy, policy, (demands, before) => {
       expect(listLosses(before, repairPolicy({ policy: demands, reasons: [] }, before))).toEqual([]);
@@ -306,7 +310,7 @@ test('fixing a policy to meet an arbitrary minimum never drops events that the p
   );
 });
 
-test('fixing a policy to meet a minimum does not start recording requests that the minimum exempts', () => {
+test('a policy that is fixed to meet a minimum policy does not start recording requests that the minimum exempts', () => {
   // A rule cannot require membership in two groups, so only the minimum has groups in this test.
   const withoutGroups = policy.map(({ rules = [] }) => ({
     rules: rules.map((rule) => ({ ...rule, userGroups: [] })),
@@ -326,7 +330,7 @@ test.each([
   ['the demand', CATCH_ALL, ['admins']],
   ['the violating rule if a later rule records more', { level: 'Request' }, ['robots']],
 ])(
-  'if the requirement and the violating rule have different groups, the new rule uses the groups of %s',
+  'if the requirement and the violating rule have different user groups, the inserted rule uses the groups of %s',
   (_, last, groups) => {
     const before = { rules: [{ level: 'None', userGroups: ['robots'] }, last] };
     const after = repairPolicy(

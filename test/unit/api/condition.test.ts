@@ -64,7 +64,7 @@ describe('parsing conditions', () => {
   ])('a status of %s is parsed as Unknown', (_case, status) =>
     expect(readCondition({ ...READY, status })?.status).toBe('Unknown'),
   );
-  test('missing condition fields are parsed as empty, except that observedGeneration stays unset', () =>
+  test('missing condition fields default to empty values, but a missing observedGeneration stays unset', () =>
     expect(readCondition({})).toStrictEqual({
       type: '',
       status: 'Unknown',

@@ -1,7 +1,7 @@
 import * as names from '../../../src/api/names.ts';
 import { configMapName, parseConfigMapName, isObjectName, revisionName } from '../../../src/api/names.ts';
 
-test('released labels, annotations and other names do not change', () => {
+test('labels, annotations and other names from earlier releases do not change', () => {
   expect(
     Object.values(names)
       .filter((value) => typeof value === 'string')

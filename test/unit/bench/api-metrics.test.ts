@@ -17,7 +17,7 @@ apiserver_request_duration_seconds_count{resource="configmaps",verb="PATCH"} 77
 `;
 
 describe('readRequestCounts', () => {
-  test('readRequestCounts parses completed requests and open watches, regardless of label contents', () => {
+  test('readRequestCounts parses completed requests and open watches, whatever characters their labels contain', () => {
     expect(readRequestCounts(METRICS)).toEqual([
       { verb: 'PATCH', resource: 'configmaps', subresource: '', code: '200', count: 3 },
       { verb: 'PATCH', resource: 'configmaps', subresource: '', code: '200', count: 2 },

@@ -21,7 +21,7 @@ describe('buildBenchPolicies', () => {
     expect(Math.max(...sizes)).toBeLessThanOrEqual(LARGEST);
   });
 
-  test('the benchmark policies are deterministic', () => {
+  test('the benchmark policies are generated deterministically', () => {
     expect(buildBenchPolicies(40)).toEqual(policies);
   });
 });
@@ -36,7 +36,7 @@ describe('fleet', () => {
     }
   });
 
-  test('sampleClusters selects distinct clusters from across the whole fleet', () => {
+  test('sampleClusters selects distinct clusters from across the fleet', () => {
     const taken = sampleClusters(fleet, 50).map(({ name }) => name);
     expect(new Set(taken).size).toBe(50);
     expect([taken[0], taken[49]]).toEqual(['cluster-00000', 'cluster-00098']);

@@ -8,7 +8,7 @@ test("the benchmark compares memory use against the chart's default limit", asyn
   expect(dig(values, 'resources', 'limits', 'memory')).toBe(`${MEMORY_LIMIT_MIB}Mi`);
 });
 
-test('the benchmark gives the heap the same share of the memory limit as the image does', () => {
+test('the benchmark and the container image give the heap the same share of the memory limit', () => {
   const entrypoint = parseExecForm(readDockerfile().stages.at(-1), 'ENTRYPOINT').join(' ');
   const percent = Number(/--max-old-space-size-percentage=(\d+)/.exec(entrypoint)?.[1]);
   expect(HEAP_FLAGS).toContain(`--max-old-space-size=${(MEMORY_LIMIT_MIB * percent) / 100}`);

@@ -12,7 +12,7 @@ describe('percentile', () => {
     expect(percentile(hundred, p)).toBe(expected);
   });
 
-  test('a high percentile of a few values is the maximum', () => {
+  test("a high percentile of a small sample is the sample's maximum", () => {
     expect(percentile([3, 1, 2], 99)).toBe(3);
     expect(percentile([7], 50)).toBe(7);
   });

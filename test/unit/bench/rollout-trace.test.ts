@@ -34,7 +34,7 @@ function play(steps: string): RolloutTrace {
   return trace;
 }
 
-test('a compliant rollout has no violations, and repeated states count once', () => {
+test('a rollout that follows the rules has no violations, and repeated states are counted once', () => {
   expect(play('+a +a -a -a +b +c -b +d -c -d +late -late')).toMatchObject({
     finished: 5,
     maxChanging: 2,
@@ -46,7 +46,7 @@ test.each([
   ['+a +b -a -b', 'b started before the canary finished'],
   ['+a -a +b +c -b -c +d +late', 'late started before wave 0 finished'],
   ['+a -a +b +c +d', 'd started above the limit of 2'],
-])('the steps %s violate a rule: %s', (steps, violation) => {
+])('the rollout sequence %s is reported as a violation: %s', (steps, violation) => {
   expect(play(steps).violation).toBe(violation);
 });
 

@@ -65,7 +65,7 @@ describe('a series of runs', () => {
     expect(kept).toEqual([result(10), result(1000, 150)]);
   });
 
-  test('a new edit benchmark result replaces the earlier one for the same size, and the delivery result is kept', async () => {
+  test("rerunning the edit benchmark replaces its result for that fleet size, and keeps the delivery benchmark's result", async () => {
     const json = join(dir, 'series.json');
     for (const each of [editResult(10, 1), result(1000), result(10), editResult(10, 2)])
       await new SeriesFile(json).put(each);

@@ -6,7 +6,7 @@ const SILENT: Progress = { step: () => undefined, count: () => undefined };
 const measure = (code: string, runs: number, signal = new AbortController().signal) =>
   measureStart([{ label: 'it', args: ['-e', code] }], runs, signal, SILENT);
 
-test('each command is timed until it exits, for the given number of runs', async () => {
+test('each command is run the given number of times, and is timed until it exits', async () => {
   const [times] = await measure('setTimeout(() => undefined, 60)', 2);
   expect(times).toMatchObject({ label: 'it', all: [expect.any(Number), expect.any(Number)] });
   expect(times?.p50).toBe(Math.min(...(times?.all ?? [])));
@@ -14,7 +14,7 @@ test('each command is timed until it exits, for the given number of runs', async
   expect(times?.p50).toBeGreaterThanOrEqual(60);
 });
 
-test('a failing command results in an error instead of a time', async () => {
+test('the measurement fails if a command fails', async () => {
   await expect(measure('process.stderr.write("no such file"); process.exitCode = 2', 1)).rejects.toThrow(
     'it has ended with 2: no such file',
   );

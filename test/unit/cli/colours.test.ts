@@ -16,7 +16,7 @@ test.each([
   expect(colorize(text)).toBe(expected);
 });
 
-test('output is coloured only on a colour terminal, and untrusted text stays escaped', async () => {
+test('output is coloured only if the terminal supports colour, and untrusted text is still escaped', async () => {
   const stdin = 'kind: Policy\napiVersion: audit.k8s.io/v1\nrules: [{level: "\\e[31m"}]\n';
   const plain = await run(['validate', '-'], { stdin });
   expect(plain.out).not.toContain('\u001b');

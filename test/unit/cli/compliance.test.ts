@@ -87,7 +87,7 @@ describe('determineRunningPolicy', () => {
     expect(determineRunningPolicy(cluster, { ...seen, reads: () => false }).evidence).toBe('unknown');
   });
 
-  test('the completion time is known only if the operator recorded the end of the current rollout', () => {
+  test("a rollout's completion time is known only if the operator recorded when the current rollout ended", () => {
     const recorded = { hash, state: 'done', sinceMs: Date.parse(MAY) } as const;
     expect(determineRunningPolicy(done, seen, recorded).since).toBe(MAY);
     expect(determineRunningPolicy(done, seen, { ...recorded, state: 'rolling' }).since).toBeNull();
@@ -124,7 +124,7 @@ describe('minimum requirements', () => {
     ]);
   });
 
-  test('a requirement fails if any revision in a rollout violates it, and clusters with the same cause share a finding', () => {
+  test('a requirement fails if any policy revision in a rollout violates it, and clusters that fail for the same reason are reported together', () => {
     const clusters = ['a', 'b'].map((name) => cluster(name, { revisions: [good, bad] }));
     expect(evaluateRequirements(minimum, clusters)).toMatchObject([
       {
@@ -134,7 +134,7 @@ describe('minimum requirements', () => {
     ]);
   });
 
-  test('an incomplete search never reports a requirement as met, but still reports the violations that it found', () => {
+  test('if the search is incomplete, no requirement is reported as met, but the violations found so far are still reported', () => {
     const undecided: typeof checkMinimum = (...args) => ({ ...checkMinimum(...args), isUndecided: true });
     const requirements = evaluateRequirements(
       minimum,
@@ -173,7 +173,7 @@ describe('minimum requirements', () => {
       }),
   );
 
-  test('requirements from the minimum\'s "warn" and "refuse" keys have distinct IDs even when they share a reason', () => {
+  test('requirements under the "warn" and "refuse" keys of the minimum ConfigMap have distinct IDs even if they have the same reason', () => {
     const minimums = [minimum, { ...minimum, isWarning: true }];
     const { reasons } = buildCoverage(minimums, [cluster('a', { revisions: [bad] })], 0);
     expect(reasons).toMatchObject([

@@ -41,7 +41,7 @@ describe.each(COMMANDS.map((args) => [args.filter((arg) => arg !== POLICY).join(
       },
     );
 
-    test('the command reads an event that is nested exactly as deep as the limit allows', async () => {
+    test('the command reads an event that is nested to exactly the maximum depth', async () => {
       const { code, out } = await run([...args, writeLog(1000)]);
       expect(code).toBe(0);
       expect(out).toContain('mallory');

@@ -73,7 +73,7 @@ test('diff exits with 0 when files differ only in comments and key order', async
   }
 });
 
-test('diff exits with 0 for equivalent policies and notes that their rendered bytes differ', async () => {
+test('diff exits with 0 for equivalent policies and notes that they render differently', async () => {
   const one = file('one.yaml', 'rules: [{level: None, users: [a, b]}, {level: Metadata}]\n');
   const other = file('other.yaml', 'rules: [{level: None, users: [b, a]}, {level: Metadata}]\n');
   const { code, out } = await diff(one, other);
@@ -166,7 +166,7 @@ describe('leaks', () => {
   const safe = file('safe.yaml', `rules:\n${secrets}${bodies}- level: Metadata\n`);
   const moved = file('moved.yaml', `rules:\n${bodies}${secrets}`);
 
-  test('diff lists credential leaks before edits and lost events, with an example request whose body is recorded', async () => {
+  test('diff lists credential leaks first, ahead of edits and lost events, and shows an example request whose body is recorded', async () => {
     const { code, out } = await diff(safe, moved);
     expect(code).toBe(1);
     expect(out.split('\n').slice(1, 5)).toEqual([
@@ -181,7 +181,7 @@ describe('leaks', () => {
     });
   });
 
-  test('for a wildcard resource, diff reports Secrets as a leak and lists the other resources separately', () => {
+  test('when a rule uses a wildcard resource, diff reports a leak for Secrets and lists the other resources separately', () => {
     const side = (resources: string[]) => ({
       policy: { rules: [{ level: 'Request', resources: [{ resources }] }, { level: 'Metadata' }] },
       findLine: () => undefined,

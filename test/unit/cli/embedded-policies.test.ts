@@ -122,12 +122,12 @@ test.each([
   ['an alias in the policy is an error', '    - users: *a\n      level: None\n', '5:14: error: YAML aliases'],
   ['a merge key in the policy is an error', '    - <<: *a\n      level: None\n', '5:11: error: YAML aliases'],
   ['aliases outside the policy are allowed', '    - level: None\n', '1 policy checked, 0 invalid'],
-])('when validate checks a policy in Helm values, %s', async (_, rule, expected) => {
+])('when validate checks a policy embedded in Helm values, %s', async (_, rule, expected) => {
   const stdin = `x: &a [b]\ny: *a\naudit:\n    rules:\n${rule}z: *a\n`;
   expect((await run(['validate', '-'], { stdin })).out).toContain(expected);
 });
 
-test('unrelated objects, copies in annotations and audit events are not treated as policies', async () => {
+test('validate does not mistake unrelated objects, audit events or a copy of a policy in an annotation for a policy', async () => {
   const files = {
     'alerts.yaml': 'groups:\n- rules:\n  - {alert: a, level: page}\n',
     'copy.yaml': `metadata:\n  annotations:\n    last-applied: ${JSON.stringify(POLICY)}\n`,
@@ -147,11 +147,14 @@ test.each([
   ['', '{% for rule in rules %}\n', '6:2: error: "{% for rule in rules %}" is a placeholder'],
   ['{# from Ansible #}\n', '', '1:1: error: "{# from Ansible #}" is a placeholder'],
   ['', 'POLICY\n', '6:1: error: "POLICY" is left over from a shell script'],
-])('validate explains stray text %j before and %j after a policy', async (before, after, expected) => {
-  const { out } = await run(['validate', '-'], { stdin: `${before}${POLICY}${after}` });
-  expect(out).toContain(`standard input:${expected}`);
-  expect(out).not.toContain('not readable');
-});
+])(
+  'validate explains the error when a policy is preceded by the stray text %j and followed by %j',
+  async (before, after, expected) => {
+    const { out } = await run(['validate', '-'], { stdin: `${before}${POLICY}${after}` });
+    expect(out).toContain(`standard input:${expected}`);
+    expect(out).not.toContain('not readable');
+  },
+);
 
 test('a policy file with leftover here-document markers is invalid', async () => {
   const file = folder.write('marks.yaml', `cat <<EOF > a.yaml\n${POLICY}EOF\n`);
@@ -167,7 +170,7 @@ test('a policy file that contains only rules is accepted with a warning', async 
   expect(code).toBe(0);
 });
 
-test('policies that Terraform interpolates are reported as skipped when a folder is validated', async () => {
+test('policies that contain Terraform interpolation are reported as skipped when a folder is validated', async () => {
   const text = POLICY.replace('user:', 'users:');
   folder.write('terraform/a.tf', `a = <<E\n${text}E\n`);
   folder.write('terraform/b.tf', `a = <<E\n${text.replace('[a]', '["${var.a}"]')}E\n`);
@@ -207,7 +210,7 @@ test.each([
   }
 });
 
-test('a placeholder in a block scalar is not blamed for an unrelated syntax error', async () => {
+test('an unrelated syntax error is not attributed to a template placeholder in a block scalar', async () => {
   const stdin = 'a: |\n  {{ x }}\n  cat <<EOF\n  EOF\nb: [\n';
   expect((await run(['validate', '-'], { stdin })).out).toContain('error: not readable as YAML or JSON');
 });

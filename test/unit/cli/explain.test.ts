@@ -177,15 +177,18 @@ describe('audit events', () => {
     ['a pretty-printed event', JSON.stringify(EVENT, null, 2), 1],
     ['JSON lines', `${JSON.stringify(EVENT)}\n\n${JSON.stringify(EVENT)}\n`, 2],
     ['an EventList', { kind: 'EventList', items: [EVENT, EVENT, EVENT] }, 3],
-  ])('explain reads %s, uses the authenticated user and prints no body', async (_, value, count) => {
-    const { code, out, err } = await event(value);
-    expect({ code, err }).toEqual({ code: 0, err: '' });
-    expect(
-      out.match(/^user=system:kube-proxy verb=get secrets namespace=a name=s\n→ None by rule 1/gm),
-    ).toHaveLength(count);
-    expect(out).not.toContain('hunter2');
-    expect(out).not.toContain('bob');
-  });
+  ])(
+    'explain reads %s, evaluates the request as the authenticated user and does not print any bodies',
+    async (_, value, count) => {
+      const { code, out, err } = await event(value);
+      expect({ code, err }).toEqual({ code: 0, err: '' });
+      expect(
+        out.match(/^user=system:kube-proxy verb=get secrets namespace=a name=s\n→ None by rule 1/gm),
+      ).toHaveLength(count);
+      expect(out).not.toContain('hunter2');
+      expect(out).not.toContain('bob');
+    },
+  );
 
   test.each<[string, object, string]>([
     ['level', { level: 'Request', stage: 'ResponseComplete' }, 'level Request'],
@@ -210,14 +213,17 @@ describe('audit events', () => {
     ['the expected level', { level: 'Metadata', stage: 'ResponseComplete' }],
     ['an unknown level', { level: '\u001b[31m', stage: 'x' }],
     ['another object in the URI', { level: 'Request', requestURI: '/api/v1/namespaces/a/secrets/t' }],
-  ])('explain does not report a different running policy for an event with %s', async (_, fields) => {
-    const eveEvent = { ...EVENT, user: { username: 'eve' }, ...fields };
-    const { out, err } = await event(eveEvent);
-    expect(out).toContain('→ Metadata by rule 2');
-    expect(out + err).not.toContain('another policy');
-    const json = await event(eveEvent, '-o', 'json');
-    expect(json.out).not.toContain('"byOtherPolicy": true');
-  });
+  ])(
+    'explain does not claim that the cluster runs a different policy when given an event with %s',
+    async (_, fields) => {
+      const eveEvent = { ...EVENT, user: { username: 'eve' }, ...fields };
+      const { out, err } = await event(eveEvent);
+      expect(out).toContain('→ Metadata by rule 2');
+      expect(out + err).not.toContain('another policy');
+      const json = await event(eveEvent, '-o', 'json');
+      expect(json.out).not.toContain('"byOtherPolicy": true');
+    },
+  );
 
   test('a 401 event has no user, so rules that select users cannot match', async () => {
     const { out } = await event({ ...EVENT, user: {}, responseStatus: { code: 401 } }, '-v');
@@ -247,7 +253,7 @@ describe('audit events', () => {
     });
   });
 
-  test('explain handles the first 100 events and suggests simulate for the rest', async () => {
+  test('explain evaluates only the first 100 events and suggests using simulate for the rest', async () => {
     const { code, out, err } = await event(`${JSON.stringify(EVENT)}\n`.repeat(103));
     expect({ code, err }).toEqual({
       code: 0,
@@ -371,7 +377,7 @@ test.each([
   expect(lines[1]).toBe(`→ Request by rule 3 (line 12), recorded at ResponseComplete (or Panic), ${words}`);
 });
 
-test('explain evaluates an invalid policy that kube-apiserver would run, and exits with 1', async () => {
+test('if a policy is invalid but kube-apiserver would still load it, explain evaluates the policy and exits with 1', async () => {
   const file = folder.write('bad.yaml', policy('a', '[{level: None, user: [x]}]'));
   expect(await run(['explain', '-f', file, '--url', '/x'])).toEqual({
     code: 1,

@@ -219,7 +219,7 @@ describe('table output', () => {
     ]);
   });
 
-  test('filter prints the oldest pending request when too many requests are awaiting a response', async () => {
+  test('filter prints the oldest pending request if too many requests are waiting for their response events', async () => {
     const others = Array.from({ length: MAX_PENDING_REQUESTS }, () => received(event()));
     const counts = await countRows([[received(complete), ...others], [complete]]);
     expect(counts).toEqual([1, 1, MAX_PENDING_REQUESTS + 1]);

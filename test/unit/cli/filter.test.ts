@@ -58,7 +58,7 @@ describe('input', () => {
     });
   });
 
-  test('filter preserves the formatting and large numbers of unmodified events', async () => {
+  test('filter preserves formatting and large numbers in the events that it does not modify', async () => {
     const text = toJsonLines([event({ level: 'Request', requestObject: { a: 0 }, userAgent: 'a & b' })])
       .replace('"a":0', '"a": 9007199254740993')
       .replaceAll('":"', '": "');
@@ -93,7 +93,7 @@ describe('input', () => {
     expect(err).toContain(message);
   });
 
-  test('on a terminal, filter requires a log argument and escapes control characters', async () => {
+  test('when run in a terminal, filter requires a log file argument and escapes control characters', async () => {
     const { err } = await run(['filter'], { isInteractive: true });
     expect(err).toContain('no audit log given');
     const { out } = await run(['filter'], { stdin: toJsonLines([event({ userAgent: '\u202e\u009b2J' })]) });
@@ -187,7 +187,7 @@ describe('filtering by policy', () => {
     );
   });
 
-  test('filter removes managed fields except from the request body of a patch', async () => {
+  test('filter removes managedFields from bodies, except for the request body of a patch', async () => {
     const object = { metadata: { managedFields: [{ manager: 'a' }], name: 'b' } };
     const [update, patch] = ['update', 'patch'].map((verb) => ({
       ...FULL,
@@ -225,7 +225,7 @@ describe('filtering by policy', () => {
     },
   );
 
-  test('filter --for prints a collector configuration', async () => {
+  test('filter --for prints the configuration for a log collector', async () => {
     for (const collector of ['otel', 'vector'])
       expect(await filter(['-f', METADATA, '--for', collector])).toMatchObject({ code: 0, err: '' });
   });
@@ -234,7 +234,7 @@ describe('filtering by policy', () => {
 describe('in a pipe', () => {
   const PROGRAM = [resolve('bin/audit-policy-operator.mjs'), 'filter'];
 
-  test('filter streams each event before the next one arrives', async () => {
+  test('filter prints each event without waiting for the next one', async () => {
     const program = spawn(process.execPath, PROGRAM, { stdio: ['pipe', 'pipe', 'inherit'] });
     for (const line of LINES.slice(0, 4)) {
       program.stdin.write(`${line}\n`);

@@ -50,7 +50,7 @@ describe.each(PRESETS.map((preset) => ({ name: preset.name, preset })))('$name',
     expect(validated.out).toContain('1 policy checked, 0 invalid');
   });
 
-  test('the generated preset has no lint warnings under its own profile', async () => {
+  test('the generated preset does not trigger any warnings under the corresponding lint profile', async () => {
     const { out: yaml } = await run(['generate', name, ...requiredFlags(name)]);
     const { code, out } = await run(['lint', '-', '--profile', preset.profile, '--fail-on', 'warning'], {
       stdin: yaml,

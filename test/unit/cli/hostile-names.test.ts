@@ -75,7 +75,7 @@ test.each([
   ['lint as JSON', ['lint', '-', '-o', 'json']],
   ['lint as SARIF', ['lint', '-', '-o', 'sarif']],
   ['render', ['render', '-']],
-])('%s prints no control characters for manifests with malicious names', async (_, args) => {
+])('%s does not print any control characters when manifests contain malicious names', async (_, args) => {
   const name = json(HOSTILE);
   const stdin = `${policy('p').replace(/rules:/, `${name}: 1\n    rules:`)}---\n${cluster('c', `{auditPolicy: ${name}}`)}---\napiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: ${name}}]\n`;
   const { code, out, err } = await run(args, { stdin });

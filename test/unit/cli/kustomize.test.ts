@@ -78,7 +78,7 @@ test.each([
     /^prod\/p\.yaml:5:27: error: rule 1: unknown field "user"/m,
   ],
 ])(
-  'the error for %s is reported at its position in the kustomize patch',
+  'the error for %s points to the correct position in the kustomize patch',
   async (_, kustomization, patch, error) => {
     const { code, out } = await check(buildRepository(kustomization, { 'prod/p.yaml': patch }));
     expect(out).toMatch(error);
@@ -116,7 +116,7 @@ test.each([
   },
 );
 
-test('a lint-ignore comment in the base also applies to the patched result', async () => {
+test('a lint-ignore comment in a kustomize base also applies to the patched result', async () => {
   const base = BASE.replace('- level: Metadata', '- level: RequestResponse');
   const files = (text: string) => buildRepository(FILE, { 'base/policy.yaml': text, 'prod/p.yaml': SMALLER });
   const before = await check(files(base), 'prod', ['lint']);

@@ -41,7 +41,7 @@ test('--fix does not modify a valid policy in a here-document with escaped quote
 });
 
 test.each(['no-reads-and-bodies.yaml', 'no-reads-and-jobs.yaml'])(
-  '--fix on %s inserts one rule for exec, with a comment, and does not report any other changes',
+  'running --fix on %s inserts one commented rule for exec and does not report any other changes',
   async (name) => {
     const text = read(corpusFile(name));
     const { out, err } = await fix(text);
@@ -91,7 +91,7 @@ test('--fix adds a comment when it lowers a level, because existing comments may
   );
 });
 
-test('fixing a leak does not lower the level of other requests', async () => {
+test('fixing a credential leak does not lower the audit level of other requests', async () => {
   const rule = '- level: Request\n  resources: [{resources: [secrets, pods/exec]}]\n';
   const { out } = await fix(`${HEAD}rules:\n${rule}`);
   expect(out).toMatch(/rules:\n# Keeps the content of secrets out of the log\.\n- level: Metadata\n/);
@@ -115,7 +115,7 @@ test.each([
   expect(counts.map((match) => Number(match?.[1]))).toEqual([expected, expected]);
 });
 
-test('lint says that more fixes may follow when the policy is too long to preview', async () => {
+test('lint says that there may be further fixes if the policy is too long to preview them all', async () => {
   const rules = Array.from({ length: 50 }, (_, i) => `${REST}  users: [u${i}]\n  verbs: [LIST]\n`).join('');
   const { out } = await run(['lint', '--profile', 'allow-list', '-'], { stdin: `${HEAD}rules:\n${rules}` });
   expect(out).toContain('--fix makes 2 fixes, and more may follow\n');
@@ -129,7 +129,7 @@ describe.each(['lint', 'validate'])('%s', (command) => {
     folder.write('playbook.yaml', '- hosts: all\n  tasks: []\n'),
     folder.write('alerts.yaml', 'name: a\nrules: [{alert: Down, expr: up == 0}]\n'),
   ])(
-    'the command reports a single error for an explicitly passed file that does not contain a policy (%#)',
+    'the command reports a single error if a file named on the command line does not contain a policy (%#)',
     async (file) => {
       const { code, out, err } = await run([command, file]);
       expect(code).not.toBe(0);

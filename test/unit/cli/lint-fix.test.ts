@@ -22,7 +22,7 @@ const WRONG = `${HEAD}rules:
 const RIGHT = WRONG.replace('metadata', 'Metadata').replace('"update"', '"update", "patch"');
 const read = (path: string) => readFileSync(path, 'utf8');
 
-test('--fix rewrites the file, reports its fixes and exits with 0 if no findings remain', async () => {
+test('--fix rewrites the file, reports the fixes and exits with 0 if no findings remain', async () => {
   const file = folder.write('fixed.yaml', WRONG);
   const { code, out } = await run(['lint', '--fix', ...ALLOW_LIST, file]);
   expect(read(file)).toBe(RIGHT);
@@ -51,7 +51,7 @@ test.each([
   expect(read(file)).toBe(values(RIGHT));
 });
 
-test('--fix reports which requests are recorded differently', async () => {
+test('--fix reports which requests are recorded differently after the fixes', async () => {
   const file = folder.write('effect.yaml', WRONG.replace('metadata', 'Metadata'));
   const { out } = await run(['lint', '--fix', ...ALLOW_LIST, file]);
   expect(out).toMatch(/gained[^]*verb=patch \w+\.apps/);
@@ -85,7 +85,7 @@ test('--fix skips suppressed findings and findings that need a manual decision',
   expect({ code, out }).toEqual({ code: 1, out: text });
 });
 
-test('fixing a rule that matched nothing does not leak secrets into the log', async () => {
+test('fixing a rule that did not match any requests does not leak secrets into the log', async () => {
   const text = `${HEAD}rules:\n- level: Request\n  resources: [{resources: [secret, services]}]\n`;
   const { code, out, err } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: text });
   expect(code).toBe(0);
@@ -152,7 +152,7 @@ test.each([
   ],
   ['for all ServiceAccounts', `- level: None\n  userGroups: [system:serviceaccount]\n${REST}`, 'account]'],
 ])(
-  '--fix does not correct a misspelt None rule if it would then hide Secrets from a rule %s',
+  '--fix does not correct a typo in a None rule if Secret requests would then no longer reach a later rule %s',
   async (_, rules, typo) => {
     const { out } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: `${HEAD}rules:\n${rules}` });
     expect(out).toContain(typo);
@@ -170,7 +170,7 @@ test.each([21, 101])(
 );
 
 test.each(['events', 'secrets'])(
-  "--fix does not make a shadowed rule that drops %s reachable if the rule's finding is suppressed",
+  'if the finding for a shadowed rule that drops %s is suppressed, --fix does not make that rule reachable',
   async (resource) => {
     const stdin = `${HEAD}rules:\n${REST}${IGNORED}${DROPS_SECRETS.replace('secrets', resource)}`;
     const { out, err } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin });
@@ -233,7 +233,7 @@ test('--fix preserves rule indices if a kustomize patch addresses rules by index
   expect(read(file)).toBe(base);
 });
 
-test('a file that has changed since it was read is not overwritten', async () => {
+test('--fix does not overwrite a file that has changed since it was read', async () => {
   const file = folder.write('changed.yaml', WRONG);
   writeFileSync(file, `${WRONG}# newer\n`);
   await expect(rewriteFile(file, WRONG, RIGHT)).rejects.toThrow('has changed since it was read');
@@ -254,7 +254,7 @@ const STAY_INVALID = [
 ];
 
 test.each(corpusFiles().map((file) => [basename(file), file]))(
-  '--fix preserves all comments in %s and makes it valid unless a manual decision is needed',
+  '--fix preserves all comments in %s and makes the policy valid unless a manual decision is needed',
   async (name, original) => {
     const before = read(original);
     const file = folder.write(`corpus/${name}`, before);

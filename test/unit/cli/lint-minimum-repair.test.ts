@@ -22,7 +22,7 @@ const repairCase = (name: string, file = 'policy.yaml', ...args: string[]) =>
   repair(`${CORPUS}/${name}/minimum.yaml`, readFileSync(`${CORPUS}/${name}/${file}`, 'utf8'), ...args);
 
 test.each(['rule.yaml', 'whole.yaml'])(
-  'a rule that --fix inserts to record bodies does not omit the only event of a YAML server-side apply (%s)',
+  'when --fix inserts a rule to record bodies, the rule keeps the only stage at which a YAML server-side apply is logged (%s)',
   async (file) => {
     const { policy, rules, out, err } = await repairCase('yaml-apply', file, '--kubernetes-version', '1.34');
     expect([policy, ...rules].map(({ omitStages = [] }) => omitStages)).toEqual([
@@ -42,7 +42,7 @@ test('a rule that --fix inserts still omits RequestReceived on Kubernetes 1.37 a
   expect([policy.omitStages, rules.length]).toEqual([['RequestReceived'], 2]);
 });
 
-test('a policy may drop health checks even if the minimum requires recording all changes by administrators', async () => {
+test('a policy may drop health checks even if the minimum policy requires all changes by administrators to be recorded', async () => {
   const { code, out } = await lintCase('read-only-urls');
   expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('AP056') as string });
 });
@@ -50,7 +50,7 @@ test('a policy may drop health checks even if the minimum requires recording all
 test.each([
   ['an exempt account', 'exempted-account'],
   ['a name that matches no account', 'wrong-name'],
-])('the rule that --fix inserts to meet the minimum excludes %s', async (_, name) => {
+])('the rule that --fix inserts to meet the minimum policy excludes %s', async (_, name) => {
   const { rules } = await repairCase(name);
   expect(rules).toHaveLength(3);
   expect(rules[0]).toMatchObject({ level: 'Metadata', users: ['backup-robot'], resources: SECRETS });
@@ -69,7 +69,7 @@ test('after --fix, requests from exempt accounts are still dropped if the violat
   expect(out.match(/^#.*\n- level/gm)).toHaveLength(rules.length - 2);
 });
 
-test('lint reports one finding per rule for all the requirements that it violates, and --fix inserts one rule for similar requirements', async () => {
+test('lint reports all the requirements that a rule violates in one finding, and --fix covers similar requirements with a single new rule', async () => {
   const { code, out } = await lintCase('many-requirements');
   expect(code).toBe(1);
   expect(out.match(/^.*AP056.*$/gm)).toEqual([
@@ -80,7 +80,7 @@ test('lint reports one finding per rule for all the requirements that it violate
   expect(repaired.out).toContain('# Minimum: Who used a secret.\n  # Minimum: Who opened a shell.\n');
 });
 
-test('--fix makes a long policy with incorrect names meet minimum-pci', async () => {
+test('--fix brings a long policy that contains incorrect names into compliance with minimum-pci', async () => {
   const minimum = folder.write('pci.yaml', (await run(['generate', 'minimum-pci'])).out);
   const { out, rules } = await repair(minimum, readFileSync(`${CORPUS}/many-exemptions.yaml`, 'utf8'));
   expect(rules.length).toBeGreaterThan(20);

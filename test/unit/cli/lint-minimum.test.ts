@@ -17,7 +17,7 @@ const lint = (minimum: string, args: string[], stdin = '') =>
 const configMap = (key: string, text: string) =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: audit-policy-minimum}\ndata:\n  ${key}: |\n${text.replaceAll(/^(?=.)/gm, '    ')}`;
 
-test('the finding for a violation of the minimum shows the reason, the rule and an example, and cannot be suppressed', async () => {
+test('a finding for a violation of the minimum policy shows the reason, the rule and an example request, and cannot be suppressed', async () => {
   const { code, out } = await lint(MINIMUM, ['-'], TEAM);
   expect(code).toBe(1);
   expect(out).toMatch(
@@ -27,7 +27,7 @@ test('the finding for a violation of the minimum shows the reason, the rule and 
   expect(out).toContain('no lint-ignore suppresses AP056');
 });
 
-test('--fix inserts only the missing rule and does not modify a minimum file in the same folder', async () => {
+test('--fix inserts only the missing rule and does not modify a minimum policy file in the same folder', async () => {
   const file = folder.write('repository/team.yaml', TEAM);
   const { code, out } = await run(['lint', '--fix', '--minimum', MINIMUM, join(folder.path, 'repository')]);
   expect(code).toBe(0);
@@ -38,7 +38,7 @@ test('--fix inserts only the missing rule and does not modify a minimum file in 
   );
 });
 
-test('the minimum ConfigMap is validated but not linted, and violations of its "warn" key are reported as warnings', async () => {
+test('the ConfigMap that holds the minimum policy is validated but not linted, and violations of its "warn" policy are reported as warnings', async () => {
   expect((await run(['lint', '-'], { stdin: configMap('refuse', SHELLS) })).out).toContain('no findings');
   expect(
     (await run(['lint', '-'], { stdin: configMap('refuse', SHELLS.replace('level', 'levl')) })).code,
@@ -53,35 +53,41 @@ test('the minimum ConfigMap is validated but not linted, and violations of its "
 test.each([
   ['an unknown key', configMap('minimum.yaml', SHELLS), 'only the keys "warn" and "refuse" are read'],
   ['101 rules', configMap('refuse', SHELLS + '- level: None\n'.repeat(100)), 'it has more than 100 rules'],
-])('a minimum ConfigMap with %s is invalid, because the webhook would ignore it', async (_, stdin, why) => {
-  const output = expect.stringContaining(`the webhook would ignore this minimum: ${why}`) as string;
-  for (const command of ['validate', 'lint'])
-    expect(await run([command, '-'], { stdin })).toMatchObject({ code: 1, out: output });
-  expect(await lint(folder.write('ignored.yaml', stdin), ['-'], TEAM)).toMatchObject({
-    code: 2,
-    err: output,
-  });
-});
+])(
+  'a minimum policy ConfigMap with %s is invalid, because the webhook would ignore it',
+  async (_, stdin, why) => {
+    const output = expect.stringContaining(`the webhook would ignore this minimum: ${why}`) as string;
+    for (const command of ['validate', 'lint'])
+      expect(await run([command, '-'], { stdin })).toMatchObject({ code: 1, out: output });
+    expect(await lint(folder.write('ignored.yaml', stdin), ['-'], TEAM)).toMatchObject({
+      code: 2,
+      err: output,
+    });
+  },
+);
 
 test.each([
   ['empty', '  warn: ""\n'],
   ['not a policy', '  warn: garbage\n'],
   ['only a list of rules', '  warn: |\n    - level: Metadata\n'],
   ['in UTF-16', `binaryData:\n  warn: ${Buffer.from(`\ufeff${SHELLS}`, 'utf16le').toString('base64')}\n`],
-])('a minimum ConfigMap is invalid if one key is %s, even if the other key is valid', async (_, more) => {
-  const stdin = configMap('refuse', SHELLS) + more;
-  const out = expect.stringContaining('2 policies checked, 1 invalid') as string;
-  expect(await run(['validate', '-'], { stdin })).toMatchObject({ code: 1, out });
-  expect((await lint(folder.write('keys.yaml', stdin), ['-'], TEAM)).code).toBe(2);
-});
+])(
+  'a minimum policy ConfigMap is invalid if one key is %s, even if the other key is valid',
+  async (_, more) => {
+    const stdin = configMap('refuse', SHELLS) + more;
+    const out = expect.stringContaining('2 policies checked, 1 invalid') as string;
+    expect(await run(['validate', '-'], { stdin })).toMatchObject({ code: 1, out });
+    expect((await lint(folder.write('keys.yaml', stdin), ['-'], TEAM)).code).toBe(2);
+  },
+);
 
-test('the "warn" key of the minimum ConfigMap is also read from binaryData', async () => {
+test('the "warn" key of the minimum policy ConfigMap is also read from binaryData', async () => {
   const manifest = `${configMap('refuse', `${HEAD}rules: [{level: None}]\n`)}binaryData:\n  warn: ${btoa(SHELLS)}\n`;
   const out = expect.stringMatching(/warning: .*"Who opened a shell".*AP056/) as string;
   expect(await lint(folder.write('binary.yaml', manifest), ['-'], TEAM)).toMatchObject({ code: 0, out });
 });
 
-test('lint reports a usage error if the minimum is invalid', async () => {
+test('lint reports a usage error if the minimum policy is invalid', async () => {
   const { code, err } = await lint(
     folder.write('wrong.yaml', SHELLS.replace('Metadata', 'Loud')),
     ['-'],
@@ -93,7 +99,7 @@ test('lint reports a usage error if the minimum is invalid', async () => {
   });
 });
 
-test('--fix does not introduce a leak when the minimum requires the bodies of secrets', async () => {
+test('--fix does not introduce a credential leak even if the minimum policy requires Secret bodies to be recorded', async () => {
   const minimum = folder.write(
     'bodies.yaml',
     `${HEAD}rules: [{level: Request, resources: [{resources: [secrets]}]}]\n`,
@@ -103,14 +109,14 @@ test('--fix does not introduce a leak when the minimum requires the bodies of se
   expect(await lint(minimum, ['--fix', '-'], text)).toMatchObject({ code: 1, out: text, err });
 });
 
-test('--fix still makes a policy meet the minimum when there are many other findings', async () => {
+test('--fix still resolves violations of the minimum policy when there are many other findings', async () => {
   const robots = Array.from({ length: 22 }, (_, i) => `- level: None\n  users: [robot-${i}]\n`).join('');
   const stdin = `${HEAD}rules:\n${robots}- level: Metadata\n`;
   const { code, err } = await run(['lint', '--fix', '--minimum', MINIMUM, '-'], { stdin });
   expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining(': 22 fixes') as string });
 });
 
-test('fixing a policy to meet the minimum does not lower the level of any request', async () => {
+test('fixing violations of the minimum policy does not lower the audit level of any request', async () => {
   const minimum = folder.write(
     'responses.yaml',
     `${HEAD}rules: [{level: RequestResponse, resources: [{resources: [configmaps, secrets]}]}]\n`,
@@ -119,7 +125,7 @@ test('fixing a policy to meet the minimum does not lower the level of any reques
   expect(await lint(minimum, ['--fix', '-'], text)).toMatchObject({ code: 1, out: text });
 });
 
-test('--fix does not start recording bodies that an earlier rule in the minimum exempts', async () => {
+test('--fix does not start recording bodies that an earlier rule in the minimum policy exempts', async () => {
   const minimum = folder.write(
     'exceptions.yaml',
     `${HEAD}rules:\n- {level: Metadata, resources: [{resources: [configmaps]}]}\n- {level: Request, verbs: [update], resources: [{resources: [configmaps, services]}]}\n`,
@@ -135,7 +141,7 @@ test('--fix does not start recording bodies that an earlier rule in the minimum 
   expect([code, evaluateLevel('configmaps'), evaluateLevel('services')]).toEqual([0, 'Metadata', 'Request']);
 });
 
-test('a reason that --fix inserts as a comment in a shell script cannot run commands', async () => {
+test('a comment that --fix inserts into a policy in a shell script cannot inject shell commands', async () => {
   const minimum = folder.write('command.yaml', SHELLS.replace('Who opened', '$(id) `id`'));
   const script = folder.write('install.sh', `cat <<EOF\n${TEAM}EOF\n`);
   await lint(minimum, ['--fix', script]);
@@ -146,7 +152,7 @@ test.each([
   ['minimum-cis', 'cis'],
   ['minimum-pci', 'baseline'],
   ['minimum-pci', 'cis'],
-])('generate %s prints a minimum that the %s preset meets', async (name, preset) => {
+])('generate %s prints a minimum policy that the %s preset meets', async (name, preset) => {
   const minimum = folder.write(`${name}.yaml`, (await run(['generate', name])).out);
   const { code, out } = await lint(minimum, ['-'], (await run(['generate', preset])).out);
   expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('AP056') as string });

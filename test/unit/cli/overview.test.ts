@@ -57,7 +57,7 @@ test('a rollout wave that is still soaking blocks the next wave', () => {
   ]);
 });
 
-test('the clusters that block a rollout are listed in order: broken, needing manual action, then in progress', () => {
+test('the clusters that block a rollout are listed in this order: broken clusters, those that need manual action, and those still in progress', () => {
   const states = [
     'RollingOut',
     'Paused',
@@ -79,7 +79,7 @@ test('the clusters that block a rollout are listed in order: broken, needing man
   ]);
 });
 
-test('the overview lists halted clusters as blocking a rollout if the broken cluster is not in the list', () =>
+test('the overview shows halted clusters as blocking a rollout if the cluster that caused the halt is not listed', () =>
   expect(listRollouts([cluster('a', { state: 'ChangeHalted' })])).toMatchObject([
     { wave: 0, heldUpBy: [{ cluster: 'a', state: 'ChangeHalted' }] },
   ]));
@@ -87,11 +87,14 @@ test('the overview lists halted clusters as blocking a rollout if the broken clu
 test.each([
   ['canary', []],
   ['lostCanary', [{ cluster: 'a', state: 'CanaryDeleted' }]],
-] as const)('a queued cluster blocks a rollout only if its canary was deleted: %s', (gate, heldUpBy) => {
-  const { condition } = planCluster({ ...edited, fleet: { ...others(0), gate } }, settings);
-  const state = typeof condition === 'string' ? condition : condition.reason;
-  expect(listRollouts([cluster('a', { state })])).toMatchObject([{ heldUpBy }]);
-});
+] as const)(
+  'a queued cluster blocks a rollout only if the canary cluster was deleted: %s',
+  (gate, heldUpBy) => {
+    const { condition } = planCluster({ ...edited, fleet: { ...others(0), gate } }, settings);
+    const state = typeof condition === 'string' ? condition : condition.reason;
+    expect(listRollouts([cluster('a', { state })])).toMatchObject([{ heldUpBy }]);
+  },
+);
 
 test('clusters that have missed their rollout deadline are reported as stuck rather than in progress', () => {
   const changes = [{ hash: '11111111', state: 'stuck', since: '2026-11-01T12:00:00.000Z' }] as const;
@@ -102,7 +105,7 @@ test('clusters that have missed their rollout deadline are reported as stuck rat
   expect(formatOverview(stuck, COLUMNS)).not.toContain('Changing');
 });
 
-test('the current wave is the earliest wave that can make progress, and is null only when all clusters are done', () => {
+test('the current rollout wave is the earliest one that can make progress, and is null only when all clusters have been updated', () => {
   const paused = cluster('a', { state: 'Paused' });
   expect(listRollouts([paused, queued('b', { wave: 1 })])).toMatchObject([{ wave: 1, lastWave: 1 }]);
   expect(listRollouts([paused, cluster('b', { wave: 1 })])).toMatchObject([{ wave: 0, lastWave: 1 }]);
@@ -127,12 +130,12 @@ test('the overview lists failed clusters first and prints each error once below 
   ]);
 });
 
-test('the --watch heading includes the error message, because the messages are not printed below it', () =>
+test("the --watch heading includes a failed cluster's error message, because --watch does not print messages below the heading", () =>
   expect(formatFailures([cluster('b', { state: 'RollOutFailed', message: 'Down. Repair it.' })], [])).toBe(
     'Failed: b. Down. Repair it.\n',
   ));
 
-test('the overview reports that a rollout is halted even if the user cannot read the halt record', () => {
+test('the overview reports that a rollout is halted even if the user cannot read the details of the halt', () => {
   const halted = ['a', 'c'].map((name) => cluster(name, { state: 'ChangeHalted', message: 'Any text.' }));
   expect(formatOverview(halted, COLUMNS).split('\n').slice(0, 2)).toEqual([
     'Halted: policy "p" (hash 11111111).',
@@ -140,7 +143,7 @@ test('the overview reports that a rollout is halted even if the user cannot read
   ]);
 });
 
-test('a finished rollout has no blocking clusters', () =>
+test('the overview does not list any blocking clusters for a finished rollout', () =>
   expect(formatOverview([cluster('a', { soaksUntil: '2026-11-01T12:00:00.000Z' })], COLUMNS)).toBe(
     'p (hash 11111111): 1 of 1 cluster done.\nCLUSTER  STATE\na        InPlace\n',
   ));
@@ -150,18 +153,18 @@ test('the overview prints a single note for clusters that are waiting for the sa
     '\n\nChangeQueued, for example a: HelmRelease "a": it waits.\n',
   ));
 
-test('when clusters are in the same state for different reasons, each note in the overview lists the clusters that it applies to', () => {
+test('when clusters are in the same state for different reasons, the overview names the affected clusters next to each reason', () => {
   const text = formatOverview([queued('a'), queued('b', { message: 'Other.', wave: 1 })], COLUMNS, true);
   expect(text).toContain('ChangeQueued (fleet/a): HelmRelease "a": it waits.\n');
   expect(text).toContain('ChangeQueued (fleet/b): Other.\n');
 });
 
-test('a note in the overview shows the status message unchanged, including its hashes', () => {
+test("the overview prints a cluster's status message verbatim, including any policy hashes", () => {
   const message = 'Policy "p" (hash 11111111) waits. Hash 22222222 stays deployed.';
   expect(formatOverview([queued('a', { message })], COLUMNS)).toContain(`ChangeQueued: ${message}\n`);
 });
 
-test('the overview prints at most ten notes per state', () => {
+test('the overview prints at most ten notes for each cluster state', () => {
   const clusters = Array.from({ length: 12 }, (_, index) =>
     cluster(`c${index}`, { state: 'NotConsumed', message: `Cause ${index}.` }),
   );
@@ -170,7 +173,7 @@ test('the overview prints at most ten notes per state', () => {
   );
 });
 
-test('the overview fits in 80 columns by moving very long cluster names to the notes', () => {
+test('the overview fits in 80 columns by moving very long cluster names to the notes below the table', () => {
   const long = 'x'.repeat(70);
   const text = formatOverview([queued(long), cluster('a')], COLUMNS);
   expect(text).not.toContain('STATE');
@@ -178,7 +181,7 @@ test('the overview fits in 80 columns by moving very long cluster names to the n
   expect(text.split('\n').filter((line) => line.length > 80)).toEqual([]);
 });
 
-test('a suggested command is never wrapped and keeps its cluster name and hash', () => {
+test('a suggested command is never wrapped, and the cluster name and hash in it are left intact', () => {
   const buildCommand = (name: string) =>
     `kubectl delete machine -n team-11111111 ${name}-control-plane-of-a-cluster-with-a-long-name-x7k2p`;
   const blocked = ['a', 'b'].map((name) =>
@@ -205,7 +208,7 @@ test.each([
   ['change-now', (metadata: object) => formatChangeNowCommand(readObjectMeta({ metadata }), '11111111')],
   ['resume', (metadata: object) => formatResumeCommand(readObjectMeta({ metadata }))],
 ])(
-  'the overview prints a single note for 1,000 clusters in several namespaces, with the %s command for the first cluster',
+  'the overview prints a single note for 1,000 clusters in several namespaces, and shows the %s command for the first cluster as an example',
   (_name, formatCommand) => {
     const clusters = Array.from({ length: 1000 }, (_, index) => {
       const [name, namespace] = [`c${index}`, `team-${index % 3}`];
@@ -217,7 +220,7 @@ test.each([
   },
 );
 
-describe('halts', () => {
+describe('halted rollouts', () => {
   const halt: HaltState = {
     hash: '11111111',
     since: '2026-11-01T12:00:00.000Z',
@@ -232,12 +235,12 @@ describe('halts', () => {
       .split('\n\n')[0]
       ?.replaceAll('\n  ', ' ');
 
-  test("a halted rollout is reported once, without repeating the command from the waiting cluster's message", () =>
+  test("the overview reports a halted rollout once and does not repeat the command suggested in a waiting cluster's status message", () =>
     expect(headline({})).toBe(
       'Halted: policy "p" (hash 11111111) since 2026-11-01 12:00 UTC. It broke cluster "b" (it is down).',
     ));
 
-  test('the note for a halted rollout lists up to three policies, and omits the time if version 0.1.0 recorded the halt', () => {
+  test('the note about a halted rollout lists up to three policies, and omits the time if operator version 0.1.0 halted the rollout', () => {
     const policies = ['a', 'b', 'c', 'd', 'e'].map((namespace) => ({ namespace, name: 'p' }));
     expect(headline({ policies, since: null }, true)).toBe(
       'Halted: policies "a/p", "b/p", "c/p" and 2 more (hash 11111111). It broke cluster "fleet/b" (it is down).',

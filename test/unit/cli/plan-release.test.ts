@@ -91,14 +91,14 @@ const rows: [state: string, given: Observed, step: string][] = [
   ],
 ];
 
-test.each(rows)('the release command plans the next step when %s', (_, given, expected) => {
+test.each(rows)('the release command chooses the correct next step when %s', (_, given, expected) => {
   const step = planRelease(given);
   expect(step.type === 'write' ? `write ${step.actions.map(({ type }) => type).join()}` : step.type).toBe(
     expected,
   );
 });
 
-test('the release command does not advise resuming a HelmRelease that would apply a halted revision', () => {
+test('the release command does not advise resuming a HelmRelease if Flux would then apply a revision whose rollout was halted', () => {
   const suspended = delivered(metadata.hash, { status: ROLLING, spec: { suspend: true } });
   expect(planRelease({ ...inPlace, helmRelease: suspended, annotatedRevisions: [halted(metadata)] })).toEqual(
     {

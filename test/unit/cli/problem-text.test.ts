@@ -17,7 +17,7 @@ function format(text: string, line: number, column: number): string[] {
 }
 
 describe('position and excerpt', () => {
-  test('a problem is printed with file:line:column, the source line and a caret', () => {
+  test('a validation problem is printed with file:line:column, the source line and a caret', () => {
     expect(format('one\n  two: 2\n', 2, 3)).toEqual([
       'f.yaml:2:3: error: wrong',
       ' 2 |   two: 2',
@@ -60,7 +60,7 @@ describe('position and excerpt', () => {
     expect(format('a\r\nb\rc', 3, 1)[1]).toBe(' 3 | c');
   });
 
-  test('a problem without a position has no excerpt, and at most 100 problems are printed', () => {
+  test('a problem without a position is printed without a source excerpt, and at most 100 problems are printed', () => {
     const source = { name: 'f.yaml', text: '', isNamed: true };
     const lines = formatProblems(source, Array<Problem>(250).fill(problem({ severity: 'warning' }))).split(
       '\n',
@@ -70,7 +70,7 @@ describe('position and excerpt', () => {
   });
 });
 
-describe('a problem message includes the path, the error and the suggestion once each', () => {
+describe('an error message includes the path, the error and the suggestion exactly once', () => {
   const rows: [expected: string, given: Partial<Problem>][] = [
     ['wrong', {}],
     ['rule 1, verbs: expected a list', { path: 'rules[0].verbs', message: 'expected a list' }],
@@ -130,7 +130,7 @@ describe('a problem message includes the path, the error and the suggestion once
   );
 });
 
-test('the summary of an invalid policy contains its name, its first errors and the number of remaining errors', () => {
+test('the summary of an invalid policy shows the policy name, the first few errors and the number of remaining errors', () => {
   const one = problem({
     path: 'rules[1].verbs',
     message: 'expected a list',

@@ -21,7 +21,7 @@ describe('help', () => {
       expect(out).toContain(part);
   });
 
-  test('the help groups commands by topic', async () => {
+  test('the help text groups commands by topic', async () => {
     const { out } = await run(['--help']);
     const firstOfGroups = [...out.matchAll(/^(\w+):\n {2}([a-z]+)/gm)].map(
       ([, group, name]) => `${group} ${name}`,
@@ -61,7 +61,7 @@ describe('help', () => {
     expect(out.split('\n').filter((line) => line.length > 80)).toEqual([]);
   });
 
-  test('the help uses the kubectl plugin name when run as a plugin', async () => {
+  test('the help text uses the kubectl plugin name when the CLI is run as a plugin', async () => {
     const { out } = await run(['render', '--help'], { programName: 'kubectl audit-policy' });
     expect(out).toContain('Usage: kubectl audit-policy render');
     expect(out).toContain('$ kubectl audit-policy render -f');
@@ -72,7 +72,7 @@ describe('help', () => {
     expect(await run([flag])).toEqual({ code: 0, out: 'dev\n', err: '' });
   });
 
-  test('running without arguments prints the help to standard error and exits with 2', async () => {
+  test('running the CLI without arguments prints the help text to standard error and exits with 2', async () => {
     const { code, out, err } = await run([]);
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toContain('Usage: audit-policy-operator');
@@ -114,7 +114,7 @@ describe('an unexpected error', () => {
     },
   };
 
-  test('an unexpected error prints one line with its source location and exits with 70', async () => {
+  test('on an unexpected error, the CLI prints one line with the source location and exits with 70', async () => {
     const { code, out, err } = await run(['validate', '-'], { stdin });
     expect({ code, out }).toEqual({ code: 70, out: '' });
     expect(err).toMatch(
@@ -122,7 +122,7 @@ describe('an unexpected error', () => {
     );
   });
 
-  test('an unexpected error includes the stack trace at log level debug', async () => {
+  test('the stack trace of an unexpected error is printed when the log level is debug', async () => {
     const { code, err } = await run(['validate', '-'], { stdin, env: { AUDIT_POLICY_LOG_LEVEL: 'debug' } });
     expect(code).toBe(70);
     expect(err).toMatch(/\n {4}at .*\n/);
@@ -131,7 +131,7 @@ describe('an unexpected error', () => {
     expect(formatBugReport(error, true)).toContain(error.stack);
   });
 
-  test('the report for an unexpected error handles a thrown string', () => {
+  test('the CLI reports an unexpected error even if the thrown value is a string', () => {
     expect(formatBugReport('just text', false)).toContain('just text');
   });
 });

@@ -44,7 +44,7 @@ test('render prints the expected YAML for a single cluster', async () => {
   expect(await run(['render', '-'], { stdin })).toEqual({ code: 0, out: METADATA_OUTPUT, err: '' });
 });
 
-describe('cluster notes', () => {
+describe('messages about individual clusters', () => {
   const render = (...texts: string[]) => run(['render', '-'], { stdin: texts.join('---\n') });
 
   test('each problem in an invalid policy is reported once, followed by the affected clusters', async () => {
@@ -94,7 +94,7 @@ describe('cluster notes', () => {
   test.each([
     ['a paused cluster', ', annotations: {auditpolicy.dev/paused: "true"}', '{auditPolicy: p}', 'Paused'],
     ['a cluster with spec.dryRun', '', '{auditPolicy: p, dryRun: true}', 'DryRun'],
-  ])('render succeeds without output for %s', async (_, meta, spec, reason) => {
+  ])('render succeeds without printing anything for %s', async (_, meta, spec, reason) => {
     const { code, out, err } = await render(policy('p'), cluster('c', spec, meta));
     expect({ code, out }).toEqual({ code: 0, out: '' });
     expect(err).toMatch(new RegExp(`^fleet/c: ${reason}: `));
@@ -117,7 +117,7 @@ describe('cluster notes', () => {
 
   const REF = '{audit: {logPath: "-", policyRef: {name: c-audit-policy, key: policy, hash: 0a1b2c3d}}}';
 
-  test('render reports the removal of the policyRef and the ConfigMap when a reference is cleared', async () => {
+  test("when a cluster's policy reference is cleared, render reports that the policyRef and the ConfigMap would be removed", async () => {
     const { code, out, err } = await render(cluster('c', '{}'), release('c', `{values: ${REF}}`));
     expect({ code, out }).toEqual({ code: 0, out: '' });
     expect(err).toBe(
@@ -170,7 +170,7 @@ describe('--policy-only', () => {
     expect(readPolicyFile(out).accepted?.policy.rules?.[0]?.users).toEqual(['\u202ex']);
   });
 
-  test('--policy-only rejects a policy that is invalid for kube-apiserver', async () => {
+  test('--policy-only rejects a policy that kube-apiserver would consider invalid', async () => {
     const typo = await print(policy('typo', '[{level: None, user: [x]}]'));
     expect(typo).toMatchObject({ code: 1, out: '' });
     expect(typo.err).toContain('standard input:4:39: error: rule 1: unknown field "user"');

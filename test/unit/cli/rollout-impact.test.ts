@@ -66,29 +66,29 @@ test.each<[string, Observed, { willRoll: boolean; isRisky: boolean; nodes: numbe
     without(byKcm(metadata.hash), 'helmRelease'),
     { willRoll: false, isRisky: false, nodes: null },
   ],
-])('the forecast describes the rollout impact when %s', (_, given, expected) => {
+])('the rollout forecast describes the impact on the cluster when %s', (_, given, expected) => {
   expect(forecast(given)).toMatchObject(expected);
 });
 
-test('the forecast says that KCM would write the HelmRelease values', () => {
+test('the rollout forecast says that KCM would update the HelmRelease values', () => {
   expect(forecast(byKcm(metadata.hash))?.message).toBe(
     `KCM would write hash ${desiredHash} to the HelmRelease values.`,
   );
   expect(forecast(byKcm(metadata.hash, {}, 1))?.message).toContain('The control plane has 1 node');
 });
 
-test('a cluster that references no policy has no rollout impact', () => {
+test('there is no rollout forecast for a cluster that does not reference a policy', () => {
   expect(forecast(without({ ...observed(), deployment: deployment({}) }, 'policy'))).toBeUndefined();
 });
 
-test('the forecast predicts a rollout for an invalid policy, because KCM writes the policy anyway', () => {
+test('a rollout is predicted even for an invalid policy, because KCM writes the policy anyway', () => {
   expect(forecast(byKcm(metadata.hash, { policy: policy([{ level: 'Metdata' }]) }))).toMatchObject({
     willRoll: true,
     message: 'KCM would write the invalid policy to the HelmRelease values.',
   });
 });
 
-test('the forecast does not predict a rollout for a cluster that KCM has adopted', () => {
+test('no rollout is predicted for a cluster that KCM has adopted', () => {
   const adopted = deployment({ auditPolicy: 'p', template: 'adopted-cluster-1-0-1' });
   expect(forecast(byKcm(metadata.hash, { deployment: adopted }))).toMatchObject({
     willRoll: false,

@@ -88,7 +88,7 @@ describe('denied and failed requests', () => {
     expect(denied?.map(({ resource }) => resource.split('.')[0])).toEqual(['namespaces', 'volumesnapshots']);
   });
 
-  test('the HTML report labels denied requests in the tables of top activities, dropped requests and accounts', async () => {
+  test('the HTML report labels denied requests in all three tables: top activities, dropped requests and accounts', async () => {
     const report = await readReport('-f', NOTHING, DENIED);
     expect(report).toContain('ops:backup list volumesnapshots (denied: 403)');
     // The request appears in the losses, in the summary of the account, and in the table of the account.
@@ -119,7 +119,7 @@ describe('failed logins', () => {
   });
 });
 
-test('simulate reports a loss if a policy drops the evictions from a node drain', async () => {
+test('simulate warns of lost events if a policy drops the evictions caused by a node drain', async () => {
   const policy = writePolicy('drain.yaml', '[{level: None, users: ["eks:node-manager"]}, {level: Metadata}]');
   expect(await simulate('-f', policy, `${CORPUS}/drain.log.gz`)).toMatch(
     /an investigation would miss:\n.*\n.* create pods\/eviction .*eks:node-manager/,

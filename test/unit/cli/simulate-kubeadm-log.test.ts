@@ -13,7 +13,7 @@ const POLICY = 'examples/hosts/kubeadm/policy-1.yaml';
 const BASELINE = readFileSync(POLICY, 'utf8');
 const simulate = async (...args: string[]) => (await run(['simulate', ...args])).out;
 
-test('--suggest does not advise omitting RequestReceived, which baseline needs for RBAC changes', async () => {
+test('--suggest does not advise omitting RequestReceived, because the baseline preset needs that stage for RBAC changes', async () => {
   const out = await simulate('--suggest', '-f', POLICY, LOG);
   expect(out).toContain('- level: None');
   expect(out).not.toContain('RequestReceived');
@@ -26,7 +26,7 @@ test.each(PRESETS)('the preset $name does not record any redundant RequestReceiv
   expect(withoutReceived(policy)).toBeUndefined();
 });
 
-test('--suggest advises omitting RequestReceived only in the rule that was added to baseline', async () => {
+test('--suggest advises omitting RequestReceived only in the rule that was added to the baseline preset', async () => {
   const added = BASELINE.replace('rules:\n', 'rules:\n  - level: Metadata\n    verbs: [get]\n');
   const log = folder.write('twice.log', toJsonLines([event({ stage: 'RequestReceived' }), event()]));
   const out = await simulate('--suggest', '-f', folder.write('added.yaml', added), log);
@@ -37,7 +37,7 @@ test.each([
   ['given', ['--recorded-with', POLICY], 'already applied'],
   ['not given', [], 'probably already applied'],
 ])(
-  'None rules that are already in effect are not reported as unmatched when the recording policy is %s',
+  'None rules that are already in effect are not reported as unused when the policy that produced the log is %s',
   async (_, args, text) => {
     const report = folder.write('report.html', '');
     const out = await simulate('-f', POLICY, ...args, '--report', report, LOG);
@@ -54,7 +54,7 @@ test('simulate still explains why a new None rule does not match any events', as
   expect(out).toContain('rules 2, 3, 4, 5, 6 and 7: already applied.');
 });
 
-test('the policy that simulate suggests without -f passes lint', async () => {
+test('the policy that simulate suggests when -f is not given passes lint', async () => {
   const suggested = folder.write('suggested.yaml', await simulate('--suggest', LOG));
   const { code, out } = await run(['lint', '--fail-on', 'warning', suggested]);
   expect(out).not.toContain('AP048');

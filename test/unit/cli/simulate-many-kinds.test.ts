@@ -44,26 +44,26 @@ const spread = (account: string) => [
 ];
 const SPREAD = writeLog('spread.log', [...TOOLS, ...spread('syncer')]);
 
-describe('a controller that lists many kinds', () => {
-  test('the requests of a controller that lists many kinds are merged into one row at the top of the table', async () => {
+describe('a controller that lists many resource kinds', () => {
+  test("simulate merges a controller's list requests for many resource kinds into one row at the top of the table", async () => {
     expect(await simulate(corpus('audit'))).toMatch(/WHAT\n +300 .* 7\d % .* gitops:syncer list 150 kinds\n/);
   });
 
-  test('the requests of a controller that lists many kinds are merged into one row at the top of the --compare-with output', async () => {
+  test("--compare-with merges a controller's list requests for many resource kinds into one row at the top of the output", async () => {
     expect(await simulate('--compare-with', corpus('before'), corpus('audit'))).toMatch(
       /WHAT\n +\+4\.6\d? MB .* gitops:syncer list 150 kinds\n/,
     );
   });
 
-  test('--suggest proposes a rule for a controller that lists many kinds', async () => {
+  test('--suggest proposes a rule for a controller that lists many resource kinds', async () => {
     expect(await simulate('--suggest', corpus('more-kinds'))).toMatch(
       /# gitops:syncer list 1,100 kinds: saves .*, 98 %\./,
     );
   });
 });
 
-describe('an account with one large activity and many small activities', () => {
-  test("an account's largest activity has its own row, and the table shows the account's total without counting it twice", async () => {
+describe('an account with one high-volume type of request and many low-volume types', () => {
+  test("an account's highest-volume request type gets a separate row, and the table shows the account's total without double-counting", async () => {
     const out = await simulate('-f', folder.write('all.yaml', JSON.stringify(CATCH_ALL)), SPREAD);
     const [rules, table = ''] = out.split('WHO DOES WHAT');
     expect(rules).toMatch(/MAIN ACTIVITY\n.* ops:syncer .* 301 kinds\n/);
@@ -74,12 +74,12 @@ describe('an account with one large activity and many small activities', () => {
     expect(counts.reduce((sum, [, shown, rest]) => sum + Number(shown ?? rest), 0)).toBe(1200);
   });
 
-  test('--compare-with shows the total growth of an account that has many activities', async () => {
+  test('--compare-with shows the total growth in log volume for an account that sends many types of requests', async () => {
     const out = await simulate('--compare-with', writeLog('tools.log', TOOLS), SPREAD);
     expect(out).toMatch(/0 → 14,400 +ops:syncer get and list 300 kinds \(\+[\d.]+ MB in total\)\n/);
   });
 
-  test('the HTML report shows the total share of an account that has many activities', async () => {
+  test('the HTML report shows the total share of log volume for an account that sends many types of requests', async () => {
     const report = folder.write('report.html', '');
     await simulate('--report', report, SPREAD);
     const text = readFileSync(report, 'utf8')
@@ -89,7 +89,7 @@ describe('an account with one large activity and many small activities', () => {
     expect(text).toContain('75 % 900 events');
   });
 
-  test('--suggest shows the total share of an account that has many activities', async () => {
+  test('--suggest shows the total share of log volume for an account that sends many types of requests', async () => {
     expect(await simulate('--suggest', SPREAD)).toMatch(
       /# ops:syncer get and list 300 kinds \(75 % in total\): saves .*, 50 %\./,
     );
@@ -104,7 +104,7 @@ describe('an account with one large activity and many small activities', () => {
   });
 });
 
-describe('security-relevant requests from an account that uses many kinds', () => {
+describe('security-relevant requests from an account that accesses many resource kinds', () => {
   const log = writeLog('mixed.log', [
     ...times(200, (index) => request('syncer', 'list', kindUri(index))),
     ...times(40, () => request('syncer', 'list', '/api/v1/pods')),
@@ -120,7 +120,7 @@ describe('security-relevant requests from an account that uses many kinds', () =
     ...times(1000, () => request('jane@example.com', 'list', '/api/v1/pods')),
   ]);
 
-  test('the rule suggested for an account that accesses many kinds does not drop security-relevant requests', async () => {
+  test('the rule suggested for an account that accesses many resource kinds does not drop security-relevant requests', async () => {
     const { rules = [] } = parse(await simulate('--suggest', log)) as AuditPolicy;
     expect(rules.filter(({ level }) => level === 'None')).toEqual([
       {
@@ -132,12 +132,12 @@ describe('security-relevant requests from an account that uses many kinds', () =
     ]);
   });
 
-  test('the merged row for an account that accesses many kinds lists its security-relevant requests', async () => {
+  test("the summary row for an account that accesses many resource kinds lists the account's security-relevant requests", async () => {
     expect(await simulate(log)).toMatch(/ops:syncer .* kinds.*, including .*delete things1/);
   });
 });
 
-test('accounts that access many kinds are still reported with their names and totals when the request table is full', () => {
+test('accounts that access many resource kinds keep their names and totals even when the request table reaches its size limit', () => {
   const accounts = ['a', 'b', 'c'];
   const events = times(200, (index) => accounts.map((name) => event(request(name, 'list', kindUri(index)))));
   const plan = { policies: [CATCH_ALL] };

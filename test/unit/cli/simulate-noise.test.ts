@@ -70,7 +70,7 @@ test('simulate groups similar ServiceAccounts and lists human users by name', as
   expect(out).not.toContain('--recorded-with');
 });
 
-test('simulate -f shows the matching rule for each activity and explains why unused rules do not match any events', async () => {
+test('simulate -f shows the matching rule for each type of request and explains why unused rules do not match any events', async () => {
   const { code, out } = await simulate('-f', POLICY, LOG);
   expect(code).toBe(0);
   const all = lines(out);
@@ -131,7 +131,7 @@ test('--suggest prints several blocks of rules that can be pasted into the polic
   expect(await countWritten(folder.write('pasted.yaml', pasted.join('\n')))).toBe(5);
 });
 
-test('--suggest first advises which stage to omit, and reports denied requests that a rule drops', async () => {
+test('--suggest starts by recommending a stage to omit, and reports any denied requests that a suggested rule would drop', async () => {
   const poll = { user: machine('ci', 'bot'), requestURI: DEPLOYMENTS };
   const twice = buildLog([
     ...times(40, { ...poll, stage: 'RequestReceived' }),
@@ -148,7 +148,7 @@ test('--suggest first advises which stage to omit, and reports denied requests t
   expect(out).not.toContain('drop no denied request');
 });
 
-test("users behind a proxy are listed by name, and rules still match the proxy's account", async () => {
+test("users who connect through a proxy are listed by name, but rules are still matched against the proxy's account", async () => {
   const proxy = machine('access', 'proxy');
   const log = buildLog([
     ...times(30, { user: machine('ci', 'bot'), requestURI: DEPLOYMENTS }),

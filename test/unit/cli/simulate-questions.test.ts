@@ -62,7 +62,7 @@ describe('comparing a single policy with the log', () => {
     ['lower', NO_LEASES],
     ['higher', writePolicy('all.yaml', { level: 'None', verbs: ['patch'] }, { level: 'RequestResponse' })],
   ])(
-    'the saving that simulate reports for a policy with a %s level equals the number of bytes that filter removes',
+    'for a policy with a %s audit level, the saving that simulate reports equals the number of bytes that filter removes',
     async (_, policy) => {
       const { log, comparisons, logComparison } = await simulateJson('-f', policy, PROVIDED);
       expect(logComparison?.saving.bytes).toBe(log.recorded.bytes - (await filteredBytes(policy, PROVIDED)));
@@ -85,7 +85,7 @@ describe('comparing a single policy with the log', () => {
     expect(page).toContain('An investigation would miss 3 requests');
   });
 
-  test('simulate notes the extra volume of a policy that adds bodies', async () => {
+  test('simulate reports the extra log volume when a policy records additional bodies', async () => {
     const policy = writePolicy(
       'bodies.yaml',
       { level: 'None', verbs: ['update'] },
@@ -98,7 +98,7 @@ describe('comparing a single policy with the log', () => {
 });
 
 describe('--suggest without a policy', () => {
-  test('--suggest counts the recorded bodies and lists the ones that would be dropped', async () => {
+  test('--suggest includes recorded bodies in the savings and lists the bodies that would no longer be recorded', async () => {
     const { out } = await simulate('--suggest', PROVIDED);
     const whole = readFileSync(PROVIDED).length;
     const share = 1 - (await filteredBytes(folder.write('suggested.yaml', out), PROVIDED)) / whole;
@@ -118,7 +118,7 @@ describe('--suggest without a policy', () => {
 describe('dry runs', () => {
   const log = writeLog('dry.log', [...times(30, DRY_RUN), ...times(2, PATCH)]);
 
-  test('simulate reports a loss for dropped changes, but not for dropped dry-run requests', async () => {
+  test('simulate warns of lost events when writes are dropped, but not when dry-run requests are dropped', async () => {
     const { out } = await simulate('-f', METADATA, '-f', NO_PATCHES, log);
     expect(out).toMatch(/would miss:\n.*\n +2 +patch deployments/);
     expect(out).toContain(
@@ -141,14 +141,14 @@ describe('logs from different periods', () => {
   });
   const november = writeLog('november.log', [...times(20, RENEWAL), ...times(70, PATCH)]);
 
-  test("--compare-with compares rates regardless of each log's duration", async () => {
+  test('--compare-with compares rates, so the two logs can cover periods of different lengths', async () => {
     const { code, out } = await simulate('--compare-with', october, november);
     expect(code).toBe(0);
     expect(out).toMatch(/WHAT\n +\+.* × 35 +48 → 1,680 +ci:deployer patch deployments\n +-.* gone +24 → 0 /);
     expect(out).toMatch(/480 → 480 +ci:operator update leases/);
   });
 
-  test('--compare-with includes accounts that are too small to list in the total growth', async () => {
+  test('the total growth that --compare-with reports includes accounts that are too small to be listed individually', async () => {
     const tenants = Array.from({ length: 700 }, (_, at) => ({ ...poll, user: machine(`tenant-${at}`) }));
     const grown = writeLog('tenants.log', [...times(70, PATCH), ...tenants]);
     const { log, growth } = await simulateJson('--compare-with', november, grown);
@@ -165,13 +165,13 @@ describe('logs from different periods', () => {
     expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining('one.log') as string });
   });
 
-  test('simulate reports a time gap between log files that is longer than the period that the files cover', async () => {
+  test('simulate reports a gap between log files if the gap is longer than the period that the files cover', async () => {
     expect((await simulate(november, october)).out).toMatch(
       /october\.log ends 30 days 22 h before \S*november\.log begins.*--compare-with/s,
     );
   });
 
-  test('simulate ignores a time gap that is shorter than the period that the surrounding log files cover', async () => {
+  test('simulate ignores a gap between log files if the gap is shorter than the period that the files cover', async () => {
     const next = writeLog('next.log', times(9, RENEWAL), { start: '2026-11-01T01:30Z' });
     expect((await simulateJson(november, next)).log.gaps).toBeUndefined();
   });

@@ -105,7 +105,7 @@ test.each(
 });
 
 test.each(Object.entries(LINES).filter(([, line]) => line !== WHOLE))(
-  "simulate's error message does not quote a token %s when the log has only that line",
+  "simulate's error message does not reveal a token that appears %s, even if the log has only one line",
   async (_, line) => {
     const { out, err } = await run(['simulate', '-f', FULL, folder.write('audit.log', line)], {
       env: { AUDIT_POLICY_LOG_LEVEL: 'debug' },

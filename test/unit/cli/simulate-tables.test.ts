@@ -28,7 +28,7 @@ const LONG_LIST = folder.write(
   ]),
 );
 
-test("simulate's table shows a security-relevant row however small it is, and sums up the omitted rows", async () => {
+test("simulate's table always shows security-relevant rows, however small, and gives a total for the omitted rows", async () => {
   const { out } = await simulate('--top', '2', LONG_LIST);
   expect(out.trimEnd().split('\n').slice(-3)).toEqual([
     expect.stringContaining('other security-relevant activity:'),
@@ -85,13 +85,13 @@ describeWithJq('an independent count', () => {
 const inSession = (name: string, fields: Json = {}): Json =>
   event({ user: { username: 'admin', extra: { sessionName: [name] } }, ...fields });
 
-test('the sessions of a CI pipeline are merged into one row', async () => {
+test('simulate merges the sessions of a CI pipeline into one row', async () => {
   const log = toJsonLines(Array.from({ length: 30 }, (_, n) => inSession(`run-${100 + n}`)));
   const { out } = await simulate(folder.write('sessions.log', log));
   expect(out).toMatch(/\n +30 .* run-\d+ through admin and 29 more get configmaps/);
 });
 
-test('the entry for a dropped request identifies the user behind a shared account', async () => {
+test('simulate names the user behind a shared account when it lists a dropped request', async () => {
   const policy = folder.write(
     'none.yaml',
     'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]\n',

@@ -152,7 +152,7 @@ test('validate sorts the problems in a file by line number', async () => {
   expect(json).toMatchObject({ policies: [{ problems }] });
 });
 
-test('validate prints the note about omitted problems last', async () => {
+test('validate ends its output with a note that some problems were omitted', async () => {
   const stdin = POLICY_FILE + '- level: x\n'.repeat(200);
   const { out } = await run(['validate', '-'], { stdin });
   expect(out).toMatch(/\nstandard input: error: and more: only the first problems are reported\n1 policy/);
@@ -161,7 +161,7 @@ test('validate prints the note about omitted problems last', async () => {
 describe('--kubernetes-version', () => {
   const validate = (...args: string[]) => run(['validate', '-', ...args], { stdin: ANY_GROUP });
 
-  test('validate defaults to the newest Kubernetes version and warns about fields that the oldest version rejects', async () => {
+  test('validate defaults to the newest Kubernetes version and warns about fields that the oldest supported version rejects', async () => {
     const { code, out } = await validate();
     expect(code).toBe(0);
     expect(out).toContain(
@@ -188,7 +188,7 @@ describe('--kubernetes-version', () => {
   });
 });
 
-test('YAML that only the Kubernetes parser accepts is valid with a warning', async () => {
+test('validate accepts YAML that only the Kubernetes parser can read, but prints a warning', async () => {
   const stdin = `%YAML 1.1\n---\n${POLICY_FILE}- level: !!str None\n  users: ["a\nb"]\n`;
   const { code, out } = await run(['validate', '-'], { stdin });
   expect(out).toMatch(/^standard input:\d+:1: warning: YAML 1\.2 parsers .*: indent the line/);
@@ -233,7 +233,7 @@ describe('policy file detection', () => {
     expect(err).toBe('skipped 2 files without an audit policy\n');
   });
 
-  test('an explicitly passed file is checked as a policy unless it contains other objects', async () => {
+  test('a file named on the command line is validated as a policy unless it contains other kinds of objects', async () => {
     const headless = await run(['validate', folder.write('headless.yaml', 'rules: []\n')]);
     expect(headless.code).toBe(1);
     expect(headless.out).toContain('apiVersion is missing');
@@ -270,7 +270,7 @@ describe('policy file detection', () => {
     expect(out).toContain(`standard input:${says}`);
   });
 
-  test('a ClusterAuditPolicy without a name is an error', async () => {
+  test('a ClusterAuditPolicy without a name is invalid', async () => {
     const { code, err } = await run(['validate', '-'], { stdin: policy('""') });
     expect({ code, err }).toEqual({
       code: 2,

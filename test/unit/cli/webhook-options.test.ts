@@ -14,7 +14,7 @@ const OPTIONS = {
 test('the webhook server is not created when its bind address is set to off', () =>
   expect(createWebhooks({ ...OPTIONS, webhookBindAddress: 'off' }, { env: {} })).toEqual([]));
 
-test("the operator's namespace is required for self-managed certificates but not with --webhook-cert-dir", () => {
+test("the operator's namespace is required when the operator manages the webhook certificate, but not with --webhook-cert-dir", () => {
   expect(() => createWebhooks(OPTIONS, { env: {} })).toThrow('own namespace is unknown');
   expect(createWebhooks({ ...OPTIONS, namespace: 'system' }, { env: {} })).toHaveLength(1);
   expect(createWebhooks({ ...OPTIONS, webhookCertDir: '/tls' }, { env: {} })).toHaveLength(1);
@@ -34,7 +34,7 @@ describe('lint', () => {
     expect(parse('--webhook-lint')).toMatchObject({ webhookLint: true });
   });
 
-  test('--webhook-lint-profile accepts several profiles and lists the allowed names for an unknown profile', () => {
+  test('--webhook-lint-profile accepts several profiles, and lists the valid names if a profile is unknown', () => {
     const args = ['--webhook-lint-profile', 'cis', '--webhook-lint-profile=pci'];
     expect(parse(...args).webhookLintProfile).toEqual(['cis', 'pci']);
     expect(() => parse('--webhook-lint-profile', 'sic')).toThrow('Allowed are baseline, cis, stig,');

@@ -68,7 +68,7 @@ test('a caller waits while another process holds the lock', async () => {
   expect(await filled).toBe(target);
 });
 
-test('nothing is fetched or compiled into the cache from inside a test', async () => {
+test('a test cannot download or compile binaries into the cache', async () => {
   process.env.XDG_CACHE_HOME = dir;
   const tool = join(dir, 'audit-policy-operator/tool');
   const fill = (into: string): Promise<void> => writeFile(join(into, 'file'), '');
@@ -77,7 +77,7 @@ test('nothing is fetched or compiled into the cache from inside a test', async (
   expect(await fillCache('tool', fill)).toBe(tool);
 });
 
-test('the cache is in XDG_CACHE_HOME when that is an absolute path', () => {
+test('the cache is stored under XDG_CACHE_HOME if that variable is an absolute path', () => {
   expect(cacheRoot({ XDG_CACHE_HOME: '/var/cache/me' })).toBe('/var/cache/me/audit-policy-operator');
   expect(cacheRoot({ XDG_CACHE_HOME: 'relative' })).toBe(cacheRoot({}));
   expect(cacheRoot({})).toMatch(/\/\.cache\/audit-policy-operator$/);

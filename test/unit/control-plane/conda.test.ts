@@ -40,16 +40,19 @@ for name in kube-apiserver etcd etcdctl; do printf '#!/bin/sh\\nexit ${exitCode}
 
 const calls = (): string[] => readFileSync(join(folder, 'calls'), 'utf8').trimEnd().split('\n');
 
-test.each(['micromamba', 'mamba', 'conda'])('%s installs once, and only from conda-forge', async (name) => {
-  addProgram(name, installer());
-  const binaries = await ensureBinaries({ allowConda: true, log });
-  expect(readdirSync(dirname(binaries.etcd)).sort()).toEqual(['etcd', 'kube-apiserver']);
-  expect(await ensureBinaries({ allowConda: true, log })).toEqual(binaries);
-  expect(calls()).toEqual([expect.stringContaining('--override-channels --channel conda-forge')]);
-  expect(lines).toEqual([`downloading kube-apiserver v1.34.3 and etcd from conda-forge with ${name}`]);
-});
+test.each(['micromamba', 'mamba', 'conda'])(
+  '%s installs the binaries only once, and only from conda-forge',
+  async (name) => {
+    addProgram(name, installer());
+    const binaries = await ensureBinaries({ allowConda: true, log });
+    expect(readdirSync(dirname(binaries.etcd)).sort()).toEqual(['etcd', 'kube-apiserver']);
+    expect(await ensureBinaries({ allowConda: true, log })).toEqual(binaries);
+    expect(calls()).toEqual([expect.stringContaining('--override-channels --channel conda-forge')]);
+    expect(lines).toEqual([`downloading kube-apiserver v1.34.3 and etcd from conda-forge with ${name}`]);
+  },
+);
 
-test('tests and callers that request a specific version never get the conda binaries, even from the cache', async () => {
+test('conda binaries are never used in tests or when a specific version is requested, even if they are cached', async () => {
   addProgram('micromamba', installer());
   await ensureBinaries({ allowConda: true, log });
   await expect(ensureBinaries({ log })).rejects.toThrow(NO_GO);
@@ -65,7 +68,7 @@ test.each([
   ],
   ['a program that does not start', () => installer(1), /^conda failed: .*kube-apiserver --version$/],
 ])(
-  '%s is logged and leaves nothing in the cache, and a Go build is tried next',
+  'the error from %s is logged, the cache stays empty, and a Go build is tried next',
   async (_, script, message) => {
     addProgram('conda', script());
     await expect(ensureBinaries({ allowConda: true, log })).rejects.toThrow(NO_GO);

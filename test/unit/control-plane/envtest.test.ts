@@ -117,7 +117,7 @@ describe('a download', () => {
   });
 });
 
-test('a download from an unresponsive server times out, and the error recommends installing Go if Go is missing', async () => {
+test('a download from an unresponsive server times out, and the error suggests installing Go if it is missing', async () => {
   const silent = createServer(() => undefined).listen(0, '127.0.0.1');
   await once(silent, 'listening');
   const { port } = silent.address() as AddressInfo;

@@ -71,7 +71,7 @@ async function download() {
   return { names, target, failures: lines.filter((line) => !line.startsWith('downloading ')) };
 }
 
-test('downloads a program from an archive, a plain file and an image', async () => {
+test('tools can be downloaded from an archive, a plain file or a container image', async () => {
   const { names, target, failures } = await download();
   expect(failures).toEqual([]);
   expect(names).toEqual(['helm', 'kubectl', 'helm-controller']);
@@ -85,7 +85,7 @@ test('skips a program that does not match its pinned checksum, and still downloa
   expect(failures).toEqual(['the download of kubectl failed: the sha256 is not the one in the lock file']);
 });
 
-test('the lock file pins the same versions that would be built with Go', () => {
+test('the lock file and go.mod pin the same tool versions', () => {
   const mod = readFileSync(join(TOOLS, 'go/go.mod'), 'utf8');
   const findModuleVersion = (module: string): string =>
     new RegExp(`^\\s+${module} v(\\S+)`, 'm').exec(mod)?.[1] ?? 'none';

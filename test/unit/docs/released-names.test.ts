@@ -1,6 +1,6 @@
 import { readPublicNames, readReleasedNames } from '../../fixtures/released/names.ts';
 
-test('every released flag, reason, metric and lint id still exists', () => {
+test('every flag, reason, metric and lint ID from earlier releases still exists', () => {
   const released = readReleasedNames();
   expect(released.length).toBeGreaterThan(100);
   const current = new Set(readPublicNames('docs/reference'));

@@ -19,7 +19,7 @@ test.each([
   ['otel-eks', 'awscloudwatch', []],
   ['otel-aks', 'azure_event_hub', ['transform/aks']],
 ])(
-  '%s persists its read position, and does not copy any fields before or after the filter',
+  '%s persists its read position, and does not copy log fields before or after filtering',
   (name, receiver, before) => {
     const configuration = dig(read(name), 'alternateConfig') ?? read(name);
     expect(dig(configuration, 'receivers', receiver)).toMatchObject({ storage: 'file_storage' });
@@ -28,12 +28,12 @@ test.each([
   },
 );
 
-test('the EKS receiver sets a start time, and the AKS receiver populates the body', () => {
+test('the EKS receiver sets a start time, and the AKS receiver populates the log body', () => {
   expect(read('otel-eks')).toHaveProperty('receivers.awscloudwatch.logs.start_from');
   expect(read('otel-aks')).toHaveProperty('receivers.azure_event_hub.apply_semantic_conventions', true);
 });
 
-test('kof copies the fields only after the filter', () => {
+test('the kof example copies audit fields only after filtering', () => {
   const [values] = Object.values(
     dig(read('kof-cluster-deployment'), 'spec', 'config', 'clusterAnnotations') as object,
   ) as string[];
@@ -60,7 +60,7 @@ test.each([
   expect(read(name)).toHaveProperty(path, limit);
 });
 
-test('kof reads lines of up to 128 MiB', () => {
+test('the kof example reads lines of up to 128 MiB', () => {
   const [values] = Object.values(
     dig(read('kof-cluster-deployment'), 'spec', 'config', 'clusterAnnotations') as object,
   ) as string[];
@@ -82,7 +82,7 @@ test('Fluent Bit skips overlong lines, and looks for new files every 5 seconds',
   });
 });
 
-test('neither the script nor the example sets type_array_key, which empties objects named source or group', () => {
+test('the Fluent Bit script and example do not set type_array_key, because it empties objects named "source" or "group"', () => {
   expect(renderCollectorConfig(POLICY, 'fluent-bit')).not.toContain('type_array_key');
   expect(dig(read('fluent-bit'), 'pipeline', 'filters', 0)).not.toHaveProperty('type_array_key');
 });

@@ -33,7 +33,7 @@ test('the image runs as a non-root user, without a shell', () => {
   expect(parseExecForm(image, 'CMD')).toEqual(['manager']);
 });
 
-test('the image contains one program file and the licences', () => {
+test('the image contains a single bundled script and the licences', () => {
   expect(listCopies(dockerfile)).toEqual([
     { source: 'LICENSE', target: '/app/LICENSE' },
     { source: 'dist/audit-policy-operator.mjs', target: '/app/audit-policy-operator.mjs' },
@@ -68,7 +68,7 @@ test('the image has labels for title, description, licence, version and revision
   expect(labels).toContain(`org.opencontainers.image.licenses="${manifest.license}"`);
 });
 
-test('the image build uses only known arguments and no environment variables, so it cannot receive secrets', () => {
+test('the image build cannot receive secrets, because it uses only known arguments and no environment variables', () => {
   const args = dockerfile.stages
     .flatMap((stage) => findInstructions(stage, 'ARG'))
     .concat([...dockerfile.args.keys()]);

@@ -53,7 +53,7 @@ test('bundled packages are also found in nested node_modules', () => {
   expect(bundledPackages(metafile(...paths))).toEqual(['node_modules/a', 'node_modules/a/node_modules/@s/b']);
 });
 
-test('the build fails if a licence requires more than including its text', () => {
+test('the build fails if a licence has obligations beyond including the licence text', () => {
   addPackage('free', 'MIT');
   addPackage('strict', 'GPL-3.0-only');
   expect(thirdPartyLicenses(metafile('node_modules/free/x.js'), folder)).toContain(

@@ -3,7 +3,7 @@ import { digestOf, readDigests } from '../../fixtures/released/record.ts';
 
 const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
 
-test('package.json has a newer version than the last release if, and only if, the sources differ from that release', () => {
+test('the version in package.json is bumped if and only if the sources have changed since the last release', () => {
   const [released = '', digest] = Object.entries(readDigests()).at(-1) ?? [];
   const order = version.localeCompare(released, 'en', { numeric: true });
   expect(order).toBe(digestOf('.') === digest ? 0 : 1);

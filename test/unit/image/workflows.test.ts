@@ -52,13 +52,13 @@ test('pull request code runs without secrets', () => {
   expect(open.map(({ text }) => text).join()).not.toContain('secrets.');
 });
 
-test('no script contains a workflow expression, and no workflow reads event data', () => {
+test('workflow scripts do not contain expressions, and workflows do not read event data', () => {
   const pasted = steps.filter(({ step }) => step.run?.includes('${{') === true);
   expect(pasted.map(({ at }) => at)).toEqual([]);
   expect(workflows.map(({ text }) => text).join()).not.toContain('github.event.');
 });
 
-test('every action is pinned to a single full commit hash, with its version alongside', () => {
+test('every action is pinned to one full commit hash, with the version noted next to it', () => {
   const versions = new Map<string, Set<string>>();
   for (const { text } of workflows) {
     for (const line of text.split('\n').filter((each) => /^\s*(- )?uses:/.test(each))) {
@@ -71,7 +71,7 @@ test('every action is pinned to a single full commit hash, with its version alon
   expect([...versions].filter(([, pins]) => pins.size > 1)).toEqual([]);
 });
 
-test('every job has a timeout, and no checkout persists its token', () => {
+test('every job has a timeout, and checkout steps do not persist credentials', () => {
   for (const { at, job } of jobs) {
     expect([at, job['timeout-minutes']]).toEqual([at, expect.any(Number)]);
     for (const step of findSteps(job, 'actions/checkout'))

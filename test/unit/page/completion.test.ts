@@ -41,12 +41,12 @@ describe.each([
     ['a comment', 'rules:\n- level: None # le‸', undefined],
     ['an unknown field', 'other:\n  level: ‸', undefined],
     ['a document with an unresolved alias', 'omitStages: *stages\nrules:\n- level: ‸', undefined],
-  ])('offers what the schema allows for %s', (_, policy, expected) => {
+  ])('suggests the completions that the schema allows for %s', (_, policy, expected) => {
     expect(listLabels(wrap(policy))).toEqual(expected);
   });
 });
 
-test('only a Policy has apiVersion, kind and metadata beside its rules', () => {
+test('apiVersion, kind and metadata are suggested next to "rules" only in a Policy document', () => {
   expect(listLabels('rules: []\n‸')).toEqual([
     'apiVersion',
     'kind',
@@ -60,7 +60,7 @@ test('only a Policy has apiVersion, kind and metadata beside its rules', () => {
   ]);
 });
 
-test('uses the kind of the document that contains the cursor', () => {
+test('completion uses the kind of the YAML document that contains the cursor', () => {
   expect(listLabels(`kind: Role\nrules:\n- ‸\n---\n${HEAD}`)).toBeUndefined();
   expect(listLabels(`kind: Role\n---\n${HEAD}omitStages: [‸]`)).toEqual(STAGES);
 });
@@ -70,7 +70,7 @@ test.each([
   ['- le‸vl: None', '- level: None'],
   ['- verbs: g‸', '- verbs: [get]'],
   ['- verbs: [g‸e, list]', '- verbs: [get, list]'],
-])('the first option turns %j into %j', (rule, expected) => {
+])('the first suggestion turns %j into %j', (rule, expected) => {
   const text = `rules:\n${rule}`;
   const { from, to, options } = complete(text)!;
   const plain = text.replace('‸', '');

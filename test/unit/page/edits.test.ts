@@ -3,12 +3,12 @@ import { renderPolicyDiff } from '../../../src/page/edits.ts';
 const text = (rule: string) => `apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- ${rule}\n`;
 const [TYPO, BODIES] = [text('{level: None, user: [jane]}'), text('{level: Request}')];
 
-test('an invalid baseline policy is compared as kube-apiserver would run it, and leaks are listed first', () => {
+test('an invalid baseline policy is compared the way kube-apiserver would interpret it, and data leaks are listed first', () => {
   const html = renderPolicyDiff({ before: TYPO, after: BODIES });
   expect(html).toContain('unknown field');
   expect(/<b class="\w+">(.*?)</.exec(html)?.[1]).toBe('leak of secrets');
 });
 
-test('an edited policy that has errors is not compared', () => {
+test('the comparison is skipped if the edited policy has errors', () => {
   expect(renderPolicyDiff({ before: BODIES, after: TYPO })).toContain('Your policy has errors');
 });

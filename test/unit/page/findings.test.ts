@@ -14,7 +14,7 @@ test.each([
   expect(renderLintResult(text, readPolicy(text)).findings).toContain(`<summary>${expected}`);
 });
 
-test('advice never mentions a preset or a CLI option', () => {
+test('advice on the web page never mentions a preset or a CLI option', () => {
   const secretsOnly = `${HEAD}- level: Metadata\n  resources: [{group: '', resources: [secrets]}]\n`;
   const advice = [`${HEAD}- level: Metadata\n`, secretsOnly].flatMap((text) =>
     renderLintResult(text, readPolicy(text)).notes.flatMap(({ details, action }) => [...details, action]),
@@ -26,7 +26,7 @@ test('advice never mentions a preset or a CLI option', () => {
   expect(advice.filter((text) => /preset|--/.test(text))).toEqual([]);
 });
 
-test('findings include violations of the minimum, and an invalid minimum is reported', () => {
+test('findings include violations of the minimum requirements, and invalid requirements are reported', () => {
   const text = `${HEAD}- level: None\n  users: [robot]\n- level: Metadata\n`;
   const withMinimum = (rules: string) => renderLintResult(text, readPolicy(text), HEAD + rules);
   expect(withMinimum('# Everything.\n- level: Metadata\n').findings).toContain(
@@ -35,7 +35,7 @@ test('findings include violations of the minimum, and an invalid minimum is repo
   expect(withMinimum('- level: Loud\n').minimum).toContain('not a valid minimum');
 });
 
-test('the minimum can be provided as a ConfigMap manifest', () => {
+test('the minimum requirements can be provided as a ConfigMap manifest', () => {
   const text = `${HEAD}- level: None\n  users: [robot]\n- level: Metadata\n`;
   const withKey = (key: string) => {
     const data = { [key]: `${HEAD}# Everything.\n- level: Metadata\n` };
@@ -56,7 +56,7 @@ test('the minimum can be provided as a ConfigMap manifest', () => {
   expect(withKey('minimum.yaml').minimum).toContain('the webhook would ignore this minimum');
 });
 
-test('one button fixes a field that is both misspelled and not a list', () => {
+test('a single fix button corrects a field that is misspelled and should also be a list', () => {
   const text = `${HEAD}- level: None\n  user: jane\n- level: Metadata\n`;
   const [first] = renderLintResult(text, readPolicy(text)).notes;
   expect(applyEdit(text, first!.edit!)).toBe(text.replace('user: jane', 'users: [jane]'));
@@ -77,7 +77,7 @@ test.each([
   );
 });
 
-test('offers no button for a fix that would violate the minimum', () => {
+test('the page does not offer a fix that would violate the minimum requirements', () => {
   const text = `${HEAD}- level: Metadata\n`;
   const dropsNoise = (minimum?: string) =>
     renderLintResult(text, readPolicy(text), minimum).notes.some(({ edit }) =>
@@ -86,7 +86,7 @@ test('offers no button for a fix that would violate the minimum', () => {
   expect([dropsNoise(), dropsNoise(`${HEAD}# Everything.\n- level: Metadata\n`)]).toEqual([true, false]);
 });
 
-test('describes the side effect of a fix that --fix would not apply', () => {
+test('the page describes the side effect of a fix that lint --fix would skip', () => {
   const text = `${HEAD}- level: Metadata\n`;
   expect(renderLintResult(text, readPolicy(text)).findings).toMatch(
     /<p>This fix omits the stage RequestReceived of user=.*<\/p>\s*<button/,

@@ -22,7 +22,7 @@ test('makes the same changes as lint --fix --minimum', async () => {
   expect(fixAll({ text, minimum: readFileSync(file, 'utf8'), hasLog: false }).text).toBe(out);
 });
 
-test('says why a fix was skipped', () => {
+test('the page explains why a fix was skipped', () => {
   const { summary } = fixAll({ text: `${HEAD}- level: Metadata\n`, hasLog: false });
   expect(summary).toContain('No fix is safe to apply automatically');
   expect(summary).toContain('The fix omits the stage RequestReceived');

@@ -52,7 +52,7 @@ test("the last rule's line range excludes the fields that follow it", () => {
 test.each([
   ['a quoted string', `kind: ConfigMap\ndata:\n  policy: ${JSON.stringify(TYPO)}\n`],
   ['a list of quoted strings', `kind: X\nfiles:\n- content: ${JSON.stringify(POLICY)}\n`],
-])('reports findings but offers no fixes for a policy in %s', (_, text) => {
+])('the page reports findings but does not offer fixes for a policy in %s', (_, text) => {
   expect(listNotes(text)).toContainEqual(expect.objectContaining({ line: 3 }));
   expect(applyFixes(text)).toEqual([]);
 });
@@ -63,7 +63,7 @@ test('fixes a list of rules that has no apiVersion or Policy kind', () => {
   expect(applyFixes(text)).toEqual([corrected, corrected]);
 });
 
-test('offers to omit a stage for a policy in a block scalar, but not in a quoted string', () => {
+test('the page offers the fix that omits a stage if the policy is in a block scalar, but not if it is in a quoted string', () => {
   const policy = POLICY.replace(/omitStages.*\n/, '');
   const findOfferedEdit = (text: string) => buildStageRow(readPolicy(text), text, '1 MB').edit;
   const text = configMap(policy);
@@ -73,13 +73,13 @@ test('offers to omit a stage for a policy in a block scalar, but not in a quoted
   expect(findOfferedEdit(`kind: ConfigMap\ndata:\n  policy: ${JSON.stringify(policy)}\n`)).toBeUndefined();
 });
 
-test('given two ConfigMaps, reads the first and warns about the second', () => {
+test('if the input has two ConfigMaps, the page reads the first and warns about the second', () => {
   const { accepted, problems } = readPolicy(`${configMap(POLICY)}---\n${configMap(TYPO)}`);
   expect(accepted?.rules).toBe(2);
   expect(problems).toMatchObject([{ code: 'MultipleDocuments', position: { line: 17 } }]);
 });
 
-test('reports the kind of an object that contains no policy', () => {
+test("if an object does not contain a policy, the page reports the object's kind", () => {
   expect(readPolicy('kind: ConfigMap\ndata: { a: b }\n').problems).toMatchObject([
     { message: 'this is a ConfigMap, and no audit policy is in it' },
   ]);

@@ -53,7 +53,7 @@ describe('reading a policy', () => {
     ['values', { rules: Array(5_000).fill({ level: 'Metdata' }) }],
     ['types', { rules: [{ level: 'None', users: Array(5_000).fill(1) }] }],
   ])(
-    'given thousands of errors about %s, validation reports only the first ones, with a note that there are more',
+    'given thousands of errors about %s, validation reports only the first few and notes that there are more',
     (_, policy) => {
       const { problems } = readPolicySpec({ policy });
       expect(problems).toHaveLength(100);
@@ -62,7 +62,7 @@ describe('reading a policy', () => {
     },
   );
 
-  test('a file with too many rules is rejected with a single problem', () => {
+  test('a policy file with too many rules is rejected with a single error', () => {
     const rules = Array(20_000).fill({ level: 'None' });
     const text = JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules });
     const [problem, ...more] = readPolicyFile(text).problems;
@@ -85,7 +85,7 @@ describe('reading a policy', () => {
     expect(problems[0]).toMatchObject({ code: 'CannotRender' });
   });
 
-  test('an accepted policy provides its hashes and can be checked against older Kubernetes versions', () => {
+  test("the result for a valid policy includes the policy's hashes and can be checked against older Kubernetes versions", () => {
     const { accepted } = readPolicySpec({
       policy: { rules: [{ level: 'Metadata', resources: [{ group: '*' }] }] },
     });
@@ -96,7 +96,7 @@ describe('reading a policy', () => {
   });
 });
 
-test('the size limits for the ConfigMap and the stored revision are exact to the byte', () => {
+test('the size limits for the ConfigMap and for a stored policy revision are enforced to the exact byte', () => {
   const checkRules = (rules: unknown) => {
     const { accepted, problems } = readPolicySpec({ policy: { rules } });
     return accepted

@@ -215,7 +215,7 @@ function findRuleNaively({ rules = [] }: AuditPolicy, attributes: RequestAttribu
   });
 }
 
-describe('properties', () => {
+describe('property-based tests', () => {
   test('evaluation agrees with a simple reference implementation', () => {
     fc.assert(
       fc.property(plainPolicy, request, (policy, attributes) => {

@@ -172,7 +172,7 @@ function edits<T>(value: T): T[] {
   ]);
 }
 
-describe('properties', () => {
+describe('property-based tests', () => {
   test('a policy with reordered keys and lists has the same fingerprint', () => {
     fc.assert(
       fc.property(plainPolicy, (policy) => {

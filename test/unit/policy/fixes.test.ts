@@ -146,7 +146,7 @@ test('the automatic fixes remove fields that spec.policy ignores or rejects', ()
   expect(applyFixes(written, readSpec)).toEqual({ rules: [{ level: 'None' }] });
 });
 
-test('fixing each typo in the table results in a valid policy', () => {
+test('applying the automatic fix to each sample typo results in a valid policy', () => {
   const results = TYPOS.flatMap(({ id, spec }) => {
     const { policy } = JSON.parse(spec) as { policy: object };
     const result = applyFixes(policy, readSpec);
@@ -163,7 +163,7 @@ test('fixing each typo in the table results in a valid policy', () => {
   ]);
 });
 
-test('each fix resolves its problem even if the rule has several mistakes', () => {
+test('each automatic fix resolves the corresponding problem, even if the rule has several mistakes', () => {
   const mistake = fc.constantFrom(...FIXABLE.map(([written]) => written), ...AMBIGUOUS);
   fc.assert(
     fc.property(fc.array(mistake, { minLength: 2, maxLength: 3 }), (mistakes) => {
@@ -178,7 +178,7 @@ test('each fix resolves its problem even if the rule has several mistakes', () =
   );
 });
 
-test('fixes are left out of JSON output, and are not computed for objects from the API', () => {
+test('automatic fixes are omitted from JSON output, and are not computed for objects read from the API server', () => {
   const policy = withRule({ namespaces: ['Prod'] });
   const { problems } = readFile(policy);
   expect(problems[0]?.changes).toHaveLength(1);

@@ -46,15 +46,18 @@ function countReads<T>(value: T, onRead: () => void): T {
   });
 }
 
-test.each(ROWS)('an object with %s is rejected early, at the right path', (_, json, code, path) => {
-  let reads = 0;
-  const { accepted, problems } = readPolicySpec(countReads<unknown>(JSON.parse(json), () => (reads += 1)));
-  expect(reads).toBeGreaterThan(0);
-  expect(reads).toBeLessThan(100);
-  expect(accepted).toBeUndefined();
-  expect(
-    problems.map((problem) => [problem.code, problem.path.replace(/^spec\.policy\./, '')]),
-  ).toContainEqual([code, path]);
-  expect({}).not.toHaveProperty('users');
-  expect({}).not.toHaveProperty('level');
-});
+test.each(ROWS)(
+  'an object with %s is rejected early, and the error has the correct path',
+  (_, json, code, path) => {
+    let reads = 0;
+    const { accepted, problems } = readPolicySpec(countReads<unknown>(JSON.parse(json), () => (reads += 1)));
+    expect(reads).toBeGreaterThan(0);
+    expect(reads).toBeLessThan(100);
+    expect(accepted).toBeUndefined();
+    expect(
+      problems.map((problem) => [problem.code, problem.path.replace(/^spec\.policy\./, '')]),
+    ).toContainEqual([code, path]);
+    expect({}).not.toHaveProperty('users');
+    expect({}).not.toHaveProperty('level');
+  },
+);

@@ -62,7 +62,7 @@ test.each<Omit<PolicyRule, 'level'>>([
   {
     resources: [{ group: 'user.openshift.io', resources: ['users'], resourceNames: ['Jane', 'kube:admin'] }],
   },
-])('validation does not report the valid names in %j', (rule) => expect(findInvalid(rule)).toEqual([]));
+])('validation accepts the valid names in %j', (rule) => expect(findInvalid(rule)).toEqual([]));
 
 test.each<[Omit<PolicyRule, 'level'>, ...string[]]>([
   [{ users: ['“alice”'] }, 'alice'],
@@ -197,7 +197,7 @@ test('an invalid value in a rule is reported only once', () => {
   expect(problems.map(({ code }) => code)).toEqual(['InvalidValue']);
 });
 
-describe('typographic and invisible characters from copied text are identified', () => {
+describe('typographic and invisible characters in pasted text', () => {
   test.each(LOOKALIKES)(
     'validation reports the typographic or invisible character %j in every field',
     (character) => {

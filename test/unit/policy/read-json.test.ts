@@ -32,7 +32,7 @@ test('the JSON reader treats __proto__ as an ordinary key', () => {
 test('the JSON reader replaces a lone surrogate with U+FFFD', () =>
   expect(read('["\\ud800"]').value).toEqual(['\ufffd']));
 
-test('duplicate keys are reported with their positions, and the last value wins', () => {
+test('the JSON reader reports duplicate keys with their positions, and the last value wins', () => {
   expect(read('{"a":1,"b":[{"c":1,"c":2}],"a":3}')).toEqual({
     value: { a: 3, b: [{ c: 2 }] },
     repeated: [
@@ -42,7 +42,7 @@ test('duplicate keys are reported with their positions, and the last value wins'
   });
 });
 
-test('the JSON reader rejects excessive nesting at the position where the limit is exceeded', () => {
+test('the JSON reader rejects excessive nesting and reports the position where the limit is exceeded', () => {
   const nested = (depth: number) => '['.repeat(depth) + ']'.repeat(depth);
   expect(isJson(nested(1_000_000))).toBe(true);
   expect(() => read(nested(1_000_000), 32)).toThrow(

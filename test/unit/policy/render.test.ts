@@ -16,14 +16,14 @@ function renderYaml(policy: AuditPolicy): string {
 const HEAD = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nmetadata: {}\n';
 
 describe('the rendered policy', () => {
-  test('the smallest policy renders to the same hash as it does in k0rdent', () => {
+  test('a minimal policy has the same hash when rendered here as when rendered by k0rdent', () => {
     const yaml = renderYaml({ rules: [{ level: 'Metadata' }] });
     expect(yaml).toBe(`${HEAD}rules:\n- level: Metadata\n`);
     expect(sha256Hex(yaml).slice(0, 8)).toBe('da099788');
     expect(sha256Hex(yaml)).toMatch(/^da099788[0-9a-f]{56}$/);
   });
 
-  test('the rendered policy has sorted keys, and its lists start in the same column as their key', () => {
+  test('the rendered policy has sorted keys, and list items are not indented relative to their parent key', () => {
     const policy: AuditPolicy = {
       rules: [
         {
@@ -164,7 +164,7 @@ describe('rendering strings', () => {
 /** These strings exclude U+2028 and U+2029, which the parser rejects. */
 const withoutUnicodeBreaks = nastyString.map((text) => text.toWellFormed().replace(/[\u2028\u2029]/g, ' '));
 
-describe('properties', () => {
+describe('property-based tests', () => {
   test('a rendered policy parses back to the same policy', () => {
     fc.assert(
       fc.property(arbitraryPolicy(buildVocabulary(withoutUnicodeBreaks)), (policy) => {
@@ -181,7 +181,7 @@ describe('properties', () => {
     expect(parseDocuments(renderYaml(policy))[0]?.problems).toEqual([]);
   });
 
-  test('roundTripPolicy reports strings that rendering rejects or changes', () => {
+  test('roundTripPolicy reports strings that the renderer would reject or change', () => {
     fc.assert(
       fc.property(hostileString, (text) => {
         const policy = { rules: [{ level: 'None', users: [text] }] };

@@ -21,16 +21,19 @@ test.each([
   ['100{%', '{%'],
   ['team{#1', '{#'],
   [String.raw`team\x7b\x231`, '{#'],
-])('the user name %s is rejected as template syntax, with its position and the reason', (user, delimiter) => {
-  const { accepted, problems } = readPolicyFile(policyFile(user));
-  expect(accepted).toBeUndefined();
-  expect(problems).toMatchObject([
-    { code: 'TemplateSyntax', path: 'rules[0].users[1]', position: { line: 7, column: 9 } },
-  ]);
-  expect(formatProblemLine(problems[0]!)).toContain(
-    `contains "${delimiter}", which cloud-init would run as Jinja template code on control-plane nodes`,
-  );
-});
+])(
+  'the user name %s is rejected as template syntax, and the error gives the position and the reason',
+  (user, delimiter) => {
+    const { accepted, problems } = readPolicyFile(policyFile(user));
+    expect(accepted).toBeUndefined();
+    expect(problems).toMatchObject([
+      { code: 'TemplateSyntax', path: 'rules[0].users[1]', position: { line: 7, column: 9 } },
+    ]);
+    expect(formatProblemLine(problems[0]!)).toContain(
+      `contains "${delimiter}", which cloud-init would run as Jinja template code on control-plane nodes`,
+    );
+  },
+);
 
 test('template syntax is allowed in comments and metadata, which are not rendered', () => {
   const text = `# {{ 6*7\nmetadata: { annotations: { note: "team{#1" } }\n${policyFile('a{b}')}`;

@@ -133,7 +133,7 @@ describe('upstream error messages', () => {
     ]);
   });
 
-  test('a validation error includes the field, type, value and detail, plus the exact path that upstream does not report', () => {
+  test('a validation error includes the upstream field, type, value and detail, and adds the exact path to the invalid value', () => {
     const policy = { rules: [{ level: 'None', resources: [{}, { group: 'A' }] }] };
     expect(validatePolicy(policy, NEWEST_TESTED)).toEqual([
       {
@@ -154,7 +154,7 @@ describe('upstream error messages', () => {
   });
 });
 
-describe('aggregate', () => {
+describe('error aggregation', () => {
   test('aggregating validation errors removes duplicate messages', () => {
     const errors = validatePolicy(
       { rules: [{ level: '', resources: [{ group: 'A' }, { group: 'A' }] }] },
@@ -218,7 +218,7 @@ describe('problems reported to the policy author', () => {
     ]);
   });
 
-  test('validation suggests a correction for a misspelt stage, but not for an unknown stage', () => {
+  test('validation suggests a correction for a misspelt stage, but not for a name that does not resemble any stage', () => {
     const policy = {
       rules: [{ level: 'None', omitStages: ['requestReceived', 'xyz'] }],
       omitStages: ['panic'],
@@ -299,7 +299,7 @@ describe('problems reported to the policy author', () => {
   });
 });
 
-describe('properties', () => {
+describe('property-based tests', () => {
   test('validation never throws, and the loader rejects every policy that the validator rejects', () => {
     fc.assert(
       fc.property(

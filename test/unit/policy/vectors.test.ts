@@ -28,7 +28,7 @@ test.each([
   expect(outcome).toEqual({ passed: count, failures: [] });
 });
 
-test('the operator rejects a document that kube-apiserver accepts only in the known cases', () => {
+test('apart from the known exceptions, the operator accepts every document that kube-apiserver accepts', () => {
   const vectors = readLines(join(ROOT, 'test/vectors/validate.jsonl.gz')).map(
     (line) => JSON.parse(line) as Vector,
   );
@@ -46,7 +46,7 @@ test('the operator rejects a document that kube-apiserver accepts only in the kn
   });
 });
 
-describe('the runner', () => {
+describe('the test vector runner', () => {
   let folder: string;
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'vectors-'));

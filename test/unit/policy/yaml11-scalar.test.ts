@@ -1,6 +1,6 @@
 import { isBase60Float, resolvePlainScalar } from '../../../src/policy/yaml/yaml11-scalar.ts';
 
-describe('plain scalars are resolved like yaml.v2', () => {
+describe('plain scalars are resolved in the same way as in yaml.v2', () => {
   test.each([
     ...['', '~', 'null', 'Null', 'NULL'].map((text) => [text, 'null', null] as const),
     ...['y', 'Y', 'yes', 'Yes', 'YES', 'true', 'True', 'TRUE', 'on', 'On', 'ON'].map(

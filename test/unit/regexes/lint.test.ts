@@ -18,7 +18,7 @@ test.each([
   ['/^(a+)+b/', 'regexp/no-super-linear-backtracking'],
   ['new RegExp(globalThis.name)', 'no-restricted-syntax'],
   ['RegExp(globalThis.name)', 'no-restricted-syntax'],
-])('ESLint rejects %s in the program', async (expression, rule) => {
+])('ESLint rejects %s in the source code', async (expression, rule) => {
   expect(await lintExpression(expression)).toEqual([rule]);
 });
 

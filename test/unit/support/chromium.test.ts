@@ -34,6 +34,6 @@ test.each([
     { AUDIT_POLICY_TEST_CHROMIUM: '/nowhere/chromium' },
     'AUDIT_POLICY_TEST_CHROMIUM is /nowhere/chromium, which is no program.',
   ],
-])('without a browser, the error names the missing program: %j', async (env, message) => {
+])('if no browser is found, the error names the missing program: %j', async (env, message) => {
   await expect(ensureChromium(env, 'darwin-arm64')).rejects.toThrow(message);
 });

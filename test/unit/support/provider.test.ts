@@ -92,7 +92,7 @@ describe('KubeadmControlPlane', () => {
     return `${abbreviateConditions(status)}${rolling}${status.observedGeneration === plane.desired.generation ? '' : '+unobserved'}`;
   }
 
-  test('a good edit replaces Machines one at a time, with the recorded conditions', () => {
+  test('a good edit replaces Machines one at a time, with the same conditions as in the recording', () => {
     const played = trace(edit(start(KIND), 'two'));
     expect(dropRepeats(played.map(policies))).toEqual(recordedPolicies('good'));
     const lines = filterLines(readClusterApiTimeline('good'), 'a');
@@ -100,7 +100,7 @@ describe('KubeadmControlPlane', () => {
     expect(extractValues(lines, 'cluster')).toEqual(expect.arrayContaining(played.map(clusterLetters)));
   });
 
-  test('conditions lag behind a change: at first both objects are stale, then only the Cluster is', () => {
+  test('conditions lag behind a change: first both the control plane and the Cluster are stale, then only the Cluster', () => {
     const played = trace(edit(start(KIND), 'two')).map((plane) => [
       describeControlPlane(plane),
       clusterLetters(plane),
@@ -115,14 +115,14 @@ describe('KubeadmControlPlane', () => {
     ]);
   });
 
-  test('a failed Machine has no Node and counts as up to date, and the cluster stays available', () => {
+  test('a failed Machine has no Node but is counted as up to date, and the cluster stays available', () => {
     const broken = runUntilStable(edit(start(KIND), 'deadly'));
     expect(clusterLetters(broken)).toBe(readClusterApiResult('bad').conditions);
     expect(controlPlaneStatus(broken)).toMatchObject({ replicas: 4, readyReplicas: 3, upToDateReplicas: 1 });
     expect(buildMachines(broken).map(({ status }) => 'nodeRef' in status)).toEqual([true, true, true, false]);
   });
 
-  test('a fix is blocked by the failed Machine until a user deletes that Machine', () => {
+  test('a failed Machine blocks the corrected policy until a user deletes the Machine', () => {
     const bad = edit(start(KIND), 'deadly');
     const corrected = runUntilStable(edit(runUntilStable(bad), 'two'));
     expect(policies(corrected)).toBe('one one one deadly!');
@@ -134,7 +134,7 @@ describe('KubeadmControlPlane', () => {
     ['bad', 3, 'two'],
     ['bad-one-node', 1, 'two'],
     ['bad-undo', 3, 'one'],
-  ])('%s: only an exact revert recovers without manual action', (scenario, nodes, hash) => {
+  ])('%s: the cluster recovers without manual action only after an exact revert', (scenario, nodes, hash) => {
     const end = runUntilStable(edit(runUntilStable(edit(start(KIND, nodes), 'deadly')), hash));
     expect(describeControlPlane(end) === 'TTT').toBe(readClusterApiResult(scenario).healsAlone);
   });
@@ -194,13 +194,13 @@ describe('K0smotronControlPlane', () => {
     ['good-three-pods', 'a', 3, 'two'],
     ['good-one-pod', 'b', 1, 'two'],
     ['failed-write', 'a', 3, 'deadly'],
-  ])('%s: the StatefulSet goes through the recorded states', (name, cluster, nodes, hash) => {
+  ])('%s: the StatefulSet goes through the same states as in the recording', (name, cluster, nodes, hash) => {
     const played = stepUntilStable(edit(start(KIND, nodes), hash), isBad);
     expect(dropRepeats(played.map(pods))).toEqual(recordedPods(name, cluster));
     expect(new Set(played.map(getMountedHash))).toEqual(new Set([hash]));
   });
 
-  test('the pods change while k0smotron is down, and its condition stays True', () => {
+  test('the pods are replaced while k0smotron is down, and the ControlPlaneUpToDate condition stays True', () => {
     const written = step(edit(start(KIND), 'two'));
     const played = trace({ ...written, isIdle: true });
     expect(dropRepeats(played.map(pods))).toEqual(recordedPods('down-during-rollout', 'a'));
@@ -209,7 +209,7 @@ describe('K0smotronControlPlane', () => {
     ).toEqual(new Set(['True']));
   });
 
-  test('with three pods, the Cluster conditions do not change, and a fix waits until the failed pod is deleted', () => {
+  test('with three pods, the Cluster conditions do not change, and a corrected policy waits until the failed pod is deleted', () => {
     const bad = edit(start(KIND, 3, 'b'), 'deadly');
     const corrected = runUntilStable(edit(runUntilStable(bad), 'two'));
     expect([getMountedHash(corrected), policies(corrected)]).toEqual(['two', 'one one deadly!']);
@@ -227,7 +227,7 @@ describe('K0smotronControlPlane', () => {
     expect(starts(played)).toEqual(newPods.map(({ seen }) => seen.split(' ')[0]));
   });
 
-  test('when the only pod fails, the probe fails first, and k0smotron reports the pod as up to date', () => {
+  test('when the only pod fails, RemoteConnectionProbe fails first, and k0smotron reports the pod as up to date', () => {
     const bad = edit(start(KIND, 1), 'deadly');
     const recorded = filterLines(readK0smotronTimeline('bad-one-pod'), 'a', 'CAPI Cluster').slice(0, 2);
     expect(dropRepeats(trace(bad).map(describeProbe)).slice(1)).toEqual(recorded.map(recordedProbe));
@@ -266,7 +266,7 @@ describe('K0sControlPlane', () => {
   const recordedProbes = (name: string) =>
     filterLines(readK0smotronTimeline(name), 'a', 'CAPI Cluster').map(recordedProbe);
 
-  test('three nodes shrink to one during a rollout, and each Machine records its own policy', () => {
+  test('a three-node control plane shrinks to one node during a rollout, and each Machine records the policy that it runs', () => {
     const played = trace(edit(start(KIND), 'two'));
     expect(findUnmatched(recordedCounts('machines-good'), played.map(counts))).toEqual([]);
     const hashes = played.map((plane) =>
@@ -282,7 +282,7 @@ describe('K0sControlPlane', () => {
     expect(dropRepeats(hashes)).toEqual(['one one one', 'one one one two', 'two', 'two two', 'two two two']);
   });
 
-  test('a failed Machine has the status Unknown, and a fix waits until that Machine is deleted', () => {
+  test('a failed Machine has the status Unknown, and a corrected policy waits until that Machine is deleted', () => {
     const broken = runUntilStable(edit(start(KIND), 'deadly'));
     const [, dead] = recordedProbes('machines-bad');
     const corrected = runUntilStable(edit(broken, 'two'));
@@ -307,7 +307,7 @@ describe('K0sControlPlane', () => {
     expect(buildMachines(end).filter(({ status }) => 'nodeRef' in status)).toEqual([]);
   });
 
-  test('only the probe reveals that no API server is responding', () => {
+  test('only the RemoteConnectionProbe condition shows that the API server is unreachable', () => {
     expect(describeProbe(makeUnreachable(start(KIND)))).toBe('TTT F');
   });
 });

@@ -5,7 +5,7 @@ import { SkippingClock } from '../../support/skipping-clock.ts';
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
-test('timers that fall due in the skipped time fire in order, each at its own time', async () => {
+test('timers that expire during the skipped interval fire in order, each at its scheduled time', async () => {
   const clock = new SkippingClock(() => false, 1);
   const from = clock.monotonic();
   const ran: [string, number][] = [];

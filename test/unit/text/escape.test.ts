@@ -22,7 +22,7 @@ describe('user input in the message of a condition or an Event', () => {
     expect(formatMessage('x'.repeat(4096))).toBe('x'.repeat(4096));
   });
 
-  test('escapes lookalikes of Latin letters', () => {
+  test('escapes characters that look like Latin letters', () => {
     expect(quoted('m\u0435tadata')).toBe('"m\\u0435tadata"');
     expect(quoted('a"\n\u202e')).toBe('"a\\"\\n\\u202e"');
     expect(quoted('x'.repeat(1000))).toBe(`"${'x'.repeat(80)}"`);

@@ -10,7 +10,7 @@ const CHART = 'charts/audit-policy-operator';
 const SOURCE = 'config/crd/k0rdent.mirantis.com_clusterauditpolicies.yaml';
 
 describe('the chart’s README', () => {
-  test('the chart README has one row for each documented value, and a single row for a documented map', () => {
+  test('the chart README has one row for each documented value, and only one row for a documented map', () => {
     const values = `
 # Not a description.
 # -- Of a,
@@ -69,7 +69,7 @@ function listDescribedPaths(value: unknown, path = ''): string[] {
 }
 
 describe('values.yaml', () => {
-  test('values.yaml has the same defaults as the program', () => {
+  test("the defaults in values.yaml match the operator's defaults", () => {
     const { manager, leaderElection } = parse(readFileSync(`${CHART}/values.yaml`, 'utf8')) as Record<
       string,
       Record<string, unknown>

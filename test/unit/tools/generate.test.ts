@@ -20,8 +20,8 @@ async function help(...args: string[]): Promise<string> {
   return out;
 }
 
-describe('the CLI page', () => {
-  test("the CLI page lists exactly the program's commands", async () => {
+describe('the CLI reference page', () => {
+  test('the CLI reference page lists exactly the commands that exist', async () => {
     const listed = [...(await help()).matchAll(/^ {2}([a-z]+)(?: \[|  )/gm)]
       .map(([, name]) => name)
       .filter((name) => name !== 'help');
@@ -43,12 +43,12 @@ describe('the CLI page', () => {
     'explain',
     'generate',
     'test',
-  ])('the CLI page contains the text of `%s --help`, regardless of wrapping', async (name) => {
+  ])('the CLI reference page contains the output of `%s --help`, ignoring line wrapping', async (name) => {
     const collapseSpaces = (text: string): string => text.replace(/\s+/g, ' ').trim();
     expect(collapseSpaces(renderCliPage())).toContain(collapseSpaces(await help(name)));
   });
 
-  test('no help line is wider than the page', () => {
+  test('every line of help text fits within the page width', () => {
     const options = renderCliPage()
       .split('\n')
       .filter((line) => /^ {2}-|^ {10}/.test(line));
@@ -57,7 +57,7 @@ describe('the CLI page', () => {
   });
 });
 
-test('the conditions page shows the status that the plan sets for a reason', () => {
+test('the conditions page shows the condition status that the planner sets for each reason', () => {
   const findStatus = (reason: string): string | undefined =>
     new RegExp(`^\\| \`${reason}\` \\| ([^|]*) \\|`, 'm').exec(renderConditionsPage())?.[1];
   expect(findStatus('Succeeded')).toBe('`True`');

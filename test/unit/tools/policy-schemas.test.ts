@@ -47,7 +47,7 @@ function compare(answers: readonly { content: PolicyContent; isValid: boolean }[
 test.each<[string, (policy: object) => boolean]>([
   ['Policy', (policy) => isPolicy({ ...POLICY, ...policy })],
   ['ClusterAuditPolicy', (policy) => isClusterAuditPolicy(toClusterAuditPolicy(policy))],
-])('the %s schema accepts and rejects the same policies as validate', (_, isValid) => {
+])('the %s schema accepts and rejects the same policies as the validate command', (_, isValid) => {
   const answers = filterVectors('policy').map(({ policy }) => ({
     content: readPolicySpec({ policy }),
     isValid: isValid(policy as object),
@@ -83,7 +83,7 @@ test.each<[string, unknown, boolean]>([
     true,
   ],
   ['names without resources', { resources: [{ resourceNames: ['a'] }] }, false],
-])('the schemas agree with validate on a rule with %s', (_, fields, isValid) => {
+])('the schemas agree with the validate command on a rule with %s', (_, fields, isValid) => {
   const policy = { rules: [{ level: 'None', ...(fields as object) }] };
   expect(isAccepted(readPolicySpec({ policy }))).toBe(isValid);
   expect([isPolicy({ ...POLICY, ...policy }), isClusterAuditPolicy(toClusterAuditPolicy(policy))]).toEqual([

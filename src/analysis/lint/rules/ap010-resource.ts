@@ -49,7 +49,7 @@ export const rule: LintRule = {
 };
 
 interface ResourceMistake {
-  /** The correct name and its groups. Omitted if no replacement is known, in which case `hint` is set. */
+  /** The correct resource name and its API groups. If no replacement is known, this is omitted and `hint` is set instead. */
   right?: ResolvedResource;
   hint?: string;
   /** The Kubernetes version that removed the resource. */
@@ -104,7 +104,7 @@ function checkEntry({ version }: LintContext, rule: PolicyRule, index: number, e
 
 type EntryIndex = readonly [rule: number, entry: number];
 
-/** Removes names from an entry. If none remain, removes the entry or rule too, because an empty list would match more requests. */
+/** Removes names from an entry. If that empties the list, removes the entry or rule instead, as an empty list matches more requests. */
 function removeNames(
   { resources: entries = [] }: PolicyRule,
   [index, entry]: EntryIndex,

@@ -16,7 +16,7 @@ import {
 import { matchRequests, SYSTEM_COMPONENTS } from '../sensitive.ts';
 
 const STREAMS = ['pods/exec', 'pods/attach', 'pods/portforward'];
-/** These profiles treat the finding as an error. CIS 3.2.2 and PCI DSS 10.2.1 require exec logging, and an allow-list opts in to it. */
+/** The finding is an error in these profiles: CIS 3.2.2 and PCI DSS 10.2.1 require exec logging, and an allow-list asks for it. */
 const STRICT_PROFILES: readonly Profile[] = ['allow-list', 'cis', 'pci'];
 
 const RULE_COMMENT = 'kubectl opens these streams with get since Kubernetes 1.31, and with create before.';
@@ -66,7 +66,7 @@ interface StreamGap extends Gap {
   witness: Witness;
 }
 
-/** Suggests adding the missing verb only if the rule is limited to streams. In a broader rule, adding it could log every read. */
+/** Suggests adding the missing verb only if the rule matches just streaming subresources. A broader rule could start logging all reads. */
 function buildAdvice(
   { rules, formatRule }: LintContext,
   { rule, lost, pattern, witness }: StreamGap,
@@ -94,8 +94,9 @@ function buildAdvice(
 }
 
 /**
- * Finds a rule that logs streaming requests for either get or create, where no other rule logs the missing verb. Whole-cluster profiles
- * only consider rules that list the streaming subresources explicitly, because otherwise the rule that drops them is at fault.
+ * Finds a rule that logs streaming requests for only one of get and create, while no other rule logs the other verb. In profiles that cover
+ * the whole cluster, only rules that list the streaming subresources explicitly are considered. In other cases, the problem is the rule
+ * that drops the requests.
  */
 export function findStreamGap(context: LintContext): StreamGap | undefined {
   const { isAllowList } = context;

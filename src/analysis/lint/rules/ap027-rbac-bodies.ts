@@ -5,7 +5,7 @@ import { insertRecordingRule } from '../gaps.ts';
 import { type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
 import { RBAC_OBJECTS, buildRbacRule, matchRequests, SYSTEM_COMPONENTS } from '../sensitive.ts';
 
-/** Requests that can grant permissions. Deletes are excluded because they can only revoke permissions. */
+/** The requests that can grant permissions. Deletes are excluded because they can only revoke permissions. */
 const GRANTS = {
   userGroups: [AUTHENTICATED],
   ...matchRequests(RBAC_OBJECTS, ['create', 'update', 'patch']),

@@ -52,7 +52,7 @@ rules:
 
 const OBJECTS: RequestPattern = { hasUser: true, resources: [{ group: '*' }] };
 const OBJECT_WRITES: RequestPattern = { ...OBJECTS, verbs: VERBS_WITH_BODY };
-/** These bodies have no managed fields: the review APIs, and subresources whose body is not the parent object. */
+/** The requests whose bodies have no managed fields: the review APIs, and subresources whose body is not the parent object. */
 const WITHOUT_MANAGED_FIELDS: readonly RequestPattern[] = [
   {
     resources: [

@@ -7,7 +7,7 @@ import { READS } from '../../../policy/kubernetes-api.ts';
 import { matchRequests } from '../sensitive.ts';
 
 const OBJECT_READS = { ...matchRequests([{ group: '*' }], ['list', 'get']), userGroups: [AUTHENTICATED] };
-/** Ignore Secrets, which AP021 reports, and these subresources, which cannot be listed and which AP039 recommends logging. */
+/** AP021 already reports Secrets. These subresources are ignored because they cannot be listed and AP039 recommends logging them. */
 const IGNORED_READS = {
   resources: [
     { resources: ['secrets'] },

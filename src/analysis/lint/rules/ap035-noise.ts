@@ -55,7 +55,7 @@ interface NoiseSource {
   witness: Witness;
 }
 
-/** Reports the finding on the rule that records the most kinds of noise. */
+/** Attaches the finding to the rule that logs the most kinds of routine traffic. */
 function reportNoise(
   { formatRule }: LintContext,
   recorded: readonly [NoiseSource, ...NoiseSource[]],

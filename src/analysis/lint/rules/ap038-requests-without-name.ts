@@ -31,7 +31,7 @@ export const rule: LintRule = {
   check: ({ rules }) =>
     rules.flatMap((policyRule, index) => {
       const { level, verbs = [], resources = [] } = policyRule;
-      // AP034 recommends adding a read-only copy of a rule. Do not report that copy, which should match no more than the original.
+      // AP034 recommends copying a rule for read verbs. Do not report such a copy, since it should not match more than the original.
       const isCopy =
         verbs.every((verb) => READS.includes(verb)) &&
         rules.some(
@@ -68,7 +68,7 @@ function describeMatch(verb: string): string {
     : 'matches only with a field selector for metadata.name';
 }
 
-/** Builds a fix that never makes a None rule drop more. For other levels, it widens the rule to all objects, which may be unwanted. */
+/** Builds a fix. A None rule never drops more as a result, but other rules are widened to all objects, which may be unwanted. */
 function buildAdvice(
   rule: PolicyRule,
   index: number,

@@ -6,7 +6,7 @@ import { adviseOnGap, findGap, listLaterExamples } from '../gaps.ts';
 import { type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
 import { recordsBodies } from '../sensitive.ts';
 
-/** Subresources through which users modify an object. `status` is excluded because controllers update it constantly. */
+/** The subresources that users write to in order to modify an object. `status` is excluded because controllers update it constantly. */
 const MUTATING_SUBRESOURCES = KNOWN_RESOURCES.filter(({ subresource }) =>
   ['scale', 'resize', 'ephemeralcontainers'].includes(subresource),
 );
@@ -44,7 +44,7 @@ export const rule: LintRule = {
       const missing = added.filter((entry) => entry.resources.length > 0);
       if (!recordsBodies(level) || changing.length === 0 || missing.length === 0) return [];
       const gap = findGap(context, index, { resources: missing, verbs: changing });
-      // Requests that are dropped entirely are reported by AP050.
+      // AP050 reports requests that are not logged at all.
       const witness = gap && listLaterExamples(gap).find((example) => example.level === 'Metadata');
       if (gap === undefined || witness === undefined) return [];
       // The extended rule would also match reads of these subresources.

@@ -1,6 +1,6 @@
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
 
-/** This rule has no check of its own: `ignore.ts` reports its findings while parsing the comments. */
+/** This lint rule has no check function of its own. `ignore.ts` reports the findings while it parses the comments. */
 export const rule: LintRule = {
   id: 'AP048',
   severity: 'warning',

@@ -52,7 +52,7 @@ rules:
           : { at: ['omitStages', policyIndex], hint: HINTS.policy };
       return [{ ...place, message: MESSAGE, witness }];
     });
-    // A policy-level omitStages is a single cause, so report it once no matter how many rules it affects.
+    // If the policy-level omitStages is the cause, report it only once, no matter how many rules it affects.
     return policyIndex < 0 ? findings : findings.slice(0, 1);
   },
 };

@@ -62,7 +62,7 @@ function isForApprovals({ resources = [] }: PolicyRule): boolean {
   return names.length > 0 && names.every((name) => name.endsWith('/approval'));
 }
 
-/** Whether `level` is None, or omits the bodies that `other` records. */
+/** Whether `level` is None or omits bodies that the `other` level records. */
 function recordsLess(level: string, other: string): boolean {
   return level === 'None' || (recordsBodies(other) && !recordsBodies(level));
 }

@@ -16,7 +16,7 @@ export const rule: LintRule = {
   explains: 'any',
   isMandatory: true,
   fixExemption: ({ minimums }) => ({
-    // A rule cannot require membership in two groups, so a new rule may use the groups of the violating rule instead.
+    // A rule cannot require two groups at once, so an inserted rule may use the violating rule's groups rather than the minimum's.
     addBodies: minimums
       .flatMap(({ policy }) => policy.rules ?? [])
       .filter(({ level }) => recordsBodies(level))
@@ -139,7 +139,7 @@ function buildAdvice(
   };
 }
 
-/** Whether a new rule would record the bodies of server-side applies, in which case their final event is lost (AP049). */
+/** Whether a new rule would log the bodies of server-side applies, which causes their final event to be lost (AP049). */
 function needsFirstStage({ version }: LintContext, { level, conditions, reasons }: MissingRule): boolean {
   const isApplied = conditions.nonResourceURLs === undefined && conditions.verbs?.includes('patch') !== false;
   const isAffected = compareVersions(version, YAML_APPLY_FIXED_IN) < 0;
@@ -156,7 +156,7 @@ function buildRule(context: LintContext, index: number, missing: MissingRule, is
   const level = levelRank(ownLevel) > levelRank(missing.level) ? ownLevel : missing.level;
   if (level === 'None') return { level, ...missing.conditions };
   const isExemption = missing.reasons.length === 0;
-  // A None rule has no omitStages to copy, so omit the first stage if all the other rules do.
+  // A None rule has no omitStages to copy. Omit RequestReceived if all the other rules omit it.
   const isUsual = ownLevel === 'None' && isOmittedByAllRules(context);
   const omitStages = [...new Set([...ownStages, ...(isMoved || isUsual ? [FIRST_STAGE] : [])])].filter(
     (stage) => isExemption || (stage === FIRST_STAGE && !needsFirstStage(context, missing)),

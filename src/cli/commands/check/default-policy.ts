@@ -11,8 +11,8 @@ const CHECK = 'default-policy';
 const MAX_PARALLEL_READS = 10;
 
 /**
- * Reports namespaces that are missing the policy set in the chart value `defaultPolicy`. A missing policy is only a warning, because Helm
- * runs this check right after installing the CRD, before any policy can exist.
+ * Reports namespaces that are missing the policy named by the chart's `defaultPolicy` value. A missing policy is only a warning, because
+ * Helm runs this check right after installing the CRD, before any policy can exist.
  * @param namespaces the namespaces to check; if empty, every namespace that has clusters
  */
 export async function checkDefaultPolicy(

@@ -9,7 +9,7 @@ import { findRawCrd, isServed, POLICIES_HINT } from '../../fleet/read-fleet.ts';
 import { failed, info, ok, type Finding } from './finding.ts';
 import { checkAccess } from './permissions.ts';
 
-/** Information about the installed CRDs that other checks depend on. */
+/** The results of the CRD checks. Other checks depend on these results. */
 export interface CrdChecks {
   findings: Finding[];
   /** True if KCM 1.10 or newer is installed. */
@@ -160,7 +160,7 @@ function describeSchema(raw: unknown, kind: kinds.Resource): string | undefined 
   return preservesUnknown(spec) ? "this project's schema for fleets without KCM" : "KCM's schema";
 }
 
-/** Identifies the tool that installed a CRD from its labels, annotations or managed fields. */
+/** Uses a CRD's labels, annotations or managed fields to identify the tool that installed the CRD. */
 function describeOwner(raw: unknown): string {
   const helm = getAnnotation(raw, 'meta.helm.sh/release-name');
   if (helm !== undefined) {
@@ -182,7 +182,7 @@ function describeOwner(raw: unknown): string {
 
 const CHECK = 'kcm';
 
-/** These KCM versions are not allowed to delete ConfigMaps, so they get stuck when a cluster's policy is cleared. */
+/** These KCM versions lack permission to delete ConfigMaps, so they get stuck when a cluster's policy is cleared. */
 const CLEAR_BUG_VERSIONS = /^v?1\.11\.[0-4]$/;
 /** The ServiceAccount used by a default KCM installation. */
 const KCM_ACCOUNT = { namespace: 'kcm-system', name: 'kcm-controller-manager' };

@@ -7,7 +7,7 @@ export interface Finding {
   /** `info` is used for missing optional components and for checks that the user is not allowed to run. */
   status: 'ok' | 'failed' | 'info';
   message: string;
-  /** Set if the user is not allowed to run the check. The value is `aside` if the overall result is reliable anyway. */
+  /** Set if the user is not allowed to run the check. `aside` means that skipping the check does not affect the overall result. */
   unseen?: 'matters' | 'aside';
 }
 

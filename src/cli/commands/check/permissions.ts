@@ -154,7 +154,7 @@ export interface Permission {
   verbs: readonly string[];
 }
 
-/** Permissions needed in every watched namespace. A test checks all the permission lists in this file against `config/rbac`. */
+/** The permissions needed in every watched namespace. A test compares all permission lists in this file with `config/rbac`. */
 export const NAMESPACE_PERMISSIONS: readonly Permission[] = [
   { kind: kinds.CLUSTER_AUDIT_POLICIES, verbs: ['get', 'list', 'watch'] },
   { kind: kinds.CLUSTER_DEPLOYMENTS, verbs: ['get', 'list', 'watch'] },
@@ -178,7 +178,7 @@ export const CRD_PERMISSIONS = {
   verbs: ['list', 'watch'],
 } satisfies Permission & { names: string[] };
 
-/** Permissions on the leader election Lease in the operator's namespace. Only `create` is not restricted to the Lease's name. */
+/** The permissions on the leader election Lease in the operator's namespace. All verbs except `create` are restricted by name. */
 export const LEASE_PERMISSION: Permission = {
   kind: kinds.LEASES,
   verbs: ['get', 'watch', 'update', 'create'],

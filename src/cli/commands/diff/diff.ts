@@ -103,7 +103,7 @@ async function diffFiles(paths: readonly string[], options: Options, io: Io): Pr
   return compared.diff.isSame ? EXIT.ok : EXIT.problems;
 }
 
-/** @throws UsageError if no leak was found but the comparison was incomplete, so a leak cannot be ruled out */
+/** @throws UsageError if no credential leak was found but the comparison was too incomplete to rule one out */
 function checkLeaks(compared: readonly RequestChanges[]): ExitCode {
   if (compared.some(({ changes }) => changes.some(isLeak))) return EXIT.problems;
   if (compared.every(({ undecided }) => undecided.length === 0)) return EXIT.ok;

@@ -28,7 +28,7 @@ export interface ReferenceChange {
   requests: RequestChanges;
 }
 
-/** Compares the old and new policies of changed references. Each distinct pair is compared only once. */
+/** Compares the old and new policy for each changed policy reference. Each distinct pair is compared only once. */
 export function compareReferences(changes: readonly ChangedReference[]): ReferenceChange[] {
   const groups = Map.groupBy(changes, ({ namespace, from, to }) =>
     JSON.stringify([namespace, from?.name, to?.name]),

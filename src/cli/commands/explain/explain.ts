@@ -184,7 +184,7 @@ const MAX_LENGTH = 300;
 
 /**
  * Rejects a command line that is missing `-f`. Also rejects kubectl flags that are not preceded by `--`, because they would be parsed as
- * our own flags.
+ * this program's flags.
  * @param words the arguments, starting with the subcommand. Commander strips a `--` that is not preceded by an option.
  * @throws UsageError showing the corrected command line
  */
@@ -214,7 +214,7 @@ function isKubectl(word: string): boolean {
   return word === 'kubectl' || word.endsWith('/kubectl');
 }
 
-/** Whether a word is an option that takes a value. Every option does, except those in FLAGS. */
+/** Whether a word is an option that takes a value. All options take one, except those in BOOLEAN_FLAGS. */
 function takesValue(before: string | undefined): boolean {
   return before?.startsWith('-') === true && !before.includes('=') && !FLAGS.includes(before);
 }

@@ -13,7 +13,7 @@ export interface ExplainedRequest {
   explanation: Explanation;
 }
 
-/** Formats a request and the policy's decision. With `isVerbose`, also explains why each rule does or does not match a main request. */
+/** Formats a request and the policy's decision. With `isVerbose`, also explains each rule's result, except for auxiliary requests. */
 export function formatExplanation(
   { policy, input, explanation }: ExplainedRequest,
   notes: readonly string[],
@@ -44,7 +44,7 @@ export function formatExplanation(
   ].join('');
 }
 
-/** Returns the level or stage of a recorded event if the policy could not have produced that event. */
+/** If the policy could not have produced a recorded event, returns the level or stage that does not match the policy. */
 export function findPolicyMismatch({
   input: { recorded },
   explanation: { decision },
@@ -71,7 +71,7 @@ function describeBodies({ decision, whyNoBody }: Explanation): string {
   return decision.omitManagedFields ? ', without managed fields' : '';
 }
 
-/** A request that panics ends with Panic instead of ResponseComplete. */
+/** If the request handler panics, the final stage is Panic instead of ResponseComplete. */
 function formatStages(stages: readonly string[]): string {
   return stages.join(', ').replace('ResponseComplete, Panic', 'ResponseComplete (or Panic)');
 }

@@ -28,8 +28,8 @@ export function addManager(program: Command, io: Io, finish: Finish): void {
 }
 
 /**
- * Reads options from environment variables unless they were given as flags. Empty variables are ignored, because charts use them for
- * defaults. Commander's own support is not used, since it treats any value of a boolean option as true.
+ * Reads options from environment variables unless they were given as flags. Empty variables are ignored, because Helm charts use an empty
+ * value to mean the default. Commander's built-in support is not used, since it treats any value of a boolean option as true.
  * @throws UsageError if a variable has an invalid value
  */
 export function readEnvironment(command: Command, env: Io['env']): void {

@@ -19,7 +19,7 @@ import type { Fleet } from '../../fleet/read-fleet.ts';
 
 export interface ReleaseResult {
   isReleased: boolean;
-  /** True if the release failed in a way that could also affect the remaining clusters. */
+  /** True if the error that stopped this cluster from being released could also affect the remaining clusters. */
   isFatal: boolean;
   message: string;
 }
@@ -78,7 +78,7 @@ export class Releaser {
       if (step.type === 'failed') return fatal(step.why);
       if (step.type === 'write') {
         const removes = step.actions.some(removesReference);
-        // Do not remove the reference twice, because every removal triggers another control-plane rollout.
+        // Do not remove the policy reference twice, because every removal triggers another control-plane rollout.
         if (removes && isRemoved)
           return fatal('another writer has restored audit.policyRef in the HelmRelease values');
         const sent = await this.#send(step.actions, observed.deployment);
@@ -128,7 +128,7 @@ export class Releaser {
     return { isComplete: true };
   }
 
-  /** Removes the stale condition. This is best effort: the release succeeds even if the user cannot update the status. */
+  /** Removes the stale status condition. This is best effort: the cluster is released even if the user cannot update its status. */
   async #finish(observed: Observed, note = 'released'): Promise<ReleaseResult> {
     const { fleet, signal } = this.#options;
     const { client, clock } = fleet.session;
@@ -174,14 +174,14 @@ export type ReleaseStep =
 /** Delete ConfigMaps without a retention period, because the user is waiting. A ConfigMap that is still in use is never deleted. */
 const SETTINGS = { ...DEFAULT_SETTINGS, configMapRetentionMs: 0 };
 
-/** The progress message for each transient condition reason. */
+/** Maps each transient condition reason to a progress message. */
 const WAIT_MESSAGES: Partial<Record<Reason, string>> = {
   RollInProgress: 'an earlier rollout has not finished',
   HelmReleasePending: 'Flux has not tried the current values',
   RollingOut: 'the removal has not reached all control-plane nodes',
 };
 
-/** Returns the next step of a release by running the operator's planner as if `spec.auditPolicy` had been cleared. */
+/** Returns the next step in releasing a cluster. It runs the operator's planner as if `spec.auditPolicy` had been cleared. */
 export function planRelease(observed: Observed): ReleaseStep {
   if (observed.deployment.deleting) return { type: 'done', note: 'the ClusterDeployment is being deleted' };
   if (isObserver(observed)) return planKcmRelease(observed);
@@ -191,7 +191,7 @@ export function planRelease(observed: Observed): ReleaseStep {
   const cleared = withoutReference(observed);
   const { configMap, helmRelease } = cleared;
   const { actions: planned, condition } = planCluster(cleared, SETTINGS);
-  // Leave rollout phases and halts for the operator to record, because only the operator tracks their deadlines.
+  // Do not record rollout phases or halts here, because only the operator tracks their deadlines.
   const actions = planned.filter((action) => !isRecordUpdate(action));
   if (actions.length > 0) return { type: 'write', actions };
   if (typeof condition !== 'string' && !(condition.reason === 'RolloutFailed' && helmRelease?.failure)) {
@@ -229,7 +229,7 @@ export function planRelease(observed: Observed): ReleaseStep {
   return { type: 'wait', why: 'Flux is rolling out the change' };
 }
 
-/** KCM would restore the Helm values, so only KCM can remove the policy from a cluster that it manages. */
+/** Only KCM can remove the policy from a KCM-managed cluster, because KCM would revert any change to the Helm values. */
 function planKcmRelease({ deployment: { auditPolicy }, helmRelease }: Observed): ReleaseStep {
   if (auditPolicy !== undefined)
     return {

@@ -104,7 +104,7 @@ async function release(
   const namespace = resolveNamespace(options, session);
   const fleet = await readFleet(session, { namespace });
   requireKind(fleet, CLUSTER_DEPLOYMENTS, CLUSTERS_HINT);
-  // Skip orphans when a selector is given, because the labels of a deleted ClusterDeployment are unknown.
+  // Skip orphaned ConfigMaps when a selector is given, because the labels of a deleted ClusterDeployment are unknown.
   if (options.selector === undefined) for (const line of describeOrphans(fleet.cache, names)) io.out(line);
   const all = fleet.cache.deployments.list();
   const hint = await suggestOtherNamespaces(session, CLUSTER_DEPLOYMENTS, { ...options, namespace }, all);

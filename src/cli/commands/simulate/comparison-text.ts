@@ -21,7 +21,7 @@ import { count, formatList, formatNumber } from '../../../text/format.ts';
 import { Table } from '../../output/table.ts';
 import { printableLine } from '../../output/terminal.ts';
 
-/** Describes a policy's savings, the security-relevant events that it drops, and any other changes. */
+/** Describes how much log volume a policy saves, which security-relevant events it drops, and any other changes. */
 export function formatPolicyComparison(
   comparison: Comparison,
   policies: readonly PolicyResult[],
@@ -33,7 +33,7 @@ export function formatPolicyComparison(
   return `${[saving.before + saving.amount + saving.after, ...formatLosses(comparison, before, maxRows)].join('\n')}\n`;
 }
 
-/** Describes a policy's savings and losses relative to the recorded log. */
+/** Describes how much volume a policy would save and which events it would drop, compared with the recorded log. */
 export function formatLogComparison(comparison: Comparison, policy: PolicyResult, maxRows: number): string {
   const { before, amount, after } = describeLogSaving(comparison, policy, listTitles([policy]).join());
   const { costPerDay = 0 } = comparison.saving;

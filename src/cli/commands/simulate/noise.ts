@@ -46,7 +46,7 @@ import { printableLine } from '../../output/terminal.ts';
 /** Keep the column gap narrow so that long names fit in a terminal. */
 const GAP = 2;
 
-/** Shows which accounts and rules produce the most volume, either in the log itself or under `policy`. */
+/** Shows which accounts and rules produce the most log volume, either as recorded or as simulated with `policy`. */
 export function formatVolumeTables(log: LogSummary, top: number, policy?: PolicyResult): string {
   const names = createActivityLabels(log);
   const { activities } = policy ?? log;
@@ -70,7 +70,7 @@ interface NoiseOptions {
   hasRules: boolean;
 }
 
-/** Lists the largest groups, then any other security-relevant groups, then a total for the rest. The rows add up to 100%. */
+/** Lists the largest activity groups, then other security-relevant groups, then a total for the rest. The rows add up to 100%. */
 function formatNoiseTable(all: readonly Activity[], { whole, top, names, hasRules }: NoiseOptions): string {
   const row = ({ activities, written }: ActivityGroup, name: string, hasRule = true): string[] => {
     const perDay = activities.reduce((sum, one) => sum + (one.perDay?.events ?? 0), 0);
@@ -170,7 +170,7 @@ function formatRulesTable(policy: PolicyResult, names: ActivityLabels): string {
   );
 }
 
-/** Lists the None rules that match no events because their requests were already dropped when the log was recorded. */
+/** Lists the None rules that do not match any events because those requests were already excluded when the log was recorded. */
 function describeAppliedRules(rules: readonly RuleResult[]): string[] {
   const applied = rules.filter(({ isAlreadyApplied }) => isAlreadyApplied);
   const [first] = applied;

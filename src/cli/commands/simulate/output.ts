@@ -68,7 +68,7 @@ export type SimulatedPolicy = Pick<CheckedPolicy, 'title' | 'locate'> & {
   accepted: Pick<AcceptedPolicy, 'policy'>;
 };
 
-/** Renders the HTML report, including the findings of `lint` with its default options. */
+/** Renders the HTML report. The report includes the findings that `lint` produces with its default options. */
 export function renderHtmlReport(
   simulation: Simulation,
   policies: readonly CheckedPolicy[],

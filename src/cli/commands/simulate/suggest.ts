@@ -36,7 +36,7 @@ import type { SimulatedPolicy } from './output.ts';
 
 const NO_NOISE = 'no routine activity accounts for 1 % or more of the output';
 
-/** Returns YAML for a complete policy that drops the noise in a log. */
+/** Returns the YAML of a complete policy that drops the noisy events found in a log. */
 export function formatSuggestedPolicy(
   log: LogSummary,
   simulate: Simulator,
@@ -63,7 +63,7 @@ export function formatSuggestedPolicy(
   return toCommentedYaml(policy, ['rules'], { heading, comments }) + retained;
 }
 
-/** The policy deliberately records routine traffic that is rare in this log, so suppress the lint finding about it. */
+/** Suppresses the lint finding about routine traffic. The policy deliberately records such traffic if it was rare in this log. */
 function commentLastRule(policy: AuditPolicy, version?: KubernetesVersion): Pick<CommentedRule, 'why'> {
   const { why } = recordEverythingElse();
   const { findings } = lintPolicy(readPolicySpec({ policy }), {
@@ -76,7 +76,7 @@ function commentLastRule(policy: AuditPolicy, version?: KubernetesVersion): Pick
     : { why };
 }
 
-/** Returns YAML rules that drop noise. The user pastes them into the policy file, so its comments are preserved. */
+/** Returns YAML rules that drop noisy events. The user pastes them into the policy file, which keeps the existing comments intact. */
 export function formatSuggestedRules(
   { log, policies: [given] }: Simulation,
   current: SimulatedPolicy,
@@ -92,7 +92,7 @@ export function formatSuggestedRules(
   if (tried.length === 0) return `${advice}# No ${once ? 'other ' : ''}suggestion: ${NO_NOISE}.\n${retained}`;
   const comments = commentRules(tried, given, names);
   const all = formatTotalSaving(tried, given);
-  // List insertions from the end of the file backwards, so that line numbers stay valid while the user pastes.
+  // List the insertions from the bottom of the file to the top, so that the line numbers stay valid as the user pastes each one.
   const order = once
     ? '# Paste the rules below before making that change, or their line numbers will shift.\n'
     : '';
@@ -126,7 +126,7 @@ function formatTotalSaving(tried: readonly VerifiedSuggestion[], whole: PolicyRe
   return `Together, these rules save ${formatRuleSavings(saved, whole)}.\n${SUGGESTION_RISK}${dropsDenied ? '' : '\nIn this log, they drop no denied requests.'}`;
 }
 
-/** Explains how to omit RequestReceived so that each request is recorded only once. */
+/** Explains how to omit the RequestReceived stage so that each request is recorded only once. */
 function formatOmitStagesAdvice(
   { title, locate }: SimulatedPolicy,
   { policy, rules }: ReducedPolicy,
@@ -155,7 +155,7 @@ function describeLostGrants(policy: AuditPolicy): string[] {
   return found === undefined ? [] : [`But ${found.message}: ${found.hint}.`];
 }
 
-/** Lists activities that look like noise but are not dropped. */
+/** Lists the activities that look like noise but that the suggested rules do not drop. */
 function formatRetainedNoise(
   result: PolicyResult,
   tried: readonly VerifiedSuggestion[],

@@ -71,7 +71,7 @@ function formatLogSummary(log: LogSummary, hasPolicy: boolean): string {
   return `${lines.map(printableLine).join('\n  ')}\n`;
 }
 
-/** Describes how much the policy writes, what that costs, and how long the log is retained. */
+/** Describes how much log data the policy produces, what that data costs, and how long it is retained. */
 function formatPolicyHeader(policy: PolicyResult): string[] {
   const { title, written, estimated, unknownBodies, usualBodies } = policy;
   const marks = {

@@ -30,7 +30,7 @@ export interface MinimumOptions extends ShowOptions {
   report?: string;
 }
 
-/** Prints the compliance report and returns whether the clusters meet the minimum. */
+/** Prints the compliance report and returns whether the clusters meet the minimum audit policy. */
 type MinimumPrinter = (
   fleet: Fleet,
   states: readonly ClusterState[],
@@ -78,12 +78,12 @@ export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<M
       await writeAtomically(report, renderCoverageReport(coverage, scope));
       io.err(`report: ${printableLine(report)}\n`);
     }
-    // As with plain `status`, exit with 0 if Flux has applied the policy but the nodes cannot be observed.
+    // As with plain `status`, exit with 0 if Flux has applied the policy but the state of the nodes cannot be checked.
     return summary.result === 'kept' || summary.result === 'unconfirmed';
   };
 }
 
-/** @throws UsageError if the minimum is empty or has a requirement that every policy would meet */
+/** @throws UsageError if the minimum policy is empty or has a requirement that every policy would meet */
 function requireUsable(minimums: Minimum[], source: string): Minimum[] {
   const subject = `--minimum ${printableLine(source)}`;
   if (minimums.flatMap((minimum) => evaluateRequirements(minimum, [])).length === 0)
@@ -93,7 +93,7 @@ function requireUsable(minimums: Minimum[], source: string): Minimum[] {
   return minimums;
 }
 
-/** Reads the minimums from the webhook's ConfigMap. Throws a UsageError if the ConfigMap is missing or has an unsupported key. */
+/** Reads the minimum policies from the webhook's ConfigMap. Throws a UsageError if it is missing or has an unsupported key. */
 async function fetchMinimums({ client }: Session, namespace: string): Promise<Minimum[]> {
   const subject = `--minimum: ConfigMap ${namespace}/${MINIMUM_CONFIG_MAP}`;
   const configMap = await client.find(CONFIG_MAPS, { namespace, name: MINIMUM_CONFIG_MAP });

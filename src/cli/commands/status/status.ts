@@ -171,7 +171,7 @@ async function showClusters(
   return all;
 }
 
-/** Returns the halted rollouts, filtered to the selected clusters' policies if applicable. Returns null if they cannot be read. */
+/** Returns the halted rollouts, or null if they cannot be read. With `isSelection`, only the given clusters' policies are considered. */
 async function selectHalts(
   fleet: Fleet | undefined,
   clusters: readonly ClusterState[],

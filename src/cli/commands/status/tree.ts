@@ -52,7 +52,7 @@ const MODE_LABELS: Readonly<Record<Mode, string>> = {
   impossible: 'cannot reference a policy',
 };
 
-/** Formats a cluster as a tree that shows the hash at each delivery step, followed by the reason if delivery is incomplete. */
+/** Formats a cluster as a tree that shows the policy hash at each delivery step. If delivery is incomplete, adds the reason. */
 export function formatTree(cluster: ClusterState): string {
   const { changes, namespace, name, mode, ok, state, message, kubernetesVersion } = cluster;
   const steps = listSteps(cluster);
@@ -112,7 +112,7 @@ function listSteps(cluster: ClusterState): DeliveryStep[] {
   const { name, policy, configMap, consumed, helmRelease, ok } = cluster;
   const desired = policy?.hash ?? null;
   const isDesired = (hash: string | null | undefined) => desired !== null && hash === desired;
-  // A ConfigMap that is only awaiting deletion by the operator is not a failure.
+  // It is not a failure if the ConfigMap still exists only because the operator has not deleted it yet.
   const isCleared = configMap === null || (ok ? undefined : false);
   const rollOut = helmRelease?.rollOut ?? null;
   const describeHash = (hash: string | null | undefined) =>

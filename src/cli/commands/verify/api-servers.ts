@@ -8,17 +8,17 @@ import { systemClock } from '../../../framework/runtime/clock.ts';
 import type { ApiServer } from './verdict.ts';
 
 export interface ApiServerReport {
-  /** Where the flags were read from: each API server's `/flagz` endpoint, or its Pod spec. */
+  /** The source of the flags: each API server's `/flagz` endpoint or its Pod spec. */
   method: 'flagz' | 'pods';
   /** The number of running API servers. */
   live: number;
   apiServers: ApiServer[];
 }
 
-/* The workload cluster is untrusted. The largest legitimate response is a Pod list, at about 20 KB per Pod. */
+/* Limits the response size, because the workload cluster is untrusted. The largest valid response is a Pod list (about 20 KB per Pod). */
 const MAX_BYTES = 2 ** 20;
 const REQUEST_TIMEOUT_MS = 10_000;
-/** Enough connection attempts to reach each of five API servers behind a load balancer that picks backends at random. */
+/** This many connections are enough to reach all five API servers behind a load balancer that picks backends at random. */
 const MAX_CONNECTIONS = 40;
 /** An API server renews its Lease every 10 to 20 seconds. After a crash, the stale Lease remains for an hour. */
 const MAX_LEASE_AGE_MS = 60_000;
@@ -86,7 +86,7 @@ async function queryEachServer(
         throw invalidResponse('a proxy closes each connection, so the API servers cannot be distinguished');
       const { body: flagz } = await get('/flagz', { accept: buildAcceptHeader('Flagz') });
       const server = parseResponses(status, flagz, now());
-      // Two servers may start in the same second, but they usually differ in at least one flag.
+      // Include the flags in the key. Two servers may start in the same second, but they usually differ in at least one flag.
       found.set(JSON.stringify([server.startTime, flagz]), server);
     } catch (error) {
       // Before Kubernetes 1.35, these endpoints only serve plain text and respond with 406.
@@ -97,7 +97,7 @@ async function queryEachServer(
   return [...found.values()];
 }
 
-/** Accept all known versions, and let the API server pick the best one that it supports. */
+/** Lists all known API versions, so that the API server can pick the best one that it supports. */
 function buildAcceptHeader(kind: string): string {
   const versions = ['v1', 'v1beta1', 'v1alpha1'];
   return versions.map((version) => `application/json;v=${version};g=config.k8s.io;as=${kind}`).join(',');

@@ -15,18 +15,18 @@ import { VERSION } from '../../io.ts';
 import { inspectApiServers, type ApiServerReport } from './api-servers.ts';
 import { evaluateApiServer, evaluateCluster, type ApiServer, type Verdict } from './verdict.ts';
 
-/** The result of verifying one cluster, as printed by `-o json`. Unknown fields are null. */
+/** The result of verifying one cluster, as printed by `-o json`. A field is null if its value is unknown. */
 export interface Verification extends Verdict {
   namespace: string;
   name: string;
   policy: string | null;
   hash: string | null;
-  /** The policy YAML that the hash identifies. */
+  /** The YAML of the policy that `hash` refers to. */
   text: string | null;
-  /** When this revision was first written to the management cluster for this cluster (RFC 3339). */
+  /** The time (RFC 3339) at which this cluster's policy revision was first written to the management cluster. */
   writtenAt: string | null;
   checkedAt: string;
-  /** Where the kubeconfig was read from. */
+  /** The source of the kubeconfig. */
   kubeconfig: string | null;
   server: string | null;
   method: ApiServerReport['method'] | null;
@@ -97,8 +97,8 @@ export async function verifyEnforcement(
 }
 
 /**
- * Returns when this revision was first written for the cluster, in epoch milliseconds, or Infinity if it never was. A field manager has a
- * single timestamp for all its fields, so a timestamp can be later than the actual write. The earliest timestamp is therefore used.
+ * Returns the time at which this revision was first written for the cluster, in epoch milliseconds, or Infinity if it never was. A field
+ * manager has a single timestamp for all its fields, and that timestamp can be later than the actual write, so the earliest one is used.
  */
 async function findWriteTime(client: KubeClient, cluster: ClusterState, hash: string): Promise<number> {
   const { namespace, name, helmRelease, since } = cluster;

@@ -21,7 +21,7 @@ export interface ApiServer {
 
 export interface DesiredRevision {
   hash: string;
-  /** When the hash was first written for this cluster, in epoch milliseconds. Infinity if it was never written. */
+  /** The time (epoch milliseconds) at which the hash was first written for this cluster, or Infinity if it never was. */
   writtenMs: number;
 }
 

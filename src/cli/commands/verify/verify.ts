@@ -147,7 +147,7 @@ async function verifyClusters(
   return proofs;
 }
 
-/** Explains why a policy could not be verified, and lists the API servers that are not confirmed to enforce it. */
+/** Explains why a policy could not be verified, and lists the API servers that may not be enforcing the policy. */
 function formatNote(
   { namespace, name, result, reason, apiServers }: Verification,
   isAcrossNamespaces = false,

@@ -8,7 +8,7 @@ import {
 } from '../compliance.ts';
 import type { RunningCluster } from '../running-policy.ts';
 
-/** The words that users see, from worst to best. */
+/** The verdicts shown to users, ordered from worst to best. */
 export const VERDICTS = ['Fail', 'Not verified', 'Pass'] as const;
 export type Verdict = (typeof VERDICTS)[number];
 
@@ -21,42 +21,42 @@ const VERDICT_BY_RESULT: Readonly<Record<ComplianceResult, Verdict>> = {
 };
 
 export interface Requirement extends RequirementResult {
-  /** `R1`, `R2` and so on. Rule numbers are not unique, because the `warn` and `refuse` keys each have their own. */
+  /** An ID such as `R1` or `R2`. Rule numbers are not unique, because the `warn` and `refuse` policies are numbered separately. */
   id: string;
   minimum: Minimum;
 }
 
-/** Why a group of clusters does not pass. */
+/** The reason why a group of clusters does not pass. */
 export interface Reason {
   verdict: Verdict;
   text: string;
   clusters: Set<string>;
-  /** The requirements that the revision violates. Empty if the reason applies to the whole cluster. */
+  /** The requirements that the policy revision violates. Empty if the reason applies to the cluster as a whole. */
   violations: { requirement: Requirement; cause: string; example: string }[];
 }
 
 export interface ClusterRow {
-  /** `namespace/name` */
+  /** The cluster's key, in the form `namespace/name`. */
   name: string;
   verdict: Verdict;
   /** One verdict per requirement. */
   cells: Verdict[];
-  /** The running revisions. */
+  /** A description of the policy revisions that the cluster is running. */
   policy: string;
-  /** Since when all nodes have run the policy (RFC 3339), if known. */
+  /** The time (RFC 3339) since which all nodes have been running the policy, if known. */
   since: string | null;
-  /** Empty if a reason already says the same. */
+  /** Empty if the note would only repeat one of the cluster's findings. */
   note: string;
-  /** The worst reason. Undefined if the cluster passes. */
+  /** The most severe reason why the cluster does not pass. Undefined if it passes. */
   reason: Reason | undefined;
 }
 
-/** The result of `status --minimum`, in the words that the terminal and the HTML report share. All lists have failures first. */
+/** The result of `status --minimum`, used by both the terminal output and the HTML report. Failures come first in every list. */
 export interface Coverage {
   title: string;
   atMs: number;
   minimums: readonly Minimum[];
-  /** The requirements as `-o json` prints them. */
+  /** The result for each requirement, as printed by `-o json`. */
   results: RequirementResult[];
   requirements: Requirement[];
   rows: ClusterRow[];
@@ -107,14 +107,14 @@ function compareVerdicts(a: { verdict: Verdict }, b: { verdict: Verdict }): numb
   return VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict);
 }
 
-/** Maps each cluster to the first group that contains the cluster. */
+/** Maps each cluster to the first group that it belongs to. */
 function indexByCluster<T extends { clusters: Iterable<string> }>(groups: readonly T[]): Map<string, T> {
   return new Map(
     groups.toReversed().flatMap((group) => Array.from(group.clusters, (name) => [name, group] as const)),
   );
 }
 
-/** States each reason once, however many clusters and requirements share it. */
+/** Groups the findings by reason, so that a reason shared by several clusters or requirements is listed only once. */
 function groupReasons(requirements: readonly Requirement[]): Reason[] {
   const reasons = new Map<string, Reason>();
   for (const requirement of requirements)
@@ -159,7 +159,7 @@ export function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-/** Counts each verdict, in the order of `VERDICTS`. */
+/** Counts how often each verdict occurs, in the order of `VERDICTS`. */
 export function countVerdicts(verdicts: readonly (Verdict | undefined)[]): [Verdict, string][] {
   return VERDICTS.map((verdict) => [
     verdict,

@@ -8,10 +8,10 @@ import {
   type Verdict,
 } from './coverage.ts';
 
-/** More requirements do not fit side by side on A4, so each row wraps onto several lines, as it does on a phone. */
+/** At most this many requirements fit across an A4 page. With more, each row wraps onto several lines, as it does on a phone. */
 const MAX_COLUMNS = 8;
 const MAX_HEADING_LENGTH = 48;
-/** A longer heading loses its subordinate clause. */
+/** A heading longer than this is shortened to its first clause. */
 const MAX_UNCUT_HEADING_LENGTH = 36;
 
 export const VERDICT_CLASSES: Readonly<Record<Verdict, string>> = {
@@ -50,7 +50,7 @@ export function renderBadge(verdict: Verdict): Html {
   return html`<span class="badge ${VERDICT_CLASSES[verdict]}">${verdict}</span>`;
 }
 
-/** Keeps a line from breaking at the hyphens of a date. */
+/** Prevents line breaks at the hyphens in dates. */
 export function renderDates(text: string): HtmlValue {
   return text
     .split(/(\d{4}-\d\d-\d\d)/)

@@ -6,7 +6,7 @@ import { createDocument, stringifyYaml } from '../../output/yaml.ts';
 import { type Coverage, formatSince, type Requirement } from './coverage.ts';
 import { renderDates } from './matrix.ts';
 
-/** Renders every rule in order, including the exemptions, because they narrow the requirements that follow them. */
+/** Renders every rule of the minimum policy in order. Exemptions are included, because they narrow the requirements after them. */
 export function renderMinimumText(minimum: Minimum, { requirements, rows }: Coverage): Html {
   const { rules = [], ...settings } = minimum.policy;
   const items = rules.map((rule, index) => {

@@ -7,7 +7,7 @@ import { renderMinimumText } from './minimum-text.ts';
 import { describeLimits, type Scope } from './scope.ts';
 import { COVERAGE_STYLE } from './style.ts';
 
-/** A longer list of clusters is folded on screen. */
+/** A list with more clusters than this is collapsed on screen. */
 const MAX_UNFOLDED_CLUSTERS = 12;
 
 const LIMITS = [
@@ -33,7 +33,7 @@ const LIMITS = [
   ],
 ] as const;
 
-/** Renders the report for auditors as one HTML file without scripts. No list is truncated, because the report serves as evidence. */
+/** Renders the auditor's report as a single HTML file without scripts. Lists are never truncated, because the report is evidence. */
 export function renderCoverageReport(coverage: Coverage, scope: Scope): string {
   const { title, rows, reasons, minimums } = coverage;
   const counts = countVerdicts(rows.map(({ verdict }) => verdict));

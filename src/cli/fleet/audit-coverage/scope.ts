@@ -1,13 +1,13 @@
 import type { Selection } from '../selection.ts';
 
-/** What was read to produce the result. */
+/** Describes which clusters and which minimum policy a report covers. */
 export interface Scope {
   /** The address of the management cluster. */
   server: string;
-  /** The file or ConfigMap that contains the minimum. */
+  /** The file or ConfigMap that contains the minimum policy. */
   source: string;
   selection: Pick<Selection, 'namespace' | 'selector' | 'names'>;
-  /** False if the user may not list Cluster API Clusters, so that clusters without a ClusterDeployment are missing. */
+  /** False if the user is not allowed to list Cluster API Clusters, in which case clusters without a ClusterDeployment are omitted. */
   canListClusters: boolean;
   /** The program's name and version. */
   program: string;

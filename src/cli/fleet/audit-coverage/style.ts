@@ -1,6 +1,6 @@
 const css = String.raw;
 
-/** Lays out each row of the matrix on several lines. The headings wrap in the same way, and each cell shows its requirement's id. */
+/** Wraps each matrix row onto several lines. The headings wrap in the same way, and each cell shows the ID of its requirement. */
 const wrapRows = (table: string) => css`
   ${table} tr {
     display: grid;
@@ -47,7 +47,7 @@ const wrapRows = (table: string) => css`
   }
 `;
 
-/** Extends the simulation report's stylesheet. Verdicts differ in weight and border as well as colour, so that they survive greyscale. */
+/** Extends the simulation report's stylesheet. Verdicts differ in font weight and border as well as colour, for greyscale printing. */
 export const COVERAGE_STYLE = css`
   :root {
     --panel: light-dark(#f4f6f8, #1c2128);

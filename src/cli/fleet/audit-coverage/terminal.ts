@@ -6,7 +6,7 @@ import { COLUMN_GAP } from '../overview.ts';
 import { capitalize, countVerdicts, type Coverage, formatSince, type Reason, VERDICTS } from './coverage.ts';
 import { describeLimits, type Scope } from './scope.ts';
 
-/** Formats the result for a terminal, which is too narrow for the matrix: counts per requirement, then the clusters by reason. */
+/** A terminal is too narrow for the matrix, so this shows the counts for each requirement and then the clusters grouped by reason. */
 export function formatCoverage(coverage: Coverage, scope: Scope): string {
   const { title, rows, reasons } = coverage;
   const counts = countVerdicts(rows.map(({ verdict }) => verdict)).map((pair) => pair.join(': '));

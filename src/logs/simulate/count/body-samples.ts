@@ -32,7 +32,7 @@ export function addSize(moments: SizeStats, value: number): void {
   moments.sumOfSquares += value * value;
 }
 
-/** Returns the sample for a kind, creating it if necessary. Returns undefined if there are already too many kinds. */
+/** Gets or creates the body size sample for a kind of request. Returns undefined if too many kinds are already tracked. */
 export function ensureSample(samples: BodySamples, kind: string): BodySample | undefined {
   let sample = samples.get(kind);
   if (sample === undefined && samples.size < MAX_KINDS) {

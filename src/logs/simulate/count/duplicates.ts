@@ -1,12 +1,12 @@
 import type { EventHash } from '../model/recorded-event.ts';
 
-/** The number of slots per generation. When half of them are in use, the older generation is discarded. */
+/** The number of slots in each generation of the hash table. When the newer generation is half full, the older one is discarded. */
 const SLOTS = 1 << 22;
 
 /** Smaller logs use a Map, because allocating a HashTable triggers a full garbage collection. */
 const MAX_MAP_SIZE = 4096;
 
-/** Remembers the last 2 to 4 million events to detect duplicates, which come from overlapping files and resent webhook batches. */
+/** Detects duplicates among the last 2 to 4 million events. Duplicates come from overlapping files and retried webhook batches. */
 export class SeenEvents {
   readonly #map = new Map<string, [EventHash, source: number]>();
   #table: HashTable | undefined;
@@ -27,7 +27,7 @@ export class SeenEvents {
   }
 }
 
-/** Stores 54-bit hashes in 40 MiB. With 10 million events, about one run in several hundred has a hash collision. */
+/** Stores 54-bit hashes in 40 MiB. For a log of 10 million events, the chance of a hash collision is one in several hundred. */
 class HashTable {
   #younger = createGeneration();
   #older = createGeneration();

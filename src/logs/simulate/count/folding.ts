@@ -39,7 +39,7 @@ function listReferencedNames(rules: readonly PolicyRule[]): Record<FoldCategory,
   };
 }
 
-/** Returns rules that reference every name used to classify security-relevant requests or to evaluate Falco detections. */
+/** Returns rules that list all of the names used by the security-relevance checks and the Falco detections. */
 function listBuiltInRules(): PolicyRule[] {
   const { recordCredentials, recordRemoteAccess, recordRbacChanges, recordApiExtensions } = parts;
   const sensitive = [recordCredentials(), recordRemoteAccess(), recordRbacChanges(), recordApiExtensions()];
@@ -65,10 +65,10 @@ function listBuiltInRules(): PolicyRule[] {
   ];
 }
 
-/** Replaces the names in a row key with `OTHER`. Names that a rule references are kept, so that policy decisions do not change. */
+/** Replaces the names in a row key with `OTHER`. Any name that appears in a rule is kept, so policy decisions do not change. */
 export class NameFolder {
   readonly #referenced: Record<FoldCategory, ReadonlySet<string>>;
-  /** The URL prefixes that rules reference, longest first. */
+  /** The URL prefixes that appear in rules, longest first. */
   readonly #prefixes: readonly string[];
 
   constructor(policies: readonly AuditPolicy[]) {
@@ -144,7 +144,7 @@ export class NameFolder {
     };
   }
 
-  /** Keeps an empty name, which denotes cluster scope or a collection. Also keeps `prefix`, because rules or detections match on it. */
+  /** An empty name is kept, as it means cluster scope or a collection. `prefix` is kept, because rules or detections match on it. */
   #foldName(fold: FoldCategory, name: string, prefix = ''): string {
     if (name === '' || this.#referenced[fold].has(name)) return name;
     return name.startsWith(prefix) ? prefix + OTHER : OTHER;

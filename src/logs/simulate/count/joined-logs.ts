@@ -4,7 +4,7 @@ const MIN_JUMP_MS = 60_000;
 const MIN_RUN_EVENTS = 10;
 /** A file with more time-ordered sequences than this is assumed to be an unsorted export. */
 const MAX_RUNS = 100;
-/** Two runs must overlap by this multiple of their longest pause. Otherwise, one run may simply fill a pause in the other. */
+/** The minimum overlap of two event sequences, as a multiple of their longest pause. A shorter overlap may just fill a pause. */
 const MIN_OVERLAP_PAUSES = 3;
 
 /** A sequence of consecutive events whose timestamps do not jump backwards. */
@@ -18,8 +18,8 @@ interface Run {
 }
 
 /**
- * Detects a file that concatenates the logs of several API servers. A backward jump in time is not enough, because a batch can arrive late
- * and rotated files can be concatenated in any order. Two runs must also overlap in time.
+ * Detects a file that concatenates the logs of several API servers. A backward jump in time does not prove this, because a batch can arrive
+ * late and rotated files can be concatenated in any order. Two sequences of events must also overlap in time.
  */
 export class JoinedLogDetector {
   readonly #runs: Run[] = [];
@@ -54,7 +54,7 @@ function areConcurrent(a: Run, b: Run): boolean {
   return (
     overlapMs >= MIN_JUMP_MS &&
     overlapMs >= MIN_OVERLAP_PAUSES * Math.max(a.longestPauseMs, b.longestPauseMs) &&
-    // If a clock was set back, only a small part of the time range is repeated.
+    // Require a large overlap, because a clock that was set back repeats only a small part of the time range.
     overlapMs * 2 >= Math.min(a.toMs - a.fromMs, b.toMs - b.fromMs)
   );
 }

@@ -15,7 +15,7 @@ import { type TableEntry, toTableEntry, RequestTable } from './request-table.ts'
 import type { LogProblem } from '../model/result.ts';
 import { type SourceFile, toLogSource } from './servers.ts';
 
-/** Everything collected in one pass over a log. `computeSimulation` can evaluate any policy against it. */
+/** The data collected in one pass over a log. `computeSimulation` can evaluate any policy against this data. */
 export interface RecordedLog {
   table: RequestTable;
   files: RecordedFile[];
@@ -32,7 +32,7 @@ export interface RecordedFile extends SourceFile {
   name: string;
   /** Whether the file contains at least one audit event, even a damaged one. */
   hasEvent: boolean;
-  /** The number of lines that contain no audit event. `hint` describes these lines if they were recognized. */
+  /** The number of lines that are not audit events. If their format was recognized, `hint` describes it. */
   foreign: number;
   hint: InputHint | undefined;
   joinedLogs: JoinedLogDetector;
@@ -40,7 +40,7 @@ export interface RecordedFile extends SourceFile {
 
 const MAX_PROBLEMS = 20;
 const MAX_WRAPPERS = 20;
-/** The number of log sources is limited, because each source adds its own rows to the table. */
+/** The number of log sources is limited, because every source adds rows to the request table. */
 const MAX_SOURCES = 32;
 
 export class LogReader {
@@ -128,7 +128,7 @@ export class LogReader {
     return entry;
   }
 
-  /** Duplicates must be dropped here, because an event cannot be removed from the sums later. */
+  /** Drop duplicates here, because an event cannot be subtracted once it has been added to the totals. */
   #count(
     entry: TableEntry,
     identity: EventHash | undefined,

@@ -57,7 +57,7 @@ function asString(value: unknown): string {
 
 const MAX_ADDRESSES = 4;
 
-/** Only the last address is the actual peer. The other addresses come from headers, which a client can forge. */
+/** Returns the source IPs. Only the last one is the actual peer; the others come from headers that a client can forge. */
 export function readAddresses(event: JsonObject): string[] {
   return getList(event, 'sourceIPs')
     .filter((address) => typeof address === 'string')
@@ -71,7 +71,7 @@ function readImpersonatedUser(user: unknown): string | undefined {
 
 /**
  * Returns the human user behind a shared account. OpenShift's login server annotates events with the user who is logging in. On EKS,
- * everyone who assumes an IAM role has the same username, and `extra` holds the session name. Nodes also have sessions, but are ignored.
+ * everyone who assumes an IAM role has the same username, and `extra` holds the session name. The session names of nodes are ignored.
  */
 function findPerson(user: unknown, account: string | null, annotations: JsonObject): string | undefined {
   const login = asString(annotations['authentication.openshift.io/username']);
@@ -123,7 +123,7 @@ function readStageTime(event: JsonObject): number {
   return typeof time === 'string' ? Date.parse(time) : NaN;
 }
 
-/** kube-apiserver records the patches of admission webhooks only at level Request and above. */
+/** kube-apiserver records the patches made by admission webhooks only at the Request level and above. */
 export const PATCH_ANNOTATION = 'patch.webhook.admission.k8s.io/';
 
 function measurePatchAnnotations(annotations: JsonObject): number {
@@ -136,7 +136,7 @@ function measurePatchAnnotations(annotations: JsonObject): number {
   return size > 0 && !hasOthers ? measureField('annotations', annotations) : size;
 }
 
-/** Returns how many bytes larger this event is than the RequestReceived event of the same request. */
+/** Returns the size in bytes of the fields that were added to the event after the RequestReceived stage. */
 function measureLaterFields(event: JsonObject, { name, namespace }: RequestAttributes): number {
   const { responseStatus, annotations, impersonatedUser, authenticationMetadata, objectRef } = event;
   // kube-apiserver fills in some `objectRef` fields only after it has read the body.
@@ -151,14 +151,14 @@ function measureLaterFields(event: JsonObject, { name, namespace }: RequestAttri
     name: name === '' ? reference.name : undefined,
     namespace: namespace === '' ? reference.namespace : undefined,
   });
-  // Every field needs a comma, so count one of the two braces as the last field's comma.
+  // Every field needs a comma. Subtract only one of the two braces, so that the other accounts for the last field's comma.
   const laterBytes = later === '{}' ? 0 : Buffer.byteLength(later) - 1;
   return laterBytes + asString(event.stage).length - 'RequestReceived'.length;
 }
 
 const SEED: EventHash = { high: 0x811c9dc5, low: 0x9e3779b1 };
 
-/** Hashes the stage, verb and path. The query is excluded, because it can differ between lines that `LineCache` matches. */
+/** Hashes the stage, verb and path. The query string is excluded, because `LineCache` ignores some differences in it. */
 function hashRequest({ stage, timestamp, verb, requestURI, objectRef }: JsonObject): EventHash {
   const target = typeof requestURI === 'string' ? requestURI : toGoJson(objectRef ?? {});
   const query = target.indexOf('?');
@@ -166,7 +166,7 @@ function hashRequest({ stage, timestamp, verb, requestURI, objectRef }: JsonObje
   return [asString(stage), asString(timestamp), asString(verb), path].reduce(updateHash, SEED);
 }
 
-/** The audit ID alone is not enough: a client can send the same `Audit-ID` with many requests. */
+/** Computes a hash that identifies an event. The audit ID is not enough, because a client can reuse an `Audit-ID` header. */
 export function identifyEvent(requestHash: EventHash, auditID: string, receivedTimestamp: string): EventHash {
   const { high, low } = updateHash(updateHash(requestHash, auditID), receivedTimestamp);
   return { high: high ^ (high >>> 15), low };

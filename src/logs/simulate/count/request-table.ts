@@ -17,7 +17,7 @@ const MAX_PERIODS = 1_000_000;
 /** An account that produces at least this share of the bytes is not merged with others when the table is full. */
 const MIN_LARGE_ACCOUNT_SHARE = 0.01;
 
-/** An event with all the data needed to evaluate any policy. Repeated lines reuse the same entry. */
+/** An event with all the data needed to evaluate any policy. Log lines that repeat share one entry. */
 export interface TableEntry {
   event: RecordedEvent;
   sums: SizeTotals;
@@ -46,7 +46,7 @@ export function toTableEntry(event: RecordedEvent): TableEntry {
 
 /** Aggregates a log's requests per API server. When the table is full, names are replaced with placeholders, but totals stay exact. */
 export class RequestTable {
-  /** The width of every row's time periods. Periods are aligned to the Unix epoch. */
+  /** The length of the time periods in all rows. Periods are aligned to the Unix epoch. */
   periodMs = choosePeriodMs(0, 0);
   #rows = new Map<string, Row>();
   #maxRows: number;
@@ -57,18 +57,18 @@ export class RequestTable {
   #fromMs = Infinity;
   #toMs = -Infinity;
 
-  /** @param policies the names that these policies reference are never replaced with placeholders */
+  /** @param policies any name that appears in these policies is never replaced with a placeholder */
   constructor(policies: readonly AuditPolicy[], maxRows = MAX_ROWS) {
     this.#folding = new NameFolder(policies);
     this.#maxRows = maxRows;
   }
 
-  /** Returns the rows in order of their first event. */
+  /** Returns the rows in the order in which they were first seen. */
   get rows(): Row[] {
     return [...this.#rows.values()];
   }
 
-  /** Whether the table gives exact results for a policy. If a rule references a name that was merged, the log must be read again. */
+  /** Whether the table gives exact results for a policy. If a name in a rule was replaced with `OTHER`, the log must be read again. */
   isExact(policy: AuditPolicy): boolean {
     return this.#folding.preserves(policy, this.#folds);
   }
@@ -143,7 +143,7 @@ export class RequestTable {
     this.#maxRows = Math.max(this.#maxRows, Math.ceil(this.#rows.size / 0.75));
   }
 
-  /** Returns the users that have many rows and a large share of the bytes, even if each individual row is small. */
+  /** Returns the users whose many rows add up to a large share of the bytes, even if each row is small. */
   #findLargeAccounts(): Set<string | null> {
     const measure = (rows: readonly Row[]): number => rows.reduce((sum, { sums }) => sum + sums.bytes, 0);
     const minBytes = measure(this.rows) * MIN_LARGE_ACCOUNT_SHARE;
@@ -154,8 +154,8 @@ export class RequestTable {
   }
 
   /**
-   * Selects enough rows to merge so that `excess` rows are freed. The largest rows keep their names. Rare requests, such as a single
-   * deletion, also keep their names, because the largest groups of similar rows are merged first.
+   * Selects the rows to merge in order to shrink the table by `excess` rows. The largest rows are never selected. The biggest groups of
+   * similar rows are merged first, so rare requests, such as a single deletion, keep their names.
    */
   #selectRowsToFold(fold: (row: Row) => RowKey, excess: number): Set<Row> {
     const small = this.rows.sort((a, b) => b.sums.bytes - a.sums.bytes).slice(this.#maxRows / 4);

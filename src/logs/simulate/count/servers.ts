@@ -20,7 +20,7 @@ interface TimeSpan {
   toMs: number;
 }
 
-/** One file of a log. Its span runs from its first event to its last, or from Infinity to -Infinity if it has no timestamps. */
+/** One file of a log, with the times of its first and last events. Without timestamps, the span is Infinity to -Infinity. */
 export interface SourceFile extends TimeSpan {
   /** The result of `toLogSource`, or `OTHER` if the log has too many sources. */
   source: string;
@@ -34,18 +34,20 @@ export interface SourceFile extends TimeSpan {
 export interface ServerSet extends TimeSpan {
   count: number;
   spans: ServerSpan[];
-  /** Whether each server is measured over its own time span. If not, all are assumed to span the whole log with equal load. */
+  /**
+   * Whether each server's rate is computed over that server's time span. Otherwise, all servers are assumed to have equal load throughout.
+   */
   isMeasuredApart: boolean;
-  /** Returns a source's server, or undefined if the source is measured over the time span of the whole log. */
+  /** Returns the API server that wrote a source, or undefined if the source's rate is computed over the whole log. */
   findServer: (source: string) => ServerSpan | undefined;
   /** Returns the factor that converts a source's totals to daily figures, or 0 if the log has no duration. */
   perDay: (source: string) => number;
 }
 
-/** A source with fewer events or a shorter time span is too small to be measured as a separate server. */
+/** A source needs at least this many events and this time span to be treated as a separate API server. */
 const MIN_EVENTS = 10;
 const MIN_SPAN_MS = 1000;
-/** Times within this fraction of a span are treated as equal, because a replacement server starts before the old one stops. */
+/** The tolerance for comparing times, as a fraction of the span. It allows a replacement server to start before the old one stops. */
 const TOLERANCE = 0.1;
 
 /** @param given the number of API servers, if the user specified it */
@@ -78,7 +80,7 @@ export function identifyServers(files: readonly SourceFile[], given?: number): S
   };
 }
 
-/** Groups files by source, and merges sources that share events, because they are copies of the same log. */
+/** Groups files by source. Sources that contain the same events are merged, because they are copies of one log. */
 function mergeCopies(files: readonly SourceFile[]): SourceFile[][] {
   if (files.some(({ source }) => source === OTHER)) return [[...files]];
   let groups = [...Map.groupBy(files, ({ source }) => source).values()];
@@ -92,8 +94,8 @@ function mergeCopies(files: readonly SourceFile[]): SourceFile[][] {
 }
 
 /**
- * Merges groups that follow each other in time, such as the parts of an export, or a server and its replacement. Nothing is merged if a
- * resulting server would stop before the log ends, because that means a clock is wrong or the files cover different periods.
+ * Merges consecutive groups of files, such as the parts of an export, or the logs of a server and its replacement. The groups are returned
+ * unchanged if any merged group would end before the log does. In that case, a clock is wrong or the files cover different periods.
  */
 function mergeSuccessors(groups: readonly SourceFile[][], whole: TimeSpan): readonly SourceFile[][] {
   const servers: SourceFile[][] = [];

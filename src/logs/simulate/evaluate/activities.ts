@@ -75,7 +75,7 @@ export function scaleVolume({ events, bytes }: Volume, factor: number): Volume {
   return { events: events * factor, bytes: bytes * factor };
 }
 
-/** The minimum number of events for a dominant name to indicate a hot loop. */
+/** With fewer events than this, one dominant object or node is not evidence of a hot loop. */
 const MIN_MAJORITY_EVENTS = 20;
 
 /** Returns the name that accounts for more than half of all events, if there is one. */
@@ -124,7 +124,7 @@ export function toSampleRequest({ who, requester, verb, resource: text }: Activi
 
 const MAX_TOP = 10;
 
-/** Returns the names with the highest volume for a rule. For a None rule, the dropped volume is used instead of the written volume. */
+/** Returns the names with the highest volume under a rule. For a None rule, names are ranked by dropped rather than written volume. */
 export function listTopNames(
   evaluated: readonly EvaluatedRow[],
   level: Level,

@@ -33,7 +33,7 @@ function listChanges(first: readonly EvaluatedRow[], second: readonly EvaluatedR
     const requests = row.isEnd ? row.sums.events : (unfinished.get(row) ?? 0);
     if (after === undefined || requests === 0) continue;
     const kind = classifyChange(row, before.outcome, after.outcome);
-    // A short request or a watch will soon produce its final event, but a shell can stay open for days.
+    // Omitting an early stage loses an open exec session, which can last for days. Other requests produce their final event soon.
     const isLost =
       after.decision.level === 'None' || (row.stage === 'ResponseStarted' && row.verb !== 'watch');
     if (kind === undefined || (!row.isEnd && (kind !== 'lost' || !isLost))) continue;
@@ -64,7 +64,7 @@ function listChanges(first: readonly EvaluatedRow[], second: readonly EvaluatedR
   return [...changes.values()];
 }
 
-/** For each row at a non-final stage, counts the requests that have no later event in the log. */
+/** Counts the requests in each row that have not reached their final stage by the end of the log. */
 function countUnfinished(rows: readonly Row[]): Map<Row, number> {
   const unfinished = new Map<Row, number>();
   const toKey = ({ request: { user, namespace, name }, kind }: Row) =>
@@ -107,7 +107,7 @@ function isRelevantChange(kind: Change['kind'], row: Row): boolean {
     : hasRelevantBody(example, requester, isDryRun);
 }
 
-/** Sorts losses before gains. User actions rank first, then automated deletions and workload changes, and reads rank last. */
+/** Ranks losses before gains. Within each, user actions come first, then automated deletions and workload changes, then reads. */
 function rankChange({ kind, requester, isRoutine, example }: Change): number {
   const isPerson = requester === 'person';
   const interest = [
@@ -122,7 +122,7 @@ function rankChange({ kind, requester, isRoutine, example }: Change): number {
   return (isRoutine ? 100 : 0) + ORDER.indexOf(kind) * 10 + interest;
 }
 
-/** Sorts frequent changes first. Automated deletions are sorted rarest first, because controllers delete pods constantly. */
+/** Sorts the most frequent changes first. The order is reversed for automated deletions, as controllers delete pods constantly. */
 function byFrequency(a: Change, b: Change): number {
   const isRareFirst = a.requester !== 'person' && isDeletion(a.example);
   return isRareFirst ? a.requests - b.requests : b.requests - a.requests;
@@ -168,7 +168,7 @@ function diffDetections(
   after: EvaluatedPolicy,
   isCollector: boolean,
 ): DetectionChange[] {
-  // Falco ships some rules disabled.
+  // Skip the rules that Falco disables by default.
   const detections = FALCO_DETECTIONS.filter(
     (detection) =>
       detection.isDisabled !== true &&
@@ -191,7 +191,7 @@ function diffDetections(
   });
 }
 
-/** Counts the logged requests that a detection matches and that the policy records in enough detail. */
+/** Counts the requests that match a Falco detection and that the policy records in enough detail to trigger it. */
 function countVisible(detection: Detection, { policy, evaluated }: EvaluatedPolicy): number {
   const [matches, covers] = [compileDetection(detection), compileCoverageCheck(policy, detection)];
   const seen = evaluated.filter(

@@ -49,7 +49,7 @@ export interface ResultContext extends DailyOptions {
   recordedWithTitle?: string;
   /** True if the policies filter the log as a collector does, so they cannot raise a level or add a stage. */
   isCollector?: boolean;
-  /** Names of logs that were used only to sample body sizes. */
+  /** The names of the logs that were used only to sample body sizes. */
   bodiesFrom?: readonly string[];
   /** The number of API servers that wrote the log. By default, it is inferred from the files. */
   servers?: number | undefined;
@@ -104,7 +104,7 @@ export function computeSimulation(log: RecordedLog, context: ResultContext): Sim
 
 type SimulatedOutput = EvaluatedPolicy & { result: PolicyResult };
 
-/** Events that are missing from the log do not affect the savings if both policies would write them. */
+/** Computes the savings between two policies. Events missing from the log cancel out if both policies would write them. */
 function computeSaving(
   first: SimulatedOutput,
   second: SimulatedOutput,
@@ -165,8 +165,8 @@ function evaluatePolicy(
 }
 
 /**
- * Whether a policy would have written every event exactly as recorded. Returns false if the log has a single level and the policy has at
- * most one None rule, because such a policy is more likely to be a first attempt at dropping events.
+ * Whether a policy would have written every event exactly as it appears in the log. Returns false if all events have the same level and the
+ * policy has at most one None rule. Such a policy is more likely to be a first attempt at dropping events than the log's original policy.
  */
 function matchesRecording(policy: AuditPolicy, { table: { rows } }: RecordedLog): boolean {
   const isDistinctive =

@@ -24,7 +24,7 @@ function isUnexplained({ isDead, isAlreadyApplied, unknown }: RuleResult): boole
   return isDead && !isAlreadyApplied && !unknown.some(({ reason }) => reason === 'unreachable');
 }
 
-/** Marks the None rules that did not match any events because `findApplied` shows they were active when the log was recorded. */
+/** Marks the None rules that did not match anything because they were already in effect when the log was recorded (`findApplied`). */
 export function markAppliedRules(
   rules: readonly RuleResult[],
   findApplied: (dead: readonly number[]) => readonly number[],
@@ -59,7 +59,7 @@ export function explainDeadRules(
 ): RuleResult[] {
   const dead = rules.filter(isUnexplained).slice(0, MAX_EXPLAINED);
   const entries = dead.length === 0 ? [] : [...activities];
-  // Skip the explanation if names were merged, because a rule may reference one of the merged names.
+  // Skip the explanation if any names were replaced with `OTHER`, because the rule may refer to one of those names.
   if (entries.length === 0 || entries.some(({ who, resource }) => who === OTHER || resource.includes(OTHER)))
     return [...rules];
   const logged = entries
@@ -104,7 +104,7 @@ interface RuleCondition {
   matches: (request: RequestAttributes) => boolean;
 }
 
-/** Omits the conditions that cannot be evaluated from activities: namespaces, object names and the groups of human users. */
+/** Lists a rule's conditions, except for namespaces, object names and the groups of human users, which activities do not track. */
 function listConditions({ users = [], userGroups = [], verbs = [], ...rule }: PolicyRule): RuleCondition[] {
   const { resources = [], nonResourceURLs = [] } = rule;
   const kinds = resources.map(({ group = '', resources: names = [] }) => ({ group, resources: names }));

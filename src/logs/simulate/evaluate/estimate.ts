@@ -28,15 +28,15 @@ interface BodiesEstimate {
   cutKinds: readonly string[];
 }
 
-/** A rule's estimated additional output, and the bodies whose size cannot be derived from the log. */
+/** An estimate of a rule's additional output, with counts of the bodies whose size cannot be derived from the log. */
 export interface RuleEstimate extends Pick<BodiesEstimate, 'usual' | 'cut' | 'usualKinds' | 'cutKinds'> {
   estimate: Estimate;
 }
 
-/** Returns whether the log omits the given early stage for a row's requests. */
+/** Returns whether the given stage was omitted when the requests in a row were logged. */
 export type StageCheck = (row: Row, stage: 'RequestReceived' | 'ResponseStarted') => boolean;
 
-/** If the recording policy is unknown, a stage is considered omitted only if it appears nowhere in the log. */
+/** Detects which stages the log omits. If the original policy is unknown, a stage counts as omitted only if no event has that stage. */
 export function detectOmittedStages(rows: readonly Row[], recorder: Evaluator | undefined): StageCheck {
   if (recorder !== undefined) return ({ request }, stage) => recorder(request).omitStages.includes(stage);
   const isMissing = {
@@ -46,7 +46,7 @@ export function detectOmittedStages(rows: readonly Row[], recorder: Evaluator | 
   return (_, stage) => isMissing[stage];
 }
 
-/** Estimates the non-final events that a policy would write but that are missing from the log, based on the final events. */
+/** Uses each request's final event to estimate the earlier events that a policy would write but that are missing from the log. */
 function estimateStages(
   { row, decision: { level, omitStages } }: EvaluatedRow,
   isOmitted: StageCheck,
@@ -64,11 +64,11 @@ function estimateStages(
   ];
 }
 
-/** The number of bodies that a policy would write but that are missing from the log, for one kind of request. */
+/** For one kind of request, the number of bodies that a policy would write but the log does not contain. */
 interface MissingBodies {
   requests: number;
   responses: number;
-  /** Bodies that were truncated for being too large. Their size cannot be estimated from the remaining, smaller bodies. */
+  /** The number of bodies that were truncated for being too large. Their size cannot be estimated from the smaller bodies. */
   cut: number;
   withoutManagedFields: boolean;
 }
@@ -149,7 +149,7 @@ export function estimateBodies(
   return { bytes, usualBytes, variance, usual, cut, usualKinds, cutKinds };
 }
 
-/** A fixed order makes floating-point sums reproducible. */
+/** Sorts the entries deterministically, so that floating-point sums are reproducible. */
 function sortByFrequency(bodies: ReadonlyMap<string, MissingBodies>): [string, MissingBodies][] {
   const missing = ({ requests, responses, cut }: MissingBodies): number => requests + responses + cut;
   return [...bodies].sort(
@@ -165,7 +165,7 @@ function projectBodies(sample: SizeStats | undefined, missing: number, usualSize
   return { sum: missing * ((sample && computeMean(sample)) ?? usualSize), variance: 0, usual: missing };
 }
 
-/** Adds up estimates and their intervals. All rules use the same samples, so their errors do not cancel out. */
+/** Adds up estimates and their confidence intervals. The errors do not cancel out, because all rules use the same samples. */
 export function sumEstimates(estimates: readonly Estimate[]): Estimate {
   const sum = { events: 0, bytes: 0, lowBytes: 0, highBytes: 0 };
   for (const { events, bytes, lowBytes, highBytes } of estimates) {

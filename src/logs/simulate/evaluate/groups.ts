@@ -5,7 +5,7 @@ import { formatFailures, listFailureCodes, type ResponseStats } from '../model/f
 import { sumVolumes } from '../model/outcome.ts';
 import type { Activity, Volume } from '../model/result.ts';
 
-/** Machine accounts that perform the same activity. Human users, nodes and any dominant account are grouped separately. */
+/** A group of machine accounts with the same activity. Human users, nodes and dominant accounts are placed in separate groups. */
 export interface ActivityGroup {
   activities: readonly Activity[];
   seen: Volume;
@@ -20,7 +20,7 @@ export function toActivityGroup(activities: readonly Activity[]): ActivityGroup 
   };
 }
 
-/** If an account has more sessions than this with the same activity, the sessions are merged into one row. */
+/** If more than this many sessions of one account perform the same activity, they are merged into one row. */
 const MAX_SESSIONS = 10;
 
 /** Returns the activities whose sessions appear to be automated, such as a pipeline that opens a new session for each run. */
@@ -64,11 +64,11 @@ type NamedActivity = Pick<Activity, 'who' | 'impersonatedUser' | 'person' | 'ver
   ResponseStats;
 
 export interface ActivityLabels {
-  /** Example: `ci:deployer and 2 more`. */
+  /** Formats the accounts, for example `ci:deployer and 2 more`. */
   who: (activities: readonly NamedActivity[]) => string;
-  /** Example: `get deployments`. */
+  /** Formats the verbs and resources, for example `get deployments`. */
   what: (activities: readonly NamedActivity[]) => string;
-  /** Example: `get and list 150 kinds`. */
+  /** Summarizes the verbs and resources, for example `get and list 150 kinds`. */
   kinds: (activities: readonly NamedActivity[]) => string;
 }
 

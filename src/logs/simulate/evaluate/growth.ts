@@ -13,7 +13,7 @@ export interface DailyRates {
   after: Volume;
 }
 
-/** Accounts that share an activity. `who` is the one that changed most. Response codes come from the latest log with the activity. */
+/** A row of accounts with the same activity. `who` is the account that changed most. Response codes come from the latest log with any. */
 export interface GrowthRow extends GrowthKey, DailyRates, ResponseStats {
   accounts: number;
 }
@@ -48,7 +48,7 @@ export function computeGrowth(before: LogSummary, after: LogSummary): Growth {
   };
 }
 
-/** Returns the change in every activity, with accounts grouped by activity. The largest changes come first. */
+/** Returns the change in volume for every activity, largest first. Accounts with the same activity are grouped together. */
 export function groupChanges(before: LogSummary, after: LogSummary): GrowthRow[][] {
   const similar = Map.groupBy(listAccountChanges(before, after), (row) =>
     JSON.stringify([

@@ -44,7 +44,7 @@ interface Remainder {
   written: Volume;
 }
 
-/** Truncates a list that is sorted by size. Half of the remaining entries are the largest, and half are the most relevant. */
+/** Truncates a list of activities sorted by size. Half of the kept entries are chosen by size, and the other half by relevance. */
 export function limitActivities(all: readonly Activity[]): {
   activities: Activity[];
   otherActivities?: Remainder;
@@ -60,7 +60,7 @@ export function limitActivities(all: readonly Activity[]): {
   };
 }
 
-/** Truncates a result's lists for `--output json`. The rest is summed in `otherActivities`, `otherCells` and `otherChanges`. */
+/** Truncates the lists for `--output json`. Omitted entries are totalled in `otherActivities`, `otherCells` and `otherChanges`. */
 export function limitSimulation(simulation: Simulation): Simulation {
   const { log, policies, comparisons, logComparison } = simulation;
   return {

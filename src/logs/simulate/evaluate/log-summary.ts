@@ -94,7 +94,7 @@ export function findMismatchedRows(rows: readonly Row[], recorder: Evaluator): R
   });
 }
 
-/** Splits rows into groups that are each measured over their own time span. */
+/** Splits rows by API server, so that each group's daily rate can be computed over that server's time span. */
 function splitByServer<T extends RowItem>(
   items: readonly T[],
   servers: ServerSet,
@@ -103,7 +103,7 @@ function splitByServer<T extends RowItem>(
   return [...parts].map((group) => ({ group, perDay: servers.perDay(group[0]?.row.source ?? '') }));
 }
 
-/** Returns the fraction of the time range that has no gaps. Each server's gaps are weighted by the volume that it writes. */
+/** Returns the fraction of the time range that is not in a gap. Each API server is weighted by its log volume. */
 function computeCoverage(all: readonly RowItem[], servers: ServerSet, axis: TimeAxis): number {
   const parts = splitByServer(all, servers).map(({ group, perDay }) => {
     const series = buildSeries(group, axis, ({ events }) => events);

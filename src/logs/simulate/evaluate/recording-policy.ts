@@ -6,7 +6,7 @@ import { LEVELS, type AuditPolicy, type Level } from '../../../policy/types.ts';
 import { formatList, formatRule } from '../../../text/format.ts';
 import type { Caveat } from '../model/result.ts';
 
-/** Finds events that a rule would write but that the log's original policy omitted, with an example request for each difference. */
+/** Finds the events that a rule would write but the log's original policy omitted. Gives an example request for each difference. */
 export class RecordingPolicy {
   readonly #policy: AuditPolicy;
   readonly #space: RequestSpace;
@@ -24,7 +24,7 @@ export class RecordingPolicy {
     return this.#byRule.get(rule) ?? [];
   }
 
-  /** Returns the subset of `rules` whose requests were all dropped by the policy that recorded the log. */
+  /** Returns the rules that match only requests that the log's original policy dropped. */
   findUnrecorded(rules: readonly number[]): number[] {
     if (this.#recordedWith === undefined || rules.length === 0) return [];
     const [candidates, getRecorded] = [new Set(rules), indexDecisions(this.#recordedWith)];
@@ -82,7 +82,7 @@ function indexDecisions(policy: AuditPolicy): (rule: number) => Decision {
   return (rule) => byRule[rule] ?? noMatch;
 }
 
-/** Whether two policies make the same decisions for everything that was omitted when the log was recorded. */
+/** Whether two policies agree on how to record everything that the log's original policy omitted. */
 export function agreeOnUnrecorded(
   policy: AuditPolicy,
   other: AuditPolicy,
@@ -128,14 +128,14 @@ function listUnrecordedParts(desired: Decision, recorded: Decision): [Caveat['re
   ];
 }
 
-/** This caveat applies to every rule if the policy that recorded the log is unknown. */
+/** The caveat that is added to every rule if the log's original policy is unknown. */
 export const UNKNOWN_RECORDING_POLICY: Caveat = {
   reason: 'recorder',
   message:
     'The policy that recorded the log is unknown (--recorded-with). The log is missing what that policy omitted, so the figures are lower bounds.',
 };
 
-/** @param isCounted whether typical sizes are assumed for the bodies */
+/** @param isCounted whether the bodies are included in the estimate, using typical sizes */
 export function describeUnknownBodies(kinds: readonly string[], isCounted: boolean): Caveat {
   const named = kinds.slice(0, 3).join(', ') + (kinds.length > 3 ? ` and ${kinds.length - 3} more` : '');
   return {

@@ -3,7 +3,7 @@ import type { Change, Comparison, PolicyResult, RuleResult } from '../model/resu
 /** The prefix that marks a figure as an estimate or a lower bound, in the terminal and in the HTML report. */
 export type Precision = '' | '≈ ' | '≥ ';
 
-/** Excludes `stages` and `bodies`, which are estimated, and `unreachable`, which does not affect the figures. */
+/** The caveats that make a figure a lower bound. Missing stages and bodies are estimated, and `unreachable` has no effect. */
 const LOWER_BOUND_REASONS: ReadonlySet<string> = new Set(['unrecorded', 'managed-fields', 'recorder']);
 
 function hasMissingRequests({ unknown }: RuleResult): boolean {
@@ -19,7 +19,7 @@ export function hasCompletedRequests({ rules }: PolicyResult): boolean {
   return rules.some(({ requests }) => requests > 0);
 }
 
-/** Returns the changes that an investigation would miss and the detections that may lose coverage. */
+/** Returns the security-relevant losses in a comparison, and the Falco detections that may lose coverage. */
 export function selectLosses(comparison: Comparison): Pick<Comparison, 'changes' | 'detections'> {
   const { changes, detections } = comparison;
   return {
@@ -28,12 +28,12 @@ export function selectLosses(comparison: Comparison): Pick<Comparison, 'changes'
   };
 }
 
-/** Whether this side of a change is the raw log. A policy cannot produce this combination, as it drops unmatched requests. */
+/** Whether `before` or `after` describes the raw log. Only the raw log has a level other than None without a matching rule. */
 export function isAsRecorded({ rule, level }: Change['before']): boolean {
   return rule < 0 && level !== 'None';
 }
 
-/** A rule with level None does not write anything, so its figure is always exact. */
+/** Whether a rule's volume is a lower bound. The volume of a None rule is always exact, because the rule does not write anything. */
 export function isLowerBound({ level, unknown, unknownBodies, usualBodies }: RuleResult): boolean {
   // A figure that relies on typical body sizes is not a lower bound, because the real bodies may be smaller.
   if (level === 'None' || usualBodies > 0) return false;
@@ -77,13 +77,13 @@ const MAX_BURST = 10;
 /** A quiet period counts as a gap if at least this many events were expected during it. */
 const MIN_EXPECTED_EVENTS = 12;
 
-/** Returns the fraction of the time range that is not in a gap. `events` holds the counts per bucket, from first to last event. */
+/** Returns the fraction of the time range that is not in a gap. `events` holds the event count for each time bucket of the log. */
 export function computeCoveredShare(events: readonly number[]): number {
   const rate = events.reduce((sum, count) => sum + Math.min(count, MAX_BURST), 0) / events.length;
   const hasMany = events.reduce((sum, count) => sum + count, 0) >= MIN_EXPECTED_EVENTS;
   let [silence, gaps] = [0, 0];
   for (const count of events) {
-    // A single event with a wrong timestamp can stretch the log by years.
+    // Treat any pause longer than half of the log as a gap, because one wrong timestamp can extend the time range by years.
     const isDominant = hasMany && silence * 2 > events.length;
     if (count > 0 && (isDominant || silence * rate >= MIN_EXPECTED_EVENTS)) gaps += silence;
     silence = count > 0 ? 0 : silence + 1;

@@ -27,7 +27,7 @@ export function computeRetention(
   return { retentionDays, retentionLimit: bySize < maxAge ? 'size' : 'age' };
 }
 
-/** Leaves room for days that are busier than average. */
+/** A safety factor that allows for days that are busier than average. */
 const HEADROOM = 1.5;
 
 /** Returns the rotation flags needed to retain `days` days of logs. The current file is not counted, because it may be empty. */

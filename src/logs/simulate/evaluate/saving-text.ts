@@ -3,7 +3,7 @@ import { formatCodes } from '../model/failures.ts';
 import { isPolicyLowerBound, choosePrecision, totalBytes } from './reliability.ts';
 import type { Change, Comparison, PolicyResult, Saving } from '../model/result.ts';
 
-/** A sentence for the terminal and the HTML report, split so that `amount` can be emphasized. */
+/** A sentence for the terminal and the HTML report. It is split into three parts so that `amount` can be emphasized. */
 export interface Sentence {
   before: string;
   amount: string;
@@ -60,7 +60,7 @@ export function describeSaving(
 
 const DAYS_PER_MONTH = 30;
 
-/** Formats a daily saving (negative for an increase) as `Saves about 14.50 per month at 0.50 per GB`, if a price is known. */
+/** Formats daily savings (negative for an increase) as `Saves about 14.50 per month at 0.50 per GB`, if a price is known. */
 export function formatCostSaving({ perDayBytes = 0 }: Saving, costPerDay = NaN): string | undefined {
   const pricePerGb = Math.abs(costPerDay / (perDayBytes / 1e9));
   if (!Number.isFinite(pricePerGb) || pricePerGb === 0) return undefined;
@@ -82,15 +82,15 @@ export function isInconclusive({ lowBytes, highBytes }: Saving): boolean {
   return lowBytes < 0 && highBytes > 0;
 }
 
-/** Returns a caveat about the number of bodies with assumed sizes (`usual`) and of truncated bodies that are not counted (`cut`). */
+/** Returns a caveat stating how many bodies have an assumed size (`usual`) and how many were truncated and not counted (`cut`). */
 export function describeBodyCaveats(usual: number, cut: number): string {
   const assumed = `, assuming typical sizes for ${count(usual, 'body', 'bodies')}`;
   return `${usual > 0 ? assumed : ''}${cut > 0 ? `, excluding ${count(cut, 'body', 'bodies')} missing from the log` : ''}`;
 }
 
 /**
- * Describes how much a policy would reduce the recorded log. The figure is exact for a log collector. If an API server would also write
- * output that is missing from the log, the description mentions it.
+ * Describes how much a policy would reduce the size of the log. The figure is exact if a log collector applies the policy. The description
+ * also mentions any additional output that an API server would write.
  */
 export function describeLogSaving({ saving }: Comparison, policy: PolicyResult, name: string): Sentence {
   const { bytes, perDayBytes, share } = saving;
@@ -108,7 +108,7 @@ export function describeLogSaving({ saving }: Comparison, policy: PolicyResult, 
   };
 }
 
-/** Describes the output that a policy would write but that is missing from the log. Returns undefined if there is no known output. */
+/** Describes the output that a policy would write in addition to what the log contains. Returns undefined if none is known. */
 function describeAddedOutput(policy: PolicyResult): string | undefined {
   const { estimated, perDay, unknownBodies } = policy;
   const share = estimated.bytes / totalBytes(policy);

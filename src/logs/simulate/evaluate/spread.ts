@@ -15,11 +15,11 @@ type AccountActivity = Pick<
   'who' | 'impersonatedUser' | 'person' | 'requester' | 'verb' | 'resource'
 >;
 
-/** Rows are merged only for accounts with at least this many activities. With fewer, a busy account has large rows anyway. */
+/** An account's rows are merged only if it has at least this many activities. A busy account with fewer already has large rows. */
 export const MIN_SPREAD_ACTIVITIES = 5;
 /** If an account has at least this many activities, no single row is representative of it. */
 export const MANY_ACTIVITIES = 20;
-/** An activity keeps its own row if that row has at least this share of the account's volume. */
+/** A row is not merged if it makes up at least this share of the account's volume. */
 const MIN_OWN_ROW_SHARE = 0.1;
 
 export interface TopRow<T> {
@@ -95,7 +95,7 @@ export function describeTotal({ items, account = items }: TopRow<Activity>, whol
   return ` (${formatShare(toActivityGroup(account).written.bytes, whole.bytes)} in total)`;
 }
 
-/** Like `describeTotal`, but for a subset of the activities of an account with many activities. `all` is the policy's total output. */
+/** Like `describeTotal`, but applies only to accounts that have many activities. `all` is the policy's total output. */
 export function describeAccountTotal(
   items: readonly Activity[],
   all: { activities: readonly Activity[]; written: Volume },
@@ -106,7 +106,7 @@ export function describeAccountTotal(
   return others.length === 0 && isSpread ? describeTotal({ items, account }, all.written) : '';
 }
 
-/** Returns a function that describes a rule's dominant activity. The description is empty if the rule did not match any events. */
+/** Returns a function that describes a rule's largest activity, or gives an empty string if the rule did not match any events. */
 export function describeRules(
   names: ActivityLabels,
   activities: readonly Activity[],

@@ -54,7 +54,7 @@ const LIST_OBJECTS = 20;
 /** The size of a Status response, such as the response to a rejected request. */
 const STATUS_BYTES = 250;
 
-/** @param kind verb and resource, such as `patch deployments.apps/status` */
+/** @param kind the verb and resource, such as `patch deployments.apps/status` */
 export function getTypicalSize(kind: string): { request: number; response: number } {
   const [verb, resource = ''] = kind.split(' ');
   if (resource.startsWith('/')) return { request: 0, response: STATUS_BYTES };

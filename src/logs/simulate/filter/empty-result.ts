@@ -6,7 +6,7 @@ const HINTS: Readonly<Record<string, string>> = {
   resource: ' --resource takes a type, such as secrets, deployments.apps or pods/exec.',
 };
 
-/** Explains why `filter` did not print anything, by listing the events that were read and the selectors that never matched. */
+/** Explains why the `filter` command did not print anything. Summarizes the events read and lists the selectors that never matched. */
 export class EmptyResult {
   #events = 0;
   #firstMs = Infinity;

@@ -41,7 +41,7 @@ export class RequestRows {
       this.#release(this.#pending.keys().next().value ?? key);
   }
 
-  /** Flushes the pending rows of requests that have no response in the log. */
+  /** Flushes the rows of requests that are still waiting for a response when the log ends. */
   end(): void {
     for (const key of this.#pending.keys()) this.#release(key);
   }
@@ -58,7 +58,7 @@ export class RequestRows {
   }
 }
 
-/** Hashes the fields that all stages of a request share, because a client can reuse the same `Audit-ID` for many requests. */
+/** Identifies a request by hashing the fields that all its stages share. The audit ID is not enough, as a client can reuse it. */
 function identifyRequest(fields: JsonObject, { request }: LoggedRequest): EventHash | undefined {
   const auditID = getString(fields, 'auditID');
   if (auditID === undefined) return undefined;

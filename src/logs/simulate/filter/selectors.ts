@@ -8,7 +8,7 @@ import { isDeletion, isEviction } from '../model/security-relevant.ts';
 import { isFailure } from '../model/failures.ts';
 import type { RecordedEvent } from '../model/recorded-event.ts';
 
-/** The `filter` selectors, named after their flags. An event must match all selectors. A list matches if any of its values does. */
+/** The selectors of the `filter` command, named after their flags. An event must match every selector, but only one value per list. */
 export interface Selectors {
   user?: string[];
   verb?: string[];
@@ -22,7 +22,7 @@ export interface Selectors {
   failed?: boolean;
 }
 
-/** An event plus the fields that an investigation needs but audit rules cannot match on. */
+/** An event with additional fields that are useful in an investigation. Audit rules cannot match on these fields. */
 export interface LoggedRequest extends RecordedEvent {
   /** The arrival time, which all stages of a request share. NaN if unknown. */
   receivedMs: number;
@@ -45,7 +45,7 @@ export function readRequest(fields: JsonObject, event: RecordedEvent): LoggedReq
 export function compileSelectors(selectors: Selectors): (event: LoggedRequest) => boolean {
   const { user = [], verb = [], resource, namespace = [], name, since, until, people, failed } = selectors;
   const level = 'Metadata';
-  // A comma separates users, but can also be part of an LDAP name, so try both interpretations.
+  // Commas separate usernames but can also appear in an LDAP name, so try both interpretations.
   const users = user.flatMap((text) => [text, ...text.split(',').map((part) => part.trim())]);
   const matchesUser = compileRule({ level, users });
   const matchesAction = compileRule({
@@ -76,7 +76,7 @@ export function compileSelectors(selectors: Selectors): (event: LoggedRequest) =
   };
 }
 
-/** Returns the request and, for a deletecollection or an eviction, also the equivalent `delete` request. */
+/** Returns a list that contains the request. For a deletecollection or an eviction, the equivalent `delete` request is added. */
 function listActions(request: RequestAttributes): RequestAttributes[] {
   if (!isDeletion(request)) return [request];
   const deletion = { ...request, verb: 'delete' };

@@ -7,7 +7,7 @@ import { METADATA, REQUEST, REQUEST_RESPONSE } from '../model/outcome.ts';
 import { PATCH_ANNOTATION } from '../count/read-event.ts';
 import type { RecordedEvent } from '../model/recorded-event.ts';
 
-/** Returns the line that a policy would have written, if any. The level cannot be raised, because the log does not have the bodies. */
+/** Returns the line that a policy would have written, if any. The level is never raised, because the bodies were not recorded. */
 export function applyDecisionToLine(
   line: EventLine,
   { level, stage, request }: RecordedEvent,

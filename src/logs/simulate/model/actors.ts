@@ -8,7 +8,7 @@ import { clip } from './strings.ts';
 export const OTHER = '(other)';
 export const NODE_PREFIX = 'system:node:';
 
-/** The account that sent a request, and the users on whose behalf it acted. See `Activity`. */
+/** The account that sent a request, and any users that the account acted on behalf of. See `Activity`. */
 export interface Actor {
   who: string;
   impersonatedUser: string | undefined;

@@ -13,10 +13,10 @@ export interface Gap {
   toMs: number;
 }
 
-/** Shorter gaps are ignored, because a file with only a few events can span less time than a normal pause between events. */
+/** The minimum length of a gap. A file with only a few events can span less time than a normal pause between events. */
 const MIN_GAP_MS = 10 * 60_000;
 
-/** Returns the gaps that last longer than both adjacent files. Overlapping files are treated as one file. */
+/** Returns the gaps that are longer than the time spans of both adjacent files. Overlapping files are treated as one file. */
 export function findFileGaps(files: readonly TimedFile[]): Gap[] {
   const runs: { first: TimedFile; last: TimedFile }[] = [];
   const timed = files.filter(({ fromMs, toMs }) => toMs >= fromMs);

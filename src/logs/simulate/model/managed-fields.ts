@@ -5,7 +5,7 @@ export function measureManagedFields(body = ''): number {
   return bare.length === body.length ? 0 : Buffer.byteLength(body) - Buffer.byteLength(bare);
 }
 
-/** Matches the paths from which managed fields are removed: the metadata of the object, of list items and of Table rows. */
+/** Matches the `metadata` of an object, a list item or a Table row. Managed fields are removed only at these paths. */
 const PARENT_PATH = /^(?:"items"\[|"rows"\["object")?"metadata"$/;
 
 /**

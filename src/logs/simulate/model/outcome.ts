@@ -8,7 +8,7 @@ export const METADATA = LEVELS.indexOf('Metadata');
 export const REQUEST = LEVELS.indexOf('Request');
 export const REQUEST_RESPONSE = LEVELS.indexOf('RequestResponse');
 
-/** The event that a policy would write. For a row, the sizes are totals over all of the row's events. */
+/** The event that a policy would write. When computed for a table row, the sizes are totals for all events in that row. */
 export interface PredictedEvent {
   level: Level;
   /** The index of `level` in LEVELS. */
@@ -59,7 +59,7 @@ export function sumVolumes(volumes: readonly Volume[]): Volume {
   return sum;
 }
 
-/** Returns the event that a decision would write, if any. The size is exact unless the level is higher than the recorded level. */
+/** Returns the event that would be written under a decision, if any. The size is exact unless the decision raises the level. */
 export function computeOutcome(event: RecordedEvent | Row, decision: Decision): PredictedEvent | undefined {
   const depth = LEVELS.indexOf(decision.level as Level);
   if (depth < METADATA || decision.omitStages.includes(event.stage)) return undefined;
@@ -75,7 +75,7 @@ export function computeOutcome(event: RecordedEvent | Row, decision: Decision): 
   };
 }
 
-/** Converts event sizes from the `recorded` level to the level `depth`. Both levels are indices in LEVELS. */
+/** Converts event sizes from the recorded level (`recorded`) to a target level (`depth`). Both are indices in LEVELS. */
 export function computeSizes(
   sums: SizeTotals,
   recorded: number,

@@ -31,7 +31,7 @@ export interface RecordedEvent extends EventKind {
   responseBody: number;
   /** Computes the size of the managed fields in each body. */
   managedFields(): ManagedFields;
-  /** The size of the webhook patch annotations, which kube-apiserver writes only at level Request and above. */
+  /** The size of the webhook patch annotations, which kube-apiserver writes only at the Request level and above. */
   patchAnnotations: number;
   /** Computes the size of the same request's RequestReceived event. */
   receivedBytes(): number;
@@ -43,7 +43,7 @@ export interface RecordedEvent extends EventKind {
   requestHash: EventHash;
 }
 
-/** The total sizes of one or more events, from which the output of any rule can be computed. See `RecordedEvent`. */
+/** The total sizes of one or more events. They are sufficient to compute the output of any rule. See `RecordedEvent`. */
 export interface SizeTotals {
   events: number;
   bytes: number;

@@ -14,9 +14,9 @@ export interface Simulation {
   log: LogSummary;
   /** The policies in command-line order. */
   policies: readonly PolicyResult[];
-  /** Compares each of the other policies with the first policy. */
+  /** The comparisons between the first policy and each of the other policies. */
   comparisons: readonly Comparison[];
-  /** Compares a single policy with the log as recorded. `from` and every `before.rule` are -1. */
+  /** The comparison between the original log and the only policy. `from` and every `before.rule` are -1. */
   logComparison?: Comparison;
 }
 
@@ -46,9 +46,9 @@ export interface LogSummary extends DailyOutput {
   duplicates: number;
   /** The number of lines and JSON values that are not audit events. */
   foreign: number;
-  /** Files that contain no audit events, grouped by file type. */
+  /** The files that do not contain any audit events, grouped by file type. */
   otherFiles: readonly OtherFiles[];
-  /** Event counts keyed by the field that the events were unwrapped from, such as `_msg`. */
+  /** The number of events extracted from each wrapper field, such as `_msg`. */
   wrappers: Readonly<Record<string, number>>;
   /** The number of unreadable parts of the log, with details of the first few. */
   problems: { count: number; first: readonly LogProblem[] };
@@ -60,23 +60,23 @@ export interface LogSummary extends DailyOutput {
    * log's event rate. If this value is far below 1, the daily figures are underestimated.
    */
   covered: number;
-  /** Gaps that last longer than both adjacent files. Omitted if there are none. */
+  /** The gaps that are longer than the time spans of both adjacent files. Omitted if there are none. */
   gaps?: readonly Gap[];
-  /** Files that appear to combine the logs of several API servers, each with the line where the second log starts. */
+  /** The files that appear to combine the logs of several API servers. Each entry gives the line where the second log starts. */
   joinedFiles?: readonly LogPosition[];
-  /** Event counts by stage and by recorded level. */
+  /** The number of events at each stage and at each recorded level. */
   stages: Readonly<Record<string, number>>;
   levels: Readonly<Record<string, number>>;
   /** The number of events whose `objectRef` contradicts the URI. The URI takes precedence. */
   ambiguous: number;
-  /** The number of events that the API server truncated or whose bodies a collector dropped. */
+  /** The number of events that were truncated by the API server or had their bodies dropped by a log collector. */
   truncated: number;
-  /** Names of logs that were used only to sample body sizes (`--bodies`). */
+  /** The names of the logs that were used only to sample body sizes (`--bodies`). */
   bodiesFrom: readonly string[];
   apiServers: number;
   /** The time span of each API server, if the files identify more than one. */
   serverSpans?: readonly ServerSpan[];
-  /** Set if each API server's rate is computed over its own time span rather than over the span of the whole log. */
+  /** Set if each API server's rate is computed over that server's time span rather than over the whole log. */
   isMeasuredApart?: true;
   /** The activities in the log, sorted by size in descending order. */
   activities: readonly Activity[];
@@ -107,7 +107,7 @@ export interface LogPosition {
 export type Requester = (typeof REQUESTERS)[number];
 export const REQUESTERS = ['person', 'workload', 'node', 'control-plane', 'unauthenticated'] as const;
 
-/** All requests by one requester with one verb on one resource. */
+/** All of the requests that one account made with the same verb and resource. */
 export interface Activity {
   /** The username that audit rules match against. All nodes appear as `system:nodes`, and merged accounts appear as `(other)`. */
   who: string;
@@ -121,28 +121,28 @@ export interface Activity {
   resource: string;
   /** The number and size of the events in the log. */
   seen: Volume;
-  /** The volume that the policy writes. For the log itself, this equals `seen`. */
+  /** The volume that the policy writes. In the log summary, this equals `seen`. */
   written: Volume;
-  /** The number of requests that are security-relevant regardless of verb and resource: denied (401, 403) or impersonated. */
+  /** The number of requests that were denied (401, 403) or impersonated. These are security-relevant for any verb and resource. */
   evidence: number;
-  /** Event counts by the rule that matches first. Empty for the log itself. */
+  /** The number of events for each rule, counting only the first match. Empty in the log summary. */
   rules: readonly { rule: number; events: number }[];
   /** The written volume extrapolated to one day, using each API server's own rate. Estimates are not included. */
   perDay?: Volume;
   /** The number of recorded events from dry runs (`dryRun=All`). Omitted if there are none. */
   dryRuns?: number;
-  /** The object (`namespace/name`) and the node with more than half of the events. Set only if there are at least 20 events. */
+  /** The object (`namespace/name`) and the node that account for over half of the events. Set only if there are 20 or more events. */
   topObject?: NameCount;
   topNode?: NameCount;
-  /** Recorded event counts by HTTP status code. Omitted if no event has a response. */
+  /** The number of recorded events for each HTTP status code. Omitted if none of the events has a response. */
   responseCodes?: Readonly<Record<string, number>>;
-  /** For authentication failures, the source address of most of the events, or an arbitrary one if none has a majority. */
+  /** The source address of most authentication failures. If no address has a majority, an arbitrary one is used. */
   topSource?: NameCount;
 }
 
 export interface NameCount {
   name: string;
-  /** The count is a lower bound in large clusters. */
+  /** The number of events with this name. In large clusters, this is a lower bound. */
   events: number;
 }
 
@@ -151,7 +151,7 @@ export interface LogProblem extends LogPosition {
   message: string;
 }
 
-/** Figures extrapolated to one day. All fields are omitted if the log has no timestamps. */
+/** The figures extrapolated to one day. All fields are omitted if the log has no timestamps. */
 export interface DailyOutput {
   /** The daily volume, including estimates. */
   perDay?: Volume;
@@ -167,20 +167,20 @@ export interface DailyOutput {
 
 export interface PolicyResult extends DailyOutput {
   title: string;
-  /** The output is split into an exactly measured part (`written`) and an estimated part. */
+  /** The part of the output that was measured exactly. The rest is in `estimated`. */
   written: Volume;
   estimated: Estimate;
-  /** The number of bodies that the policy writes but that were truncated from the log. Their size is not counted. */
+  /** The number of bodies that the policy would write but that were truncated in the log. Their size is not counted. */
   unknownBodies: number;
   /** The number of bodies for which `estimated` assumes a typical size, because the log has too few samples. */
   usualBodies: number;
-  /** Results in policy order. The last entry, whose `rule` is -1, covers requests that match no rule. */
+  /** The result for each rule, in policy order. The last entry, whose `rule` is -1, covers requests that do not match any rule. */
   rules: readonly RuleResult[];
   /** Totals by verb and resource, largest first. */
   cells: readonly Cell[];
   /** The activities under this policy, sorted by size in descending order. */
   activities: readonly Activity[];
-  /** Output over time. All series of a simulation have the same buckets. */
+  /** The output over time. All time series in a simulation use the same buckets. */
   timeline: Timeline;
 }
 
@@ -196,7 +196,7 @@ export interface RotationSettings {
   diskBytes: number;
 }
 
-/** Output missing from the log, estimated from similar events in the log. */
+/** An estimate of the output that is missing from the log, based on similar events. */
 export interface Estimate extends Volume {
   /** The 95% confidence interval of `bytes`. Where a typical body size is assumed, the range is zero to twice that size. */
   lowBytes: number;
@@ -225,13 +225,13 @@ export interface RuleResult {
   isDead: boolean;
   /** If the rule did not match any events, the condition that was never satisfied. Omitted if the rule is unreachable. */
   whyDead?: string;
-  /** Set instead of `whyDead` for a None rule whose requests were, or appear to have been, dropped when the log was recorded. */
+  /** Set instead of `whyDead` if this None rule was, or appears to have been, already in effect when the log was recorded. */
   isAlreadyApplied?: true;
   unknownBodies: number;
   usualBodies: number;
-  /** Reasons why the numbers may be incomplete. */
+  /** The reasons why the numbers may be incomplete. */
   unknown: readonly Caveat[];
-  /** Bytes in each bucket of the policy's timeline. */
+  /** The number of bytes in each bucket of the policy's timeline. */
   series: readonly number[];
 }
 
@@ -250,7 +250,7 @@ export interface NamedVolume extends Volume {
  */
 export interface Caveat {
   reason: 'unrecorded' | 'stages' | 'bodies' | 'managed-fields' | 'recorder' | 'unreachable';
-  /** An explanation in complete sentences. */
+  /** A human-readable explanation of the caveat, written in complete sentences. */
   message: string;
 }
 
@@ -261,9 +261,9 @@ export interface Cell {
   /** The number of recorded events. */
   seen: number;
   written: Volume;
-  /** Event counts by the level that this policy assigns. `None` includes events at omitted stages. */
+  /** The number of events at each level under this policy. Events at omitted stages are counted as `None`. */
   levels: Readonly<Record<Level, number>>;
-  /** Event counts by the rule that matches first. */
+  /** The number of events for each rule, counting only the first match. */
   rules: readonly { rule: number; events: number }[];
 }
 
@@ -284,17 +284,17 @@ export interface Comparison {
   /** `lost` counts requests that only `from` writes, and `gained` counts requests that only `to` writes. */
   lost: number;
   gained: number;
-  /** The number of requests that both policies record, but with fewer or more bodies under `to`. */
+  /** The number of requests that both policies record, but for which `to` records fewer or more bodies than `from`. */
   lessBody: number;
   moreBody: number;
   saving: Saving;
   /** The changes, with security-relevant losses first. */
   changes: readonly Change[];
-  /** Falco detections whose coverage differs between the two policies. */
+  /** The Falco detections whose coverage differs between the two policies. */
   detections: readonly DetectionChange[];
 }
 
-/** The difference in output between two policies. It can be exact even if both totals are lower bounds. */
+/** The difference in output between two policies. The difference can be exact even if both totals are lower bounds. */
 export interface Saving {
   /** How many fewer bytes `to` writes than `from`. Negative if `to` writes more. */
   bytes: number;
@@ -311,7 +311,7 @@ export interface Saving {
   isEstimated: boolean;
   /** False if the log may be missing requests that only one of the two policies would record. */
   isComplete: boolean;
-  /** Like the counts in `PolicyResult`, but limited to bodies that the other policy does not write. */
+  /** The same counts as in `PolicyResult`, limited to the bodies that only one of the two policies writes. */
   unknownBodies: { from: number; to: number };
   usualBodies: { from: number; to: number };
 }
@@ -338,7 +338,7 @@ export interface DetectionChange {
   name: string;
   before: 'sees' | 'partly' | 'blind' | 'undecided';
   after: 'sees' | 'partly' | 'blind' | 'undecided';
-  /** True if the search for a request that is no longer detected was stopped at the work limit. */
+  /** True if the analysis hit its work limit before it could tell whether any request is no longer detected. */
   isUndecided?: boolean;
   /** Describes an example request that is no longer detected. */
   witness?: string;

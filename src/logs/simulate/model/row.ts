@@ -13,18 +13,18 @@ export interface RowKey extends EventKind {
   requester: Requester;
 }
 
-/** A group of events that every policy treats identically, with their summed sizes. */
+/** A group of events that every policy treats identically, together with their total sizes. */
 export interface Row extends RowKey, Actor {
   /** The verb and resource for display, such as `pods/exec` or a URL's first segment. Long names are truncated. */
   verb: string;
   resource: string;
-  /** The verb and resource as one key. Bodies of the same kind have similar sizes. */
+  /** The verb and resource combined into one key. Requests with the same key have bodies of similar size. */
   kind: string;
-  /** True if the row holds final events. Each request has exactly one final event. */
+  /** True if the events in this row are at their final stage. Each request has exactly one final event. */
   isEnd: boolean;
   isLongRunning: boolean;
   sums: SizeTotals;
-  /** The total size of the same requests' RequestReceived events. */
+  /** The total size of the RequestReceived events for the requests in this row. */
   receivedBytes: number;
   /** The sums for each time period that has events. */
   periods: Period[];
@@ -40,7 +40,7 @@ export interface Period extends SizeTotals {
   startMs: number;
 }
 
-/** State of a Boyer-Moore majority vote, which finds the majority name without storing the other names. */
+/** The state of a Boyer-Moore majority vote, which finds the majority name without storing the other names. */
 export interface MajorityVote {
   name: string;
   /** A lower bound on the number of events with this name. */
@@ -60,7 +60,7 @@ export function castVote(majority: MajorityVote, name: string, events = 1, lead 
   }
 }
 
-/** Totals and periods share one object shape, which keeps `addSums` fast. */
+/** Creates zeroed sums. Totals and periods use the same object shape, which keeps `addSums` fast. */
 export function createSums(startMs = NaN): Period {
   return {
     startMs,
@@ -129,7 +129,7 @@ export function formatRowResource(request: RequestAttributes): string {
   return after < 0 ? path : path.slice(0, after);
 }
 
-/** Omits the API version and path of resource requests, because audit rules cannot match on them. */
+/** Encodes a row key as a string. The API version and path of resource requests are omitted, as rules cannot match on them. */
 export function encodeKey(key: RowKey): string {
   const { user, groups, verb, namespace, apiGroup, resource, subresource, name, path } = key.request;
   return JSON.stringify([

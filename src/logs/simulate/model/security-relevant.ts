@@ -18,7 +18,7 @@ function matchesAny(matchers: readonly Matcher[], request: RequestAttributes): b
   return matchers.some((matches) => matches(request));
 }
 
-/** Noisy traffic that the presets also drop. */
+/** The noisy traffic that the preset policies also drop. */
 const KNOWN_NOISE = [parts.dropHealthChecks(), ...parts.dropInternalTraffic()].map(({ rule }) =>
   compileRule(rule),
 );
@@ -42,7 +42,7 @@ const EVENTS: GroupResources[] = [
 ];
 const LEASES: GroupResources[] = [{ group: 'coordination.k8s.io', resources: ['leases'] }];
 const [targetsEvents, targetsLeases] = [compileMatcher(EVENTS), compileMatcher(LEASES)];
-/** Writes that every operator performs constantly. */
+/** The write requests that every operator sends constantly. */
 const REPEATED_WRITES = [
   compileMatcher([...EVENTS, ...LEASES], ['create', 'update', 'patch']),
   compileMatcher([{ group: '*', resources: ['*/status'] }], ['update', 'patch']),
@@ -54,7 +54,7 @@ const PERMISSION_CHANGES = [parts.recordRbacChanges(), parts.recordApiExtensions
   compileRule(rule),
 );
 const changesWorkload = compileRule(parts.recordWorkloads().rule);
-/** Built-in controllers never create these resources, so such a request means that a controller's account is compromised. */
+/** Built-in controllers never create these resources. If one does, its account has been compromised. */
 const createsOwner = compileMatcher(
   [
     { group: 'apps', resources: ['daemonsets', 'deployments', 'statefulsets'] },
@@ -118,7 +118,7 @@ export function isSecurityRelevant(
   return classifyRequest(request, requester, isDryRun) === 'evidence';
 }
 
-/** Whether a request's bodies are security-relevant too. False for bodies with credentials, which should never be logged. */
+/** Whether the bodies of a request are security-relevant. False if they contain credentials, which should never be logged. */
 export function hasRelevantBody(request: RequestAttributes, requester: Requester, isDryRun = false): boolean {
   if (isDryRun || !request.isResourceRequest || targetsCredentials(request)) return false;
   if (requester === 'person' || matchesAny(PERMISSION_CHANGES, request)) return true;
@@ -128,7 +128,7 @@ export function hasRelevantBody(request: RequestAttributes, requester: Requester
 
 function isRelevantChange(request: RequestAttributes, requester: Requester): boolean {
   if (targetsLeases(request)) return false;
-  // Events expire automatically, so they are only deleted along with their namespace or by an attacker covering their tracks.
+  // Kubernetes Events expire automatically. They are deleted only with their namespace, or by an attacker covering their tracks.
   if (isDeletion(request) && !targetsEvents(request)) return true;
   // Built-in controllers only carry out changes that an earlier request asked for.
   return !isBuiltInComponent(request, requester);

@@ -1,7 +1,7 @@
 import type { RequestAttributes } from '../../../policy/evaluate.ts';
 import { copyString } from '../../../text/escape.ts';
 
-/** Names that are used only for display are truncated to this length. */
+/** The maximum length of a name that is used only for display. */
 const MAX_NAME_LENGTH = 200;
 /** The attributes of an example request are truncated to this length. */
 export const MAX_VALUE_LENGTH = 500;

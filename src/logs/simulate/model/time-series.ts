@@ -14,21 +14,21 @@ const WIDTHS = [
 
 const MAX_PERIODS = 240;
 
-/** Returns the smallest width that divides the time range into at most 240 periods, aligned to the Unix epoch. */
+/** Returns the shortest period length that divides the time range into at most 240 periods. Periods are aligned to the Unix epoch. */
 export function choosePeriodMs(fromMs: number, toMs: number, minMs = 0): number {
   const fits = (width: number): boolean =>
     Math.floor(toMs / width) - Math.floor(fromMs / width) < MAX_PERIODS;
   return WIDTHS.find((width) => width >= minMs && fits(width)) ?? Math.max(...WIDTHS);
 }
 
-/** The buckets that all time series of a result share. */
+/** The time buckets that are shared by all series in a simulation result. */
 export interface TimeAxis {
   startMs: number;
   bucketMs: number;
   buckets: number;
 }
 
-/** Uses fewer buckets when there are thousands of rules, because a result contains one series per rule. */
+/** Builds the time axis. Uses fewer buckets if there are thousands of rules, because each rule has a separate series. */
 export function buildTimeAxis(fromMs: number, toMs: number, periodMs: number, rules: number): TimeAxis {
   if (!(toMs >= fromMs)) return { startMs: 0, bucketMs: periodMs, buckets: 0 };
   const maxBuckets = Math.max(24, 100_000 / rules);

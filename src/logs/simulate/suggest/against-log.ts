@@ -24,7 +24,7 @@ export function createSimulator(log: RecordedLog, context: Partial<ResultContext
 const RECORD_ALL: AuditPolicy = { rules: [{ level: 'RequestResponse' }] };
 const RECORD_ALL_ONCE: AuditPolicy = { ...RECORD_ALL, omitStages: ['RequestReceived'] };
 
-/** Compares a policy with the log as recorded. The savings are exact, because a collector only receives what is in the log. */
+/** Compares a policy with the original log. The savings are exact, because the policy is applied as a filter, as in a collector. */
 export function compareWithLog(simulate: Simulator, policy: AuditPolicy): Comparison {
   const { policies, comparisons } = simulate({ policies: [RECORD_ALL, policy], isCollector: true });
   const [[before, after], [comparison]] = [policies, comparisons];
@@ -52,7 +52,7 @@ export interface NoisePolicy {
   rules: readonly VerifiedSuggestion[];
   /** The volume that remains after each step. The steps are cumulative. */
   left: Record<'atFirst' | 'withRules' | 'withOneEvent' | 'withoutBodies', PolicyResult>;
-  /** Requests that are still recorded, but without their bodies. Security-relevant requests come first. */
+  /** The requests that are still recorded, but without their bodies. Security-relevant requests come first. */
   bodies: readonly Change[];
 }
 

@@ -5,7 +5,7 @@ import type { PolicyResult } from '../model/result.ts';
 import { formatPolicySaving } from './suggestion-text.ts';
 import { suggestRules, buildTrialPolicy, verifySuggestions, withoutReceived } from './suggestions.ts';
 
-/** Suggests omitting RequestReceived (`once`), and then adding rules that drop noise. This order avoids counting savings twice. */
+/** Suggests omitting the RequestReceived stage (`once`) first, then dropping noise. This order avoids counting savings twice. */
 export function suggestPolicyChanges(
   given: AuditPolicy,
   written: PolicyResult,

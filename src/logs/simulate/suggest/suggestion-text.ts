@@ -29,7 +29,7 @@ export function formatRuleSavings(rules: readonly RuleResult[], whole: PolicyRes
 /** Savings below this share are not reported. */
 const MIN_SHARE = 0.01;
 
-/** Formats one policy's savings over another, as a share of `whole` bytes. Returns undefined if the savings are negligible. */
+/** Formats the savings between two policies as a share of `whole` bytes. Returns undefined if the savings are negligible. */
 export function formatPolicySaving(
   before: PolicyResult,
   after: PolicyResult,
@@ -42,7 +42,7 @@ export function formatPolicySaving(
 
 const MAX_BODIES = 10;
 
-/** Returns lines that describe what a suggested policy drops besides noise: RequestReceived events and bodies. */
+/** Describes the additional savings from omitting RequestReceived events and bodies in a suggested policy. */
 export function describeOtherSavings({ left, bodies }: NoisePolicy): string[] {
   const whole = totalBytes(left.atFirst);
   const once = formatPolicySaving(left.withRules, left.withOneEvent, whole);

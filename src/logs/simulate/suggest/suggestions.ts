@@ -14,7 +14,7 @@ import { toActivityGroup } from '../evaluate/groups.ts';
 import type { Activity, PolicyResult, RuleResult } from '../model/result.ts';
 import { MANY_ACTIVITIES, MIN_SPREAD_ACTIVITIES, selectTopRows, type TopRow } from '../evaluate/spread.ts';
 
-/** A suggested rule that drops activities that another rule currently records. */
+/** A suggested rule that drops some of the activities that the policy currently records. */
 export interface Suggestion {
   rule: PolicyRule;
   activities: readonly Activity[];
@@ -22,7 +22,7 @@ export interface Suggestion {
   recordedBy: number;
 }
 
-/** An audit rule cannot match on denials, so keep logging an account if more than this share of its requests are denied. */
+/** Keep logging an account if more than this share of its requests are denied, because a rule cannot single out denied requests. */
 const MAX_DENIED_SHARE = 0.05;
 
 const WRITE_REASONS = {
@@ -30,7 +30,7 @@ const WRITE_REASONS = {
   routine: 'these requests are routine, but they modify objects',
 };
 
-/** Returns a function that gives the reason to keep recording an activity, or undefined if the activity is noise. */
+/** Returns a function that explains why an activity should still be recorded, or gives undefined if the activity is noise. */
 function createKeepCheck(activities: readonly Activity[]): (activity: Activity) => string | undefined {
   // Audit rules match only the authenticated account, not the impersonated user.
   const impersonating = new Set(
@@ -49,7 +49,7 @@ function createKeepCheck(activities: readonly Activity[]): (activity: Activity) 
         `this may be a human user. If it is automation, add - ${JSON.stringify(buildDropRule([activity]))}`
       );
     if (request.user === null) return 'these requests failed authentication';
-    // If an account accesses many kinds of resources, even one denial is relevant, because it shows where its permissions end.
+    // For an account that accesses many kinds of resources, even one denial matters: it reveals the limits of the account's access.
     const isSpread = (byAccount.get(who)?.length ?? 0) >= MANY_ACTIVITIES;
     if (evidence > (isSpread ? 0 : seen.events * MAX_DENIED_SHARE))
       return `${count(evidence, 'request was', 'requests were')} denied`;
@@ -63,7 +63,7 @@ function createKeepCheck(activities: readonly Activity[]): (activity: Activity) 
   return findReason;
 }
 
-/** Activities below this share of the volume are too rare to be worth dropping. */
+/** An activity with less than this share of the total volume is not worth dropping. */
 const MIN_ACTIVITY_SHARE = 0.001;
 const MIN_RULE_SHARE = 0.01;
 /** Fewer events than this do not establish a pattern. */
@@ -79,8 +79,8 @@ export interface ReducedPolicy {
 }
 
 /**
- * Omits the RequestReceived stage. Returns undefined if the policy already omits it, or if that would leave some requests without any
- * event. If the policy omits the stage per rule, as the presets do, the stage is still recorded for RBAC changes (AP049).
+ * Adds RequestReceived to `omitStages`. Returns undefined if the stage is already omitted, or if omitting it would leave some requests
+ * unlogged. If the policy sets `omitStages` per rule, as the presets do, the stage is still recorded for RBAC changes (AP049).
  */
 export function withoutReceived(policy: AuditPolicy): ReducedPolicy | undefined {
   const recording = [...listDecisions(policy).byRule.entries()].filter(([, { level }]) => level !== 'None');
@@ -151,13 +151,13 @@ function isWorthListing(activities: readonly Activity[], whole: Pick<PolicyResul
   return events >= MIN_RULE_EVENTS && bytes >= whole.written.bytes * MIN_RULE_SHARE;
 }
 
-/** Prevents one request from adding a wildcard or a subresource (such as a VM console) to the rule suggested for its account. */
+/** Prevents a single request from widening an account's suggested rule to a wildcard or a subresource, such as a VM console. */
 function isSafeToMerge(activity: Activity): boolean {
   const { subresource } = toSampleRequest(activity);
   return activity.evidence === 0 && !activity.resource.includes('*') && ['', 'status'].includes(subresource);
 }
 
-/** Removes the API groups and resources that lint flags, so that one bad name does not disqualify the whole rule. */
+/** Removes the API groups and resources that have lint findings, so that one bad name does not disqualify the whole rule. */
 function removeFlagged(activities: readonly Activity[], version?: KubernetesVersion): Activity[] {
   const resourceActivities = activities.filter(({ resource }) => !resource.startsWith('/'));
   if (resourceActivities.length === 0) return [...activities];
@@ -186,7 +186,7 @@ const MERGE_DIMENSIONS = [
   ['who', 'verb'],
 ] as const;
 
-/** Merges activities only if they form a full cross product of users, verbs and resources, so a group's rule matches nothing else. */
+/** Merges activities only if they cover every combination of their users, verbs and resources, so the merged rule is no broader. */
 function mergeActivities(activities: readonly Activity[]): Activity[][] {
   return MERGE_DIMENSIONS.reduce(
     (groups, parts) => mergeGroups(groups, parts),
@@ -231,7 +231,7 @@ function buildDropRule(activities: readonly Activity[]): PolicyRule {
   };
 }
 
-/** Inserts each suggested rule directly before the rule that it overrides, so that earlier rules are unaffected. */
+/** Inserts each suggested rule directly before the rule that it overrides. Earlier rules are not affected. */
 export function withSuggestions(policy: AuditPolicy, suggestions: readonly Suggestion[]): AuditPolicy {
   const before = Map.groupBy(suggestions, ({ recordedBy }) => recordedBy);
   const rules = (policy.rules ?? []).flatMap((rule, index) => [
@@ -250,7 +250,7 @@ function countWarnings(policy: AuditPolicy, version?: KubernetesVersion): Map<st
   return new Map([...Map.groupBy(ids, (id) => id)].map(([id, matches]) => [id, matches.length]));
 }
 
-/** Gives each suggested rule the settings of the rule that it overrides, so that its simulated output equals its savings. */
+/** Builds a policy for measuring savings. Each suggested rule records the events it would drop, using the overridden rule's settings. */
 export function buildTrialPolicy(policy: AuditPolicy, suggestions: readonly Suggestion[]): AuditPolicy {
   return withSuggestions(
     policy,
@@ -271,7 +271,7 @@ export interface VerifiedSuggestion {
   saved: RuleResult;
 }
 
-/** Returns the suggestions that do not match any unintended activities, with their savings. `suggestions` must be in rule order. */
+/** Returns the suggestions that match only the intended activities, along with their savings. `suggestions` must be in rule order. */
 export function verifySuggestions(
   suggestions: readonly Suggestion[],
   { rules, activities }: PolicyResult,
@@ -290,7 +290,7 @@ export function verifySuggestions(
 
 const MAX_RETAINED = 10;
 
-/** Returns the largest activities that are still recorded after applying the suggestions, each with the reason for keeping it. */
+/** Returns the largest activities that the suggested rules do not drop, each with the reason why it is kept. */
 export function listRetainedActivities(
   { activities, written }: PolicyResult,
   suggestions: readonly Suggestion[],
@@ -322,7 +322,7 @@ export function listRetainedActivities(
     });
 }
 
-/** Adjusts the reason if the activities include dry runs. Audit rules cannot match dry runs, as they ignore the query string. */
+/** Mentions any dry runs in the reason. Audit rules ignore the query string, so they cannot single out dry runs. */
 function withDryRuns(activities: readonly Activity[], reason: string): string {
   const dryRuns = activities.reduce((sum, activity) => sum + (activity.dryRuns ?? 0), 0);
   if (dryRuns === 0) return reason;

@@ -34,7 +34,7 @@ export class Applier {
   readonly #memory: ControllerMemory;
   /** In-flight requests to create ControllerRevisions. Many clusters tend to need the same revision at the same time. */
   readonly #pendingRevisions = new Map<string, Promise<void>>();
-  /** Valid revisions that the watch cannot see, because someone removed the operator's label. */
+  /** The valid revisions that are missing from the watch because someone removed the operator's label. */
   readonly #unlabelledRevisions = new Set<string>();
 
   constructor(
@@ -51,11 +51,11 @@ export class Applier {
       if (cluster && (after === undefined || after.policyRef?.hash === cluster.unconfirmedWrite?.hash))
         cluster.unconfirmedWrite = undefined;
     }, until);
-    // If the watch reports a revision, the revision does have the label and the watch was merely lagging.
+    // A revision that appears in the watch has the label after all. The watch was just lagging.
     cache.revisions.follow(({ key }) => this.#unlabelledRevisions.delete(key), until);
   }
 
-  /** Reports whether this process has sent a HelmRelease write for the cluster and is still missing a confirmation. */
+  /** Reports whether this process has sent a HelmRelease update for the cluster without receiving a confirmation. */
   isValuesWriteUnfinished(key: string): boolean {
     return this.#memory.find(key)?.unconfirmedWrite !== undefined;
   }
@@ -139,7 +139,7 @@ export class Applier {
     if (sent) this.#cache.revisions.upsert(readStoredRevision(object));
   }
 
-  /** Preserves labels and annotations from other writers, unless they make the ConfigMap too large to hold the policy. */
+  /** Preserves labels and annotations added by others, unless they leave no room for the policy in the ConfigMap. */
   async #patchConfigMap(
     { configMap }: Extract<Action, { type: 'PatchConfigMap' }>,
     deployment: ClusterDeployment,
@@ -234,7 +234,7 @@ export class Applier {
     }
   }
 
-  /** Creates a revision once for all clusters that need it. The request is shared, so it ignores the first caller's abort signal. */
+  /** Creates a revision once for all clusters that need it. Callers share the request, so no single caller can abort it. */
   #storeRevision(namespace: string, sha256: string, yaml: string): Promise<void> {
     const key = `${namespace}/${revisionName(sha256)}`;
     if (this.#cache.revisions.get(key) || this.#unlabelledRevisions.has(key)) return Promise.resolve();

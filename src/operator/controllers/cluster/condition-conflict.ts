@@ -3,7 +3,7 @@ import type { ClusterDeployment } from '../../plan/objects/cluster-deployment.ts
 import { MAX_REWRITES } from '../../plan/defaults.ts';
 import type { ControllerMemory, WrittenCondition } from './memory.ts';
 
-/** The overwrite count is reset once a condition has stayed in place for this long. */
+/** The overwrite count is reset once the condition has not been overwritten for this long. */
 const STABLE_AFTER_MS = 10 * 60_000;
 const INITIAL_BACKOFF_MS = 5 * 60_000;
 const MAX_BACKOFF_MS = 60 * 60_000;
@@ -37,7 +37,7 @@ export class ConditionConflict {
     cluster.writtenCondition = { condition, writtenAt: nowMs, losses, isLost: false, backoffUntil: 0 };
   }
 
-  /** Detects an overwritten condition, and returns the ClusterDeployment as the plan should see it. */
+  /** Detects whether the condition was overwritten, and returns the ClusterDeployment to pass to the planner. */
   observe(deployment: ClusterDeployment, nowMs: number): ClusterDeployment {
     const last = this.#memory.find(deployment.key)?.writtenCondition;
     if (last === undefined || conditionsMatch(last.condition, deployment.condition)) return deployment;

@@ -49,7 +49,7 @@ export class ControlPlaneReader {
     this.#memory = memory;
   }
 
-  /** Adds the cached control-plane status, however old it is. This is enough to tell which parts of a rollout can be observed. */
+  /** Adds the cached control-plane status. Even a stale status shows how closely a rollout can be monitored. */
   withCachedStatus(observed: Observed): Observed {
     const status = this.#memory.find(observed.deployment.key)?.controlPlane?.status;
     return status ? { ...observed, controlPlaneStatus: status } : observed;
@@ -119,10 +119,10 @@ function hasNodeProblem(status: ControlPlaneStatus): boolean {
   return !isSteady || hasOutdated || nodes === 'silent' || (isUnanswered ?? missingPermission) !== undefined;
 }
 
-/** A sentinel value meaning that the API server does not serve any API version that the operator supports. */
+/** Indicates that the kind is not served in any API version that the operator supports. */
 const NOT_SERVED = Symbol('not served');
 
-/** Performs one read of a control plane and its nodes. If a request fails, the status keeps the results of the earlier requests. */
+/** Fetches a control plane and its nodes once. If a request fails, the results of the earlier requests are kept. */
 class ControlPlaneRead {
   readonly #client: KubeClient;
   readonly #cluster: CapiCluster;
@@ -168,7 +168,7 @@ class ControlPlaneRead {
           status.nodes = readNodeConditions(raw, await this.#listMachines());
         break;
       case 'conditionsAndMachines': {
-        // If listing the Machines fails, leave the node status unset, because the conditions alone can falsely report success.
+        // If the Machines cannot be listed, leave the node status unset. The conditions alone can wrongly indicate success.
         const reported = readNodeConditions(raw);
         status.nodes =
           typeof reported === 'object' ? readRke2Nodes(raw, await this.#listMachines()) : reported;

@@ -6,7 +6,7 @@ import type { ClusterDeployment } from '../../plan/objects/cluster-deployment.ts
 import type { Action } from '../../plan/types.ts';
 import { CorruptRevisionError, ValuesMutatedError, type Applier } from './apply.ts';
 
-/** Sends a cluster's writes. Returns the failure if a write is rejected in a way that the user has to fix. */
+/** Sends the API writes for a cluster. Returns a failure if a write is rejected for a reason that the user has to fix. */
 export type SendActions = (actions: readonly Action[]) => Promise<WriteFailure | undefined>;
 
 export interface ActionTarget {

@@ -7,15 +7,15 @@ import type { ControlPlaneStatus, Gate } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
 /**
- * Everything that the controllers remember about one cluster between reconciles. None of it has to survive a restart: a new leader starts
- * with empty records, reads the objects again, and restarts the progress deadlines.
+ * The per-cluster state that the controllers keep between reconciles. It does not have to survive a restart: a new leader starts with empty
+ * state, reads the objects again, and restarts the progress deadlines.
  */
 export class ClusterMemory {
-  /** A user has requested a reconcile, so the next reconcile bypasses the cache. */
+  /** True if a user has requested a reconcile. The next reconcile then bypasses the cache. */
   isRefreshRequested = false;
   /** The number of 409 Conflict errors since the last successful reconcile. */
   conflicts = 0;
-  /** The policy reference and `ClusterStore.listEpoch` as of the last uncached read of the cluster's objects (stale-cache-guard.ts). */
+  /** The policy reference and `ClusterStore.listEpoch` when the cluster was last read from the API server (stale-cache-guard.ts). */
   confirmed: { policy: string; listEpoch: number } | undefined;
   /** The last control-plane status, and a fingerprint of the cluster's objects when it was read (control-plane-reader.ts). */
   controlPlane: { fingerprint: string; status: ControlPlaneStatus } | undefined;
@@ -23,18 +23,18 @@ export class ClusterMemory {
   timers: Timers | undefined;
   /** The timers of a rollout that KCM started and that the report controller is tracking. */
   reportTimers: Timers | undefined;
-  /** A cached copy of KCM's ConfigMap, which is not watched. It saves the report controller a request in most reconciles. */
+  /** A cached copy of KCM's ConfigMap. The ConfigMap is not watched, and this copy avoids a GET in most report reconciles. */
   kcmConfigMap: CachedConfigMap | undefined;
-  /** A HelmRelease write that has not been confirmed, and the last ConfigMap write since then (apply.ts). */
+  /** An unconfirmed HelmRelease update, and the most recent ConfigMap update that followed it (apply.ts). */
   unconfirmedWrite:
     { hash: string; configMap?: { sha256: string; reverts: RevertCount | undefined } } | undefined;
-  /** The condition that was last sent. Its watch event must not trigger another reconcile (enqueue.ts). */
+  /** The last condition that the operator sent. The resulting watch event must not trigger another reconcile (enqueue.ts). */
   sentCondition: Condition | 'removed' | undefined;
   /** The condition that the API server last accepted, with its back-off (condition-conflict.ts). */
   writtenCondition: WrittenCondition | undefined;
-  /** What the cluster was waiting for in its last plan, which affects when other clusters can start (rollout-limiter.ts). */
+  /** What the cluster was waiting for when it was last reconciled. This affects when other clusters can start (rollout-limiter.ts). */
   lastPlan: LastPlan | undefined;
-  /** Fires when the cluster stops holding back other clusters, for example at the end of its soak time. */
+  /** Fires when this cluster stops blocking other clusters, for example at the end of its soak time. */
   holdTimer: Timer | undefined;
   /** Set while the cluster is being reconciled, is waiting for a rollout slot, or has reserved a slot. */
   turn: SlotState | undefined;
@@ -84,14 +84,14 @@ export class ControllerMemory {
     return this.#clusters.get(key);
   }
 
-  /** Returns the record of a cluster, and creates the record if necessary. */
+  /** Returns the in-memory state of a cluster, creating it if necessary. */
   get(key: string): ClusterMemory {
     let cluster = this.#clusters.get(key);
     if (cluster === undefined) this.#clusters.set(key, (cluster = new ClusterMemory()));
     return cluster;
   }
 
-  /** Forgets a deleted cluster. Its `turn` field is kept until the final reconcile, when the limiter hands its slot to the next cluster. */
+  /** Drops the state of a deleted cluster. `turn` is kept until the final reconcile, which passes the rollout slot to the next cluster. */
   forgetIfDeleted(key: string): void {
     if (this.#cache.deployments.get(key) !== undefined) return;
     const { holdTimer, turn } = this.find(key) ?? {};

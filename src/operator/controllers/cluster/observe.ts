@@ -43,7 +43,7 @@ export function findCapiCluster(cache: ClusterStore, key: string): CapiCluster |
 
 /**
  * Reports whether a policy that is missing from the cache must be read from the API server. The policy watch may lag behind the
- * ClusterDeployment watch, and a wrong Event cannot be retracted. Once the policy is reported as missing, the watch is enough.
+ * ClusterDeployment watch, and a wrong Event cannot be retracted. The read is skipped once the policy has been reported as missing.
  */
 export function mustLookUpPolicy({ deployment, policy }: Observed): boolean {
   const { auditPolicy, condition } = deployment;
@@ -62,8 +62,8 @@ export async function lookUpPolicy(
 }
 
 /**
- * Reports whether a ConfigMap that is missing from the cache needs a live read. The watch selects on the operator's label, so the ConfigMap
- * may be deleted or may belong to someone else. The difference matters if the values reference the ConfigMap, or after a NameConflict.
+ * Reports whether a ConfigMap that is missing from the cache needs a live read. The watch filters by the operator's label, so it cannot
+ * tell a deleted ConfigMap from one owned by someone else. This matters if the Helm values reference it, or after a NameConflict.
  */
 export function mustLookUpConfigMap(observed: Observed): boolean {
   const wasForeign = observed.deployment.condition?.reason === ('NameConflict' satisfies Reason);
@@ -81,7 +81,7 @@ export async function lookUpConfigMap(
   return raw === undefined ? undefined : readPolicyConfigMap(raw);
 }
 
-/** Returns the keys of the clusters that reference a policy, or that still run it after their reference was cleared. */
+/** Returns the keys of the clusters that reference a policy, or that no longer reference it but are still running it. */
 export function findPolicyClusters(cache: ClusterStore, policyKey: string): string[] {
   const cleared = cache.configMaps
     .byIndex('policy', policyKey)

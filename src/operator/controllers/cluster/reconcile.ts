@@ -47,7 +47,7 @@ export interface ClusterReconcilerOptions {
   until?: AbortSignal;
 }
 
-/** An input of the plan that a reconcile reads from the API server instead of the cache. */
+/** A planner input that is read from the API server instead of the cache. */
 type LiveRead = 'objects' | 'nodes' | 'configMap';
 
 /**
@@ -133,7 +133,7 @@ export class ClusterReconciler {
     return this.#runPass(key, [...liveReads, 'configMap'], signal);
   }
 
-  /** Reads the cluster from the cache, and fills the gaps from the API server. */
+  /** Reads the cluster's objects from the cache, and fetches any missing ones from the API server. */
   async #observe(
     key: string,
     liveReads: readonly LiveRead[],
@@ -155,7 +155,7 @@ export class ClusterReconciler {
   #plan(observed: Observed): Plan {
     const { cache, limiter, settings } = this.#options;
     const fleet = limiter.observeFleet(observed);
-    // Re-read the revisions in case a halt has just begun. If only `fleet` showed the halt, the plan would overwrite it with a copy.
+    // Re-read the revisions in case a halt has just begun. Otherwise the plan could overwrite that halt with a copy taken from `fleet`.
     const annotatedRevisions = cache.revisions.byIndex('annotatedInNamespace', observed.deployment.namespace);
     return planCluster({ ...observed, fleet, annotatedRevisions }, settings);
   }
@@ -170,7 +170,7 @@ export class ClusterReconciler {
     return rollsNodes && !liveReads.includes('nodes') ? 'nodes' : undefined;
   }
 
-  /** Sends the plan's writes. Returns the plan to report, which explains the failure if the API server rejected a write. */
+  /** Executes the plan's actions and returns the plan to report. If a write was rejected, the returned plan explains the failure. */
   async #apply(observed: Observed, plan: Plan, send: SendActions): Promise<Plan> {
     const { limiter, settings } = this.#options;
     const { configMap, controlPlaneStatus, deployment } = observed;
@@ -207,7 +207,7 @@ export class ClusterReconciler {
       name,
       uid,
     };
-    // Emit the Events first, or a failed status write would lose them: the retry does not repeat the writes that they describe.
+    // Emit the Events before writing the status. If that write fails, the retry skips the completed actions and would not emit them.
     for (const { reason, message } of events) {
       if (reason === 'AuditPolicyConfigMapRepaired') metrics?.recordRepair();
       recorder.event(regarding, EVENTS[reason].type, reason, message);
@@ -226,7 +226,7 @@ export class ClusterReconciler {
     const delays = [plan.requeueAfterMs, backoffMs].filter((ms) => ms !== undefined);
     return {
       ...(delays.length === 0 ? {} : { requeueAfterMs: Math.min(...delays) }),
-      // Waiting for a slot must not reset the error back-off, or clusters with failing writes would pass the slot around in a hot loop.
+      // Keep the error back-off while waiting for a slot. Otherwise clusters whose writes fail would trade the slot in a hot loop.
       keepsFailures: getWaitReason(plan) === 'turn',
     };
   }

@@ -23,7 +23,7 @@ export class RevisionIndex implements FleetIndex {
     return this.#members.get(key);
   }
 
-  /** Replaces or removes a cluster's entry, and reports whether the index changed. */
+  /** Replaces or removes a cluster's entry. Returns true if the index changed. */
   set(key: string, member: FleetMember | undefined): boolean {
     const before = this.#members.get(key);
     if (isDeepStrictEqual(before, member)) return false;

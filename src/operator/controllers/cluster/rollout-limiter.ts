@@ -31,7 +31,7 @@ export interface RolloutLimiterOptions {
 
 const MIN_WAIT_MS = 1000;
 
-/** These gates need manual action, so a waiting cluster's condition must be updated whenever one of them appears or clears. */
+/** These gates require user intervention, so a waiting cluster's condition must be updated whenever one appears or clears. */
 function needsManualAction(gate: Gate | undefined): boolean {
   return gate === 'lostCanary' || gate === 'stuckCanary';
 }
@@ -63,7 +63,7 @@ export class RolloutLimiter {
     cache.helmReleases.follow(update, until);
     cache.configMaps.follow(({ key, after }) => {
       const cluster = parseConfigMapName(key);
-      // The rollout record of a deleted ConfigMap still counts until the next reconcile restores the ConfigMap.
+      // If the ConfigMap is deleted, keep using its last known rollout state until the next reconcile restores it.
       if (cluster !== undefined && after !== undefined) this.#update([cluster]);
     }, until);
     cache.clusters.follow(({ before, after }) => {
@@ -120,7 +120,7 @@ export class RolloutLimiter {
   }
 
   /**
-   * Records what a cluster is waiting for, releases its reservation, and wakes the next clusters.
+   * Stores what a cluster is waiting for, releases its reserved slot, and enqueues the next clusters.
    * @param waitsFor undefined if the reconcile failed, in which case the cluster's previous plan still applies
    */
   finishReconcile(key: string, waitsFor: LastPlan['waitsFor'] | undefined): void {
@@ -149,7 +149,7 @@ export class RolloutLimiter {
     memory.get(key).lastPlan = { desired, waitsFor, deadlineMs };
   }
 
-  /** One event can affect the whole fleet, so the waiting clusters are woken only once, after all updates. */
+  /** One event can affect the whole fleet, so apply all updates first and enqueue the waiting clusters only once. */
   #update(keys: readonly string[]): void {
     if (keys.map((key) => this.#updateMember(key)).includes(true)) this.#wakeNext();
   }
@@ -158,7 +158,7 @@ export class RolloutLimiter {
   #updateMember(key: string): boolean {
     const { clock, memory, observe } = this.#options;
     const observed = observe(key);
-    // The key may belong to an unrelated HelmRelease, so do not create a record for it.
+    // The key may belong to an unrelated HelmRelease, so do not allocate any state for it.
     if (observed === undefined) return this.#setMember(key, undefined);
     const cluster = memory.get(key);
     const found = toFleetMember(observed, cluster.lastPlan);

@@ -8,7 +8,7 @@ import { refreshDependencies, refreshDeployment } from './refresh.ts';
 /**
  * Reports whether a plan would change a deployed revision based on an object that is known only from an initial list (ADR 9). Such a list
  * can be stale: it may come from a lagging API server, or predate the list of another kind. Acting on it could roll a cluster back to an
- * older revision. This never applies to a cluster that this process has already written.
+ * older revision. Returns false for a cluster that this process has already updated.
  */
 export function dependsOnInitialList(
   { cache, memory }: { cache: ClusterStore; memory: ControllerMemory },

@@ -23,7 +23,7 @@ export class RolloutTimers {
     this.#field = field;
   }
 
-  /** Advances the cluster's timers, and adds the elapsed times to the observed state. */
+  /** Updates the cluster's timers and adds the elapsed times to the observed state. */
   measure(observed: Observed): Observed {
     const { clock, settings } = this.#options;
     const cluster = this.#memory.get(observed.deployment.key);

@@ -9,12 +9,12 @@ export class WaitingClusters {
   readonly #groups = new Map<string, Set<string>>();
   readonly #findGroup: (key: string) => string;
 
-  /** @param findGroup returns a group key, which two clusters may share only if the same gate blocks both */
+  /** @param findGroup returns a cluster's group key. Clusters with the same key must be blocked by the same gate. */
   constructor(findGroup: (key: string) => string) {
     this.#findGroup = findGroup;
   }
 
-  /** Adds a cluster, or moves it to its current group. */
+  /** Adds a cluster to the queue, or moves it if its group has changed. */
   add(key: string, turn: SlotState, reportedGate: Gate | undefined): void {
     const group = `${reportedGate ?? ''} ${this.#findGroup(key)}`;
     if (turn.waiting?.group === group) return;

@@ -41,7 +41,7 @@ export async function writeCondition(
     if (condition !== undefined && crd.conditionsAreMap) {
       const { kind } = CLUSTER_DEPLOYMENTS;
       const body = { apiVersion: K0RDENT_API_VERSION, kind, metadata: { name, namespace, uid }, status };
-      // Force the apply, because KCM may have left its own condition behind. In writer mode, nothing else writes this condition.
+      // Force the apply, because KCM may have left the condition behind. When the operator delivers the policy, nothing else sets it.
       return client.applyStatus(CLUSTER_DEPLOYMENTS, target, body, { signal, force: true });
     }
     if (condition !== undefined && deployment.conditionCount === 0) {

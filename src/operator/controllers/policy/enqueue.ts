@@ -4,8 +4,8 @@ import type { WorkQueue } from '../../../framework/runtime/workqueue.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
 /**
- * Enqueues the policies whose status may be affected by a change. Computing a status visits all of the policy's clusters, so cluster
- * changes are batched.
+ * Enqueues the policies whose status may be affected by a change. Computing a status iterates over all of the policy's clusters, so changes
+ * to clusters are batched.
  */
 export function enqueuePolicies(
   cache: ClusterStore,

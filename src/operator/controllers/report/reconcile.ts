@@ -53,7 +53,7 @@ export class ReportReconciler {
     if (cache.crd(CLUSTER_AUDIT_REPORTS)?.served !== true) return undefined;
     const cached = await this.#readConfigMap(key, observed, signal);
     const found = cached?.configMap === undefined ? observed : { ...observed, configMap: cached.configMap };
-    // If the operator delivers the policy itself, the report is simply deleted, so the control plane does not have to be read.
+    // There is no need to read the control plane if the operator delivers the policy itself, because the report is then deleted.
     const complete = isObserver(found)
       ? this.#timers.measure(await controlPlanes.withCurrentStatus(found, false, signal))
       : found;
@@ -64,7 +64,7 @@ export class ReportReconciler {
     return delayMs === Infinity ? undefined : { requeueAfterMs: Math.max(1000, delayMs) };
   }
 
-  /** Reads KCM's ConfigMap. Returns undefined if the report does not need the ConfigMap, or if it is already in the cache. */
+  /** Reads KCM's ConfigMap. Returns undefined if the ConfigMap is already cached or is not needed for the report. */
   async #readConfigMap(
     key: string,
     observed: Observed,

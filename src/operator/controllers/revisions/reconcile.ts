@@ -16,7 +16,7 @@ export async function deleteOldRevisions(
     .filter((revision) => !hasActiveAnnotation(cache, revision));
   if (candidates.length <= limit) return;
   const referenced = listReferencedDigests(cache, namespace);
-  // Return early, because reading every cluster's rollout record is expensive and most passes do not delete anything.
+  // Return early if possible. Reading every cluster's rollout state is expensive, and most passes do not delete anything.
   if (selectRevisionsToDelete(candidates, referenced, limit).length === 0) return;
   const inUse = [...referenced, ...listRevertTargets(cache, namespace)];
   for (const { name, uid, resourceVersion } of selectRevisionsToDelete(candidates, inUse, limit)) {
@@ -29,7 +29,7 @@ export async function deleteOldRevisions(
 }
 
 /**
- * Selects the unused revisions of a namespace, except for the newest `limit`.
+ * Selects a namespace's unused revisions for deletion, keeping the `limit` most recent ones.
  * @param inUse the digests or short hashes of the revisions that are still needed
  */
 export function selectRevisionsToDelete(
@@ -37,7 +37,7 @@ export function selectRevisionsToDelete(
   inUse: readonly string[],
   limit: number,
 ): StoredRevision[] {
-  // Ignore shorter prefixes, which other writers could set and which would match many revisions.
+  // Ignore prefixes shorter than a short hash. Someone else could have set them, and they would match many revisions.
   const digests = inUse.filter(({ length }) => length >= 8);
   const isUsed = (sha256: string) => digests.some((digest) => sha256.startsWith(digest));
   return revisions

@@ -32,14 +32,14 @@ type Rule = (cluster: Assessment, change: Change) => FailedCheck | 'passes' | un
 const RULES: readonly Rule[] = [
   passIf(changeNowRequested), // A user has set the change-now annotation.
   controlPlaneIsManaged, // A managed control plane ignores the values.
-  passIf(clusterWouldBeUnaudited), // A revision that has passed its canary is better than no policy, even if halted.
+  passIf(clusterWouldBeUnaudited), // A revision that passed its canary beats having no policy, even if it is halted.
   revisionIsHalted, // The revision is known to break clusters.
   passIf(clusterIsNotInstalled), // There are no control-plane nodes to replace yet.
   passIf(clusterIsBroken), // The change may be the fix.
   passIf(stuckClusterMayNeedFix), // An unrelated problem may be masking a failure of the last revision.
-  passIf(revisionWasRemoved), // The change only restores what another writer removed.
+  passIf(revisionWasRemoved), // The change only restores a revision that someone else removed.
   passIf(newNodeIsNotReady), // A node that never starts must not delay the fix.
-  rolloutIsInProgress, // The effects of two overlapping changes cannot be told apart.
+  rolloutIsInProgress, // Two overlapping changes would be impossible to tell apart.
   controlPlaneUnreadable, // The health of the control plane is unknown.
   policyIsNotConsumed, // The new nodes would not read the policy.
   controlPlaneIsUnhealthy, // A rollout could break the remaining nodes.
@@ -48,7 +48,7 @@ const RULES: readonly Rule[] = [
   helmReleaseIsNotReady, // A Flux failure could not be attributed to the revision.
   passIf(propagationIsImmediate), // The policy opts out of waves, canaries and the concurrency limit.
   waitingForWaveOrCanary, // Earlier waves and the canary exist to catch problems first.
-  concurrencyLimitReached, // A problem that is slow to appear must not reach the whole fleet.
+  concurrencyLimitReached, // A latent problem must not reach the whole fleet.
 ];
 
 /** Returns the reason why a change must wait, or undefined if it can start. */
@@ -64,14 +64,14 @@ function passIf(statement: (cluster: Assessment, change: Change) => boolean): Ru
   return (cluster, change) => (statement(cluster, change) ? 'passes' : undefined);
 }
 
-/** The message does not suggest change-now, which would only write values that the control plane ignores. */
+/** The message does not suggest the change-now annotation, because the control plane would ignore the new values anyway. */
 function controlPlaneIsManaged(cluster: Assessment, { hash }: Change): FailedCheck | 'passes' | undefined {
   const mount = cluster.controlPlane.isManaged ? checkPolicyMounted(cluster.controlPlane, hash) : undefined;
   if (typeof mount !== 'object') return undefined;
   return hash === NO_POLICY ? 'passes' : { reason: 'NotConsumed', message: mount.missing };
 }
 
-/** A recreated HelmRelease no longer references the recorded revision, so that revision is not being installed. */
+/** If the HelmRelease was recreated without the policy reference, the last recorded revision is not actually being installed. */
 function clusterIsNotInstalled({ isInstalled, record, rollout }: Assessment): boolean {
   return !isInstalled && (rollout.phase !== 'rolling' || record?.isDisplaced === true);
 }
@@ -83,7 +83,7 @@ function clusterWouldBeUnaudited({ fleet, hashAtRisk, isInstalled, record, rever
   return hasNoFallback && fleet?.desired?.isPromoted === true;
 }
 
-/** A halt blocks all clusters except the one that the revision broke, which may retry it even after moving to another revision. */
+/** A halted revision may only be retried on the cluster that it broke, even if that cluster has since moved to another revision. */
 function revisionIsHalted(cluster: Assessment, change: Change): FailedCheck | undefined {
   const { controlPlane, deployment, fleet, rollout } = cluster;
   const { halt } = fleet?.desired ?? {};
@@ -107,7 +107,7 @@ function revisionIsHalted(cluster: Assessment, change: Change): FailedCheck | un
   };
 }
 
-/** Explains how to roll back to the running revision, provided that it is stored, works, and came from the same mutable policy. */
+/** Explains how to roll back to the running revision. That revision must be stored, working, and from the same mutable policy. */
 function describeRollback(cluster: Assessment, { policy }: Change): string | undefined {
   const { arePoliciesImmutable, configMap, fleet, record, rollout, storedRevisions } = cluster;
   if (policy === undefined || arePoliciesImmutable || configMap?.policy !== policy.name) return undefined;
@@ -120,7 +120,7 @@ function describeRollback(cluster: Assessment, { policy }: Change): string | und
   );
 }
 
-/** Lets a fix through to a broken cluster, even though the cluster is unhealthy and its rollout is unfinished. */
+/** Allows a fix to reach a broken cluster, even though the cluster is unhealthy and its rollout is unfinished. */
 function clusterIsBroken({ controlPlane, fleet, helmRelease, record, rollout }: Assessment): boolean {
   const { nodes, phase } = rollout;
   if (nodes === 'blocked') return true;
@@ -136,7 +136,7 @@ function clusterIsBroken({ controlPlane, fleet, helmRelease, record, rollout }: 
   return isUnhealthy && fleet?.recorded?.halt !== undefined;
 }
 
-/** A stuck cluster is a poor canary, so it only gets a potential fix once the fix is promoted, or if no other cluster can test it. */
+/** A stuck cluster is a poor canary. It only receives a possible fix after the fix is promoted, or if no other cluster can test it. */
 function stuckClusterMayNeedFix({ controlPlane, fleet, rollout }: Assessment): boolean {
   if (rollout.phase !== 'stuck' || rollout.nodes !== 'obstructed') return false;
   const mayNeedFix = isSuspect(fleet?.recorded) || controlPlane.mayHaveFailedNode;
@@ -165,7 +165,7 @@ function propagationIsImmediate(_: Assessment, { policy }: Change): boolean {
   return policy !== undefined && getPropagation(policy) === 'Immediate';
 }
 
-/** The message does not name the blocking cluster, which may be in another namespace or may change while the message stays the same. */
+/** The message does not name the blocking cluster, because that cluster may be in another namespace or may change over time. */
 function waitingForWaveOrCanary(cluster: Assessment, change: Change): FailedCheck | undefined {
   const { deployment, fleet } = cluster;
   const soakMs = change.policy?.soakMs ?? 0;

@@ -3,7 +3,7 @@ import type { ClusterAuditPolicy } from '../objects/audit-policy.ts';
 import { describeResumeRisk } from '../rollout/blocker.ts';
 import { formatChangeNowCommand, formatResumeCommand } from '../rollout/commands.ts';
 
-/** A write to the values that rolls a running control plane: a first delivery, a policy edit, a changed reference or a removal. */
+/** A Helm values update that rolls a running control plane: an initial delivery, a policy edit, a changed reference or a removal. */
 export interface Change {
   /** The hash to write to the values, or `none` for a removal. */
   hash: string;
@@ -11,7 +11,7 @@ export interface Change {
   policy?: ClusterAuditPolicy;
 }
 
-/** Reports whether a change-now annotation requests exactly this change. */
+/** Reports whether a user has forced this particular change with the change-now annotation. */
 export function isForced({ deployment, policy }: Assessment, { hash }: Change): boolean {
   return deployment.changeNow === hash || policy?.changeNow === hash;
 }
@@ -27,8 +27,8 @@ export function suggestChangeNow({ deployment }: Assessment, { hash }: Change): 
 }
 
 /**
- * Explains how to deliver a change while the HelmRelease is suspended. Returns undefined if the change can be written anyway, which is the
- * case if resuming would cause harm and the user has forced the change to prevent that.
+ * Explains how to deliver a change while the HelmRelease is suspended. Returns undefined if the change can be written anyway. That is the
+ * case if resuming the HelmRelease would be harmful and the user has forced the change to prevent the harm.
  */
 export function suggestResume(cluster: Assessment, change: Change): string | undefined {
   const warning = describeResumeRisk(cluster);

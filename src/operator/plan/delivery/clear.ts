@@ -29,7 +29,7 @@ export function planClear(cluster: Assessment): Plan {
   if (policyRef?.name === configMapName(deployment.name)) {
     const isKnown =
       ownership === 'ours' || appliesPolicyRef(helmRelease) || areKcmLeftovers(cluster, otherManagers);
-    // Any other reference was written by hand, without using spec.auditPolicy, and is left alone.
+    // Leave any other reference alone, because a user set it directly instead of through spec.auditPolicy.
     return isKnown ? clearValues(cluster, helmRelease, policyRef) : NO_OP;
   }
   if (configMap === undefined || ownership !== 'ours') return NO_OP;
@@ -97,7 +97,7 @@ function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: P
   };
 }
 
-/** Leaves the values unchanged for now, and repairs the ConfigMap that they reference. */
+/** Leaves the Helm values unchanged for now, but repairs the ConfigMap that they reference. */
 function planWait(cluster: Assessment, reason: Reason, message: string): Plan {
   const { actions, events } = repairInPlace(cluster);
   return { actions, condition: buildClusterCondition(cluster, 'False', reason, message), events };
@@ -108,7 +108,7 @@ function retireConfigMap(cluster: Assessment, helmRelease: HelmRelease, configMa
   if (configMap.deleting) return NO_OP;
   const releasedAt = parseReleasedAt(configMap, now);
   if (releasedAt === undefined) {
-    // Another writer has removed the reference, so the rollout has already started.
+    // Someone else has removed the policy reference, which has already started a rollout.
     const isRecorded = rollout.changes[0]?.hash === NO_POLICY;
     const changes = [{ hash: NO_POLICY, state: 'rolling', sinceMs: now } as const, ...rollout.changes];
     const record = isRecorded ? continueRecord(cluster) : withReleaseSnapshot(cluster, changes);

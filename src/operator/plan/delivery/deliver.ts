@@ -33,7 +33,7 @@ export function planDelivery(cluster: DeliverableCluster): Plan {
   };
 }
 
-/** Reports the state of the rollout. If the control plane cannot be observed, only the delivery itself is reported. */
+/** Reports the state of the rollout. If the control plane cannot be observed, only reports whether the policy was delivered. */
 function buildDeliveryCondition(cluster: DeliverableCluster): ClusterCondition | 'keep' {
   const { areValuesCurrent, controlPlane, deployment, desired, policy, rollout } = cluster;
   const subject = `Policy "${policy.name}" (hash ${desired.hash})`;
@@ -74,7 +74,7 @@ function planConfigMapWrites(cluster: DeliverableCluster): Action[] {
   const isRecorded = areValuesCurrent || cluster.isValuesWritePending;
   if (isSameData && isRecorded && hasDesiredMetadata(cluster, sha256) && desiredReverts === undefined)
     return [];
-  // The revert count is tied to the delivered revision, so it is kept if another writer edits the ConfigMap data before the values.
+  // Tie the revert count to the delivered revision, so that it survives if someone edits the ConfigMap data before the Helm values.
   const counted = configMap?.annotatedSha256 === sha256 ? configMap.reverts : undefined;
   const reverts = desiredReverts ?? counted;
   return writeConfigMap(configMap, isSameData, {

@@ -15,7 +15,7 @@ import { evaluateChangeRules } from './change-rules.ts';
 import { isForced, suggestResume, type Change } from './change.ts';
 import { controlPlaneUnreadable } from './readiness-rules.ts';
 
-/** A cluster that has a valid policy and a HelmRelease, so that only the delivery checks remain. */
+/** A cluster that has a valid policy and a HelmRelease, and is therefore ready for the delivery checks. */
 export interface DeliverableCluster extends Assessment {
   policy: ClusterAuditPolicy;
   desired: AcceptedPolicy;
@@ -34,7 +34,7 @@ const CHECKS: readonly Check[] = [
 /** These checks only run when the values have to be written. */
 const VALUES_CHECKS: readonly Check[] = [
   policyRefHasOtherManager, // The two writers would overwrite each other forever.
-  rewriteLimitReached, // A writer without field ownership keeps undoing the operator's write.
+  rewriteLimitReached, // A client that does not own the fields keeps undoing the operator's update.
   chartRejectsValues, // Every later Helm upgrade would fail.
 ];
 /** These checks only run when writing the values would roll the control plane. */
@@ -101,7 +101,7 @@ function rewriteLimitReached({
   otherManagers,
 }: DeliverableCluster): CheckResult {
   if (desiredReverts === undefined || desiredReverts.count <= MAX_REWRITES) return undefined;
-  // The current owner of the keys is the manager that wrote them. A writer that only removed keys does not own any fields.
+  // Whoever owns the keys now must have written them. A client that only removed the keys does not appear as an owner.
   const known = otherManagers[0]?.manager ?? helmRelease.valuesWriter;
   const what = helmRelease.policyRef === undefined ? 'removed' : 'changed';
   return {
@@ -117,7 +117,7 @@ function rewriteLimitReached({
   };
 }
 
-/** After a HelmRelease is recreated, waits until the control plane has been read, which shows if the reference must be restored. */
+/** After a HelmRelease is recreated, waits for the control plane to be read, to find out whether the reference must be restored. */
 function runningRevisionIsUnknown(cluster: DeliverableCluster): CheckResult {
   const { controlPlane, helmRelease } = cluster;
   const isRecreated = helmRelease.attemptedGeneration === 0 && helmRelease.policyRef === undefined;
@@ -153,11 +153,11 @@ function toChange({ desired, policy }: DeliverableCluster): Change {
   return { hash: desired.hash, policy };
 }
 
-/** Detects that the operator has removed the reference because this chart version's schema rejects it. */
+/** Detects that the operator removed the policy reference because the values schema of this chart version rejects it. */
 function chartRejectsValues({ configMap, deployment, helmRelease }: DeliverableCluster): CheckResult {
   const { refusedBy } = configMap ?? {};
   if (!refusedBy?.endsWith(`@${helmRelease.chartVersion ?? ''}`)) return undefined;
-  // Flux only reports the schema error while the values contain the reference, so the existing message is preserved.
+  // Keep the existing message, because Flux stops reporting the schema error once the reference is removed from the values.
   const isReported = deployment.condition?.reason === ('ValuesRefused' satisfies Reason);
   return { ...describeRejectedValues(refusedBy), ...(isReported ? { keepsReport: true } : {}) };
 }

@@ -12,12 +12,12 @@ export interface WriteFailure {
   name: string;
   /** The API server's error message. */
   message: string;
-  /** For a field conflict, the field paths as the API server reports them. `owners` lists their field managers. */
+  /** The conflicting field paths, as reported by the API server. `owners` lists their field managers. */
   fields: readonly string[];
   owners: readonly string[];
 }
 
-/** The interval at which a rejected write is retried when nothing has changed. */
+/** How often to retry a rejected write if nothing else changes. */
 export const REJECTED_RETRY_MS = 5 * 60_000;
 
 /**
@@ -34,7 +34,7 @@ export function planFailure(cluster: Assessment, failure: WriteFailure): Plan {
   };
 }
 
-/** Reports whether a write only records a result. Later writes do not depend on it, and its failure says nothing about the cluster. */
+/** Reports whether an action is only bookkeeping. Later actions do not depend on it, and its failure does not reflect cluster health. */
 export function isRecordUpdate(action: Action): boolean {
   const { type } = action;
   return (
@@ -42,7 +42,7 @@ export function isRecordUpdate(action: Action): boolean {
   );
 }
 
-/** Appends the error from a rejected rollout record update to the condition message, without changing the reason. */
+/** Appends an error to the condition message when the rollout state could not be saved. The condition's reason is unchanged. */
 export function withRecordError(observed: Observed, plan: Plan, failure: WriteFailure): Plan {
   const requeueAfterMs = Math.min(plan.requeueAfterMs ?? Infinity, REJECTED_RETRY_MS);
   if (typeof plan.condition === 'string') return { ...plan, requeueAfterMs };

@@ -16,7 +16,7 @@ export function rolloutIsInProgress(cluster: Assessment, change: Change): Failed
   const { helmRelease, record, rollout } = cluster;
   const { nodes, phase } = rollout;
   if (record === undefined || !isInProgress(phase)) return undefined;
-  // A rollout can be superseded if it is not replacing any nodes and will not finish on its own.
+  // A rollout can be superseded if it is not replacing any nodes and will not finish without intervention.
   const isAbandoned = phase === 'stuck' || helmRelease?.failure !== undefined;
   if (isAbandoned && (nodes === 'unchanged' || nodes === 'unknown' || isUntouched(cluster, rollout)))
     return undefined;
@@ -101,8 +101,8 @@ export function pausedOrPending(cluster: Assessment, change: Change): FailedChec
 }
 
 /**
- * Prevents a busy or already failing HelmRelease from becoming the canary. It receives the revision after promotion, when the new values
- * make Flux retry and a rollback no longer halts the revision.
+ * Prevents a cluster with a busy or failing HelmRelease from becoming the canary. The cluster receives the revision after it is promoted.
+ * The new values then make Flux retry, and a rollback can no longer halt the revision.
  */
 export function helmReleaseIsNotReady(cluster: Assessment, change: Change): FailedCheck | undefined {
   const { configMap, fleet, helmRelease, rollout, settings } = cluster;

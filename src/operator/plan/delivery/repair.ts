@@ -11,11 +11,11 @@ import { isRunning, type RevertedRevision } from '../state/facts.ts';
 import { findAnnotatedRevision } from '../state/record.ts';
 import type { Action, ConfigMapContent, ConfigMapWrite, PlannedEvent } from '../types.ts';
 
-/** The writes that restore the revision referenced by the values. */
+/** The actions needed to restore the revision that the Helm values reference. */
 export interface RepairPlan {
   actions: Action[];
   events: PlannedEvent[];
-  /** If the revision cannot be restored, a sentence that tells the user so. */
+  /** A message for the user, set if the revision cannot be restored. */
   loss?: string;
 }
 
@@ -82,15 +82,15 @@ export function writeConfigMap(
 }
 
 /**
- * Restores a policy reference that another writer replaced or that is missing from a recreated HelmRelease, while the desired policy is on
- * hold. The number of rewrites is limited.
- * @param mayRoll whether restoring is allowed to roll the control plane. A revision that is still running is always restored.
+ * Restores the policy reference while the desired policy is on hold, if someone overwrote the reference or the HelmRelease was recreated
+ * without it. The number of attempts is limited.
+ * @param mayRoll whether the restore may roll the control plane. A revision that is still running is always restored.
  */
 export function restoreReference(cluster: Assessment, mayRoll: boolean): Action[] {
   const { configMap, helmRelease, ownership, reverted } = cluster;
   if (helmRelease === undefined || helmRelease.deleting || reverted === undefined) return [];
   if (reverted.reverts.count > MAX_REWRITES || (configMap !== undefined && ownership !== 'ours')) return [];
-  // The reference was not overwritten. The operator was killed before it wrote the new values, so that change must be queued again.
+  // Nobody overwrote the reference. The operator was killed before it updated the values, so the change must be queued again.
   if (hasOwnHash(helmRelease)) return [];
   // If the delivered revision never reached the control plane, an earlier revision is still running.
   for (const sha256 of new Set([reverted.sha256, cluster.lostRevision])) {
@@ -110,7 +110,7 @@ function reapply(
   const { configMap, controlPlane, owner } = cluster;
   const hash = sha256.slice(0, 8);
   const mount = checkPolicyMounted(controlPlane, hash);
-  // An unreadable control plane is assumed to be unchanged until Flux makes its first attempt.
+  // If the control plane cannot be read, assume that it is unchanged until Flux first attempts a release.
   const isInUse = mount === 'reads' || (mount === 'unknown' && helmRelease.attemptedGeneration === 0);
   const isHarmless = helmRelease.policyRef === undefined && isInUse;
   if (!isHarmless && (!mayRoll || helmRelease.suspended)) return [];

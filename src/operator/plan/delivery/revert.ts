@@ -12,8 +12,8 @@ import { isForced } from './change.ts';
 import { findContent, writeConfigMap } from './repair.ts';
 
 /**
- * Reverts a revision that has not reached any node, even if the HelmRelease is suspended. Otherwise the revision would roll out whenever
- * the blocker clears, even if it has broken another cluster by then. Returns undefined if there is nothing to revert.
+ * Reverts a revision that has not reached any node, even if the HelmRelease is suspended. Otherwise the revision would roll out as soon as
+ * it is unblocked, even if it has broken another cluster by then. Returns undefined if there is nothing to revert.
  */
 export function planRevert(cluster: Assessment): Plan | undefined {
   const { helmRelease, record } = cluster;
@@ -47,7 +47,7 @@ function isRevertNeeded(cluster: Assessment, { earlier, hash }: RolloutRecord): 
   if (needsManualResume && (halt !== undefined || getDesiredHash(cluster) !== hash)) return true;
   // Upgrading the operator must not change any Helm values, so leave a rollout alone if an older version started it.
   if ((isPromoted && halt === undefined) || configMap?.release === undefined) return false;
-  // The rollback was caused by the pause, but it would be blamed on the revision once the pause ends.
+  // The pause caused the Helm rollback. Revert now, or the revision would be blamed for the rollback when the pause ends.
   if (needsManualResume && cluster.isRolledBack) return true;
   // Limit the number of reverts, or a cluster on which Flux always fails would alternate between two revisions forever.
   const reverts = earlier.filter((entry) => entry.hash === hash && entry.state === 'stuck').length;
@@ -58,14 +58,14 @@ function isRevertSafe(cluster: Assessment, { earlier, isDisplaced, stateBefore }
   const { configMap, deployment, helmRelease, isSoleManager, ownership, rollout } = cluster;
   if (helmRelease?.deleting || deployment.dryRun || cluster.remoteTarget !== undefined) return false;
   if (ownership !== 'ours' || !isSoleManager || isDisplaced || stateBefore === 'new') return false;
-  // If `release` is missing, the record may have been lost, so it does not prove that the cluster was without a policy before.
+  // Without `release`, the rollout history may have been lost, so an empty history does not prove that the cluster had no policy.
   const [previous] = earlier;
   const isPreviousGood = previous ? isFinished(previous.state) : configMap?.release !== undefined;
   // If the write only restored auditing, reverting it would remove or replace the policy that the cluster is running.
   const mayBeRestored =
     stateBefore === 'unhealthy' &&
     (rollout.spec === 'revision' || (previous?.hash ?? NO_POLICY) === NO_POLICY);
-  // An idle provider can start replacing nodes at any moment, so reverting is only safer than waiting if the revision is halted.
+  // An idle provider may start replacing nodes at any moment. Reverting is riskier than waiting, unless the revision is halted.
   const isHaltedAndIdle = rollout.nodes === 'unchanged' && cluster.fleet?.recorded?.halt !== undefined;
   return isPreviousGood && !mayBeRestored && (isUntouched(cluster, rollout) || isHaltedAndIdle);
 }
@@ -75,7 +75,7 @@ function planRevertWrites(cluster: Assessment, { earlier, hash }: RolloutRecord)
   if (configMap === undefined || helmRelease === undefined) return undefined;
   const withoutPolicy = controlPlane.reportsPolicy ? 'done' : 'applied';
   const previous: RolloutEntry = earlier[0] ?? { hash: NO_POLICY, state: withoutPolicy, sinceMs: now };
-  // The reverted entry stays in the record, because the process may be killed before the values are written.
+  // Keep the reverted entry in the rollout history, in case the process is killed before it updates the Helm values.
   const changes = [previous, { hash, state: 'stuck', sinceMs: now } as const, ...earlier];
   const record = { ...withReleaseSnapshot(cluster, changes), isVerified: previous.state === 'done' };
   if (previous.hash === NO_POLICY)

@@ -10,7 +10,7 @@ import { describeNotConsumed } from '../rollout/condition.ts';
 import { checkPolicyMounted } from '../state/control-plane.ts';
 import { describeUnsupportedPolicy, describeTargetVersion } from '../state/version.ts';
 
-/** The `Agrees` condition of a report, and whether KCM should deploy the referenced policy at all. */
+/** A report's `Agrees` condition, and whether KCM is expected to deploy the referenced policy. */
 export interface ReportVerdict {
   condition: ConditionContent;
   isDesired: boolean;

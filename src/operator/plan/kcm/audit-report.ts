@@ -29,7 +29,7 @@ import { evaluateObservedRollout } from '../status/rolled-out.ts';
 import type { Observed, PlanSettings } from '../types.ts';
 import { evaluateReport } from './audit-report-verdict.ts';
 
-/** The planned change to a report, which takes at most one write per reconcile. */
+/** The planned change to a report. Each reconcile makes at most one write. */
 export type ReportPlan =
   | { type: 'keep' }
   | { type: 'delete'; report: ClusterAuditReport }
@@ -39,8 +39,8 @@ const DEPLOYMENT = 'ClusterDeployment';
 const KEEP: ReportPlan = { type: 'keep' };
 
 /**
- * Plans the ClusterAuditReport of a KCM-managed cluster, which shows whether KCM wrote the right objects and whether the nodes run them.
- * The report exists from the first policy reference until some time after the policy is removed.
+ * Plans the ClusterAuditReport for a KCM-managed cluster. The report shows whether KCM wrote the right objects and whether the nodes run
+ * the policy. It exists from when a policy is first referenced until some time after the policy is removed.
  * @param observed includes the policy ConfigMap if it was read, regardless of which controller wrote it
  * @param unreadable the API server's error message if the ConfigMap could not be read
  */
@@ -78,7 +78,7 @@ function needsReport(cluster: Assessment): boolean {
   );
 }
 
-/** A confirmed removal stays in the report for the ConfigMap retention period, so that `kubectl wait` has time to see the result. */
+/** The report is kept for the ConfigMap retention period after a confirmed removal, so that `kubectl wait` can see the result. */
 function isRemovalRecent({ helmRelease, now, rollout, settings }: Assessment): boolean {
   const [last] = rollout.changes;
   if (last === undefined || helmRelease === undefined || last.state === 'applied') return false;
@@ -91,7 +91,7 @@ function findRecord({ helmRelease, rollout }: Assessment): RolloutHistory {
   return { changes: rollout.changes, verified: rollout.isVerified ? helmRelease : undefined };
 }
 
-/** Formats a rollout record as annotations. In a merge patch, null removes the annotation. */
+/** Formats the rollout state as annotations. In a merge patch, null removes an annotation. */
 function formatRecord({ changes, verified }: RolloutHistory): JsonObject {
   return {
     [ANNOTATION_CHANGES]: formatRolloutEntries(changes) || null,
@@ -104,8 +104,8 @@ function referencesOurConfigMap(helmRelease: Observed['helmRelease'], { name }: 
 }
 
 /**
- * Reports whether the verdict depends on the ConfigMap. KCM's ConfigMap does not have our label, so it is not watched and must be fetched
- * by name. After the reference is cleared, it is fetched for as long as the report exists.
+ * Reports whether the report depends on the ConfigMap. KCM's ConfigMap lacks the operator's label, so it is not watched and must be fetched
+ * by name. After the policy reference is cleared, the ConfigMap is fetched for as long as the report exists.
  */
 export function needsConfigMapRead(observed: Observed): boolean {
   const { deployment, helmRelease, report } = observed;

@@ -36,7 +36,7 @@ export interface ClusterAuditPolicyStatus {
   rules?: number;
   /** The number of ClusterDeployments that reference the policy. */
   clusters?: number;
-  /** The number of clusters that reference the policy and have its current revision. */
+  /** The number of clusters that reference the policy and have received its current revision. */
   clustersInPlace?: number;
   lastHandledReconcileAt?: string;
   /** Only the conditions that the operator owns. Other controllers may add their own. */

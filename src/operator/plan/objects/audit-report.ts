@@ -4,16 +4,16 @@ import { parseRolloutEntries, type RolloutEntry } from './changes.ts';
 import { readHelmReleaseVersion, type HelmReleaseVersion } from './config-map.ts';
 import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
-/** Large enough for the operator's two conditions, whose messages can have 4,096 characters each, plus a few other conditions. */
+/** This leaves room for the operator's two conditions, each with a message of up to 4,096 characters, and a few other conditions. */
 const MAX_STATUS_LENGTH = 16_384;
 
 /** A ClusterAuditReport. The status is only compared with the desired status, so it is kept verbatim unless it is oversized. */
 export interface ClusterAuditReport extends ObjectMeta {
   owners: readonly JsonObject[];
   status: JsonObject;
-  /** The rollout history, newest first. It is stored in an annotation, because the CRDs of earlier releases would prune a new field. */
+  /** The rollout history, newest first. It is stored in an annotation, because older CRD versions would prune a new status field. */
   changes: readonly RolloutEntry[];
-  /** The latest HelmRelease generation at which all nodes were confirmed to run the most recent revision in the history. */
+  /** The last HelmRelease generation at which all nodes were confirmed to be running the latest revision. */
   verified: HelmReleaseVersion | undefined;
 }
 

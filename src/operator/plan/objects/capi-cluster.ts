@@ -2,7 +2,7 @@ import { at, getShortString, getList, getNumber, getString } from '../../../api/
 import { ANNOTATION_CAPI_PAUSED, LABEL_FLUX_NAME, LABEL_FLUX_NAMESPACE } from '../../../api/names.ts';
 import { getLabel, omitUndefined, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
-/** A Cluster API Cluster. It is the preferred owner of the ConfigMap, because its control plane mounts the policy. */
+/** A Cluster API Cluster. It is the preferred owner of the ConfigMap, because the Cluster's control plane mounts the policy. */
 export interface CapiCluster extends ObjectMeta {
   apiVersion: string;
   createdMs?: number;
@@ -19,7 +19,7 @@ export interface CapiCluster extends ObjectMeta {
   apiServerLost?: { sinceMs?: number };
   /** True if the control plane has not been initialized yet. */
   isInitializing?: true;
-  /** `spec.paused` stops all controllers for the cluster. With the annotation, the control-plane provider keeps replacing nodes. */
+  /** `spec.paused` stops all controllers for the cluster. The pause annotation does not stop the provider from replacing nodes. */
   pausedBy?: 'spec' | 'annotation';
   /** True if the Cluster uses a ClusterClass and its current topology has not been applied to the control plane yet. */
   isTopologyPending?: true;
@@ -92,7 +92,7 @@ function readHealth(raw: unknown): Pick<CapiCluster, 'conditions' | 'reportsNode
     if (status === 'True' || status === 'False') conditions[type] = status === 'True';
   }
   const reportsNodes = NODE_CONDITIONS.every((type) => findCapiCondition(raw, type) !== undefined);
-  // Treat Unknown as an outage, because Cluster API reports it when the API server does not respond.
+  // Treat Unknown as an outage, because Cluster API sets this status when the API server does not respond.
   const lost =
     (conditions.ControlPlaneAvailable ? undefined : findCapiCondition(raw, 'ControlPlaneAvailable')) ??
     (conditions[REMOTE_PROBE] === false ? findCapiCondition(raw, REMOTE_PROBE) : undefined);

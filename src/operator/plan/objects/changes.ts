@@ -55,7 +55,7 @@ export function isFinished(state: Phase): boolean {
   return state === 'done' || state === 'applied';
 }
 
-/** Reports whether a rollout can still make progress without manual action. */
+/** Reports whether a rollout can still make progress without user intervention. */
 export function isInProgress(state: Phase): boolean {
   return state === 'rolling' || state === 'stuck';
 }

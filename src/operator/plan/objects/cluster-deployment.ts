@@ -37,7 +37,7 @@ export interface ClusterDeployment extends ObjectMeta {
   changeNow?: string;
   /** The ClusterAuditPolicyReady condition, which the operator owns. */
   condition?: Condition;
-  /** The condition's index and the length of `status.conditions`, which a JSON patch needs if the CRD declares the list as atomic. */
+  /** The index of the condition and the length of `status.conditions`. A JSON patch needs both if the list is atomic. */
   conditionIndex: number;
   conditionCount: number;
 }
@@ -77,7 +77,7 @@ export function readClusterDeployment(raw: unknown): ClusterDeployment {
   };
 }
 
-/** An invalid wave annotation maps to the last wave, so that a typo cannot move a production cluster to the front. */
+/** An invalid wave annotation selects the last wave, so that a typo cannot cause a production cluster to be updated first. */
 export const LAST_WAVE = 1_000_000;
 
 /** Parses a wave number. Negative values are allowed, as in Argo CD sync waves. */

@@ -46,7 +46,7 @@ export interface HelmReleaseVersion {
   generation: number;
 }
 
-/** The values of the `auditpolicy.dev/well` annotation. */
+/** The possible values of the `auditpolicy.dev/well` annotation. */
 export const HEALTH_VALUES = { healthy: 'true', unhealthy: 'false', new: 'new' } as const;
 
 /** The maximum number of unexpected keys that are cached for a ConfigMap. */
@@ -68,11 +68,11 @@ export interface PolicyConfigMap extends ObjectMeta {
   reverts?: RevertCount;
   /** The HelmRelease generation before the values were updated for this revision. */
   before?: HelmReleaseVersion;
-  /** The cluster's health before its last change, or `new` if the chart was not installed yet. Unset by older operator versions. */
+  /** The cluster's health before its last change, or `new` if the chart was not installed. Older operator versions do not set this. */
   stateBefore?: keyof typeof HEALTH_VALUES;
-  /** The cluster's rollout history, newest first. Version 0.1.0 recorded only the last rollout, and only once it was done. */
+  /** The cluster's rollout history, newest first. Version 0.1.0 only recorded the last completed rollout. */
   changes: readonly RolloutEntry[];
-  /** The hash that the provider has confirmed on all nodes. */
+  /** The hash of the revision that the provider has confirmed is running on all nodes. */
   verified?: string;
   /** The last Helm release before the values were updated. Unset if an older operator version made the update. */
   release?: ReleaseInfo;
@@ -86,7 +86,7 @@ export interface PolicyConfigMap extends ObjectMeta {
   extraKeys: readonly string[];
   extraBinaryKeys: readonly string[];
   immutable: boolean;
-  /** Any finalizers come from other controllers, because the operator never sets one. */
+  /** The operator never sets a finalizer, so any finalizers belong to other controllers. */
   hasFinalizers: boolean;
 }
 

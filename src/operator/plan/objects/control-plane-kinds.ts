@@ -7,7 +7,7 @@ export interface ControlPlaneKind {
   /**
    * - `machines`: the control plane runs on dedicated nodes, together with etcd.
    * - `hosted`: the control plane runs as pods, which can be replaced without touching etcd.
-   * - `managed`: a cloud provider configures the API servers, so no policy can be delivered.
+   * - `managed`: a cloud provider configures the API servers, so a policy cannot be delivered.
    */
   runs: 'machines' | 'hosted' | 'managed';
   /**
@@ -15,7 +15,7 @@ export interface ControlPlaneKind {
    * user's approval (ADR 14). Only k0s is known to fail in this way.
    */
   canLoseEtcd: boolean;
-  /** True if deleting a Machine without a Node leaves its etcd member behind. etcd then rejects new members until that one is removed. */
+  /** True if deleting a Machine without a Node leaves a stale etcd member behind. etcd rejects new members until it is removed. */
   leavesEtcdMember?: true;
   /** Describes where the audit policy is configured in this kind's spec. Unset for kinds that the operator does not read. */
   audit?: AuditLayout;
@@ -28,7 +28,7 @@ interface AuditLayout {
   flags: readonly string[];
   /** Reports whether a file or volume mount in the spec provides the given path. */
   files: (spec: unknown, path: string) => boolean;
-  /** Where to find out which policy the nodes are running (see nodes.ts). Unset if the provider does not expose this. */
+  /** How to determine which policy the nodes are running (see nodes.ts). Unset if the provider does not expose this information. */
   nodes?: 'conditions' | 'conditionsAndMachines' | 'machines' | 'statefulSet';
 }
 

@@ -30,7 +30,7 @@ export function readControlPlane(raw: unknown): ControlPlane {
   const layout = findControlPlaneKind(getString(raw, 'kind') ?? '')?.audit;
   const getFlag = (name: string) => layout && findFlag(at(spec, ...layout.flags), name);
   const flag = getFlag('audit-policy-file');
-  // RKE2 copies this Secret's policy to a fixed path and logs by default, so the hash has to be part of the Secret's name.
+  // RKE2 enables audit logging by default and copies the policy from this Secret to a fixed path, so the Secret name must contain the hash.
   // https://github.com/rancher/cluster-api-provider-rke2/blob/c8a3286ad22366f17faaab9c8fefb7eb80c52221/pkg/rke2/config.go#L186-L203
   const secret =
     flag === undefined ? getString(spec, 'serverConfig', 'auditPolicySecret', 'name') : undefined;
@@ -64,7 +64,7 @@ function isWithoutKubelet(spec: unknown): boolean {
 
 const BACKEND_FLAGS = ['audit-log-path', 'audit-webhook-config-file'];
 
-/** Finds a flag in a map, a list of `{name, value}` or a list of `--flag=value`, depending on the provider. The last occurrence wins. */
+/** Finds the last occurrence of a flag. Providers store flags as a map, a list of `{name, value}` or a list of `--flag=value`. */
 function findFlag(flags: unknown, name: string): string | undefined {
   if (isObject(flags)) return getString(flags, name);
   const values = (Array.isArray(flags) ? flags : []).flatMap((entry: unknown) => {

@@ -27,7 +27,7 @@ export interface ReleaseInfo {
   version: number;
   /** The digest of the release's values. */
   digest: string;
-  /** Set in a rollout record if the HelmRelease was already failing before the operator updated the values. */
+  /** True if the HelmRelease was already failing before the operator updated the values. Only set in the stored rollout state. */
   wasFailing?: true;
 }
 
@@ -41,7 +41,7 @@ export interface HelmRelease extends ObjectMeta {
   /** Describes where the release is installed, if that is another cluster or namespace. */
   remoteTarget?: string;
   policyRef?: PolicyRef;
-  /** The subset of `.spec.values` and `.spec.values.audit` that is empty, in managedFields notation. */
+  /** Lists which of `.spec.values` and `.spec.values.audit` are empty, in managedFields notation. */
   emptyContainers: readonly string[];
   policyRefOwners: readonly PolicyRefOwner[];
   valuesWriter?: string;
@@ -52,7 +52,7 @@ export interface HelmRelease extends ObjectMeta {
   failure?: string;
   /** True if Flux will retry the failed attempt automatically. */
   isRetried?: true;
-  /** Flux's explanation of why it has not attempted this generation yet, such as a dependency or source that is not ready. */
+  /** Why Flux has not tried to release this generation yet, for example because a dependency or source is not ready. */
   waitsFor?: string;
   /** True if Helm exceeded `spec.timeout` while waiting for the release's resources. */
   isTimeout?: true;
@@ -62,15 +62,15 @@ export interface HelmRelease extends ObjectMeta {
   lastReset?: string;
   /** True if an attempt with the current values has failed, even if another attempt is now in progress. */
   hasFailedBefore?: true;
-  /** The last generation that Flux attempted, or 0. */
+  /** The last generation that Flux tried to release, or 0. */
   attemptedGeneration: number;
-  /** True if the release history is not empty. A restore from backup clears the history even though the cluster is running. */
+  /** True if the release history is not empty. Restoring from a backup clears the history even though the cluster is still running. */
   installed: boolean;
-  /** The latest Helm release, even if it failed. `isAttempt` is true if it has the values that Flux last attempted. */
+  /** The latest Helm release, even if it failed. `isAttempt` is true if its values match those of Flux's last attempt. */
   newest?: ReleaseInfo & { isAttempt: boolean };
   /** The latest successful release. Its timestamp is for display only. */
   deployed?: ReleaseInfo & { timeMs?: number };
-  /** The chart that Flux last attempted (`<chart>@<version>`), and the error from validating the `audit` values against its schema. */
+  /** The chart that Flux last tried to apply (`<chart>@<version>`), and its schema validation error for the `audit` values. */
   schemaError?: { chart: string; message: string };
   chartVersion?: string;
 }
@@ -261,7 +261,7 @@ function readFailure(raw: unknown, generation: number): string | undefined {
   return failed === undefined ? undefined : quoteCondition(getString(failed, 'reason') ?? '', failed);
 }
 
-/** Returns the reason why Flux has not attempted this generation yet. */
+/** Explains why Flux has not tried to release this generation yet. */
 function readPendingReason(raw: unknown, generation: number): string | undefined {
   const ready = findCondition(raw, 'Ready');
   const isTried = getNumber(raw, 'status', 'lastAttemptedGeneration') === generation;

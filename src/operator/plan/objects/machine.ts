@@ -8,7 +8,7 @@ export interface Machine {
   createdMs: number;
   isDeleting: boolean;
   hasNode: boolean;
-  /** True until the infrastructure provider has provisioned a host, which means that the Machine has not booted yet. */
+  /** True if the infrastructure provider has not provisioned a host yet, so the Machine cannot have booted. */
   isProvisioning: boolean;
   /** Undefined until a controller has written the status. */
   isReady: boolean | undefined;
@@ -60,7 +60,7 @@ export function readMachine(raw: unknown): Machine {
   };
 }
 
-/** Replaces double quotes in the provider's message, because the operator's messages only use them for names and commands. */
+/** Replaces the double quotes in the provider's message, because the operator reserves them for names and commands. */
 function quoteError(condition: unknown): string | undefined {
   if (!getString(condition, 'message')) return undefined;
   return quoteCondition(getShortString(condition, 'reason') ?? '', condition).replaceAll('"', "'");

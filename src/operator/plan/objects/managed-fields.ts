@@ -6,7 +6,7 @@ export interface PolicyRefOwner {
   manager: string;
   /** True if the manager uses server-side apply and will therefore write the fields again, unlike a one-off update. */
   applies: boolean;
-  /** The keys that the manager owns. A manager that owns the whole map owns all three. */
+  /** The keys that this manager owns. If it owns the whole map, all three keys are listed. */
   keys: readonly string[];
   /** The time of the manager's last write, in epoch milliseconds. */
   timeMs: number;

@@ -17,7 +17,7 @@ export type NodeReport = NodeSummary | 'silent' | 'unknown';
 export interface NodeSummary {
   /** True if the desired number of nodes are ready and none are being replaced. */
   isSteady: boolean;
-  /** True if a node runs a different policy. If Machines do not expose their policy, true if any spec is outdated or not yet observed. */
+  /** True if a node runs a different policy. If the Machines do not expose their policy, any outdated or unobserved spec counts. */
   hasOutdated: boolean;
   /** The number of ready nodes that have the current spec. */
   updated: number;
@@ -39,7 +39,7 @@ export interface PendingNode {
   /** True for a leftover node that is still waiting for a host, and therefore has not failed. */
   hasNoHost?: true;
   error?: string;
-  /** Set if the StatefulSet's replica counts do not identify a single pod. The pending pod is then between `name` and `lastName`. */
+  /** Set if the StatefulSet's replica counts do not identify a single pod. The pending pod is one of `name` through `lastName`. */
   lastName?: string;
   createdMs?: number;
 }
@@ -70,7 +70,7 @@ export function readNodeConditions(raw: unknown, machines: readonly Machine[] = 
     isSteady: [available, ready, upToDate].every(isTrue) && !isTrue(rollingOut),
     hasOutdated: !isCurrent || getString(upToDate, 'status') === 'False',
     updated: isCurrent ? countUpdatedNodes(counts) : 0,
-    // Without the list of Machines, there is no way to tell whether an unready node is a new one.
+    // Without the list of Machines, there is no way to tell whether an unready node is old or new.
     ...(machines.length === 0
       ? { newNodes: counts.upToDate === 0 ? 'none' : isTrue(ready) ? 'ready' : 'unready' }
       : summarizeMachines(machines, isCurrent)),
@@ -148,7 +148,7 @@ function summarizeMachines(
   machines: readonly Machine[],
   isCurrent: boolean,
 ): Pick<NodeSummary, 'newNodes' | 'waitsFor'> {
-  // A Machine that is deleted before it gets a Node may have failed. A MachineHealthCheck may be replacing it, for example.
+  // A Machine that is deleted before it has a Node may have failed, for example if a MachineHealthCheck is replacing it.
   const booted = machines.filter(({ isProvisioning, isUpToDate }) => isUpToDate && !isProvisioning);
   const hasStarted = ({ hasNode, isDeleting, isReady }: Machine) =>
     isReady === true || (isDeleting && hasNode);
@@ -160,7 +160,7 @@ function summarizeMachines(
 
 function findPendingMachine(machines: readonly Machine[], isCurrent: boolean): PendingNode | undefined {
   const unready = machines.filter(({ isDeleting, isReady }) => !isReady && !isDeleting);
-  // Suggest a deletion only if a working Machine remains and the provider will create the replacement from the current spec.
+  // Only suggest deleting the Machine if a healthy one remains and the provider will create the replacement from the current spec.
   const canDelete = isCurrent && machines.some(({ isDeleting, isReady }) => isReady && !isDeleting);
   const leftover = unready.find(({ hasNode, isUpToDate }) => canDelete && !hasNode && !isUpToDate);
   const machine =
@@ -212,7 +212,7 @@ export function readStatefulSetNodes({ policyFile }: ControlPlane, raw: unknown)
   };
 }
 
-/** Reports whether the pod spec mounts the policy file or, if no policy is set, does not mount any of the operator's ConfigMaps. */
+/** Reports whether the pod spec mounts the policy file. If no policy is set, checks that none of the operator's ConfigMaps is mounted. */
 function mountsPolicy(pod: unknown, policyFile: string | undefined): boolean {
   const volumes = getList(pod, 'volumes');
   if (policyFile === undefined)
@@ -228,7 +228,7 @@ function mountsPolicy(pod: unknown, policyFile: string | undefined): boolean {
 }
 
 /**
- * Infers which pod a StatefulSet is waiting for from its replica counts, so that the operator needs no permission to read pods. The
+ * Infers the pod that a StatefulSet is waiting for from the replica counts, so that the operator does not need permission to read pods. The
  * controller creates pods from the lowest ordinal, replaces them from the highest, and stops at the first unready pod.
  * https://github.com/kubernetes/kubernetes/blob/9891f82d816be0f7ee3ff1eb080089737ad596c9/pkg/controller/statefulset/stateful_set_control.go
  */

@@ -9,12 +9,12 @@ export interface StoredRevision extends ObjectMeta {
   createdMs: number;
   /** Set if the revision has broken a cluster, which stops it from being delivered to other clusters. */
   halt?: Halt;
-  /** When the last halt was lifted, in epoch milliseconds. Halts in other namespaces that had begun by then are lifted too. */
+  /** When the last halt was lifted, in epoch milliseconds. Lifting it also lifts any earlier halts in other namespaces. */
   haltEndedMs?: number;
   canary?: Canary;
 }
 
-/** Records the first cluster that a revision broke. */
+/** Identifies the first cluster on which a revision caused a failure, which halts the revision's rollout. */
 export interface Halt {
   namespace: string;
   /** The name of the ClusterDeployment, or `OTHER_NAMESPACE`. */
@@ -24,9 +24,9 @@ export interface Halt {
   sinceMs?: number;
 }
 
-/** A placeholder cluster name for a halt copied from another namespace. It is not a valid name, and older operators print it as is. */
+/** The placeholder cluster name in a halt copied from another namespace. It cannot be a real name. Older operators print it as is. */
 export const OTHER_NAMESPACE = 'in another namespace';
-/** Describes a cluster from another namespace in messages, without revealing its name. */
+/** The text that messages use in place of the name of a cluster in another namespace. */
 export const HIDDEN_CLUSTER = `a cluster ${OTHER_NAMESPACE}`;
 
 /** The first cluster to receive a revision. The uid distinguishes it from a recreated cluster with the same key. */
@@ -39,7 +39,7 @@ export interface Canary {
   kind?: string;
 }
 
-/** End times after this date are ignored. A new halt must begin after the previous one ended, which would then be impossible. */
+/** End times after this date are ignored. They would prevent any new halt, which must begin after the previous one ended. */
 const MAX_END_MS = Date.UTC(9000, 0);
 
 export function readStoredRevision(raw: unknown): StoredRevision {

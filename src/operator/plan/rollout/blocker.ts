@@ -17,7 +17,7 @@ export function describeOutage({ capiCluster, controlPlane }: Assessment): strin
     : `API server has not answered since ${formatTime(lost.sinceMs)}`;
 }
 
-/** Describes what blocks an unfinished rollout. Short waits are not reported, because each new message costs a status write. */
+/** Describes what is blocking an unfinished rollout. Short waits are omitted, because every new message requires a status update. */
 export function describeBlocker(cluster: Assessment): string | undefined {
   const { capiCluster, controlPlane, elapsed, helmRelease, rollout, settings } = cluster;
   const { nodes, phase, spec } = rollout;
@@ -117,7 +117,7 @@ export function describePendingNode(
     return cluster.controlPlaneStatus?.missingPermission && controlPlane.readProblem;
   const { createdMs = elapsed?.waitingSinceMs, error, kind, lastName, name, state } = waitsFor;
   const node = lastName === undefined ? `${kind} "${name}"` : `one of the pods "${name}" to "${lastName}"`;
-  // The replica counts do not identify the pod. Deleting an unready pod is harmless, so the user is asked to find it.
+  // The replica counts do not show which pod is unready, so ask the user to find it. Deleting an unready pod is harmless.
   if (lastName !== undefined && state !== 'old')
     return `The provider waits for ${node}. Find it with "kubectl get pods -n ${deployment.namespace}", and delete it if it does not become ready.`;
   if (!isSpecGood || state !== 'leftover' || controlPlane.pausedObject !== undefined)

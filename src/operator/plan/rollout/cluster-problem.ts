@@ -4,7 +4,7 @@ import type { RolloutRecord } from '../state/record.ts';
 
 /**
  * Reports whether an unhealthy control plane has a problem that is unrelated to the revision being rolled out. A revision can only cause
- * harm on a node that has booted with it: either that node fails to start, or the API server goes down.
+ * harm after a node has booted with it. Either that node then fails to start, or the API server goes down.
  */
 export function hasUnrelatedProblem(
   facts: ClusterFacts,

@@ -7,7 +7,7 @@ import {
 import type { HelmRelease } from '../objects/helm-release.ts';
 import type { ObjectMeta } from '../objects/object-meta.ts';
 
-/** The commands suggested in condition messages. Each is wrapped in double quotes to set it off from the surrounding sentence. */
+/** This module builds the commands that condition messages suggest. Double quotes set each command off from the surrounding text. */
 
 export function formatChangeNowCommand({ name, namespace }: ObjectMeta, hash: string): string {
   return `"kubectl annotate --overwrite clusterdeployment -n ${namespace} ${name} ${ANNOTATION_CHANGE_NOW}=${hash}"`;

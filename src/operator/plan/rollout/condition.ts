@@ -90,8 +90,8 @@ function toRollingOut(...parts: (string | undefined)[]): RolloutCondition {
 export const REMOVAL_IN_PROGRESS = 'The removal of the policy has not reached all control-plane nodes yet.';
 
 /**
- * Describes a rollout that an older operator recorded as finished but that the provider has not confirmed. The rollout is not reopened,
- * because a node may since have failed for an unrelated reason, and that must not halt the revision.
+ * Describes a rollout that an older operator marked as finished but that the provider has not confirmed. The rollout is not reopened,
+ * because a node that has since failed for an unrelated reason would then halt the revision.
  */
 function describeUnconfirmed(cluster: Assessment): RolloutCondition | undefined {
   const { controlPlane, record } = cluster;
@@ -135,10 +135,10 @@ function suggestRecovery(cluster: Assessment): (string | undefined)[] {
     return [describePendingNode(cluster), fix, describeSuspension(cluster)];
   if (helmRelease?.failure === undefined) return [describePendingNode(cluster), fix];
   const { isRetried, isTimeout, name } = helmRelease;
-  // The error appears and disappears with each Flux retry, so quoting it would cost a status write per attempt.
+  // Do not quote the error. It comes and goes with each Flux retry, which would cause a status update per attempt.
   const quote = isRetried && flux !== 'rolledBack' ? undefined : `Flux says: ${helmRelease.failure}.`;
   const details = [quote, flux === 'rolledBack' ? undefined : describePendingNode(cluster)];
-  // Only the cluster that the revision broke is allowed to retry it.
+  // A halted revision may only be retried on the cluster where it caused the failure.
   const { halt } = fleet?.recorded ?? {};
   if (halt !== undefined && `${halt.namespace}/${halt.cluster}` !== deployment.key) return [...details, fix];
   if (isTimeout && flux === 'rolledBack')
@@ -156,8 +156,8 @@ function suggestRecovery(cluster: Assessment): (string | undefined)[] {
 }
 
 /**
- * Reports whether a rollback should be blamed on the HelmRelease, because the revision works on other clusters or the HelmRelease was
- * already failing. An earlier failure does not explain a timeout, which means Helm applied the revision and its nodes never started.
+ * Reports whether a rollback is unrelated to the revision, because the revision works on other clusters or the HelmRelease was already
+ * failing. An earlier failure does not explain a timeout, which means that Helm applied the revision but the new nodes never started.
  */
 export function isUnrelatedRollback({ configMap, fleet, helmRelease }: Assessment): boolean {
   return !isSuspect(fleet?.recorded) || (configMap?.release?.wasFailing === true && !helmRelease?.isTimeout);

@@ -6,7 +6,7 @@ import { readStoredEntries, readRolloutRecord } from '../state/record.ts';
 import type { ElapsedTimes, Observed, PlanSettings } from '../types.ts';
 import { isReplacing, deriveSignals } from './signals.ts';
 
-/** The start times of a rollout's timers on a monotonic clock. They are held in memory and do not survive a restart. */
+/** The monotonic start times of a rollout's timers. They are held in memory and do not survive a restart. */
 export interface Timers {
   /** Identifies the rollout that is being timed, by HelmRelease uid, generation and policy hash. */
   subject: string;
@@ -49,7 +49,7 @@ export function advanceTimers(
   const step = !isApplied ? STEPS.written : isReplacing(signals) ? STEPS.begun : STEPS.applied;
   const { updated = countUpdatedNodes(capiCluster?.nodes ?? {}), waitsFor } = controlPlane.nodes ?? {};
   const isSameNode = last?.waitsFor?.name === waitsFor?.name;
-  // The end of an outage does not trigger a reconcile, so this observation may come much later.
+  // The end of an outage does not trigger a reconcile, so the outage may have ended long before now.
   const outageEndMs = monotonicMs - Math.max(0, now - (unreachableUntil ?? now));
   const updatedNodes = Math.max(same?.updatedNodes ?? 0, step === STEPS.begun ? updated : 0);
   const startedMs =
@@ -58,12 +58,12 @@ export function advanceTimers(
       : monotonicMs;
   const isObstructed = nodes === 'obstructed';
   const isSameBlocker = isObstructed && updatedNodes === last?.updatedNodes;
-  // Once an unrelated problem clears, the deadline is extended by the time that the problem cost.
+  // When an unrelated problem clears, extend the deadline by the time that was lost.
   const lostMs = isSameBlocker ? 0 : monotonicMs - Math.max(last?.obstructedMs ?? monotonicMs, startedMs);
   return {
     subject,
     unreachableUntil,
-    // A rollout blocked by a node from an earlier revision has not started yet. A stuck or failed rollout restarts with the next node.
+    // A rollout has not started while a node from an earlier revision blocks it. Stuck or failed rollouts restart with the next node.
     step: nodes === 'blocked' || record.state !== 'rolling' ? step : Math.max(step, last?.step ?? step),
     startedMs: startedMs + lostMs,
     obstructedMs: isObstructed ? ((isSameBlocker ? last.obstructedMs : undefined) ?? monotonicMs) : undefined,
@@ -89,8 +89,8 @@ export function measureElapsed(timers: Timers, monotonicMs: number): ElapsedTime
 }
 
 /**
- * Estimates the durations for a CLI command, which only observes a cluster once. The age of the rollout comes from the record. Without a
- * record, the rollout is treated as old enough to report its blocker, but never as past its deadline.
+ * Estimates the elapsed times for a CLI command, which only observes a cluster once. The rollout's age comes from the stored history.
+ * Without a history, the rollout is treated as old enough to report what is blocking it, but never as past its deadline.
  */
 export function estimateElapsed(observed: Observed): ElapsedTimes {
   const { capiCluster, now } = observed;

@@ -7,7 +7,7 @@ import type { RolloutRecord } from '../state/record.ts';
 import { getPropagation } from '../status/policy-status.ts';
 import type { Observed } from '../types.ts';
 
-/** The state of an installed cluster that affects when other clusters can start their rollouts (ADR 7). */
+/** The parts of an installed cluster's state that affect when other clusters can start their rollouts (ADR 7). */
 export interface FleetMember {
   key: string;
   /** The uid of the cluster's HelmRelease. */
@@ -19,17 +19,17 @@ export interface FleetMember {
   visibility: Visibility;
   /** The hash that the cluster should run. Undefined while its policy is missing or invalid. */
   desired: string | undefined;
-  /** True if the cluster does not have the desired revision yet, but will receive it without manual action. */
+  /** True if the cluster does not have the desired revision yet, but will receive it automatically. */
   isWaiting: boolean;
-  /** The hash in the cluster's rollout record. */
+  /** The hash of the cluster's most recent rollout. */
   recorded: string;
-  /** `stuck` is only used if the revision could still break this cluster before other clusters find out. */
+  /** A stuck rollout is only reported as `stuck` if the revision could still break this cluster without the other clusters noticing. */
   phase: 'rolling' | 'stuck' | 'failed' | 'ended';
   /** True if the cluster counts towards `--max-concurrent-changes`. */
   takesSlot: boolean;
-  /** Maps each revision that the cluster has finished rolling out to how much of that rollout could be observed. */
+  /** The revisions that the cluster has finished rolling out, each with the level of observability that its rollout had. */
   finished: ReadonlyMap<string, Visibility>;
-  /** Later waves wait until this time (epoch milliseconds), because the cluster is busy or its soak time has not elapsed. */
+  /** Later waves must wait until this time (epoch milliseconds), because this cluster is busy or still in its soak time. */
   holdsUntilMs: number | undefined;
   /** The hash that is currently being written to the values. */
   starting?: string;
@@ -38,7 +38,7 @@ export interface FleetMember {
 export interface LastPlan {
   desired: string | undefined;
   waitsFor: ReasonDoc['waitsFor'];
-  /** The time at which the cluster was first planned for this revision plus the rollout deadline, in epoch milliseconds. */
+  /** When the cluster was first reconciled with this revision, plus the rollout deadline, in epoch milliseconds. */
   deadlineMs?: number;
 }
 
@@ -47,7 +47,7 @@ export function getDesiredHash(observed: Pick<Observed, 'deployment' | 'policy'>
   return observed.deployment.auditPolicy === undefined ? NO_POLICY : getAcceptedPolicy(observed)?.hash;
 }
 
-/** Summarizes a cluster for fleet-wide decisions. The cluster counts as queued until it has a plan for its desired revision. */
+/** Summarizes a cluster for fleet-wide decisions. A cluster is treated as queued until it is reconciled with its desired revision. */
 export function toFleetMember(observed: Observed, lastPlan?: LastPlan): FleetMember | undefined {
   const facts = deriveFacts(observed);
   const { controlPlane, deployment, helmRelease, record } = facts;
@@ -59,7 +59,7 @@ export function toFleetMember(observed: Observed, lastPlan?: LastPlan): FleetMem
   const state = record === undefined || !canRecordResult(facts, record) ? 'applied' : record.state;
   const isRolling = state === 'rolling' && stateBefore !== 'new' && helmRelease.schemaError === undefined;
   const isStuck = state === 'stuck' && stateBefore === 'healthy' && !hasWorkingNode(facts, hash);
-  // Once Flux has exhausted its retries, it does not try again on its own.
+  // Flux stops trying once it has exhausted its retries.
   const hasGivenUp = helmRelease.failure !== undefined && !helmRelease.isRetried;
   const waitsFor = lastPlan !== undefined && lastPlan.desired === desired ? lastPlan.waitsFor : 'turn';
   const isDesired = desired === facts.valuesHash;
@@ -80,7 +80,7 @@ export function toFleetMember(observed: Observed, lastPlan?: LastPlan): FleetMem
         : state === 'failed'
           ? state
           : 'ended',
-    // A cluster that was already broken does not take a slot, because it would block the fix for other clusters.
+    // A cluster that was already broken does not take a rollout slot, or it would keep the fix from reaching other clusters.
     takesSlot:
       (isRolling && (stateBefore === 'healthy' || hasSuperseded(record))) || (isStuck && !hasGivenUp),
     finished: listFinished(record, visibility),
@@ -88,13 +88,13 @@ export function toFleetMember(observed: Observed, lastPlan?: LastPlan): FleetMem
   };
 }
 
-/** Reports whether at least one node has started with the revision and none has failed, so the revision cannot break this cluster. */
+/** Reports whether the revision is safe for this cluster, meaning that at least one node has started with it and none has failed. */
 function hasWorkingNode({ controlPlane }: ClusterFacts, hash: string): boolean {
   if (controlPlane.isApiServerLost || controlPlane.nodes?.newNodes !== 'ready') return false;
   return checkPolicyMounted(controlPlane, hash) === 'reads';
 }
 
-/** Reports whether the recorded revision replaced a revision that was still rolling out. */
+/** Reports whether the latest rollout replaced one that was still in progress. */
 export function hasSuperseded(record: RolloutRecord | undefined): boolean {
   return record?.earlier[0]?.state === 'rolling';
 }
@@ -105,7 +105,7 @@ function isBeingRestored({ configMap, deployment, helmRelease, policy }: Cluster
   return configMap === undefined && isWritable && helmRelease !== undefined && appliesPolicyRef(helmRelease);
 }
 
-/** The end of a rollout is recorded on the ConfigMap. If the ConfigMap cannot be restored, other clusters would wait forever. */
+/** The rollout result is stored on the ConfigMap. If the ConfigMap cannot be restored, other clusters would wait for it forever. */
 function canRecordResult(facts: ClusterFacts, { hash }: RolloutRecord): boolean {
   const { configMap, storedRevisions } = facts;
   if (configMap !== undefined) return facts.ownership === 'ours';
@@ -142,7 +142,7 @@ export function findSoakEnd({ now, policy, record }: ClusterFacts): number | und
   return now < untilMs ? untilMs : undefined;
 }
 
-/** Later waves wait for a busy cluster so that the canary is not picked from them. A deadline keeps the fleet from stalling. */
+/** Later waves wait for a busy cluster, so that the canary comes from the earliest wave. A deadline keeps the fleet from stalling. */
 function findBusyDeadline(
   { now }: ClusterFacts,
   waitsFor: LastPlan['waitsFor'],

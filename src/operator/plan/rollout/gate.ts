@@ -30,10 +30,10 @@ export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSett
     usesCanary(settings) && desired !== NO_POLICY && !getStateByKind(summary, kind).isPromoted;
   const activeCanary = needsCanary ? findActiveCanary(own, summary) : undefined;
   const isCanary = canaries.some((canary) => isSameCluster(canary, own));
-  // Replacing a deleted canary needs manual action, so clusters in every wave report the problem.
+  // A user has to replace a deleted canary, so clusters in every wave report the problem.
   if (needsCanary && activeCanary === undefined && !isCanary && hasLostCanary(own, summary, fleet))
     return 'lostCanary';
-  // All other clusters wait for the canary and for clusters that need a fix, so blocking those would cause a deadlock.
+  // Never block the canary or a cluster that needs a fix. All other clusters wait for them, so the rollout would deadlock.
   const goesFirst = isCanary || needsFix(own, fleet);
   if (!goesFirst && lowestWave < wave) return 'wave';
   if (!needsCanary || activeCanary !== undefined || goesFirst) return activeCanary;
@@ -45,7 +45,7 @@ export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSett
   return hasBetterCanary ? 'canary' : undefined;
 }
 
-/** Checks if another cluster is testing the revision. After the first success, a stuck canary only delays clusters of its own kind. */
+/** Checks whether another cluster is the canary. Once any rollout succeeds, a stuck canary only blocks its own control-plane kind. */
 function findActiveCanary(own: FleetMember, summary: RevisionSummary): 'canary' | 'stuckCanary' | undefined {
   let found: 'stuckCanary' | undefined;
   for (const [kind, members] of summary.inProgress) {
@@ -59,17 +59,17 @@ function findActiveCanary(own: FleetMember, summary: RevisionSummary): 'canary' 
   return found;
 }
 
-/** Reports whether a canary was deleted while its result is still needed. */
+/** Reports whether the canary cluster was deleted before the revision was proven to work. */
 function hasLostCanary(own: FleetMember, summary: RevisionSummary, fleet: FleetIndex): boolean {
   const { bestFinished, canaries, isPromoted, pendingKinds, provenKinds } = summary;
-  // A cluster that was busy until now is not counted as pending, so also check whether it is more observable than the finished ones.
+  // The pending counts omit a cluster that was busy until now. Check if it has better observability than the finished clusters.
   const isUnproven = !isPromoted || bestFinished < own.visibility;
   const isNeeded = ({ kind }: Canary) =>
     isUnproven || (kind !== undefined && pendingKinds.has(kind) && !provenKinds.has(kind));
   return canaries.some((canary) => isNeeded(canary) && !isSameCluster(canary, fleet.getMember(canary.key)));
 }
 
-/** Reports whether the cluster has failed with, or is still rolling out, a possibly bad revision. If so, it gets the next edit first. */
+/** Reports whether the cluster's failed or ongoing rollout uses a possibly bad revision. Such a cluster receives the next edit first. */
 function needsFix({ kind, namespace, phase, recorded }: FleetMember, fleet: FleetIndex): boolean {
   if ((phase !== 'failed' && phase !== 'rolling') || recorded === NO_POLICY) return false;
   const state = getStateByKind(fleet.summary(namespace, recorded), kind);

@@ -9,7 +9,7 @@ import { describeFailureCause, isUnrelatedRollback } from './condition.ts';
 import { hasSuperseded } from './fleet.ts';
 import { usesCanary } from './gate.ts';
 
-/** The rollout record stores times in whole seconds. */
+/** The rollout history stores times in whole seconds. */
 const SECOND_MS = 1000;
 
 /**
@@ -44,7 +44,7 @@ function planOwnHaltWrite(
   const { halt, haltEndedMs = -Infinity } = state;
   if (ownership !== 'ours') return undefined;
   if (halt === undefined && isRevisionAtFault(cluster, record, state)) {
-    // A clock that has jumped backwards must not make the new halt appear to have ended already.
+    // If the clock has jumped backwards, make sure that the new halt does not appear to have ended already.
     const sinceMs = Math.max(now, haltEndedMs + 1);
     const broken = { namespace: deployment.namespace, cluster: deployment.name };
     return { type: 'MarkBroken', sha256, halt: { ...broken, error: describeFailureCause(cluster), sinceMs } };
@@ -72,7 +72,7 @@ function isRevisionAtFault(
   if (isPromoted && before !== undefined && release === undefined) return false;
   if (nodes === 'down') return true;
   if (flux === 'rolledBack') return !isUnrelatedRollback(cluster);
-  // A recorded failure is enough to blame an unproven revision, unless Flux is just retrying after a rollback.
+  // For a revision that has not passed its canary, any recorded failure is blamed on it, unless Flux is retrying after a rollback.
   return nodes === 'changing' || (!isPromoted && nodes !== 'obstructed' && !release?.wasFailing);
 }
 
@@ -89,8 +89,8 @@ function findHaltEnd(
   // This only ends the current halt. Another cluster that is still broken will start a new halt.
   if (isBrokenBy(cluster, halt))
     return isVerified || phase === 'applied' || phase === 'notConsumed' ? sinceMs : undefined;
-  // The change-now annotation is never removed, so only a rollout that succeeds during the halt counts. Without Cluster API, the end time
-  // is not stored, so the time of the write is used.
+  // The change-now annotation is never removed, so ignore rollouts that succeeded before the halt. Without Cluster API, the time at which
+  // the rollout ended is not stored, so the time of the values update is used instead.
   const storedMs = cluster.configMap?.changes[0]?.sinceMs ?? 0;
   const hasSucceeded =
     phase === 'applied'
@@ -99,7 +99,7 @@ function findHaltEnd(
   return hasSucceeded && isForced(cluster, record) ? Math.max(cluster.now, sinceMs) : undefined;
 }
 
-/** Adds the missing time to a halt from version 0.1.0, and removes a halt that has ended in another namespace. */
+/** Adds the missing timestamp to a halt written by version 0.1.0, and removes a halt that was lifted in another namespace. */
 function planHaltCleanup(cluster: Assessment, sha256: string, state: RevisionState): Action | undefined {
   const { halt } = findAnnotatedRevision(cluster, sha256) ?? {};
   if (halt === undefined) return undefined;
@@ -109,7 +109,7 @@ function planHaltCleanup(cluster: Assessment, sha256: string, state: RevisionSta
   return halt.sinceMs <= haltEndedMs ? { type: 'MarkBroken', sha256, endedMs: haltEndedMs } : undefined;
 }
 
-/** Copies a halt from another namespace, so that it survives a downgrade or the deletion of that namespace. Its message is not copied. */
+/** Copies a halt from another namespace, without its message. The copy survives a downgrade or the deletion of that namespace. */
 function planHaltCopy(cluster: Assessment, halt: Halt | undefined): Action | undefined {
   const { deployment, desired } = cluster;
   if (desired === undefined || halt?.sinceMs === undefined || deployment.paused || deployment.dryRun)
@@ -125,7 +125,7 @@ function planHaltCopy(cluster: Assessment, halt: Halt | undefined): Action | und
   return { type: 'MarkBroken', sha256, yaml, halt: copy };
 }
 
-/** Records the cluster as the canary before its values are written. The annotation survives the deletion of the cluster. */
+/** Marks the cluster as the canary before its Helm values are updated. The annotation remains even if the cluster is deleted. */
 export function claimCanary(cluster: Assessment, sha256: string): Action[] {
   const { controlPlane, deployment, fleet, helmRelease, settings } = cluster;
   const hash = sha256.slice(0, 8);

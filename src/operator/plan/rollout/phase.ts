@@ -42,7 +42,7 @@ function choosePhase(input: PhaseInput): Phase {
   return phase === 'recorded' ? input.record.state : phase;
 }
 
-/** The provider's confirmation is sufficient, even if Flux is still waiting or has given up. */
+/** The provider's confirmation is sufficient, even if Flux is still waiting or has stopped retrying. */
 function allNodesRunRevision({ flux, nodes, spec }: RolloutSignals): boolean {
   return spec === 'revision' && nodes === 'updated' && flux !== 'rolledBack';
 }
@@ -70,7 +70,7 @@ function finishedRolloutStillHolds({
   return controlPlane.nodes?.hasOutdated !== true && !(spec === 'other' && flux === 'open');
 }
 
-/** An installation can fail for many reasons and take longer than a rollout, so its failure is not blamed on the revision. */
+/** An installation can fail for many reasons and can take longer than a rollout, so the revision is not blamed for the failure. */
 function installationIsFailing(input: PhaseInput): boolean {
   return input.record.stateBefore === 'new' && rolloutHasFailed(input);
 }
@@ -88,7 +88,7 @@ function onlyFluxCanConfirm({ facts, flux, nodes, record }: PhaseInput): boolean
   if (nodes !== 'unknown' || flux !== 'settled') return false;
   const { configMap, controlPlane, helmRelease } = facts;
   if (record.state !== 'failed' || controlPlane.isObservable || configMap?.release === undefined) return true;
-  // If the Cluster was deleted after the failure, a successful first attempt by Flux predates the failure and does not count.
+  // The Cluster may have been deleted after the failure. Ignore Flux's first attempt, because its success predates the failure.
   return (helmRelease?.deployed?.version ?? 0) > configMap.release.version + 1;
 }
 
@@ -97,7 +97,7 @@ function failedRolloutIsNotRetried(input: PhaseInput): boolean {
   return input.record.state === 'failed' && !isFluxRetrying(input);
 }
 
-/** Reports whether Flux has reapplied the revision after a rollback that did not halt it. If so, the deadline starts over. */
+/** Reports whether Flux has reapplied a revision that was rolled back but not halted. If so, the deadline restarts. */
 function isFluxRetrying(input: PhaseInput): boolean {
   const { configMap, fleet, helmRelease } = input.facts;
   // The failed attempt and its rollback each create one Helm release.
@@ -120,12 +120,12 @@ function deadlineHasPassed({ isPastDeadline }: PhaseInput): boolean {
 /** The current state of a cluster's latest rollout. */
 export interface Rollout extends RolloutSignals {
   phase: Phase;
-  /** The entries that the record should now contain, newest first. */
+  /** The updated rollout history, newest first. */
   changes: readonly RolloutEntry[];
   isVerified: boolean;
-  /** True if the stored record differs from `changes` or `isVerified` and has to be rewritten. */
+  /** True if the stored rollout state differs from `changes` or `isVerified` and has to be updated. */
   isRecordOutdated: boolean;
-  /** True if the record cannot be checked yet, because the control plane is unreadable or has not had time to react. */
+  /** True if the stored rollout state cannot be verified yet, because the control plane is unreadable or has not had time to react. */
   isInconclusive: boolean;
   /** The total time allowed for the nodes to start. */
   deadlineMs: number;
@@ -154,7 +154,7 @@ export function evaluateRollout(facts: ClusterFacts, settings: PlanSettings): Ro
   const { obstructedMs = 0, rolloutMs = 0, updatedNodes = 0 } = elapsed ?? {};
   const deadlineMs =
     settings.rollDeadlineMs * (1 + Math.max(0, Math.min(updatedNodes, (controlPlane.size ?? 1) - 1)));
-  // An unrelated problem has its own deadline, so that it does not use up the time allowed for the nodes to start.
+  // Use a separate deadline for an unrelated problem, so that the nodes still have their full time to start.
   const timeLeftMs = nodes === 'obstructed' ? settings.rollDeadlineMs - obstructedMs : deadlineMs - rolloutMs;
   const isPastDeadline = elapsed !== undefined && timeLeftMs <= 0;
   const state = choosePhase({ spec, nodes, flux, facts, record, isPastDeadline });
@@ -188,7 +188,7 @@ function areForeignValuesInEffect({ controlPlane, elapsed, helmRelease }: Cluste
   return !controlPlane.reportsPolicy || controlPlane.nodes?.hasOutdated !== true;
 }
 
-/** The poll interval is multiplied by this factor while a control plane needs manual action. */
+/** The poll interval is multiplied by this factor while a control plane needs user intervention. */
 const SLOW_POLL_FACTOR = 5;
 
 /** Control planes are not watched, so they are polled until their rollout succeeds. */

@@ -3,7 +3,7 @@ import { isFinished, type RolloutEntry } from '../objects/changes.ts';
 import { isRunning } from '../state/facts.ts';
 import type { Action, RecordUpdate } from '../types.ts';
 
-/** Builds the rollout record for a Helm values update that is about to be sent. */
+/** Builds the initial rollout state for an upcoming Helm values update. */
 export function startRecord(cluster: Assessment, hash: string): RecordUpdate {
   const { now, record, rollout } = cluster;
   const { changes, phase } = rollout;
@@ -34,7 +34,7 @@ export function startRecord(cluster: Assessment, hash: string): RecordUpdate {
 function assessCurrentHealth(cluster: Assessment, hash: string): NonNullable<RecordUpdate['stateBefore']> {
   const { controlPlane } = cluster;
   if (!cluster.isInstalled) return 'new';
-  // A write that only restores auditing on a running cluster is never blamed for a failure or reverted, and does not need a slot.
+  // An update that only restores auditing on a running cluster does not need a slot, and is never reverted or blamed for a failure.
   if (isRunning(cluster, hash) || cluster.hashAtRisk !== undefined) return 'unhealthy';
   const isKnown = controlPlane.isObservable
     ? cluster.controlPlaneStatus?.nodes !== 'silent'
@@ -61,8 +61,8 @@ export function withReleaseSnapshot(
 }
 
 /**
- * Returns the current record for a write that does not start a rollout. If the ConfigMap was deleted mid-rollout, the cluster is assumed to
- * have been healthy unless a node from an earlier revision is broken, because an unnecessary halt is safer than a missed halt. The next
+ * Returns the current rollout state for a write that does not start a rollout. If the ConfigMap was deleted mid-rollout, the cluster is
+ * assumed to have been healthy unless a node from an earlier revision is broken. An unnecessary halt is safer than a missed one. The next
  * plan then detects any failure and halts the revision first.
  */
 export function continueRecord(cluster: Assessment): RecordUpdate {
@@ -77,7 +77,7 @@ export function continueRecord(cluster: Assessment): RecordUpdate {
   };
 }
 
-/** These actions write the ConfigMap, which includes the rollout record. */
+/** The actions that write the ConfigMap, and with it the rollout-state annotations. */
 const RECORD_WRITERS: ReadonlySet<Action['type']> = new Set([
   'CreateConfigMap',
   'PatchConfigMap',
@@ -86,7 +86,7 @@ const RECORD_WRITERS: ReadonlySet<Action['type']> = new Set([
   'MarkChange',
 ]);
 
-/** Records a phase change, unless another action in the plan already does. */
+/** Saves a change of rollout phase, unless another action in the plan already saves it. */
 export function planRecordWrites(cluster: Assessment, planned: readonly Action[]): Action[] {
   const { configMap, ownership, rollout } = cluster;
   if (configMap === undefined || ownership !== 'ours' || !rollout.isRecordOutdated) return [];

@@ -8,7 +8,7 @@ import { hasUnrelatedProblem } from './cluster-problem.ts';
 
 /** The three signals that determine the phase of a rollout. None of them depends on timestamps from other controllers. */
 export interface RolloutSignals {
-  /** Which policy the control-plane object references: the recorded revision, a different policy, or `unknown`. */
+  /** Which policy the control-plane object references: the revision being rolled out, a different policy, or `unknown`. */
   spec: 'revision' | 'other' | 'unknown';
   /**
    * - `updated`: the provider confirms that all nodes run the policy in the spec
@@ -85,7 +85,7 @@ function mayHaveBeenBroken(
   { earlier: [previous], stateBefore }: RolloutRecord,
 ): boolean {
   if (previous !== undefined) return stateBefore === 'unhealthy' || !isFinished(previous.state);
-  // A record without `release` was rebuilt after its ConfigMap was lost, so its history is unknown.
+  // If `release` is missing, the rollout state was rebuilt after the ConfigMap was lost, so the earlier history is unknown.
   return stateBefore === 'unhealthy' || configMap?.release === undefined;
 }
 
@@ -97,7 +97,7 @@ function deriveFluxSignal(
 ): RolloutSignals['flux'] {
   const { capiCluster, controlPlane, elapsed, helmRelease } = facts;
   if (isDisplaced) return 'open';
-  // A rollback counts even if the nodes are unchanged, since Flux may have removed the broken one. A paused provider never created it.
+  // Unchanged nodes do not excuse a rollback, since Flux may have removed the broken node. A paused provider never created one.
   if (facts.isRolledBack)
     return nodes === 'unchanged' && controlPlane.isProviderPaused ? 'open' : 'rolledBack';
   if (!controlPlane.isObservable) return facts.hasFluxApplied ? 'settled' : 'open';

@@ -4,7 +4,7 @@ import type { FleetMember } from './fleet.ts';
 
 /** The rollout state of one revision across all clusters that use it. */
 export interface RevisionSummary extends RevisionState {
-  /** The highest `VISIBILITY` level of any cluster that has rolled out the revision, or -1 if no cluster has. */
+  /** The highest `OBSERVABILITY` level among the clusters that have rolled out the revision, or -1 if there are none. */
   bestFinished: number;
   /** The control-plane kinds on which the revision is known to work. */
   provenKinds: ReadonlySet<string>;
@@ -18,12 +18,12 @@ export interface RevisionSummary extends RevisionState {
   unfinished: ReadonlySet<FleetMember>;
   /** The earliest wave in which a cluster is still rolling out, queued, busy or within its soak time. */
   lowestWave: number;
-  /** The highest `VISIBILITY` level of any cluster in the earliest wave that still needs the revision, or -1 if there is none. */
+  /** The highest `OBSERVABILITY` level among the earliest wave's clusters that still need the revision, or -1 if there are none. */
   bestWaiting: number;
   canaries: readonly Canary[];
 }
 
-/** Tracks the maximum of each group of numbers, and supports removing numbers. */
+/** Tracks the maximum value in each group. Values can be both added and removed. */
 class MaxByGroup<Group> {
   readonly #counts = new Map<Group, Map<number, number>>();
 
@@ -49,11 +49,11 @@ class MaxByGroup<Group> {
 /** Keeps running totals for the clusters that use one revision, so that the cost of a rollout step does not grow with the fleet. */
 export class RevisionTally {
   readonly #hash: string;
-  /** The `VISIBILITY` levels of the finished and pending clusters, grouped by control-plane kind. */
+  /** The `OBSERVABILITY` levels of the finished and pending clusters, grouped by control-plane kind. */
   readonly #finished = new MaxByGroup<string>();
   readonly #pending = new MaxByGroup<string>();
   readonly #failed = new MaxByGroup<string>();
-  /** The `VISIBILITY` levels of the clusters that hold up later waves, grouped by wave. A cluster that has the revision counts as -1. */
+  /** The `OBSERVABILITY` levels of the clusters that block later waves, by wave. The level is -1 if a cluster has the revision. */
   readonly #waves = new MaxByGroup<number>();
   readonly #inProgress = new Map<string, Set<FleetMember>>();
   readonly #unfinished = new Set<FleetMember>();
@@ -95,7 +95,7 @@ export class RevisionTally {
     settings: Pick<PlanSettings, 'rolloutScope'>,
   ): RevisionSummary {
     const [finishedKinds, pendingKinds] = [this.#finished.groups(), this.#pending.groups()];
-    // A successful Flux upgrade alone only promotes a revision if none of the pending clusters can be observed in more detail.
+    // A successful Flux upgrade is only enough to promote a revision if no pending cluster offers better observability.
     const isProven = (finished: string[], pending: string[]) =>
       this.#finished.max(...finished) >= Math.max(0, this.#pending.max(...pending));
     const lowestWave = this.#waves.groups().reduce((a, b) => Math.min(a, b), Infinity);
@@ -115,7 +115,7 @@ export class RevisionTally {
   }
 }
 
-/** Finds the active halt among the stored copies of a revision. A halt that ends in one namespace ends in all namespaces. */
+/** Finds the active halt among the stored copies of a revision. Lifting a halt in one namespace lifts it in all namespaces. */
 export function findHalt(
   annotated: readonly StoredRevision[],
   { rolloutScope }: Pick<PlanSettings, 'rolloutScope'>,
@@ -131,7 +131,7 @@ export function findHalt(
 
 /**
  * Returns the state of a revision for one control-plane kind. Each kind receives the policy differently, so promotion is per kind.
- * @param kind undefined if the cluster is not installed yet, in which case it may turn out to have a kind whose canary has failed
+ * @param kind undefined if the cluster is not installed yet. Its kind may then turn out to be one on which the canary has failed.
  */
 export function getStateByKind(summary: RevisionSummary, kind: string | undefined): RevisionState {
   const { failedKinds, halt, haltEndedMs, isPromoted, pendingKinds, provenKinds } = summary;
@@ -144,7 +144,7 @@ export function getStateByKind(summary: RevisionSummary, kind: string | undefine
   };
 }
 
-/** Reports whether a revision could be the cause of a failure, because it is unproven or has broken a cluster. */
+/** Reports whether a revision may have caused a failure. That is possible if it has not passed its canary or has broken a cluster. */
 export function isSuspect(state: RevisionState | undefined): boolean {
   return state?.isPromoted !== true || state.halt !== undefined;
 }

@@ -7,11 +7,11 @@ import type { Observed } from '../types.ts';
 type ControlPlaneObjects = Pick<Observed, 'capiCluster' | 'controlPlaneStatus'> &
   Partial<Pick<Observed, 'deployment' | 'helmRelease'>>;
 
-/** How much of a rollout can be observed, from least to most: Flux's result, the health of the nodes, and the policy that they run. */
+/** What the operator can observe about a rollout, from least to most: the Flux result, node health, and the policy on each node. */
 export const VISIBILITY = { flux: 0, health: 1, policy: 2 } as const;
 export type Visibility = (typeof VISIBILITY)[keyof typeof VISIBILITY];
 
-/** The state of a control plane according to Cluster API. Each `…Problem` field holds a message, or undefined if all seems well. */
+/** The state of a control plane according to Cluster API. Each `…Problem` field is undefined unless there is a problem to report. */
 export interface ControlPlaneState {
   /** The kind and name for use in messages, such as `KubeadmControlPlane "prod"`. */
   label: string;
@@ -75,7 +75,7 @@ export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlP
       (capiCluster.conditions.RemoteConnectionProbe !== true || mayHaveFailedNode),
     isUpgrading: object?.isUpgrading === true,
     pausedObject: object?.isPaused ? label : capiCluster?.pausedBy && `Cluster "${capiCluster.name}"`,
-    // Providers honor the Cluster's spec.paused and their own object's pause annotation, but not the annotation on the Cluster.
+    // Providers honor spec.paused on the Cluster and the pause annotation on the control plane, but ignore the annotation on the Cluster.
     // https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/util/annotations/helpers.go#L31
     isProviderPaused: capiCluster?.pausedBy === 'spec' || object?.isPaused === true,
     healthProblem: describeHealthProblem(observed),
@@ -116,7 +116,7 @@ export function determineVisibility(observed: ControlPlaneObjects): Visibility {
   return showsHealth ? VISIBILITY.health : VISIBILITY.flux;
 }
 
-/** Reports whether the cluster is installed. A restore clears Flux's release history, so a Cluster API Cluster also counts as proof. */
+/** Reports whether the cluster is installed. Also checks for a Cluster API Cluster, because a restore clears Flux's release history. */
 export function isInstalled({ capiCluster, helmRelease }: ControlPlaneObjects): boolean {
   return helmRelease?.installed === true || capiCluster !== undefined;
 }

@@ -96,7 +96,7 @@ export function determineOwnership(configMap: PolicyConfigMap, observed: Observe
   return isCreatedByKcm && isDesired && hasExactContent(configMap, desired) ? 'adoptable' : 'foreign';
 }
 
-/** Reports whether the content matches a stored revision. A ConfigMap awaiting deletion is not repaired, so its annotation also counts. */
+/** Reports whether the content matches a stored revision. A ConfigMap awaiting deletion is never repaired, so check its annotation too. */
 function hasStoredContent(configMap: PolicyConfigMap, { storedRevisions }: Observed): boolean {
   const { annotatedSha256 = '', releasedAt, sha256 = '' } = configMap;
   return (
@@ -105,7 +105,7 @@ function hasStoredContent(configMap: PolicyConfigMap, { storedRevisions }: Obser
   );
 }
 
-/** Reports whether the content matches the rollout record. This covers a deleted ControllerRevision, which is never recreated. */
+/** Reports whether the content matches the rollout history. This is needed because a deleted ControllerRevision is never recreated. */
 function hasRecordedContent({ annotatedSha256, changes, sha256 }: PolicyConfigMap): boolean {
   return sha256 === annotatedSha256 && changes.some(({ hash }) => sha256?.startsWith(hash));
 }
@@ -117,7 +117,7 @@ export function hasExactContent(configMap: PolicyConfigMap, sha256: string): boo
   );
 }
 
-/** Reports whether the ConfigMap has been updated but the matching values have not, which an unchanged HelmRelease indicates. */
+/** Reports whether the ConfigMap was updated but the Helm values were not, meaning that the HelmRelease has not changed since. */
 export function isValuesWritePending({
   configMap,
   helmRelease,
@@ -185,8 +185,8 @@ export function hasDesiredMetadata(observed: Observed, sha256: string): boolean 
 }
 
 /**
- * The garbage collector would delete the ConfigMap if the owner reference had the right uid but the wrong name. Flags on the reference that
- * the operator never sets could block the owner's deletion.
+ * The garbage collector would delete the ConfigMap if the owner reference had the right uid but the wrong name. The operator never sets
+ * `controller` or `blockOwnerDeletion`, which could block the deletion of the owner.
  */
 function matchesOwner(found: ObservedOwner | undefined, { apiVersion, kind, name, uid }: Owner): boolean {
   return (
@@ -214,7 +214,7 @@ export function listOtherManagers(helmRelease: HelmRelease | undefined): PolicyR
   return (helmRelease?.policyRefOwners ?? []).filter(({ manager }) => manager !== FIELD_MANAGER);
 }
 
-/** Returns the field managers that would make an unforced server-side apply of this hash fail with a conflict. */
+/** Returns the field managers that would conflict with a non-forced server-side apply of this hash. */
 export function listConflictingManagers(
   helmRelease: HelmRelease | undefined,
   hash: string,

@@ -19,7 +19,7 @@ export interface ClusterFacts extends Required<Observed> {
   /** True if KCM delivers policies to this cluster and the operator only observes. */
   isObserver: boolean;
   isInstalled: boolean;
-  /** Describes the other cluster or namespace that the release is installed in, if any. */
+  /** Describes where the release is installed, if that is another cluster or namespace. */
   remoteTarget: string | undefined;
   controlPlane: ControlPlaneState;
   /** Explains why etcd could lose quorum during a rollout. */
@@ -51,7 +51,7 @@ export interface ClusterFacts extends Required<Observed> {
   record: RolloutRecord | undefined;
   hasFluxApplied: boolean;
   isRolledBack: boolean;
-  /** The hash of the running policy, if Flux is about to remove it because a recreated HelmRelease is missing the reference. */
+  /** The hash of the running policy. Only set if Flux is about to remove that policy because a recreated HelmRelease lacks it. */
   hashAtRisk: string | undefined;
   /** The sha256 of the revision that the cluster ran before the policy reference disappeared from its Helm values. */
   lostRevision: string | undefined;
@@ -135,13 +135,13 @@ function detectRevert(
   const { configMap, helmRelease, isValuesWriteUnfinished } = observed;
   const { annotatedSha256, refusedBy, reverts } = configMap ?? {};
   const absent = annotatedSha256?.slice(0, 8) === facts.deployed?.hash ? undefined : annotatedSha256;
-  // It is not a revert if the operator removed the reference itself, or if its own write was interrupted.
+  // Do not count a revert if the operator itself removed the reference, or if the operator's update was interrupted.
   const isOwnWrite =
     refusedBy !== undefined || isValuesWriteUnfinished === true || facts.isValuesWritePending;
   const replaced = isOwnWrite ? undefined : absent;
   if (helmRelease === undefined) return { replaced, reverted: undefined };
   const isCounted = reverts?.helmReleaseUid === helmRelease.uid;
-  // If the process was killed between the two writes that reapply a revision, that revert has already been counted.
+  // Reapplying a revision takes two writes. If the process was killed between them, the revert has already been counted.
   const annotated = replaced ?? (facts.isValuesWritePending && isCounted ? absent : undefined);
   const isTrusted = annotated !== undefined && delivery.hasDesiredMetadata(observed, annotated);
   const sha256 = isTrusted ? annotated : facts.lostRevision;
@@ -160,8 +160,8 @@ export function isRunning({ controlPlane, hashAtRisk, record }: ClusterFacts, ha
 }
 
 /**
- * Reports whether KCM left these keys behind. That is the case if they were written by an update rather than an apply, and they reference
- * the operator's ConfigMap with the hash of its current content, or of its content before a pending change.
+ * Reports whether KCM left these keys behind. Such keys were written by an update rather than an apply, and reference the operator's
+ * ConfigMap. Their hash matches either the ConfigMap's current content or its content before a pending change.
  */
 export function areKcmLeftovers(facts: ClusterFacts, managers: readonly PolicyRefOwner[]): boolean {
   const { configMap, deployed } = facts;

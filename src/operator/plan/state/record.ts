@@ -5,7 +5,7 @@ import type { Observed } from '../types.ts';
 import { determineVisibility, isInstalled, isManaged, VISIBILITY } from './control-plane.ts';
 import { isValuesWritePending, findDeployedRef, hasOwnHash, isObserver } from './deployed-state.ts';
 
-/** The revision last written to a cluster, and the progress of its rollout. Decisions about other clusters rely only on this record. */
+/** The revision last written to a cluster, and the progress of its rollout. Fleet-wide decisions are based only on this state. */
 export interface RolloutRecord extends RolloutEntry {
   /** The previous rollouts, newest first. */
   earlier: readonly RolloutEntry[];
@@ -17,7 +17,7 @@ export interface RolloutRecord extends RolloutEntry {
   isDisplaced: boolean;
 }
 
-/** Reads a cluster's rollout record. Returns undefined if the values have never referenced a policy. */
+/** Reads the state of a cluster's latest rollout. Returns undefined if the Helm values have never referenced a policy. */
 export function readRolloutRecord(observed: Observed): RolloutRecord | undefined {
   const { configMap, helmRelease, now, policy } = observed;
   const isFromReport = isObserver(observed);
@@ -25,7 +25,7 @@ export function readRolloutRecord(observed: Observed): RolloutRecord | undefined
   const [last, ...earlier] = (isFromReport ? readReportEntries : readConfigMapEntries)(observed, hash);
   if (last === undefined) return undefined;
   const isDisplaced = last.hash !== hash;
-  // Without Cluster API, the result is read from the HelmRelease instead of being stored, unless the soak time needs a timestamp.
+  // Without Cluster API, the result is derived from the HelmRelease. It is only stored if a timestamp is needed for the soak time.
   const isApplied =
     last.state === 'rolling' &&
     !isDisplaced &&
@@ -55,7 +55,7 @@ export function getValuesHash(observed: Observed): string {
   return findDeployedRef(observed)?.hash ?? NO_POLICY;
 }
 
-/** Returns the stored rollout history. In observer mode it is on the report, and any history on the ConfigMap is stale. */
+/** Returns the stored rollout history. If KCM delivers the policy, the history is read from the report and the ConfigMap is ignored. */
 export function readStoredEntries(observed: Observed): readonly RolloutEntry[] {
   return (isObserver(observed) ? observed.report : observed.configMap)?.changes ?? [];
 }
@@ -73,7 +73,7 @@ export function findWriteTimeMs({ helmRelease }: Observed): number | undefined {
   return helmRelease?.policyRefOwners.reduce((latest, { timeMs }) => Math.max(latest, timeMs), 0);
 }
 
-/** The operator only sees KCM's write afterwards, when nodes may already be changing, so health is inferred from the last rollout. */
+/** The operator only sees KCM's update after the fact, when nodes may already be changing, so infer health from the last rollout. */
 function inferStateBefore(
   observed: Observed,
   previous: RolloutEntry | undefined,
@@ -82,13 +82,13 @@ function inferStateBefore(
   return previous === undefined || isFinished(previous.state) ? 'healthy' : 'unhealthy';
 }
 
-/** If the operator has missed two generations, KCM may have rolled out a different policy and then returned to this one. */
+/** If the operator has missed two generations, KCM may have rolled out a different policy and then switched back. */
 function isStillVerified({ helmRelease, report }: Observed): boolean {
   const { generation = 0, uid } = report?.verified ?? {};
   return helmRelease !== undefined && helmRelease.uid === uid && helmRelease.generation <= generation + 1;
 }
 
-/** Returns the stored entries, adjusted for writes that were interrupted or that an older operator did not record. */
+/** Returns the stored history, corrected for interrupted updates and for updates that an older operator did not record. */
 function readConfigMapEntries(observed: Observed, hash: string): readonly RolloutEntry[] {
   const { configMap } = observed;
   const stored = configMap?.changes ?? [];
@@ -105,7 +105,7 @@ function readConfigMapEntries(observed: Observed, hash: string): readonly Rollou
   return earlier[0]?.hash === hash ? earlier : addMissingEntry(observed, hash, earlier);
 }
 
-/** Adds a history entry for values that lack one, because another writer or an older operator set them or the ConfigMap was lost. */
+/** Adds the history entry that is missing if someone else or an older operator set the values, or if the ConfigMap was lost. */
 function addMissingEntry(
   observed: Observed,
   hash: string,
@@ -115,7 +115,7 @@ function addMissingEntry(
   const writtenMs =
     hash === NO_POLICY ? configMap && parseReleasedAt(configMap, now) : findWriteTimeMs(observed);
   if (hash === NO_POLICY && writtenMs === undefined && earlier.length === 0) return [];
-  // Early builds of version 0.1.0 did not write a record, so their rollouts may have finished long ago.
+  // Early builds of version 0.1.0 did not store any rollout state, so the rollout may have finished long ago.
   const isOld = configMap?.labelled && configMap.changes.length === 0 && configMap.stateBefore === undefined;
   const hasFailed = findAnnotatedRevision(observed, hash)?.halt?.cluster === deployment.name;
   const state = hasFailed ? 'failed' : isOld && helmRelease?.settled ? 'applied' : 'rolling';
@@ -150,20 +150,20 @@ export function hasFluxApplied(observed: Observed): boolean {
   const isDeployed = newest?.isAttempt === true && newest.version === deployed.version;
   if (attemptedGeneration === generation && isDeployed && failure === undefined) return true;
   const { before, release } = readOwnWrite(observed);
-  // The operator's own write created the generation that follows `before`.
+  // The operator's update created the generation immediately after `before`.
   if (before?.uid !== uid || attemptedGeneration <= before.generation || generation === before.generation + 1)
     return false;
   if (release === undefined) return failure === undefined;
   return deployed.version > release.version && deployed.digest !== release.digest;
 }
 
-/** Reports whether Flux has failed with the current values and restored the release that preceded the operator's write. */
+/** Reports whether Flux failed to apply the current values and rolled back to the release from before the operator's update. */
 export function isRolledBack(observed: Observed): boolean {
   const { failure, isRemediated, newest, uid } = observed.helmRelease ?? {};
   if (failure === undefined || newest === undefined || newest.isAttempt) return false;
   const { before, release } = readOwnWrite(observed);
   if (release === undefined || before?.uid !== uid) return isRemediated === true;
-  // If Flux was still applying earlier values at the time of the write, it rolls back to those values, which have a different digest.
+  // If Flux was still applying earlier values when the operator made its update, it rolls back to those, so the digest differs.
   return newest.version > release.version && (newest.digest === release.digest || isRemediated === true);
 }
 

@@ -12,7 +12,7 @@ import type { HelmRelease } from '../objects/helm-release.ts';
 /** The Kubernetes version that a policy is validated against. */
 export interface TargetVersion {
   version: KubernetesVersion;
-  /** True if the cluster's version is not known for certain, so the assumed version was also taken into account. */
+  /** True if the cluster's version is uncertain and the fallback version was therefore taken into account. */
   assumed: boolean;
   /** The raw annotation value, if it was ignored because it is not a valid version. */
   unreadableAnnotation?: string;
@@ -61,7 +61,7 @@ export function describeTargetVersion(target: TargetVersion): string {
     : `Checked for Kubernetes ${version}.`;
 }
 
-/** Explains why the cluster's kube-apiserver would reject a policy that newer versions accept. Returns undefined if it is supported. */
+/** Explains why the cluster's kube-apiserver would reject a policy that newer versions accept, or returns undefined if it would not. */
 export function describeUnsupportedPolicy(
   name: string,
   policy: AcceptedPolicy,

@@ -85,7 +85,7 @@ export function evaluateClusterState(
   };
 }
 
-/** Returns the value of kubectl's `Audit Ready` column. During a rollout, the value depends on what the operator can observe. */
+/** Returns the value of the `Audit Ready` column in kubectl. During a rollout, the value depends on what the operator can observe. */
 function determineReadiness(
   { ok, state }: StateVerdict,
   { deployment, isDelivered }: Assessment,
@@ -144,12 +144,12 @@ function evaluateAsObserver(cluster: Assessment): StateVerdict {
   if (reported !== undefined && (agrees.status === 'True' || reported.reason === 'RolloutFailed'))
     return toProblem(reported);
   const rolledOut = evaluateObservedRollout(cluster, agrees);
-  // The reason of the `Agrees` condition shows what KCM has not written yet.
+  // The `Agrees` condition's reason shows what KCM has yet to write.
   if (agrees.status !== 'True') return toProblem(rolledOut.reason === 'RollingOut' ? agrees : rolledOut);
   return describeRollout(cluster) === undefined ? evaluateFluxStatus(cluster) : toProblem(rolledOut);
 }
 
-/** Evaluates a KCM-managed cluster that does not reference a policy. Only the report's rollout record shows whether it ever had one. */
+/** Evaluates a KCM-managed cluster that does not reference a policy. Only the report's history shows whether the cluster ever had one. */
 function evaluateObservedRemoval(cluster: Assessment): StateVerdict {
   if (cluster.record === undefined || cluster.helmRelease === undefined) return WITHOUT_POLICY;
   const verdict = evaluateAsObserver(cluster);
@@ -175,7 +175,7 @@ function evaluateAsWriter(cluster: Assessment): StateVerdict {
   // A plan does not include a condition if it reverts a revision or if the control plane could not be read.
   const report = typeof plan.condition === 'string' ? undefined : plan.condition;
   if (!cluster.isDelivered) {
-    // A plan describes the state after its writes, so any status other than False means that the writes are still pending.
+    // The planned condition assumes that the writes have succeeded. Unless it is False, the cluster is just waiting for those writes.
     const isWaiting = report?.status === 'False';
     return isWaiting ? toProblem(report) : { ok: false, state: 'Pending', message: describePending(plan) };
   }
@@ -183,7 +183,7 @@ function evaluateAsWriter(cluster: Assessment): StateVerdict {
   return found === undefined || found.status === 'True' ? evaluateFluxStatus(cluster) : toProblem(found);
 }
 
-/** Evaluates a delivered policy without known problems. If only Flux can be observed, the condition is True before the rollout ends. */
+/** Evaluates a delivered policy that has no known problems. If only Flux can be observed, the condition turns True mid-rollout. */
 function evaluateFluxStatus(cluster: Assessment): StateVerdict {
   const { helmRelease, rollout } = cluster;
   if (rollout.phase === 'done') return IN_PLACE;
@@ -213,7 +213,7 @@ function evaluateCleared(cluster: Assessment): StateVerdict {
     const message = `The cluster references no policy, but hash ${deployed.hash} is still in the HelmRelease values.`;
     return actions.every(isRecordUpdate) ? WITHOUT_POLICY : { ok: false, state: 'Clearing', message };
   }
-  // If the ConfigMap was read before the operator's writes and the values after them, the phase still describes the old policy.
+  // If the operator's updates landed between the reads of the ConfigMap and the values, the phase still describes the old policy.
   const isRemovalRecorded = rollout.changes[0]?.hash === NO_POLICY || record === undefined;
   if (!isRemovalRecorded || !isFinished(rollout.phase))
     return {

@@ -7,7 +7,7 @@ import { findWriteTimeMs, readStoredEntries } from '../state/record.ts';
 import { findReportedCondition } from './reported-condition.ts';
 import { findRunningRevision, UNKNOWN_REVISION, type RunningRevision } from './running-revision.ts';
 
-/** `unknown` means that neither the CLI user nor the operator was able to check. */
+/** `unknown` means that neither the CLI nor the operator could determine the answer. */
 export type TriState = 'yes' | 'no' | 'unknown';
 
 /** The progress of a policy on one cluster. Every field except `delivered` describes the revision that the values reference. */
@@ -20,7 +20,7 @@ export interface ControlPlaneFacts {
   rolledOut: TriState | null;
   /** Null if the cluster never had a policy. */
   running: RunningRevision | null;
-  /** When the policy reference was written or, in observer mode, first recorded (RFC 3339). Null if there is no reference. */
+  /** When the policy reference was written or, under KCM, when the operator first saw it (RFC 3339). Null if there is no reference. */
   since: string | null;
   wave: number;
   /** Later waves wait until this time (RFC 3339), even though this cluster has finished its rollout. */
@@ -109,7 +109,7 @@ function determinePhase(cluster: Assessment): Phase {
   const { isVerified, phase } = cluster.rollout;
   const reason = findReportedCondition(cluster)?.reason;
   if (record === undefined || isVerified || reason === undefined) return phase;
-  // Otherwise a user without access to Cluster API objects would mistake a successful Flux upgrade for a finished rollout.
+  // Use the stored phase, or a user who cannot read Cluster API objects would see a successful Flux upgrade as a finished rollout.
   return IN_PROGRESS.has(reason) && isFinished(record.state)
     ? (readStoredEntries(cluster)[0]?.state ?? 'rolling')
     : record.state;

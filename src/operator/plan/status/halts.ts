@@ -27,9 +27,9 @@ export function withHalts(observed: Observed): Observed {
 }
 
 /**
- * Identifies the cluster in another namespace that a revision has broken. The operator's condition hides that cluster from tenants, so it
- * is only revealed if the user could read its namespace.
- * @param annotated the ControllerRevisions that the user could read
+ * Identifies the cluster in another namespace on which a revision has caused a failure. The operator's condition hides that cluster from
+ * tenants, so its name is only shown if the user has access to its namespace.
+ * @param annotated the ControllerRevisions that the user was able to read
  */
 export function describeForeignHalt(
   namespace: string,

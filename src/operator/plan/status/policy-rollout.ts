@@ -18,7 +18,7 @@ interface ClusterProgress {
   /** True if the Helm values reference the desired revision or, for a removal, no longer reference the old one. */
   isWritten: boolean;
   deployedHash: string | undefined;
-  /** `Succeeded`, `Unconfirmed`, `RollingOut`, or the reason why the cluster needs manual action. */
+  /** `Succeeded`, `Unconfirmed`, `RollingOut`, or the reason why the cluster needs user intervention. */
   state: Reason | 'Unconfirmed';
 }
 
@@ -121,11 +121,11 @@ function readWaitingState({ deployment }: Observed): ClusterProgress['state'] {
   return problem === undefined || STALE_REASONS.has(problem) ? 'RollingOut' : problem;
 }
 
-/** Returns the reason of the cluster's condition if resolving it requires manual action. */
+/** Returns the reason from the cluster's condition if the problem requires user intervention. */
 function readProblem({ condition, generation }: Observed['deployment']): Reason | undefined {
   if (condition?.status !== 'False' || condition.observedGeneration !== generation) return undefined;
   const reason = condition.reason as Reason;
-  // In observer mode, `get policies` passes in the report's condition, which has its own reasons.
+  // For a KCM-managed cluster, `get policies` passes in the report's condition, which uses a different set of reasons.
   if (!Object.hasOwn(REASONS, reason)) return Object.hasOwn(REPORT_REASONS, reason) ? reason : undefined;
   const { stage } = REASONS[reason];
   return stage === 'refused' || stage === 'delivered' || reason === 'CanaryDeleted' ? reason : undefined;

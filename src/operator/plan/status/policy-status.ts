@@ -34,7 +34,7 @@ export interface PolicyStatusPlan {
   /** The complete status to write, or undefined if nothing has changed. */
   status?: ClusterAuditPolicyStatus;
   /**
-   * How long the write can be delayed to batch further changes.
+   * How long the status update can be delayed to batch further changes.
    * - `none`: the policy itself has changed, or `RolledOut` is no longer True
    * - `short`: the rollout has a new result
    * - `long`: only the progress has changed
@@ -45,8 +45,8 @@ export interface PolicyStatusPlan {
 
 /**
  * Plans a policy's status following the kstatus conventions: `Ready` is always set, and `Stalled` only while the policy is invalid. The
- * hash describes the current spec, so an invalid policy has no hash. A failed rollout affects neither condition, because Flux's `dependsOn`
- * would then block the commit that fixes the cluster.
+ * hash describes the current spec, so it is unset for an invalid policy. A failed rollout does not affect either condition, because Flux's
+ * `dependsOn` would then block the commit that fixes the cluster.
  */
 export function planPolicyStatus(
   policy: ClusterAuditPolicy,
@@ -149,7 +149,7 @@ export function getPropagation({ propagation }: ClusterAuditPolicy): Propagation
   return propagation === 'Immediate' ? 'Immediate' : 'Hold';
 }
 
-/** Explains which annotation is holding an edit back and how to release the edit. */
+/** Explains which annotation is blocking a policy edit and how to unblock it. */
 export function describeHold({ propagation = '' }: ClusterAuditPolicy): string {
   return propagation === 'Hold'
     ? `Annotation ${ANNOTATION_PROPAGATION} is Hold. Remove it to release the edit.`

@@ -7,8 +7,8 @@ import { getAcceptedPolicy } from '../state/deployed-state.ts';
 import type { Observed } from '../types.ts';
 
 /**
- * Returns the problem that the operator has reported. It normally takes precedence, because the operator tracks the deadlines and may have
- * more access than the user. The provider's confirmation overrides it, since a stopped operator never updates its condition.
+ * Returns the problem that the operator has reported. This normally takes precedence, because the operator tracks the deadlines and may
+ * have more access than the user. A confirmation from the provider overrides it, because the operator may have stopped running.
  */
 export function findReportedCondition(cluster: Assessment): Condition | undefined {
   const { deployed, deployment, isDelivered, rollout } = cluster;
@@ -46,7 +46,7 @@ export function findCurrentRolledOut(observed: Observed): Condition | undefined 
   return isCurrent ? readConditions(report).find(({ type }) => type === ROLLED_OUT) : undefined;
 }
 
-/** Reports whether the report is for this ClusterDeployment's current policy, and not for a deleted object with the same name. */
+/** Reports whether the report describes this ClusterDeployment's current policy, rather than a deleted object with the same name. */
 export function isReportCurrent({ deployment, report }: Pick<Observed, 'deployment' | 'report'>): boolean {
   return (
     report?.owners.some((owner) => getString(owner, 'uid') === deployment.uid) === true &&
@@ -64,7 +64,7 @@ export const CONTROL_PLANE_UNREADABLE = {
 
 const FINISHED_REASONS: ReadonlySet<string> = new Set<RolledOutReason>(['Succeeded', 'Unconfirmed']);
 
-/** Reports whether a rollout only looks finished because the control plane was not read and the operator has not confirmed it. */
+/** Reports whether a rollout appears finished, but neither the CLI nor the operator has confirmed this on the control plane. */
 export function isResultUnverified(cluster: Assessment): boolean {
   if (!cluster.unread?.includes('controlPlane') || cluster.controlPlane.isManaged) return false;
   if (cluster.isObserver) return !FINISHED_REASONS.has(findCurrentRolledOut(cluster)?.reason ?? '');

@@ -12,7 +12,7 @@ export function buildRolledOutCondition(reason: RolledOutReason, message: string
   return { type: ROLLED_OUT, status, reason, message: formatMessage(message) };
 }
 
-/** With these reasons, KCM has not acted on the latest change yet, so any rollout in progress is for the previous policy. */
+/** These reasons mean that KCM has not acted on the latest change yet, so any rollout in progress is for the previous policy. */
 const BEFORE_KCM_WRITES: ReadonlySet<string> = new Set<ReportReason>([
   'NotWritten',
   'OtherContent',

@@ -2,7 +2,7 @@ import type { Reason } from '../../../api/reasons.ts';
 
 const FAILED_REASON: Reason = 'RolloutFailed';
 
-/** This spelling differs from the condition's reason, but it has already been released in the JSON output. */
+/** This is spelled differently from the condition reason, but cannot change because it is part of the released JSON output. */
 export const FAILED_STATE = 'RollOutFailed';
 
 export function toState(reason: string): string {

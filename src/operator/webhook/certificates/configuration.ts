@@ -4,7 +4,7 @@ import type { StoreItem } from '../../../framework/runtime/store.ts';
 
 /** The certificate-related fields of a ValidatingWebhookConfiguration. */
 export interface WebhookConfiguration extends StoreItem {
-  /** Webhooks that call this operator's Service, with their index in the list. */
+  /** The webhooks that call this operator's Service, each with its index in the list. */
   ownWebhooks: readonly { index: number; caBundle: string }[];
 }
 

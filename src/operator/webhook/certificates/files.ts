@@ -40,7 +40,7 @@ export class CertificateFiles implements CertificateSource {
         }
         lastError = '';
       } catch (error) {
-        // The files may be replaced between the two reads. The next attempt then reads a matching pair.
+        // The certificate and key may not match if they were replaced between the two reads. The next attempt reads a matching pair.
         const message = error instanceof Error ? error.message : '';
         if (message !== lastError) logger.warn({ dir, err: error }, 'webhook certificate: not usable');
         lastError = message;

@@ -10,7 +10,7 @@ export interface IssuedCertificate {
 const DAY_MS = 86_400_000;
 /** A CA is renewed when a third of its lifetime (four months) remains. */
 export const CA_LIFETIME_MS = 365 * DAY_MS;
-/** This is shorter than the lifetime that a CA has left when it is renewed, so a certificate never outlives its issuer. */
+/** This is shorter than a CA's remaining lifetime at renewal, so a certificate never outlives its issuer. */
 export const CERTIFICATE_LIFETIME_MS = 90 * DAY_MS;
 /** Certificates are backdated to tolerate clock skew on the API servers. */
 export const BACKDATE_MS = 10 * 60_000;

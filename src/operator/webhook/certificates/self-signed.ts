@@ -68,7 +68,7 @@ export class SelfSignedCertificates implements CertificateSource {
     this.#hosts = [`${service.name}.${service.namespace}.svc`];
     this.#isSynced = configuration === undefined;
     this.#errorBackoff = new Backoff(clock, random, { baseMs: 500, maxMs: 60_000, resetAfterMs: 120_000 });
-    // Back off, so that another writer that keeps restoring its own CA bundle does not cause a write storm.
+    // Back off to avoid a write storm if another controller keeps overwriting the CA bundle.
     this.#bundleBackoff = new Backoff(clock, random, { baseMs: 50, maxMs: 300_000, resetAfterMs: 600_000 });
   }
 

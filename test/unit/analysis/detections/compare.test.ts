@@ -111,7 +111,7 @@ test.each<[string, AuditPolicy, AuditPolicy, string, object]>([
   },
 );
 
-test('compareDetections agrees with evaluating each request individually', () => {
+test('compareDetections gives the same result as a brute-force evaluation of every request', () => {
   const all = listAllRequests();
   const tried = FALCO_DETECTIONS.filter((one) =>
     one.requests.every((ask) => all.some(compileDetection({ ...one, requests: [ask] }))),

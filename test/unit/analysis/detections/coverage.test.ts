@@ -127,7 +127,7 @@ describe('published policies', () => {
       'partly user=system:anonymous verb=get /metrics → None by rule 4',
     ],
     ['openshift-like-write-request-bodies', 'Create Privileged Pod', 'sees'],
-  ])('the coverage that the policy %s gives the detection "%s" is: %s', (name, detection, expected) => {
+  ])('the policy %s has the expected coverage of the detection "%s": %s', (name, detection, expected) => {
     expect(describeCoverage(readSample(name), detection)).toBe(expected);
   });
 });
@@ -251,7 +251,7 @@ test.each<[string, AuditPolicy, string, string]>([
   expect(describeCoverage(policy, name)).toBe(expected);
 });
 
-test('checkCoverage agrees with evaluating each request individually', () => {
+test('checkCoverage gives the same result as a brute-force evaluation of every request', () => {
   const all = listAllRequests();
   // Skips detections with a pattern that none of these requests matches.
   const tried = FALCO_DETECTIONS.filter((one) =>

@@ -18,7 +18,7 @@ test.each([
 });
 
 test.each(FALCO_DETECTIONS.map((detection) => [detection.name, detection] as const))(
-  'the Falco rule "%s" matches only requests that Kubernetes serves, and its alert needs at least the audit level of its condition',
+  'the Falco rule "%s" matches only requests that Kubernetes serves, and its alert does not require a lower audit level than its condition',
   (_, { requests, level, alertLevel = level }) => {
     const asked = requests.flatMap(({ resource, verbs = [] }) => {
       if (resource === undefined) return [];

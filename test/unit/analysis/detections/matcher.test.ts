@@ -68,7 +68,7 @@ test.each<[string, Partial<RequestAttributes>, boolean]>([
   ['Full K8s Administrative Access', { user: 'minikube-user' }, true],
   ['All K8s Audit Events', { user: null }, false],
   ['All K8s Audit Events', {}, true],
-])('whether the detection "%s" matches the request %j is %j', (name, change, expected) => {
+])('matching the detection "%s" against the request %j returns %j', (name, change, expected) => {
   const detection = FALCO_DETECTIONS.find((one) => one.name === name);
   expect(detection && compileDetection(detection)({ ...POD, ...change })).toBe(expected);
 });

@@ -15,7 +15,7 @@ test.each<[StringSet, string[]]>([
   expect(['a', 'system:a', 'system:b', ''].filter(compileStringSet(set))).toEqual(expected);
 });
 
-test('pickRepresentatives returns the referenced members of a set, plus an unreferenced member if one exists', () => {
+test('pickRepresentatives returns the given strings that belong to a set, plus one other member of the set if there is one', () => {
   const named = ['a', 'system:a', '', 'jane'];
   expect(pickRepresentatives({}, named, ['jane', 'john'])).toEqual(['john', ...named]);
   expect(pickRepresentatives({ startsWith: 'system:' }, named, ['jane'])).toEqual([
@@ -30,7 +30,7 @@ test('pickRepresentatives returns the referenced members of a set, plus an unref
   expect(pickRepresentatives({ only: ['b', 'c'], except: ['c'] }, named, ['jane'])).toEqual(['b']);
 });
 
-test('pickRepresentatives returns only members of the set and includes every referenced member', () => {
+test('pickRepresentatives returns only members of the set, including every given string that belongs to it', () => {
   const text = fc.constantFrom('', 'a', 'b', 'system:', 'system:a', 'jane', 'other-1', 'system:other-1');
   const texts = fc.array(text, { maxLength: 3 });
   const set = fc.record(

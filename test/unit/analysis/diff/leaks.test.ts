@@ -89,7 +89,7 @@ test.each<[string, PolicyRule[], PolicyRule[], string[]]>([
   expect(examples.slice(expected.length).filter(Boolean)).toEqual([]);
 });
 
-test('leaks in the first rules are reported even if the policies are too large to compare fully', () => {
+test('credential leaks in the first few rules are reported even if the policies are too large to compare fully', () => {
   const buildLargePolicy = (level: string) => ({
     rules: Array.from({ length: 40 }, (_, i) => ({ level, users: [`u${i}`] })),
   });

@@ -107,7 +107,7 @@ describe('diffRules', () => {
     expect(diffRules(before, after)).toEqual(expected);
   });
 
-  test('unedited rules are identical and in the same order in both policies', () => {
+  test('the rules that the diff does not list as edited are identical and in the same order in both policies', () => {
     fc.assert(
       fc.property(plainPolicy, plainPolicy, fc.array(fc.nat(9)), (one, other, picks) => {
         // Reuse some rules from the first policy, so that the policies have rules in common.
@@ -134,7 +134,7 @@ describe('diffRules', () => {
     );
   });
 
-  test('diffRules reports only moved rules for a reordered policy', () => {
+  test('diffRules reports only moves when the rules of a policy are reordered', () => {
     fc.assert(
       fc.property(
         fc
@@ -203,7 +203,7 @@ describe('field changes', () => {
     ]);
   });
 
-  test('the rule diff lists the complete entries when the same resources are regrouped', () => {
+  test('the rule diff shows whole resources entries when the same resources are grouped differently', () => {
     const together: PolicyRule = { level: 'None', resources: [{ resources: ['a', 'b'] }] };
     const apart: PolicyRule = { level: 'None', resources: [{ resources: ['a'] }, { resources: ['b'] }] };
     expect(diffRuleFields(together, apart)).toEqual([

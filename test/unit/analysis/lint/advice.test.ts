@@ -26,13 +26,13 @@ import { lintText } from './lint-text.ts';
 const samples = loadSamples();
 
 test.each(samples.map((sample) => [sample.name, sample] as const))(
-  'following the hints for %s never makes the policy worse',
+  'following the lint hints for %s never makes the policy worse',
   (_, sample) => {
     expect(checkAdvice(sample).faults).toEqual([]);
   },
 );
 
-test('following the hints never makes a generated policy worse', () => {
+test('following the lint hints never makes a randomly generated policy worse', () => {
   let followed = 0;
   fc.assert(
     fc.property(generatedSample, (sample) => {
@@ -92,7 +92,7 @@ test.each<[string, PolicyRule[]]>([
       { level: 'None', resources: [{ group: '' }] },
     ],
   ],
-])('repeated fixes converge when %s', (name, rules) => {
+])('applying lint fixes repeatedly reaches a stable policy when %s', (name, rules) => {
   expect(checkAdvice({ name, policy: { rules }, options: {} }).faults).toEqual([]);
 });
 
@@ -109,7 +109,7 @@ test.each<[before: Partial<PolicyRule>, after: Partial<PolicyRule>, fault: strin
     'records new bodies',
   ],
 ])(
-  'both the test oracle and the safety check for fixes reject changing a rule from %j to %j',
+  'changing a rule from %j to %j is flagged as unsafe by both the test oracle and the check on automatic fixes',
   (old, now, fault, sideEffect) => {
     const [before, after] = [{ rules: [{ ...CATCH_ALL, ...old }] }, { rules: [{ ...CATCH_ALL, ...now }] }];
     expect(compareEvents(before, after)).toEqual([expect.stringContaining(fault)]);
@@ -155,7 +155,7 @@ test.each<[advice: string, id: string, rules: PolicyRule[], change: Change, faul
     replaceAt(['rules', 0, 'userGroups']),
     /also changes user=backup/,
   ],
-])('the advice checker detects the faulty hint "%s"', (_, id, rules, change, fault) => {
+])('the test helper that checks lint hints detects the faulty hint "%s"', (_, id, rules, change, fault) => {
   const options = { profiles: [id === 'AP050' ? ('baseline' as const) : ('allow-list' as const)] };
   const { findings } = lintPolicy(readPolicySpec({ policy: { rules } }), options);
   const finding = { ...findings.find((one) => one.id === id)!, fix: { changes: [change] } };

@@ -15,7 +15,7 @@ const lint = (rules: object[], options = {}) =>
 const times = (count: number, rule: (i: number) => object): object[] =>
   Array.from({ length: count }, (_, i) => rule(i));
 
-test('the example request in each lint finding gets the decision that the finding states, and every check completes', () => {
+test("the policy treats each lint finding's example request as the finding describes, and every lint check runs to completion", () => {
   fc.assert(
     fc.property(plainPolicy, (policy) => {
       const { findings, undecided } = lintPolicy(readPolicySpec({ policy }), { profiles: ALL });

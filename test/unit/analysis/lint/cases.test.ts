@@ -569,7 +569,7 @@ test('AP006w reports an unknown field only if it looks like a misspelt rule cond
     expect(lintField(field)).toEqual([]);
 });
 
-test('AP014 points at the omitStages list that causes the problem', () => {
+test('AP014 points to the omitStages list that causes the problem', () => {
   const [omitStages, ofRule] = [['RequestReceived'], ['ResponseComplete']];
   const listPaths = (policy: object) => listFindings('AP014', policy).map(({ path }) => path);
   expect(listPaths({ omitStages, rules: [{ ...CATCH_ALL, omitStages: ofRule }] })).toEqual([
@@ -654,7 +654,7 @@ test.each<[group: string, resources: string[], hints: string[]]>([
   ['policy', ['podsecuritypolicies'], ['remove the rule']],
   ['policy', ['podsecuritypolicies', 'poddisruptionbudgets'], ['remove the name']],
   ['cert-manager.io', ['Certificate'], ['write the lower-case plural, as kubectl api-resources does']],
-])('AP010 suggests a replacement in group "%s" for %j', (group, resources, listHints) => {
+])('AP010 suggests a replacement when the API group "%s" is used with %j', (group, resources, listHints) => {
   const findings = listFindings(
     'AP010',
     { rules: [{ level: 'None', resources: [{ group, resources }] }, CATCH_ALL] },
@@ -663,7 +663,7 @@ test.each<[group: string, resources: string[], hints: string[]]>([
   expect(findings.map(({ hint }) => hint)).toEqual(listHints);
 });
 
-test('AP010 has severity info for removed kinds and for names that are also listed under the correct group', () => {
+test('AP010 is only informational for kinds that Kubernetes has removed and for resources that are also listed under the correct API group', () => {
   const entries = (...resources: object[]) => ({ rules: [{ ...CATCH_ALL, resources }, CATCH_ALL] });
   const old = { group: 'extensions', resources: ['deployments'] };
   const removed = { group: 'policy', resources: ['podsecuritypolicies'] };
@@ -713,7 +713,7 @@ describe('AP011', () => {
     expect(getShadowMessage(12)?.message).toContain('rule 10 and 2 more together match');
   });
 
-  test('AP011 reports a single finding on the catch-all rule', () => {
+  test('AP011 reports a single finding, on the catch-all rule, when that rule shadows several later rules', () => {
     const rules = [
       secrets('None'),
       CATCH_ALL,
@@ -736,7 +736,7 @@ describe('AP011', () => {
     ]);
   });
 
-  test('AP011 has severity info if the unreachable rule only duplicates another rule', () => {
+  test('AP011 is only informational if the unreachable rule is a duplicate of another rule', () => {
     expect(listFindings('AP011', { rules: [CATCH_ALL, buildRule(1)] })).toMatchObject([
       { path: 'rules[1]', severity: 'info', hint: 'remove it' },
     ]);

@@ -16,7 +16,7 @@ test('every golden file has a corresponding policy', () => {
   expect(readGolden.sort()).toEqual(files.map((file) => basename(getGoldenPath(file))).sort());
 });
 
-test('under the allow-list profile, humans.yaml has no findings but misordered rules trigger AP011', () => {
+test('under the allow-list profile, humans.yaml passes lint, but rules in the wrong order trigger AP011', () => {
   const readAllowListSection = (name: string) => /^allow-list:\n((?: .*\n)*)/m.exec(readGolden(name))?.[1];
   expect(readAllowListSection('humans.yaml')).toBe('  nothing\n');
   expect(readAllowListSection('rke2-wrong-order.yaml')).toContain('AP011');

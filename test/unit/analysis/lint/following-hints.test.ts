@@ -115,7 +115,7 @@ describe.each(KNOWN_RESOURCES.filter(({ subresource }) => ['', 'status', 'exec']
       expect(matches(rbac, [group])).toBe(true);
     });
 
-    test('following the hints turns a URL copied from the log into a resource rule', () => {
+    test('following the lint hints turns a URL copied from the audit log into a resource rule', () => {
       const urls = ['', '?timeout=32s', '?a=*'].map((query) => url + query);
       for (const one of [...urls, url.replace('team-a', '*').replace('example', '*')])
         expect(matches({ nonResourceURLs: [one] }, [group])).toBe(true);

@@ -26,13 +26,16 @@ test.each<[string, PolicyRule[], string[]]>([
     [{ level: 'None', userGroups: ['system:authenticated'] }, CATCH_ALL],
     ['no 0', 'no 0', 'no 0'],
   ],
-])('answerQuestions answers the three incident investigation questions when %s', (_, rules, expected) => {
-  expect(answerQuestions({ rules }).map(({ answer, example }) => `${answer} ${example?.rule}`)).toEqual(
-    expected,
-  );
-});
+])(
+  'answerQuestions reports whether the policy records enough to answer three incident investigation questions when %s',
+  (_, rules, expected) => {
+    expect(answerQuestions({ rules }).map(({ answer, example }) => `${answer} ${example?.rule}`)).toEqual(
+      expected,
+    );
+  },
+);
 
-test('each answer to an investigation question references the deciding rule, and a partial answer includes an HTML-escaped example', () => {
+test('each answer to an incident investigation question cites the deciding rule, and an "only in part" answer includes an HTML-escaped example', () => {
   const answers = answerQuestions({ rules: [{ level: 'None', users: ['a&b'], verbs: ['get'] }, CATCH_ALL] });
   const text = renderQuestions(answers, (rule) => `rule ${rule + 1}`).toString();
   expect(text).toMatch(

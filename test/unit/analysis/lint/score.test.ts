@@ -19,6 +19,6 @@ test.each([
   ['a label can match the severity', ['want: ^error.*no body'], { useful: 0, noise: 0, false: 1, missed: 2 }],
   ['welcome', ['may: no body', 'may: no bird'], { useful: 1, noise: 0, false: 0, missed: 1 }],
   ['noise', ['noise: no body'], { useful: 0, noise: 1, false: 0, missed: 1 }],
-])('lint findings are scored against their labels: %s', (_, above, expected) => {
+])("lint findings are scored against the labels in the policy's comments: %s", (_, above, expected) => {
   expect(counts(...above)).toEqual(expected);
 });

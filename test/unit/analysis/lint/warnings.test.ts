@@ -4,7 +4,7 @@ import { buildLintWarnings } from '../../../../src/analysis/lint/warnings.ts';
 const spec = (...rules: object[]) => readPolicySpec({ policy: { rules } });
 
 describe('webhook lint warnings', () => {
-  test("the webhook's lint warnings list errors first, and each includes its rule ID, path and example request", () => {
+  test("the webhook's lint warnings are sorted with errors first, and each warning includes a rule ID, a path and an example request", () => {
     const warnings = buildLintWarnings(
       spec({ level: 'Metadata', users: ['robot'], verbs: ['*'] }, { level: 'Request' }),
     );
@@ -23,7 +23,7 @@ describe('webhook lint warnings', () => {
     expect(warnings[4]).toMatch(/^and \d+ more\. Run kubectl audit-policy lint to see all$/);
   });
 
-  test('the webhook does not warn about lint findings with severity info', () => {
+  test('the webhook does not warn about informational lint findings', () => {
     const warnings = buildLintWarnings(
       spec({ level: 'Metadata', userGroups: ['humans'] }, { level: 'None' }),
       {

@@ -37,9 +37,12 @@ test.each<[RequestSpec, Expectation]>([
     { ...POD, user: 'alice' },
     { level: 'Request', rule: 2 },
   ],
-])('the decision for the request %j meets the test expectation %j', (spec, expected) => {
-  expect(listFailures(spec, expected)).toEqual([]);
-});
+])(
+  "the policy's decision for the request %j satisfies the expectation %j in a policy test",
+  (spec, expected) => {
+    expect(listFailures(spec, expected)).toEqual([]);
+  },
+);
 
 test.each<[RequestSpec, Expectation, string[]]>([
   [SECRET, { level: 'Request' }, ['expected level Request, found Metadata']],
@@ -66,9 +69,12 @@ test.each<[RequestSpec, Expectation, string[]]>([
       'expected the stages (none), found ResponseComplete, Panic',
     ],
   ],
-])('the decision for the request %j does not meet the test expectation %j', (spec, expected, said) => {
-  expect(listFailures(spec, expected)).toEqual(said);
-});
+])(
+  "the policy's decision for the request %j does not satisfy the expectation %j in a policy test",
+  (spec, expected, said) => {
+    expect(listFailures(spec, expected)).toEqual(said);
+  },
+);
 
 test.each([
   ['# a\n- x', 2, 'a'],

@@ -107,7 +107,7 @@ describe.each(ALL_PRESETS)('%s', (_, policy) => {
       ).toEqual(['Metadata']);
   });
 
-  test('the preset never records the response to a read request', () => {
+  test('the preset never records the response body of a read request', () => {
     const specs = API_RESOURCES.flatMap(({ resource, group }) =>
       buildRequests(ALL_REQUESTERS, ['get', 'list', 'watch'], ['prod'], { resource, apiGroup: group }),
     );
@@ -274,7 +274,7 @@ describe('differences between presets', () => {
   });
 
   test.each(['write-bodies', 'gke', 'k0rdent'])(
-    'the preset %s records bodies only for the API groups that are configured as known',
+    'the preset %s records bodies only for the API groups listed in knownApis',
     (name) => {
       const preset = PRESETS.find((each) => each.name === name)!;
       const policy = toAuditPolicy(preset.build({ groups: [], knownApis: ['apps', 'example.com'] }));
@@ -286,7 +286,7 @@ describe('differences between presets', () => {
     },
   );
 
-  test('the "changes" preset is the same as "baseline", except that the only reads it records are Secrets, exec and failed logins', () => {
+  test('the "changes" preset is the same as "baseline", except that it drops all reads other than Secret reads, exec and failed logins', () => {
     const [changes, baseline] = [getPreset('changes'), getPreset('baseline')];
     const ways = ['exec', 'attach', 'portforward', 'proxy'].map((way) => `pods/${way}`);
     const kept = ['secrets', 'serviceaccounts/token', ...ways, 'services/proxy', 'nodes/proxy'];
@@ -325,7 +325,7 @@ describe('differences between presets', () => {
   });
 });
 
-test('each preset has a summary, an audience and a reason for each rule', () => {
+test('each preset has a summary and an intended audience, and gives a reason for each of its rules', () => {
   expect(PRESETS.map(({ name }) => name)).toEqual([
     'minimal',
     'baseline',

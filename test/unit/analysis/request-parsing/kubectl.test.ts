@@ -251,7 +251,7 @@ test.each<[string, string[]]>([
   expect(listSteps(line, line.includes(' -f cm.yaml') ? OBJECTS : undefined)).toEqual(requests);
 });
 
-test('the requests predicted for auth reconcile match those that kubectl 1.36.3 sent for missing, changed and rebound objects', () => {
+test('the requests predicted for auth reconcile match those that kubectl 1.36.3 sent for missing objects, changed objects and changed role bindings', () => {
   const apiVersion = 'rbac.authorization.k8s.io/v1';
   const objects = [
     { apiVersion, kind: 'RoleBinding', name: 'rb', namespace: 'b' },
@@ -303,7 +303,7 @@ test.each<[string, string[]]>([
     ],
   ],
   ['kubectl get pods', []],
-])('predictRequests returns the expected notes for "%s"', (line, notes) => {
+])('predictRequests returns the expected explanatory notes for the command "%s"', (line, notes) => {
   expect(predictRequests(splitShellWords(line)).notes.map((note) => formatNote(note))).toEqual(notes);
 });
 
@@ -336,11 +336,14 @@ test.each([
   ['kubectl run web --image=x --dry-run=client', 'kubectl run sends no request'],
   ['kubectl get pods | grep x', 'the command line contains |, which is for a shell'],
   ['kubectl get pods "x', 'the command line has an opening " without a closing one'],
-])('the kubectl command %s is rejected as unclear, with an explanation', (line, message) => {
-  const parse = (): unknown => listSteps(line);
-  expect(parse).toThrow(UnclearRequest);
-  expect(parse).toThrow(message);
-});
+])(
+  'the kubectl command %s is rejected with an explanation of why its requests cannot be predicted',
+  (line, message) => {
+    const parse = (): unknown => listSteps(line);
+    expect(parse).toThrow(UnclearRequest);
+    expect(parse).toThrow(message);
+  },
+);
 
 test.each<[string, string[]]>([
   ['  a  b\tc ', ['a', 'b', 'c']],
@@ -353,7 +356,7 @@ test.each<[string, string[]]>([
   expect(splitShellWords(line)).toEqual(words);
 });
 
-test('any kubectl command line yields either complete requests or an UnclearRequest error', () => {
+test('for any kubectl command line, predictRequests either returns complete requests or throws an UnclearRequest error', () => {
   const WORDS = [
     'pods',
     'web',

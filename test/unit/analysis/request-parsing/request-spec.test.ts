@@ -86,7 +86,7 @@ test.each<[RequestSpec, string, string[]]>([
     ['/api/v1/pods is the URL of a resource, so audit rules see the verb list on "pods"'],
   ],
   [{ noUser: true, url: '/version' }, 'no user (401) verb=get /version', []],
-])('toRequest builds the expected request and notes from %j', (spec, text, notes) => {
+])('toRequest builds the expected request from %j and returns the expected notes', (spec, text, notes) => {
   const described = toRequest(spec);
   expect(describeRequest(described.request)).toBe(text);
   expect(described.notes).toEqual(notes);
@@ -100,6 +100,6 @@ test.each<[RequestSpec, string]>([
   [{ url: 'healthz' }, 'the URL "healthz" is not a path'],
   [{ noUser: true, user: 'a', url: '/x' }, 'a request without a user has no name and no groups'],
   [{ verb: 'get', resource: 'pods/log', subresource: 'exec' }, 'already has a subresource'],
-])('toRequest rejects %j because it does not describe a request clearly', (spec, message) => {
+])('toRequest rejects %j as an unclear description of a request', (spec, message) => {
   expect(() => toRequest(spec)).toThrow(message);
 });

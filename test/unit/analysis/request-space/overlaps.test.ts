@@ -115,7 +115,7 @@ describe('overlapping rules in two policies', () => {
     expectValidWitnesses(a, b, found);
   });
 
-  test('the overlap search finds the same pairs of rules as evaluating each request individually', () => {
+  test('the overlap search finds the same pairs of rules as a brute-force evaluation of every request', () => {
     const requests = listAllRequests().filter(isVerbSupported);
     fc.assert(
       fc.property(smallPolicy, smallPolicy, (a, b) => {
@@ -128,7 +128,7 @@ describe('overlapping rules in two policies', () => {
     );
   });
 
-  test("each overlap's example request is decided by that pair of rules, and the search never misses the pair that decides a random request", () => {
+  test('the example request for each overlap reaches both overlapping rules, and the search finds every overlap that random requests reveal', () => {
     fc.assert(
       fc.property(
         plainPolicy,
@@ -158,7 +158,7 @@ describe('overlapping rules in two policies', () => {
     expect(options).toContainEqual([0, 2]);
   });
 
-  test('when request patterns are excluded, the overlap search agrees with evaluating the remaining requests individually', () => {
+  test('when request patterns are excluded, the overlap search matches a brute-force evaluation of the remaining requests', () => {
     const any = [{ resources: [{ group: '*' }] }, { isUnauthenticated: true }];
     const none = [{ resources: [{ group: '*', resources: ['*/log'] }] }, { verbs: ['list'], users: ['bob'] }];
     const isOut = none.map((pattern) => compileRule({ level: '', ...pattern }));
@@ -178,7 +178,7 @@ describe('overlapping rules in two policies', () => {
     );
   });
 
-  test('when restricted to a request pattern, the overlap search agrees with evaluating the matching requests individually', () => {
+  test('when it is restricted to a request pattern, the overlap search matches a brute-force evaluation of the requests in that pattern', () => {
     const patterns = [
       { resources: [{ group: '*', resources: ['*/log'] }] },
       { nonResourceURLs: ['/api/*'], users: ['alice'] },
@@ -225,7 +225,7 @@ describe('the work limit', () => {
     },
   );
 
-  test('a rule with a thousand resources and subresources stays within the work limit', () => {
+  test('the overlap search stays within the work limit for a rule with a thousand resources and subresources', () => {
     const large = rules({
       resources: [
         {
@@ -241,7 +241,7 @@ describe('the work limit', () => {
     ]);
   });
 
-  test('two policies with a hundred rules each stay within the work limit', () => {
+  test('the overlap search stays within the work limit for two policies with a hundred rules each', () => {
     const buildLargePolicy = (level: string) =>
       rules(
         ...Array.from({ length: 99 }, (_, i) => ({

@@ -8,7 +8,7 @@ import { validRequest } from './small-world.ts';
 
 const ANY_REQUEST: RequestPattern = {};
 
-test('a search across two policies returns a valid request for every pair of rules that a random request reaches', () => {
+test('if a random request reaches a rule in each of two policies, the search finds a valid example request for that pair of rules', () => {
   fc.assert(
     fc.property(
       plainPolicy,
@@ -39,7 +39,7 @@ test('a search across two policies returns a valid request for every pair of rul
   );
 });
 
-test('a search across two policies with nine thousand rules each stops with an undecided result', () => {
+test('a search across two policies with nine thousand rules each gives up and reports the result as undecided', () => {
   const rules = Array.from({ length: 9000 }, (_, i) => ({
     level: 'None',
     users: [`user-${i}`],
@@ -48,7 +48,7 @@ test('a search across two policies with nine thousand rules each stops with an u
   expect(new PolicyPair({ rules }, { rules }).find({ any: [ANY_REQUEST] }, () => false)).toBe('undecided');
 });
 
-test('searching for overlapping rules counts towards the work limit even if none is found', () => {
+test('searching for overlapping rules counts towards the work limit even if no overlap is found', () => {
   const rules = Array.from({ length: 30 }, (_, i) => ({
     level: 'Metadata',
     verbs: ['get'],

@@ -142,7 +142,7 @@ describe('unreachable rules', () => {
     );
   });
 
-  test('each reachable rule has an example request, and random requests reach no other rule', () => {
+  test('each reachable rule has an example request, and random requests never reach a rule that is reported as unreachable', () => {
     fc.assert(
       fc.property(
         plainPolicy,
@@ -164,7 +164,7 @@ describe('unreachable rules', () => {
     );
   });
 
-  test('the reachability check agrees with evaluating each request individually', () => {
+  test('the reachability check gives the same result as a brute-force evaluation of every request', () => {
     const requests = listAllRequests();
     fc.assert(
       fc.property(smallPolicy, (policy) => {
@@ -180,7 +180,7 @@ describe('unreachable rules', () => {
     );
   });
 
-  test('the reachability check agrees with evaluating the requests of each typical account individually', () => {
+  test('the reachability check gives the same result as a brute-force evaluation of requests from typical accounts', () => {
     const [request] = listAllRequests();
     const users = ['alice', 'system:anonymous', 'system:apiserver', 'system:node:a', 'system:nodes'];
     const groups = [
@@ -239,7 +239,7 @@ describe('findRequest', () => {
     { nonResourceURLs: ['/api/*'], users: ['alice'] },
   ];
 
-  test('findRequest agrees with evaluating each request individually', () => {
+  test('findRequest gives the same result as a brute-force evaluation of every request', () => {
     const requests = listAllRequests().filter(isVerbSupported);
     fc.assert(
       fc.property(smallPolicy, (policy) => {
@@ -343,14 +343,14 @@ describe('the work limit', () => {
     verbs: ['get'],
   });
 
-  test('exceeding the per-query limit leaves that query undecided, but the next query is answered', () => {
+  test('a query that exceeds the per-query work limit is left undecided, but the next query is still answered', () => {
     const space = new RequestSpace(many, { maxPerQuestion: 500 });
     expect(space.reach(400)).toEqual({ state: 'undecided' });
     expect(space.findRequest(400, {})).toBe('undecided');
     expect(space.reach(1).state).toBe('reachable');
   });
 
-  test('exceeding the total limit leaves all further queries undecided', () => {
+  test('once the total work limit is exceeded, all further queries are left undecided', () => {
     const space = new RequestSpace(many, { maxTotal: 100 });
     expect(space.reach(1).state).toBe('reachable');
     expect(space.reach(400).state).toBe('undecided');
@@ -358,7 +358,7 @@ describe('the work limit', () => {
     expect(space.findRequest(1, {})).toBe('undecided');
   });
 
-  test('a policy with two hundred rules stays within the work limit', () => {
+  test('analysing a policy with two hundred rules stays within the work limit', () => {
     const policy = rules(
       ...Array.from({ length: 199 }, (_, i) => ({
         userGroups: [`g${i}`, `h${i}`],

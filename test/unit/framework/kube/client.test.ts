@@ -91,7 +91,7 @@ describe('KubeClient', () => {
     expect(await client.apply(widgets, name, {})).toEqual({ sent: true, object: { answered: true } });
   });
 
-  test('a client-side dry run sends read requests, but reports writes instead of sending them', async () => {
+  test('in a client-side dry run, reads are sent to the server and writes are only reported', async () => {
     const { client, transport, writes } = setup('client');
     await client.get(widgets, name);
     expect(await client.apply(widgets, name, { spec: 1 }, { subresource: 'status' })).toEqual({
@@ -106,7 +106,7 @@ describe('KubeClient', () => {
     ]);
   });
 
-  test('find returns undefined for a missing object, and throws other errors', async () => {
+  test('find returns undefined for a missing object, and rethrows any other error', async () => {
     const { client, transport } = setup();
     const rejectWith = (status: number) => () => {
       throw errorFromStatus(status, undefined);

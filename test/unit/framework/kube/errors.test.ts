@@ -64,7 +64,7 @@ describe('KubeError', () => {
     expect(errorFromStatus(500, status(500, 'Expired')).code).toBe('Gone');
   });
 
-  test('KubeError exposes the causes for invalid fields', () => {
+  test('KubeError exposes the cause of each invalid field', () => {
     const causes = [{ reason: 'FieldValueInvalid', field: 'spec.x', message: 'must not be 5' }];
     const error = errorFromStatus(422, status(422, 'Invalid', { causes }));
     expect([error.causes, error.conflicts]).toEqual([causes, []]);

@@ -108,7 +108,7 @@ describe('exchange', () => {
     }
   });
 
-  test('an invalid header causes a network error that does not reveal the header', async () => {
+  test("an invalid header causes a network error that does not reveal the header's value", async () => {
     await expect(send({ headers: { authorization: 'Bearer a\nb' } })).rejects.toMatchObject({
       code: 'Network',
       message: expect.not.stringContaining('Bearer') as string,

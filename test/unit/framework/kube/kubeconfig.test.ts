@@ -122,7 +122,7 @@ describe('loadConnection', () => {
     expect((await connection.credentials(false)).headers).toEqual({ authorization: 'Bearer new' });
   });
 
-  test('trims the newline from a token file, and rereads the file after a rejection', async () => {
+  test('trims the trailing newline from a token file, and rereads the file if the server rejects the token', async () => {
     const token = await file('token', 'old\n');
     const path = await file('config', kubeconfig({ user: { tokenFile: token } }));
     const connection = loadConnection({ path, env: {} });

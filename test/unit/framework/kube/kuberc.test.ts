@@ -97,7 +97,7 @@ describe('the exec credential plugin does not run', () => {
     expect(existsSync(trace)).toBe(false);
   });
 
-  test('the exec plugin does not run despite KUBECTL_KUBERC=false, which kubectl 1.38 no longer supports', async () => {
+  test('KUBECTL_KUBERC=false does not allow the exec plugin to run, because kubectl 1.38 no longer supports that variable', async () => {
     writeFileSync(kuberc, DENY_ALL);
     await expect(login({ KUBECTL_KUBERC: 'false' })).rejects.toThrow('DenyAll');
     expect(existsSync(trace)).toBe(false);
@@ -120,7 +120,7 @@ describe('the exec credential plugin does not run', () => {
   });
 });
 
-test('commands fail immediately with the reason if kuberc denies the plugin, and --kuberc or KUBERC selects another file', async () => {
+test('a command fails immediately and explains why if kuberc denies the plugin; --kuberc or KUBERC selects another kuberc', async () => {
   const other = join(home, 'other');
   writeFileSync(other, DENY_ALL);
   const args = ['get', 'policies', '--kubeconfig', kubeconfig];

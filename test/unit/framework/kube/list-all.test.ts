@@ -106,7 +106,7 @@ test('retries an oversized page with a smaller limit', async () => {
   expect(limits).toEqual(['500', '63', '8', '8', '8']);
 });
 
-test('a single-object list does not shrink the page size of later lists', async () => {
+test('listing with a limit of 1 does not reduce the page size of later lists', async () => {
   answer = (_, response) => sendJson(response, 200, page([]));
   const listWatcher = client().listWatcher(CONFIG_MAPS);
   const { signal } = new AbortController();

@@ -44,7 +44,7 @@ test('authenticates with a client certificate, and verifies the server certifica
 test.each([
   [{ token: 'secret' }, 'Bearer secret'],
   [{ username: 'ann', password: 'secret' }, `Basic ${base64('ann:secret')}`],
-])('user %j authenticates with %s', async (user, authorization) => {
+])('the kubeconfig user %j sends the Authorization header %s', async (user, authorization) => {
   const { headers } = await loadSecretConnection(kubeconfig({}, user), SOURCE).credentials(false);
   expect(headers).toEqual({ authorization });
 });

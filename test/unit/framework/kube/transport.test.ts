@@ -164,7 +164,7 @@ describe('a failed request', () => {
     });
   });
 
-  test('a request times out if the response is missing or incomplete', async () => {
+  test('a request times out if the response never arrives or never finishes', async () => {
     const clock = new FakeClock();
     const advanceClock = () => void clock.advance(60);
     const { server, transport } = await start(
@@ -203,7 +203,7 @@ describe('a failed request', () => {
     expect(server.received.length).toBe(1);
   });
 
-  test('the error identifies the unreachable server', async () => {
+  test('a connection error names the server that could not be reached', async () => {
     const { server, transport } = await start(ok);
     await server.close();
     const { port } = server.url;
@@ -262,7 +262,7 @@ describe('retries', () => {
     expect([long.server.received.length, long.clock.slept]).toEqual([1, []]);
   });
 
-  test('other requests are still sent while a request that received a 429 waits to be retried', async () => {
+  test('a request that is waiting to retry after a 429 does not block other requests', async () => {
     let refused = 0;
     const { transport } = await start(
       ({ url }, response) => {
@@ -389,7 +389,7 @@ describe('credentials', () => {
     expect(server.connections).toBeLessThanOrEqual(20);
   });
 
-  test('rejected credentials are refreshed once for all requests, which are then retried', async () => {
+  test('rejected credentials are refreshed only once, and every affected request is retried', async () => {
     const { connection, server, transport } = await start(accept('new'));
     token(connection, 'old');
     connection.onRefused = () => token(connection, 'new');
@@ -398,7 +398,7 @@ describe('credentials', () => {
     expect(server.received.length).toBe(10);
   });
 
-  test('a second rejection of the credentials fails the request instead of looping', async () => {
+  test('a request fails instead of looping if the refreshed credentials are also rejected', async () => {
     const { server, transport } = await start(accept('never'));
     await expect(transport.request(get)).rejects.toMatchObject({
       code: 'Unauthorized',
@@ -420,7 +420,7 @@ describe('credentials', () => {
     expect(lines).toEqual(['{}']);
   });
 
-  test('unreadable credentials are an error, unless the server still accepts the old ones', async () => {
+  test('a request fails if the credentials cannot be reloaded, unless the server still accepts the old ones', async () => {
     const { clock, connection, transport } = await start(ok);
     connection.failure = new Error('the plugin is missing');
     await expect(transport.request(post)).rejects.toMatchObject({
@@ -438,7 +438,7 @@ describe('credentials', () => {
 describe('a stream', () => {
   const open = (handler: Handler, server?: TestServer) => ({ handler, server });
 
-  test('a stream delivers lines as they arrive, on a dedicated connection that is exempt from the concurrency limit', async () => {
+  test('a stream delivers lines as they arrive, and uses its own connection outside the concurrency limit', async () => {
     let answer: ServerResponse | undefined;
     const { infos, server, transport } = await start(
       ({ url }, response) => {
@@ -513,7 +513,7 @@ describe('a stream', () => {
   });
 });
 
-describe('a guard', () => {
+describe('the guard callback', () => {
   const rejectWith = (): void => {
     throw new Error('not now');
   };

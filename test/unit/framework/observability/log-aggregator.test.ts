@@ -10,7 +10,7 @@ function setup() {
   return { clock, told: reported, tally: aggregator };
 }
 
-test('logs the first message immediately, and aggregates repeats within the interval', async () => {
+test('the aggregator logs the first message immediately, and combines repeats within the interval', async () => {
   const { clock, told: reported, tally: aggregator } = setup();
   for (let time = 0; time < 5; time += 1) aggregator.add('a');
   aggregator.add('b');
@@ -19,7 +19,7 @@ test('logs the first message immediately, and aggregates repeats within the inte
   expect(reported).toEqual(['a 1', 'b 1', 'a 4']);
 });
 
-test('after a quiet interval, the next message is logged immediately again', async () => {
+test('after an interval without repeats, the next message is logged immediately', async () => {
   const { clock, told: reported, tally: aggregator } = setup();
   aggregator.add('a');
   await clock.advance(60_000);

@@ -27,7 +27,7 @@ describe('the log', () => {
     });
   });
 
-  test("the logger adds a reconcile's fields only to the lines logged by that reconcile", () => {
+  test("the logger adds a reconcile's context fields only to that reconcile's log lines", () => {
     const scope = join(import.meta.dirname, '../../../../src/framework/observability/log-scope.ts');
     const lines = captureLog(`const { withLogFields } = await import(${JSON.stringify(scope)});
       const later = () => new Promise((resolve) => setTimeout(resolve, 1));

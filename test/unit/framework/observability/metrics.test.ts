@@ -106,7 +106,7 @@ describe('clusters by state', () => {
     ['False/NotWritten', 'Unknown/RollingOut', 'NotWritten'],
     ['False/ConfigMapDiffers', 'False/ConfigMapDiffers', 'ConfigMapDiffers'],
   ])(
-    'alongside KCM, a report with Agrees %s and RolledOut %s is counted as %s',
+    'when KCM is installed, a report with Agrees=%s and RolledOut=%s is counted as %s',
     (agrees, rolledOut, state) => {
       const conditions = Object.entries({ Agrees: agrees, RolledOut: rolledOut }).map(([type, text]) => {
         const [status, reason] = text.split('/');
@@ -122,7 +122,7 @@ describe('clusters by state', () => {
     },
   );
 
-  test('alongside KCM, a change that is held by a dry run is counted as DryRun', () => {
+  test('when KCM is installed, a change that a dry run is holding back is counted as DryRun', () => {
     const conditions = [
       { type: 'Agrees', status: 'False', reason: 'NotWritten' },
       { type: 'RolledOut', status: 'Unknown', reason: 'RollingOut' },
@@ -133,7 +133,7 @@ describe('clusters by state', () => {
   });
 });
 
-test('the metrics include recorded counters, and expose the certificate expiry only once a certificate exists', async () => {
+test('counters are exported, and the certificate expiry metric appears only once a certificate exists', async () => {
   const metrics = new Metrics('1.2.3');
   expect(await metrics.render()).not.toContain('certificate_expiry');
   metrics.recordRepair();

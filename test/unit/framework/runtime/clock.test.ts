@@ -13,7 +13,7 @@ describe('systemClock', () => {
     await expect(systemClock.sleep(60_000, abort.signal)).rejects.toThrow('enough');
   });
 
-  test('a cancelled timer never fires, and a delay of months does not overflow', async () => {
+  test('a cancelled timer never fires, and a delay of several months does not overflow', async () => {
     let runs = 0;
     const timers = [0, 2 ** 33].map((delayMs) => systemClock.setTimeout(() => (runs += 1), delayMs));
     timers[0]!.cancel();

@@ -109,7 +109,7 @@ describe('Controller', () => {
     await end(run);
   });
 
-  test('keepsFailures preserves the back-off from earlier failures', async () => {
+  test('a reconcile result with keepsFailures does not reset the back-off', async () => {
     const results: (ReconcileResult | Error)[] = [
       new Error('refused'),
       { keepsFailures: true },

@@ -68,7 +68,7 @@ describe("with the container image's Node.js options", () => {
     expect(limits.mainBytes).toBeGreaterThanOrEqual(0.75 * limits.memoryBytes);
   });
 
-  test('a worker keeps its own heap limit', () => {
+  test('a worker thread keeps its own heap limit', () => {
     expect(limits.workerBytes).toBeLessThan(2 * WORKER_HEAP_MIB * 2 ** 20);
   });
 });

@@ -31,7 +31,7 @@ const scenario = fc.record({
 
 const RUNS = 80;
 
-test('there is never more than one leader despite delays, lost messages and freezes, and a leader is eventually elected', async () => {
+test('despite delays, lost messages and frozen processes, a leader is eventually elected and there are never two', async () => {
   let changes = 0;
   await fc.assert(
     fc.asyncProperty(scenario, async ({ seed, rates, lossPercent, longestDelayMs, mishaps }) => {

@@ -30,7 +30,7 @@ describe('the lease', () => {
     expect([a.history, b.history]).toEqual([['won'], []]);
   });
 
-  test('an expired lease is taken over, and the transition is counted', async () => {
+  test('another replica takes over an expired lease, and the transition is counted', async () => {
     await startBoth();
     const silentSince = world.now;
     a.frozenUntil = Number.POSITIVE_INFINITY;
@@ -96,7 +96,7 @@ describe('clocks', () => {
     ['an hour ahead', 3_600_000],
     ['an hour behind', -3_600_000],
   ])(
-    "the lease is taken over only when renewals stop, even if the holder's wall clock is %s",
+    "the lease is taken over only after the holder stops renewing it, even if the holder's wall clock is %s",
     async (_, wallClockOffMs) => {
       a = world.addReplica('c', { wallClockOffMs });
       await startInOrder(a, b);
@@ -108,7 +108,7 @@ describe('clocks', () => {
     },
   );
 
-  test('a leader that was frozen past its lease duration is no longer leader when it resumes', async () => {
+  test('a leader that is frozen for longer than the lease duration is no longer the leader when it resumes', async () => {
     await startBoth();
     a.frozenUntil = world.now + 2 * LEASE_MS;
     await world.advance(LEASE_MS + RETRY_MS);
@@ -123,7 +123,7 @@ describe('clocks', () => {
     expect(world.leaders()).toEqual(['b']);
   });
 
-  test('a leader that was frozen too briefly to be replaced steps down and is re-elected', async () => {
+  test('a leader that resumes from a freeze before another replica takes over steps down and is re-elected', async () => {
     await startBoth();
     a.frozenUntil = world.now + RENEW_MS + 1000;
     await world.advance(RENEW_MS + 1000);
@@ -179,7 +179,7 @@ describe('faults', () => {
     expect(world.leaders()).toEqual([]);
   });
 
-  test("a lease without a duration expires after the replica's configured lease duration", async () => {
+  test('if a lease does not specify a duration, the replica uses its own configured duration', async () => {
     world.storeLease({ holder: 'x', durationMs: 0, acquiredAt: 0, renewedAt: 0, transitions: 4 });
     a.start();
     await world.advance(LEASE_MS - 1);

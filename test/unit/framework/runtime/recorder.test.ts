@@ -164,7 +164,7 @@ describe('EventRecorder', () => {
     await end(run);
   });
 
-  test('an object is limited to a burst of 25 events, and then one every five minutes', async () => {
+  test('each object is limited to a burst of 25 events, followed by one event every five minutes', async () => {
     const run = start();
     for (let second = 0; second < 3600; second += 1) {
       run.recorder.event(regarding(), 'Warning', 'Failed', 'again');
@@ -193,7 +193,7 @@ describe('EventRecorder', () => {
     await end(run);
   });
 
-  test('the recorder retries transient failures but not rejections', async () => {
+  test('the recorder retries transient failures, but does not retry rejected Events', async () => {
     const errors: unknown[] = [];
     const run = start({ onError: (error) => errors.push(error) });
     run.sink.failures.push(

@@ -135,7 +135,7 @@ describe('the initial sync', () => {
     await stop();
   });
 
-  test('a kind that is not served does not block startup, and syncs once it is served', async () => {
+  test('a kind that the API server does not serve does not block startup, and is synced once it becomes available', async () => {
     const { clock, server, store, reflector, stop } = start({}, (fake) => {
       fake.isServed = false;
     });
@@ -268,7 +268,7 @@ describe('the watch', () => {
     await stop();
   });
 
-  test('jitter at most doubles the delay', async () => {
+  test('jitter never more than doubles the delay', async () => {
     const { clock, server, failures, stop } = start({ random: () => 0.9999 }, (fake) => {
       fake.faults.push(...Array.from({ length: 9 }, () => 'network' as const));
     });
@@ -349,7 +349,7 @@ describe('faults that must not corrupt the store', () => {
     await stop();
   });
 
-  test('replayed events and stale lists do not bring back old state', async () => {
+  test('replayed events and stale lists do not revert the store to an older state', async () => {
     const { clock, server, store, changes, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     server.write('a', 3);
@@ -377,7 +377,7 @@ describe('faults that must not corrupt the store', () => {
     await stop();
   });
 
-  test('a late write response does not resurrect a deleted object', async () => {
+  test('a write response that arrives late does not resurrect a deleted object', async () => {
     const { server, store, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     const response = project(server.write('mine', 1));

@@ -16,7 +16,7 @@ test('the server clock uses local time until the first response from the API ser
   expect(setup().clock.now()).toBe(START));
 
 test.each([10 * MINUTE, -10 * MINUTE, 10_000])(
-  "the clock follows the API server's time and reports the skew if the local clock is %d ms ahead",
+  'the server clock follows the API server and reports skew if the local clock is %d ms ahead',
   (skew) => {
     const { clock, told: reported } = setup();
     clock.synchronize(header(START - skew));
@@ -26,7 +26,7 @@ test.each([10 * MINUTE, -10 * MINUTE, 10_000])(
 );
 
 test.each([0, 900, -2_900])(
-  'a clock difference of %d ms is within the tolerance for Date header precision and latency',
+  'a clock difference of %d ms is tolerated, to allow for latency and the precision of the Date header',
   (skew) => {
     const { clock, told: reported } = setup();
     clock.synchronize(header(START - skew));
@@ -35,7 +35,7 @@ test.each([0, 900, -2_900])(
   },
 );
 
-test('persistent clock skew is reported once, and again when it ends', async () => {
+test('persistent clock skew is reported once when it starts and once when it ends', async () => {
   const { base, clock, told: reported } = setup();
   for (let second = 0; second < 5; second += 1) {
     clock.synchronize(header(base.now() - 10 * MINUTE));
@@ -89,7 +89,7 @@ test.each([20 * MINUTE, -20 * MINUTE])(
   },
 );
 
-test('a response that is delayed by a frozen process is not mistaken for skew', async () => {
+test('a response that is handled late because the process was frozen is not mistaken for clock skew', async () => {
   const { base, clock, told: reported } = setup();
   clock.synchronize(header(START), 5);
   await base.advance(10 * MINUTE);

@@ -31,7 +31,7 @@ describe('Store', () => {
     expect(store.resourceVersion).toBe('20');
   });
 
-  test("the operator's own write is visible immediately, and its watch event is a no-op", () => {
+  test("the operator's own write is visible in the store immediately, and the matching watch event is a no-op", () => {
     const { store, changes } = setup();
     store.replaceAll([item('a', 1)], '10');
     expect(store.upsert(item('a', 11))).toBe(true);
@@ -66,7 +66,7 @@ describe('Store', () => {
     expect(changes).toEqual(['mine:->12', 'mine:12>-']);
   });
 
-  test('a late write response does not resurrect a deleted object', () => {
+  test('a write response that arrives late does not resurrect a deleted object', () => {
     const { store } = setup();
     store.replaceAll([], '10');
     store.upsert(item('a', 11));
@@ -83,7 +83,7 @@ describe('Store', () => {
     expect(store.get('a')?.resourceVersion).toBe('13');
   });
 
-  test('a newer list adds an object whose event was missed, however old the object is', () => {
+  test("a relist adds an object whose watch event was missed, regardless of the object's age", () => {
     const { store } = setup();
     store.replaceAll([], '10');
     store.observe('20');
@@ -100,7 +100,7 @@ describe('Store', () => {
     expect(store.resourceVersion).toBe('11');
   });
 
-  test('a reset replaces the store regardless of resource versions', () => {
+  test("a reset replaces the store's contents regardless of resource versions", () => {
     const { store } = setup();
     store.replaceAll([item('a', 50), item('b', 51)], '60');
     store.replaceAll([item('a', 5)], '6', { reset: true });
@@ -108,7 +108,7 @@ describe('Store', () => {
     expect(store.upsert(item('a', 7))).toBe(true);
   });
 
-  test('the store detects an etcd restore only if the list is recent enough to include the cached version', () => {
+  test('the store does not infer an etcd restore from a list that is older than the cached object', () => {
     const { store } = setup();
     store.replaceAll([item('a', 50)], '60');
     expect(store.detectsRestore([item('a', 40)], '60')).toBe(true);
@@ -151,7 +151,7 @@ describe('Store', () => {
     expect(() => store.byIndex('size', 'big')).toThrow(RangeError);
   });
 
-  test('a listener that throws does not stop other listeners, and can unsubscribe', () => {
+  test('a listener that throws does not affect other listeners, and a listener can unsubscribe', () => {
     const store = new Store<Item>();
     const heard: string[] = [];
     const end = store.subscribe(() => {
@@ -307,7 +307,7 @@ describe('a store that is partitioned by namespace', () => {
     expect(b.resourceVersion).toBe('95');
   });
 
-  test('a deletion advances the resourceVersion of its own namespace only', () => {
+  test("a deletion advances the resourceVersion only for the deleted object's namespace", () => {
     const { store, a, b } = setupParts();
     a.replaceAll([item('a/x', 1)], '10');
     b.replaceAll([], '10');
@@ -337,7 +337,7 @@ describe('a store that is partitioned by namespace', () => {
 });
 
 describe('a listener that subscribes late', () => {
-  test('a late subscriber receives existing objects as create events, then receives changes until it is aborted', () => {
+  test('a late subscriber receives a create event for each existing object, followed by changes until its signal is aborted', () => {
     const { store } = setup();
     store.replaceAll([item('a', 1), item('b', 2)], '10');
     const until = new AbortController();

@@ -45,7 +45,7 @@ describe('WorkQueue', () => {
     expect(queue.length).toBe(0);
   });
 
-  test('the earliest delay wins if a key is scheduled several times', async () => {
+  test('if a key is scheduled several times, the earliest time wins', async () => {
     const { clock, queue } = setup();
     queue.addAfter('a', 1000);
     queue.addAfter('a', 200);
@@ -81,7 +81,7 @@ describe('WorkQueue', () => {
     expect(queue.addRateLimited('a', 3000)).toBe(3000);
   });
 
-  test('processing a key early cancels its scheduled retry, so the new back-off applies', async () => {
+  test('processing a key early cancels its scheduled retry, and the next retry uses the new back-off', async () => {
     const { clock, queue } = setup();
     queue.addRateLimited('a', 3000);
     queue.add('a');

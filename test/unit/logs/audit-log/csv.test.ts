@@ -4,7 +4,7 @@ import { csv } from '../../../corpus/logs/text.ts';
 
 const text = fc.string({ unit: fc.constantFrom('a', ',', '"', ' ', '{'), maxLength: 8 });
 
-test('splitting a CSV row returns the cells that it was built from', () => {
+test('splitting a CSV row returns the original cells', () => {
   fc.assert(
     fc.property(fc.array(text, { minLength: 1 }), (cells) => {
       expect(splitCsvRow(csv(cells, []).slice(0, -1), ',')).toEqual(cells);
@@ -12,7 +12,7 @@ test('splitting a CSV row returns the cells that it was built from', () => {
   );
 });
 
-test('a CSV row with unbalanced quotes has at most one more cell than it has commas', () => {
+test('splitting a CSV row with unbalanced quotes returns at most one more cell than the number of commas', () => {
   fc.assert(
     fc.property(text, (row) => {
       expect(splitCsvRow(row, ',').length).toBeLessThanOrEqual(row.split(',').length);

@@ -113,7 +113,7 @@ test('the log reader reassembles hard-wrapped events in indented or quoted text'
   }
 });
 
-test('the log reader continues with the lines after a damaged event', () => {
+test('the log reader continues reading after a malformed event', () => {
   const docker = JSON.stringify({ log: `${LINE}\n`, stream: 'stdout' });
   const others = [
     'I1124 09:00:01.665900 1 a.go:6] }}}}',
@@ -252,7 +252,7 @@ test('for an event exported as a table row, null fields outside bodies are ignor
     expect(find(LINE.replaceAll(/(?<=Timestamp":")[^"]+/g, time)).events).toEqual(find(LINE).events);
 });
 
-test('the log reader measures a string-encoded body at its original size, and flags a body that was skipped', () => {
+test('the log reader measures the original size of a body that is encoded as a string, and flags any body that was skipped', () => {
   const level = 'RequestResponse';
   const requestObject = { kind: 'ConfigMap', data: { a: '<é>' } };
   const whole = find(JSON.stringify(event({ level, requestObject })).replaceAll(/[<>]/g, goEscape));
@@ -265,7 +265,7 @@ test('the log reader measures a string-encoded body at its original size, and fl
 
 const goEscape = (char: string): string => `\\u00${char.charCodeAt(0).toString(16)}`;
 
-test('an event inside a request body is not read as an event, even in a damaged line', () => {
+test('an event inside a request body is not treated as a separate event, even if the line is malformed', () => {
   const inner = JSON.stringify({ ...EVENT, user: { username: 'mallory' } });
   const outer = event({ level: 'Request', requestObject: { data: { log: inner, message: inner } } });
   const log = [outer, { wrapper: outer }, { ...outer, more: 1 }]
@@ -284,7 +284,7 @@ test('an event inside a body is ignored when the file starts in the middle of a 
   expect(find(`${rest}\n${LINE}`).events).toMatchObject([{ event: EVENT }]);
 });
 
-test('an event that a client sends as its user agent is not read as an event', () => {
+test('an event that a client embeds in its User-Agent header is not treated as a separate event', () => {
   const message = `I1124 09:00:00.000001 1 trace.go:236] Trace[1]: "Get" user-agent:${LINE},verb:GET (total time: 512ms):`;
   const json = JSON.stringify({
     msg: 'HTTP',
@@ -301,7 +301,7 @@ test('an event that a client sends as its user agent is not read as an event', (
   expect(find(named + LINE).events.map((found) => found.event.userAgent)).toEqual(['} {', undefined]);
 });
 
-test('the log reader reports 40,000 nested unterminated events as one damaged event', () => {
+test('the log reader reports 40,000 nested unterminated events as one malformed event', () => {
   const start = '{"kind":"Event","apiVersion":"audit.k8s.io/v1","a":';
   expect(find(start.repeat(40_000)).damaged).toHaveLength(1);
 });
@@ -311,14 +311,14 @@ test('the log reader does not find any events in 200,000 brackets that follow an
   expect(find(log).events).toEqual([]);
 });
 
-test('the log reader reports a k0s line with an invalid escape sequence as damaged', () => {
+test('the log reader reports a k0s log line with an invalid escape sequence as malformed', () => {
   for (const escape of ['\\q', '\\Uffffffff', '\\x'])
     expect(
       find(`time="2026" level=info msg="{\\"auditID\\":\\"${escape}\\"}" component=kube-apiserver`),
     ).toMatchObject({ events: [], damaged: [[1, expect.anything()]] });
 });
 
-test('the log reader joins the chunks of a k0s line even if their timestamps differ', () => {
+test('the log reader joins the chunks of a k0s log line even if their timestamps differ', () => {
   const pieces = [LINE.slice(0, 100), LINE.slice(100)].map(
     (piece, index) =>
       `2026-11-24T09:00:0${index}.1Z time="2026-11-24 09:00:0${index}" level=info msg=${JSON.stringify(piece)} chunk=${index + 1} component=kube-apiserver`,
@@ -364,7 +364,7 @@ test('the log reader separates the bodies from an event regardless of which fiel
   );
 });
 
-test("a problem in a log is reported with the line number but never the line's content", () => {
+test('a log parsing error includes the line number but never the content of the line', () => {
   const { damaged, others } = find(`password\n{"secret":"s3cr3t\n${LINE.slice(0, 200)}\n"x"\n\0\n`);
   expect(damaged).toEqual([[3, 'the audit event is damaged or cut off']]);
   expect(others).toBe(3);
@@ -381,7 +381,7 @@ test('the log reader does not throw on JSON that is nested 100,000 levels deep',
   expect(measureManagedFields(body)).toBe(0);
 });
 
-test('the log reader reports a truncated line among complete lines', () => {
+test('the log reader reports a truncated line in an otherwise intact log', () => {
   const line = JSON.stringify(event());
   const answer = { stream: {}, values: [line, line.slice(0, -20)].map((text) => ['1', text]) };
   const { events, damaged } = find(`${JSON.stringify(answer)}\n`);
@@ -448,7 +448,7 @@ test.each([',\n', '\n'])(
   },
 );
 
-test('the log reader reports an indented event that is truncated after any line, and still reads the next event', () => {
+test('the log reader reports a pretty-printed event as truncated no matter which line it ends on, and still reads the next event', () => {
   const inner = event({ user: { username: 'mallory' } });
   const indent = (record: Json): string[] => prettyPrint(record, '\t').replace(/^/gm, '  ').split('\n');
   const lines = indent(event({ level: 'Request', requestObject: { spec: [inner, inner] } }));

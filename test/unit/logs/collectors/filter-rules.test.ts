@@ -26,7 +26,7 @@ function toFields({ user, isResourceRequest, path, ...request }: RequestAttribut
   return { ...request, ...common, target: subresource === '' ? resource : `${resource}/${subresource}` };
 }
 
-test('the collector filter rules make the same decision as the policy for every test vector', () => {
+test('the filter rules generated for log collectors make the same decision as the policy for every test vector', () => {
   const vectors = readLines('test/vectors/evaluate.jsonl.gz').map((line) => {
     const { policy, request } = JSON.parse(line) as { policy: unknown; request: RequestAttributes };
     return { policy: policyFromJson(policy), request };

@@ -22,7 +22,7 @@ test('the heat map sorts resources and verbs by size, and merges duplicate cells
   expect(left).toEqual({ events: 0, bytes: 0 });
 });
 
-test('cells that do not fit in the heat map are summed', () => {
+test('cells that do not fit in the heat map are combined into a total', () => {
   const cells = Array.from({ length: 40 }, (_, index) => cell('get', `kind-${index}`, 100 - index));
   const { rows, left } = buildHeatMap(cells);
   expect(rows).toHaveLength(30);
@@ -36,6 +36,6 @@ test.each([
   [1, 2],
   [1e-9, 1],
   [0, 0],
-])('a cell with %d out of 1000 bytes has heat map level %d', (bytes, level) => {
+])('a heat map cell that accounts for %d of 1000 bytes has intensity level %d', (bytes, level) => {
   expect(computeHeatLevel(bytes, 1000)).toBe(level);
 });

@@ -28,7 +28,7 @@ function renderFirstPolicies(policies: number, log: Partial<LogSummary> = {}): s
   return stripMarkup(render({ log: { ...whole.log, ...log }, policies: first, comparisons: [] }, texts));
 }
 
-test('the HTML report has no scripts, and its Content-Security-Policy allows only its own stylesheet', () => {
+test("the HTML report does not contain any scripts, and its Content-Security-Policy allows only the report's stylesheet", () => {
   const page = render();
   const [, style = ''] = /<style>([\s\S]*?)<\/style>/.exec(page) ?? [];
   const hash = createHash('sha256').update(style).digest('base64');
@@ -55,20 +55,20 @@ test('rendering the HTML report throws if the source text of a policy is missing
   expect(() => render({}, [NO_TEXT])).toThrow('2 policies were simulated, but there are 1 texts');
 });
 
-describe('the title and the main figures', () => {
-  test('show the difference, its uncertainty, the cost and the lost requests for a comparison', () => {
+describe('the report header', () => {
+  test('the header of a comparison report shows the difference in volume, the uncertainty, the cost and the lost requests', () => {
     expect(stripMarkup(render().split('<body>')[1] ?? '')).toMatch(
       /^ Audit policy comparison: now\.yaml and next\.yaml Audit log: [^≈]* Volume with next\.yaml ≈ \d+ MB per day .* next\.yaml writes ≈ 1\.16 GB less per day than now\.yaml \(73 %\), assuming typical sizes for 214 bodies Saves about 17\.\d\d per month at 0\.50 per GB Security-relevant requests lost ([\d,]+) An investigation would miss \1 requests, and 1 Falco rule would lose events\./,
     );
   });
 
-  test('are replaced by one sentence with its caveats when the report is embedded', () => {
+  test('the header of an embedded report is a single sentence that includes the caveats', () => {
     expect(renderReportParts(simulation(), policyTexts()).header.toString()).toMatch(
       /<h1>next\.yaml writes <strong>[^<]*<\/strong>[^<]*assuming typical sizes[^<]*<\/h1>/,
     );
   });
 
-  test('are followed by the caveats about the recording policy and unreadable parts', () => {
+  test('the report header warns if the policy that produced the log is unknown or if parts of the log are unreadable', () => {
     const changes = { recordedWith: undefined, problems: { count: 2, first: [] } };
     const log = { ...simulation().log, ...changes } as unknown as LogSummary;
     expect(stripMarkup(render({ log }).split('</header>')[0] ?? '')).toMatch(
@@ -76,7 +76,7 @@ describe('the title and the main figures', () => {
     );
   });
 
-  test('show the added volume for a policy that writes more', () => {
+  test('the report header shows the additional log volume when a policy records more', () => {
     const [comparison] = simulation().comparisons;
     if (comparison === undefined) throw new Error('nothing compared');
     const more = { bytes: -2e9, share: -0.5, perDayBytes: -1e9, isEstimated: false };
@@ -86,7 +86,7 @@ describe('the title and the main figures', () => {
     );
   });
 
-  test('show a range and no cost for a policy that may write either more or less', () => {
+  test('the report header shows a range and omits the cost if a policy could either increase or reduce the log volume', () => {
     const comparisons = simulation().comparisons.map((comparison) => ({
       ...comparison,
       saving: { ...comparison.saving, bytes: 2e8, perDayBytes: 2e8, lowBytes: -1e9, highBytes: 5e8 },
@@ -97,7 +97,7 @@ describe('the title and the main figures', () => {
     );
   });
 
-  test('do not present a policy that writes nothing as a saving', () => {
+  test('the report header does not claim any savings for a policy that does not record anything', () => {
     const nothing = { events: 0, bytes: 0, lowBytes: 0, highBytes: 0 };
     const [now, next] = simulation().policies;
     if (now === undefined || next === undefined) throw new Error('nothing compared');
@@ -114,13 +114,13 @@ describe('the title and the main figures', () => {
     expect(page).toContain('<dt>next.yaml writes');
   });
 
-  test('show the volume of a single policy next to the volume of the log', () => {
+  test('for a single policy, the report header shows the simulated volume next to the actual volume of the log', () => {
     expect(renderFirstPolicies(1)).toMatch(
       /Audit policy simulation: now\.yaml .* Volume 1\.59 GB per day .* the log as recorded 1\.59 GB per day/,
     );
   });
 
-  test("show the log's volume, not marked as a lower bound, when there is no policy", () => {
+  test("if no policy is given, the report header shows the log's volume and does not describe it as a lower bound", () => {
     const unknown = { recordedWith: undefined } as unknown as Partial<LogSummary>;
     expect(renderFirstPolicies(1, unknown)).toContain('All figures are lower bounds');
     expect(renderFirstPolicies(0, unknown)).not.toContain('All figures are lower bounds');
@@ -139,25 +139,25 @@ test('the report says that an investigation would not miss anything if a policy 
   expect(stripMarkup(render({ comparisons }))).toContain('An investigation would miss nothing in this log.');
 });
 
-test('the report lists each account with its requests and the policies that do not record them', () => {
+test("the report lists each account's requests and shows which policies do not record them", () => {
   expect(stripMarkup(render())).toMatch(
     /jane@example\.org [^%]* 0\.1 % 1,864 events .* get pods\/exec not recorded by next\.yaml 38 .* patch pods 14 /,
   );
 });
 
-test("the report sorts accounts by total size and shows each account's share", () => {
+test("the report sorts accounts by log volume and shows each account's share", () => {
   expect(renderFirstPolicies(0)).toMatch(
     / ServiceAccounts \d+ accounts, .* system:\S+:kustomize-controller .* 14 % 131,614 events .* system:\S+:replicaset-controller .* 9\.1 % /,
   );
 });
 
-test('the report lists the largest activities under each chart and the main activity for each rule', () => {
+test('the report lists the highest-volume request types under each chart, and the top request type for each rule', () => {
   const text = stripMarkup(render());
   expect(text).toContain(' Control plane 44 % 38 % system:kube-controller-manager update leases 23 % ');
   expect(text).toContain(' rule 5 (line 24) None warning ci:deployer get deployments drops 104 MB ');
 });
 
-test('the Falco table lists only rules that lose events, and a note lists the remaining rules', () => {
+test("the report's Falco table lists only the Falco rules that would lose events, and a note lists the others", () => {
   const text = stripMarkup(render());
   expect(text).not.toContain(' 0 → 0 ');
   expect(text).toContain(
@@ -165,7 +165,7 @@ test('the Falco table lists only rules that lose events, and a note lists the re
   );
 });
 
-test('the report says so when its list of accounts is incomplete', () => {
+test('the report notes when the list of accounts is incomplete', () => {
   const { activities } = simulation().log;
   expect(renderFirstPolicies(0)).not.toContain('This list is incomplete');
   expect(renderFirstPolicies(0, { activities: activities.slice(1) })).toContain(

@@ -1,7 +1,7 @@
 import { extractRuleSources } from '../../../../src/logs/report/rule-source.ts';
 import { policyTexts } from '../../../support/simulation.ts';
 
-test("a rule's source consists of its dedented lines and the comments directly above it", () => {
+test("a rule's source excerpt consists of the rule's lines, dedented, and the comments directly above the rule", () => {
   const text = [
     'rules:',
     '  # first',
@@ -32,7 +32,7 @@ test("the source excerpt for the last rule in a JSON file ends with the rule's c
   ]);
 });
 
-test('rules on the same line each show that line truncated, and a rule without a line number has no source excerpt', () => {
+test('rules that share a long line each get a truncated copy of it as their excerpt, and a rule without a line number has no excerpt', () => {
   const line = `{"rules": [{"level": "None"}, {"level": "Metadata", "users": ["${'u'.repeat(500)}"]}]}`;
   const [first, second, third] = extractRuleSources(line, [1, 1, undefined]);
   expect(first).toEqual([line.slice(0, 120), '… lines are cut after 120 characters']);
@@ -47,7 +47,7 @@ test('the source excerpt for a long rule is truncated, with a note that says how
   expect(source?.at(-1)).toBe('… 22 more lines');
 });
 
-test('a rule with 200,000 comment lines is truncated, and the omitted lines do not affect its source excerpt', () => {
+test('the source excerpt for a rule with 200,000 comment lines is truncated, and the content of the omitted lines does not affect the excerpt', () => {
   const comments = Array.from({ length: 200_000 }, () => '    #');
   const text = ['- level: None', ...comments, `  users: [${'u'.repeat(200)}]`].join('\n');
   expect(extractRuleSources(text, [1])[0]).toEqual([
@@ -57,7 +57,7 @@ test('a rule with 200,000 comment lines is truncated, and the omitted lines do n
   ]);
 });
 
-test('in real policies, the source of each rule starts with its level', () => {
+test("in real-world policies, each rule's source excerpt starts with the level field", () => {
   for (const { text, ruleLines } of policyTexts()) {
     const sources = extractRuleSources(text, ruleLines).map((lines) =>
       lines.filter((line) => !line.startsWith('#')),

@@ -9,7 +9,7 @@ import { accepted, configMap, deployment, helmRelease, policy } from '../plan/fi
 const signal = new AbortController().signal;
 const content = accepted(policy());
 
-test("a ConfigMap counts as the operator's own write only until someone changes it", async () => {
+test('the operator recognizes its own write to a ConfigMap until someone else changes the ConfigMap', async () => {
   const found = configMap(content);
   const client = new KubeClient({
     fieldManager: 'audit-policy-operator',

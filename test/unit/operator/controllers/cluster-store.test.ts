@@ -7,7 +7,7 @@ import { formatErrors } from '../../../../src/policy/problem.ts';
 
 const meta = (name: string, resourceVersion = '1') => ({ namespace: 'ns', name, uid: 'u', resourceVersion });
 
-test('the cache ignores ConfigMaps that are not named like a policy ConfigMap', () => {
+test('the cache ignores ConfigMaps whose names do not match the policy ConfigMap naming pattern', () => {
   const { configMaps } = new ClusterStore();
   const read = (name: string, version: string) => readPolicyConfigMap({ metadata: meta(name, version) });
   configMaps.replaceAll([read('c-audit-policy', '1'), read('theirs', '2')], '2');
@@ -29,7 +29,7 @@ test("the cache stores only a short summary of an invalid policy's errors", () =
   expect(cache.readPolicy({ ...raw, metadata: meta('p', '2') }).content).toBe(kept.content);
 });
 
-test('identical policies in different namespaces share one content object', () => {
+test('the cache keeps a single parsed copy of identical policies in different namespaces', () => {
   const cache = new ClusterStore();
   const read = (namespace: string, level: string) =>
     cache.readPolicy({
@@ -48,5 +48,5 @@ test('a labelled ControllerRevision with an unrelated name is not treated as a s
   expect(cache.listStoredRevisions('ns')).toEqual([sha256]);
 });
 
-test('a report whose status is not written yet has an empty status', () =>
+test('a report is cached with an empty status until its status is written', () =>
   expect(readClusterAuditReport({ metadata: meta('c') }).status).toEqual({}));

@@ -40,7 +40,7 @@ test('the operator backs off for five minutes after its condition is overwritten
   expect(conflict.getBackoffMs(key, 6000)).toBe(5 * MINUTE - 1000);
 });
 
-test('the condition back-off doubles each time, up to an hour', () => {
+test('the back-off for an overwritten condition doubles each time, up to an hour', () => {
   const { conflict, backoffs, round } = setUp();
   let at = 0;
   for (let i = 0; i < 9; i += 1) {
@@ -51,14 +51,14 @@ test('the condition back-off doubles each time, up to an hour', () => {
   expect(backoffs.map((ms) => ms / MINUTE)).toEqual([5, 10, 20, 40, 60, 60, 60]);
 });
 
-test('an overwrite counts once, however often the cluster is observed', () => {
+test('each overwrite is counted once, no matter how often the cluster is reconciled', () => {
   const { conflict, backoffs, round } = setUp();
   round(0);
   for (let i = 1; i < 9; i += 1) conflict.observe({ ...bare, condition: THEIRS }, i * 1000);
   expect(backoffs).toEqual([]);
 });
 
-test('the overwrite count resets after a condition survives for ten minutes', () => {
+test('the overwrite count resets once the condition has not been overwritten for ten minutes', () => {
   const { conflict, backoffs, round } = setUp();
   for (const at of [0, 2000]) round(at);
   conflict.recordWrite(bare, OURS, 4000);
@@ -78,7 +78,7 @@ test('a new condition is written even during the back-off for the old condition'
   expect(backoffs).toHaveLength(1);
 });
 
-test('the operator backs off from removing a condition after another writer restores it three times', () => {
+test('the operator backs off after another writer restores a removed condition three times', () => {
   const { conflict } = setUp();
   for (const at of [0, 2000, 4000]) {
     conflict.recordWrite(bare, undefined, at);
@@ -87,7 +87,7 @@ test('the operator backs off from removing a condition after another writer rest
   expect(conflict.observe({ ...bare, condition: THEIRS }, 6000)).not.toHaveProperty('condition');
 });
 
-test('the operator backs off after another writer removes its condition three times', () => {
+test("the operator backs off after another writer removes the operator's condition three times", () => {
   const { conflict } = setUp();
   for (const at of [0, 2000, 4000]) {
     conflict.recordWrite(bare, OURS, at);
@@ -96,7 +96,7 @@ test('the operator backs off after another writer removes its condition three ti
   expect(conflict.observe(bare, 6000).condition).toBe(OURS);
 });
 
-test('a condition that has not been overwritten is returned unchanged, and forgetting a cluster clears its back-off', () => {
+test('an intact condition is returned unchanged, and deleting a cluster clears its back-off', () => {
   const { memory, conflict, round } = setUp();
   const standing = { ...bare, condition: { ...OURS, lastTransitionTime: '2026-11-02T00:00:00Z' } };
   for (const at of [0, 2000, 4000]) round(at);

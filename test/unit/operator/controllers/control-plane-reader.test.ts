@@ -63,7 +63,7 @@ test.each([
   expect(requested).toEqual([...once, ...once]);
 });
 
-test('a verified cluster is read once, and its nodes are read only before a write', async () => {
+test('after a rollout is verified, the control plane is read only once, and its nodes are read only before a write', async () => {
   const { requested, read } = serve(updated(K0S));
   const verified = cluster(updated(K0S), { record: [`${NEW}/done`], annotations: { verified: NEW } });
   await read(verified);
@@ -73,7 +73,7 @@ test('a verified cluster is read once, and its nodes are read only before a writ
   expect(requested).toEqual(['k0scontrolplanes', 'k0scontrolplanes', 'machines']);
 });
 
-test('a rollout that an older operator marked as done is polled until the provider confirms it', async () => {
+test('a rollout that an older operator version marked as done is polled until the control-plane provider confirms it', async () => {
   const { requested, read } = serve(broken(K0S));
   const done = cluster(broken(K0S), { record: [`${NEW}/done`] });
   await read(done);

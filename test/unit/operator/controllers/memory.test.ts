@@ -23,7 +23,7 @@ test("a cluster's in-memory state is dropped only when its ClusterDeployment is 
   expect(memory.find(key)).toBeUndefined();
 });
 
-test('a deleted cluster keeps only its rollout limiter state, until the limiter releases it', () => {
+test('when a cluster is deleted, only its rollout limiter state is kept, until the limiter releases that state', () => {
   memory.get(key).turn = { isWoken: true };
   cache.deployments.remove(key);
   expect(memory.find(key)).toMatchObject({ conflicts: 0, turn: { isWoken: true } });
@@ -35,7 +35,7 @@ test('a deleted cluster keeps only its rollout limiter state, until the limiter 
 test.each([
   ['the cluster is deleted', () => void cache.deployments.remove(key)],
   ['the leadership term ends', () => term.abort()],
-])('the hold timer is cancelled when %s', async (_, trigger) => {
+])("a cluster's hold timer is cancelled when %s", async (_, trigger) => {
   const clock = new FakeClock();
   let hasFired = false;
   memory.get(key).holdTimer = clock.setTimeout(() => (hasFired = true), 1000);

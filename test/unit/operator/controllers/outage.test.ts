@@ -3,7 +3,7 @@ import { FakeClock } from '../../../support/fake-clock.ts';
 
 const MINUTE_MS = 60_000;
 
-test('failures that last at least a minute count as an outage, which ends with the first success', async () => {
+test('an outage starts after a minute of failures, and ends with the first success', async () => {
   const clock = new FakeClock();
   const outage = new ApiOutage(clock);
   expect(outage.until).toBeUndefined();

@@ -92,7 +92,7 @@ describe.each(['fleet', 'namespace'] as const)('with --rollout-scope=%s', (rollo
     }
   });
 
-  test('findGate returns the same gate for all clusters in the same group', () => {
+  test('findGate returns the same rollout gate for every cluster in a group', () => {
     const compared = [];
     for (let seed = 1; seed <= 100; seed += 1) {
       const { revisions } = new ClusterStore();

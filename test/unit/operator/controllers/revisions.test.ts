@@ -94,7 +94,7 @@ function createStore(revisions = stored): ClusterStore {
   return cache;
 }
 
-test('the revision of a released ConfigMap is kept even if another writer edited the ConfigMap', async () => {
+test('the revision of a ConfigMap that is no longer in use is kept, even if another writer edited the ConfigMap', async () => {
   const cache = createStore(stored.slice(0, 2));
   const annotations = { 'auditpolicy.dev/sha256': 'a'.repeat(64) };
   const metadata = { name: 'c-audit-policy', namespace: 'ns', resourceVersion: '2', annotations };
@@ -132,7 +132,7 @@ test.each<[string, string[], Plane | undefined, Parts]>([
   ['waits for Flux, without Cluster API', [FIX], undefined, { flux: FLUX.untried }],
   ['is applied, without Cluster API', [OLD, FIX], undefined, {}],
 ])(
-  'the previous revision is kept only while a revert may need it: the rollout %s',
+  'the previous revision is kept only while it may be needed for a revert (the rollout %s)',
   async (_, deleted, plane, parts) => {
     const { capiCluster, configMap, deployment, helmRelease } = cluster(plane, parts);
     const cache = createStore([OLD, NEW, FIX].map((hash) => buildRevision(hash, {})));
@@ -158,14 +158,14 @@ test('an unreferenced halted revision is kept, because deleting it would lift th
     'bbbbbbbb',
   ]));
 
-test('a revision that records a lifted halt is kept while another namespace still has the halt', async () => {
+test('a revision whose halt was lifted is kept as long as another namespace still records the halt', async () => {
   const cache = createStore([revision('a', 1, { annotations: HALT_ENDED }), haltElsewhere]);
   expect(await collect(cache)).toEqual([]);
   cache.revisions.replaceAll([revision('a', 1, { annotations: HALT_ENDED })], '2');
   expect(await collect(cache)).toEqual(['aaaaaaaa']);
 });
 
-test('a revision with a canary is kept while a policy in another namespace uses it', async () => {
+test('a revision that has a canary is kept as long as a policy in another namespace uses that revision', async () => {
   const cache = createStore([withCanary]);
   cache.policies.replaceAll([policy], '1');
   expect(await collect(cache)).toEqual([]);

@@ -71,7 +71,7 @@ function repair(cluster: SimulatedCluster): void {
   cluster.plane = { ...cluster.plane, pause: undefined };
 }
 
-describe('a revision is halted only by its own failure', () => {
+describe('a revision is halted only if it caused the failure', () => {
   const problems: [string, (cluster: SimulatedCluster) => Promise<void> | void, string][] = [
     ['a stuck drain', (cluster) => void (cluster.cannotDrainUntil = Infinity), ERRORS.drain.message],
     ['a cloud quota', (cluster) => void (cluster.noQuotaUntil = Infinity), ERRORS.quota.message],
@@ -96,7 +96,7 @@ describe('a revision is halted only by its own failure', () => {
 
   describe.each(['kubeadm', 'k0s'] as const)('%s', (kind) => {
     test.each(problems)(
-      '%s in a cluster after the canary blocks only that cluster',
+      '%s in a non-canary cluster blocks only that cluster',
       async (_, begin, expectedText) => {
         const [, second] = await start([kind, 0], [kind, 1], [kind, 2]);
         edit();
@@ -129,7 +129,7 @@ describe('a revision is halted only by its own failure', () => {
     },
   );
 
-  test("while the canary's Machine may still be booting, other clusters wait and their messages explain how to proceed", async () => {
+  test("while the canary's Machine may still be booting, the other clusters wait and their conditions explain how to proceed", async () => {
     const [canary, second] = await startThreeWaves();
     canary!.noQuotaUntil = Infinity;
     edit();
@@ -143,7 +143,7 @@ describe('a revision is halted only by its own failure', () => {
     expect(running()).toEqual(['c1', 'c2']);
   });
 
-  test('a bad revision is halted once quota is available and its first node boots', async () => {
+  test('a bad revision is halted once cloud quota is available and the first new node boots', async () => {
     const [canary] = await startThreeWaves();
     canary!.noQuotaUntil = model.now + 60;
     edit('breaks all');
@@ -151,7 +151,7 @@ describe('a revision is halted only by its own failure', () => {
     expect([changed, model.halts()]).toMatchObject([['c0'], [{ name: 'c0' }]]);
   });
 
-  test('an API server outage before any node runs the revision does not halt the revision', async () => {
+  test('a revision is not halted by an API server outage that starts before any node runs the revision', async () => {
     const [canary] = await startThreeWaves();
     canary!.noQuotaUntil = Infinity;
     edit();
@@ -161,7 +161,7 @@ describe('a revision is halted only by its own failure', () => {
     expect(model.halts()).toEqual([]);
   });
 
-  test('an already failing HelmRelease is not chosen as the canary, and its rollback does not cause a halt', async () => {
+  test('a cluster whose HelmRelease is already failing is not chosen as the canary, and its rollback does not cause a halt', async () => {
     const [failing] = await start(['kubeadm', 0, { rollbacks: 1 }], ['kubeadm', 0], ['kubeadm', 0]);
     failing!.rejectsUntil = Infinity;
     model.changeValues(failing!, { changes: 1 });
@@ -183,7 +183,7 @@ describe('a revision is halted only by its own failure', () => {
     expect(running()).toHaveLength(3);
   });
 
-  test('a cluster that loses its reference while it is down does not cause a halt', async () => {
+  test("a revision is not halted if a cluster's policy reference is removed while its API server is down", async () => {
     const [cluster] = await startThreeWaves();
     cluster!.isApiServerDown = true;
     await pass(5);
@@ -193,10 +193,10 @@ describe('a revision is halted only by its own failure', () => {
   });
 });
 
-describe('rewriting the running revision does not count as a change', () => {
+describe('writing the running revision again does not count as a change', () => {
   const countMachines = () => clusters.map(({ plane }) => plane.machinesMade);
 
-  test.each(['move', 'git'] as const)('after a restore from %s, no node is replaced', async (from) => {
+  test.each(['move', 'git'] as const)('nodes are not replaced after a restore from %s', async (from) => {
     await start(['kubeadm', 0], ['k0s', 1], ['hosted', 2], ['single', 2]);
     const before = countMachines();
     model.edit('p', { propagation: 'Hold' });
@@ -222,7 +222,7 @@ describe('rewriting the running revision does not count as a change', () => {
     ['kubeadm', 'is deleted'],
     ['dark', 'is kept'],
   ])(
-    'a recreated HelmRelease (%s) does not receive an edit that is on hold if its ConfigMap %s',
+    'a held edit is not delivered to a recreated HelmRelease (%s) when the ConfigMap %s',
     async (kind, configMap) => {
       const [cluster] = await start([kind, 0]);
       const before = cluster!.values;
@@ -242,7 +242,7 @@ describe('rewriting the running revision does not count as a change', () => {
     },
   );
 
-  test('if the running revision is lost, the message warns against resuming and suggests a command that works', async () => {
+  test('if the running revision is lost, the message warns against resuming and suggests a working command', async () => {
     const [cluster] = await start(['kubeadm', 0]);
     const before = cluster!.values;
     model.edit('p', { rules: 'second', propagation: 'Hold' });
@@ -259,7 +259,7 @@ describe('rewriting the running revision does not count as a change', () => {
   });
 });
 
-describe('a halt never silently leaves a new cluster unaudited', () => {
+describe('a halt never leaves a new cluster unaudited without reporting it', () => {
   async function create(): Promise<SimulatedCluster> {
     await until(() => model.halts().length > 0);
     model.create('new', HEALTHY, DEPLOYMENT, 'ns');
@@ -268,7 +268,7 @@ describe('a halt never silently leaves a new cluster unaudited', () => {
     return model.clusters.get('new')!;
   }
 
-  test('a new cluster receives a halted revision that was already promoted, and the halt stays in effect', async () => {
+  test('a new cluster receives a halted revision that has already passed its canary, and the halt stays in effect', async () => {
     await start(['kubeadm', 0], ['kubeadm', 1, { isSusceptible: true }], ['kubeadm', 2]);
     edit('breaks some');
     expect((await create()).runs(model.getPolicyHash('p'))).toBe(true);
@@ -278,11 +278,14 @@ describe('a halt never silently leaves a new cluster unaudited', () => {
   test.each<[string, Fault]>([
     ['the first canary', 'breaks all'],
     ['the canary of another kind', 'breaks kubeadm'],
-  ])('a new cluster reports that it has no audit policy if the revision broke %s', async (_, fault) => {
-    await start(['hosted', 0], ['kubeadm', 1]);
-    edit(fault);
-    expect(message(await create())).toContain('This cluster has no audit policy, so it records nothing.');
-  });
+  ])(
+    'a new cluster reports that it has no audit policy if the revision was halted for breaking %s',
+    async (_, fault) => {
+      await start(['hosted', 0], ['kubeadm', 1]);
+      edit(fault);
+      expect(message(await create())).toContain('This cluster has no audit policy, so it records nothing.');
+    },
+  );
 });
 
 describe('the canary is representative of the clusters that follow it', () => {
@@ -291,7 +294,7 @@ describe('the canary is representative of the clusters that follow it', () => {
     ['replaces a node', (cluster) => cluster.deleteNode(cluster.plane.nodes[0]!.name)],
     ['gets other values', (cluster) => model.changeValues(cluster, { changes: 1 })],
   ];
-  test.each(busy)('production waits while staging %s', async (_, begin) => {
+  test.each(busy)('the production cluster waits while the staging cluster %s', async (_, begin) => {
     const [staging] = await startThreeWaves();
     begin(staging!);
     await pass(1);
@@ -300,7 +303,7 @@ describe('the canary is representative of the clusters that follow it', () => {
     expect(broken).toEqual(['c0']);
   });
 
-  test('production waits for an unhealthy staging cluster only until the deadline', async () => {
+  test('the production cluster waits for an unhealthy staging cluster only until the deadline', async () => {
     const [staging] = await startThreeWaves();
     failOldestNode(staging!);
     await pass(2);
@@ -311,21 +314,21 @@ describe('the canary is representative of the clusters that follow it', () => {
     expect(running()).toEqual(['c1', 'c2']);
   });
 
-  test('a cluster with observable nodes is preferred as the canary', async () => {
+  test('a cluster whose nodes the operator can observe is preferred as the canary', async () => {
     await start(['dark', 0], ['dark', 0], ['other', 0], ['workerless', 0], ['kubeadm', 0]);
     edit('breaks all');
     await pass(90);
     expect(changed).toEqual(['c4']);
   });
 
-  test('an edit that passes on a hosted canary breaks only one kubeadm cluster', async () => {
+  test('an edit that works on a hosted canary but fails on kubeadm breaks only one kubeadm cluster', async () => {
     await start(['hosted', 0], ...Array.from({ length: 12 }, (): [Kind, number] => ['kubeadm', 1]));
     edit('breaks kubeadm');
     await pass(90);
     expect(broken).toHaveLength(1);
   });
 
-  test('the canaries of two control-plane kinds do not roll out at the same time', async () => {
+  test('the canaries for two different control-plane kinds do not roll out at the same time', async () => {
     await start(['hosted', 0], ['kubeadm', 1], ['k0s', 1]);
     edit();
     await until(() => changed.length > 1);
@@ -335,7 +338,7 @@ describe('the canary is representative of the clusters that follow it', () => {
     expect(running()).toHaveLength(3);
   });
 
-  test('a deleted canary is not silently replaced by another cluster of its kind', async () => {
+  test('a deleted canary is not silently replaced by another cluster with the same control-plane kind', async () => {
     await start(['hosted', 0], ['kubeadm', 1], ['kubeadm', 1]);
     edit('breaks kubeadm');
     await until(() => broken.length > 0);
@@ -368,7 +371,7 @@ describe('a halt is lifted only by recovery or by the change-now annotation', ()
     expect([running(), model.halts()]).toEqual([['c1', 'c2'], []]);
   });
 
-  test('a HelmRelease that is suspended after a rollback is reverted, so that it can be resumed', async () => {
+  test('if a HelmRelease is suspended after a rollback, its values are reverted so that it is safe to resume', async () => {
     const [canary] = await start(['kubeadm', 0, { rollbacks: 1 }], ['kubeadm', 1]);
     const before = canary!.values;
     edit();

@@ -99,7 +99,7 @@ test('a broken cluster still counts as failed if its ConfigMap is deleted while 
   expect(reasons()).toEqual(['ChangeHalted', 'ChangeHalted', 'ChangeHalted', 'RolloutFailed']);
 });
 
-test('a cluster where Flux is blocked delays a later edit only until the deadline, even after a restart', async () => {
+test('a cluster where Flux is blocked delays the next edit only until the deadline, even after an operator restart', async () => {
   await start();
   const [blocked, ...others] = clusters;
   for (const { name } of others) model.editDeployment(name, { wave: 1 });
@@ -134,7 +134,7 @@ test('a revision that breaks many clusters is halted with a single write', async
   expect(model.api.writes).toHaveLength(before + writes.length);
 });
 
-test('a Flux timeout during node replacement does not halt or fail a good edit', async () => {
+test('a Flux timeout during node replacement does not halt a good edit or mark it as failed', async () => {
   await start({ waits: true, retries: true });
   edit('none');
   const seen = new Set<string>();
@@ -173,7 +173,7 @@ test('a repeatedly failing upgrade is reported only once', async () => {
   expect(model.api.writes.slice(before)).toEqual([]);
 });
 
-test('a rollout returns from failed to rolling out when a Flux retry succeeds', async () => {
+test('a failed rollout goes back to rolling out when a Flux retry succeeds', async () => {
   await start({ retries: true, minutes: 8 });
   for (const cluster of clusters) cluster.rejectsUntil = model.now + 20;
   edit('none');
@@ -190,7 +190,7 @@ test('a rollout returns from failed to rolling out when a Flux retry succeeds', 
   expect([...seen]).not.toContain('then RolloutFailed');
 });
 
-test('a first wave that is paused in Cluster API delays the next wave until the deadline', async () => {
+test('if the first wave is paused in Cluster API, the next wave waits until the deadline', async () => {
   await start();
   const [paused, ...others] = clusters;
   for (const { name } of others) model.editDeployment(name, { wave: 1 });

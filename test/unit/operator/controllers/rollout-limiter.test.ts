@@ -138,7 +138,7 @@ function addRolloutRecord(name: string, earlier = '', last = 'da099788/rolling')
   );
 }
 
-test('every other cluster that is rolling out or has a write in flight occupies exactly one rollout slot', () => {
+test('a cluster occupies exactly one rollout slot while it is rolling out or has a write in flight', () => {
   release('a', 'rolling');
   release('b', 'settled');
   slots.acquireSlot('ns/a', 'da099788');
@@ -175,7 +175,7 @@ test('a rollout started by KCM does not occupy a slot', () => {
   expect(countOthersChanging('ns/c')).toBe(1);
 });
 
-test('KCM-managed rollouts free their slots when KCM is installed, and take them again when it is removed', () => {
+test('KCM-managed rollouts free their slots when KCM is installed, and occupy them again when KCM is removed', () => {
   release('a', 'rolling', { 'k0rdent.mirantis.com/managed': 'true' });
   release('b', 'rolling');
   slots.finishReconcile('ns/c', 'turn');
@@ -186,7 +186,7 @@ test('KCM-managed rollouts free their slots when KCM is installed, and take them
   expect(countOthersChanging('ns/c')).toBe(2);
 });
 
-test('the limiter requeues one cluster per free slot, oldest first, and requeues the next if a slot goes unused', () => {
+test('the limiter requeues one cluster per free slot, oldest first, and requeues another if a slot goes unused', () => {
   release('a', 'rolling');
   release('b', 'rolling');
   for (const name of ['c', 'd', 'e']) slots.finishReconcile(`ns/${name}`, 'turn');
@@ -224,7 +224,7 @@ test('a stuck rollout keeps its slot until Flux gives up', () => {
 describe('a new revision', () => {
   const waitsForCanary = (name: string) => fleet(`ns/${name}`).gate === 'canary';
 
-  test('a new revision goes to one cluster first, and to the others once Flux has rolled it out there', () => {
+  test('a new revision goes to one canary cluster first, and to the others once Flux has rolled it out to the canary', () => {
     release('b', 'settled', {}, '61d03756');
     release('a', 'rolling');
     expect(waitsForCanary('a')).toBe(false);
@@ -283,7 +283,7 @@ describe('a new revision', () => {
     expect([waitsForCanary('c'), woken]).toEqual([false, ['ns/c']]);
   });
 
-  test('a revision does not need a canary if a cluster has run it before', () => {
+  test('a revision does not need a canary if any cluster has already run that revision', () => {
     release('a', 'rolling');
     release('b', 'settled');
     addRolloutRecord('b', 'da099788/done/2025-12-31T00:00:00Z');
@@ -291,7 +291,7 @@ describe('a new revision', () => {
   });
 });
 
-test('a cluster keeps its rollout slot until the next reconcile if the outcome of its write is unknown', () => {
+test('if the outcome of a write is unknown, the cluster keeps its rollout slot until the next reconcile', () => {
   release('a', 'settled');
   slots.acquireSlot('ns/a', 'da099788');
   slots.retainSlot('ns/a');
@@ -312,7 +312,7 @@ test('a cluster that moves to a later wave no longer blocks the next wave', () =
   expect(woken).toEqual(['ns/c']);
 });
 
-test('a halt written by version 0.1.0 for two clusters is attributed to the first cluster', () => {
+test('if a halt written by version 0.1.0 names two clusters, it is attributed to the first one', () => {
   const { sha256 = '' } = POLICY.content.accepted ?? {};
   const annotations = { 'auditpolicy.dev/broke': JSON.stringify({ a: 'late', b: 'late' }) };
   cache.revisions.upsert(
@@ -368,7 +368,7 @@ test('an edit made while an earlier wave is being reconciled still waits for tha
   expect(waitsForWave('ns/c')).toBe(true);
 });
 
-test('an edit that is no longer on hold waits for the earlier waves', () => {
+test('an edit that is taken off hold still waits for the earlier waves', () => {
   const edit = (annotations: Record<string, string>) => {
     const metadata = { ...meta('p'), uid: 'p', annotations };
     cache.policies.upsert(
@@ -402,7 +402,7 @@ describe.each([
     woken = [];
   });
 
-  test('a canary in another namespace applies only if the rollout is shared', () => {
+  test('clusters wait for a canary in another namespace only if the rollout scope spans namespaces', () => {
     const spec = { policy: { rules: [{ level: 'Metadata' }] } };
     cache.policies.upsert(readClusterAuditPolicy({ metadata: otherNamespaceMeta('p'), spec }));
     cache.deployments.upsert(
@@ -415,7 +415,7 @@ describe.each([
     expect(fleet('ns/c')).toMatchObject({ changing: 1, gate: isShared ? 'canary' : undefined });
   });
 
-  test('a halt in another namespace applies only if the rollout is shared', () => {
+  test('a halt in another namespace applies only if the rollout scope spans namespaces', () => {
     const metadata = {
       ...otherNamespaceMeta(`audit-policy-${sha256}`),
       annotations: { 'auditpolicy.dev/broke': '{"a":"late"}' },
@@ -426,7 +426,7 @@ describe.each([
   });
 });
 
-test('a waiting cluster is requeued when its canary is deleted, so that its condition can request manual action', () => {
+test('a waiting cluster is requeued when the canary is deleted, so that its condition can ask the user to intervene', () => {
   const { sha256 = '' } = POLICY.content.accepted ?? {};
   const annotations = { 'auditpolicy.dev/canary': 'ns/a/a' };
   release('a', 'rolling');

@@ -23,7 +23,7 @@ function version(name: string) {
 }
 
 describe('watchServedVersion', () => {
-  test('watchServedVersion uses only the first API version as long as it is served', async () => {
+  test('watchServedVersion uses the first API version for as long as that version is served', async () => {
     const [a, b] = [version('a'), version('b')];
     const watcher = watchServedVersion([a.watcher, b.watcher]);
     expect(await watcher.list(REQUEST)).toEqual(page('a'));

@@ -6,7 +6,7 @@ import { buildRevision } from '../../../../src/operator/plan/manifests.ts';
 import { readStoredRevision } from '../../../../src/operator/plan/objects/revision.ts';
 import { deployment, metadata } from '../plan/fixtures.ts';
 
-test('a deleted revision is recreated even if the watch was lagging when it was first created', async () => {
+test('a deleted revision is recreated even if the watch was lagging when the revision was first created', async () => {
   const { sha256, yaml } = metadata;
   const body = buildRevision('ns', sha256, yaml);
   let exists = true;

@@ -370,7 +370,7 @@ describe('planCluster', () => {
     expect(again.events).toEqual([]);
   });
 
-  test('the plan has no writes or Events for a ClusterDeployment that is being deleted', () => {
+  test('the plan does not contain any writes or Events for a ClusterDeployment that is being deleted', () => {
     const deleting = { ...deployment(), deleting: true };
     expect(planCluster({ ...edited, deployment: deleting }, settings)).toEqual({
       actions: [],

@@ -144,7 +144,7 @@ function converge(observed: Observed): Observed {
 }
 
 describe('planner invariants for arbitrary states', () => {
-  test('the planner converges: applying its writes leaves nothing more to write', () => {
+  test('the planner converges: once its writes are applied, the next plan is empty', () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
         expect(planCluster(converge(observed), settings).actions).toEqual([]);
@@ -168,7 +168,7 @@ describe('planner invariants for arbitrary states', () => {
     );
   });
 
-  test("after a plan's writes, the ConfigMap matches the hash in the HelmRelease values", () => {
+  test('after a plan is applied, the ConfigMap matches the hash in the HelmRelease values', () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
         const { actions } = planCluster(observed, settings);
@@ -181,7 +181,7 @@ describe('planner invariants for arbitrary states', () => {
     );
   });
 
-  test('a ControllerRevision is created before the values reference its hash', () => {
+  test('a ControllerRevision is created before the HelmRelease values reference its hash', () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
         const kept = [...observed.storedRevisions];
@@ -197,7 +197,7 @@ describe('planner invariants for arbitrary states', () => {
     );
   });
 
-  test('the operator writes to a foreign ConfigMap only to adopt it, and only if it contains the desired revision', () => {
+  test('the operator writes to a ConfigMap that it does not own only to adopt one that already has the desired revision', () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
         const { configMap: found, policy: named, helmRelease: release } = observed;
@@ -217,7 +217,7 @@ describe('planner invariants for arbitrary states', () => {
     );
   });
 
-  test('the values are never written for a paused, dry-run, remote, KCM-managed or suspended cluster', () => {
+  test('the HelmRelease values are never written for a paused, dry-run, remote, KCM-managed or suspended cluster', () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
         const { deployment: cluster, helmRelease: release } = observed;

@@ -2,7 +2,7 @@ import { describeMisspelledField, describeInvalidWave } from '../../../../src/op
 import { LAST_WAVE } from '../../../../src/operator/plan/objects/cluster-deployment.ts';
 import { deployment } from './fixtures.ts';
 
-test('warns about a misspelled reference and suggests the correct field', () => {
+test('warns about a misspelled policy reference field and suggests the correct name', () => {
   expect(describeMisspelledField(deployment())).toBeUndefined();
   expect(describeMisspelledField({ ...deployment(), misspelled: 'auditpolicy' })).toBe(
     'ClusterDeployment "c": spec has a field "auditpolicy", which references no policy. Write spec.auditPolicy.',

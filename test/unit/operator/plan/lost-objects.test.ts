@@ -40,7 +40,7 @@ describe('a rollout whose ConfigMap is deleted', () => {
     expect(toFleetMember(lost)?.takesSlot).toBe(true);
   });
 
-  test('a paused cluster whose ConfigMap is deleted does not occupy a slot, because the ConfigMap is not restored', () => {
+  test('a paused cluster does not occupy a slot if its ConfigMap is deleted, because the ConfigMap is not restored', () => {
     const paused = deployment({ auditPolicy: 'p' }, {}, { 'auditpolicy.dev/paused': 'true' });
     expect(toFleetMember({ ...lost, deployment: paused })?.takesSlot).toBe(false);
   });
@@ -69,7 +69,7 @@ describe('an unreferenced ConfigMap whose ControllerRevision has been deleted', 
     expect(actions).toMatchObject([{ type: 'DeleteConfigMap' }]);
   });
 
-  test('an unreferenced ConfigMap is treated as foreign if its content does not match its rollout record', () => {
+  test("an unreferenced ConfigMap is treated as someone else's if its content does not match its rollout record", () => {
     const { actions, condition } = plan(cluster({ ...recorded, data: { policy: 'theirs' } }));
     expect(condition).toMatchObject({ reason: 'NameConflict' });
     expect(actions).toEqual([]);

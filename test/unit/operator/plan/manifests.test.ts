@@ -34,7 +34,7 @@ const annotations = {
 };
 const desiredState = { yaml, sha256, owner, policy: 'p', changes: [] };
 
-describe('ConfigMap bodies', () => {
+describe('ConfigMap request bodies', () => {
   test('builds the manifest for a new ConfigMap', () =>
     expect(buildConfigMap(deployment(), desiredState)).toStrictEqual({
       apiVersion: 'v1',
@@ -49,7 +49,7 @@ describe('ConfigMap bodies', () => {
       data: { policy: yaml },
     }));
 
-  test('omits uids from a ConfigMap that is rendered from files', () => {
+  test('omits UIDs from a ConfigMap that is rendered from local files', () => {
     const { metadata } = buildConfigMap(
       { ...deployment(), uid: '' },
       { yaml, sha256, owner: { ...owner, uid: '' }, changes: [] },
@@ -100,7 +100,7 @@ describe('ConfigMap bodies', () => {
     });
   });
 
-  test("a patch preserves foreign owner references and removes the operator's stale owner reference", () => {
+  test("a patch keeps owner references added by others, and removes the operator's stale owner reference", () => {
     const theirs = { apiVersion: 'v1', kind: 'Secret', name: 's', uid: 'x', controller: true };
     const found = configMap(content, { metadata: { ownerReferences: [{ ...owner, uid: 'old' }, theirs] } });
     expect(buildConfigMapPatch(found, deployment(), desiredState)).toStrictEqual({
@@ -108,7 +108,7 @@ describe('ConfigMap bodies', () => {
     });
   });
 
-  describe('the ClusterDeployment as the second owner', () => {
+  describe("the ClusterDeployment as the ConfigMap's second owner", () => {
     const cluster = { apiVersion: 'cluster.x-k8s.io/v1beta2', kind: 'Cluster', name: 'c', uid: 'capi-uid' };
     const plain = { apiVersion: second.apiVersion, kind: second.kind, name: 'c', uid: 'cd-uid' };
     const controlling = { ...plain, controller: true, blockOwnerDeletion: true };
@@ -188,7 +188,7 @@ describe('ConfigMap bodies', () => {
       metadata: { uid: configMap(content).uid, finalizers: null },
     }));
 
-  test("a released ConfigMap records when it was released, its ClusterDeployment and the cluster's previous health", () =>
+  test("a ConfigMap that is no longer in use records its release time, its ClusterDeployment and the cluster's previous health", () =>
     expect(
       buildReleasedPatch(configMap(content), deployment(), {
         releasedAt: '2026-11-01T12:00:00Z',
@@ -211,7 +211,7 @@ describe('ConfigMap bodies', () => {
       },
     }));
 
-  test('a finished rollout is written to both the record and the annotation that version 0.1.0 reads', () =>
+  test('a finished rollout is written to both the rollout record and the legacy annotation that version 0.1.0 reads', () =>
     expect(
       buildRecordPatch(configMap(content), {
         isVerified: true,
@@ -254,12 +254,12 @@ describe('a halt on a stored revision', () => {
       metadata: { annotations: { 'auditpolicy.dev/broke': expect.stringMatching(/^.{256}$/) as string } },
     });
   });
-  test('lifting a halt replaces the halt with the time at which it ended', () => {
+  test('lifting a halt replaces the halt annotation with the time that the halt ended', () => {
     const read = readStoredRevision(buildHaltPatch(revision, undefined, NOW));
     expect(read).toMatchObject({ haltEndedMs: NOW });
     expect(read).not.toHaveProperty('halt');
   });
-  test('a halt without an end time is removed completely', () =>
+  test('the halt annotations are removed completely if no end time is given', () =>
     expect(buildHaltPatch(revision)).toStrictEqual({
       metadata: {
         uid: 'r',
@@ -269,18 +269,18 @@ describe('a halt on a stored revision', () => {
     }));
 });
 
-describe('the reference in the HelmRelease', () => {
+describe('the policy reference in the HelmRelease', () => {
   const identity = { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease' };
   const metadata = { name: 'c', namespace: 'ns', uid: 'hr-uid' };
   const release = delivered(hash);
 
-  test("applying the policy reference sends only its three keys and the HelmRelease's UID", () =>
+  test("applying the policy reference sends only the reference's three keys and the HelmRelease's UID", () =>
     expect(buildPolicyRefApply(release, hash)).toStrictEqual({
       ...identity,
       metadata,
       spec: { values: { audit: { policyRef: { name: 'c-audit-policy', key: 'policy', hash } } } },
     }));
-  test('applying the reference supports a resourceVersion precondition', () =>
+  test('the policy reference can be applied with a resourceVersion precondition', () =>
     expect(buildPolicyRefApply(release, hash, '20')).toMatchObject({
       metadata: { ...metadata, resourceVersion: '20' },
     }));
@@ -291,7 +291,7 @@ describe('the reference in the HelmRelease', () => {
     }));
   test('giving up ownership of the policy reference sends an empty apply', () =>
     expect(buildEmptyApply(release)).toStrictEqual({ ...identity, metadata }));
-  test("removing another writer's reference requires the observed resourceVersion", () =>
+  test("removing another writer's policy reference uses the observed resourceVersion as a precondition", () =>
     expect(buildPolicyRefRemoval(release)).toStrictEqual([
       { op: 'test', path: '/metadata/uid', value: 'hr-uid' },
       { op: 'test', path: '/metadata/resourceVersion', value: '20' },
@@ -299,7 +299,7 @@ describe('the reference in the HelmRelease', () => {
     ]));
 });
 
-test('a stored revision has the digest in its name, the short hash as a label and no owner', () =>
+test('a stored revision is named after its digest, is labelled with its short hash, and has no owner', () =>
   expect(buildRevision('ns', sha256, yaml)).toStrictEqual({
     apiVersion: 'apps/v1',
     kind: 'ControllerRevision',

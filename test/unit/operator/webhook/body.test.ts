@@ -18,7 +18,7 @@ test('at the memory limit, the oldest incomplete request body is dropped', async
   await expect(reading).rejects.toThrow('Premature close');
 });
 
-test('a new request body is rejected while complete bodies use up the memory limit, and is accepted afterwards', async () => {
+test('a new request is rejected while fully received bodies use up the memory limit, and is accepted once they are freed', async () => {
   const budget = new BodyBudget(10);
   const validated = Promise.withResolvers<string>();
   const first = incoming();

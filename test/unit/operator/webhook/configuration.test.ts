@@ -35,7 +35,7 @@ test('a webhook that already has the current CA bundle is not patched', () => {
   expect(createBundlePatch(read(), BUNDLE)).toEqual([]);
 });
 
-test("a CA is trusted if all of the operator's webhooks include it, or if there is no webhook configuration", () => {
+test("a CA is considered trusted if all of the operator's webhooks include it, or if there is no webhook configuration", () => {
   const right = webhook({ service: SERVICE, caBundle: base64(BUNDLE) });
   expect(trustsCa(read(right, right), 'NEW\n')).toBe(true);
   expect(trustsCa(read(right, webhook({ service: SERVICE })), 'NEW\n')).toBe(false);

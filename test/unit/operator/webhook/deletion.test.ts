@@ -9,7 +9,7 @@ const USED: DeletionInput = {
   isNamespaceTerminating: false,
 };
 
-test('deleting a policy in use is denied, and the message lists its clusters', () => {
+test('deleting a policy that is in use is denied, and the message lists the clusters that use it', () => {
   expect(admitDeletion(REQUEST, USED)).toEqual({
     allowed: false,
     code: 403,
@@ -20,7 +20,7 @@ test('deleting a policy in use is denied, and the message lists its clusters', (
   });
 });
 
-test('the denial lists at most ten clusters', () => {
+test('the denial message lists at most ten clusters', () => {
   const references = Array.from({ length: 11 }, (_, i) => deployment(`c-${i}`));
   expect(admitDeletion(REQUEST, { ...USED, references }).message).toMatch(/: c-0, .* and 1 more$/);
 });
@@ -36,7 +36,7 @@ test.each<[string, DeletionInput]>([
   expect(admitDeletion(REQUEST, facts)).toEqual({ allowed: true, warnings: [] });
 });
 
-test('the denial does not list clusters that are being deleted', () => {
+test('the denial message does not list clusters that are being deleted', () => {
   const references = [deployment('going', { deletionTimestamp: 'x' }), deployment('stays')];
   expect(admitDeletion(REQUEST, { ...USED, references }).message).toMatch(/ClusterDeployments: stays$/);
 });

@@ -82,7 +82,7 @@ test('warnings include the cluster name, because one command can apply many clus
   ]);
 });
 
-test('the quorum warning uses the deployed control-plane size, not the size in the ClusterDeployment', () => {
+test('the quorum warning uses the size of the running control plane, not the size in the ClusterDeployment', () => {
   const helmRelease = readHelmRelease({ spec: { values: { controlPlaneNumber: 3 } } });
   expect(getWarnings({ ...FACTS, policy: GOOD, helmRelease }, ONE_NODE)).toEqual([]);
 });
@@ -109,7 +109,7 @@ describe('ClusterDeployment updates', () => {
       expect.stringContaining('The control plane has 1 node'),
     ]));
 
-  test('changing the Kubernetes version produces only policy warnings', () => {
+  test('changing the Kubernetes version only produces warnings about the policy', () => {
     const after = deploymentObject(ONE_NODE, {
       annotations: { 'auditpolicy.dev/kubernetes-version': 'v1.35' },
     });

@@ -25,7 +25,7 @@ const edit = (before: object[], after: object[]) =>
   update(buildPolicy(before), buildPolicy(after, { generation: 2 }));
 
 describe('creating a policy', () => {
-  test('a policy that meets the minimum is allowed without a warning', () => {
+  test('a policy that meets the minimum requirements is allowed without a warning', () => {
     expect(admitByMinimums(creation(drop('events')), REFUSE)).toEqual(allow());
   });
 
@@ -37,7 +37,7 @@ describe('creating a policy', () => {
     );
   });
 
-  test('a requirement that several rules violate produces one warning', () => {
+  test('a requirement produces only one warning, even if several rules violate it', () => {
     const request = creation(drop('secrets', { users: ['a'] }), drop('secrets'));
     expect(admitByMinimums(request, readMinimums({ warn: MINIMUM }))).toMatchObject({
       allowed: true,
@@ -54,7 +54,7 @@ describe('creating a policy', () => {
     expect(warnings.slice(5)).toEqual(['minimum: the policy fails 2 more requirements']);
   });
 
-  test('a policy too large to check against the minimum is allowed with a warning', () => {
+  test('a policy that is too large to check against the minimum requirements is allowed with a warning', () => {
     const requirements = Array.from({ length: 100 }, (_, index) =>
       drop('secrets', { level: 'Metadata', namespaces: [`team-${index}`] }),
     );
@@ -63,30 +63,33 @@ describe('creating a policy', () => {
   });
 });
 
-describe('updating a policy that is already below the minimum', () => {
+describe('updating a policy that already violates the minimum requirements', () => {
   const BELOW = [drop('secrets', { users: ['a', 'b'] })];
 
   test.each([
     ['an unrelated edit', [drop('events'), ...BELOW]],
     ['a partial fix', [drop('secrets', { users: ['a'] })]],
-  ])('for a policy that is already below the minimum, the webhook allows %s with a warning', (_, rules) => {
-    expect(admitByMinimums(edit(BELOW, rules), REFUSE)).toMatchObject({
-      allowed: true,
-      warnings: [expect.stringContaining('"Access to secrets"')],
-    });
-  });
+  ])(
+    'if a policy already violates the minimum requirements, the webhook allows %s with a warning',
+    (_, rules) => {
+      expect(admitByMinimums(edit(BELOW, rules), REFUSE)).toMatchObject({
+        allowed: true,
+        warnings: [expect.stringContaining('"Access to secrets"')],
+      });
+    },
+  );
 
   test.each([
     ['another requirement', [drop('pods/exec'), ...BELOW], '"Shells in containers"'],
     ['the same requirement for more requests', [drop('secrets', { users: ['a', 'b', 'c'] })], 'user=c '],
   ])(
-    'for a policy that is already below the minimum, the webhook denies an edit that violates %s',
+    'if a policy already violates the minimum requirements, the webhook denies an edit that violates %s',
     (_, rules, expectedText) => {
       expect(admitByMinimums(edit(BELOW, rules), REFUSE).message).toContain(expectedText);
     },
   );
 
-  test('a policy that is already below the minimum can still have its labels changed and finalizers removed', () => {
+  test('a policy that already violates the minimum requirements can still have its labels changed and finalizers removed', () => {
     const deleted = buildPolicy([drop('secrets')], {
       generation: 2,
       deletionTimestamp: '2026-01-01T00:00:00Z',
@@ -112,19 +115,22 @@ test.each([
   ],
   ['has too many bytes', { refuse: `${MINIMUM}#${'x'.repeat(65_536)}` }, 'larger than 64 KiB'],
   ['has an unknown key', { 'minimum.yaml': MINIMUM }, 'only the keys "warn" and "refuse"'],
-])('a minimum that %s is reported but does not block policies', (_, data, expectedText) => {
-  expect(admitByMinimums(creation(drop('secrets')), readMinimums(data))).toMatchObject({
-    allowed: true,
-    warnings: [expect.stringContaining(expectedText)],
-  });
-});
+])(
+  'a minimum-requirements ConfigMap that %s produces a warning but does not block policies',
+  (_, data, expectedText) => {
+    expect(admitByMinimums(creation(drop('secrets')), readMinimums(data))).toMatchObject({
+      allowed: true,
+      warnings: [expect.stringContaining(expectedText)],
+    });
+  },
+);
 
-test('an invalid key in the minimum ConfigMap does not disable the other key', () => {
+test('an invalid "warn" key in the minimum-requirements ConfigMap does not disable the "refuse" key', () => {
   const minimums = readMinimums({ warn: 'rules: [', refuse: MINIMUM });
   expect(admitByMinimums(creation(drop('secrets')), minimums).allowed).toBe(false);
 });
 
-test('a policy is allowed, with all its warnings, if the minimum check times out', async () => {
+test('if the check against the minimum requirements times out, the policy is allowed with all of its warnings', async () => {
   const reviewer = createReviewers({
     cache: new ClusterStore(),
     client: new KubeClient({ transport: {} as Transport, fieldManager: 'unused' }),

@@ -34,7 +34,7 @@ describe('a policy that no supported kube-apiserver accepts', () => {
     expect(message).toMatch(/rule 1: unknown field "user-0", did you mean "users"\?.*; and more\./);
   });
 
-  test('multiple errors are listed in brackets, as upstream does', () => {
+  test('multiple errors are listed in brackets, as in upstream Kubernetes', () => {
     const { message } = validate({ rules: [{ level: 'x' }, { level: '' }] });
     expect(message).toBe(
       'the ClusterAuditPolicy is invalid: invalid audit policy provided: [rules[0].level: Unsupported value: "x": supported values: "None", "Metadata", "Request", "RequestResponse", rules[1].level: Required value]',
@@ -62,7 +62,7 @@ describe('a policy that no supported kube-apiserver accepts', () => {
     expect(message).toContain(part);
   });
 
-  test("a typo that KCM accepts is denied without KCM's message prefix", () => {
+  test("a typo that KCM would accept is denied, and the message does not have KCM's prefix", () => {
     const { message } = validate({ rules: [{ level: 'None', user: ['a'] }] });
     expect(message).toBe('rule 1: unknown field "user", did you mean "users"?');
   });
@@ -73,7 +73,7 @@ describe('a policy that no supported kube-apiserver accepts', () => {
     expect(message).toContain('did you mean "verbs"?');
   });
 
-  test('user input in the message is escaped and shortened', () => {
+  test('user input in the denial message is escaped and truncated', () => {
     const { message } = validate({ rules: [{ level: `\u001b[2J\u202e${'x'.repeat(10_000)}` }] });
     expect(message).not.toMatch(/[\u001b\u202e]/);
     expect(message?.length).toBeLessThanOrEqual(4096);
@@ -107,12 +107,12 @@ test('the response lists the Kubernetes versions that reject a policy, if there 
   expect(validate(GOOD)).not.toHaveProperty('rejections');
 });
 
-describe("a rule left without conditions after KCM's CRD prunes a misspelt field", () => {
+describe("a rule that has no conditions because KCM's CRD pruned a misspelt field", () => {
   const pruned = {
     rules: [{ level: 'Request', verbs: ['delete'] }, { level: 'None' }, { level: 'Metadata' }],
   };
 
-  test('a rule that pruning has left without conditions produces a warning that explains the cause, even without linting', () =>
+  test('if pruning leaves a rule without conditions, a warning explains the cause, even with linting disabled', () =>
     expect(validate(pruned, { hasKcmSchema: true }).warnings).toEqual([
       expect.stringMatching(/^policy: rule 2 has no conditions.* --validate=false, KCM's CRD silently drops/),
     ]));
@@ -136,7 +136,7 @@ describe('a huge policy', () => {
     });
   });
 
-  test('a policy with many rules but within the size limit is allowed with a warning', () => {
+  test('a policy that has many rules but is within the size limit is allowed with a warning', () => {
     const rules = Array.from({ length: MAX_RULES_WITHOUT_WARNING + 1 }, () => ({ level: 'None' }));
     expect(validate({ rules }).warnings).toEqual([
       expect.stringContaining(`policy: ${MAX_RULES_WITHOUT_WARNING + 1} rules slow down`),
@@ -157,7 +157,7 @@ describe('lint findings', () => {
   const SHADOWED = { rules: [{ level: 'Metadata' }, { level: 'Request', verbs: ['get'] }] };
   const users = (count: number) => Array.from({ length: count }, (_, i) => `user-${i}`);
 
-  test('findings become warnings with the same wording as the lint command', () => {
+  test('lint findings are returned as warnings, with the same wording as in the lint command', () => {
     const { allowed, warnings } = validate(SHADOWED, LINT);
     expect(allowed).toBe(true);
     expect(warnings).toContainEqual(
@@ -178,7 +178,7 @@ describe('lint findings', () => {
     ]);
   });
 
-  test('names that can never match produce one warning each, up to ten', () => {
+  test('each name that can never match a request produces a warning, up to a limit of ten', () => {
     const rules = (verbs: string[]) => ({ rules: [{ level: 'None', verbs }, { level: 'Metadata' }] });
     expect(validate(rules(['“get”']), LINT).warnings.filter((one) => one.includes('“get”'))).toEqual([
       'rule 1, verbs[0]: no verb is called "“get”", because of the typographic quote “ (U+201C) (did you mean "get"?)',
@@ -189,7 +189,7 @@ describe('lint findings', () => {
   });
 
   test.each([{ verbs: ['GET'] }, { resources: [{ resources: ['Pods'] }] }])(
-    'a capitalized name produces one warning, even with linting enabled: %j',
+    'a wrongly capitalized verb or resource produces one warning, even with linting enabled: %j',
     (rule) => {
       const policy = { rules: [{ level: 'None', ...rule }, { level: 'Metadata' }] };
       const isAboutCase = (warning: string) => /GET|Pods/.test(warning);
@@ -201,7 +201,7 @@ describe('lint findings', () => {
   test('lint findings are reported only if linting is enabled', () =>
     expect(validate(SHADOWED).warnings).toEqual([]));
 
-  test("at most five lint warnings follow the webhook's own warnings", () => {
+  test("at most five lint warnings are appended to the webhook's own warnings", () => {
     const bad = { kind: 'Policy', rules: Array(20).fill({ level: 'Request', verbs: ['edit'] }) };
     const { warnings } = validate(bad, LINT);
     expect(warnings).toHaveLength(6);

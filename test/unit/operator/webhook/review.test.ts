@@ -19,7 +19,7 @@ const review = (request: unknown) => ({
 test('parses a valid AdmissionReview', () =>
   expect(readReview(review(REQUEST))).toEqual({ ...REQUEST, kind: 'g/K' }));
 
-test('a deletecollection request takes the name from the old object', () => {
+test('for a deletecollection request, the name is taken from oldObject', () => {
   const request = { ...REQUEST, operation: 'DELETE', name: '', object: null };
   expect(readReview(review(request))?.name).toBe('x');
 });

@@ -32,7 +32,7 @@ describe('chooseRotationStep', () => {
     isByNewest,
   });
 
-  test('all certificates are renewed if none is usable', () =>
+  test('all certificates are renewed if none of them is usable', () =>
     expect(chooseRotationStep(undefined, NOW, true)).toBe('all'));
 
   test.each<[string, number, RotationStep | undefined]>([

@@ -198,7 +198,7 @@ describe('clients that occupy all connections', () => {
     ['in the body', `${HEAD}${LENGTH}{`],
     ['after a response', `${HEAD}${LENGTH}${JSON.stringify(REVIEW)}`],
   ])(
-    'clients that are idle %s do not block a new client, because the oldest idle connection is closed',
+    'clients that are idle %s do not block a new client, because the server closes the oldest idle connection',
     async (_, beginning) => {
       const first = await occupy(beginning);
       const closed = once(first, 'close');
@@ -210,7 +210,7 @@ describe('clients that occupy all connections', () => {
     },
   );
 
-  test('a connection with a review in progress is not evicted', async () => {
+  test('a connection is not evicted while its admission review is in progress', async () => {
     const called = Promise.withResolvers<undefined>();
     const release = Promise.withResolvers<undefined>();
     reviewer = async () => {
@@ -227,7 +227,7 @@ describe('clients that occupy all connections', () => {
     for (const socket of others) socket.destroy();
   });
 
-  test('the server survives a client that disconnects during a review', async () => {
+  test('the server keeps running if a client disconnects during an admission review', async () => {
     const called = Promise.withResolvers<undefined>();
     const release = Promise.withResolvers<undefined>();
     reviewer = async () => {

@@ -65,7 +65,7 @@ test('a worker that exceeds its deadline is replaced, and only the current reque
   expect(await next).toBe('validated');
 });
 
-test('a full queue rejects new requests, but not requests that have already been parsed', async () => {
+test('when the queue is full, new requests are rejected, but requests that were already parsed are still accepted', async () => {
   startValidator('hang');
   const waiting = Array.from({ length: 17 }, () => validator.read(BODY));
   await expect(validator.read(BODY)).rejects.toThrow('too many objects wait for their check. Try again.');

@@ -60,13 +60,13 @@ async function admit(version?: string, rules: object[] = REQUIRES_1_36, assumedM
   return response?.warnings;
 }
 
-test('a control plane that supports the policy does not produce a warning, even if the assumed version is older', async () => {
+test("there is no warning if the control plane's version supports the policy, even if the assumed version is older", async () => {
   addClusters(1);
   expect(await admit('v1.36.1+k0s.0')).toEqual([]);
 });
 
 test.each(['1.30', '1.35'])(
-  'up to ten clusters of version %s are listed, even if the assumed version is newer',
+  'the warning lists up to ten clusters that run version %s, even if the assumed version is newer',
   async (version) => {
     addClusters(12);
     expect(await admit(`v${version}.1`, REQUIRES_1_36, 36)).toEqual([
@@ -77,7 +77,7 @@ test.each(['1.30', '1.35'])(
   },
 );
 
-test('the warning omits newer clusters and clusters that are being deleted', async () => {
+test('the warning omits clusters that run a newer Kubernetes version or are being deleted', async () => {
   addClusters(1, 'old', { annotations: { 'auditpolicy.dev/kubernetes-version': 'v1.34' } });
   addClusters(1, 'newer');
   addClusters(1, 'going', {
@@ -99,7 +99,7 @@ test('if the control plane cannot be read, the webhook falls back to the assumed
   expect(await admit(undefined, REQUIRES_1_36, 36)).toEqual([]);
 });
 
-describe('a policy with thousands of clusters', () => {
+describe('a policy that is used by thousands of clusters', () => {
   beforeEach(() => addClusters(5_000));
 
   test('the webhook does not read any control planes if every Kubernetes version accepts the policy', async () => {
@@ -113,7 +113,7 @@ describe('a policy with thousands of clusters', () => {
     expect(reads).toBe(MAX_CONTROL_PLANE_READS);
   });
 
-  test('the webhook does not read any control planes if the reports contain their versions', async () => {
+  test('the webhook does not read any control planes if the audit reports already contain the Kubernetes versions', async () => {
     for (const { name, namespace } of cache.deployments.list())
       cache.reports.upsert(
         readClusterAuditReport({

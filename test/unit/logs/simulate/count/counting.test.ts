@@ -17,7 +17,7 @@ test.each([
   ['similar', (draw: () => number) => 1000 + draw() * 100, 0.9, 1],
   ['widely varying', (draw: () => number) => Math.exp(5 + 2 * draw()), 0.9, 1],
 ] as const)(
-  'for bodies of %s size, the confidence interval contains the true total in about 95 of 100 trials',
+  'for bodies of %s size, the confidence interval contains the true total in about 95 out of 100 trials',
   (_, size, least, max) => {
     const draw = createRandom(7);
     const draws = 2000;
@@ -44,7 +44,7 @@ test('body sizes are not estimated from fewer than five samples', () => {
   expect(projectSum(known, 10)).toEqual({ sum: 1000, variance: 0 });
 });
 
-test('merging body samples sums them, and kinds beyond the limit do not evict existing kinds', () => {
+test('merging body size samples adds up their totals, and new request kinds do not evict existing ones once the limit is reached', () => {
   const add = (samples: BodySamples, kind: string) => {
     const sample = ensureSample(samples, kind);
     if (sample) addSize(sample.request, 10);
@@ -59,7 +59,7 @@ test('merging body samples sums them, and kinds beyond the limit do not evict ex
   expect(into.get('kind 1')?.request).toEqual({ count: 2, sum: 20, sumOfSquares: 200 });
 });
 
-test("a rule's estimate lists the kinds of requests that have no body samples in the log", () => {
+test('the size estimate for a rule lists the kinds of requests for which the log has no sample bodies', () => {
   const create = (resource: string, more = {}) =>
     event({
       verb: 'create',

@@ -23,7 +23,7 @@ test("an event's status code is read even if a log store has converted it to a s
   expect(read(JSON.stringify(event({ responseStatus: { code: '403' } })))?.status).toBe(403);
 });
 
-test('simulate counts events in any number of wrapper fields, but stores only the first 20 field names', () => {
+test('simulate counts events no matter how many different fields wrap them, but stores only the first 20 field names', () => {
   const records = Array.from({ length: 100 }, (_, i) => ({ [`record-${i}`]: event() }));
   const { log } = simulate(records);
   expect(log.recorded.events).toBe(100);
@@ -83,7 +83,7 @@ test('__proto__ and constructor are treated as ordinary names', () => {
   expect({}).not.toHaveProperty('polluted');
 });
 
-test('simulate reads events from single-line lists and counts lines without events as unrelated lines', () => {
+test('simulate reads events from single-line lists and counts any line without an event as unrelated', () => {
   const lines = [
     JSON.stringify({ kind: 'EventList', items: [event(), event(), { foreign: true }, 1] }),
     JSON.stringify([event(), 'x']),

@@ -34,7 +34,7 @@ test('the line cache gives the same result as parsing when any single byte of a 
 });
 
 test.each([10, 700])(
-  "with %d namespaces, the request table's totals match the log and a rare deletion is preserved",
+  "with %d namespaces, the request table's totals match the log, and the table still includes a single delete request",
   (size) => {
     const lines = Array.from({ length: size }, (_, n) =>
       ['pods', 'services'].map((resource) =>
@@ -64,7 +64,7 @@ test.each([10, 700])(
   },
 );
 
-test('when some accounts are grouped as "other", the account count is shown as a lower bound and that group is never named first', () => {
+test('when some accounts are grouped as "other", the label shows the number of accounts as a lower bound and starts with a named account', () => {
   const { who } = createActivityLabels({ activities: [] });
   const named = (...names: string[]) =>
     who(names.map((name) => ({ who: name, verb: 'get', resource: 'pods' })));
@@ -73,7 +73,7 @@ test('when some accounts are grouped as "other", the account count is shown as a
   expect(named(OTHER)).toBe(OTHER);
 });
 
-test('each API server is measured over its own time span, and the busiest server determines retention', () => {
+test("each API server's rate is measured over the period that its log covers, and the busiest server determines retention", () => {
   const over = (from: number) =>
     Array.from({ length: 100 }, (_, n) => event(at(from + (n * (1440 - from)) / 99)));
   const log = readTestLog({ 'cp-0/audit.log': over(1380), 'cp-1/audit.log': over(0) });

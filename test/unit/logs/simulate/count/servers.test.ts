@@ -33,15 +33,18 @@ test.each([
   '10.0.0.N.json',
   'node-1000000N-audit.log',
   'kube-apiserver-audit-abcN/000000.gz',
-])('three servers with files named %s are each measured over their own time span', (name) => {
-  const logs = [generateEvents(23, 24, 200), generateEvents(0, 24), generateEvents(0, 24)];
-  const files = Object.fromEntries(logs.map((events, n) => [name.replace('N', String(n)), events]));
-  expect(measureServers(files)).toEqual({ servers: 3, perHour: 240 });
-  expect(measureServers({ ...files, 'extra.log': generateEvents(1, 2, 1) })).toEqual({
-    servers: 3,
-    perHour: 240,
-  });
-});
+])(
+  "when three API servers have log files named %s, each server's rate is measured over the period that its log covers",
+  (name) => {
+    const logs = [generateEvents(23, 24, 200), generateEvents(0, 24), generateEvents(0, 24)];
+    const files = Object.fromEntries(logs.map((events, n) => [name.replace('N', String(n)), events]));
+    expect(measureServers(files)).toEqual({ servers: 3, perHour: 240 });
+    expect(measureServers({ ...files, 'extra.log': generateEvents(1, 2, 1) })).toEqual({
+      servers: 3,
+      perHour: 240,
+    });
+  },
+);
 
 const [A, B] = [generateEvents(0, 12), generateEvents(0, 12)];
 
@@ -81,7 +84,7 @@ test('simulate warns about API server logs that have adjacent time spans but can
   expect(listDailyCaveats(log)).toContainEqual(expect.stringContaining('If one server replaced another'));
 });
 
-test("a pipeline's growth is reported as one row even though each run has a new session", () => {
+test('the growth in log volume from a CI pipeline is reported in one row, even though each run uses a new session', () => {
   const simulateMonth = (month: string, perHour: number) =>
     simulate(
       generateEvents(0, 1, perHour).map((original, run) => ({

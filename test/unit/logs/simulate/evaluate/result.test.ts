@@ -68,7 +68,7 @@ describe('daily figures', () => {
 });
 
 describe('rule results', () => {
-  test('the result for a rule counts each request once and lists the top users and resources', () => {
+  test('the simulation result for a rule counts each request once and lists the top users and resources', () => {
     const policy = policyWithRules(
       { level: 'None', users: ['joe'] },
       { level: 'Metadata', omitStages: ['RequestReceived'] },
@@ -104,7 +104,7 @@ describe('rule results', () => {
     expect(none).toMatchObject({ rule: -1, requests: 0, seen: { events: 0 } });
   });
 
-  test('the result for a rule counts an authentication failure even though its only event is at ResponseStarted', () => {
+  test('the simulation result for a rule counts an authentication failure, even though the failure is logged only at ResponseStarted', () => {
     const { policies } = simulate(
       [event({ user: {}, stage: 'ResponseStarted', responseStatus: { code: 401 } })],
       { policies: [CATCH_ALL] },
@@ -174,7 +174,7 @@ describe('missing information in the log', () => {
     },
   );
 
-  test('the example of a request missing from the log is recorded by the simulated policy but not by the policy that produced the log', () => {
+  test('when simulate warns that requests are missing from the log, its example is one that only the simulated policy would record', () => {
     const recordedWith = policyWithRules(
       {
         level: 'None',
@@ -209,7 +209,7 @@ describe('missing information in the log', () => {
     expect(log).not.toHaveProperty('recordedWith');
   });
 
-  test('simulate counts the events that contradict the policy that produced the log, and reports the position of the first one', () => {
+  test('simulate counts the events that are inconsistent with the policy said to have produced the log, and reports where the first one is', () => {
     const recordedWith = policyWithRules(
       { level: 'None', users: ['joe'] },
       { level: 'Metadata', omitStages: ['RequestReceived'] },
@@ -231,7 +231,7 @@ describe('missing information in the log', () => {
 });
 
 describe('policy comparison', () => {
-  test('a policy comparison counts the dropped, added and changed requests, and gives the first of each as an example', () => {
+  test('a policy comparison counts the dropped, added and changed requests, and gives the first request in each category as an example', () => {
     const before = policyWithRules(
       { level: 'None', verbs: ['watch'] },
       { level: 'Request', verbs: ['create'] },

@@ -14,7 +14,7 @@ test.each([
 });
 
 test.each([1000, 10 * MB, 5000 * MB])(
-  'the log rotation flags suggested for %d bytes per day retain 30 days of logs, even if the volume is 50 percent higher',
+  'the log rotation flags suggested for %d bytes per day keep 30 days of logs, even if the actual volume is 50 percent higher',
   (perDay) => {
     const { maxSize, maxBackup, maxAge, diskBytes } = planLogRotation(30, perDay);
     // Immediately after a rotation, the current file is empty.

@@ -43,7 +43,7 @@ describe('savings', () => {
     });
   });
 
-  test('simulate assumes typical sizes for bodies that only one policy records, and reports how many there are', () => {
+  test('simulate assumes typical sizes for bodies that only one of the policies records, and reports the number of such bodies', () => {
     const lines = [...times(2, () => event({ verb: 'update' })), lease()];
     const { saving } = compare(lines, [REST], [WRITES, REST]);
     const { request } = getTypicalSize('update configmaps');
@@ -120,7 +120,7 @@ describe('change classification', () => {
     ]);
   });
 
-  test("dropping a ServiceAccount's change to a webhook configuration counts as a loss", () => {
+  test("dropping a ServiceAccount's change to a webhook configuration counts as a security-relevant loss", () => {
     const requestURI = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
     const { changes } = compare(
       [event({ requestURI, verb: 'create', ...robot })],
@@ -130,7 +130,7 @@ describe('change classification', () => {
     expect(changes).toMatchObject([{ isRoutine: false }]);
   });
 
-  test('no longer recording the contents of Secrets does not count as a loss', () => {
+  test('it is not a security-relevant loss if a policy stops recording the contents of Secrets', () => {
     const update = { verb: 'update', level: 'Request', requestObject: {} };
     const { changes } = compare(
       [secret(update), pod(update)],
@@ -157,7 +157,7 @@ test('the size of a truncated body is reported as unknown, even if the log has s
   expect(policies[0]).toMatchObject({ unknownBodies: 1, estimated: { bytes: 0 } });
 });
 
-test('a detection counts only requests with the status code that its Falco rule requires', () => {
+test('a Falco detection counts only the requests that have the status code that the Falco rule requires', () => {
   const get = (code: number) =>
     event({ requestURI: '/api/v1/namespaces/day/secrets/db', responseStatus: { code } });
   const { detections } = compare([get(200), get(200), get(404)], [REST], [{ level: 'None' }]);
@@ -171,7 +171,7 @@ test('a detection counts only requests with the status code that its Falco rule 
   expect(counted).toContainEqual(['Disallowed K8s User', 3, 0]);
 });
 
-test('a policy that does not record anything saves 100 % of the log volume', () => {
+test('a policy that does not record anything saves 100 percent of the log volume', () => {
   const { saving } = compare([event()], [REST], [{ level: 'None' }]);
   expect(saving).toMatchObject({ share: 1, isExact: true });
   expect(compare([event()], [{ level: 'None' }], [REST]).saving).toMatchObject({ share: 0, isExact: true });

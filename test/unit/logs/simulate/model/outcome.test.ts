@@ -77,7 +77,7 @@ function applyDecision(event: Json, { level, omitManagedFields }: Decision): Jso
   };
 }
 
-test('the computed size of an event is exact at the level at which it was recorded and at lower levels', () => {
+test("the computed size of an event is exact for the event's original audit level and for all lower levels", () => {
   fc.assert(
     fc.property(
       recorded,

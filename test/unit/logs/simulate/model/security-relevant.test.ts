@@ -120,7 +120,7 @@ test('a single denied request is listed separately from many similar allowed req
   expect(listMissed(log)).toMatchObject([{ requests: 1 }]);
 });
 
-test('a pod created by an ordinary account is not hidden among pods created by a controller', () => {
+test('a pod created by an ordinary account is listed separately from pods created by a controller', () => {
   const log = [inKubeSystem('replicaset-controller'), machine('bot')].map((user) =>
     event({ user, verb: 'create', requestURI: api('pods') }),
   );
@@ -144,7 +144,7 @@ test('each user who deleted an object through a proxy is listed separately', () 
   expect(listMissed(log).map(({ example }) => example.impersonatedUser)).toEqual(['jane', 'joe']);
 });
 
-test('a dropped shell session counts as one loss, whether it is still open or has closed', () => {
+test('a dropped shell session counts as one lost request, whether the session is still open or has closed', () => {
   const shell = { requestURI: api('pods/b/exec'), auditID: 'shell' };
   const [start, end] = ['ResponseStarted', 'ResponseComplete'].map((stage) => event({ ...shell, stage }));
   for (const log of [[start!], [start!, end!], [end!]])
@@ -155,14 +155,14 @@ test('a dropped shell session counts as one loss, whether it is still open or ha
   ]);
 });
 
-test('a dropped request counts as one loss, whether it was denied or never completed', () => {
+test('a dropped request is counted as lost exactly once, whether it was denied or never completed', () => {
   const deletion = { verb: 'deletecollection', requestURI: api('secrets') };
   const received = event({ ...deletion, stage: 'RequestReceived', responseStatus: undefined });
   expect(listMissed([received])).toMatchObject([{ resource: 'secrets', requests: 1 }]);
   expect(listMissed([received, event({ ...deletion, ...denied })])).toMatchObject([{ requests: 1 }]);
 });
 
-test("dropping requests for the API server's host logs or debug flags counts as a loss", () => {
+test("dropping requests for the API server's host logs or debug flags counts as a security-relevant loss", () => {
   const log = [
     urlEvent('/logs/auth.log', { user: machine('bot') }),
     urlEvent('/debug/flags/v', { verb: 'put' }),
@@ -171,13 +171,13 @@ test("dropping requests for the API server's host logs or debug flags counts as 
   expect(listMissed(log).map(({ example }) => example.path)).toEqual(['/debug/flags/v', '/logs/auth.log']);
 });
 
-test('among dropped requests, creating a workload is ranked above frequent changes by ServiceAccounts', () => {
+test('in the list of dropped requests, the creation of a workload ranks above frequent changes by ServiceAccounts', () => {
   const patch = () => event({ user: machine('bot'), verb: 'patch', requestURI: api('services/b') });
   const log = [patch(), patch(), event({ user: machine('bot'), verb: 'create', requestURI: DAEMON_SETS })];
   expect(listMissed(log).map(({ resource }) => resource)).toEqual(['daemonsets.apps', 'services']);
 });
 
-test('among dropped requests, changes by human users are ranked first, followed by the rarest deletion', () => {
+test('the list of dropped requests starts with changes by human users, followed by deletions from least to most frequent', () => {
   const times = (number: number, fields: Json) => Array.from({ length: number }, () => event(fields));
   const log = [
     ...times(9, { user: machine('bot'), requestURI: api('secrets') }),
@@ -195,7 +195,7 @@ test('among dropped requests, changes by human users are ranked first, followed 
   ]);
 });
 
-test('a deletion is still reported among thousands of other kinds of requests', () => {
+test('a dropped delete request is still reported when there are thousands of other kinds of requests', () => {
   const log = Array.from({ length: 2100 }, (_, i) =>
     event({ user: machine('bot'), requestURI: `/apis/example.com/v1/things${i}` }),
   );

@@ -98,11 +98,11 @@ test.each<[string, Json]>([
   ['lease deletions', { user: bot, verb: 'delete', requestURI: LEASE }],
   ['discovery', { user: bot, requestURI: '/apis' }],
   ['impersonated requests', { user: bot, requestURI: api('pods'), impersonatedUser: { username: 'jane' } }],
-])('simulate never suggests dropping %s, no matter how frequent', (_, fields) => {
+])('simulate never suggests dropping %s, regardless of volume', (_, fields) => {
   expect(suggest(times(100, fields))).toEqual([]);
 });
 
-test('simulate still suggests a rule if a few of the requests were denied, but not if many were', () => {
+test('simulate still suggests a rule to drop requests if only a few of them were denied, but not if many were', () => {
   const poll = { user: bot, requestURI: api('pods') };
   const refused = { ...poll, responseStatus: { metadata: {}, code: 403 } };
   const [found] = suggest([...times(100, poll), ...times(2, refused)]);
@@ -162,7 +162,7 @@ test.each<[string, AuditPolicy, AuditPolicy['omitStages']]>([
   },
 );
 
-test('a suggested rule is inserted before the rule that records its requests, and earlier rules still apply', () => {
+test('a suggested rule is inserted before the rule that currently records the same requests, and earlier rules still apply', () => {
   const policy = policyWithRules(
     { level: 'Request', namespaces: ['a'] },
     { level: 'None', users: ['jane'] },

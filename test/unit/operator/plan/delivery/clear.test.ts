@@ -237,7 +237,7 @@ describe('planCluster without a policy reference', () => {
     expect(planCluster(given, settings)).toMatchObject({ condition: { reason: 'RollInProgress' } });
   });
 
-  test('a policy that is referenced again during its removal waits for that rollout to finish', () => {
+  test('if a policy is referenced again while it is being removed, delivery waits for the removal to finish', () => {
     const again = observed({
       helmRelease: helmRelease({ status: ROLLING }),
       configMap: releasedAt('2026-11-01T11:55:00Z'),
@@ -247,7 +247,7 @@ describe('planCluster without a policy reference', () => {
     expect(plan.requeueAfterMs).toBe(30 * 60_000);
   });
 
-  test('a policy that is referenced again after its removal is delivered immediately', () => {
+  test('if a policy is referenced again after it has been removed, it is delivered immediately', () => {
     const again = observed({
       now: NOW,
       helmRelease: helmRelease(),
@@ -260,7 +260,7 @@ describe('planCluster without a policy reference', () => {
     ]);
   });
 
-  test('a policy removal produces a warning about a single-node control plane, even while the removal is pending', () => {
+  test('removing a policy from a single-node control plane produces a warning, even while the removal is pending', () => {
     const one = {
       values: {
         controlPlaneNumber: 1,

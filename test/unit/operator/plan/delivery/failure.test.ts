@@ -55,7 +55,7 @@ describe('a rejected write', () => {
     },
   );
 
-  test('the ConfigMap is reverted to the deployed revision when the HelmRelease values are rejected', () => {
+  test('the ConfigMap is reverted to the deployed revision if the write to the HelmRelease values is rejected', () => {
     const given = { ...edited, configMap: configMap(metadata) };
     const failure = { kind: 'Forbidden', name: 'x', message: 'm', fields: [], owners: [] } as const;
     const actions = (target: 'values' | 'config-map') =>
@@ -66,7 +66,7 @@ describe('a rejected write', () => {
     expect(actions('config-map')).toEqual([]);
   });
 
-  test("a rejected ControllerRevision write is appended to the cluster's message, and reported in a single Event", () => {
+  test("the error from a rejected ControllerRevision write is appended to the cluster's message and reported in one Event", () => {
     const name = 'ControllerRevision "x"';
     const failure = {
       kind: 'Forbidden',

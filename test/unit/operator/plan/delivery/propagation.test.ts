@@ -83,14 +83,14 @@ describe('a revision that broke cluster "c"', () => {
   ])('%s', (_case, given, expected) => expect(describeOutcome(given)).toBe(expected));
 });
 
-describe('changes that Hold does not apply to', () => {
+describe('changes that are delivered even when propagation is set to Hold', () => {
   test.each([
     ['a first delivery', observed({ policy: policy(REQUEST, { 'auditpolicy.dev/propagation': 'Hold' }) })],
     ['a changed reference', edited('Hold', { configMap: FROM_OTHER_POLICY })],
   ])('%s', (_case, given) => expect(describeOutcome(given)).toBe('started'));
 });
 
-test('while an edit is waiting, a modified ConfigMap is restored to the deployed revision', () => {
+test('while an edit is pending, a modified ConfigMap is restored to the deployed revision', () => {
   const tampered = edited('Hold', { configMap: configMap(before, { data: { policy: 'x' } }) });
   expect(planCluster(tampered, settings).actions).toEqual([
     expect.objectContaining({
@@ -108,7 +108,7 @@ describe('a restore that was interrupted between its two writes', () => {
   };
   const half = { helmRelease: helmRelease(), configMap: configMap(before, { annotations }) };
 
-  test('an interrupted restore is completed with the old revision and is not counted twice', () => {
+  test('an interrupted restore is completed using the old revision, and the revert is counted only once', () => {
     const plan = planCluster(edited(undefined, { ...half, fleet: others(10) }), settings);
     expect(plan.condition).toMatchObject({ reason: 'ChangeQueued' });
     expect(plan.actions).toMatchObject([
@@ -117,7 +117,7 @@ describe('a restore that was interrupted between its two writes', () => {
     ]);
   });
 
-  test('an interrupted restore only needs to write the values if no edit is waiting', () => {
+  test('if no edit is pending, completing an interrupted restore only writes the HelmRelease values', () => {
     const plan = planCluster(edited(undefined, { ...half, policy: policy(), fleet: others(10) }), settings);
     expect(plan.actions).toMatchObject([{ type: 'SetPolicyRef', hash: before.hash }]);
   });
@@ -168,12 +168,12 @@ test('the message uses the singular when the concurrency limit is 1', () => {
   });
 });
 
-describe('when another writer removes the old hash from the values while an edit is waiting', () => {
+describe('when another writer removes the old hash from the HelmRelease values while an edit is pending', () => {
   const bare = (annotations: Record<string, string> = {}, annotation = 'Hold') =>
     edited(annotation, { helmRelease: helmRelease(), configMap: configMap(before, { annotations }) });
 
   test.each(['Hold', undefined])(
-    'the operator restores the old hash and counts the revert (%s)',
+    'the operator restores the old hash and increments the revert count (%s)',
     (annotation) => {
       const given = { ...edited(annotation, { fleet: others(10) }), helmRelease: helmRelease() };
       const { actions, condition } = planCluster(given, settings);
@@ -191,13 +191,13 @@ describe('when another writer removes the old hash from the values while an edit
     },
   );
 
-  test('the operator stops restoring the old hash after the third revert', () => {
+  test('the operator stops restoring the old hash after it has been removed three times', () => {
     const { actions, condition } = planCluster(bare({ 'auditpolicy.dev/reverted': 'hr-uid/2' }), settings);
     expect(actions).toEqual([]);
     expect(condition).toMatchObject({ reason: 'ChangeHeld' });
   });
 
-  test('the operator does not restore the old hash if its revision is not stored', () =>
+  test('the operator does not restore the old hash if the matching revision is not stored', () =>
     expect(planCluster({ ...bare(), storedRevisions: [] }, settings).actions).toEqual([]));
 
   test.each([
@@ -210,11 +210,11 @@ describe('when another writer removes the old hash from the values while an edit
       'the operator was killed before it wrote the values',
       { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' },
     ],
-  ])('a waiting edit is delivered immediately when %s', (_case, annotations) =>
+  ])('a pending edit is delivered immediately when %s', (_case, annotations) =>
     expect(describeOutcome(bare(annotations))).toBe('started'),
   );
 
-  test('a removed hash that is also the desired hash is restored, even if the ConfigMap was modified too', () => {
+  test('the desired hash is restored after another writer removes it, even if the ConfigMap was also modified', () => {
     const spoilt = configMap(desired, { data: { policy: desired.yaml, x: 'y' } });
     expect(planCluster({ ...bare(), configMap: spoilt }, settings).actions).toMatchObject([
       { type: 'KeepRevision', sha256: desired.sha256 },
@@ -223,7 +223,7 @@ describe('when another writer removes the old hash from the values while an edit
     ]);
   });
 
-  test('the desired hash is restored without waiting after another writer has replaced it', () => {
+  test('the desired hash is restored immediately if another writer replaces it', () => {
     const spoilt = configMap(desired, { data: { policy: desired.yaml, x: 'y' } });
     const given = { ...bare(), configMap: spoilt, helmRelease: delivered(before.hash, { owners: [] }) };
     expect(planCluster(given, settings).actions[0]).toMatchObject({
@@ -232,7 +232,7 @@ describe('when another writer removes the old hash from the values while an edit
     });
   });
 
-  test('the new hash is written instead of the old one if the edit is allowed to start', () =>
+  test('if the edit is allowed to roll out, the operator writes the new hash instead of restoring the old one', () =>
     expect(planCluster({ ...bare(), policy: policy(REQUEST) }, settings).actions).toMatchObject([
       { type: 'KeepRevision' },
       { type: 'PatchConfigMap', content: { sha256: desired.sha256 } },

@@ -87,7 +87,7 @@ test('a repair preserves the revert count', () => {
   ]);
 });
 
-test('a repair preserves the revert count and the deployed digest after an unconfirmed write', () => {
+test('a repair preserves the revert count and the deployed digest after an unconfirmed write to the HelmRelease values', () => {
   const reverts = { helmReleaseUid: 'hr-uid', count: 1 };
   const counted = { ...given, configMap: { ...configMap(content), reverts }, isValuesWriteUnfinished: true };
   expect(repair(counted).actions).toMatchObject([{ content: restored, delivered: content.sha256, reverts }]);
@@ -118,7 +118,7 @@ test.each([
   ['changed', { ...given, configMap: tampered, storedRevisions: [] }],
   ['changed', { ...given, configMap: configMap(other, { data: {} }), storedRevisions: [] }],
 ])(
-  'the operator reports the loss without writing anything if the ConfigMap is %s and its revision is not stored',
+  'if the ConfigMap is %s and its revision is not stored, the operator reports the loss and does not write anything',
   (found, state) =>
     expect(repair(state)).toEqual({
       ...NOTHING,

@@ -86,7 +86,7 @@ test.each<[string, Observed]>([
   ],
 ])('a revision is not reverted: %s', (_, given) => expect(isReverted(given)).toBe(false));
 
-test('a revert releases the canary and keeps the reverted change in the rollout record', () => {
+test('a revert clears the canary annotation and keeps the reverted change in the rollout record', () => {
   const annotatedRevisions = [revision(NEW, { canary: 'ns/c/hr-uid' })];
   const [canary, ...writes] = buildPlan(stuck({ annotatedRevisions })).actions;
   expect(canary).toEqual({ type: 'MarkCanary', sha256: annotatedRevisions[0]?.sha256 });
@@ -99,7 +99,7 @@ test('a revert releases the canary and keeps the reverted change in the rollout 
   ]);
 });
 
-test('a revert that was interrupted before it wrote the values is completed', () => {
+test('an interrupted revert is completed by writing the HelmRelease values', () => {
   const given = stuck({
     record: [`${OLD}/done`, `${NEW}/stuck`, `${OLD}/done`],
     values: NEW,
@@ -110,7 +110,7 @@ test('a revert that was interrupted before it wrote the values is completed', ()
   expect(buildPlan(given).actions.at(-1)).toMatchObject({ type: 'SetPolicyRef', hash: OLD });
 });
 
-test("reverting a cluster's first policy removes the reference", () => {
+test("reverting a cluster's first policy removes the policy reference", () => {
   const given = stuck({ record: [`${NEW}/rolling`] }, atRest(withPolicy(healthy(), 'none')));
   expect(buildPlan(given).actions.map(({ type }) => type)).toEqual(['MarkReleased', 'ReleasePolicyRef']);
 });

@@ -302,19 +302,19 @@ test('status.wanted omits a policy that must not be deployed', () => {
   expect(at(refused, 'status', 'policy')).toEqual({ name: 'p', generation: 1 });
 });
 
-test('the report indicates when the Kubernetes version is assumed rather than known', () => {
+test('the report says whether the Kubernetes version is assumed or known', () => {
   const body = applied(plan(kcmCluster({ deployment: f.deployment() })));
   expect(at(body, 'status')).toMatchObject({ kubernetesVersion: '1.34', kubernetesVersionAssumed: true });
 });
 
-test('the report describes an invalid version annotation in the same way as the cluster condition', () => {
+test('the report and the cluster condition use the same wording for an invalid version annotation', () => {
   const annotated = f.deployment({ auditPolicy: 'p' }, {}, { 'auditpolicy.dev/kubernetes-version': 'new' });
   expect(verdict(plan(kcmCluster({ deployment: annotated }))).message).toContain(
     'Checked for Kubernetes 1.34. Annotation auditpolicy.dev/kubernetes-version is "new", which is not a version. Write it like "v1.34".',
   );
 });
 
-test('the message is a single escaped line of limited length, regardless of names and values', () => {
+test("the report's message is always a single escaped line of limited length, whatever the input", () => {
   const long = verdict(plan(kcmCluster({ policy: f.policy([{ level: 'x'.repeat(100_000) }]) })));
   expect(long.message).toHaveLength(4096);
   const unreadable = 'no\nmore \u001b[2J\u202e';
@@ -360,7 +360,7 @@ describe('report writes', () => {
   const conditions = (message: string) =>
     getList(before, 'status', 'conditions').map((one) => ({ ...(one as object), message }));
 
-  test('an unchanged report is not rewritten, no matter how much time has passed', () => {
+  test('an unchanged report is never rewritten, no matter how much time has passed', () => {
     expect(plan(kcmCluster({ now: f.NOW + 86_400_000 }), { before })).toEqual({ type: 'keep' });
   });
 
@@ -406,7 +406,7 @@ describe('report writes', () => {
     expect(getList(body, 'status', 'conditions')).toMatchObject([{ type: 'Agrees' }, { type: 'RolledOut' }]);
   });
 
-  test('report fields from other writers or newer versions are preserved and do not cause a write', () => {
+  test('unknown report fields from other writers or newer operator versions are preserved and do not trigger a write', () => {
     const theirs = { apiVersion: 'v1', kind: 'Secret', name: 'x', uid: 'y' };
     const Enforced = { type: 'Enforced', status: 'True' };
     const found = {
@@ -429,10 +429,10 @@ describe('report writes', () => {
   });
 });
 
-describe("KCM's unwatched ConfigMap", () => {
+describe("KCM's ConfigMap, which the operator does not watch", () => {
   const unseen = f.without(kcmCluster(), 'configMap');
 
-  test('the ConfigMap is only read if the verdict depends on its content', () => {
+  test('the ConfigMap is read only if the report depends on its content', () => {
     const report = stored(plan(kcmCluster()));
     const gone = f.without(kcmCluster({ deployment: cleared, helmRelease: released() }), 'configMap');
     expect(needsConfigMapRead(unseen)).toBe(true);

@@ -17,7 +17,7 @@ const withControlPlane = (kind: string) => ({
 });
 
 test.each(['AWSManagedControlPlane', 'AROControlPlane', 'ROSAControlPlane', 'OCIManagedControlPlane'])(
-  '%s: no policy is written, and no annotation is suggested to force one',
+  '%s: the operator does not write a policy, and does not suggest an annotation to force delivery',
   (kind) => {
     const cluster = withControlPlane(kind);
     expect([isManaged(cluster), isHosted(cluster)]).toEqual([true, false]);
@@ -30,7 +30,7 @@ test.each(['AWSManagedControlPlane', 'AROControlPlane', 'ROSAControlPlane', 'OCI
   },
 );
 
-test('clearing the reference on a managed control plane is never halted or queued', () => {
+test('removing the policy reference from a managed control plane is never halted or queued', () => {
   const cluster = withControlPlane('AWSManagedControlPlane');
   const fleet = { clusters: 2, changing: 100, gate: 'wave' } as const;
   const deployment = f.deployment({});
@@ -41,7 +41,7 @@ test('clearing the reference on a managed control plane is never halted or queue
   );
 });
 
-test('the operator requests a control-plane kind only in the API versions that it supports', () => {
+test('the operator requests only supported API versions of each control-plane kind', () => {
   expect(getControlPlaneVersions('KamajiControlPlane').map(({ version }) => version)).toEqual([
     'v1alpha2',
     'v1alpha1',

@@ -21,7 +21,7 @@ describe('a HelmRelease is settled only when Flux has rolled out the current gen
   ])('%s', (_case, parts) => expect(helmRelease(parts).settled).toBe(false));
 });
 
-describe('only failures of the current generation count', () => {
+describe('only failures of the current HelmRelease generation are counted', () => {
   const failedRelease = (reason: string, generation = 1, type = 'Ready', status = 'False') =>
     helmRelease({ status: { lastAttemptedGeneration: generation, conditions: [{ type, status, reason }] } })
       .failure;
@@ -77,7 +77,7 @@ describe('fields read from spec', () => {
     ['audit is null', { audit: null }, ['.spec.values.audit']],
     ['audit is a string', { audit: 'x' }, []],
     ['audit with content', { audit: { a: 1 } }, []],
-  ])('detects empty containers in the values: %s', (_case, values, expected) =>
+  ])('detects empty or null maps in the HelmRelease values: %s', (_case, values, expected) =>
     expect(readHelmRelease({ spec: { values } }).emptyContainers).toEqual(expected),
   );
 
@@ -86,7 +86,7 @@ describe('fields read from spec', () => {
     expect(helmRelease({ values: { audit: 'x' } })).not.toHaveProperty('policyRef');
   });
 
-  test('reads the field managers of the policy reference and the keys they own, ignoring the status subresource', () => {
+  test('reads which field managers own each key of the policy reference, ignoring the status subresource', () => {
     const policyRefFields = (keys: object) => ({
       'f:spec': { 'f:values': { 'f:audit': { 'f:policyRef': keys } } },
     });
@@ -112,7 +112,7 @@ describe('fields read from spec', () => {
   });
 });
 
-test('a Helm release without a version and digest does not count as the last attempt', () =>
+test('a Helm release without a version or digest is not treated as the last attempted release', () =>
   expect(helmRelease({ status: { history: [{ status: 'failed' }] } }).newest).toEqual({
     version: 0,
     digest: '',

@@ -44,7 +44,7 @@ test.each<[string, boolean, object]>([
   ['only the reason mentions the bootstrap', false, withInfrastructure('BootstrapFailed')],
   ['the user data is too large', false, withInfrastructure('Failed', 'User data is limited to 16384 bytes')],
   ['the custom data is too large', false, withInfrastructure('Failed', 'osProfile.customData is too long')],
-])('if %s, a Machine is provisioning: %s', (_, expected, status) =>
+])("when %s, the Machine's isProvisioning is %s", (_, expected, status) =>
   expect(readMachine({ status }).isProvisioning).toBe(expected),
 );
 
@@ -78,7 +78,7 @@ test.each<[string, object, string | undefined]>([
   expect(readMachine(raw).error).toBe(expected),
 );
 
-test('extracts only the policy path from the RKE2 annotation, which can contain passwords', () => {
+test('extracts only the policy path from the RKE2 annotation, because the annotation can contain passwords', () => {
   const extraArgs = ['audit-policy-file=/etc/policy.yaml', 'etcd-servers=https://root:hunter2@etcd'];
   const config = JSON.stringify({ kubeAPIServer: { extraArgs, extraEnv: { TOKEN: 'hunter2' } } });
   const annotations = { 'controlplane.cluster.x-k8s.io/rke2-server-configuration': config };

@@ -80,7 +80,7 @@ test.each<[string, (raw: unknown) => unknown]>([
   ['ConfigMap', readPolicyConfigMap],
   ['HelmRelease', readHelmRelease],
   ['ControllerRevision', readStoredRevision],
-])('a %s stuffed with oversized fields takes less than 12 kB in the cache', (_, read) => {
+])('a %s with oversized fields uses less than 12 kB in the cache', (_, read) => {
   expect(JSON.stringify(read(OVERSIZED_OBJECT)).length).toBeLessThan(12_000);
 });
 
@@ -113,7 +113,7 @@ test.each<[string, (raw: unknown) => unknown, object]>([
       status: { version: LONG_STRING },
     },
   ],
-])('a truncated string from a %s does not retain the original in memory', (_, read, raw) => {
+])('a truncated string from a %s does not keep the original string in memory', (_, read, raw) => {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
   const text = JSON.stringify(raw);

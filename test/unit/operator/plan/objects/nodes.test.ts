@@ -202,7 +202,7 @@ describe('an RKE2ControlPlane whose conditions report success', () => {
   );
 });
 
-test('a Kubernetes upgrade of an RKE2ControlPlane never looks like an outdated policy', () => {
+test('a Kubernetes upgrade of an RKE2ControlPlane is never mistaken for an outdated policy', () => {
   const plane = healthy(RKE2);
   const upgrading = withSpec(plane, { ...plane.desired.spec, version: 'v1.36.3+rke2r1' });
   const verdicts = [upgrading, ...stepUntilStable(upgrading)].map((each) =>
@@ -253,7 +253,7 @@ describe.each([KUBEADM, RKE2, K0S] as const)('the new nodes of a %s', (kind) => 
 test.each([
   ['unready', 'before', false],
   ['ready', 'after', true],
-])('new nodes are %s if a Machine is deleted %s it got a Node', (newNodes, _, hasNode) => {
+])('newNodes is %s if a Machine is deleted %s its Node has joined', (newNodes, _, hasNode) => {
   const plane = broken();
   const machines = listMachines(plane)
     .map(readMachine)
@@ -265,7 +265,7 @@ test.each<[string, string, Plane]>([
   ['none', 'no Machine is up to date', stepUntilStable(withPolicy(healthy()))[0] ?? healthy()],
   ['unready', 'a Machine is not ready', broken()],
   ['ready', 'all Machines are ready', updated()],
-])('if the Machines are not available, new nodes are %s if %s', (newNodes, _, plane) =>
+])('without a list of Machines, newNodes is %s if %s', (newNodes, _, plane) =>
   expect(readNodeConditions(buildControlPlane(plane))).toHaveProperty('newNodes', newNodes),
 );
 
@@ -297,7 +297,7 @@ describe('K0sControlPlane', () => {
     expect(summarizeReport(readK0sNodes(controlPlane, machines.map(readMachine)))).toBe(expected),
   );
 
-  test('extracts only the policy path from the k0s annotation, which can contain passwords', () =>
+  test('extracts only the policy path from the k0s annotation, because the annotation can contain passwords', () =>
     expect(readMachine(first).k0s).toEqual({ policyFile: controlPlane.policyFile }));
 
   test.each([
@@ -344,7 +344,7 @@ describe('K0smotronControlPlane', () => {
     ['unready', 'an updated pod does not start', broken(HOSTED)],
     ['none', 'the broken pod has an earlier revision', fixed(HOSTED)],
     ['ready', 'all pods are updated and ready', updated(HOSTED)],
-  ])('new pods are %s if %s', (newNodes, _, plane) =>
+  ])('for pods, newNodes is %s if %s', (newNodes, _, plane) =>
     expect(buildControlPlaneStatus(plane).nodes).toHaveProperty('newNodes', newNodes),
   );
 
@@ -365,7 +365,7 @@ test.each([
   [undefined, 'v1.35.2', undefined],
   ['latest', 'v1.35.2', undefined],
 ])(
-  'a control plane with spec.version %s and status.version %s is upgrading: %s',
+  'with spec.version %s and status.version %s, the control plane is considered to be upgrading: %s',
   (desired, running, expected) =>
     expect(
       readControlPlane({ kind: KUBEADM, spec: { version: desired }, status: { version: running } })

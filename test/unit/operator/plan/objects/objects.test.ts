@@ -153,7 +153,7 @@ describe('a policy ConfigMap', () => {
   test.each(EMPTY_INPUTS)('%s', (_case, raw) =>
     expect(readPolicyConfigMap(raw)).toStrictEqual({ ...EMPTY_META, ...NONE }),
   );
-  test('parsing a ConfigMap ignores unrelated labels and empty annotations, but treats an empty policy as content', () => {
+  test('parsing a ConfigMap ignores unrelated labels and empty annotations, but keeps an empty policy', () => {
     const raw = {
       metadata: {
         labels: { 'app.kubernetes.io/managed-by': 'Helm', 'k0rdent.mirantis.com/managed': 'false' },
@@ -279,7 +279,7 @@ describe('the field managers of the policy reference', () => {
     ]);
   });
 
-  test('a field manager that owns the whole map owns every key in it', () =>
+  test('a field manager that owns the whole map is treated as the owner of every key', () =>
     expect(read({ manager: 'a', time: TIME, fieldsV1: ownedFields({}) })[0]?.keys).toStrictEqual([
       'name',
       'key',
@@ -308,7 +308,7 @@ describe('the field managers of the policy reference', () => {
     ]));
 });
 
-describe('the last other field manager to write the values', () => {
+describe('the most recent field manager, other than the operator, to write the values', () => {
   const values = { 'f:spec': { 'f:values': { 'f:a': {} } } };
   const entry = (manager: string | undefined, day: number, more: object = {}) => ({
     manager,
@@ -329,7 +329,7 @@ describe('the last other field manager to write the values', () => {
 });
 
 describe('other objects', () => {
-  test('links a Cluster to its ClusterDeployment through the Flux label, within the same namespace', () => {
+  test('a Cluster is linked to the ClusterDeployment in the same namespace through its Flux label', () => {
     const labels = { 'helm.toolkit.fluxcd.io/name': 'c' };
     expect(readCapiCluster({ apiVersion: 'v9', metadata: { ...META, labels } })).toStrictEqual({
       ...PARSED_META,

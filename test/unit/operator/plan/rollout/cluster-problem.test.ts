@@ -35,7 +35,7 @@ describe('a single kubeadm node whose old Machine cannot be drained', () => {
     clusterReport: { ...draining.clusterReport, available: 'False', isReachable },
   });
 
-  test('the rollout is stuck, not failed, while the API server is reachable', () => {
+  test('the rollout is reported as stuck rather than failed while the API server is reachable', () => {
     const given = cluster(reporting(true), { minutes: 31 });
     expect([evaluatePhase(given), writes(given)]).toEqual(['stuck', ['MarkChange']]);
     expect(planMessage(given)).toContain(ERRORS.drain.message);
@@ -50,13 +50,16 @@ test.each<[string, string, boolean]>([
   ['1/1/old', 'denied by a webhook', true],
   ['1/1/old/failing', 'denied by a webhook', false],
   ['1/1/old/failing', 'context deadline exceeded', true],
-])('after release %s, a rollback with "%s" halts the revision: %s', (release, error, isHalted) => {
-  const given = cluster(healthy(), { flux: givenUp(error, true), annotations: { release } });
-  expect(writes(given).includes('MarkBroken')).toBe(isHalted);
-  expect(planMessage(given).includes('Fix the policy')).toBe(isHalted);
-});
+])(
+  'with the previous Helm release %s, a rollback with the error "%s" halts the revision: %s',
+  (release, error, isHalted) => {
+    const given = cluster(healthy(), { flux: givenUp(error, true), annotations: { release } });
+    expect(writes(given).includes('MarkBroken')).toBe(isHalted);
+    expect(planMessage(given).includes('Fix the policy')).toBe(isHalted);
+  },
+);
 
-describe('a running cluster without a policy when its promoted revision is halted', () => {
+describe('a running cluster that has no policy yet, when the revision is halted after passing its canary', () => {
   const { halt } = haltedBy('ns/a');
   const created = (minutesAfterHalt: number): Observed => {
     const plane = atRest(withPolicy(healthy(), 'none'));
@@ -72,10 +75,10 @@ describe('a running cluster without a policy when its promoted revision is halte
     };
   };
 
-  test('a cluster that was created during a halt still receives the promoted revision', () =>
+  test('a cluster that was created during a halt still receives a revision that has passed its canary', () =>
     expect(writes(created(1))).toContain('SetPolicyRef'));
 
-  test('a cluster without a policy that predates the halt reports that it is not being audited', () => {
+  test('a cluster that was created before the halt and has no policy reports that it is not being audited', () => {
     expect(planReason(created(-1))).toBe('ChangeHalted');
     expect(planMessage(created(-1))).toContain('so it records nothing');
   });
@@ -92,12 +95,12 @@ describe('a recreated HelmRelease whose previous revision only exists in the Con
       ...parts,
     });
 
-  test('a revision is restored from the ConfigMap if the control plane references it', () =>
+  test('the revision in the ConfigMap is restored if the control plane references that revision', () =>
     expect(buildPlan(recreated(healthy())).actions.at(-1)).toMatchObject({
       type: 'SetPolicyRef',
       hash: OLD,
     }));
 
-  test('a revision in the ConfigMap is not trusted unless the control plane references it', () =>
+  test('the revision in the ConfigMap is not trusted unless the control plane references that revision', () =>
     expect(writes(recreated(healthy(OTHER)))).not.toContain('SetPolicyRef'));
 });

@@ -135,7 +135,7 @@ test.each<[string, Observed, string]>([
 );
 
 test.each([FLUX.settled, FLUX.timedOut])(
-  'the message explains how to trigger a k0smotron reconcile after it has missed the end of a pause (%#)',
+  'the message explains how to trigger a reconcile if k0smotron has not noticed that the cluster was unpaused (%#)',
   (flux) => {
     const plane = atRest({ ...withPolicy({ ...healthy(HOSTED), pause: 'spec' }), pause: undefined });
     expect(planMessage(cluster(plane, { flux }))).toContain(
@@ -163,10 +163,13 @@ describe.each([
     ['once the provider has observed the fix', cluster(fixed(kind), fix)],
     ['after Flux has given up on the fix', cluster(fixed(kind), { ...fix, flux: FLUX.timedOut })],
     ['after the fix has missed its deadline', cluster(fixed(kind), { ...fix, ...pastDeadline })],
-  ])('the message suggests deleting the broken node %s, without blaming the fix', (_, given) => {
-    expect(planMessage(given)).toContain(command);
-    expect(planReason(given)).toBe('RollingOut');
-  });
+  ])(
+    'the message suggests deleting the broken node %s, and the corrected policy is not reported as failed',
+    (_, given) => {
+      expect(planMessage(given)).toContain(command);
+      expect(planReason(given)).toBe('RollingOut');
+    },
+  );
 
   test('the cluster recovers once the broken node is deleted', () =>
     expect(evaluatePhase(cluster(atRest(withoutNode(fixed(kind), name), NEW), fix))).toBe('done'));
@@ -176,7 +179,7 @@ test.each([
   [KUBEADM, withPolicy(broken(), FIX)],
   [HOSTED, withPolicy(broken(HOSTED), FIX)],
   ['the StatefulSet controller', step(withPolicy(broken(HOSTED), FIX))],
-])('the message does not suggest deleting a node before %s has observed the fix', (_, plane) =>
+])('the message does not suggest deleting a node before %s has observed the corrected policy', (_, plane) =>
   expect(planMessage(cluster(plane, fix))).not.toContain('kubectl delete'),
 );
 
@@ -206,7 +209,7 @@ describe('the advice for a Machine that has not started', () => {
   );
 });
 
-test('the message never suggests deleting a ready pod, regardless of when a good revision is superseded', () => {
+test('the message never suggests deleting a ready pod, no matter when a new revision replaces a good one', () => {
   const planes = stepUntilStable(withPolicy(healthy(HOSTED))).flatMap((plane) =>
     stepUntilStable(withPolicy(plane, FIX)),
   );
@@ -239,14 +242,14 @@ describe('a policy removal', () => {
   test.each([
     ['on a later line', `Helm upgrade failed:\n${cause}\n\nLast Helm logs:\nmore`],
     ['at the end of a long message', `Helm upgrade failed: ${'cannot patch: '.repeat(200)}${cause}`],
-  ])('the message for a removal that Flux could not apply quotes the cause %s', (_, words) => {
+  ])('if Flux cannot apply a policy removal, the message quotes the cause %s', (_, words) => {
     const given = cluster(healthy(), { record, flux: givenUp(words) });
     expect(planReason(given)).toBe('RolloutFailed');
     expect(planMessage(given)).toContain(`${cause}). ${RETRY('retry-1')}`);
   });
 });
 
-test('after a rollback caused by a webhook, only the cluster that caused the halt is told to retry', () => {
+test('after a webhook causes a rollback, a retry is suggested only for the cluster that triggered the halt', () => {
   const flux = givenUp('failed calling webhook', true);
   const planHaltMessage = (key: string) =>
     planMessage(cluster(healthy(), { flux, fleet: fleet({ recorded: haltedBy(key) }) }));

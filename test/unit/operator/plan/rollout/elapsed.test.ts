@@ -71,10 +71,10 @@ describe.each([KUBEADM, K0S, HOSTED] as const)('deadline extension for a %s', (k
   const start = withPolicy(healthy(kind));
   const listStates = (planes = stepUntilStable(start)) => [start, ...planes].map((plane) => cluster(plane));
 
-  test('a node that never starts does not extend the deadline', () =>
+  test('a node that never starts does not extend the rollout deadline', () =>
     expect(measure(...listStates(stepUntilStable(start, (hash) => hash === NEW))).updatedNodes).toBe(0));
 
-  test('two ready nodes extend the deadline before the last node is ready', () => {
+  test('two updated nodes that are ready extend the deadline while the last node is still starting', () => {
     const planes = stepUntilStable(start);
     const last = planes.findLastIndex(({ nodes }) => nodes.some(({ state }) => state === 'starting'));
     expect(measure(...listStates(planes.slice(0, last + 1))).updatedNodes).toBe(2);

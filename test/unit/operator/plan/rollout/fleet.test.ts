@@ -42,7 +42,7 @@ function gate(own: FleetMember, others: FleetMember[], canary?: string, options:
   return findGate(own, index, { ...settings, ...options }) ?? 'none';
 }
 
-describe('the gate of a healthy cluster, given a cluster in another namespace', () => {
+describe('what a healthy cluster waits for, given the state of a cluster in another namespace', () => {
   const other = (given: Observed, parts?: Partial<FleetMember>) => [member('other/a', given, parts)];
   test.each<[string, string, FleetMember[], string | undefined]>([
     ['none', 'both clusters are waiting', other(waiting()), undefined],
@@ -92,7 +92,7 @@ describe.each(['failed', 'rolling'])(
   (state) => {
     const first = member('other/a', at(state, broken(), { desired: FIX }), { wave: 5 });
     const second = member('ns/c', waiting(FIX));
-    test('a healthy cluster waits for the cluster that needs the fix', () =>
+    test('a healthy cluster waits until the broken cluster has received the fix', () =>
       expect(gate(second, [first])).toBe('canary'));
     test('the cluster that needs the fix is updated first even if it is in a later wave', () =>
       expect(gate(first, [second])).toBe('none'));
@@ -152,7 +152,7 @@ test.each<[boolean, string, Observed]>([
   [false, 'done', verified],
 ])('takesSlot is %s: %s', (takesSlot, _, given) => expect(toFleetMember(given)?.takesSlot).toBe(takesSlot));
 
-test('a cluster that failed with the previous edit does not replace a deleted canary', () => {
+test('a cluster whose previous rollout failed is not chosen to replace a deleted canary', () => {
   const failed = cluster(healthy(), { record: [`${OLD}/failed`], desired: NEW });
   expect(gate(member('ns/c', failed), [], CANARY)).toBe('lostCanary');
 });

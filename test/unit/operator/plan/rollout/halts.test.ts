@@ -102,7 +102,7 @@ describe('a halt', () => {
     ],
   ])('the halt ends when %s', (_, given, endedMs) => expect(haltWrites(given)).toMatchObject([{ endedMs }]));
 
-  test('a forced rollout without Cluster API lifts the halt if no other cluster can be observed more closely', () => {
+  test('a forced rollout on a cluster without Cluster API lifts the halt if no other cluster can provide better evidence', () => {
     const halted = (minute: number) => {
       const { annotatedRevisions, fleet: others } = withRevisions(broke(minute, 'ns', 'a'));
       const state = { ...others?.recorded, isPromoted: true };
@@ -151,7 +151,7 @@ describe('a halt', () => {
     ],
   ])('the halt remains when %s', (_, given) => expect(haltWrites(given)).toEqual([]));
 
-  test('a halt from version 0.1.0 gets a timestamp on the first reconcile', () => {
+  test('a halt written by version 0.1.0 is given a timestamp on the first reconcile', () => {
     const old = withRevisions(revision(NEW, { broke: '{"a":"late","b":"late"}' }));
     expect(
       haltWrites(
@@ -181,7 +181,7 @@ describe('a halt in another namespace', () => {
   const original = broke(-10, 'tenant', 'secret-name');
   const copy = broke(-10, 'ns', OTHER_NAMESPACE);
 
-  test('a halt is copied from another namespace with its time but without its message', () => {
+  test('a halt that is copied from another namespace keeps its timestamp but not its message', () => {
     const given = waiting(original);
     expect(haltWrites(given)).toMatchObject([
       { halt: { namespace: 'ns', cluster: OTHER_NAMESPACE, sinceMs: NOW - 10 * MINUTE } },

@@ -132,17 +132,20 @@ describe.each([KUBEADM, RKE2, K0S, HOSTED] as const)('%s', (kind) => {
     [NEW, 3],
     [NEW, 1],
     ['none', 3],
-  ])('revision %s on %i nodes is only done once every node runs it', (hash, replicas) => {
-    const start = withPolicy(healthy(kind, replicas), hash);
-    const steps = [start, ...stepUntilStable(start)];
-    const isDone = (plane: Plane) =>
-      evaluatePhase(cluster(plane, { record: [`${hash}/rolling`, `${OLD}/done`] })) === 'done';
-    const runsRevision = ({ nodes }: Plane) =>
-      nodes.length === replicas &&
-      nodes.every(({ revision, state }) => state === 'ready' && (revision.hash ?? 'none') === hash);
-    expect(steps.filter((plane) => isDone(plane) && !runsRevision(plane))).toEqual([]);
-    expect(steps.map(isDone).at(-1)).toBe(true);
-  });
+  ])(
+    'the rollout of revision %s to %i nodes is done only when every node runs that revision',
+    (hash, replicas) => {
+      const start = withPolicy(healthy(kind, replicas), hash);
+      const steps = [start, ...stepUntilStable(start)];
+      const isDone = (plane: Plane) =>
+        evaluatePhase(cluster(plane, { record: [`${hash}/rolling`, `${OLD}/done`] })) === 'done';
+      const runsRevision = ({ nodes }: Plane) =>
+        nodes.length === replicas &&
+        nodes.every(({ revision, state }) => state === 'ready' && (revision.hash ?? 'none') === hash);
+      expect(steps.filter((plane) => isDone(plane) && !runsRevision(plane))).toEqual([]);
+      expect(steps.map(isDone).at(-1)).toBe(true);
+    },
+  );
 
   test('the rollout of a bad edit stays in progress until the deadline, and then fails', () => {
     const start = withPolicy(healthy(kind));
@@ -171,13 +174,16 @@ describe.each([KUBEADM, RKE2, K0S, HOSTED] as const)('%s', (kind) => {
         flux: FLUX.restored,
       },
     ],
-  ])('a missing provider report counts as neither success nor failure: %s', (_, silent, parts) => {
-    expect(evaluatePhase(cluster(silent, parts))).toBe('rolling');
-    expect(evaluatePhase(cluster(silent, { ...parts, ...pastDeadline }))).toBe('stuck');
-  });
+  ])(
+    'a missing status from the control-plane provider counts as neither success nor failure: %s',
+    (_, silent, parts) => {
+      expect(evaluatePhase(cluster(silent, parts))).toBe('rolling');
+      expect(evaluatePhase(cluster(silent, { ...parts, ...pastDeadline }))).toBe('stuck');
+    },
+  );
 });
 
-describe('a control plane that cannot report its policy', () => {
+describe('a control plane that cannot report which policy it runs', () => {
   const spec = (hash: string) => {
     const { k0sConfigSpec, ...rest } = buildSpec(K0S, 'c', 3, hash);
     return { ...rest, k0sConfigSpec: { ...(k0sConfigSpec as object), args: [] } };
@@ -246,7 +252,7 @@ describe('transitions from a recorded phase', () => {
   ])('%s: %s', (phase, _, given) => expect(evaluatePhase(given)).toBe(phase));
 });
 
-describe('without a Cluster, while Flux is applying a later change', () => {
+describe('when there is no Cluster API Cluster and Flux is applying a later change', () => {
   const release = (version: number, configDigest: string, status = 'deployed') => ({
     version,
     configDigest,
@@ -290,7 +296,7 @@ describe('a control plane without any nodes is not reported as Succeeded', () =>
   });
 });
 
-test('finishing a rollout takes one write, after which the operator stops writing and polling', () => {
+test('the operator records a finished rollout with one write, and then stops writing and polling', () => {
   expect(buildPlan(cluster(updated())).actions).toMatchObject([
     {
       type: 'MarkChange',

@@ -109,7 +109,7 @@ test.each([
     }),
 );
 
-test('in the "bad" recording, the message identifies the broken Machine and the command that recovered the cluster after the fix', () => {
+test('in the "bad" recording, the message names the broken Machine and suggests the command that recovered the real cluster', () => {
   const steps = replayRke2('bad', 'b', 3);
   const findMessageSeconds = (words: string) =>
     steps.filter(({ message }) => message.includes(words)).map(({ seconds }) => seconds);
@@ -133,7 +133,7 @@ test('nodes are reported as outdated during a webhook outage, even though the co
   });
 });
 
-describe('the provider model matches the recordings', () => {
+describe('the simulated provider matches the recordings', () => {
   const ANNOTATION = ['metadata', 'annotations', 'controlplane.cluster.x-k8s.io/rke2-server-configuration'];
   const describeConditions = (conditions: readonly { type: string; status: string }[] = []) =>
     conditions.map(({ status, type }) => `${type}=${status}`).join(' ');
@@ -143,7 +143,7 @@ describe('the provider model matches the recordings', () => {
       ({ cluster, seconds }) => cluster === name && seconds >= from && seconds <= to,
     );
 
-  test('a Machine has the recorded annotation, which is empty without a policy', () => {
+  test('a simulated Machine has the same annotation as in the recording, and the annotation is empty if there is no policy', () => {
     const readFlags = (machine: unknown) =>
       (dig(JSON.parse(String(dig(machine, ...ANNOTATION))), 'kubeAPIServer', 'extraArgs') as string[])
         .map((flag) => flag.replace(/\/.*\/policy-\w{8}\.yaml$/, '<file>'))
@@ -157,7 +157,7 @@ describe('the provider model matches the recordings', () => {
       rowsBetween('life', 'a', 30, 30).map(({ status }) => describeConditions(status.conditions)),
     ).toEqual([describePlane(healthy(RKE2))]));
 
-  test('a good edit replaces the Machines in the recorded order and with the recorded conditions', () => {
+  test('a good edit replaces the Machines in the same order and with the same conditions as in the recording', () => {
     const played = stepUntilStable(withPolicy(healthy(RKE2)));
     const rows = rowsBetween('bad', 'b', 221, 303);
     const names: Record<string, string> = { [OLD]: 'one', [NEW]: 'two' };
@@ -169,7 +169,7 @@ describe('the provider model matches the recordings', () => {
     );
   });
 
-  test('a Machine that never starts has no Node, and counts as up to date', () => {
+  test('a Machine that never starts has no Node, but is counted as up to date', () => {
     const [row] = rowsBetween('bad', 'b', 66, 66);
     const { readyReplicas, replicas, upToDateReplicas } = row?.status ?? { conditions: [] };
     expect(controlPlaneStatus(broken(RKE2))).toMatchObject({ replicas, readyReplicas, upToDateReplicas });

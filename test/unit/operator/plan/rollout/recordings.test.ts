@@ -130,7 +130,7 @@ test.each<[string, string, Shape, string, number, string]>([
   ['bad-three-pods', 'b', THREE_PODS, 'Pod "kmc-b-2"', 1943.8, 'kubectl delete pod -n ns kmc-b-2'],
   ['machines-bad', 'a', MACHINES, 'Machine "a-xkwsq"', 567.3, 'kubectl delete machine -n ns a-xkwsq'],
 ])(
-  '%s: the broken node is reported within two minutes, and the recovery command is suggested after the fix',
+  '%s: the broken node is reported within two minutes, and a recovery command is suggested once the policy is fixed',
   (recording, name, shape, node, correctedSeconds, command) => {
     const { messages } = replay(recording, name, shape, 2500);
     const first = (words: string) => messages.find(({ message }) => message.includes(words))?.seconds;
@@ -142,7 +142,7 @@ test.each<[string, string, Shape, string, number, string]>([
   },
 );
 
-test('in the "down-at-write" recording, the message includes both annotations that made Flux retry', () =>
+test('in the "down-at-write" recording, the message suggests the two annotations that made Flux retry', () =>
   expect(replay('down-at-write', 'b', ONE_POD, 10).messages.at(-1)?.message).toMatch(
     /requestedAt=(\S+) \S+resetAt=\1"/,
   ));

@@ -76,7 +76,7 @@ describe('appliesPolicyRef', () => {
     expect(applied('helm', 'Apply')).toBe(false));
 });
 
-test('listForeignOwners returns every owner except the kinds that mount the policy', () => {
+test('listForeignOwners returns every owner except those whose kind mounts the policy', () => {
   const owner = (apiVersion: string, kind: string) => ({
     apiVersion,
     kind,
@@ -100,14 +100,14 @@ test('listForeignOwners returns every owner except the kinds that mount the poli
 
 describe('findContent', () => {
   const find = (hash: string, given: Observed) => findContent(hash, assessCluster(given, settings));
-  test("findContent resolves the desired hash to the policy's own YAML", () =>
+  test('findContent resolves the desired hash to the YAML of the current policy', () =>
     expect(find(desired.hash, observed())).toStrictEqual({ sha256: desired.sha256, yaml: desired.yaml }));
-  test("findContent prefers the policy's own YAML over an identical stored revision", () =>
+  test('findContent prefers the YAML of the current policy over an identical stored revision', () =>
     expect(find(desired.hash, observed({ storedRevisions: [desired.sha256] }))).toStrictEqual({
       sha256: desired.sha256,
       yaml: desired.yaml,
     }));
-  test('findContent resolves any hash other than the desired one to its stored revision', () =>
+  test('findContent resolves any other hash to the matching stored revision', () =>
     expect(find(other.hash, observed({ storedRevisions: [desired.sha256, other.sha256] }))).toStrictEqual({
       sha256: other.sha256,
       fromRevision: true,
@@ -199,13 +199,13 @@ describe('determineOwnership', () => {
   test.each(rows)('%s', (_case, parts, content, given, expected) =>
     expect(determineOwnership(configMap(content, parts), given)).toBe(expected),
   );
-  test('a ConfigMap created by KCM is foreign if it has an extra binary key', () => {
+  test("a ConfigMap created by KCM is treated as someone else's if it has an extra binary key", () => {
     const found = { ...configMap(desired, CREATED_BY_KCM), extraBinaryKeys: ['more'] };
     expect(determineOwnership(found, named(desired.hash))).toBe('foreign');
   });
 });
 
-test('holdsExactly requires the exact content and no extra keys', () => {
+test('holdsExactly is true only if the content matches exactly and there are no extra keys', () => {
   const right = configMap(desired);
   expect(hasExactContent(right, desired.sha256)).toBe(true);
   expect(hasExactContent(right, other.sha256)).toBe(false);
@@ -219,7 +219,7 @@ describe('hasDesiredMetadata', () => {
     hasDesiredMetadata(observed({ configMap: configMap(desired, parts) }), desired.sha256);
 
   test('hasDesiredMetadata is true when all metadata is up to date', () => expect(check({})).toBe(true));
-  test('a second owner reference is optional if a HelmRelease owns the ConfigMap, and not allowed if a Cluster does', () => {
+  test('a second owner reference is optional if a HelmRelease owns the ConfigMap, but is not allowed if a Cluster owns it', () => {
     const second = buildSecondOwner(observed().deployment);
     expect(check({ metadata: { ownerReferences: [owner] } })).toBe(true);
     expect(check({ metadata: { ownerReferences: [owner, second] } })).toBe(true);
@@ -259,7 +259,7 @@ describe('hasDesiredMetadata', () => {
 
 describe('isDelivered', () => {
   const right = observed({ helmRelease: delivered(desired.hash), configMap: configMap(desired) });
-  test('isDelivered is true if both the ConfigMap and the values have the desired policy', () =>
+  test('isDelivered is true if both the ConfigMap and the HelmRelease values have the desired policy', () =>
     expect(isDelivered(right)).toBe(true));
   test.each<[string, Observed]>([
     ['no ConfigMap', without(right, 'configMap')],

@@ -103,7 +103,7 @@ describe('areKcmLeftovers', () => {
   ])('areKcmLeftovers is false with %s', (_case, given) => expect(check(given)).toBe(false));
 });
 
-test('formatManagers quotes each manager once', () => {
+test('formatManagers lists each field manager once, in quotes', () => {
   const owner = (manager: string) => ({ manager, applies: false, keys: [], timeMs: 0 });
   expect(formatManagers([owner('b'), owner('a'), owner('b')])).toBe('"b", "a"');
 });

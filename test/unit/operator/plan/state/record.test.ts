@@ -67,7 +67,7 @@ describe('the rollout record tracks the revision that the operator last wrote', 
     ['not a time', 'yesterday', []],
     ['in the future', formatMinute(6), []],
   ])(
-    'an unrecorded removal is added to the rollout record only if released-at is a valid past time: the annotation is %s',
+    'a policy removal is backfilled into the rollout record only if released-at is a valid past time (annotation: %s)',
     (_, at, entries) => {
       const parts = { record: [], values: 'none', annotations: { 'released-at': at } };
       expect(listEntries(cluster(healthy(), parts))).toEqual(entries);
@@ -75,7 +75,7 @@ describe('the rollout record tracks the revision that the operator last wrote', 
   );
 });
 
-test("a new rollout records the cluster's health and Helm release from before the write", () => {
+test("a new rollout records the cluster's health and Helm release as they were before the write", () => {
   const given = cluster(updated(), { record: [`${NEW}/done`], desired: FIX });
   expect(buildPlan(given).actions).toMatchObject([
     { type: 'MarkCanary', canary: { key: 'ns/c', uid: 'hr-uid' } },
@@ -93,7 +93,7 @@ test("a new rollout records the cluster's health and Helm release from before th
   ]);
 });
 
-test('restoring a reference that another writer removed reuses the existing entry in the rollout record', () => {
+test('restoring a policy reference that another writer removed reuses the existing entry in the rollout record', () => {
   const given = cluster(broken(), {
     values: 'none',
     desired: NEW,
@@ -110,7 +110,7 @@ test('restoring a reference that another writer removed reuses the existing entr
   ]);
 });
 
-describe('records written by version 0.1.0', () => {
+describe('rollout records written by version 0.1.0', () => {
   const old = (annotations: Record<string, string>): Parts => ({
     record: [],
     values: NEW,
@@ -133,10 +133,10 @@ describe('records written by version 0.1.0', () => {
   });
 });
 
-describe('records written by version 0.2.0', () => {
+describe('rollout records written by version 0.2.0', () => {
   const done = { record: [`${NEW}/done`, `${OLD}/done`], annotations: { release: '' } };
 
-  test('a "done" entry that the provider confirms is marked as verified, without changing its time or replacing nodes', () =>
+  test('a "done" entry is marked as verified once the provider confirms it, without changing its timestamp or replacing nodes', () =>
     expect(buildPlan(cluster(updated(), done)).actions).toMatchObject([
       { type: 'MarkChange', isVerified: true, changes: [{ sinceMs: Date.parse(formatMinute(-10)) }, {}] },
     ]));
@@ -158,7 +158,7 @@ describe('records written by version 0.2.0', () => {
     expect(evaluatePhase(cluster(paused, { ...done, annotations }))).toBe('rolling');
   });
 
-  test("an older operator's rollout that failed in Flux is reported but not reverted", () => {
+  test('a rollout that an older operator version started and that failed in Flux is reported but not reverted', () => {
     const given = cluster(healthy(), { annotations: { release: '' }, flux: givenUp('denied'), minutes: 30 });
     expect(buildPlan(given)).toMatchObject({
       actions: [{ type: 'MarkChange' }],
@@ -167,7 +167,7 @@ describe('records written by version 0.2.0', () => {
   });
 });
 
-test('an unconfirmed "done" entry from an older operator is not reported as Succeeded and does not cause a halt', () => {
+test('an unconfirmed "done" entry from an older operator version is not reported as Succeeded and does not cause a halt', () => {
   const given = cluster(down(HOSTED, 1), {
     record: [`${NEW}/done`],
     annotations: { release: '' },

@@ -38,7 +38,7 @@ describe('determineTargetVersion', () => {
     ['neither', at(), 34],
     ['the status', at('v1.36.0'), 36],
     ['the lower of the status and the annotation', at('v1.36.0', '1.35'), 35],
-  ])('messages ignore a rollout in progress and report the version from %s', (_case, deployment, minor) => {
+  ])('during a rollout, messages still report the Kubernetes version from %s', (_case, deployment, minor) => {
     const { settledTarget } = assessCluster(observed({ deployment, helmRelease: rolling }), settings);
     expect(settledTarget).toEqual({ version: { major: 1, minor }, assumed: minor === 34 });
   });

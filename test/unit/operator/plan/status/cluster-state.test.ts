@@ -167,41 +167,47 @@ test.each<[string, string, string, Partial<Observed>]>([
   ['done', 'only Flux', 'InPlace', {}],
   ['rolling', 'only Flux', 'RollingOut', {}],
   ['applied', 'that the control plane does not read it', 'NotConsumed', UNREAD],
-])('evaluates a rollout recorded as %s when the user sees %s', (recorded, _, state, seen) => {
-  const conditions = [
-    {
-      type: 'ClusterAuditPolicyReady',
-      status: 'True',
-      reason: 'Succeeded',
-      message: '',
-      observedGeneration: 3,
-    },
-  ];
-  const annotations = { 'auditpolicy.dev/changes': `${metadata.hash}/${recorded}/2026-11-01T11:55:00Z` };
-  const given = {
-    ...inPlace,
-    capiCluster: { ...capiCluster(), controlPlane: { kind: 'KubeadmControlPlane', name: 'c' } },
-    deployment: deployment({ auditPolicy: 'p' }, { conditions }),
-    configMap: configMap(metadata, { annotations }),
-    helmRelease: delivered(metadata.hash, { status: ROLLING }),
-    ...seen,
-  };
-  expect(evaluateClusterState(given, settings, false).state).toBe(state);
-});
+])(
+  'determines the cluster state when the rollout is recorded as %s and the user can see %s',
+  (recorded, _, state, seen) => {
+    const conditions = [
+      {
+        type: 'ClusterAuditPolicyReady',
+        status: 'True',
+        reason: 'Succeeded',
+        message: '',
+        observedGeneration: 3,
+      },
+    ];
+    const annotations = { 'auditpolicy.dev/changes': `${metadata.hash}/${recorded}/2026-11-01T11:55:00Z` };
+    const given = {
+      ...inPlace,
+      capiCluster: { ...capiCluster(), controlPlane: { kind: 'KubeadmControlPlane', name: 'c' } },
+      deployment: deployment({ auditPolicy: 'p' }, { conditions }),
+      configMap: configMap(metadata, { annotations }),
+      helmRelease: delivered(metadata.hash, { status: ROLLING }),
+      ...seen,
+    };
+    expect(evaluateClusterState(given, settings, false).state).toBe(state);
+  },
+);
 
 test.each([
   ['suspended', { status: ROLLING, spec: { suspend: true } }, 'Do not resume it yet'],
   ['failed', { status: FAILED }, 'Fix the policy.'],
-])('status does not advise applying a halted revision to a HelmRelease that is %s', (_, release, advice) => {
-  const given = {
-    ...inPlace,
-    helmRelease: delivered(metadata.hash, release),
-    annotatedRevisions: [halted(metadata)],
-  };
-  const { message } = evaluateClusterState(given, settings, false);
-  expect(message).toContain(advice);
-  expect(message).not.toMatch(/Resume it|kubectl/);
-});
+])(
+  'the status command does not suggest applying a halted revision to a HelmRelease that is %s',
+  (_, release, advice) => {
+    const given = {
+      ...inPlace,
+      helmRelease: delivered(metadata.hash, release),
+      annotatedRevisions: [halted(metadata)],
+    };
+    const { message } = evaluateClusterState(given, settings, false);
+    expect(message).toContain(advice);
+    expect(message).not.toMatch(/Resume it|kubectl/);
+  },
+);
 
 test.each([
   ['KCM', { labels: {}, metadata: { annotations: {} } }],
@@ -214,25 +220,28 @@ test.each([
       },
     },
   ],
-])('in observer mode, a control plane that is down is not InPlace (ConfigMap created by %s)', (_, parts) => {
-  const given: Observed = {
-    ...inPlace,
-    kcmPresent: true,
-    configMap: configMap(metadata, parts),
-    helmRelease: delivered(metadata.hash, { metadata: MANAGED, owners: [KCM] }),
-    capiCluster: {
-      ...capiCluster(),
-      reportsNodes: true,
-      conditions: { ControlPlaneAvailable: false },
-      apiServerLost: {},
-    },
-  };
-  const found = evaluateClusterState({ ...given, elapsed: estimateElapsed(given) }, settings, false);
-  expect(found).toMatchObject({ state: 'RollingOut', ok: false });
-  expect(found.message).toContain('Its API server does not answer.');
-});
+])(
+  'in observer mode, a cluster whose control plane is down is not reported as InPlace (ConfigMap created by %s)',
+  (_, parts) => {
+    const given: Observed = {
+      ...inPlace,
+      kcmPresent: true,
+      configMap: configMap(metadata, parts),
+      helmRelease: delivered(metadata.hash, { metadata: MANAGED, owners: [KCM] }),
+      capiCluster: {
+        ...capiCluster(),
+        reportsNodes: true,
+        conditions: { ControlPlaneAvailable: false },
+        apiServerLost: {},
+      },
+    };
+    const found = evaluateClusterState({ ...given, elapsed: estimateElapsed(given) }, settings, false);
+    expect(found).toMatchObject({ state: 'RollingOut', ok: false });
+    expect(found.message).toContain('Its API server does not answer.');
+  },
+);
 
-test('kubernetesVersion comes from the control plane, as it does in the operator', () => {
+test('kubernetesVersion is read from the control plane, in the same way that the operator reads it', () => {
   const controlPlane = { ...readControlPlane({}), version: 'v1.36.1' };
   expect(
     evaluateClusterState({ ...inPlace, controlPlaneStatus: { controlPlane } }, settings, false)
@@ -275,14 +284,16 @@ describe('in observer mode', () => {
   test.each([
     ['RolloutFailed', 'RollOutFailed'],
     ['RollingOut', 'RollingOut'],
-  ])('a user who can only see that Flux succeeded is shown %s from the report', (reason, state) =>
-    expect(evaluateClusterState(observeReport(reason), settings, false)).toMatchObject({
-      ok: false,
-      state,
-      message: 'Reported.',
-      rolledOut: 'no',
-      running: { hash: null },
-    }),
+  ])(
+    "if the user can see only that Flux succeeded, the report's reason %s determines the state",
+    (reason, state) =>
+      expect(evaluateClusterState(observeReport(reason), settings, false)).toMatchObject({
+        ok: false,
+        state,
+        message: 'Reported.',
+        rolledOut: 'no',
+        running: { hash: null },
+      }),
   );
 
   test.each([
@@ -299,7 +310,7 @@ describe('in observer mode', () => {
       '2026-11-01T11:55:00.000Z',
     ));
 
-  test('with only the report available, a changed reference is Pending until the operator observes it', () => {
+  test('if only the report is available, a changed policy reference is Pending until the operator observes the change', () => {
     const { report } = observeReport('RolloutFailed');
     expect(deriveReportedState(deployment(), report).state).toBe('RollOutFailed');
     for (const found of [report, undefined])
@@ -333,7 +344,7 @@ describe('control-plane details', () => {
   };
   const since = '2026-11-01T11:50:00.000Z';
 
-  test('the control-plane details are unknown if nothing reports the state of the nodes', () =>
+  test('the control-plane details are unknown if there is no information about the nodes', () =>
     expect(evaluateFacts(inPlace)).toEqual({
       delivered: true,
       consumed: 'unknown',
@@ -347,7 +358,7 @@ describe('control-plane details', () => {
     expect(evaluateFacts(given)).toEqual({ delivered: true, consumed: 'yes', rolledOut: 'yes', since });
   });
 
-  test('the control-plane details show that the control plane does not read the policy if the rollout record says so', () => {
+  test('the control-plane details use the rollout record to show that the control plane does not read the policy', () => {
     const annotations = { 'auditpolicy.dev/changes': `${metadata.hash}/notConsumed/2026-11-01T11:55:00Z` };
     const given = { ...inPlace, configMap: configMap(metadata, { annotations }) };
     expect(evaluateFacts(given)).toMatchObject({ consumed: 'no', rolledOut: 'no' });
@@ -359,7 +370,7 @@ describe('control-plane details', () => {
     expect(evaluateClusterState(given, settings, false).changes[0]?.state).toBe('rolling');
   });
 
-  test("a missed deadline is taken from the operator's condition and annotations", () => {
+  test("the operator's condition and annotations determine whether a rollout has missed its deadline", () => {
     const owners = [{ manager: 'audit-policy-operator', operation: 'Apply', time: '2026-11-01T11:00:00Z' }];
     const rolling = delivered(metadata.hash, { status: ROLLING, owners });
     const evaluateChange = (state: string) => {
@@ -384,14 +395,14 @@ describe('Flux progress', () => {
   const rollOut = (given: Observed) => evaluateClusterState(given, settings, false).helmRelease?.rollOut;
   const rolling = { status: ROLLING };
 
-  test('rollOut is null until the operator has written the values, regardless of Flux', () => {
+  test('rollOut is null until the operator has written the HelmRelease values, regardless of the Flux status', () => {
     const fresh = without(observed({ helmRelease: helmRelease(rolling) }), 'configMap');
     expect(rollOut(fresh)).toBeNull();
     expect(rollOut({ ...fresh, configMap: configMap(metadata) })).toBeNull();
     expect(rollOut(without({ ...fresh, deployment: deployment({}) }, 'policy'))).toBeNull();
   });
 
-  test('rollOut is underWay after a policy is added to or removed from the values', () => {
+  test('rollOut is "underWay" after a policy is added to or removed from the HelmRelease values', () => {
     expect(rollOut({ ...inPlace, helmRelease: delivered(metadata.hash, rolling) })).toBe('underWay');
     expect(rollOut({ ...cleared, helmRelease: helmRelease(rolling) })).toBe('underWay');
     expect(rollOut({ ...cleared, helmRelease: helmRelease() })).toBe('done');

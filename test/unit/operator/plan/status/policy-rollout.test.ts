@@ -103,14 +103,14 @@ describe('a halt', () => {
     ));
 
   test.each(['other/secret', `ns/${OTHER_NAMESPACE}`])(
-    'a halt message does not reveal a cluster in another namespace: %s',
+    'a halt message does not reveal the name of a cluster in another namespace: %s',
     (key) =>
       expect(evaluate([waiting], key)).toBe(
         `False/ChangeHalted: Halted: broke a cluster in another namespace; 1 cluster keeps ${OLD}`,
       ),
   );
 
-  test('a halt in another namespace does not affect a policy whose clusters are all done', () =>
+  test('a halt in another namespace does not affect a policy that is already rolled out to all of its clusters', () =>
     expect(evaluate([done], 'other/secret')).toMatch(/^True/));
 });
 

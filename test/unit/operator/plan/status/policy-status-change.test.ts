@@ -57,7 +57,7 @@ test.each<[string, unknown, object, object]>([
   ),
 );
 
-test('a second Event is not emitted for a policy that is still invalid with the same message', () => {
+test('the Event is not repeated if the policy is still invalid with the same message', () => {
   const { status, events } = planPolicyStatus(
     read(BAD, { ...bad, observedGeneration: 3 }),
     COUNTS,

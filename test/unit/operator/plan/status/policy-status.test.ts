@@ -52,16 +52,19 @@ describe('planPolicyStatus', () => {
     ['0', false],
     ['', true],
     ['half an hour', true],
-  ])('the message only mentions the soak annotation if it is not a duration: "%s"', (soak, isNoted) => {
-    const found = readClusterAuditPolicy({
-      metadata: { annotations: { 'auditpolicy.dev/soak': soak } },
-      spec: { policy: GOOD },
-    });
-    const message = planPolicyStatus(found, COUNTS, ROLLED_OUT, NOW).status?.conditions[0]?.message;
-    expect(message?.includes('Annotation auditpolicy.dev/soak is not a duration')).toBe(isNoted);
-  });
+  ])(
+    'the message mentions the soak annotation only if its value is not a valid duration: "%s"',
+    (soak, isNoted) => {
+      const found = readClusterAuditPolicy({
+        metadata: { annotations: { 'auditpolicy.dev/soak': soak } },
+        spec: { policy: GOOD },
+      });
+      const message = planPolicyStatus(found, COUNTS, ROLLED_OUT, NOW).status?.conditions[0]?.message;
+      expect(message?.includes('Annotation auditpolicy.dev/soak is not a duration')).toBe(isNoted);
+    },
+  );
 
-  test('an invalid policy has no digests, Ready=False, Stalled=True and one Event', () => {
+  test('an invalid policy gets Ready=False, Stalled=True and one Event, and its status does not include digests', () => {
     const { status, events } = planPolicyStatus(read(BAD), COUNTS, ROLLED_OUT, NOW);
     expect(status).not.toHaveProperty('hash');
     expect(status?.conditions.map(({ type, status: value }) => `${type}=${value}`)).toEqual([
@@ -124,7 +127,7 @@ describe('cluster counts', () => {
     },
   );
 
-  test('the cluster counts are written immediately when the verdict changes too', () => {
+  test("the cluster counts are written immediately if the policy's validity also changes", () => {
     const counts = { clusters: 0, clustersInPlace: 0 };
     const next = planPolicyStatus(read(BAD, status, 2), counts, ROLLED_OUT, NOW);
     expect(next.status).toMatchObject(counts);
@@ -141,7 +144,7 @@ describe('the RolledOut condition', () => {
     expect(next).toMatchObject({ delay: 'long', status: { conditions: [{}, { message: '3 of 4' }] } });
   });
 
-  test('a halt is written promptly with an Event and leaves Ready unchanged', () => {
+  test('a halt is written to the status promptly, emits an Event and does not change the Ready condition', () => {
     const next = planPolicyStatus(read(GOOD, status), COUNTS, halted, NOW);
     expect(next.delay).toBe('short');
     expect(next.events).toEqual([{ reason: 'ChangeHalted', message: 'Halted: broke shop-1' }]);
@@ -158,7 +161,7 @@ describe('the RolledOut condition', () => {
     expect(planPolicyStatus(read(GOOD, done), COUNTS, ROLLED_OUT, NOW).delay).toBe('none');
   });
 
-  test('a halt causes one Event per generation, even if its counts change', () => {
+  test('a halt emits one Event per generation, even if the cluster counts change', () => {
     const written = planPolicyStatus(read(GOOD, status), COUNTS, halted, NOW).status;
     const recounted = { ...halted, message: 'Halted: broke shop-1; 1 cluster has no policy' };
     expect(planPolicyStatus(read(GOOD, written), COUNTS, recounted, NOW).events).toEqual([]);
@@ -197,7 +200,7 @@ describe('annotations', () => {
     expect(status?.conditions[0]?.message).toContain(words);
   });
 
-  test('the message does not mention Immediate propagation', () => {
+  test('the message does not mention propagation when it is set to Immediate', () => {
     const { status } = planPolicyStatus(
       annotated({ 'auditpolicy.dev/propagation': 'Immediate' }),
       COUNTS,

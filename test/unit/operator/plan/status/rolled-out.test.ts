@@ -107,7 +107,7 @@ describe('a finished rollout whose nodes become outdated later', () => {
     expect(outdated('hr-uid/1')).toBe('True/Succeeded'));
 
   test.each(['hr-uid/0', 'other-uid/2'])(
-    'the rollout is verified again if the operator may have missed a policy change since %s',
+    'the rollout is verified again if the operator may have missed a policy change since it last verified %s',
     (verified) => expect(outdated(verified)).toBe('Unknown/RollingOut'),
   );
 });

@@ -29,7 +29,7 @@ test.each([
   expect(column?.cell({ ...base, running })).toBe(cell);
 });
 
-test('the default table starts with the cluster and ends with the state, and -o wide includes its columns', () => {
+test('the default table starts with the cluster name and ends with the state, and -o wide shows more columns', () => {
   const headers = (isWide: boolean) =>
     listColumns(isWide, () => 0)
       .map(({ header }) => header)
