@@ -17,10 +17,10 @@ import {
   type StateVerdict,
 } from '../../operator/plan/status/cluster-state.ts';
 import {
-  FACTS_BY_PHASE,
-  NO_FACTS,
+  PROGRESS_BY_PHASE,
+  NO_PROGRESS,
   toPastChange,
-  type ControlPlaneFacts,
+  type RolloutProgress,
 } from '../../operator/plan/status/control-plane-facts.ts';
 import { isReportCurrent } from '../../operator/plan/status/reported-condition.ts';
 import { findRunningRevision } from '../../operator/plan/status/running-revision.ts';
@@ -99,7 +99,7 @@ export function deriveReportedState(
     configMap:
       configMap === null ? null : { name: configMap, hash: readField('written', 'configMap', 'hash') },
     helmRelease: { name, hash: deployed, rollOut: null },
-    ...NO_FACTS,
+    ...NO_PROGRESS,
     ...(report && readRecordedStatus(report, deployed !== null)),
     delivered: auditPolicy === undefined ? null : isDelivered,
     wave,
@@ -124,7 +124,7 @@ function evaluate({ auditPolicy }: ClusterDeployment, report: ClusterAuditReport
   return { ok: false, state: isRemoval ? 'Clearing' : reason, message };
 }
 
-function readRecordedStatus(report: ClusterAuditReport, hasValues: boolean): Partial<ControlPlaneFacts> {
+function readRecordedStatus(report: ClusterAuditReport, hasValues: boolean): Partial<RolloutProgress> {
   const changes = report.changes.map(toPastChange);
   const running = findRunningRevision(changes, {
     isVerified: report.verified !== undefined,
@@ -132,5 +132,5 @@ function readRecordedStatus(report: ClusterAuditReport, hasValues: boolean): Par
   });
   const [last] = changes;
   if (last === undefined || !hasValues) return { changes, running };
-  return { changes, running, ...FACTS_BY_PHASE[last.state], since: last.since };
+  return { changes, running, ...PROGRESS_BY_PHASE[last.state], since: last.since };
 }

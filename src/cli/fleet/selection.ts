@@ -8,7 +8,7 @@ import {
   buildOrphanState,
   type ClusterState,
 } from '../../operator/plan/status/cluster-state.ts';
-import { describeForeignHalt } from '../../operator/plan/status/halts.ts';
+import { describeExternalHalt } from '../../operator/plan/status/halts.ts';
 import type { PlanSettings } from '../../operator/plan/types.ts';
 import type { NamespacedName } from './follow.ts';
 import { listSelectedKeys, type Fleet } from './read-fleet.ts';
@@ -38,7 +38,7 @@ export async function selectClusters(
       const annotated = cache.revisions.byIndex('annotatedWithHash', hash).sort(compareByKey);
       return {
         ...state,
-        message: joinSentences(state.message, describeForeignHalt(state.namespace, hash, annotated)),
+        message: joinSentences(state.message, describeExternalHalt(state.namespace, hash, annotated)),
       };
     });
 }

@@ -28,7 +28,7 @@ import { HEALTH_VALUES, type ObservedOwner, type Owner, type PolicyConfigMap } f
 import type { HelmRelease } from './objects/helm-release.ts';
 import type { ObjectMeta } from './objects/object-meta.ts';
 import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
-import { listForeignOwners, buildSecondOwner } from './state/deployed-state.ts';
+import { listOtherOwners, buildSecondOwner } from './state/deployed-state.ts';
 import type { ConfigMapWrite, RecordUpdate } from './types.ts';
 
 /** This module builds all request bodies. Objects loaded from files do not have a uid, so fields that require one are omitted. */
@@ -75,7 +75,7 @@ export function buildConfigMapPatch(
         ...clearOldRecord(configMap, desired),
         ...annotations,
       },
-      ownerReferences: buildOwnerReferences(deployment, owner, listForeignOwners(configMap)),
+      ownerReferences: buildOwnerReferences(deployment, owner, listOtherOwners(configMap)),
     },
     ...(configMap.sha256 === sha256 && configMap.extraKeys.length === 0
       ? {}
@@ -94,7 +94,7 @@ export function buildConfigMapReset(
   desired: DesiredConfigMap,
 ): object[] {
   const { resourceVersion, extraBinaryKeys } = configMap;
-  const retainedOwners = listForeignOwners(configMap).filter(({ uid }) => uid === deployment.uid);
+  const retainedOwners = listOtherOwners(configMap).filter(({ uid }) => uid === deployment.uid);
   return [
     { op: 'replace', path: '/metadata/resourceVersion', value: resourceVersion },
     ...Object.entries(buildMetadata(deployment, desired, retainedOwners)).map(([key, value]) => ({

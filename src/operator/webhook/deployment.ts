@@ -14,7 +14,7 @@ import { type TargetVersion, describeUnsupportedPolicy } from '../plan/state/ver
 import { formatVersion } from '../../policy/kubernetes-version.ts';
 import { type AdmissionResponse, type RequestSummary, allow } from './review.ts';
 import { warnAboutIgnoredDelays } from './rollout-annotations.ts';
-import { KCM_DELIVERS_ANYWAY } from './version-warnings.ts';
+import { KCM_STARTUP_WARNING } from './version-warnings.ts';
 
 export interface DeploymentInput {
   /** Whether the cache has synced. Until then, a policy missing from the cache may still exist. */
@@ -103,5 +103,5 @@ function warnAboutPolicy(deployment: ClusterDeployment, name: string, facts: Dep
   const warning = target.assumed
     ? `${subject}: may not be supported by this cluster, whose version was not determined. The assumed kube-apiserver ${formatVersion(target.version)} would reject it. ${formatErrors(accepted.checkVersion(target.version))}`
     : unsupported;
-  return [joinSentences(warning, isKcmManaged ? KCM_DELIVERS_ANYWAY : undefined)];
+  return [joinSentences(warning, isKcmManaged ? KCM_STARTUP_WARNING : undefined)];
 }

@@ -17,7 +17,7 @@ import {
 import { findRejections, type VersionRejection } from './version-warnings.ts';
 
 /** This is plain data, so it can be posted to a worker thread. */
-export interface PolicyFacts {
+export interface PolicyInput {
   /** Whether KCM's CRD is installed. With that CRD, unknown fields are pruned before any webhook sees them. */
   hasKcmSchema?: boolean;
   /** Omit to disable linting. */
@@ -35,7 +35,7 @@ export const MAX_RULES_WITHOUT_WARNING = 1_000;
 const MAX_UPSTREAM_LENGTH = 2_500;
 
 /** Denies a policy that all supported Kubernetes versions reject. Otherwise returns lint warnings and the versions that reject it. */
-export function admitPolicy(request: AdmissionRequest, facts: PolicyFacts): PolicyResponse {
+export function admitPolicy(request: AdmissionRequest, facts: PolicyInput): PolicyResponse {
   const { object } = request;
   if (isBeingDeleted(object) || !isSpecChange(request)) return allow();
   const { accepted, problems } = readClusterAuditPolicy(object).content;

@@ -7,7 +7,7 @@ import {
 import { getAnnotation } from '../plan/objects/object-meta.ts';
 
 /** The annotations that can pause or delay a rollout, each with a function that tests its value. KCM ignores all of them. */
-const DELAYS: Readonly<Record<string, (value: string) => boolean>> = {
+const DELAY_ANNOTATIONS: Readonly<Record<string, (value: string) => boolean>> = {
   [ANNOTATION_PAUSED]: (value) => value === 'true',
   [ANNOTATION_PROPAGATION]: (value) => value !== 'Immediate',
   [ANNOTATION_SOAK]: () => true,
@@ -16,7 +16,7 @@ const DELAYS: Readonly<Record<string, (value: string) => boolean>> = {
 
 /** Returns the annotations that pause or delay a rollout and that this request adds or changes. */
 export function findNewDelays(object: unknown, oldObject: unknown): string[] {
-  return Object.entries(DELAYS).flatMap(([name, isDelay]) => {
+  return Object.entries(DELAY_ANNOTATIONS).flatMap(([name, isDelay]) => {
     const value = getAnnotation(object, name);
     return value !== undefined && value !== getAnnotation(oldObject, name) && isDelay(value) ? [name] : [];
   });

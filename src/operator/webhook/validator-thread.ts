@@ -2,7 +2,7 @@ import type { Worker } from 'node:worker_threads';
 import type { Clock, Timer } from '../../framework/runtime/clock.ts';
 import type { Validator, ValidatorTask } from './validator.ts';
 import type { Minimums } from './minimum.ts';
-import type { PolicyFacts, PolicyResponse } from './policy.ts';
+import type { PolicyInput, PolicyResponse } from './policy.ts';
 import type { AdmissionResponse, RequestSummary } from './review.ts';
 
 /** With a longer queue, requests would wait past the API server's webhook timeout. */
@@ -54,7 +54,7 @@ export class ValidatorThread implements Validator {
     return this.#submit({ body }, (job) => this.#queue.push(job)) as Promise<RequestSummary | undefined>;
   }
 
-  admitPolicy(body: Buffer, facts: PolicyFacts): Promise<PolicyResponse> {
+  admitPolicy(body: Buffer, facts: PolicyInput): Promise<PolicyResponse> {
     // This request has already waited its turn for `read`, so put it at the front of the queue.
     return this.#submit({ body, facts }, (job) => this.#queue.unshift(job)) as Promise<AdmissionResponse>;
   }

@@ -1,7 +1,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import { isObject } from '../../api/json.ts';
 import { admitByMinimums, type Minimums } from './minimum.ts';
-import { admitPolicy, type PolicyFacts, type PolicyResponse } from './policy.ts';
+import { admitPolicy, type PolicyInput, type PolicyResponse } from './policy.ts';
 import { type AdmissionResponse, type RequestSummary, readReview, summarizeRequest } from './review.ts';
 
 /** Performs the parsing and validation steps whose cost grows with the size of the request body. */
@@ -9,7 +9,7 @@ export interface Validator {
   /** Returns undefined if the body is not a v1 AdmissionReview. */
   read(body: Buffer): Promise<RequestSummary | undefined>;
   /** @param body a request body that `read` has parsed successfully */
-  admitPolicy(body: Buffer, facts: PolicyFacts): Promise<PolicyResponse>;
+  admitPolicy(body: Buffer, facts: PolicyInput): Promise<PolicyResponse>;
   /** @param body a request body that `admitPolicy` has allowed */
   admitByMinimums(body: Buffer, minimums: Minimums): Promise<AdmissionResponse>;
 }
@@ -17,12 +17,12 @@ export interface Validator {
 /** A task for the worker thread. With `facts` or `minimums`, the worker validates a policy. Otherwise it summarizes the request. */
 export interface ValidatorTask {
   body: Uint8Array;
-  facts?: PolicyFacts;
+  facts?: PolicyInput;
   minimums?: Minimums;
 }
 
 /** The entry point of the worker thread. */
-export function serveValidator(port: MessagePort): void {
+export function runValidatorWorker(port: MessagePort): void {
   port.on('message', (task: ValidatorTask) => port.postMessage(validate(task)));
 }
 

@@ -22,7 +22,7 @@ export interface PolicyCluster {
   target: TargetVersion;
 }
 
-export const KCM_DELIVERS_ANYWAY = 'KCM delivers it anyway, and such a kube-apiserver does not start.';
+export const KCM_STARTUP_WARNING = 'KCM delivers it anyway, and such a kube-apiserver does not start.';
 
 /** Returns the tested Kubernetes versions that reject a policy. If there are none, as is usual, cluster versions need not be read. */
 export function findRejections(policy: AcceptedPolicy): VersionRejection[] {
@@ -55,7 +55,7 @@ export function warnAboutVersions(
       ? `may not be supported by ${affected}, whose version was not determined. The assumed kube-apiserver ${version}`
       : `${hasKcm ? 'not supported by' : 'not delivered to'} ${affected}. kube-apiserver ${version}`;
     const warning = `ClusterAuditPolicy "${policy}": ${finding} would reject it: ${first.problem}`;
-    return hasKcm ? [warning, `ClusterAuditPolicy "${policy}": ${KCM_DELIVERS_ANYWAY}`] : [warning];
+    return hasKcm ? [warning, `ClusterAuditPolicy "${policy}": ${KCM_STARTUP_WARNING}`] : [warning];
   });
 }
 

@@ -84,7 +84,7 @@ export class ControlPlaneReader {
     const isVerified = record === undefined || (record.isVerified && !record.isDisplaced);
     const withNodes =
       isBeforeWrite || isWaiting || !isVerified || (cached !== undefined && hasNodeProblem(cached.status));
-    const status = await new ControlPlaneRead(this.#client, capiCluster, signal).run(withNodes);
+    const status = await new ControlPlaneFetcher(this.#client, capiCluster, signal).run(withNodes);
     this.#memory.get(deployment.key).controlPlane = { fingerprint, status };
     return { ...observed, controlPlaneStatus: status };
   }
@@ -96,7 +96,7 @@ export async function readRunningVersion(
   cluster: CapiCluster,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  return (await new ControlPlaneRead(client, cluster, signal).run(false)).controlPlane?.version;
+  return (await new ControlPlaneFetcher(client, cluster, signal).run(false)).controlPlane?.version;
 }
 
 /** Reports whether the control plane is stable, in which case its cached status stays valid until the HelmRelease changes. */
@@ -123,7 +123,7 @@ function hasNodeProblem(status: ControlPlaneStatus): boolean {
 const NOT_SERVED = Symbol('not served');
 
 /** Fetches a control plane and its nodes once. If a request fails, the results of the earlier requests are kept. */
-class ControlPlaneRead {
+class ControlPlaneFetcher {
   readonly #client: KubeClient;
   readonly #cluster: CapiCluster;
   readonly #signal: AbortSignal;

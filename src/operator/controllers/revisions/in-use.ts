@@ -1,5 +1,5 @@
 import { parseConfigMapName } from '../../../api/names.ts';
-import { VISIBILITY, determineVisibility } from '../../plan/state/control-plane.ts';
+import { OBSERVABILITY, getObservability } from '../../plan/state/control-plane.ts';
 import { isFinished } from '../../plan/objects/changes.ts';
 import type { StoredRevision } from '../../plan/objects/revision.ts';
 import { readRolloutRecord } from '../../plan/state/record.ts';
@@ -28,7 +28,7 @@ export function listRevertTargets(cache: ClusterStore, namespace: string): strin
     if (observed === undefined || record === undefined) return [];
     // An unverified rollout is not final. It is reopened if the provider later reports that it is incomplete.
     const isFinal =
-      record.isVerified || (isFinished(record.state) && determineVisibility(observed) < VISIBILITY.policy);
+      record.isVerified || (isFinished(record.state) && getObservability(observed) < OBSERVABILITY.policy);
     return isFinal ? [] : (record.earlier.find(({ state }) => isFinished(state))?.hash ?? []);
   });
   return [...new Set(hashes)];

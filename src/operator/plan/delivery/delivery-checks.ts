@@ -28,7 +28,7 @@ type Check = (cluster: DeliverableCluster) => CheckResult;
 /** The checks run in order, and the first failure is reported. Each check is named after the problem that it detects. */
 const CHECKS: readonly Check[] = [
   versionUnsupported, // kube-apiserver would not start with the policy.
-  configMapIsForeign, // Only the owner of a ConfigMap may change it.
+  configMapIsNotOwned, // Only the owner of a ConfigMap may change it.
   shortHashCollides, // Two policies would share one file name.
 ];
 /** These checks only run when the values have to be written. */
@@ -62,7 +62,7 @@ function versionUnsupported({ areValuesCurrent, desired, policy, target }: Deliv
   return { reason: 'PolicyUnfit', message, event: 'ClusterAuditPolicyError' };
 }
 
-function configMapIsForeign({ configMap, ownership, settings }: DeliverableCluster): CheckResult {
+function configMapIsNotOwned({ configMap, ownership, settings }: DeliverableCluster): CheckResult {
   if (configMap === undefined || ownership !== 'foreign') return undefined;
   return {
     reason: 'NameConflict',

@@ -12,7 +12,7 @@ export function hasUnrelatedProblem(
   spec: 'revision' | 'other' | 'unknown',
 ): boolean {
   const { controlPlane } = facts;
-  if (spec === 'other' && !mayHaveHadRevision(facts, record)) return true;
+  if (spec === 'other' && !mayStillRunRevision(facts, record)) return true;
   // The new nodes also run a new Kubernetes version, so their failure cannot be blamed on the policy.
   if (controlPlane.isUpgrading) return true;
   // Cluster API stops updating the status of paused Machines, whereas the pods of a hosted control plane keep reporting.
@@ -23,7 +23,7 @@ export function hasUnrelatedProblem(
 }
 
 /** Reports whether any node may still be running a revision that Flux has rolled back or that another writer has overwritten. */
-function mayHaveHadRevision(
+function mayStillRunRevision(
   { controlPlane, isRolledBack }: ClusterFacts,
   { hash, isDisplaced }: RolloutRecord,
 ): boolean {

@@ -1,6 +1,6 @@
 import type { ReasonDoc } from '../../../api/reasons.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
-import { checkPolicyMounted, VISIBILITY, type Visibility } from '../state/control-plane.ts';
+import { checkPolicyMounted, OBSERVABILITY, type Observability } from '../state/control-plane.ts';
 import { getAcceptedPolicy, appliesPolicyRef } from '../state/deployed-state.ts';
 import { deriveFacts, type ClusterFacts } from '../state/facts.ts';
 import type { RolloutRecord } from '../state/record.ts';
@@ -16,7 +16,7 @@ export interface FleetMember {
   wave: number;
   /** The control-plane kind, or an empty string if the cluster does not use Cluster API. */
   kind: string;
-  visibility: Visibility;
+  visibility: Observability;
   /** The hash that the cluster should run. Undefined while its policy is missing or invalid. */
   desired: string | undefined;
   /** True if the cluster does not have the desired revision yet, but will receive it automatically. */
@@ -28,7 +28,7 @@ export interface FleetMember {
   /** True if the cluster counts towards `--max-concurrent-changes`. */
   takesSlot: boolean;
   /** The revisions that the cluster has finished rolling out, each with the level of observability that its rollout had. */
-  finished: ReadonlyMap<string, Visibility>;
+  finished: ReadonlyMap<string, Observability>;
   /** Later waves must wait until this time (epoch milliseconds), because this cluster is busy or still in its soak time. */
   holdsUntilMs: number | undefined;
   /** The hash that is currently being written to the values. */
@@ -123,13 +123,16 @@ function isTransient(
   return !deployment.paused && !isHeld;
 }
 
-function listFinished(record: RolloutRecord | undefined, visibility: Visibility): Map<string, Visibility> {
-  const finished = new Map<string, Visibility>();
+function listFinished(
+  record: RolloutRecord | undefined,
+  visibility: Observability,
+): Map<string, Observability> {
+  const finished = new Map<string, Observability>();
   for (const entry of record ? [record, ...record.earlier] : []) {
-    if (!isFinished(entry.state) || finished.get(entry.hash) === VISIBILITY.policy) continue;
+    if (!isFinished(entry.state) || finished.get(entry.hash) === OBSERVABILITY.policy) continue;
     const isConfirmed = entry === record ? record.isVerified : entry.state === 'done';
-    const unconfirmed = visibility === VISIBILITY.flux ? visibility : VISIBILITY.health;
-    finished.set(entry.hash, isConfirmed ? VISIBILITY.policy : unconfirmed);
+    const unconfirmed = visibility === OBSERVABILITY.flux ? visibility : OBSERVABILITY.health;
+    finished.set(entry.hash, isConfirmed ? OBSERVABILITY.policy : unconfirmed);
   }
   return finished;
 }

@@ -163,7 +163,7 @@ export function evaluateRollout(facts: ClusterFacts, settings: PlanSettings): Ro
     ...record.earlier,
   ];
   // Once another writer's values have taken effect, they are treated as the latest rollout.
-  const isReplaced = record.isDisplaced && areForeignValuesInEffect(facts);
+  const isReplaced = record.isDisplaced && areOtherValuesInEffect(facts);
   if (isReplaced) changes.unshift({ hash: facts.valuesHash, state: 'applied', sinceMs: now });
   const isVerified = !isReplaced && state === 'done' && (record.isVerified || allNodesRunRevision(signals));
   const isUnread =
@@ -182,7 +182,7 @@ export function evaluateRollout(facts: ClusterFacts, settings: PlanSettings): Ro
   return Object.assign(rollout, { requeueAfterMs: chooseRequeueMs(facts, rollout, timeLeftMs, settings) });
 }
 
-function areForeignValuesInEffect({ controlPlane, elapsed, helmRelease }: ClusterFacts): boolean {
+function areOtherValuesInEffect({ controlPlane, elapsed, helmRelease }: ClusterFacts): boolean {
   if (!helmRelease?.settled || elapsed === undefined || controlPlane.healthProblem !== undefined)
     return false;
   return !controlPlane.reportsPolicy || controlPlane.nodes?.hasOutdated !== true;

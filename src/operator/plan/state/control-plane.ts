@@ -8,8 +8,8 @@ type ControlPlaneObjects = Pick<Observed, 'capiCluster' | 'controlPlaneStatus'> 
   Partial<Pick<Observed, 'deployment' | 'helmRelease'>>;
 
 /** What the operator can observe about a rollout, from least to most: the Flux result, node health, and the policy on each node. */
-export const VISIBILITY = { flux: 0, health: 1, policy: 2 } as const;
-export type Visibility = (typeof VISIBILITY)[keyof typeof VISIBILITY];
+export const OBSERVABILITY = { flux: 0, health: 1, policy: 2 } as const;
+export type Observability = (typeof OBSERVABILITY)[keyof typeof OBSERVABILITY];
 
 /** The state of a control plane according to Cluster API. Each `…Problem` field is undefined unless there is a problem to report. */
 export interface ControlPlaneState {
@@ -26,7 +26,7 @@ export interface ControlPlaneState {
   isHosted: boolean;
   /** True if the operator can read the audit flags of this control-plane kind. */
   isReadable: boolean;
-  visibility: Visibility;
+  visibility: Observability;
   /** True if the operator can observe at least the health of the nodes. */
   isObservable: boolean;
   /** True if the provider reports which policy its nodes run. */
@@ -49,7 +49,7 @@ export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlP
   const { capiCluster, controlPlaneStatus } = observed;
   const object = controlPlaneStatus?.controlPlane;
   const label = `${capiCluster?.controlPlane?.kind ?? ''} "${capiCluster?.controlPlane?.name ?? ''}"`;
-  const visibility = determineVisibility(observed);
+  const visibility = getObservability(observed);
   const nodes = getReportedNodes(observed);
   const { newNodes = 'unready', waitsFor } = nodes ?? {};
   const mayHaveFailedNode = newNodes === 'unready' || (waitsFor?.state === 'leftover' && !waitsFor.hasNoHost);
@@ -63,8 +63,8 @@ export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlP
     isHosted: isHosted(observed),
     isReadable: isReadableKind(observed),
     visibility,
-    isObservable: visibility > VISIBILITY.flux,
-    reportsPolicy: visibility === VISIBILITY.policy,
+    isObservable: visibility > OBSERVABILITY.flux,
+    reportsPolicy: visibility === OBSERVABILITY.policy,
     nodes,
     mayHaveFailedNode,
     // A single-node KubeadmControlPlane is also unavailable while its old Machine drains, because that etcd member counts as unhealthy.
@@ -104,16 +104,16 @@ export function isReadableKind(observed: ControlPlaneObjects): boolean {
   return getControlPlaneKind(observed)?.audit !== undefined;
 }
 
-export function determineVisibility(observed: ControlPlaneObjects): Visibility {
+export function getObservability(observed: ControlPlaneObjects): Observability {
   const { controlPlane, nodes } = observed.controlPlaneStatus ?? {};
   const isHidden = nodes === 'unknown' || controlPlane?.isWithoutKubelet;
-  if (getControlPlaneKind(observed)?.audit?.nodes !== undefined && !isHidden) return VISIBILITY.policy;
+  if (getControlPlaneKind(observed)?.audit?.nodes !== undefined && !isHidden) return OBSERVABILITY.policy;
   const { controlPlane: reference, isTopologyPending, reportsNodes = false } = observed.capiCluster ?? {};
   // A Cluster that uses a ClusterClass has no controlPlaneRef until the topology controller sets it.
   // https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/exp/topology/desiredstate/desired_state.go#L752
   const isBeingCreated = isTopologyPending === true && reference === undefined;
   const showsHealth = !isManaged(observed) && (isReadableKind(observed) || reportsNodes || isBeingCreated);
-  return showsHealth ? VISIBILITY.health : VISIBILITY.flux;
+  return showsHealth ? OBSERVABILITY.health : OBSERVABILITY.flux;
 }
 
 /** Reports whether the cluster is installed. Also checks for a Cluster API Cluster, because a restore clears Flux's release history. */

@@ -153,7 +153,7 @@ function isSecondOwner({ apiVersion, kind, raw }: ObservedOwner): boolean {
 }
 
 /** Returns the owner references that other writers have added. The operator preserves them. */
-export function listForeignOwners(configMap: PolicyConfigMap): ObservedOwner[] {
+export function listOtherOwners(configMap: PolicyConfigMap): ObservedOwner[] {
   return configMap.owners.filter((owner) => !isPrimaryOwner(owner) && !isSecondOwner(owner));
 }
 

@@ -2,7 +2,7 @@ import { isFinished, NO_POLICY, type RolloutEntry } from '../objects/changes.ts'
 import type { PolicyConfigMap } from '../objects/config-map.ts';
 import type { Halt, StoredRevision } from '../objects/revision.ts';
 import type { Observed } from '../types.ts';
-import { determineVisibility, isInstalled, isManaged, VISIBILITY } from './control-plane.ts';
+import { getObservability, isInstalled, isManaged, OBSERVABILITY } from './control-plane.ts';
 import { isValuesWritePending, findDeployedRef, hasOwnHash, isObserver } from './deployed-state.ts';
 
 /** The revision last written to a cluster, and the progress of its rollout. Fleet-wide decisions are based only on this state. */
@@ -47,7 +47,7 @@ export function readRolloutRecord(observed: Observed): RolloutRecord | undefined
 }
 
 function isFluxOnly(observed: Observed, hash: string): boolean {
-  return determineVisibility(observed) === VISIBILITY.flux && (hash === NO_POLICY || !isManaged(observed));
+  return getObservability(observed) === OBSERVABILITY.flux && (hash === NO_POLICY || !isManaged(observed));
 }
 
 /** Returns the hash in the values, or `none`. */
@@ -137,7 +137,7 @@ export function isBrokenBy({ configMap, deployment, helmRelease }: Observed, hal
 }
 
 /** Returns the HelmRelease snapshot that was taken before the operator last wrote the values. */
-function readOwnWrite(observed: Observed): Pick<PolicyConfigMap, 'before' | 'release'> {
+function readSnapshot(observed: Observed): Pick<PolicyConfigMap, 'before' | 'release'> {
   return isObserver(observed) ? {} : (observed.configMap ?? {});
 }
 
@@ -149,7 +149,7 @@ export function hasFluxApplied(observed: Observed): boolean {
   if (deployed === undefined) return false;
   const isDeployed = newest?.isAttempt === true && newest.version === deployed.version;
   if (attemptedGeneration === generation && isDeployed && failure === undefined) return true;
-  const { before, release } = readOwnWrite(observed);
+  const { before, release } = readSnapshot(observed);
   // The operator's update created the generation immediately after `before`.
   if (before?.uid !== uid || attemptedGeneration <= before.generation || generation === before.generation + 1)
     return false;
@@ -161,7 +161,7 @@ export function hasFluxApplied(observed: Observed): boolean {
 export function isRolledBack(observed: Observed): boolean {
   const { failure, isRemediated, newest, uid } = observed.helmRelease ?? {};
   if (failure === undefined || newest === undefined || newest.isAttempt) return false;
-  const { before, release } = readOwnWrite(observed);
+  const { before, release } = readSnapshot(observed);
   if (release === undefined || before?.uid !== uid) return isRemediated === true;
   // If Flux was still applying earlier values when the operator made its update, it rolls back to those, so the digest differs.
   return newest.version > release.version && (newest.digest === release.digest || isRemediated === true);

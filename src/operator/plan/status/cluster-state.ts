@@ -12,7 +12,7 @@ import { describeResumeRisk } from '../rollout/blocker.ts';
 import { describeRollout } from '../rollout/condition.ts';
 import { isObserver } from '../state/deployed-state.ts';
 import type { Action, Observed, Plan, PlanSettings } from '../types.ts';
-import { collectControlPlaneFacts, NO_FACTS, type ControlPlaneFacts } from './control-plane-facts.ts';
+import { getRolloutProgress, NO_PROGRESS, type RolloutProgress } from './control-plane-facts.ts';
 import { withHalts } from './halts.ts';
 import { CONTROL_PLANE_UNREADABLE, findReportedCondition, isResultUnverified } from './reported-condition.ts';
 import { evaluateObservedRollout } from './rolled-out.ts';
@@ -24,7 +24,7 @@ export type Mode = 'writer' | 'observer' | 'impossible';
 export type FluxProgress = 'done' | 'underWay' | 'failed' | 'suspended';
 
 /** The delivery state of one cluster, as printed by `-o json`. `OBJECTS` in tools/generate/cli.ts documents the fields. */
-export interface ClusterState extends ControlPlaneFacts {
+export interface ClusterState extends RolloutProgress {
   namespace: string;
   name: string;
   mode: Mode;
@@ -81,7 +81,7 @@ export function evaluateClusterState(
             hash: helmRelease.policyRef?.hash ?? null,
             rollOut: determineFluxProgress(cluster),
           },
-    ...collectControlPlaneFacts(cluster),
+    ...getRolloutProgress(cluster),
   };
 }
 
@@ -110,7 +110,7 @@ export function buildOrphanState({ name, namespace, policyRef }: HelmRelease): C
     policy: null,
     configMap: null,
     helmRelease: { name, hash: policyRef?.hash ?? null, rollOut: null },
-    ...NO_FACTS,
+    ...NO_PROGRESS,
   };
 }
 
@@ -133,12 +133,12 @@ function evaluate(cluster: Assessment, isReferencePruned: boolean): StateVerdict
     return { ok: cluster.isDelivered, state: 'Deleting', message };
   }
   return cluster.isObserver
-    ? evaluateAsObserver(cluster)
-    : (findReportedProblem(cluster) ?? evaluateAsWriter(cluster));
+    ? evaluateKcmDelivery(cluster)
+    : (findReportedProblem(cluster) ?? evaluateOperatorDelivery(cluster));
 }
 
 /** Evaluates a KCM-managed cluster in the same way as its report's `RolledOut` condition. */
-function evaluateAsObserver(cluster: Assessment): StateVerdict {
+function evaluateKcmDelivery(cluster: Assessment): StateVerdict {
   const { condition: agrees } = evaluateReport(cluster);
   const reported = findReportedCondition(cluster);
   if (reported !== undefined && (agrees.status === 'True' || reported.reason === 'RolloutFailed'))
@@ -152,7 +152,7 @@ function evaluateAsObserver(cluster: Assessment): StateVerdict {
 /** Evaluates a KCM-managed cluster that does not reference a policy. Only the report's history shows whether the cluster ever had one. */
 function evaluateObservedRemoval(cluster: Assessment): StateVerdict {
   if (cluster.record === undefined || cluster.helmRelease === undefined) return WITHOUT_POLICY;
-  const verdict = evaluateAsObserver(cluster);
+  const verdict = evaluateKcmDelivery(cluster);
   return verdict.ok ? WITHOUT_POLICY : asRemoval(verdict);
 }
 
@@ -170,7 +170,7 @@ function findReportedProblem(cluster: Assessment): StateVerdict | undefined {
 }
 
 /** Runs the planner locally, because the operator may be down or may not have seen the latest change. */
-function evaluateAsWriter(cluster: Assessment): StateVerdict {
+function evaluateOperatorDelivery(cluster: Assessment): StateVerdict {
   const plan = planAssessedCluster(cluster);
   // A plan does not include a condition if it reverts a revision or if the control plane could not be read.
   const report = typeof plan.condition === 'string' ? undefined : plan.condition;

@@ -11,7 +11,7 @@ import { findRunningRevision, UNKNOWN_REVISION, type RunningRevision } from './r
 export type TriState = 'yes' | 'no' | 'unknown';
 
 /** The progress of a policy on one cluster. Every field except `delivered` describes the revision that the values reference. */
-export interface ControlPlaneFacts {
+export interface RolloutProgress {
   /** True if the ConfigMap and the Helm values match the referenced policy exactly. Null if the cluster does not reference a policy. */
   delivered: boolean | null;
   /** Whether the control plane is configured to read the revision. Null if the values do not reference a policy. */
@@ -36,7 +36,7 @@ export interface PastChange {
   since: string;
 }
 
-export const NO_FACTS: ControlPlaneFacts = {
+export const NO_PROGRESS: RolloutProgress = {
   delivered: null,
   consumed: null,
   rolledOut: null,
@@ -48,13 +48,13 @@ export const NO_FACTS: ControlPlaneFacts = {
 };
 
 /** Combines the objects that the CLI has read with the state that the operator has recorded. */
-export function collectControlPlaneFacts(cluster: Assessment): ControlPlaneFacts {
+export function getRolloutProgress(cluster: Assessment): RolloutProgress {
   const { controlPlane, deployed, deployment, helmRelease, record, rollout } = cluster;
   const state = determinePhase(cluster);
   const changes = rollout.changes.map((entry, index) => (index === 0 ? { ...entry, state } : entry));
   const areNodesObservable = controlPlane.reportsPolicy;
   const facts = {
-    ...NO_FACTS,
+    ...NO_PROGRESS,
     delivered: deployment.auditPolicy === undefined ? null : cluster.isDelivered,
     running: record?.isDisplaced
       ? UNKNOWN_REVISION
@@ -66,8 +66,9 @@ export function collectControlPlaneFacts(cluster: Assessment): ControlPlaneFacts
   if (deployed === undefined) return facts;
   const mount = checkPolicyMounted(controlPlane, deployed.hash);
   const consumed =
-    mount === 'unknown' ? FACTS_BY_PHASE[rollout.phase].consumed : mount === 'reads' ? 'yes' : 'no';
-  const rolledOut = helmRelease?.suspended && state !== 'done' ? 'unknown' : FACTS_BY_PHASE[state].rolledOut;
+    mount === 'unknown' ? PROGRESS_BY_PHASE[rollout.phase].consumed : mount === 'reads' ? 'yes' : 'no';
+  const rolledOut =
+    helmRelease?.suspended && state !== 'done' ? 'unknown' : PROGRESS_BY_PHASE[state].rolledOut;
   return {
     ...facts,
     ...(consumed === 'no' && isFinished(state) && { running: UNKNOWN_REVISION }),
@@ -94,7 +95,7 @@ function formatTimestamp(ms: number): string | null {
 }
 
 /** The values to report for each rollout phase when the control plane cannot be read. */
-export const FACTS_BY_PHASE: Readonly<Record<Phase, { consumed: TriState; rolledOut: TriState }>> = {
+export const PROGRESS_BY_PHASE: Readonly<Record<Phase, { consumed: TriState; rolledOut: TriState }>> = {
   rolling: { consumed: 'unknown', rolledOut: 'no' },
   done: { consumed: 'yes', rolledOut: 'yes' },
   applied: { consumed: 'unknown', rolledOut: 'unknown' },

@@ -31,7 +31,7 @@ export function withHalts(observed: Observed): Observed {
  * tenants, so its name is only shown if the user has access to its namespace.
  * @param annotated the ControllerRevisions that the user was able to read
  */
-export function describeForeignHalt(
+export function describeExternalHalt(
   namespace: string,
   hash: string,
   annotated: readonly StoredRevision[],

@@ -13,7 +13,7 @@ export function buildRolledOutCondition(reason: RolledOutReason, message: string
 }
 
 /** These reasons mean that KCM has not acted on the latest change yet, so any rollout in progress is for the previous policy. */
-const BEFORE_KCM_WRITES: ReadonlySet<string> = new Set<ReportReason>([
+const KCM_PENDING_REASONS: ReadonlySet<string> = new Set<ReportReason>([
   'NotWritten',
   'OtherContent',
   'LeftBehind',
@@ -22,7 +22,7 @@ const BEFORE_KCM_WRITES: ReadonlySet<string> = new Set<ReportReason>([
 /** Computes the `RolledOut` condition of a KCM-managed cluster, given the report's `Agrees` condition. */
 export function evaluateObservedRollout(cluster: Assessment, agrees: ConditionContent): ConditionContent {
   const { record } = cluster;
-  if (BEFORE_KCM_WRITES.has(agrees.reason)) return buildRolledOutCondition('RollingOut', agrees.message);
+  if (KCM_PENDING_REASONS.has(agrees.reason)) return buildRolledOutCondition('RollingOut', agrees.message);
   const problem = describeRollout(cluster);
   // KCM can write policies that kube-apiserver rejects. The resulting outage is more important to report than the mismatch.
   if (agrees.status !== 'True' && problem?.reason !== 'RolloutFailed') return { ...agrees, type: ROLLED_OUT };

@@ -1,6 +1,6 @@
 import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
 import { RevisionIndex } from '../../../../src/operator/controllers/cluster/revision-index.ts';
-import type { Visibility } from '../../../../src/operator/plan/state/control-plane.ts';
+import type { Observability } from '../../../../src/operator/plan/state/control-plane.ts';
 import type { FleetMember } from '../../../../src/operator/plan/rollout/fleet.ts';
 import { findGate, findGateGroup } from '../../../../src/operator/plan/rollout/gate.ts';
 import { createRandom } from '../../../support/random.ts';
@@ -10,7 +10,7 @@ import { FIX, NEW, OLD, revision } from '../plan/rollout/fixtures.ts';
 const HASHES = [OLD, NEW, FIX];
 const NAMESPACES = ['a', 'b'];
 const KEYS = NAMESPACES.flatMap((namespace) => [1, 2, 3, 4, 5].map((id) => `${namespace}/c${id}`));
-const VISIBILITIES: Visibility[] = [0, 1, 2];
+const VISIBILITIES: Observability[] = [0, 1, 2];
 
 /** Computes a summary from scratch, as a reference for the incremental index. */
 function summarizeAll(hash: string, members: FleetMember[]) {

@@ -2,13 +2,13 @@ import {
   MAX_RULES_WITHOUT_WARNING,
   MAX_LINTED_BYTES,
   MAX_LINTED_VALUES,
-  type PolicyFacts,
+  type PolicyInput,
   admitPolicy,
 } from '../../../../src/operator/webhook/policy.ts';
 import { MAX_VALUES } from '../../../../src/policy/decode/value.ts';
 import { create, policyObject, update } from './requests.ts';
 
-const FACTS: PolicyFacts = {};
+const FACTS: PolicyInput = {};
 const GOOD = { rules: [{ level: 'Metadata' }] };
 const BAD = { rules: [{ level: 'Metdata' }] };
 const REQUIRES_1_36 = { rules: [{ level: 'Metadata', resources: [{ group: '*' }] }] };
@@ -153,7 +153,7 @@ describe('a huge policy', () => {
 });
 
 describe('lint findings', () => {
-  const LINT: PolicyFacts = { ...FACTS, lint: { profiles: ['baseline'] } };
+  const LINT: PolicyInput = { ...FACTS, lint: { profiles: ['baseline'] } };
   const SHADOWED = { rules: [{ level: 'Metadata' }, { level: 'Request', verbs: ['get'] }] };
   const users = (count: number) => Array.from({ length: count }, (_, i) => `user-${i}`);
 
@@ -215,7 +215,7 @@ describe('lint findings', () => {
   });
 
   test('lint findings depend on the lint profile', () => {
-    const cis = { ...LINT, lint: { profiles: ['cis'] } } satisfies PolicyFacts;
+    const cis = { ...LINT, lint: { profiles: ['cis'] } } satisfies PolicyInput;
     const bodies = { rules: [{ level: 'Request', resources: [{ resources: ['configmaps'] }] }] };
     expect(validate(bodies, cis).warnings.join()).toContain('AP021');
     expect(validate(bodies, LINT).warnings.join()).not.toContain('AP021');

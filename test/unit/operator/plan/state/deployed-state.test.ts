@@ -1,7 +1,7 @@
 import { assessCluster } from '../../../../../src/operator/plan/assess.ts';
 import {
   appliesPolicyRef,
-  listForeignOwners,
+  listOtherOwners,
   hasDesiredMetadata,
   hasExactContent,
   isDelivered,
@@ -95,7 +95,7 @@ test('listForeignOwners returns every owner except those whose kind mounts the p
     owner('example.org/v1', 'Cluster'),
   ];
   const found = configMap(desired, { metadata: { ownerReferences: [...ours, ...theirs] } });
-  expect(listForeignOwners(found).map(({ raw }) => raw)).toEqual(theirs);
+  expect(listOtherOwners(found).map(({ raw }) => raw)).toEqual(theirs);
 });
 
 describe('findContent', () => {
