@@ -13,7 +13,7 @@ interface Page {
 }
 
 /** Loads the initial state from the history, a link or an example, and sets up "Copy link". Returns a callback to run after each edit. */
-export function connectAddress({ read, restore, showExample }: Page): () => void {
+export function connectAddressBar({ read, restore, showExample }: Page): () => void {
   const button = getElement('copy-link', HTMLButtonElement);
   const status = getElement('link-status', HTMLElement);
   /** The state that the current URL represents, as JSON. */

@@ -13,7 +13,7 @@ export interface Completions {
 }
 
 /** The part of the policy schema that the cursor is in. */
-interface Place {
+interface CursorContext {
   shape: Shape;
   /** The innermost field that encloses the cursor, and the object that contains that field. */
   field: string;
@@ -47,14 +47,14 @@ export function findCompletions(text: string, offset: number): Completions | und
   return options.length === 0 ? undefined : { from, to, options };
 }
 
-function listValues({ field, owner }: Place): readonly string[] {
+function listValues({ field, owner }: CursorContext): readonly string[] {
   if (field === 'level') return LEVELS;
   if (field === 'omitStages') return STAGES;
   if (field === 'verbs') return at(owner, 'nonResourceURLs') === undefined ? RESOURCE_VERBS : HTTP_METHODS;
   return [];
 }
 
-function locateCursor(text: string): Place | undefined {
+function locateCursor(text: string): CursorContext | undefined {
   for (const document of parseAllDocuments(text, { logLevel: 'silent' })) {
     let value: unknown;
     try {
@@ -66,14 +66,14 @@ function locateCursor(text: string): Place | undefined {
     const kind = getString(value, 'kind') ?? POLICY_KIND;
     if (kind !== POLICY_KIND && kind !== 'ClusterAuditPolicy') continue;
     const shape = kind === POLICY_KIND ? POLICY_V1 : CLUSTER_AUDIT_POLICY;
-    const place = findPlace(value, { shape, field: '', owner: undefined });
+    const place = findCursorContext(value, { shape, field: '', owner: undefined });
     if (place !== undefined) return place;
   }
   return undefined;
 }
 
 /** Searches a value and its schema for the cursor marker. Fields that are not in the schema are skipped. */
-function findPlace(value: unknown, place: Place): Place | undefined {
+function findCursorContext(value: unknown, place: CursorContext): CursorContext | undefined {
   if (value === CURSOR) return place;
   if (typeof value !== 'object' || value === null) return undefined;
   if (CURSOR in value) return { ...place, siblings: value };
@@ -82,8 +82,8 @@ function findPlace(value: unknown, place: Place): Place | undefined {
     const fieldShape = shape.type === 'struct' ? shape.fields.get(field) : undefined;
     const found =
       shape.type === 'list'
-        ? findPlace(child, { ...place, shape: shape.of })
-        : fieldShape && findPlace(child, { shape: fieldShape, field, owner: value });
+        ? findCursorContext(child, { ...place, shape: shape.of })
+        : fieldShape && findCursorContext(child, { shape: fieldShape, field, owner: value });
     if (found !== undefined) return found;
   }
   return undefined;

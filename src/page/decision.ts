@@ -37,8 +37,8 @@ interface SentRequest {
   when?: string | undefined;
 }
 
-const METADATA = 'who did what and when, without bodies';
-const WITH_BODIES: Readonly<Record<string, string>> = {
+const METADATA_DESCRIPTION = 'who did what and when, without bodies';
+const LEVEL_DESCRIPTIONS: Readonly<Record<string, string>> = {
   Request: 'who did what and when, and the request body',
   RequestResponse: 'who did what and when, and the request and response bodies',
 };
@@ -154,7 +154,7 @@ function renderExplanation(
       ${describeRequest(request)}.
       ${
         isRecorded(explanation)
-          ? `The log shows ${(whyNoBody === undefined ? WITH_BODIES[decision.level] : undefined) ?? METADATA}.`
+          ? `The log shows ${(whyNoBody === undefined ? LEVEL_DESCRIPTIONS[decision.level] : undefined) ?? METADATA_DESCRIPTION}.`
           : 'The log has no trace of this request.'
       }
     </p>

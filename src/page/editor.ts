@@ -8,14 +8,14 @@ import { applyEdit, computeLineEdit } from '../analysis/edit/edit-text.ts';
 import { findCompletions } from './completion.ts';
 import { EDITOR_THEME } from './editor-theme.ts';
 import { getElement } from './elements.ts';
-import type { Note } from './findings.ts';
+import type { FindingNote } from './findings.ts';
 
-const DECIDING_LINE = Decoration.line({ class: 'deciding' });
-const SET_DECIDING_LINES = StateEffect.define<DecorationSet>();
-const DECIDING_LINES = StateField.define<DecorationSet>({
+const MATCHED_LINE = Decoration.line({ class: 'deciding' });
+const SET_MATCHED_LINES = StateEffect.define<DecorationSet>();
+const MATCHED_LINES = StateField.define<DecorationSet>({
   create: () => Decoration.none,
   update: (lines, { effects, changes }) =>
-    effects.find((effect): effect is StateEffect<DecorationSet> => effect.is(SET_DECIDING_LINES))?.value ??
+    effects.find((effect): effect is StateEffect<DecorationSet> => effect.is(SET_MATCHED_LINES))?.value ??
     lines.map(changes),
   provide: (field) => EditorView.decorations.from(field),
 });
@@ -46,7 +46,7 @@ export class Editor {
       EditorView.updateListener.of(({ docChanged }) => {
         if (docChanged) onChange();
       }),
-      DECIDING_LINES,
+      MATCHED_LINES,
       EDITOR_THEME,
     ];
   }
@@ -102,17 +102,17 @@ export class Editor {
   }
 
   /** Underlines the findings and highlights the matching rule. Does nothing if the editor no longer contains `base`. */
-  mark(base: string, notes: readonly Note[], [first, last]: readonly [number, number] = [1, 0]): void {
+  mark(base: string, notes: readonly FindingNote[], [first, last]: readonly [number, number] = [1, 0]): void {
     if (this.text !== base) return;
     const lines = Array.from({ length: last - first + 1 }, (_, index) => this.#findLine(first + index));
-    const deciding = Decoration.set(lines.map(({ from }) => DECIDING_LINE.range(from)));
+    const deciding = Decoration.set(lines.map(({ from }) => MATCHED_LINE.range(from)));
     const diagnostics = notes.map((note) => this.#toDiagnostic(base, note));
     this.#view.dispatch(setDiagnostics(this.#view.state, diagnostics), {
-      effects: SET_DECIDING_LINES.of(deciding),
+      effects: SET_MATCHED_LINES.of(deciding),
     });
   }
 
-  #toDiagnostic(base: string, note: Note): Diagnostic {
+  #toDiagnostic(base: string, note: FindingNote): Diagnostic {
     const { from, to, text } = this.#findLine(note.line);
     const { edit, severity, sentence } = note;
     return {
@@ -138,7 +138,7 @@ function typeOverSelection({ inputType, data }: InputEvent, view: EditorView): b
   return true;
 }
 
-function createHoverText({ sentence, details }: Note): Node {
+function createHoverText({ sentence, details }: FindingNote): Node {
   const fragment = new DocumentFragment();
   for (const textContent of [sentence, ...details])
     fragment.append(Object.assign(document.createElement('p'), { textContent }));

@@ -46,8 +46,8 @@ export function renderPolicyDiff({ before, after }: PolicyVersions): string {
           ? html`<b class="${kind}">${kind}</b> ${describeRequest(request)}`
           : html`<b class="leak">leak of ${leaked}</b> ${describeRequest(request)}`,
     },
-    { title: 'Before', cell: (change) => formatSide(change.before) },
-    { title: 'Now', cell: (change) => formatSide(change.after) },
+    { title: 'Before', cell: (change) => formatRuleOutcome(change.before) },
+    { title: 'Now', cell: (change) => formatRuleOutcome(change.after) },
   ])}
   ${renderOmitted(changes.length - MAX_CHANGES, 'change')}
   ${
@@ -56,6 +56,6 @@ export function renderPolicyDiff({ before, after }: PolicyVersions): string {
   }`.toString();
 }
 
-function formatSide({ level, ruleLevel, rule }: RuleOutcome): string {
+function formatRuleOutcome({ level, ruleLevel, rule }: RuleOutcome): string {
   return `${level === 'None' ? 'not recorded' : ruleLevel}, ${rule < 0 ? 'no rule' : `rule\u00a0${rule + 1}`}`;
 }

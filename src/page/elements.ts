@@ -10,7 +10,7 @@ const baseTexts = new WeakMap<HTMLElement, string>();
  * Sets the HTML content of each element, keyed by element ID.
  * @param base the policy text from which the content was rendered
  */
-export function showParts(parts: Readonly<Record<string, string | undefined>>, base = ''): void {
+export function updateElements(parts: Readonly<Record<string, string | undefined>>, base = ''): void {
   for (const [id, markup] of Object.entries(parts)) {
     if (markup === undefined) continue;
     const box = getElement(id, HTMLElement);
@@ -29,7 +29,7 @@ export function getBaseText(box: HTMLElement): string {
   return baseTexts.get(box) ?? '';
 }
 
-export function onFiles(id: string, onChosen: (files: readonly File[]) => unknown): void {
+export function onFilesSelected(id: string, onChosen: (files: readonly File[]) => unknown): void {
   const input = getElement(id, HTMLInputElement);
   input.onchange = () => {
     onChosen([...(input.files ?? [])]);

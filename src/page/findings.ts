@@ -14,7 +14,7 @@ import { count, formatList } from '../text/format.ts';
 import { computeEdit, readPolicy } from './read-policy.ts';
 
 /** The plain-text form of a finding, which is shown in the findings list and in the editor. */
-export interface Note {
+export interface FindingNote {
   line: number;
   severity: Severity;
   /** A one-sentence description of the problem. */
@@ -55,7 +55,7 @@ export function renderLintResult(
   content: PolicyContent,
   minimumYaml?: string,
   hasLog = false,
-): { findings: string; count: string; notes: Note[]; minimum: string; hasFixes: boolean } {
+): { findings: string; count: string; notes: FindingNote[]; minimum: string; hasFixes: boolean } {
   const { minimums = [], problems = [] } = minimumYaml === undefined ? {} : readMinimumFile(minimumYaml);
   const hasMinimum = minimums.length > 0;
   const visible = listFindings(text, content, minimums, hasLog);
@@ -70,7 +70,7 @@ export function renderLintResult(
   const errors = countErrors(content);
   let triesLeft = MAX_EDITS;
   const before = content.accepted?.policy ?? content.running;
-  const notes = visible.map((finding): Note => {
+  const notes = visible.map((finding): FindingNote => {
     const { fix, exemption } = finding;
     const edit = fix && triesLeft-- > 0 ? computeEdit(text, content, fix.changes) : undefined;
     const result = edit && readPolicy(applyEdit(text, edit));
@@ -101,7 +101,7 @@ export function renderLintResult(
   };
 }
 
-function toNote(finding: Finding, edit?: Edit, sideEffect?: string): Note {
+function toNote(finding: Finding, edit?: Edit, sideEffect?: string): FindingNote {
   const { severity, message, isFieldNamed, hint, position, ignoreLines, fix } = finding;
   const path = trimReportedField(finding.path, message);
   // Drop the rule index, because the link already shows the line. Also drop `level` if the finding is about the whole rule.
@@ -129,7 +129,7 @@ function toNote(finding: Finding, edit?: Edit, sideEffect?: string): Note {
 }
 
 function renderFinding(
-  { line, severity, sentence, details, edit, action }: Note,
+  { line, severity, sentence, details, edit, action }: FindingNote,
   { witness }: Partial<Finding> = {},
 ): Html {
   return html`<li class="${severity}">

@@ -1,5 +1,5 @@
 import type { PolicyVersions } from './edits.ts';
-import { getElement, onFiles, showParts } from './elements.ts';
+import { getElement, onFilesSelected, updateElements } from './elements.ts';
 import type { LogTaskOutput } from './log.ts';
 import { selectTab } from './tabs.ts';
 import { TaskWorker } from './task-worker.ts';
@@ -13,7 +13,7 @@ export interface EditedPolicy extends PolicyVersions {
 }
 
 /** The panel where the user loads an audit log and sees its statistics. */
-export class LogBox {
+export class LogPanel {
   readonly #stop = getElement('stop', HTMLButtonElement);
   readonly #price = getElement('price', HTMLInputElement);
   readonly #worker: TaskWorker<'log'>;
@@ -30,7 +30,7 @@ export class LogBox {
     this.#worker = new TaskWorker('log', (answer) => this.#show(answer), onBusy);
     this.#stop.onclick = () => this.#reset([], 'Stopped. Open the log again to analyze it.');
     this.#price.oninput = () => this.#requestAnalysis();
-    onFiles('open-log', (files) => this.open(files));
+    onFilesSelected('open-log', (files) => this.open(files));
     getElement('try-log', HTMLButtonElement).onclick = () =>
       this.open([new File([Buffer.from(__EXAMPLE_LOG__, 'base64')], 'example.log.gz')]);
     getElement('log-box', HTMLElement).addEventListener('click', scrollToTarget);
@@ -78,7 +78,7 @@ export class LogBox {
   }
 
   #show({ base, ...answer }: LogTaskOutput): void {
-    showParts(answer, base);
+    updateElements(answer, base);
     const isReading = answer.headline === undefined;
     this.#stop.hidden = !isReading;
     if (isReading) return;

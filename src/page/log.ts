@@ -81,12 +81,12 @@ export async function analyzeLog(input: LogTaskInput, emit: (output: LogTaskOutp
   // Send the savings estimate first, because computing the suggestions doubles the running time.
   const { headline, report } = renderOutput(simulation, [{ text, ruleLines, findings: [] }], html``);
   emit({ status: '', headline, report });
-  const suggestions = html`${old && renderEditSaving(simulate({ policies: [old, policy] }))}
+  const suggestions = html`${old && renderEditSavings(simulate({ policies: [old, policy] }))}
   ${renderSuggestions(policy, content, text, simulate)}`;
   emit({ status: '', headline, suggestions: suggestions.toString(), base: text });
 }
 
-function renderEditSaving({ policies, comparisons: [comparison] }: Simulation): Html | undefined {
+function renderEditSavings({ policies, comparisons: [comparison] }: Simulation): Html | undefined {
   if (comparison === undefined) return undefined;
   const { before, amount, after } = describeSaving(comparison, policies, ['the loaded policy', TITLE]);
   return html`<p id="edits-save">${before}<b>${amount}</b>${after}.</p>`;

@@ -1,10 +1,10 @@
 import { gunzipSync, strFromU8 } from 'fflate';
-import { connectAddress } from './address.ts';
+import { connectAddressBar } from './address.ts';
 import type { RequestForm } from './decision.ts';
 import { handleResultClicks } from './edit-buttons.ts';
 import { Editor } from './editor.ts';
-import { getElement, onFiles, showParts } from './elements.ts';
-import { LogBox } from './log-box.ts';
+import { getElement, onFilesSelected, updateElements } from './elements.ts';
+import { LogPanel } from './log-box.ts';
 import { connectTabs, isTabSelected, selectTab } from './tabs.ts';
 import { TaskWorker } from './task-worker.ts';
 
@@ -47,7 +47,7 @@ export function startPage(): void {
   const checker = new TaskWorker(
     'check',
     ({ base, parts, notes, deciding, hasFixes }) => {
-      showParts(parts, base);
+      updateElements(parts, base);
       fixAll.hidden = !hasFixes;
       editor.mark(base, notes, deciding);
     },
@@ -57,17 +57,17 @@ export function startPage(): void {
     'fix',
     ({ base, text, summary }) => {
       if (!editor.write(base, text)) {
-        showParts({ fixed: 'The policy changed in the meantime, so nothing was fixed. Try again.' });
+        updateElements({ fixed: 'The policy changed in the meantime, so nothing was fixed. Try again.' });
         return;
       }
-      showParts({ fixed: summary });
+      updateElements({ fixed: summary });
       // Move the focus, because the button disappears when nothing is left to fix.
       if (document.activeElement === fixAll) getElement('fixed', HTMLElement).focus({ preventScroll: true });
     },
     onBusy,
   );
-  const comparer = new TaskWorker('compare', (changes) => showParts({ changes }), onBusy);
-  const logBox = new LogBox(onBusy, () => check());
+  const comparer = new TaskWorker('compare', (changes) => updateElements({ changes }), onBusy);
+  const logBox = new LogPanel(onBusy, () => check());
 
   const readInput = () => ({ text: editor.text, minimum: minimumYaml, hasLog: logBox.hasLog });
   const check = (): void => {
@@ -81,7 +81,7 @@ export function startPage(): void {
   };
   const editor = new Editor(() => {
     copy.textContent = 'Copy';
-    showParts({ fixed: '' });
+    updateElements({ fixed: '' });
     // Deselect an example once it is edited, so that the user can select it again.
     const { text } = editor;
     example.value = Object.keys(EXAMPLES).find((name) => EXAMPLES[name] === text) ?? '';
@@ -105,7 +105,7 @@ export function startPage(): void {
     selectTab('policy');
     editor.reset(setBaseline(text, name));
   };
-  const saveState = connectAddress({
+  const saveState = connectAddressBar({
     read: () => ({ text: editor.text, ...readForm() }),
     restore: (state, name) => {
       [request.value, user.value, groups.value] = [state.request, state.user, state.groups];
@@ -141,12 +141,12 @@ export function startPage(): void {
   example.prepend(...Object.keys(EXAMPLES).map((name) => new Option(name)));
   example.onchange = () => load(EXAMPLES[example.value] ?? '', `the example “${example.value}”`);
   for (const input of [request, user, groups]) input.oninput = check;
-  onFiles('open', open);
-  onFiles('open-minimum', async ([file]) => {
+  onFilesSelected('open', open);
+  onFilesSelected('open-minimum', async ([file]) => {
     minimumYaml = file && (await readTextFile(file));
     check();
   });
-  onFiles('compare-file', (files) => open(files, compareWith));
+  onFilesSelected('compare-file', (files) => open(files, compareWith));
   getElement('compare-now', HTMLButtonElement).onclick = () =>
     compareWith(editor.text, 'an earlier version of your policy');
   fixAll.onclick = () => fixer.submit(readInput());

@@ -10,7 +10,7 @@ import { findLastRuleLine } from '../logs/report/rule-source.ts';
 /** Parses the editor's text as a policy file. For manifests, it uses the first ClusterAuditPolicy or the first embedded policy. */
 export function readPolicy(text: string): PolicyContent {
   if (text.trim() === '')
-    return { problems: [createWrongKind('there is no policy yet', 'paste one, or choose an example')] };
+    return { problems: [wrongKindProblem('there is no policy yet', 'paste one, or choose an example')] };
   const objects = readObjects(text);
   const [manifest, nextManifest] = objects.filter(
     ({ value }) => getString(value, 'kind') === 'ClusterAuditPolicy',
@@ -19,7 +19,7 @@ export function readPolicy(text: string): PolicyContent {
     const content = readPolicySpec(at(manifest.value, 'spec'), (path, part) =>
       manifest.findPosition(['spec', ...path], part),
     );
-    return warnAboutNext(content, nextManifest?.startLine);
+    return warnAboutSecondPolicy(content, nextManifest?.startLine);
   }
   const lines = text.split('\n');
   const isFile = objects.some(({ value }) => value === undefined || isAuditPolicy(value));
@@ -27,16 +27,16 @@ export function readPolicy(text: string): PolicyContent {
     ? []
     : objects.flatMap((object) => findEmbeddedPolicies(object, lines)).filter(({ path }) => path !== '');
   if (embedded !== undefined)
-    return warnAboutNext(embedded.content, next && (next.content.locate?.([], 'value')?.line ?? 1));
+    return warnAboutSecondPolicy(embedded.content, next && (next.content.locate?.([], 'value')?.line ?? 1));
   const other = objects.length === 1 ? readOtherKind(objects[0]?.value) : undefined;
   if (other === undefined) return readPolicyFile(text);
   return {
-    problems: [createWrongKind(`this is a ${other}, and no audit policy is in it`, 'paste an audit policy')],
+    problems: [wrongKindProblem(`this is a ${other}, and no audit policy is in it`, 'paste an audit policy')],
   };
 }
 
 /** @param nextLine the line on which a second policy starts, if there is one */
-function warnAboutNext(content: PolicyContent, nextLine: number | undefined): PolicyContent {
+function warnAboutSecondPolicy(content: PolicyContent, nextLine: number | undefined): PolicyContent {
   if (nextLine === undefined) return content;
   const more = documentProblem(nextLine, {
     code: 'MultipleDocuments',
@@ -55,7 +55,7 @@ function readOtherKind(value: unknown): string | undefined {
   return isPolicy || kind === 'Policy' ? undefined : kind;
 }
 
-function createWrongKind(message: string, advice: string): Problem {
+function wrongKindProblem(message: string, advice: string): Problem {
   return documentProblem(1, { code: 'WrongKind', message, advice });
 }
 

@@ -26,7 +26,7 @@ import { renderEditButton } from './findings.ts';
 import { computeEdit, readPolicy } from './read-policy.ts';
 
 /** A suggested change that reduces log volume. If `edit` is missing, the user must make the change manually. */
-interface Row {
+interface SuggestionRow {
   drops: string;
   saves: string;
   edit?: Edit | undefined;
@@ -83,7 +83,7 @@ export function renderSuggestions(
   const [written] = policies;
   if (written === undefined) throw new Error('a policy has no result');
   const { once, rules } = suggestPolicyChanges(given, written, simulate);
-  const rows: Row[] = rules.map((tried) => {
+  const rows: SuggestionRow[] = rules.map((tried) => {
     const row = buildRuleRow(tried, written, log);
     const { rule, recordedBy } = tried.suggestion;
     return { ...row, edit: toInsertion(text, content, [insertAt(['rules', recordedBy], rule, row.comment)]) };
@@ -97,7 +97,7 @@ export function buildStageRow(
   text: string,
   saves: string,
   rules?: readonly number[],
-): Row {
+): SuggestionRow {
   const { policy } = content.accepted ?? {};
   const changes =
     rules?.flatMap((i) =>
@@ -120,7 +120,7 @@ function buildRuleRow({ suggestion, saved }: VerifiedSuggestion, whole: PolicyRe
   return { drops: drops + describeDroppedDenials(suggestion).replace(/^ /, '. '), saves, comment };
 }
 
-function renderSuggestionList(rows: readonly Row[]): Html {
+function renderSuggestionList(rows: readonly SuggestionRow[]): Html {
   if (rows.length === 0)
     return html`<p class="note">
       Nothing to drop: no routine activity reaches 1 % of what your policy records.
@@ -141,7 +141,7 @@ function renderSuggestionList(rows: readonly Row[]): Html {
     ${renderRows(rows)}`;
 }
 
-function renderRows(rows: readonly Row[]): Html {
+function renderRows(rows: readonly SuggestionRow[]): Html {
   return renderHtmlTable('What to drop', rows, [
     { title: 'Drops', cell: ({ drops }) => drops },
     { title: 'Saves', isNumber: true, cell: ({ saves }) => saves },

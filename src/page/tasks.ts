@@ -1,6 +1,6 @@
 import { type RequestForm, renderDecisionView, renderPolicyQuestions } from './decision.ts';
 import { renderPolicyDiff, type PolicyVersions } from './edits.ts';
-import { renderLintResult, type Note } from './findings.ts';
+import { renderLintResult, type FindingNote } from './findings.ts';
 import { fixAll, type FixInput, type FixOutput } from './fix-all.ts';
 import { analyzeLog } from './log.ts';
 import { findRuleLines, readPolicy } from './read-policy.ts';
@@ -15,7 +15,7 @@ export interface CheckOutput {
   hasFixes: boolean;
   /** Rendered HTML, keyed by element ID. */
   parts: Record<string, string>;
-  notes: Note[];
+  notes: FindingNote[];
   deciding?: [first: number, last: number];
 }
 

@@ -74,7 +74,7 @@ export function readPolicySpec(spec: unknown, locate?: Locate): PolicyContent {
   const content = validateDecoded(decoded, inPolicy);
   // Skip computing `running`, because the operator has no source text and does not use that field.
   if (inPolicy === undefined) return content;
-  return withRunning({ ...content, locate: inPolicy }, () => loadFieldLeniently(at(spec, 'policy')));
+  return withRunningPolicy({ ...content, locate: inPolicy }, () => loadFieldLeniently(at(spec, 'policy')));
 }
 
 /** Returns the upstream validator's exact error, or "" for a valid policy. If decoding fails, reports only misspelled values. */
@@ -90,18 +90,18 @@ export function getUpstreamError(spec: unknown): string {
 export function readPolicyFile(text: string, place?: PositionMapper): PolicyContent {
   const decoded = decodePolicyText(text, place);
   const content = { ...validateDecoded(decoded, decoded.findPosition), locate: decoded.findPosition };
-  return withRunning(content, () => loadLeniently(parseLeniently(text)));
+  return withRunningPolicy(content, () => loadLeniently(parseLeniently(text)));
 }
 
 /** Decodes and validates a policy that is embedded in another object. The policy must set both apiVersion and kind, or neither. */
 export function readPolicyField(value: unknown, locate: Locate): PolicyContent {
   const embedded = at(value, 'apiVersion') === undefined && at(value, 'kind') === undefined;
   const decoded = decodePolicyObject(value, { basePath: '', embedded, findPosition: locate });
-  return withRunning({ ...validateDecoded(decoded, locate), locate }, () => loadFieldLeniently(value));
+  return withRunningPolicy({ ...validateDecoded(decoded, locate), locate }, () => loadFieldLeniently(value));
 }
 
 /** Records what kube-apiserver would load from an invalid policy in `running`, unless the policy is too large to analyse. */
-function withRunning(content: PolicyContent, load: () => AuditPolicy | undefined): PolicyContent {
+function withRunningPolicy(content: PolicyContent, load: () => AuditPolicy | undefined): PolicyContent {
   if (content.accepted !== undefined || content.problems.some(({ code }) => code === 'TooLarge'))
     return content;
   const running = load();

@@ -289,7 +289,7 @@ for (const { group, resource, subresource, verbs } of KNOWN_RESOURCES) {
 byGroup.set('extensions', new Map());
 
 /** The resources that were removed without a replacement, mapped to the Kubernetes version that removed them. */
-const REMOVED = new Map<string, KubernetesVersion>([
+const REMOVED_RESOURCES = new Map<string, KubernetesVersion>([
   ['policy/podsecuritypolicies', { major: 1, minor: 25 }],
   ['extensions/podsecuritypolicies', { major: 1, minor: 25 }],
   ['settings.k8s.io/podpresets', { major: 1, minor: 20 }],
@@ -297,7 +297,7 @@ const REMOVED = new Map<string, KubernetesVersion>([
 ]);
 
 export function findRemovalVersion(group: string, name: string): KubernetesVersion | undefined {
-  return REMOVED.get(`${group}/${name}`);
+  return REMOVED_RESOURCES.get(`${group}/${name}`);
 }
 
 /** Maps each resource and subresource in a group to its verbs. Returns undefined for an unknown group. */

@@ -166,7 +166,7 @@ function findInvalidCharacter(name: string, field: NameField, group?: string): s
   if (!isRole && !isFreeFormSubject(name, field))
     return (field === 'verbs' ? /[^\w*-]/u : /[^!-~]|["',;`|]/u).exec(name)?.[0];
   const inner = isRole ? Array.from(name).filter((character) => character !== ' ') : [];
-  const [, pair] = QUOTED.exec(name) ?? [];
+  const [, pair] = QUOTED_NAME.exec(name) ?? [];
   return [name.charAt(0), name.slice(-1), ...inner].find(isBlankOrQuote) ?? pair;
 }
 
@@ -187,7 +187,7 @@ function requiresLowerCase(field: NameField, group = ''): boolean {
   return field === 'resourceNames' && !RBAC_GROUPS.includes(group) && getGroupResources(group) !== undefined;
 }
 
-const QUOTED = /^(["'`]).*\1$/s;
+const QUOTED_NAME = /^(["'`]).*\1$/s;
 /** Matches users and groups that are derived from the names of ServiceAccounts or Nodes. */
 const OBJECT_SUBJECT = /^system:(?:serviceaccounts?|node):/;
 /** Matches placeholders that were copied from documentation without being filled in. */
@@ -220,7 +220,9 @@ function suggestNames(name: string, field: NameField, group?: string): readonly 
 const SEPARATORS: Partial<Record<NameField, RegExp>> = { verbs: /[,;|/\s]/, resources: /[,;|\s]/ };
 
 function trimQuotes(name: string): string {
-  const characters = Array.from(QUOTED.test(name) ? name.slice(1, -1) : name);
-  const isPart = (character: string) => !isBlankOrQuote(character);
-  return characters.slice(characters.findIndex(isPart), characters.findLastIndex(isPart) + 1).join('');
+  const characters = Array.from(QUOTED_NAME.test(name) ? name.slice(1, -1) : name);
+  const isNameCharacter = (character: string) => !isBlankOrQuote(character);
+  return characters
+    .slice(characters.findIndex(isNameCharacter), characters.findLastIndex(isNameCharacter) + 1)
+    .join('');
 }

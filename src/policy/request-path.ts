@@ -39,7 +39,7 @@ export function parseRequest(method: string, uri: string): RequestTarget {
   if (found === undefined) return urlTarget(method, path);
   const { special, target } = found;
   target.verb = special ?? VERBS.get(method.toLowerCase()) ?? '';
-  return special === undefined ? asCollection(target, query) : target;
+  return special === undefined ? applyCollectionVerb(target, query) : target;
 }
 
 /**
@@ -119,7 +119,7 @@ function decodePath(path: string): string {
 }
 
 /** For requests without a name, converts GET to list or watch, and DELETE to deletecollection. A field selector can supply the name. */
-function asCollection(target: RequestTarget, query: string): RequestTarget {
+function applyCollectionVerb(target: RequestTarget, query: string): RequestTarget {
   if (target.name !== '') return target;
   if (target.verb === 'delete') return { ...target, verb: 'deletecollection' };
   if (target.verb !== 'get') return target;

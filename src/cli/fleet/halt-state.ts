@@ -1,5 +1,5 @@
 import { CONTROLLER_REVISIONS } from '../../api/kinds.ts';
-import { ANNOTATION_BROKE, ANNOTATION_CANARY, revisionName } from '../../api/names.ts';
+import { ANNOTATION_FAILURE, ANNOTATION_CANARY, revisionName } from '../../api/names.ts';
 import { OTHER_NAMESPACE, type Halt, type StoredRevision } from '../../operator/plan/objects/revision.ts';
 import { formatChangeNowCommand } from '../../operator/plan/rollout/commands.ts';
 import { findHalt } from '../../operator/plan/rollout/summary.ts';
@@ -92,5 +92,5 @@ async function findRemedy(
 function formatRemovalCommand({ cache }: Fleet, sha256: string, { cluster, namespace }: Halt): string {
   const name = revisionName(sha256);
   const isCanary = cache.revisions.get(`${namespace}/${name}`)?.canary?.key === `${namespace}/${cluster}`;
-  return `kubectl annotate controllerrevision -n ${namespace} ${name} ${ANNOTATION_BROKE}-${isCanary ? ` ${ANNOTATION_CANARY}-` : ''}`;
+  return `kubectl annotate controllerrevision -n ${namespace} ${name} ${ANNOTATION_FAILURE}-${isCanary ? ` ${ANNOTATION_CANARY}-` : ''}`;
 }

@@ -2,7 +2,7 @@ import { readIdentity } from './object-identity.ts';
 import type { StoreItem } from './store.ts';
 
 /** Accumulates the objects in a list response. `project` converts each object on arrival, so the raw JSON can be garbage-collected. */
-export class Collection<T extends StoreItem> {
+export class ListAccumulator<T extends StoreItem> {
   readonly #project: (raw: unknown) => T;
   readonly #hooks: ReflectorHooks | undefined;
   readonly #items = new Map<string, T>();

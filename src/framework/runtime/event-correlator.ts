@@ -63,7 +63,7 @@ const MAX_SIMILAR_EVENTS = 10;
 const SIMILAR_WINDOW_MS = 600_000;
 const EVENT_BURST = 25;
 const EVENTS_PER_SECOND = 1 / 300;
-const MAX_TRACKED = 4096;
+const MAX_TRACKED_EVENTS = 4096;
 const COMBINED_PREFIX = '(combined from similar events): ';
 
 /**
@@ -76,8 +76,10 @@ const COMBINED_PREFIX = '(combined from similar events): ';
  */
 export class EventCorrelator {
   readonly #clock: Clock;
-  readonly #similar = new LruMap<string, { readonly messages: Set<string>; lastAt: number }>(MAX_TRACKED);
-  readonly #buckets = new LruMap<string, TokenBucket>(MAX_TRACKED);
+  readonly #similar = new LruMap<string, { readonly messages: Set<string>; lastAt: number }>(
+    MAX_TRACKED_EVENTS,
+  );
+  readonly #buckets = new LruMap<string, TokenBucket>(MAX_TRACKED_EVENTS);
 
   constructor(clock: Clock) {
     this.#clock = clock;

@@ -62,7 +62,7 @@ interface SentEvent {
 
 const DEFER_POLL_MS = 250;
 const MAX_DEFER_MS = 300_000;
-const MAX_TRACKED = 4096;
+const MAX_TRACKED_EVENTS = 4096;
 const MAX_ATTEMPTS = 4;
 const MIN_RETRY_MS = 1000;
 const MAX_RETRY_MS = 30_000;
@@ -81,7 +81,7 @@ export class EventRecorder {
   readonly #options: EventRecorderOptions;
   readonly #correlator: EventCorrelator;
   readonly #pending = new Map<string, PendingEvent>();
-  readonly #sent = new LruMap<string, SentEvent>(MAX_TRACKED);
+  readonly #sent = new LruMap<string, SentEvent>(MAX_TRACKED_EVENTS);
   #wake: (() => void) | undefined;
   #serial = 0;
   #dropped = 0;

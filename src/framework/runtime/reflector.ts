@@ -1,6 +1,6 @@
 import { Backoff } from './backoff.ts';
 import { type Clock, isAborted, type Random } from './clock.ts';
-import { Collection, type ReflectorFailure, type ReflectorHooks } from './collection.ts';
+import { ListAccumulator, type ReflectorFailure, type ReflectorHooks } from './collection.ts';
 import type { ListWatcher } from './list-watcher.ts';
 import { readAnnotation, readIdentity, readResourceVersion } from './object-identity.ts';
 import { inspectError, StaleListError, WatchEndedEarlyError } from './list-watch-errors.ts';
@@ -155,7 +155,7 @@ export class Reflector<T extends StoreItem> {
   async #list(signal: AbortSignal): Promise<void> {
     const { clock, hooks, listWatcher, project } = this.#options;
     const startedAt = clock.monotonic();
-    const collection = new Collection(project, hooks);
+    const collection = new ListAccumulator(project, hooks);
     let continueToken: string | undefined;
     do {
       const page = await listWatcher.list({ limit: PAGE_LIMIT, continueToken, signal });
@@ -169,7 +169,7 @@ export class Reflector<T extends StoreItem> {
   async #watch(signal: AbortSignal): Promise<void> {
     const { clock, hooks, listWatcher, project } = this.#options;
     const startedAt = clock.monotonic();
-    let collection = this.#phase === 'watchList' ? new Collection(project, hooks) : undefined;
+    let collection = this.#phase === 'watchList' ? new ListAccumulator(project, hooks) : undefined;
     const recordContact = (): void => {
       this.#lastContactAt = clock.monotonic();
     };
@@ -213,7 +213,7 @@ export class Reflector<T extends StoreItem> {
     return Math.max(5, Math.min(Math.round(300 + random() * 300), untilRelist));
   }
 
-  #replaceStore(collection: Collection<T>, resourceVersion: string, startedAt: number): void {
+  #replaceStore(collection: ListAccumulator<T>, resourceVersion: string, startedAt: number): void {
     const { clock, hooks, random, sink } = this.#options;
     const { items, skipped: retain } = collection;
     const isReset =

@@ -13,7 +13,7 @@ export interface ReplaceOptions<T extends StoreItem = StoreItem> {
   /** Accepts the list regardless of its resourceVersion, because etcd was restored from a backup. */
   readonly reset?: boolean;
   /** Restricts the replacement to one namespace. */
-  readonly part?: StorePart<T>;
+  readonly part?: NamespaceView<T>;
 }
 
 interface ParentStore<T extends StoreItem> {
@@ -24,7 +24,7 @@ interface ParentStore<T extends StoreItem> {
 }
 
 /** A view of one namespace in a shared store, used by that namespace's reflector. The methods mirror those of `Store`. */
-export class StorePart<T extends StoreItem> {
+export class NamespaceView<T extends StoreItem> {
   readonly namespace: string;
   readonly #store: ParentStore<T>;
   #resourceVersion: string | undefined;

@@ -1,5 +1,5 @@
 import { isOlder, pickNewer } from './resource-version.ts';
-import { StorePart, type ReplaceOptions, type StoreItem } from './store-part.ts';
+import { NamespaceView, type ReplaceOptions, type StoreItem } from './store-part.ts';
 
 export type { ReplaceOptions, StoreItem } from './store-part.ts';
 
@@ -51,7 +51,7 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
   readonly #items = new Map<string, T>();
   readonly #indexes = new Map<string, Index<T>>();
   readonly #listeners = new Set<(change: StoreChange<T>) => void>();
-  readonly #parts = new Map<string, StorePart<T>>();
+  readonly #parts = new Map<string, NamespaceView<T>>();
   #resourceVersion: string | undefined;
 
   constructor(indexers: Readonly<Record<string, Indexer<T>>> = {}) {
@@ -70,17 +70,17 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
    * Returns the view for a reflector that watches a single namespace. Each view has a separate resourceVersion, and relisting one namespace
    * does not affect the others. A store must be populated either directly or through these views, never both.
    */
-  part(namespace: string): StorePart<T> {
+  part(namespace: string): NamespaceView<T> {
     let part = this.#parts.get(namespace);
     if (part === undefined) {
-      part = new StorePart(this, namespace);
+      part = new NamespaceView(this, namespace);
       this.#parts.set(namespace, part);
     }
     return part;
   }
 
   /** Returns the per-namespace view that `key` belongs to, or the store itself if it is not split by namespace. */
-  getSink(key: string): Store<T> | StorePart<T> {
+  getSink(key: string): Store<T> | NamespaceView<T> {
     return this.#parts.size === 0 ? this : this.part(getNamespace(key));
   }
 

@@ -53,7 +53,7 @@ export async function runWatchStream(options: WatchStreamOptions): Promise<void>
   else signal.addEventListener('abort', onAbort, { once: true });
 
   let isLive = true;
-  const whenLive =
+  const ifActive =
     <A extends unknown[]>(callback: (...args: A) => void) =>
     (...args: A): void => {
       if (isLive && !abort.signal.aborted) callback(...args);
@@ -67,15 +67,15 @@ export async function runWatchStream(options: WatchStreamOptions): Promise<void>
       sendInitialEvents: resourceVersion === undefined,
       timeoutSeconds: options.timeoutSeconds,
       signal: abort.signal,
-      onOpen: whenLive(() => {
+      onOpen: ifActive(() => {
         recordContact();
         options.onOpen();
       }),
-      onBytes: whenLive(() => {
+      onBytes: ifActive(() => {
         recordContact();
         options.onBytes();
       }),
-      onEvent: whenLive((type, object) => {
+      onEvent: ifActive((type, object) => {
         events += 1;
         options.onEvent(type, object);
       }),

@@ -1,11 +1,11 @@
 import {
-  ANNOTATION_BEFORE,
-  ANNOTATION_BROKE,
-  ANNOTATION_BROKE_AT,
+  ANNOTATION_PRE_UPDATE,
+  ANNOTATION_FAILURE,
+  ANNOTATION_HALTED_AT,
   ANNOTATION_CANARY,
   ANNOTATION_CHANGES,
   ANNOTATION_DEPLOYMENT_UID,
-  ANNOTATION_DONE,
+  ANNOTATION_LAST_ROLLOUT,
   ANNOTATION_POLICY,
   ANNOTATION_REFUSED_BY,
   ANNOTATION_RELEASE,
@@ -13,7 +13,7 @@ import {
   ANNOTATION_REVERTED,
   ANNOTATION_SHA256,
   ANNOTATION_VERIFIED,
-  ANNOTATION_WELL,
+  ANNOTATION_WAS_HEALTHY,
   FIELD_MANAGER,
   HELM_RELEASE_API_VERSION,
   LABEL_HASH,
@@ -169,11 +169,11 @@ function formatRecord(record: RecordUpdate): Record<string, string> {
   return {
     [ANNOTATION_CHANGES]: formatRolloutEntries(changes),
     ...(last.state === 'done' && {
-      [ANNOTATION_DONE]: `${last.hash}/${new Date(last.sinceMs).toISOString()}`,
+      [ANNOTATION_LAST_ROLLOUT]: `${last.hash}/${new Date(last.sinceMs).toISOString()}`,
     }),
     ...(isVerified && { [ANNOTATION_VERIFIED]: last.hash }),
-    ...(stateBefore && { [ANNOTATION_WELL]: HEALTH_VALUES[stateBefore] }),
-    ...(before && { [ANNOTATION_BEFORE]: `${before.uid}/${before.generation}` }),
+    ...(stateBefore && { [ANNOTATION_WAS_HEALTHY]: HEALTH_VALUES[stateBefore] }),
+    ...(before && { [ANNOTATION_PRE_UPDATE]: `${before.uid}/${before.generation}` }),
     ...(before &&
       release && {
         [ANNOTATION_RELEASE]: `${before.generation}/${release.version}/${release.digest}${release.wasFailing ? '/failing' : ''}`,
@@ -191,7 +191,7 @@ function clearOldRecord(
 ): Record<string, string | null> {
   const generation = isVerified ? String(before?.generation ?? 0) : null;
   return {
-    ...toNullEntries([ANNOTATION_DONE, ANNOTATION_VERIFIED]),
+    ...toNullEntries([ANNOTATION_LAST_ROLLOUT, ANNOTATION_VERIFIED]),
     ...(release ? {} : { [ANNOTATION_RELEASE]: generation }),
   };
 }
@@ -248,8 +248,8 @@ export function buildHaltPatch(revision: StoredRevision, halt?: Required<Halt>, 
   };
   const atMs = halt?.sinceMs ?? endedMs;
   return buildAnnotationPatch(revision, {
-    [ANNOTATION_BROKE]: truncated ? text(truncated) : null,
-    [ANNOTATION_BROKE_AT]: atMs === undefined ? null : new Date(atMs).toISOString(),
+    [ANNOTATION_FAILURE]: truncated ? text(truncated) : null,
+    [ANNOTATION_HALTED_AT]: atMs === undefined ? null : new Date(atMs).toISOString(),
   });
 }
 

@@ -82,14 +82,14 @@ const CODE_BLOCK = /^(?:`{3,}|~{3,}).*/m;
 const STRING_OR_COMMENT = /"[^"\n]*"|'[^'\n]*'|(?<=[ \t])#.*|^#.*|(?<=\p{L})’(?=\p{L})/gu;
 
 /** Non-YAML text that is often copied along with a policy, such as template or shell syntax. */
-export interface ForeignText {
+export interface NonYamlText {
   code: ProblemCode;
   message: string;
   offset: number;
 }
 
 /** Checks whether the syntax error at `offset` was caused by a surrounding template, Markdown block or shell script. */
-export function findForeignText(text: string, offset: number): ForeignText | undefined {
+export function findNonYamlText(text: string, offset: number): NonYamlText | undefined {
   const start = Math.max(text.lastIndexOf('\n', Math.max(0, offset - 1)) + 1, offset - 1000);
   const [line = ''] = text.slice(start, offset + 1000).split('\n', 1);
   const templateStart = text.search(TEMPLATE_LINE);
@@ -131,16 +131,18 @@ function blankOutStrings(line: string): string {
 }
 
 /** Reports whether YAML would parse the line as the start of a multi-line scalar because a lookalike character replaced `-` or `:`. */
-function isContinued(line: string): boolean {
+function startsMultilineScalar(line: string): boolean {
   const index = findLookalike(line);
   return index >= 0 && (/^\s*$|[:-]$/.test(line.slice(0, index)) || line.charAt(index) === '：');
 }
 
 /** Finds a lookalike character on this line or the previous one that explains the syntax error. */
-function findLookalikeError(text: string, start: number, line: string): ForeignText | undefined {
+function findLookalikeError(text: string, start: number, line: string): NonYamlText | undefined {
   const before = text.lastIndexOf('\n', start - 2) + 1;
   const previous = blankOutStrings(start === 0 ? '' : text.slice(before, start - 1));
-  const [code, offset] = isContinued(previous) ? [previous, before] : [blankOutStrings(line), start];
+  const [code, offset] = startsMultilineScalar(previous)
+    ? [previous, before]
+    : [blankOutStrings(line), start];
   const advice = adviseOnLookalike(code);
   if (advice === undefined) return undefined;
   return {

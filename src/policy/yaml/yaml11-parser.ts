@@ -9,7 +9,7 @@ export type Node =
   /** `target` is the node that the alias refers to. It is set only if that node is fully defined before the alias. */
   | { kind: 'alias'; start: number; target: Node | undefined };
 
-const CORE = 'tag:yaml.org,2002:';
+const CORE_TAG_PREFIX = 'tag:yaml.org,2002:';
 const VERSION = /^%YAML[ \t]+0?1\.0?1[ \t]*(?:#.*)?$/;
 const TAG_PREFIX = /^%TAG[ \t]+(!(?:[\w-]*!)?)[ \t]+([\w;/?:@&=+$,.!~*'()[\]-]+)(?:[ \t]+(?:#.*)?)?$/;
 
@@ -27,7 +27,7 @@ class Parser {
   readonly #anchors = new Map<string, { node?: Node }>();
   readonly #prefixes = new Map([
     ['!', '!'],
-    ['!!', CORE],
+    ['!!', CORE_TAG_PREFIX],
   ]);
 
   constructor(text: string, maxDepth: number, reporter: Reporter) {

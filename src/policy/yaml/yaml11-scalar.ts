@@ -8,9 +8,9 @@ export type PlainScalar =
   | { kind: 'float'; value: number }
   | { kind: 'timestamp' | 'str' | 'merge'; value: string };
 
-const NULLS = new Set(['', '~', 'null', 'Null', 'NULL']);
-const TRUES = new Set(['y', 'Y', 'yes', 'Yes', 'YES', 'true', 'True', 'TRUE', 'on', 'On', 'ON']);
-const FALSES = new Set(['n', 'N', 'no', 'No', 'NO', 'false', 'False', 'FALSE', 'off', 'Off', 'OFF']);
+const NULL_WORDS = new Set(['', '~', 'null', 'Null', 'NULL']);
+const TRUE_WORDS = new Set(['y', 'Y', 'yes', 'Yes', 'YES', 'true', 'True', 'TRUE', 'on', 'On', 'ON']);
+const FALSE_WORDS = new Set(['n', 'N', 'no', 'No', 'NO', 'false', 'False', 'FALSE', 'off', 'Off', 'OFF']);
 const FLOAT_WORDS = new Map<string, number>([
   ...['.nan', '.NaN', '.NAN'].map((word): [string, number] => [word, NaN]),
   ...['.inf', '.Inf', '.INF', '+.inf', '+.Inf', '+.INF'].map((word): [string, number] => [word, Infinity]),
@@ -34,9 +34,9 @@ const MAX_UINT64 = 2n ** 64n - 1n;
  * needs to recognize them.
  */
 export function resolvePlainScalar(text: string): PlainScalar {
-  if (NULLS.has(text)) return { kind: 'null', value: null };
-  if (TRUES.has(text)) return { kind: 'bool', value: true };
-  if (FALSES.has(text)) return { kind: 'bool', value: false };
+  if (NULL_WORDS.has(text)) return { kind: 'null', value: null };
+  if (TRUE_WORDS.has(text)) return { kind: 'bool', value: true };
+  if (FALSE_WORDS.has(text)) return { kind: 'bool', value: false };
   if (text === '<<') return { kind: 'merge', value: text };
   const word = FLOAT_WORDS.get(text);
   if (word !== undefined) return { kind: 'float', value: word };

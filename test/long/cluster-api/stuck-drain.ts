@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { ANNOTATION_BROKE, ANNOTATION_WAVE } from '../../../src/api/names.ts';
+import { ANNOTATION_FAILURE, ANNOTATION_WAVE } from '../../../src/api/names.ts';
 import { readMachine } from '../../../src/operator/plan/objects/machine.ts';
 import { NEVER } from '../../cluster-api/kubeadm.ts';
 import { asString, dig } from '../../support/json.ts';
@@ -96,7 +96,7 @@ async function assertNothingIsHalted({ api, namespace }: Fleet): Promise<void> {
   const revisions = await api.list(controllerRevisions(namespace));
   assert.notDeepEqual(revisions, [], 'no revision is stored');
   assert.deepEqual(
-    revisions.flatMap(({ metadata }) => metadata.annotations?.[ANNOTATION_BROKE] ?? []),
+    revisions.flatMap(({ metadata }) => metadata.annotations?.[ANNOTATION_FAILURE] ?? []),
     [],
     'halts',
   );

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { at, dropIfLarge, isObject, getList, getString, type JsonObject } from '../../../api/json.ts';
 import {
-  ANNOTATION_BEFORE,
+  ANNOTATION_PRE_UPDATE,
   ANNOTATION_CHANGES,
   ANNOTATION_DEPLOYMENT_UID,
-  ANNOTATION_DONE,
+  ANNOTATION_LAST_ROLLOUT,
   ANNOTATION_POLICY,
   ANNOTATION_REFUSED_BY,
   ANNOTATION_RELEASE,
@@ -12,7 +12,7 @@ import {
   ANNOTATION_REVERTED,
   ANNOTATION_SHA256,
   ANNOTATION_VERIFIED,
-  ANNOTATION_WELL,
+  ANNOTATION_WAS_HEALTHY,
   FIELD_MANAGER,
   LABEL_KCM_MANAGED,
   LABEL_MANAGED_BY,
@@ -97,8 +97,8 @@ export function readPolicyConfigMap(raw: unknown): PolicyConfigMap {
   const policy = getAnnotation(raw, ANNOTATION_POLICY);
   const releasedAt = getAnnotation(raw, ANNOTATION_RELEASED_AT);
   const reverts = readReverts(getAnnotation(raw, ANNOTATION_REVERTED));
-  const before = readHelmReleaseVersion(getAnnotation(raw, ANNOTATION_BEFORE));
-  const health = getAnnotation(raw, ANNOTATION_WELL);
+  const before = readHelmReleaseVersion(getAnnotation(raw, ANNOTATION_PRE_UPDATE));
+  const health = getAnnotation(raw, ANNOTATION_WAS_HEALTHY);
   const stateBefore = (['healthy', 'unhealthy', 'new'] as const).find(
     (state) => HEALTH_VALUES[state] === health,
   );
@@ -115,7 +115,7 @@ export function readPolicyConfigMap(raw: unknown): PolicyConfigMap {
     ...(reverts ? { reverts } : {}),
     ...(before ? { before } : {}),
     ...(stateBefore ? { stateBefore } : {}),
-    changes: changes.length > 0 ? changes : readLegacyDone(getAnnotation(raw, ANNOTATION_DONE)),
+    changes: changes.length > 0 ? changes : readLegacyDone(getAnnotation(raw, ANNOTATION_LAST_ROLLOUT)),
     ...readVerification(raw, before),
     ...(refusedBy ? { refusedBy } : {}),
     owners: (dropIfLarge(getList(raw, 'metadata', 'ownerReferences')) ?? []).filter(isObject).map(readOwner),

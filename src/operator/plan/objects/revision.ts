@@ -1,5 +1,5 @@
 import { isObject, getString } from '../../../api/json.ts';
-import { ANNOTATION_BROKE, ANNOTATION_BROKE_AT, ANNOTATION_CANARY } from '../../../api/names.ts';
+import { ANNOTATION_FAILURE, ANNOTATION_HALTED_AT, ANNOTATION_CANARY } from '../../../api/names.ts';
 import { cutString } from '../../../text/escape.ts';
 import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
@@ -45,7 +45,7 @@ const MAX_END_MS = Date.UTC(9000, 0);
 export function readStoredRevision(raw: unknown): StoredRevision {
   const meta = readObjectMeta(raw);
   const created = Date.parse(getString(raw, 'metadata', 'creationTimestamp') ?? '');
-  const atMs = Date.parse(getAnnotation(raw, ANNOTATION_BROKE_AT) ?? '');
+  const atMs = Date.parse(getAnnotation(raw, ANNOTATION_HALTED_AT) ?? '');
   const halt = readHalt(raw, meta.namespace, atMs);
   const canary = readCanary(raw, meta.namespace);
   return {
@@ -76,7 +76,7 @@ function readCanary(raw: unknown, namespace: string): Canary | undefined {
  * used. Anyone who can write ControllerRevisions can set the annotation, so malformed values are ignored.
  */
 function readHalt(raw: unknown, namespace: string, atMs: number): Halt | undefined {
-  const text = getString(raw, 'metadata', 'annotations', ANNOTATION_BROKE);
+  const text = getString(raw, 'metadata', 'annotations', ANNOTATION_FAILURE);
   if (text === undefined || text.length > 16_384) return undefined;
   try {
     const found: unknown = JSON.parse(text);

@@ -1,4 +1,4 @@
-import { ANNOTATION_BROKE, ANNOTATION_BROKE_AT, ANNOTATION_CANARY } from '../../../../src/api/names.ts';
+import { ANNOTATION_FAILURE, ANNOTATION_HALTED_AT, ANNOTATION_CANARY } from '../../../../src/api/names.ts';
 import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
 import { ControllerMemory } from '../../../../src/operator/controllers/cluster/memory.ts';
 import { enqueueOnChange } from '../../../../src/operator/controllers/enqueue.ts';
@@ -144,8 +144,8 @@ test.each<[string, string[], Plane | undefined, Parts]>([
   },
 );
 
-const HALT_ENDED = { [ANNOTATION_BROKE_AT]: '2026-11-02T00:00:00Z' };
-const HALT = { [ANNOTATION_BROKE]: '{"c":"down"}', [ANNOTATION_BROKE_AT]: '2026-11-01T00:00:00Z' };
+const HALT_ENDED = { [ANNOTATION_HALTED_AT]: '2026-11-02T00:00:00Z' };
+const HALT = { [ANNOTATION_FAILURE]: '{"c":"down"}', [ANNOTATION_HALTED_AT]: '2026-11-01T00:00:00Z' };
 const policy = { ...f.policy([{ level: 'Metadata' }]), key: 'other/p', namespace: 'other' };
 const withCanary = revision('a', 1, {
   name: `audit-policy-${f.accepted(policy).sha256}`,
