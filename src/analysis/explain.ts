@@ -64,9 +64,9 @@ export function findMismatch(rule: PolicyRule, request: RequestAttributes): Mism
   for (const field of FIELDS) {
     // kube-apiserver ignores the URLs of a rule that also has resources or namespaces.
     if (field === 'nonResourceURLs' && isForResources) continue;
-    const list = rule[field];
-    if (!list?.length) continue;
-    if (compileRule({ level: rule.level, [field]: list })(request)) continue;
+    const formatValues = rule[field];
+    if (!formatValues?.length) continue;
+    if (compileRule({ level: rule.level, [field]: formatValues })(request)) continue;
     const reason = describeMismatch(field, rule, request);
     const isMissingGroup = field === 'userGroups' && request.user !== null;
     const text = isMissingGroup ? `user is not in ${formatLiterals(rule.userGroups)}` : `${field}: ${reason}`;
@@ -100,7 +100,7 @@ function describeMismatch(field: Mismatch['field'], rule: PolicyRule, request: R
     case 'nonResourceURLs':
       return request.isResourceRequest
         ? 'the request is for a resource, but the rule is for URLs'
-        : `${quote(request.path)} matches none of ${list(rule.nonResourceURLs)}`;
+        : `${quote(request.path)} matches none of ${formatValues(rule.nonResourceURLs)}`;
   }
 }
 
@@ -125,7 +125,7 @@ function describeResourceMismatch(entries: readonly GroupResources[], request: R
     subresource !== '' && ruleResources.includes(resource)
       ? `; ${quote(resource)} does not include its subresources, "${resource}/*" does`
       : '';
-  return `${quote(requested)} is not among ${list(ruleResources)} of ${formatGroup(apiGroup)}${hint}`;
+  return `${quote(requested)} is not among ${formatValues(ruleResources)} of ${formatGroup(apiGroup)}${hint}`;
 }
 
 function formatGroup(group: string): string {
@@ -134,10 +134,10 @@ function formatGroup(group: string): string {
 
 /** Formats a list of literal values, with a note that `*` is not a wildcard if the list contains it. */
 function formatLiterals(items: readonly string[] = []): string {
-  return list(items) + (items.includes('*') ? ' ("*" is not a wildcard here)' : '');
+  return formatValues(items) + (items.includes('*') ? ' ("*" is not a wildcard here)' : '');
 }
 
-function list(items: readonly string[] = []): string {
+function formatValues(items: readonly string[] = []): string {
   const shown = items.slice(0, MAX_LISTED).map(quote).join(', ');
   const more = items.length - MAX_LISTED;
   return more > 0 ? `${shown} and ${more} more` : shown;

@@ -21,7 +21,7 @@ const ON_SUCCESS = { level: 'Metadata', stages: COMPLETE_STAGE, firesOn: isSucce
 const NON_SYSTEM_USERS: StringSet = { exceptStartsWith: 'system:' };
 const SYSTEM_NAMESPACES: StringSet = { only: ['kube-system', 'kube-public'] };
 const ROLES = ['roles.rbac.authorization.k8s.io', 'clusterroles.rbac.authorization.k8s.io'];
-const BINDINGS = 'clusterrolebindings.rbac.authorization.k8s.io';
+const CLUSTER_ROLE_BINDINGS = 'clusterrolebindings.rbac.authorization.k8s.io';
 
 /** Falco's lists allowed_k8s_users, vertical_pod_autoscaler_users and eks_allowed_k8s_users, without the `system:` users. */
 const ALLOWED_USERS = [
@@ -194,7 +194,7 @@ export const FALCO_DETECTIONS: readonly Detection[] = [
   },
   {
     name: 'Attach to cluster-admin Role',
-    requests: [matchCreate(BINDINGS)],
+    requests: [matchCreate(CLUSTER_ROLE_BINDINGS)],
     level: 'Request',
     stages: COMPLETE_STAGE,
   },
@@ -214,7 +214,7 @@ export const FALCO_DETECTIONS: readonly Detection[] = [
   ...buildLifecycleRules('Role', 'roles.rbac.authorization.k8s.io', 'Request'),
   ...buildLifecycleRules('ClusterRole', 'clusterroles.rbac.authorization.k8s.io', 'Request'),
   ...buildLifecycleRules('RoleBinding', 'rolebindings.rbac.authorization.k8s.io', 'Request'),
-  ...buildLifecycleRules('ClusterRoleBinding', BINDINGS, 'Request'),
+  ...buildLifecycleRules('ClusterRoleBinding', CLUSTER_ROLE_BINDINGS, 'Request'),
   {
     name: 'K8s Secret Created',
     requests: [matchCreate('secrets', { users: NON_SYSTEM_USERS, namespaces: { except: ['kube-system'] } })],

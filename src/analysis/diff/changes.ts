@@ -1,7 +1,7 @@
 import { type Decision, type RequestAttributes, listDecisions } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { listCredentialKinds } from '../lint/sensitive.ts';
-import { type Limits, type Overlap, PolicyPair } from '../request-space/pair.ts';
+import { type RequestScope, type Overlap, PolicyPair } from '../request-space/pair.ts';
 import type { WorkLimits } from '../request-space/solver.ts';
 import { findPossibleLeaks, type PossibleLeak } from './leaks.ts';
 import {
@@ -40,8 +40,8 @@ export interface RequestChanges {
   undecided: readonly { before: number; after?: number }[];
 }
 
-const WITH_USER: Limits = { any: [{ hasUser: true }] };
-const WITHOUT_USER: Limits = { any: [{ isUnauthenticated: true }] };
+const WITH_USER: RequestScope = { any: [{ hasUser: true }] };
+const WITHOUT_USER: RequestScope = { any: [{ isUnauthenticated: true }] };
 const USER_CATEGORIES = REQUEST_CATEGORIES.filter(({ category }) => category !== 'unauthenticated');
 
 /**
@@ -93,7 +93,7 @@ export function diffRequests(
     .flatMap((overlap) => diffRequest(createSearch(overlap), overlap.request) ?? [])
     .filter((change) => !reportedKeys.has(toChangeKey(change)));
   return {
-    changes: [...changes, ...failedLogins].sort(compareByUrgency),
+    changes: [...changes, ...failedLogins].sort(compareByPriority),
     undecided: deduplicate(undecided).map(({ a, b }) => ({
       before: a,
       ...(b === undefined ? {} : { after: b }),
@@ -105,7 +105,7 @@ export function diffRequests(
 interface PairSearch {
   before: Decision;
   after: Decision;
-  find: (within: Limits) => RequestAttributes | undefined;
+  find: (within: RequestScope) => RequestAttributes | undefined;
 }
 
 /** Returns all credential leaks for a rule pair, plus one change per other kind. `example` must match both rules and have a user. */
@@ -177,7 +177,7 @@ function deduplicate<T>(items: readonly T[]): T[] {
   return [...new Map(items.map((item) => [JSON.stringify(item), item])).values()];
 }
 
-function compareByUrgency(a: RequestChange, b: RequestChange): number {
+function compareByPriority(a: RequestChange, b: RequestChange): number {
   const leaks = Number(a.leaked === undefined) - Number(b.leaked === undefined);
   const kinds = CHANGE_KINDS.indexOf(a.kind) - CHANGE_KINDS.indexOf(b.kind);
   const levels = computeLevelDelta(a.before, a.after) - computeLevelDelta(b.before, b.after);

@@ -3,14 +3,14 @@ import type { GroupResources } from '../../policy/types.ts';
 import { matchExposed, type CredentialKind } from '../lint/sensitive.ts';
 import { WITHOUT_BODIES } from '../recorded-bodies.ts';
 import { AUTHENTICATED } from '../request-space/accounts.ts';
-import type { Limits } from '../request-space/pair.ts';
+import type { RequestScope } from '../request-space/pair.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 import type { Outcome } from './outcome.ts';
 
 /** The requests that would start leaking a particular kind of credential into the log. */
 export interface PossibleLeak {
   credentials: CredentialKind;
-  within: Limits;
+  within: RequestScope;
 }
 
 /** Returns the requests that would leak credentials if their outcome changed from `before` to `after`. Both must be write outcomes. */
@@ -30,7 +30,7 @@ export function findPossibleLeaks(
     // A delete response contains the object only if the deletion is deferred. Prefer another verb for the example.
     const any = verbs
       .toSorted((a, b) => Number(a === 'delete') - Number(b === 'delete'))
-      .flatMap((verb) => credentials.resources.map((entry) => matchSuccessful(entry, verb)));
+      .flatMap((verb) => credentials.resources.map((entry) => matchValidRequest(entry, verb)));
     const none = [
       ...WITHOUT_BODIES,
       ...credentials.resources.filter(isNamespaced).map(matchMissingNamespace),
@@ -45,7 +45,7 @@ function getBodyLevel({ level, stages }: Outcome): string {
 }
 
 /** Anonymous requests are rejected before their body is read, and audit rules see no object name in a create request. */
-function matchSuccessful(entry: GroupResources, verb: string): RequestPattern {
+function matchValidRequest(entry: GroupResources, verb: string): RequestPattern {
   const isNameless = verb === 'create' && entry.resources?.some((name) => name.includes('/')) !== true;
   return {
     userGroups: [AUTHENTICATED],

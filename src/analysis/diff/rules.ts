@@ -21,7 +21,7 @@ interface RulePair {
 const MIN_SIMILARITY = 1 / 3;
 const MIN_SIMILARITY_IF_MOVED = 1 / 2;
 /** The maximum number of rule comparisons. Any rules left over are reported as removed and added. */
-const MAX_COMPARED = 200_000;
+const MAX_COMPARISONS = 200_000;
 
 /**
  * Returns the edits that turn one list of rules into another, with as few moves as possible. Rules are normalized before comparison. The
@@ -29,11 +29,11 @@ const MAX_COMPARED = 200_000;
  */
 export function diffRules(before: readonly PolicyRule[], after: readonly PolicyRule[]): RuleEdit[] {
   const same = pairEqualRules(before, after);
-  const stable = findLongestIncreasing(same);
+  const stable = findOrderedPairs(same);
   const stablePairs = new Set(stable);
   const moved = same.filter((pair) => !stablePairs.has(pair));
   const left = withoutPairs({ before: [...before.keys()], after: [...after.keys()] }, same);
-  const work = { left: MAX_COMPARED };
+  const work = { left: MAX_COMPARISONS };
   const inPlace = groupByGap(stable, left).flatMap((gap) => pairSimilarRules(before, after, gap, work));
   const elsewhere = pairSimilarRules(before, after, withoutPairs(left, inPlace), work, true);
   const unpaired = withoutPairs(left, [...inPlace, ...elsewhere]);
@@ -81,7 +81,7 @@ function serializeRule(rule: PolicyRule): string {
 }
 
 /** Returns the longest increasing subsequence: the largest set of pairs that have the same order in both lists. */
-function findLongestIncreasing(pairs: readonly RulePair[]): RulePair[] {
+function findOrderedPairs(pairs: readonly RulePair[]): RulePair[] {
   /** `ends[n]` is the lowest pair that ends a sequence of length n + 1. `previous` links each pair to its predecessor. */
   const ends: RulePair[] = [];
   const previous = new Map<RulePair, RulePair | undefined>();

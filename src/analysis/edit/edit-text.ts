@@ -110,7 +110,7 @@ function toEdit(text: string, root: Collection, change: Change): Edit | undefine
   const comment = 'comment' in change && isBlock(root) ? change.comment : undefined;
   const comments = comment ? comment.split('\n').map((line) => `# ${line}`) : [];
   if (change.kind === 'insert') return insertItem(target, index, change.value, comments);
-  if (change.kind === 'move') return move(target, index, change.to);
+  if (change.kind === 'move') return moveEntry(target, index, change.to);
   if (change.kind === 'rename') {
     if (entry?.key === undefined) return undefined;
     const mark = detectQuote(text, entry.key);
@@ -118,7 +118,7 @@ function toEdit(text: string, root: Collection, change: Change): Edit | undefine
   }
   const [value] = change.values;
   if (entry === undefined) return value === undefined ? undefined : addField(target, String(last), value);
-  const edit = value === undefined ? remove(target, entry) : replace(target, entry, value);
+  const edit = value === undefined ? removeEntry(target, entry) : replaceEntry(target, entry, value);
   // Preserve any comments inside the replaced range.
   return (
     edit &&
@@ -140,7 +140,7 @@ function detectStyle(text: string, root: Collection): Omit<Style, 'quote'> {
   };
 }
 
-function replace({ text, owner, style }: EditTarget, entry: Entry, value: unknown): Edit | undefined {
+function replaceEntry({ text, owner, style }: EditTarget, entry: Entry, value: unknown): Edit | undefined {
   const { key, value: old, end } = entry;
   if (old === null) return undefined;
   const isInline = !isBlock(owner) || (!isBlock(old) && (isCollection(old) || !isNested(value)));
@@ -153,7 +153,7 @@ function isNested(value: unknown): boolean {
   return isObject(value) || (Array.isArray(value) && value.some(isObject));
 }
 
-function remove({ text, owner, entries }: EditTarget, entry: Entry): Edit | undefined {
+function removeEntry({ text, owner, entries }: EditTarget, entry: Entry): Edit | undefined {
   const index = entries.indexOf(entry);
   const [previous, next] = [entries[index - 1], entries[index + 1]];
   if (isBlock(owner) && isFirstInLine(text, entry.start)) {
@@ -180,12 +180,12 @@ function withComments(text: string, entry: Span, edit: Edit, comments: readonly 
 function insertItem(target: EditTarget, index: number, value: unknown, comments: string[]): Edit | undefined {
   const { text, owner, entries, style } = target;
   if (!isBlock(owner)) {
-    const edit = insert(target, index, [formatInline(value, style)]);
+    const edit = insertEntry(target, index, [formatInline(value, style)]);
     return edit && withComments(text, entries[index] ?? edit, edit, comments);
   }
   const isOneLine = isObject(value) && entries.every((entry) => isMap(entry.value) && !isBlock(entry.value));
   const lines = isOneLine ? [`- ${formatInline(value, style)}`] : formatItem(value, style);
-  return insert(target, index, [...comments, ...lines]);
+  return insertEntry(target, index, [...comments, ...lines]);
 }
 
 /** Adds a field. `apiVersion` and `kind` go first, and any other field goes before `rules` or at the end. */
@@ -197,11 +197,11 @@ function addField(target: EditTarget, key: string, value: unknown): Edit | undef
   const lines = isBlock(owner)
     ? formatField(key, value, style)
     : [`${formatKey(key, style)}: ${formatInline(value, style)}`];
-  return insert(target, index, lines);
+  return insertEntry(target, index, lines);
 }
 
 /** Inserts a new entry at the given index. Existing comments stay attached to their entries. */
-function insert({ text, owner, entries }: EditTarget, index: number, lines: string[]): Edit | undefined {
+function insertEntry({ text, owner, entries }: EditTarget, index: number, lines: string[]): Edit | undefined {
   const next = entries[index];
   const neighbour = next ?? entries.at(-1);
   const insertText = (offset: number, content: string): Edit => ({
@@ -233,7 +233,7 @@ function hasBlankLine(text: string, [first, second]: readonly Entry[]): boolean 
 }
 
 /** Reorders the items, leaving the commas and blank lines between them in place. */
-function move({ text, owner, entries }: EditTarget, from: number, to: number): Edit | undefined {
+function moveEntry({ text, owner, entries }: EditTarget, from: number, to: number): Edit | undefined {
   const spans = entries.map((entry) => (isBlock(owner) ? findEntryLines(text, entry) : entry));
   const texts = spans.map(({ start, end }) => text.slice(start, end));
   texts.splice(to, 0, ...texts.splice(from, 1));

@@ -15,7 +15,7 @@ export interface TracedValue<Source> {
 /** Thrown if a patch uses an unsupported kustomize feature or cannot be applied to its base. */
 export class UnsupportedPatchError extends Error {}
 
-const DIRECTIVE = '$patch';
+const PATCH_DIRECTIVE = '$patch';
 
 export function traceValue<S>(
   source: S,
@@ -53,14 +53,14 @@ export function applyMergePatch<S>(
   base: TracedValue<S> | undefined,
   patch: TracedValue<S>,
 ): TracedValue<S> | undefined {
-  if (patch.items?.some(({ fields }) => fields?.has(DIRECTIVE)))
-    throw new UnsupportedPatchError(`a list has ${DIRECTIVE}`);
+  if (patch.items?.some(({ fields }) => fields?.has(PATCH_DIRECTIVE)))
+    throw new UnsupportedPatchError(`a list has ${PATCH_DIRECTIVE}`);
   if (patch.fields === undefined) return patch.scalar === null ? undefined : patch;
-  const directive = patch.fields.get(DIRECTIVE)?.scalar;
+  const directive = patch.fields.get(PATCH_DIRECTIVE)?.scalar;
   if (directive === 'delete') return undefined;
   const fields = new Map(directive === 'replace' ? [] : base?.fields);
   for (const [key, field] of patch.fields) {
-    const merged = key === DIRECTIVE ? undefined : applyMergePatch(fields.get(key), field);
+    const merged = key === PATCH_DIRECTIVE ? undefined : applyMergePatch(fields.get(key), field);
     if (merged === undefined) fields.delete(key);
     else fields.set(key, merged);
   }

@@ -79,11 +79,11 @@ export function isReachable(analysis: PolicyAnalysis, index: number): boolean {
 }
 
 /** The maximum number of rules to compare, because the cost grows quadratically. */
-const MAX_COMPARED = 500;
+const MAX_RULES_TO_COMPARE = 500;
 
 /** Whether the policy has too many rules to compare. If so, also marks the current lint rule as undecided. */
 export function hasTooManyRules(context: LintContext): boolean {
-  if (context.rules.length <= MAX_COMPARED) return false;
+  if (context.rules.length <= MAX_RULES_TO_COMPARE) return false;
   context.undecided();
   return true;
 }
@@ -94,7 +94,7 @@ export function findLaterRules(
   { rule, request }: Witness,
   acceptsLevel: (level: string) => boolean,
 ): number[] {
-  if (rule < 0 || rules.length > MAX_COMPARED) return [];
+  if (rule < 0 || rules.length > MAX_RULES_TO_COMPARE) return [];
   return rules.flatMap((later, index) =>
     index > rule && acceptsLevel(later.level) && compileRule(later)(request) ? [index] : [],
   );

@@ -14,7 +14,7 @@ export interface Fix {
 }
 
 /** Fixes are only tested on policies with at most this many rules, because each test costs about as much as a full lint run. */
-export const MAX_TRIED_RULES = 100;
+export const MAX_RULES_TO_TEST = 100;
 
 /** Appends values to a list, creating the list if necessary. */
 export function appendItems(at: Path, list: readonly unknown[] = [], values: readonly unknown[]): Change[] {

@@ -53,7 +53,7 @@ export function listLaterExamples({ rule, examples }: Gap): Witness[] {
  * Recommends extending the rule, unless that would log some requests in less detail than a later rule does. In that case, recommends
  * inserting a new rule before the one that handles the example. `name` is how the hint refers to the requests.
  */
-export function adviseOnGap(
+export function suggestGapFix(
   { rules, formatRule }: LintContext,
   gap: Gap,
   witness: Witness,

@@ -20,7 +20,7 @@ import {
   WHOLE_CLUSTER_PROFILES,
 } from './rule.ts';
 import { analyzePolicy } from './decisions.ts';
-import { type Fix, MAX_TRIED_RULES } from './fix.ts';
+import { type Fix, MAX_RULES_TO_TEST } from './fix.ts';
 import { isRelevant, withLossWarning, withoutDeadRules, withoutLeaks } from './gate.ts';
 import { findRule, LINT_RULES } from './registry.ts';
 import { findSideEffect } from './safety.ts';
@@ -77,7 +77,7 @@ export interface LintOptions {
 }
 
 /** The maximum number of fixes to test. Users are unlikely to act on more hints than this in one pass. */
-const MAX_TRIED_FIXES = 20;
+const MAX_FIXES_TO_TEST = 20;
 
 /**
  * Lints a policy in bounded time and never throws. Only validation findings are reported for an invalid policy, because it may have been
@@ -97,7 +97,7 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
     rule.checksInvalidPolicy === true ||
     (!isInvalid && isRelevant(context, rule, raw));
   // Mandatory lint rules have a separate budget for testing fixes, so that other findings cannot use it up.
-  let triesForMinimum = isInvalid || options.skipFixTrials === true ? 0 : MAX_TRIED_FIXES;
+  let triesForMinimum = isInvalid || options.skipFixTrials === true ? 0 : MAX_FIXES_TO_TEST;
   let triesLeft = options.triesOnlyMandatory ? 0 : triesForMinimum;
   const withAdvice = (rule: LintRule, raw: RawFinding): RawFinding => {
     const { problem: { changes } = {} } = raw;
@@ -107,7 +107,7 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
       ...(changes && { fix: { changes } }),
     };
     const isTried = advised.fix !== undefined && (rule.isMandatory ? triesForMinimum-- : triesLeft--) > 0;
-    if (!isTried || context.rules.length > MAX_TRIED_RULES) return advised;
+    if (!isTried || context.rules.length > MAX_RULES_TO_TEST) return advised;
     const safe = withoutLeaks(context, rule, advised);
     // Fixing a violation of the minimum policy only inserts rules, so no requests can be dropped.
     return rule.isMandatory ? safe : withoutDeadRules(context, withLossWarning(context, safe));

@@ -22,7 +22,7 @@ export function findSideEffect(
   exemption: Exemption = {},
 ): string | undefined {
   const solver = new Solver({});
-  const [old, now] = [listDeciders(before, after, solver), listDeciders(after, before, solver)];
+  const [old, now] = [compileRules(before, after, solver), compileRules(after, before, solver)];
   for (const [i, a] of old.entries())
     for (const [j, b] of now.entries()) {
       // Requests cannot move between two unchanged rules that keep their relative order.
@@ -72,7 +72,7 @@ function rankBodies({ level, omitStages }: Decision): number {
 }
 
 /** Lists the rules, followed by a "no match" entry. `end` marks the rules at the start or end that are the same in both policies. */
-function listDeciders(policy: AuditPolicy, { rules: others = [] }: AuditPolicy, solver: Solver) {
+function compileRules(policy: AuditPolicy, { rules: others = [] }: AuditPolicy, solver: Solver) {
   const { rules = [] } = policy;
   const shorter = Math.min(rules.length, others.length);
   let [head, tail] = [0, 0];

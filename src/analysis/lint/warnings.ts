@@ -9,11 +9,15 @@ const MAX_WARNINGS = 5;
 const MAX_CHARACTERS = 256;
 
 /** The work limits. They are fifty times what a typical policy needs, and a search reaches them in under 0.1 s. */
-const BOUNDS = { maxPerQuestion: 100_000, maxTotal: 300_000 };
+const WORK_LIMITS = { maxPerQuestion: 100_000, maxTotal: 300_000 };
 
 /** Returns up to five one-line admission warnings, errors first. The last warning lists any checks that reached the work limit. */
 export function buildLintWarnings(content: PolicyContent, options: LintOptions = {}): string[] {
-  const { findings, undecided } = lintPolicy(content, { space: BOUNDS, skipFixTrials: true, ...options });
+  const { findings, undecided } = lintPolicy(content, {
+    space: WORK_LIMITS,
+    skipFixTrials: true,
+    ...options,
+  });
   const worst = findings.filter(({ severity }) => severity !== 'info');
   const skipped = undecided.length > 0 ? [formatUndecided(undecided)] : [];
   const room = MAX_WARNINGS - skipped.length;

@@ -47,7 +47,7 @@ export interface DecodedTest {
 const string: Shape = { type: 'string' };
 const strings: Shape = { type: 'list', of: string };
 
-const REQUEST = struct('a request', {
+const REQUEST_SHAPE = struct('a request', {
   user: string,
   noUser: { type: 'bool' },
   groups: strings,
@@ -60,15 +60,20 @@ const REQUEST = struct('a request', {
   apiVersion: string,
   url: string,
 });
-const EXPECT = struct('an expectation', { level: string, rule: { type: 'any' }, stages: strings });
-const CASE = struct('a test', { name: string, request: REQUEST, kubectl: string, expect: EXPECT });
-const FILE = struct('a PolicyTest', {
+const EXPECT_SHAPE = struct('an expectation', { level: string, rule: { type: 'any' }, stages: strings });
+const CASE_SHAPE = struct('a test', {
+  name: string,
+  request: REQUEST_SHAPE,
+  kubectl: string,
+  expect: EXPECT_SHAPE,
+});
+const FILE_SHAPE = struct('a PolicyTest', {
   apiVersion: string,
   kind: string,
   metadata: struct('metadata', { name: string }),
   policy: string,
   kubernetesVersion: string,
-  tests: { type: 'list', of: CASE },
+  tests: { type: 'list', of: CASE_SHAPE },
 });
 
 /** Decodes a test file strictly, reporting unknown fields and wrong types with their positions. Never throws. */
@@ -110,7 +115,7 @@ function readFile(context: DecodeContext, document: ParsedDocument): PolicyTest 
     });
     return { name: '', policy: '', tests: [] };
   }
-  const decoded = decodeStruct(context, value, FILE, []);
+  const decoded = decodeStruct(context, value, FILE_SHAPE, []);
   requireValue(context, 'apiVersion', decoded.apiVersion, TEST_API_VERSION);
   requireValue(context, 'kind', decoded.kind, TEST_KIND);
   requireField(context, ['policy'], decoded.policy);
@@ -149,7 +154,7 @@ function readCase(
   const kubectl = text(testCase.kubectl);
   const request = isObject(testCase.request) ? testCase.request : undefined;
   const target = ['verb', 'resource', 'url'].find((field) => request?.[field] !== undefined);
-  if (kubectl === undefined && request === undefined && !isMisspelt(context, path, ['kubectl', 'request']))
+  if (kubectl === undefined && request === undefined && !isMisspelled(context, path, ['kubectl', 'request']))
     reportInvalid(context, path, 'a test needs a request or a kubectl command line');
   if (kubectl !== undefined && target !== undefined)
     reportInvalidField(
@@ -213,13 +218,13 @@ function requireValue(context: DecodeContext, field: string, found: unknown, exp
 function requireField(context: DecodeContext, path: (string | number)[], found: unknown): void {
   const isAlreadyReported =
     context.problems.some(({ path: known }) => known === formatPath('', path)) ||
-    isMisspelt(context, path.slice(0, -1), [String(path.at(-1))]);
+    isMisspelled(context, path.slice(0, -1), [String(path.at(-1))]);
   if ((found === undefined || found === '') && !isAlreadyReported)
     reportInvalidField(context, path, 'is missing');
 }
 
 /** Checks whether a misspelled field was already reported, so that it is not also reported as missing. */
-function isMisspelt(context: DecodeContext, path: (string | number)[], fields: readonly string[]): boolean {
+function isMisspelled(context: DecodeContext, path: (string | number)[], fields: readonly string[]): boolean {
   const parent = formatPath('', path);
   return context.problems.some(
     ({ code, suggestion = '', path: found }) =>

@@ -31,7 +31,7 @@ export function toEventRequest(event: JsonObject): EventRequest {
       isAmbiguous: uri !== '',
     };
   if (verb === 'list' || verb === 'watch') uriTarget.name = readString(reference, 'name');
-  return { request: { user, groups, ...uriTarget }, isAmbiguous: contradicts(uriTarget, reference) };
+  return { request: { user, groups, ...uriTarget }, isAmbiguous: hasConflict(uriTarget, reference) };
 }
 
 function readUser(user: unknown): RequestUser {
@@ -77,7 +77,7 @@ function hasNameInBody(verb: string, subresource: string): boolean {
 }
 
 /** Whether the URI conflicts with the objectRef. Ignores missing values, as the API server can add values and collectors drop some. */
-function contradicts(target: RequestTarget, reference: JsonObject): boolean {
+function hasConflict(target: RequestTarget, reference: JsonObject): boolean {
   return (
     areDifferent(target.resource, readString(reference, 'resource')) ||
     areDifferent(target.namespace, readString(reference, 'namespace')) ||

@@ -96,8 +96,8 @@ export interface KubectlCommand extends KubectlLine {
 /** Placeholder for the name of each object in a list. */
 export const ANY_NAME = 'NAME';
 const EACH_OBJECT_NOTE = 'for each object of the list';
-const WEBSOCKETS = 'kubectl 1.31 and newer, over WebSockets';
-const SPDY = 'older kubectl';
+const WEBSOCKET_NOTE = 'kubectl 1.31 and newer, over WebSockets';
+const SPDY_NOTE = 'older kubectl';
 
 interface StepOptions {
   isMain?: boolean;
@@ -176,7 +176,7 @@ export function resolvePod(line: KubectlCommand, word: string | undefined): { po
 /** Builds the requests for exec, attach or port-forward: a GET over WebSockets, or a POST in older kubectl versions. */
 export function buildStreamSteps(line: KubectlCommand, pod: Target, subresource: string): Step[] {
   return [
-    step(line, 'get', pod, { subresource, note: WEBSOCKETS }),
-    step(line, 'create', pod, { subresource, note: SPDY }),
+    step(line, 'get', pod, { subresource, note: WEBSOCKET_NOTE }),
+    step(line, 'create', pod, { subresource, note: SPDY_NOTE }),
   ];
 }

@@ -67,11 +67,11 @@ export function suggestAccount(
 const SHORT_ACCOUNT_NAME = /^(?:([a-z0-9-]+)\/|(default|kube-[a-z-]+):)?([a-z0-9.-]+)$/;
 /** Matches names that almost always refer to ServiceAccounts. `cluster-autoscaler` is excluded because it is a user on GKE. */
 const TYPICAL_SERVICE_ACCOUNT = /^(?:default|coredns|.+-(?:controller|operator|provisioner|collector))$/;
-const COMPONENT = /^kube-(?:proxy|scheduler|controller-manager)$/;
+const COMPONENT_NAME = /^kube-(?:proxy|scheduler|controller-manager)$/;
 
 /** Expands the short name of a component or ServiceAccount to its full user name, using `NAMESPACE` if the namespace is unknown. */
 export function suggestFullName(user: string): string | undefined {
-  if (COMPONENT.test(user)) return `system:${user}`;
+  if (COMPONENT_NAME.test(user)) return `system:${user}`;
   const [, first, second, name = ''] = SHORT_ACCOUNT_NAME.exec(user) ?? [];
   const namespace = first ?? second;
   if (namespace === undefined && !TYPICAL_SERVICE_ACCOUNT.test(name)) return undefined;
@@ -115,7 +115,7 @@ export function canBeMember(users: readonly string[], groups: readonly string[])
 }
 
 /** Generates an example user in a reserved group, using `word` as the variable part of the name. Returns undefined for other groups. */
-export function inventMember(group: string, word: string): string | undefined {
+export function makeExampleUser(group: string, word: string): string | undefined {
   if (!RESERVED_GROUP.test(group)) return undefined;
   const [, kind, namespace = word] = group.split(':');
   if (kind === 'unauthenticated') return ANONYMOUS;

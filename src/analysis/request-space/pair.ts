@@ -21,11 +21,11 @@ export interface OverlapQuery {
   /** Limits the search to certain pairs of rules. By default, all pairs are searched. */
   isRelevant?: (a: number, b: number) => boolean;
   /** Restricts which requests are searched for a given pair of rules. By default, all requests are searched. */
-  within?: (a: number, b: number) => Limits | undefined;
+  within?: (a: number, b: number) => RequestScope | undefined;
 }
 
 /** Selects requests that match at least one pattern in `any`, every pattern in `all`, and no pattern in `none`. */
-export interface Limits {
+export interface RequestScope {
   any: readonly RequestPattern[];
   all?: readonly RequestPattern[];
   none?: readonly RequestPattern[];
@@ -73,7 +73,7 @@ export class PolicyPair {
   }
 
   /** Finds a request that satisfies `within` and is handled by any relevant pair of rules. */
-  find(within: Limits, isRelevant: (a: number, b: number) => boolean): Answer<Overlap> {
+  find(within: RequestScope, isRelevant: (a: number, b: number) => boolean): Answer<Overlap> {
     // Filter the rules first, since most of them do not overlap with any given pattern.
     const overlapsLimits = ({ own }: DecidingRule) =>
       within.any.some(
@@ -91,7 +91,7 @@ export class PolicyPair {
   }
 
   /** Finds a request that satisfies `within` and whose first matching rule is `a` in policy A and `b` in policy B. */
-  findBetween(a: number, b: number, within: Limits): Answer<Overlap> {
+  findBetween(a: number, b: number, within: RequestScope): Answer<Overlap> {
     const [first, other] = [this.#a.find(({ rule }) => rule === a), this.#b.find(({ rule }) => rule === b)];
     return first && other && this.#findOverlap(first, other, within);
   }
@@ -99,7 +99,7 @@ export class PolicyPair {
   #findOverlap(
     a: DecidingRule,
     b: DecidingRule,
-    { any, all = [], none = [] }: Limits = { any: [{}] },
+    { any, all = [], none = [] }: RequestScope = { any: [{}] },
   ): Answer<Overlap> {
     const excluded = [
       ...a.before,

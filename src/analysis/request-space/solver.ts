@@ -1,7 +1,7 @@
 import { trimWildcards, type RequestAttributes } from '../../policy/evaluate.ts';
 import { ALL_VERBS, isVerbSupported } from '../../policy/kubernetes-api.ts';
 import { urlTarget } from '../../policy/request-path.ts';
-import { ANONYMOUS, NO_USER, findAccount, inventMember } from './accounts.ts';
+import { ANONYMOUS, NO_USER, findAccount, makeExampleUser } from './accounts.ts';
 import {
   intersectLists,
   type RequestCondition,
@@ -23,7 +23,7 @@ type Choice = Partial<RequestAttributes>;
 export type Answer<Found = RequestAttributes> = Found | undefined | 'undecided';
 
 /** The maximum number of search steps to spend on making an example request readable. */
-const MAX_COSMETIC_STEPS = 50_000;
+const MAX_EXAMPLE_STEPS = 50_000;
 /** The minimum number of steps that each query counts toward the work limit. */
 const MIN_STEPS = 20;
 const EMPTY_REQUEST: RequestAttributes = { ...NO_USER, ...urlTarget('', '') };
@@ -78,7 +78,7 @@ export class Solver {
     required: readonly RequestCondition[],
     excluded: readonly RequestCondition[],
   ): RequestAttributes {
-    this.#left = Math.min(this.#left, MAX_COSMETIC_STEPS);
+    this.#left = Math.min(this.#left, MAX_EXAMPLE_STEPS);
     const needsVerb = isVerbSupported(found);
     const isEquivalent = (request: RequestAttributes): boolean => {
       if ((needsVerb || request.verb !== found.verb) && !isVerbSupported(request)) return false;
@@ -197,7 +197,7 @@ function listRequesters(required: readonly RequestCondition[]): Choice[] {
   const needsUser = named !== undefined || lists.length > 0 || patterns.some((pattern) => pattern.hasUser);
   const withoutUser = needsUser ? [] : [NO_USER];
   if (patterns.some((pattern) => pattern.isUnauthenticated)) return withoutUser;
-  const members = lists.flat().flatMap((group) => inventMember(group, OTHER) ?? []);
+  const members = lists.flat().flatMap((group) => makeExampleUser(group, OTHER) ?? []);
   const users = (named ?? [OTHER, ANONYMOUS, ...members]).flatMap((user) => {
     const account = findAccount(user);
     if (account === undefined) return [];

@@ -35,7 +35,7 @@ rules:
         isReachable(context, index),
     );
     const parts = recording.flatMap((index) => {
-      const pattern = rules[index]?.level === 'Request' ? OBJECT_WRITES : OBJECTS;
+      const pattern = rules[index]?.level === 'Request' ? OBJECT_WRITES : OBJECT_REQUESTS;
       const witness =
         writesBodies(context, index) && findBodyWitness(context, index, pattern, WITHOUT_MANAGED_FIELDS);
       return typeof witness === 'object' ? [{ index, rules: [index] }] : [];
@@ -50,8 +50,8 @@ rules:
   },
 };
 
-const OBJECTS: RequestPattern = { hasUser: true, resources: [{ group: '*' }] };
-const OBJECT_WRITES: RequestPattern = { ...OBJECTS, verbs: VERBS_WITH_BODY };
+const OBJECT_REQUESTS: RequestPattern = { hasUser: true, resources: [{ group: '*' }] };
+const OBJECT_WRITES: RequestPattern = { ...OBJECT_REQUESTS, verbs: VERBS_WITH_BODY };
 /** The requests whose bodies have no managed fields: the review APIs, and subresources whose body is not the parent object. */
 const WITHOUT_MANAGED_FIELDS: readonly RequestPattern[] = [
   {

@@ -87,15 +87,22 @@ function formatNames(kinds: readonly { name: string }[]): string {
 
 const NODE = { user: 'system:node:node-1', groups: ['system:nodes', AUTHENTICATED] };
 const SCHEDULER = { user: 'system:kube-scheduler', groups: [AUTHENTICATED] };
-const CONTROLLERS = { user: 'system:kube-controller-manager', groups: [AUTHENTICATED] };
+const CONTROLLER_MANAGER = { user: 'system:kube-controller-manager', groups: [AUTHENTICATED] };
 
 const NOISE: readonly (readonly [name: string, request: RequestAttributes])[] = [
   ['leases', toRequest(NODE, 'update', 'coordination.k8s.io', 'leases', 'kube-node-lease', 'node-1')],
   ['events', toRequest(NODE, 'create', '', 'events', 'default', '')],
-  ['endpoints', toRequest(CONTROLLERS, 'update', '', 'endpoints', 'kube-system', 'kube-dns')],
+  ['endpoints', toRequest(CONTROLLER_MANAGER, 'update', '', 'endpoints', 'kube-system', 'kube-dns')],
   [
     'endpointslices',
-    toRequest(CONTROLLERS, 'update', 'discovery.k8s.io', 'endpointslices', 'kube-system', 'kube-dns-1'),
+    toRequest(
+      CONTROLLER_MANAGER,
+      'update',
+      'discovery.k8s.io',
+      'endpointslices',
+      'kube-system',
+      'kube-dns-1',
+    ),
   ],
   ['the status of nodes', toRequest(NODE, 'patch', '', 'nodes/status', '', 'node-1')],
   [

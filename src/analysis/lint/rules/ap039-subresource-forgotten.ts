@@ -2,7 +2,7 @@ import { KNOWN_RESOURCES, type KnownResource, joinResource } from '../../../poli
 import type { GroupResources } from '../../../policy/types.ts';
 import { formatList } from '../../../text/format.ts';
 import { appendItems } from '../fix.ts';
-import { adviseOnGap, findGap, listLaterExamples } from '../gaps.ts';
+import { suggestGapFix, findGap, listLaterExamples } from '../gaps.ts';
 import { type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
 import { recordsBodies } from '../sensitive.ts';
 
@@ -66,7 +66,7 @@ export const rule: LintRule = {
             names.map((_, i) => ['rules', index, 'resources', entry, 'resources', i]),
           ),
           message: `changes through ${name} are recorded without a body, by ${context.formatRule(witness.rule)}`,
-          ...adviseOnGap(context, { ...gap, examples }, witness, {
+          ...suggestGapFix(context, { ...gap, examples }, witness, {
             name,
             hint: `add ${name} to this rule`,
             changes,

@@ -1,7 +1,7 @@
 import type { PolicyRule } from '../../../policy/types.ts';
 import { WITHOUT_BODIES } from '../../recorded-bodies.ts';
 import { appendItems } from '../fix.ts';
-import { adviseOnGap, findGap, listLaterExamples } from '../gaps.ts';
+import { suggestGapFix, findGap, listLaterExamples } from '../gaps.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
 import { recordsBodies } from '../sensitive.ts';
 import { listProtectedKinds } from './ap021-credentials.ts';
@@ -50,7 +50,7 @@ export const rule: LintRule = {
           at,
           part: 'key' as const,
           message: 'kubectl apply and edit send patch, which this rule does not match',
-          ...adviseOnGap(context, gap, witness, advice),
+          ...suggestGapFix(context, gap, witness, advice),
         },
       ];
     }),

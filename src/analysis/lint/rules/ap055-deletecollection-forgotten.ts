@@ -1,7 +1,7 @@
 import { isVerbSupported } from '../../../policy/kubernetes-api.ts';
 import type { GroupResources } from '../../../policy/types.ts';
 import { appendItems } from '../fix.ts';
-import { adviseOnGap, findGap, listLaterExamples } from '../gaps.ts';
+import { suggestGapFix, findGap, listLaterExamples } from '../gaps.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
 
 const VERB = 'deletecollection';
@@ -44,7 +44,7 @@ export const rule: LintRule = {
           at,
           part: 'key' as const,
           message: `a request that deletes all ${witness.request.resource} at once has the verb ${VERB}, which no rule records`,
-          ...adviseOnGap(context, gap, witness, advice),
+          ...suggestGapFix(context, gap, witness, advice),
         },
       ];
     }),

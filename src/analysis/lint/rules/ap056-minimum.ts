@@ -49,12 +49,12 @@ export const rule: LintRule = {
         ...[...Map.groupBy(shortfalls, (shortfall) => shortfall.rule)].flatMap(([index, group]) =>
           describeShortfalls(context, minimum, index, group),
         ),
-        ...(isUndecided ? [UNDECIDED] : []),
+        ...(isUndecided ? [TOO_LARGE_FINDING] : []),
       ];
     }),
 };
 
-const UNDECIDED: RawFinding = {
+const TOO_LARGE_FINDING: RawFinding = {
   at: ['rules'],
   severity: 'warning',
   message: 'the policy is too large to be compared with the minimum, so it may break it',
