@@ -102,12 +102,12 @@ export function addAdopt(program: Command, io: Io, finish: Finish): void {
       io.err(hint);
       const isSafe =
         invalid === 0 &&
-        impacts.every(({ willRoll, outlook }) => !willRoll && !BLOCKED_OUTLOOKS.has(outlook));
+        impacts.every(({ willRoll, outlook }) => !willRoll && !BLOCKING_EFFECTS.has(outlook));
       finish(isSafe ? EXIT.ok : EXIT.problems);
     });
 }
 
-const BLOCKED_OUTLOOKS: ReadonlySet<ClusterImpact['outlook']> = new Set(['refused', 'impossible']);
+const BLOCKING_EFFECTS: ReadonlySet<ClusterImpact['outlook']> = new Set(['refused', 'impossible']);
 
 interface Forecast {
   impacts: ClusterImpact[];
@@ -122,7 +122,7 @@ async function forecast(session: Session, options: Options, io: Io): Promise<For
   const namespace = resolveNamespace(options, session);
   const inputs = options.filename === undefined ? [] : await readInputs(options.filename, io);
   const manifests = readManifests(inputs, namespace ?? session.namespace);
-  const invalid = reportIgnored(manifests, io);
+  const invalid = warnIgnoredObjects(manifests, io);
   const fleet = await readFleet(session, { namespace });
   const { cache } = fleet;
   const deployments = [...manifests.deployments.values()];
@@ -157,7 +157,7 @@ async function forecast(session: Session, options: Options, io: Io): Promise<For
 }
 
 /** Warns about objects in the files that will be ignored. Returns the number of invalid policies. */
-function reportIgnored({ policies, barePolicies }: Manifests, io: Io): number {
+function warnIgnoredObjects({ policies, barePolicies }: Manifests, io: Io): number {
   for (const place of barePolicies)
     io.err(
       `note: ${printableLine(place)}: ignored, because clusters cannot reference a policy file. Put it into spec.policy of a ClusterAuditPolicy.\n`,

@@ -10,7 +10,7 @@ import { GUIDES } from './docs.ts';
 import { KINDS } from './get.ts';
 
 /* Cobra completion directives, as used by kubectl. They turn file name completion on or off. */
-const FILES = ':0';
+const COMPLETE_FILES = ':0';
 const NO_FILES = ':4';
 
 /** Keep the timeout short, because the shell appears to hang while it waits for completions. */
@@ -55,7 +55,7 @@ export async function complete(program: Command, words: readonly string[], io: I
     const choices = (pending.argChoices ?? []).map((choice) => ({
       word: value === undefined ? choice : `${flag}=${choice}`,
     }));
-    return formatCompletions(current, choices, isFile ? FILES : NO_FILES);
+    return formatCompletions(current, choices, isFile ? COMPLETE_FILES : NO_FILES);
   }
   if (current.startsWith('-')) return formatCompletions(current, listOptions(command), NO_FILES);
   const known =
@@ -65,7 +65,7 @@ export async function complete(program: Command, words: readonly string[], io: I
   return formatCompletions(
     current,
     known ?? [],
-    known === undefined && command.registeredArguments.length > 0 ? FILES : NO_FILES,
+    known === undefined && command.registeredArguments.length > 0 ? COMPLETE_FILES : NO_FILES,
   );
 }
 

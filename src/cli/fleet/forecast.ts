@@ -36,7 +36,7 @@ export interface ForecastOptions {
 
 type ForecastEffect = Pick<ClusterImpact, 'outlook' | 'willRoll' | 'reason' | 'message'>;
 
-const PRUNED_EFFECT: ForecastEffect = {
+const PRUNED_FIELD_EFFECT: ForecastEffect = {
   outlook: 'impossible',
   willRoll: false,
   reason: null,
@@ -74,8 +74,8 @@ function forecastEffect(
   { isChanged, isReferencePruned }: ForecastOptions,
 ): ForecastEffect | undefined {
   const hasReference = cluster.deployment.auditPolicy !== undefined;
-  if (isReferencePruned) return hasReference ? PRUNED_EFFECT : undefined;
-  const byKcm = isChanged && cluster.isObserver ? forecastKcm(cluster) : undefined;
+  if (isReferencePruned) return hasReference ? PRUNED_FIELD_EFFECT : undefined;
+  const byKcm = isChanged && cluster.isObserver ? forecastKcmEffect(cluster) : undefined;
   if (byKcm !== undefined) return byKcm;
   const plan = planWithReason(cluster);
   const isRemovalHeld = cluster.deployed !== undefined && typeof plan.condition !== 'string';
@@ -97,7 +97,7 @@ function planWithReason(cluster: Assessment): Plan {
 }
 
 /** KCM applies a change immediately, without any rollout checks. Returns undefined if KCM would not change anything. */
-function forecastKcm(cluster: Assessment): ForecastEffect | undefined {
+function forecastKcmEffect(cluster: Assessment): ForecastEffect | undefined {
   const { deployed, deployment, desired, helmRelease, policy } = cluster;
   const { auditPolicy, deleting, dryRun } = deployment;
   if (auditPolicy !== undefined && policy === undefined) {

@@ -8,12 +8,12 @@ export interface ManifestName {
 }
 
 const LINE_BREAK = /\r\n|\r|\n/;
-const NO_CONTENT = /^\s*(?:#|$)/;
+const BLANK_OR_COMMENT = /^\s*(?:#|$)/;
 const DOCUMENT_MARKER = /^(?:---|\.\.\.|%YAML \S+)(?:\s+|$)/;
 const FIELD = /^["']?(\w+)["']?\s*:/;
 const COMMENT = /(?:^|\s)(#.*)/;
 /** These fields are dropped from the policy, because the ClusterAuditPolicy provides them. */
-const HEAD_FIELDS: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
+const HEADER_FIELDS: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
 
 export function buildPolicyManifest(metadata: ManifestName, policy: object | null): object {
   return { apiVersion: K0RDENT_API_VERSION, kind: 'ClusterAuditPolicy', metadata, spec: { policy } };
@@ -30,13 +30,13 @@ export function wrapInManifest(text: string, locate: Locate, metadata: ManifestN
   let comments: string[] = [];
   let field = '';
   for (const line of extractPolicyLines(text, locate)) {
-    if (NO_CONTENT.test(line)) {
+    if (BLANK_OR_COMMENT.test(line)) {
       comments.push(line);
       continue;
     }
     const key = FIELD.exec(line)?.[1];
     field = key ?? field;
-    if (HEAD_FIELDS.has(field)) {
+    if (HEADER_FIELDS.has(field)) {
       const comment = COMMENT.exec(line)?.[1];
       heading.push(...comments.map((text) => text.trim()));
       if (comment !== undefined && key !== undefined) inlineComments.set(key, ` ${comment}`);
@@ -73,7 +73,7 @@ function extractPolicyLines(text: string, locate: Locate): string[] {
   const indent = column - 1;
   const measureIndent = (line: string) => line.search(/\S|$/);
   const isOutside = (line: string) =>
-    !NO_CONTENT.test(line) &&
+    !BLANK_OR_COMMENT.test(line) &&
     !(indent === 0 && DOCUMENT_MARKER.test(line)) &&
     (measureIndent(line) < indent || (!hasKey && measureIndent(line) === indent && line[indent] !== '-'));
   const first = lines.slice(0, start - 1).findLastIndex(isOutside) + 1;

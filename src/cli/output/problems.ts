@@ -5,7 +5,7 @@ import { displayWidth, printable, printableLine } from './terminal.ts';
 /** An excerpt must be wide enough to identify the line, but still fit in a terminal. */
 const EXCERPT_COLUMNS = 100;
 /** In a long line, this many characters are shown before the problem's column. */
-const LEAD_CHARACTERS = 50;
+const CONTEXT_CHARACTERS = 50;
 const TAB = '    ';
 const LINE_BREAK = /\r\n|\r|\n/;
 /** The maximum number of problems shown per file. More than this suggests a repeated mistake or malicious input. */
@@ -69,7 +69,7 @@ function extractExcerpt(line: string, column: number): { text: string; caretAt: 
   const characters = Array.from(line);
   const place = Math.min(column - 1, characters.length);
   const isLong = characters.length > EXCERPT_COLUMNS;
-  const start = isLong ? Math.max(0, place - LEAD_CHARACTERS) : 0;
+  const start = isLong ? Math.max(0, place - CONTEXT_CHARACTERS) : 0;
   const end = start + EXCERPT_COLUMNS;
   const before = (start > 0 ? '…' : '') + toPrintable(characters.slice(start, place));
   const after = toPrintable(characters.slice(place, end)) + (characters.length > end ? '…' : '');

@@ -33,14 +33,14 @@ export function isPrintable(text: string): boolean {
   return printable(text) === text;
 }
 
-const NO_WIDTH = /^[\p{Mn}\p{Me}]$/u;
+const ZERO_WIDTH = /^[\p{Mn}\p{Me}]$/u;
 const DOUBLE_WIDTH =
   /^[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Emoji_Presentation}\u3000-\u303e\uff01-\uff60\uffe0-\uffe6]$/u;
 
 /** Estimates the width of printable text in terminal columns. East Asian characters and emoji are two columns wide. */
 export function displayWidth(text: string): number {
   return Array.from(text).reduce(
-    (sum, character) => sum + (NO_WIDTH.test(character) ? 0 : DOUBLE_WIDTH.test(character) ? 2 : 1),
+    (sum, character) => sum + (ZERO_WIDTH.test(character) ? 0 : DOUBLE_WIDTH.test(character) ? 2 : 1),
     0,
   );
 }

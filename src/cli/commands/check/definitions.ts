@@ -183,10 +183,10 @@ function describeOwner(raw: unknown): string {
 const CHECK = 'kcm';
 
 /** These KCM versions lack permission to delete ConfigMaps, so they get stuck when a cluster's policy is cleared. */
-const CLEAR_BUG_VERSIONS = /^v?1\.11\.[0-4]$/;
+const BUGGY_KCM_VERSIONS = /^v?1\.11\.[0-4]$/;
 /** The ServiceAccount used by a default KCM installation. */
 const KCM_ACCOUNT = { namespace: 'kcm-system', name: 'kcm-controller-manager' };
-const CLEAR_BUG_ADVICE =
+const KCM_BUG_ADVICE =
   'Without that permission, KCM cannot clear a policy, and then applies no further change of that cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations"';
 
 /** Reports the KCM version, which is read from the Release that the Management object references. */
@@ -204,7 +204,7 @@ export async function checkKcm(client: KubeClient, { hasManagements }: CrdChecks
     const version = getString(await client.find(kinds.RELEASES, { name }), 'spec', 'version');
     if (version === undefined) return reportUnknownVersion(`Release "${name}" has none`);
     const found = `KCM ${version} (Release "${name}")`;
-    return CLEAR_BUG_VERSIONS.test(version) ? await checkClearPermission(client, found) : info(CHECK, found);
+    return BUGGY_KCM_VERSIONS.test(version) ? await checkClearPermission(client, found) : info(CHECK, found);
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
     return { ...reportUnknownVersion(error.message), unseen: 'aside' };
@@ -216,10 +216,10 @@ async function checkClearPermission(client: KubeClient, kcm: string): Promise<Fi
   try {
     return (await checkAccess(client, { group: '', resource: 'configmaps', verb: 'delete' }, KCM_ACCOUNT))
       ? info(CHECK, `${kcm}: ${account} has been granted the permission to delete ConfigMaps`)
-      : info(CHECK, `${kcm}: ${account} is missing the permission to delete ConfigMaps. ${CLEAR_BUG_ADVICE}`);
+      : info(CHECK, `${kcm}: ${account} is missing the permission to delete ConfigMaps. ${KCM_BUG_ADVICE}`);
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
-    const message = `${kcm}: comes without the permission to delete ConfigMaps, and you may not check whether it was granted. ${CLEAR_BUG_ADVICE}`;
+    const message = `${kcm}: comes without the permission to delete ConfigMaps, and you may not check whether it was granted. ${KCM_BUG_ADVICE}`;
     return { ...info(CHECK, message), unseen: 'aside' };
   }
 }

@@ -96,7 +96,7 @@ async function diffFiles(paths: readonly string[], options: Options, io: Io): Pr
   const [before, after] = await readPolicyPair(paths, options, io);
   const old = resolveRunningPolicy(before, io) && toComparedPolicy(before);
   const now = after.accepted && toComparedPolicy(after);
-  if (old === undefined || now === undefined) return reportInvalid(now ? [] : [after], io);
+  if (old === undefined || now === undefined) return reportProblems(now ? [] : [after], io);
   const compared = compare(old, now);
   io.out(options.output === 'json' ? toJson(comparisonToJson(compared)) : formatComparison(compared));
   if (options.failOn === 'leak') return checkLeaks([compared.diff.requests]);
@@ -142,14 +142,14 @@ async function diffAgainstFleet(names: readonly string[], options: Options, io: 
     throw new UsageError('-f uses the version of each cluster. Remove --kubernetes-version.');
   const diff = await diffFleet({ ...options, filename, names }, io);
   const invalid = diff.invalid.map(({ checked }) => checked);
-  if (invalid.length > 0) return reportInvalid(invalid, io);
+  if (invalid.length > 0) return reportProblems(invalid, io);
   io.out(options.output === 'json' ? toJson(fleetDiffToJson(diff)) : formatFleetDiff(diff));
   if (options.failOn === 'leak')
     return checkLeaks([...diff.policies, ...diff.references].map(({ requests }) => requests));
   return isDifferent(diff) ? EXIT.problems : EXIT.ok;
 }
 
-function reportInvalid(invalid: readonly CheckedPolicy[], io: Io): ExitCode {
+function reportProblems(invalid: readonly CheckedPolicy[], io: Io): ExitCode {
   for (const { source, problems } of invalid) io.err(formatProblems(source, problems));
   return EXIT.usage;
 }

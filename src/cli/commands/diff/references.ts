@@ -59,17 +59,17 @@ function resolveComparedPolicy(
   };
 }
 
-const MAX_NAMED = 10;
+const MAX_NAMES = 10;
 
 export function formatNames(names: readonly string[]): string {
-  return names.slice(0, MAX_NAMED).join(', ') + (names.length > MAX_NAMED ? ' …' : '');
+  return names.slice(0, MAX_NAMES).join(', ') + (names.length > MAX_NAMES ? ' …' : '');
 }
 
 export function formatReferenceChange(change: ReferenceChange): string {
   const { namespace, clusters, from, to, compared, after, requests } = change;
   const lines = [
     `spec.auditPolicy ${from?.name ?? '(none)'} → ${to?.name ?? '(none)'} in ${count(clusters.length, 'cluster')} of ${namespace}: ${formatNames(clusters)}`,
-    ...[from, to].flatMap(explainNotCompared),
+    ...[from, to].flatMap(explainSkippedDiff),
     ...(to === undefined ? ['no request is recorded any more'] : []),
     ...(compared === undefined && after ? formatLeaks(NO_RULES, after, requests) : []),
   ];
@@ -77,7 +77,7 @@ export function formatReferenceChange(change: ReferenceChange): string {
   return lines.map((line) => `${printableLine(line)}\n`).join('') + comparison;
 }
 
-function explainNotCompared(reference: ResolvedReference | undefined): string[] {
+function explainSkippedDiff(reference: ResolvedReference | undefined): string[] {
   if (reference === undefined || reference.policy?.content.accepted) return [];
   const problem = reference.policy === undefined ? 'does not exist' : 'is invalid';
   return [`not compared, because ClusterAuditPolicy "${reference.name}" ${problem}`];

@@ -208,7 +208,7 @@ function checkCommandLine(program: string, [command = '', ...words]: readonly st
     throw reject('a kubectl command with options needs -- before it. Write', own);
 }
 
-const FLAGS = ['--no-user', '-v', '--verbose', '--'];
+const BOOLEAN_FLAGS = ['--no-user', '-v', '--verbose', '--'];
 
 function isKubectl(word: string): boolean {
   return word === 'kubectl' || word.endsWith('/kubectl');
@@ -216,5 +216,5 @@ function isKubectl(word: string): boolean {
 
 /** Whether a word is an option that takes a value. All options take one, except those in BOOLEAN_FLAGS. */
 function takesValue(before: string | undefined): boolean {
-  return before?.startsWith('-') === true && !before.includes('=') && !FLAGS.includes(before);
+  return before?.startsWith('-') === true && !before.includes('=') && !BOOLEAN_FLAGS.includes(before);
 }

@@ -54,7 +54,7 @@ export function formatSuggestedPolicy(
     ...describeOtherSavings(found).map(printableLine),
     found.rules.length > 0 ? formatTotalSaving(found.rules, atFirst) : `It drops no requests: ${NO_NOISE}.`,
   ].join('\n');
-  const comments = [...commentRules(found.rules, atFirst, names), commentLastRule(found.policy, version)];
+  const comments = [...annotateRules(found.rules, atFirst, names), annotateLastRule(found.policy, version)];
   const policy = {
     apiVersion: POLICY_API_VERSION,
     kind: POLICY_KIND,
@@ -64,7 +64,7 @@ export function formatSuggestedPolicy(
 }
 
 /** Suppresses the lint finding about routine traffic. The policy deliberately records such traffic if it was rare in this log. */
-function commentLastRule(policy: AuditPolicy, version?: KubernetesVersion): Pick<CommentedRule, 'why'> {
+function annotateLastRule(policy: AuditPolicy, version?: KubernetesVersion): Pick<CommentedRule, 'why'> {
   const { why } = recordEverythingElse();
   const { findings } = lintPolicy(readPolicySpec({ policy }), {
     skipFixTrials: true,
@@ -90,7 +90,7 @@ export function formatSuggestedRules(
   const names = createActivityLabels(log);
   const retained = formatRetainedNoise(result, tried, names, given);
   if (tried.length === 0) return `${advice}# No ${once ? 'other ' : ''}suggestion: ${NO_NOISE}.\n${retained}`;
-  const comments = commentRules(tried, given, names);
+  const comments = annotateRules(tried, given, names);
   const all = formatTotalSaving(tried, given);
   // List the insertions from the bottom of the file to the top, so that the line numbers stay valid as the user pastes each one.
   const order = once
@@ -110,7 +110,7 @@ export function formatSuggestedRules(
     .join('\n');
 }
 
-function commentRules(tried: readonly VerifiedSuggestion[], whole: PolicyResult, names: ActivityLabels) {
+function annotateRules(tried: readonly VerifiedSuggestion[], whole: PolicyResult, names: ActivityLabels) {
   return tried.map(({ suggestion, saved }) => {
     const { rule, activities, recordedBy } = suggestion;
     const why = printableLine(

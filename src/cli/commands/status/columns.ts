@@ -11,8 +11,8 @@ export function listColumns(isWide: boolean, now: () => number): Column<ClusterS
   if (!isWide)
     return [
       cluster,
-      { header: 'RUNNING', cell: formatRunning },
-      { header: 'DESIRED', cell: formatDesired },
+      { header: 'RUNNING', cell: formatRunningCell },
+      { header: 'DESIRED', cell: formatDesiredCell },
       { header: 'AGE', cell: age },
       state,
     ];
@@ -25,7 +25,7 @@ export function listColumns(isWide: boolean, now: () => number): Column<ClusterS
     { header: 'WAVE', cell: ({ wave }) => String(wave) },
     { header: 'MODE', cell: ({ mode }) => mode },
     { header: 'KUBERNETES', cell: ({ kubernetesVersion }) => kubernetesVersion },
-    { header: 'DELIVERED', cell: formatDelivered },
+    { header: 'DELIVERED', cell: formatDeliveredCell },
     { header: 'CONSUMED', cell: ({ consumed }) => orDash(consumed) },
     { header: 'ROLLED OUT', cell: ({ rolledOut }) => orDash(rolledOut) },
     { header: 'SINCE', cell: age },
@@ -35,7 +35,7 @@ export function listColumns(isWide: boolean, now: () => number): Column<ClusterS
 }
 
 /** The cell contains no spaces, so that scripts can split the row on whitespace. */
-function formatRunning({ running }: ClusterState): string {
+function formatRunningCell({ running }: ClusterState): string {
   if (running === null) return '-';
   const { confidence, from, hash, to } = running;
   if (to !== null) return `${from ?? '?'}→${to}`;
@@ -43,11 +43,11 @@ function formatRunning({ running }: ClusterState): string {
   return confidence === 'confirmed' ? hash : `${hash}(unconfirmed)`;
 }
 
-function formatDesired({ policy, running }: ClusterState): string {
+function formatDesiredCell({ policy, running }: ClusterState): string {
   return policy === null && running !== null ? NO_POLICY : orDash(policy?.hash);
 }
 
-function formatDelivered({ delivered, helmRelease }: ClusterState): string {
+function formatDeliveredCell({ delivered, helmRelease }: ClusterState): string {
   if (delivered === true) return 'yes';
   if (helmRelease?.hash) return 'other';
   return delivered === null ? '-' : 'no';

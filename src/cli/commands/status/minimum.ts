@@ -46,9 +46,9 @@ export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<M
   if (report !== undefined) await checkReportPath(report, path === true ? [] : [path]);
   const namespace = options.operatorNamespace ?? DEFAULT_OPERATOR_NAMESPACE;
   const source = path === true ? `ConfigMap ${namespace}/${MINIMUM_CONFIG_MAP}` : path;
-  const fromFile = path === true ? undefined : requireUsable(await readMinimums(path, io), source);
+  const fromFile = path === true ? undefined : validateMinimums(await readMinimums(path, io), source);
   return async (fleet, states, selection) => {
-    const minimums = fromFile ?? requireUsable(await fetchMinimums(fleet.session, namespace), source);
+    const minimums = fromFile ?? validateMinimums(await fetchMinimums(fleet.session, namespace), source);
     const running = [
       ...(await readRunningPolicies(fleet, states)),
       ...listUnmanaged(fleet, states, selection),
@@ -84,7 +84,7 @@ export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<M
 }
 
 /** @throws UsageError if the minimum policy is empty or has a requirement that every policy would meet */
-function requireUsable(minimums: Minimum[], source: string): Minimum[] {
+function validateMinimums(minimums: Minimum[], source: string): Minimum[] {
   const subject = `--minimum ${printableLine(source)}`;
   if (minimums.flatMap((minimum) => evaluateRequirements(minimum, [])).length === 0)
     throw new UsageError(`${subject}: requires nothing. Add a rule above level None.`);

@@ -9,10 +9,10 @@ import type { Session } from '../../fleet/session.ts';
 import { createFleetSource, type ItemSource } from '../../fleet/show.ts';
 import { UsageError, type Io } from '../../io.ts';
 
-const CLUSTERS_UNREADABLE =
+const MISSING_CLUSTERS_NOTE =
   'note: you have no permission to read Cluster API Clusters. Clusters without a ClusterDeployment are missing, and more facts are unknown.\n';
 
-const REPORTS_ONLY =
+const REPORTS_ONLY_NOTE =
   'note: you have no permission to list HelmReleases, ConfigMaps or policies. This status is from the ClusterAuditReports, and is current only while the operator runs.\n';
 
 export interface SourceOptions {
@@ -37,7 +37,7 @@ export async function openFleet(
 ): Promise<Required<StatusSource>> {
   const fleet = await readFleet(session, { namespace: selection.namespace, isReadOnly: true });
   requireKind(fleet, CLUSTER_DEPLOYMENTS, CLUSTERS_HINT);
-  if (fleet.unreadable.includes(CAPI_CLUSTER_VERSIONS[0].plural)) io.err(CLUSTERS_UNREADABLE);
+  if (fleet.unreadable.includes(CAPI_CLUSTER_VERSIONS[0].plural)) io.err(MISSING_CLUSTERS_NOTE);
   const read = async () =>
     [
       ...(await selectClusters(fleet, selection, settings)),
@@ -60,7 +60,7 @@ export async function openFleetOrReports(
     await source.read().catch((second: unknown) => {
       throw isKubeError(second, 'Forbidden') || isKubeError(second, 'NotFound') ? error : second;
     });
-    io.err(REPORTS_ONLY);
+    io.err(REPORTS_ONLY_NOTE);
     return source;
   }
 }

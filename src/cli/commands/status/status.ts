@@ -52,7 +52,7 @@ during a rollout. The exit code is 1 if a cluster is "Fail" or "Not verified",
 unless the only reason is that its nodes are not visible. If you omit the file,
 put cluster names before --minimum.`;
 
-const HALTS_UNREADABLE =
+const MISSING_HALTS_NOTE =
   'note: you have no permission to read ControllerRevisions. A halt is shown only if a cluster waits for it.\n';
 
 interface StatusOptions extends MinimumOptions {
@@ -140,7 +140,7 @@ async function showClusters(
   const { allNamespaces, headers = true, output, timeout, watch = false } = options;
   const { clock, fleet } = source;
   const isSelection = names.length > 0 || options.selector !== undefined;
-  if (fleet?.unreadable.includes(CONTROLLER_REVISIONS.plural)) io.err(HALTS_UNREADABLE);
+  if (fleet?.unreadable.includes(CONTROLLER_REVISIONS.plural)) io.err(MISSING_HALTS_NOTE);
   const columns = listColumns(output === 'wide', () => clock.now());
   if (output !== undefined || watch || !headers) {
     const view = {

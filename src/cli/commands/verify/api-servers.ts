@@ -23,7 +23,7 @@ const MAX_CONNECTIONS = 40;
 /** An API server renews its Lease every 10 to 20 seconds. After a crash, the stale Lease remains for an hour. */
 const MAX_LEASE_AGE_MS = 60_000;
 
-type GetFunction = (path: string, more?: Pick<KubeRequest, 'accept' | 'query'>) => Promise<KubeResponse>;
+type HttpGet = (path: string, more?: Pick<KubeRequest, 'accept' | 'query'>) => Promise<KubeResponse>;
 
 /**
  * Reads the audit flags of every API server in a cluster.
@@ -41,7 +41,7 @@ export async function inspectApiServers(
   const clock = systemClock;
   const transport = new HttpTransport({ connection, clock, random: Math.random, userAgent, maxInFlight: 1 });
   const limits = { signal, timeoutMs: REQUEST_TIMEOUT_MS, maxBytes: MAX_BYTES, isRetried: false };
-  const get: GetFunction = (path, more) => transport.request({ method: 'GET', path, ...more, ...limits });
+  const get: HttpGet = (path, more) => transport.request({ method: 'GET', path, ...more, ...limits });
   try {
     const leases = await list(get, LEASES, 'apiserver.kubernetes.io/identity=kube-apiserver');
     const live = leases.items.filter(
@@ -72,7 +72,7 @@ export async function inspectApiServers(
  * the API servers do not serve `/flagz`.
  */
 async function queryEachServer(
-  get: GetFunction,
+  get: HttpGet,
   disconnect: () => void,
   live: number,
   now: () => number,
@@ -140,7 +140,7 @@ function toApiServer(
   };
 }
 
-async function list(get: GetFunction, resource: Resource, labelSelector: string) {
+async function list(get: HttpGet, resource: Resource, labelSelector: string) {
   const { body, headers } = await get(collectionPath(resource, 'kube-system'), { query: { labelSelector } });
   return { items: getList(body, 'items'), dateMs: Date.parse(String(headers.date)) };
 }

@@ -12,7 +12,7 @@ import {
 const MAX_COLUMNS = 8;
 const MAX_HEADING_LENGTH = 48;
 /** A heading longer than this is shortened to its first clause. */
-const MAX_UNCUT_HEADING_LENGTH = 36;
+const LONG_HEADING_LENGTH = 36;
 
 export const VERDICT_CLASSES: Readonly<Record<Verdict, string>> = {
   Fail: 'fail',
@@ -68,7 +68,7 @@ function shortenReason(reason: string): string {
   const [control = '', ...rest] = reason.split(': ');
   const hasControlNumber = rest.length > 0 && /\d$/.test(control);
   const text = hasControlNumber ? capitalize(rest.join(': ')) : reason;
-  const [clause = ''] = text.length > MAX_UNCUT_HEADING_LENGTH ? text.split(/[,.;] /) : [text];
+  const [clause = ''] = text.length > LONG_HEADING_LENGTH ? text.split(/[,.;] /) : [text];
   if (clause.length <= MAX_HEADING_LENGTH) return clause;
   const space = clause.lastIndexOf(' ', MAX_HEADING_LENGTH);
   return `${clause.slice(0, space > 0 ? space : MAX_HEADING_LENGTH).toWellFormed()}…`;

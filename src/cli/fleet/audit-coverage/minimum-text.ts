@@ -11,7 +11,7 @@ export function renderMinimumText(minimum: Minimum, { requirements, rows }: Cove
   const { rules = [], ...settings } = minimum.policy;
   const items = rules.map((rule, index) => {
     const requirement = requirements.find((each) => each.minimum === minimum && each.rule === index + 1);
-    const facts = requirement ? describePassing(requirement, rows.length) : 'requires nothing';
+    const facts = requirement ? describePassRate(requirement, rows.length) : 'requires nothing';
     return html`<div class="entry" ${requirement && html`id="${requirement.id}"`}>
       <div>
         <h3><span class="id">${requirement?.id ?? 'Exempt'}</span> ${minimum.reasons[index]}</h3>
@@ -26,7 +26,7 @@ export function renderMinimumText(minimum: Minimum, { requirements, rows }: Cove
   ${Object.keys(settings).length > 0 && renderYaml(settings)} ${items}`;
 }
 
-function describePassing({ kept, since }: Requirement, clusters: number): string {
+function describePassRate({ kept, since }: Requirement, clusters: number): string {
   const share = `${formatNumber(kept)} of ${count(clusters, 'cluster')} ${kept === 1 || clusters === 1 ? 'passes' : 'pass'}`;
   return since === null ? share : `${share}, on the current policy since ${formatSince(since)}`;
 }

@@ -4,13 +4,13 @@ import { count, formatTime } from '../../../text/format.ts';
 import { countVerdicts, type Coverage, type Reason } from './coverage.ts';
 import { renderBadge, renderDates, renderMatrix, VERDICT_CLASSES } from './matrix.ts';
 import { renderMinimumText } from './minimum-text.ts';
-import { describeLimits, type Scope } from './scope.ts';
+import { describeScope, type Scope } from './scope.ts';
 import { COVERAGE_STYLE } from './style.ts';
 
 /** A list with more clusters than this is collapsed on screen. */
-const MAX_UNFOLDED_CLUSTERS = 12;
+const COLLAPSE_THRESHOLD = 12;
 
-const LIMITS = [
+const LIMITATIONS = [
   [
     'That logs are kept.',
     'It shows what the policies record, not that events are stored, protected or reviewed.',
@@ -52,7 +52,7 @@ export function renderCoverageReport(coverage: Coverage, scope: Scope): string {
       'limits',
       'What this report cannot prove',
       html`<ul>
-        ${LIMITS.map(([claim, text]) => html`<li><b>${claim}</b> ${text}</li>`)}
+        ${LIMITATIONS.map(([claim, text]) => html`<li><b>${claim}</b> ${text}</li>`)}
       </ul>`,
     ] as const,
   ].filter((section) => section !== false);
@@ -60,7 +60,7 @@ export function renderCoverageReport(coverage: Coverage, scope: Scope): string {
       <h1>${renderDates(title)}</h1>
       <p class="counts">
         ${counts.map(([verdict, number]) => html`<span class="${VERDICT_CLASSES[verdict]}">${verdict}: <b>${number}</b></span> `)}
-        ${describeLimits(scope)}
+        ${describeScope(scope)}
       </p>
       <nav>${sections.map(([id, heading]) => html`<a href="#${id}">${heading}</a> `)}</nav>
     </header>
@@ -90,7 +90,7 @@ function renderReason({ verdict, text, clusters, violations }: Reason, index: nu
   </details>`;
   return html`<div class="reason" id="reason-${index + 1}">
     <h3>${renderBadge(verdict)} <span>${text}</span></h3>
-    ${clusters.size > MAX_UNFOLDED_CLUSTERS ? folded : names}
+    ${clusters.size > COLLAPSE_THRESHOLD ? folded : names}
     ${violations.map(
       ({ requirement: { id, reason }, cause, example }) =>
         html`<p class="violation">

@@ -14,10 +14,7 @@ export interface Scope {
 }
 
 /** Describes which clusters were read, so that a partial result is not mistaken for the whole fleet. Empty if all were read. */
-export function describeLimits({
-  selection: { namespace, selector, names },
-  canListClusters,
-}: Scope): string {
+export function describeScope({ selection: { namespace, selector, names }, canListClusters }: Scope): string {
   const limits = [
     namespace !== undefined && `namespace ${namespace}`,
     selector !== undefined && `labels ${selector}`,

@@ -4,17 +4,17 @@ import { printableLine } from '../../output/terminal.ts';
 import { wrap } from '../../output/wrap.ts';
 import { COLUMN_GAP } from '../overview.ts';
 import { capitalize, countVerdicts, type Coverage, formatSince, type Reason, VERDICTS } from './coverage.ts';
-import { describeLimits, type Scope } from './scope.ts';
+import { describeScope, type Scope } from './scope.ts';
 
 /** A terminal is too narrow for the matrix, so this shows the counts for each requirement and then the clusters grouped by reason. */
 export function formatCoverage(coverage: Coverage, scope: Scope): string {
   const { title, rows, reasons } = coverage;
   const counts = countVerdicts(rows.map(({ verdict }) => verdict)).map((pair) => pair.join(': '));
   return [
-    `${title}\n${wrap(`${counts.join(', ')}. ${describeLimits(scope)}`.trim())}`,
+    `${title}\n${wrap(`${counts.join(', ')}. ${describeScope(scope)}`.trim())}`,
     formatRequirements(coverage),
     ...reasons.map(formatReason),
-    ...formatPassing(coverage),
+    ...formatPassingClusters(coverage),
   ].join('\n');
 }
 
@@ -37,7 +37,7 @@ function formatReason({ verdict, text, clusters, violations }: Reason): string {
   return `${wrap(`${verdict}: ${[...clusters].join(', ')}`, '    ')}${formatDetail(text)}${details.join('')}`;
 }
 
-function formatPassing({ rows }: Coverage): string[] {
+function formatPassingClusters({ rows }: Coverage): string[] {
   const passing = rows.filter(({ verdict }) => verdict === 'Pass');
   return [...Map.groupBy(passing, ({ note }) => note)].map(([note, group]) => {
     const names = group.map(({ name }) => name);
