@@ -85,7 +85,7 @@ export function unwrapJson(untrimmed: string, source: Source): boolean {
     return true;
   }
   const value = tryParse(text);
-  if (isBareEvent(value)) return emitRestored(value, source, text);
+  if (isBareEvent(value)) return emitEvent(value, source, text);
   if (value !== undefined) return unwrapValue(value, source);
   const parts = text.split(/(?<=\})\s*(?=\{\s*"[\w@])/);
   if (parts.length === 1) return false;
@@ -155,7 +155,7 @@ function unwrapK0sLine(text: string, source: Source): boolean | undefined {
   if (number === '1') source.file.fragments.flush(inner.stream);
   if (chunk === '') return unwrapString(unquoteGo(message), inner);
   source.file.fragments.add(inner.stream, [message, source.encoding], ([whole, encoding]) =>
-    readJoined([unquoteGo(whole), encoding], inner),
+    readJoinedLine([unquoteGo(whole), encoding], inner),
   );
   return true;
 }
@@ -243,7 +243,7 @@ function unwrapKibanaHit(record: JsonObject, source: Source): boolean | undefine
 
 function unwrapEventFields(record: JsonObject, source: Source): true | undefined {
   const event = extractEvent(record);
-  return event && emitRestored(event, source);
+  return event && emitEvent(event, source);
 }
 
 /** Reads the first field that contains events. Later fields with the same shape are read as more results; the rest are duplicates. */
@@ -278,18 +278,18 @@ function joinFragment(text: string, isLast: boolean, source: Source): boolean {
   // A new event starts here, so any buffered event was truncated.
   if (text.startsWith('{"kind":"Event"')) fragments.flush(source.stream);
   if (isLast && !fragments.has(source.stream)) return unwrapString(text.trim(), source);
-  fragments.add(source.stream, [text, source.encoding], (whole) => readJoined(whole, source));
+  fragments.add(source.stream, [text, source.encoding], (whole) => readJoinedLine(whole, source));
   if (isLast) fragments.flush(source.stream);
   return true;
 }
 
-function readJoined([untrimmed, encoding]: DecodedText, source: Source): void {
+function readJoinedLine([untrimmed, encoding]: DecodedText, source: Source): void {
   const text = untrimmed.trim();
   if (!unwrapString(text, { ...source, encoding })) readUnrecognizedText([text, encoding], source);
 }
 
 /** @param text the original JSON, if it contains only the event */
-function emitRestored(event: JsonObject, source: Source, text?: string): true {
+function emitEvent(event: JsonObject, source: Source, text?: string): true {
   try {
     source.event({ ...restoreEvent(event), ...(text?.includes('\n') === false && { text }) }, source.wrapper);
   } catch (error) {
@@ -310,7 +310,7 @@ const EVENT_START = /\{"kind":"Event","apiVersion":"audit\.k8s\.io\//g;
 const BEFORE_ITEM = /^(?:\{"kind":"EventList"[^[]{0,200})?[\s,[]{0,4}$/;
 const AFTER_ITEM = /^[\s,"}\]]{0,4}$/;
 /** Limits the work per line. A body can contain thousands of unterminated events, and each one is scanned to the end of the line. */
-const MAX_DAMAGED = 3;
+const MAX_DAMAGED_EVENTS = 3;
 
 /**
  * Handles text that no unwrapper recognized, and reports it as a damaged event or as another program's output. A complete event in the text
@@ -323,7 +323,7 @@ export function readUnrecognizedText(line: DecodedText, source: Source, shown = 
   let [done, damaged, rest] = [0, 0, ''];
   for (const { index } of text.matchAll(EVENT_START)) {
     if (index < done) continue;
-    if (damaged === MAX_DAMAGED) break;
+    if (damaged === MAX_DAMAGED_EVENTS) break;
     const end = findObjectEnd(text, index);
     const isStandalone = BEFORE_ITEM.test(text.slice(done, index)) || AFTER_ITEM.test(text.slice(end));
     if (end >= 0 && isStandalone && unwrapJson(text.slice(index, end), source)) {

@@ -1,7 +1,7 @@
 import { describeRequest } from '../../analysis/request-space/describe.ts';
 import {
   hasCompletedRequests,
-  isAsRecorded,
+  isRawLog,
   selectLosses,
   choosePrecision,
   type Precision,
@@ -130,7 +130,7 @@ function toChangeRow(change: Change): Row {
   const { verb, resource, requests, before, after, example } = change;
   const renderSide = ({ rule, level }: Change['before']): Html =>
     html`${level === 'None' ? 'not recorded' : level}
-    ${!isAsRecorded({ rule, level }) && html`<span class="note">${rule < 0 ? 'no rule' : `rule ${rule + 1}`}</span>`}`;
+    ${!isRawLog({ rule, level }) && html`<span class="note">${rule < 0 ? 'no rule' : `rule ${rule + 1}`}</span>`}`;
   return {
     name: [clip(verb, 24), ' ', renderName(resource), formatChangeMarks(change)],
     example: describeRequest(example),

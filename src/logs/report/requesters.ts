@@ -30,7 +30,7 @@ const MIN_LISTED_SHARE = 0.01;
 
 /** The list of human users starts expanded if it has at most this many accounts. */
 const MAX_EXPANDED_PEOPLE = 10;
-const MAX_PREVIEWED = 3;
+const PREVIEW_SIZE = 3;
 
 /** Lists who did what, with one collapsible group per type of account and the largest accounts first. */
 export function renderRequesters({ log, policies }: Simulation): Html {
@@ -103,8 +103,8 @@ function renderAccount(
 
 function renderPreview(activities: readonly Activity[]): HtmlValue {
   return [
-    activities.slice(0, MAX_PREVIEWED).map((activity, at) => [at > 0 && ', ', renderRequest(activity)]),
-    activities.length > MAX_PREVIEWED && `, and ${activities.length - MAX_PREVIEWED} more`,
+    activities.slice(0, PREVIEW_SIZE).map((activity, at) => [at > 0 && ', ', renderRequest(activity)]),
+    activities.length > PREVIEW_SIZE && `, and ${activities.length - PREVIEW_SIZE} more`,
   ];
 }
 

@@ -1,7 +1,7 @@
 import type { QuestionResult } from '../../analysis/lint/questions.ts';
 import type { Finding } from '../../analysis/lint/lint.ts';
 import { describeWitness } from '../../analysis/request-space/describe.ts';
-import { describeApplied, describeCaveat } from '../simulate/evaluate/dead-rules.ts';
+import { describeAppliedRule, describeCaveat } from '../simulate/evaluate/dead-rules.ts';
 import type { ActivityLabels } from '../simulate/evaluate/groups.ts';
 import { isLowerBound, getRulePrecision, totalBytes } from '../simulate/evaluate/reliability.ts';
 import type { PolicyResult, RuleResult } from '../simulate/model/result.ts';
@@ -118,7 +118,7 @@ function renderRule(
 
 function describeEvents(rule: RuleResult): string {
   const { isAlreadyApplied, isDead, whyDead, seen, written } = rule;
-  if (isAlreadyApplied) return `This rule is ${describeApplied(rule)}`;
+  if (isAlreadyApplied) return `This rule is ${describeAppliedRule(rule)}`;
   if (!isDead)
     return `This rule matches ${formatCount(seen.events, 'event')} in the log and writes ${formatNumber(written.events)}.`;
   const why = whyDead === undefined ? '.' : ` (${clip(whyDead, 600)}).${describeCaveat(rule)}`;

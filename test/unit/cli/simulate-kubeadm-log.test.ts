@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { PRESETS } from '../../../src/analysis/presets/all.ts';
 import { toAuditPolicy } from '../../../src/analysis/presets/preset.ts';
-import { withoutReceived } from '../../../src/logs/simulate/suggest/suggestions.ts';
+import { omitReceivedStage } from '../../../src/logs/simulate/suggest/suggestions.ts';
 import { event, toJsonLines } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
@@ -23,7 +23,7 @@ test.each(PRESETS)('the preset $name does not record any redundant RequestReceiv
   const policy = toAuditPolicy(
     preset.build({ knownApis: ['', 'rbac.authorization.k8s.io'], groups: ['admins'] }),
   );
-  expect(withoutReceived(policy)).toBeUndefined();
+  expect(omitReceivedStage(policy)).toBeUndefined();
 });
 
 test('--suggest advises omitting RequestReceived only in the rule that was added to the baseline preset', async () => {

@@ -1,9 +1,5 @@
 import { describeRequest } from '../../../analysis/request-space/describe.ts';
-import {
-  hasCompletedRequests,
-  isAsRecorded,
-  selectLosses,
-} from '../../../logs/simulate/evaluate/reliability.ts';
+import { hasCompletedRequests, isRawLog, selectLosses } from '../../../logs/simulate/evaluate/reliability.ts';
 import type {
   Change,
   Comparison,
@@ -77,7 +73,7 @@ function formatMoreRows(rows: number, shown: number): string {
 }
 
 function formatRuleLevel({ rule, level }: Change['before']): string {
-  if (isAsRecorded({ rule, level })) return level;
+  if (isRawLog({ rule, level })) return level;
   return rule < 0 ? `${level} (no rule)` : `${level} (rule ${rule + 1})`;
 }
 

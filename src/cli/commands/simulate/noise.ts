@@ -1,5 +1,5 @@
 import { formatActor } from '../../../logs/simulate/model/actors.ts';
-import { describeApplied, describeCaveat } from '../../../logs/simulate/evaluate/dead-rules.ts';
+import { describeAppliedRule, describeCaveat } from '../../../logs/simulate/evaluate/dead-rules.ts';
 import {
   describeActivities,
   type ActivityGroup,
@@ -177,7 +177,7 @@ function describeAppliedRules(rules: readonly RuleResult[]): string[] {
   if (first === undefined) return [];
   const numbers = formatList(applied.map(({ rule }) => String(rule + 1)));
   const name = applied.length > 1 ? `rules ${numbers}` : formatRule(first.rule, first.line);
-  return [`  ${name}: ${describeApplied(first)}`];
+  return [`  ${name}: ${describeAppliedRule(first)}`];
 }
 
 /** Explains why some rules did not match any events, and why the figures for other rules may be incomplete. */

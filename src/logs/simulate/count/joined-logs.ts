@@ -5,7 +5,7 @@ const MIN_RUN_EVENTS = 10;
 /** A file with more time-ordered sequences than this is assumed to be an unsorted export. */
 const MAX_RUNS = 100;
 /** The minimum overlap of two event sequences, as a multiple of their longest pause. A shorter overlap may just fill a pause. */
-const MIN_OVERLAP_PAUSES = 3;
+const MIN_OVERLAP_RATIO = 3;
 
 /** A sequence of consecutive events whose timestamps do not jump backwards. */
 interface Run {
@@ -53,7 +53,7 @@ function areConcurrent(a: Run, b: Run): boolean {
   const overlapMs = Math.min(a.toMs, b.toMs) - Math.max(a.fromMs, b.fromMs);
   return (
     overlapMs >= MIN_JUMP_MS &&
-    overlapMs >= MIN_OVERLAP_PAUSES * Math.max(a.longestPauseMs, b.longestPauseMs) &&
+    overlapMs >= MIN_OVERLAP_RATIO * Math.max(a.longestPauseMs, b.longestPauseMs) &&
     // Require a large overlap, because a clock that was set back repeats only a small part of the time range.
     overlapMs * 2 >= Math.min(a.toMs - a.fromMs, b.toMs - b.fromMs)
   );

@@ -15,7 +15,7 @@ const MAX_ROWS = 20_000;
 const MAX_PERIODS = 1_000_000;
 
 /** An account that produces at least this share of the bytes is not merged with others when the table is full. */
-const MIN_LARGE_ACCOUNT_SHARE = 0.01;
+const MIN_ACCOUNT_SHARE = 0.01;
 
 /** An event with all the data needed to evaluate any policy. Log lines that repeat share one entry. */
 export interface TableEntry {
@@ -146,7 +146,7 @@ export class RequestTable {
   /** Returns the users whose many rows add up to a large share of the bytes, even if each row is small. */
   #findLargeAccounts(): Set<string | null> {
     const measure = (rows: readonly Row[]): number => rows.reduce((sum, { sums }) => sum + sums.bytes, 0);
-    const minBytes = measure(this.rows) * MIN_LARGE_ACCOUNT_SHARE;
+    const minBytes = measure(this.rows) * MIN_ACCOUNT_SHARE;
     const accounts = [...Map.groupBy(this.rows, ({ request }) => request.user)].filter(
       ([, rows]) => rows.length >= MANY_ACTIVITIES && measure(rows) >= minBytes,
     );

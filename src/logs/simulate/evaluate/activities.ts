@@ -122,7 +122,7 @@ export function toSampleRequest({ who, requester, verb, resource: text }: Activi
   };
 }
 
-const MAX_TOP = 10;
+const MAX_TOP_NAMES = 10;
 
 /** Returns the names with the highest volume under a rule. For a None rule, names are ranked by dropped rather than written volume. */
 export function listTopNames(
@@ -134,7 +134,7 @@ export function listTopNames(
     .map(([name, rows]) => ({ name, ...(level === 'None' ? sumRecorded(rows) : sumWritten(rows)) }))
     .filter(({ events }) => events > 0)
     .sort((a, b) => b.bytes - a.bytes || b.events - a.events || compareStrings(a.name, b.name))
-    .slice(0, MAX_TOP);
+    .slice(0, MAX_TOP_NAMES);
 }
 
 /** Aggregates rows by verb and resource for the heat map. The list is not truncated. */

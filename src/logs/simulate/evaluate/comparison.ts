@@ -27,7 +27,7 @@ export interface EvaluatedPolicy {
 /** Counts the requests that two policies record differently, based on each request's last event in the log. */
 function listChanges(first: readonly EvaluatedRow[], second: readonly EvaluatedRow[]): Change[] {
   const changes = new Map<string, Change>();
-  const unfinished = countUnfinished(first.map(({ row }) => row));
+  const unfinished = countOpenRequests(first.map(({ row }) => row));
   for (const [index, before] of first.entries()) {
     const [{ row }, after] = [before, second[index]];
     const requests = row.isEnd ? row.sums.events : (unfinished.get(row) ?? 0);
@@ -51,8 +51,8 @@ function listChanges(first: readonly EvaluatedRow[], second: readonly EvaluatedR
       requester,
       verb,
       resource,
-      before: toChangeSide(before),
-      after: toChangeSide(after),
+      before: summarizeDecision(before),
+      after: summarizeDecision(after),
       example,
       isRoutine,
       ...(row.isDryRun && { isDryRun: true as const }),
@@ -65,7 +65,7 @@ function listChanges(first: readonly EvaluatedRow[], second: readonly EvaluatedR
 }
 
 /** Counts the requests in each row that have not reached their final stage by the end of the log. */
-function countUnfinished(rows: readonly Row[]): Map<Row, number> {
+function countOpenRequests(rows: readonly Row[]): Map<Row, number> {
   const unfinished = new Map<Row, number>();
   const toKey = ({ request: { user, namespace, name }, kind }: Row) =>
     JSON.stringify([user, namespace, name, kind]);
@@ -94,7 +94,7 @@ function classifyChange(
   return after.depth < before.depth ? 'less-body' : 'more-body';
 }
 
-function toChangeSide({ decision: { rule, level } }: EvaluatedRow): { rule: number; level: Level } {
+function summarizeDecision({ decision: { rule, level } }: EvaluatedRow): { rule: number; level: Level } {
   return { rule, level: level as Level };
 }
 
@@ -172,7 +172,7 @@ function diffDetections(
   const detections = FALCO_DETECTIONS.filter(
     (detection) =>
       detection.isDisabled !== true &&
-      (!isCollector || countVisible(detection, after) < countVisible(detection, before)),
+      (!isCollector || countDetections(detection, after) < countDetections(detection, before)),
   );
   return compareDetections(before.policy, after.policy, detections).flatMap((change) => {
     if (change.lost === undefined && change.gained === undefined) return [];
@@ -184,15 +184,15 @@ function diffDetections(
         after: change.after,
         ...(change.lost === 'undecided' ? { isUndecided: true } : {}),
         ...(witness && { witness: describeRequest(witness.request) }),
-        requestsBefore: countVisible(change.detection, before),
-        requestsAfter: countVisible(change.detection, after),
+        requestsBefore: countDetections(change.detection, before),
+        requestsAfter: countDetections(change.detection, after),
       },
     ];
   });
 }
 
 /** Counts the requests that match a Falco detection and that the policy records in enough detail to trigger it. */
-function countVisible(detection: Detection, { policy, evaluated }: EvaluatedPolicy): number {
+function countDetections(detection: Detection, { policy, evaluated }: EvaluatedPolicy): number {
   const [matches, covers] = [compileDetection(detection), compileCoverageCheck(policy, detection)];
   const seen = evaluated.filter(
     ({ row: { isEnd, request, status }, decision }) =>

@@ -28,7 +28,7 @@ import {
   sumWritten,
 } from '../model/outcome.ts';
 import {
-  agreeOnUnrecorded,
+  agreeOnOmissions,
   RecordingPolicy,
   describeUnknownBodies,
   UNKNOWN_RECORDING_POLICY,
@@ -116,7 +116,7 @@ function computeSaving(
   const bytes = totalBytes(from) - totalBytes(to);
   const isEstimated = from.estimated.events !== to.estimated.events || before.bytes + after.bytes > 0;
   const isComplete =
-    isRecorderKnown && agreeOnUnrecorded(first.policy, second.policy, context.recordedWith ?? {});
+    isRecorderKnown && agreeOnOmissions(first.policy, second.policy, context.recordedWith ?? {});
   return {
     bytes,
     share: totalBytes(from) === 0 ? 0 : bytes / totalBytes(from),

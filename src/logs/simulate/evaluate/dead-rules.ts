@@ -17,7 +17,7 @@ interface LoggedActivity {
 }
 
 /** Limits the work for policies with many rules. */
-const MAX_EXPLAINED = 50;
+const MAX_EXPLANATIONS = 50;
 const MAX_NAMES = 3;
 
 function isUnexplained({ isDead, isAlreadyApplied, unknown }: RuleResult): boolean {
@@ -38,7 +38,7 @@ function isRecorderUnknown({ unknown }: Pick<RuleResult, 'unknown'>): boolean {
   return unknown.some(({ reason }) => reason === 'recorder');
 }
 
-export function describeApplied(rule: RuleResult): string {
+export function describeAppliedRule(rule: RuleResult): string {
   return isRecorderUnknown(rule)
     ? 'probably already applied. The log looks as if it was recorded without these requests.'
     : 'already applied. The recording policy drops these requests, so they cannot be in the log.';
@@ -57,7 +57,7 @@ export function explainDeadRules(
   policy: AuditPolicy,
   activities: readonly Activity[],
 ): RuleResult[] {
-  const dead = rules.filter(isUnexplained).slice(0, MAX_EXPLAINED);
+  const dead = rules.filter(isUnexplained).slice(0, MAX_EXPLANATIONS);
   const entries = dead.length === 0 ? [] : [...activities];
   // Skip the explanation if any names were replaced with `OTHER`, because the rule may refer to one of those names.
   if (entries.length === 0 || entries.some(({ who, resource }) => who === OTHER || resource.includes(OTHER)))

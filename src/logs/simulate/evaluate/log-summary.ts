@@ -54,7 +54,7 @@ export function summarizeLog(
     bytes: log.bytes,
     recorded: sumRecorded(all),
     duplicates: log.duplicates,
-    foreign: countForeignLines(log.files),
+    foreign: countNonEventLines(log.files),
     otherFiles: listOtherFiles(log.files),
     wrappers: Object.fromEntries(log.wrappers),
     problems: log.problems,
@@ -75,7 +75,7 @@ export function summarizeLog(
   };
 }
 
-function countForeignLines(files: readonly RecordedFile[]): number {
+function countNonEventLines(files: readonly RecordedFile[]): number {
   return files.reduce((lines, { foreign }) => lines + foreign, 0);
 }
 
@@ -83,7 +83,7 @@ function listOtherFiles(files: readonly RecordedFile[]): OtherFiles[] {
   const others = files.filter(({ hasEvent }) => !hasEvent);
   return [...Map.groupBy(others, ({ hint }) => hint?.answer).values()].flatMap((group) => {
     const hint = group[0]?.hint;
-    return hint ? [{ files: group.map(({ name }) => name), lines: countForeignLines(group), ...hint }] : [];
+    return hint ? [{ files: group.map(({ name }) => name), lines: countNonEventLines(group), ...hint }] : [];
   });
 }
 

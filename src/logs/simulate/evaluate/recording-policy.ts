@@ -83,7 +83,7 @@ function indexDecisions(policy: AuditPolicy): (rule: number) => Decision {
 }
 
 /** Whether two policies agree on how to record everything that the log's original policy omitted. */
-export function agreeOnUnrecorded(
+export function agreeOnOmissions(
   policy: AuditPolicy,
   other: AuditPolicy,
   recordedWith: AuditPolicy,

@@ -29,7 +29,7 @@ export function selectLosses(comparison: Comparison): Pick<Comparison, 'changes'
 }
 
 /** Whether `before` or `after` describes the raw log. Only the raw log has a level other than None without a matching rule. */
-export function isAsRecorded({ rule, level }: Change['before']): boolean {
+export function isRawLog({ rule, level }: Change['before']): boolean {
   return rule < 0 && level !== 'None';
 }
 

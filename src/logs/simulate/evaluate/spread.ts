@@ -16,11 +16,11 @@ type AccountActivity = Pick<
 >;
 
 /** An account's rows are merged only if it has at least this many activities. A busy account with fewer already has large rows. */
-export const MIN_SPREAD_ACTIVITIES = 5;
+export const MERGE_THRESHOLD = 5;
 /** If an account has at least this many activities, no single row is representative of it. */
 export const MANY_ACTIVITIES = 20;
 /** A row is not merged if it makes up at least this share of the account's volume. */
-const MIN_OWN_ROW_SHARE = 0.1;
+const MIN_ROW_SHARE = 0.1;
 
 export interface TopRow<T> {
   items: readonly T[];
@@ -60,9 +60,9 @@ export function selectTopRows<T extends AccountActivity>(
     const beyond = account.filter((item) => !rowSizes.has(item));
     const isSpread =
       countActivities(beyond) >= MANY_ACTIVITIES ||
-      (countActivities(account) >= MIN_SPREAD_ACTIVITIES && measure(beyond) > smallest);
+      (countActivities(account) >= MERGE_THRESHOLD && measure(beyond) > smallest);
     if (!isSpread || size <= smallest) return [];
-    const items = account.filter((item) => (rowSizes.get(item) ?? 0) < size * MIN_OWN_ROW_SHARE);
+    const items = account.filter((item) => (rowSizes.get(item) ?? 0) < size * MIN_ROW_SHARE);
     return [{ items, account, size }];
   });
   const plain = removeItems(rows, merged).map((items) => ({ items, size: measure(items) }));
@@ -102,7 +102,7 @@ export function describeAccountTotal(
 ): string {
   const [name, ...others] = new Set(items.map(formatActor));
   const account = all.activities.filter((item) => item.written.events > 0 && formatActor(item) === name);
-  const isSpread = items.length >= MIN_SPREAD_ACTIVITIES || account.length >= MANY_ACTIVITIES;
+  const isSpread = items.length >= MERGE_THRESHOLD || account.length >= MANY_ACTIVITIES;
   return others.length === 0 && isSpread ? describeTotal({ items, account }, all.written) : '';
 }
 

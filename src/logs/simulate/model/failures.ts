@@ -24,15 +24,15 @@ export function readResponses({ status, sums, who, topUser }: Row): ResponseStat
 
 export function sumResponses(parts: readonly ResponseStats[]): ResponseStats {
   const codes = parts.flatMap(listCodes);
-  const [topSource] = sumShares(parts.flatMap((part) => part.topSource ?? []));
-  const responseCodes = Object.fromEntries(sumShares(codes).map(({ name, events }) => [name, events]));
+  const [topSource] = sumByName(parts.flatMap((part) => part.topSource ?? []));
+  const responseCodes = Object.fromEntries(sumByName(codes).map(({ name, events }) => [name, events]));
   return { ...(codes.length > 0 && { responseCodes }), ...(topSource && { topSource }) };
 }
 
 /** Returns the failure codes, most frequent first. Returns an empty list unless most requests failed. */
 export function listFailureCodes(responses: ResponseStats): number[] {
   const all = listCodes(responses);
-  const failures = sumShares(all.filter(({ name }) => isFailure(Number(name))));
+  const failures = sumByName(all.filter(({ name }) => isFailure(Number(name))));
   return countEvents(failures) * 2 > countEvents(all) ? failures.map(({ name }) => Number(name)) : [];
 }
 
@@ -64,7 +64,7 @@ function listCodes({ responseCodes = {} }: ResponseStats): NameCount[] {
   return Object.entries(responseCodes).map(([name, events]) => ({ name, events }));
 }
 
-function sumShares(shares: readonly NameCount[]): NameCount[] {
+function sumByName(shares: readonly NameCount[]): NameCount[] {
   return [...Map.groupBy(shares, ({ name }) => name)]
     .map(([name, group]) => ({ name, events: countEvents(group) }))
     .sort((a, b) => b.events - a.events);

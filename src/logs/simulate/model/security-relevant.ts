@@ -23,7 +23,7 @@ const KNOWN_NOISE = [parts.dropHealthChecks(), ...parts.dropInternalTraffic()].m
   compileRule(rule),
 );
 /** Every request for these resources is security-relevant, including reads. */
-const SENSITIVE = [
+const SENSITIVE_RESOURCES = [
   parts.recordCredentials(),
   parts.recordRemoteAccess(),
   parts.recordRbacChanges(),
@@ -65,7 +65,7 @@ const createsOwner = compileMatcher(
 
 /** Whether a request involves secrets, tokens, permissions, API extensions or access to containers. */
 export function isSensitive(request: RequestAttributes): boolean {
-  return matchesAny(SENSITIVE, request) || SENSITIVE_NAME.test(formatResource(request));
+  return matchesAny(SENSITIVE_RESOURCES, request) || SENSITIVE_NAME.test(formatResource(request));
 }
 
 /** Whether a request deletes objects. Evictions count, because a drain uses them to delete pods. */

@@ -3,7 +3,7 @@ import type { AuditPolicy } from '../../../policy/types.ts';
 import type { Simulator } from './against-log.ts';
 import type { PolicyResult } from '../model/result.ts';
 import { formatPolicySaving } from './suggestion-text.ts';
-import { suggestRules, buildTrialPolicy, verifySuggestions, withoutReceived } from './suggestions.ts';
+import { suggestRules, buildTrialPolicy, verifySuggestions, omitReceivedStage } from './suggestions.ts';
 
 /** Suggests omitting the RequestReceived stage (`once`) first, then dropping noise. This order avoids counting savings twice. */
 export function suggestPolicyChanges(
@@ -12,7 +12,7 @@ export function suggestPolicyChanges(
   simulate: Simulator,
   version?: KubernetesVersion,
 ) {
-  const lean = withoutReceived(given);
+  const lean = omitReceivedStage(given);
   const [left = written] = lean ? simulate({ policies: [lean.policy] }).policies : [];
   const saves = formatPolicySaving(written, left);
   const once = lean && saves !== undefined ? { ...lean, saves } : undefined;

@@ -12,7 +12,7 @@ import { OTHER } from '../model/actors.ts';
 import { isChange, isSensitive, classifyRequest } from '../model/security-relevant.ts';
 import { toActivityGroup } from '../evaluate/groups.ts';
 import type { Activity, PolicyResult, RuleResult } from '../model/result.ts';
-import { MANY_ACTIVITIES, MIN_SPREAD_ACTIVITIES, selectTopRows, type TopRow } from '../evaluate/spread.ts';
+import { MANY_ACTIVITIES, MERGE_THRESHOLD, selectTopRows, type TopRow } from '../evaluate/spread.ts';
 
 /** A suggested rule that drops some of the activities that the policy currently records. */
 export interface Suggestion {
@@ -31,7 +31,7 @@ const WRITE_REASONS = {
 };
 
 /** Returns a function that explains why an activity should still be recorded, or gives undefined if the activity is noise. */
-function createKeepCheck(activities: readonly Activity[]): (activity: Activity) => string | undefined {
+function createReasonLookup(activities: readonly Activity[]): (activity: Activity) => string | undefined {
   // Audit rules match only the authenticated account, not the impersonated user.
   const impersonating = new Set(
     activities.filter(({ impersonatedUser }) => impersonatedUser !== undefined).map(toActivityKey),
@@ -82,7 +82,7 @@ export interface ReducedPolicy {
  * Adds RequestReceived to `omitStages`. Returns undefined if the stage is already omitted, or if omitting it would leave some requests
  * unlogged. If the policy sets `omitStages` per rule, as the presets do, the stage is still recorded for RBAC changes (AP049).
  */
-export function withoutReceived(policy: AuditPolicy): ReducedPolicy | undefined {
+export function omitReceivedStage(policy: AuditPolicy): ReducedPolicy | undefined {
   const recording = [...listDecisions(policy).byRule.entries()].filter(([, { level }]) => level !== 'None');
   const twice = recording.filter(([, { omitStages }]) => !omitStages.includes(RECEIVED));
   if (twice.length === 0 || recording.some(([, { omitStages }]) => omitStages.includes('ResponseComplete')))
@@ -113,7 +113,7 @@ export function suggestRules(
   version?: KubernetesVersion,
 ): Suggestion[] {
   const minBytes = result.written.bytes * MIN_ACTIVITY_SHARE;
-  const findKeepReason = createKeepCheck(result.activities);
+  const findKeepReason = createReasonLookup(result.activities);
   const harmless = result.activities.filter(
     (activity) =>
       activity.written.bytes > 0 && activity.rules.length === 1 && findKeepReason(activity) === undefined,
@@ -125,8 +125,8 @@ export function suggestRules(
   const taken = new Set(frequent.flat());
   const small = harmless.filter((activity) => !taken.has(activity) && isSafeToMerge(activity));
   const spread = [...Map.groupBy(small, ({ who }) => who).values()]
-    .filter((group) => group.length >= MIN_SPREAD_ACTIVITIES && isLarge(group))
-    .flatMap((group) => mergeActivities(removeFlagged(group, version)));
+    .filter((group) => group.length >= MERGE_THRESHOLD && isLarge(group))
+    .flatMap((group) => mergeActivities(applyLintFilter(group, version)));
   const candidates = mergeGroups([...frequent, ...spread], ['who', 'verb'])
     .filter(isLarge)
     .map(toActivityGroup)
@@ -158,7 +158,7 @@ function isSafeToMerge(activity: Activity): boolean {
 }
 
 /** Removes the API groups and resources that have lint findings, so that one bad name does not disqualify the whole rule. */
-function removeFlagged(activities: readonly Activity[], version?: KubernetesVersion): Activity[] {
+function applyLintFilter(activities: readonly Activity[], version?: KubernetesVersion): Activity[] {
   const resourceActivities = activities.filter(({ resource }) => !resource.startsWith('/'));
   if (resourceActivities.length === 0) return [...activities];
   const rule = buildDropRule(resourceActivities);
@@ -288,7 +288,7 @@ export function verifySuggestions(
   });
 }
 
-const MAX_RETAINED = 10;
+const MAX_RETAINED_ROWS = 10;
 
 /** Returns the largest activities that the suggested rules do not drop, each with the reason why it is kept. */
 export function listRetainedActivities(
@@ -299,7 +299,7 @@ export function listRetainedActivities(
   const retained = activities.filter(
     (activity) => activity.written.events > 0 && !dropped.has(toActivityKey(activity)),
   );
-  const findKeepReason = createKeepCheck(activities);
+  const findKeepReason = createReasonLookup(activities);
   const findReason = (activity: Activity): string =>
     findKeepReason(activity) ??
     (activity.rules.length > 1
@@ -312,7 +312,7 @@ export function listRetainedActivities(
   );
   const measure = (group: readonly Activity[]): number => toActivityGroup(group).written.bytes;
   const rows = [...similar.values()].sort((a, b) => measure(b) - measure(a));
-  return selectTopRows(rows, MAX_RETAINED, measure)
+  return selectTopRows(rows, MAX_RETAINED_ROWS, measure)
     .shown.filter(({ items }) => isWorthListing(items, { written }))
     .flatMap((row) => {
       const [first] = row.items;

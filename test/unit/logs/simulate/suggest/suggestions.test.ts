@@ -7,7 +7,7 @@ import {
   suggestRules,
   buildTrialPolicy,
   verifySuggestions,
-  withoutReceived,
+  omitReceivedStage,
   withSuggestions,
   type Suggestion,
 } from '../../../../../src/logs/simulate/suggest/suggestions.ts';
@@ -158,7 +158,7 @@ test.each<[string, AuditPolicy, AuditPolicy['omitStages']]>([
 ])(
   'simulate suggests omitStages only where it is needed, given a policy that records %s',
   (_, policy, omitStages) => {
-    expect(withoutReceived(policy)?.policy.omitStages).toEqual(omitStages);
+    expect(omitReceivedStage(policy)?.policy.omitStages).toEqual(omitStages);
   },
 );
 
