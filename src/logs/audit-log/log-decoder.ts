@@ -14,7 +14,7 @@ const ARCHIVES: readonly (readonly [magic: string, at: number, name: string, com
 
 /** Thrown when a log is in an unsupported archive format. The message ends with a command that unpacks the archive. */
 export class UnsupportedArchive extends Error {
-  override readonly name = 'PackedLog';
+  override readonly name = 'UnsupportedArchive';
 }
 
 /** Converts the chunks of one file to UTF-8 without a byte order mark. The encoding is detected from the first bytes. */

@@ -19,12 +19,12 @@ type SetPolicyRef = Extract<Action, { type: 'SetPolicyRef' }>;
 
 /** Thrown when a policy's ControllerRevision is missing, or when its content does not match the digest in its name. */
 export class CorruptRevisionError extends Error {
-  override readonly name = 'DamagedRevision';
+  override readonly name = 'CorruptRevisionError';
 }
 
 /** Thrown when the API server accepts a HelmRelease write but an admission plugin mutates the values. */
 export class ValuesMutatedError extends Error {
-  override readonly name = 'ValuesNotKept';
+  override readonly name = 'ValuesMutatedError';
 }
 
 /** Sends the writes of a plan. Each response is cached immediately, so the next plan does not have to wait for the watch. */
