@@ -62,10 +62,11 @@ function findActiveCanary(own: FleetMember, summary: RevisionSummary): 'canary' 
 /** Reports whether the canary cluster was deleted before the revision was proven to work. */
 function hasLostCanary(own: FleetMember, summary: RevisionSummary, fleet: FleetIndex): boolean {
   const { bestFinished, canaries, isPromoted, pendingKinds, provenKinds } = summary;
-  // The pending counts omit a cluster that was busy until now. Check if it has better observability than the finished clusters.
+  // The pending counts omit this cluster if it was busy until now, so its own observability and kind are checked as well.
   const isUnproven = !isPromoted || bestFinished < own.visibility;
   const isNeeded = ({ kind }: Canary) =>
-    isUnproven || (kind !== undefined && pendingKinds.has(kind) && !provenKinds.has(kind));
+    isUnproven ||
+    (kind !== undefined && (kind === own.kind || pendingKinds.has(kind)) && !provenKinds.has(kind));
   return canaries.some((canary) => isNeeded(canary) && !isSameCluster(canary, fleet.getMember(canary.key)));
 }
 

@@ -156,3 +156,9 @@ test('a cluster whose previous rollout failed is not chosen to replace a deleted
   const failed = cluster(healthy(), { record: [`${OLD}/failed`], desired: NEW });
   expect(gate(member('ns/c', failed), [], CANARY)).toBe('lostCanary');
 });
+
+test('a cluster that was busy does not replace the deleted canary of its kind after another kind has finished', () => {
+  const own = member('ns/c', waiting(), { isWaiting: false });
+  const hosted = member('ns/hosted', verified, { kind: 'K0smotronControlPlane' });
+  expect(gate(own, [hosted], `${CANARY}/${own.kind}`)).toBe('lostCanary');
+});
