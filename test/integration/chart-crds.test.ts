@@ -121,7 +121,7 @@ describe('CRD ownership', () => {
     expect(await readOwner(REPORTS)).toBe(RELEASE);
   });
 
-  test('the install fails with a hint about which value to set if the k0rdent CRDs have another owner', async () => {
+  test('if the k0rdent CRDs have another owner, the install fails and suggests a chart value', async () => {
     const belongs = 'belongs to the Helm release kcm-system/kcm';
     await expect(release.install({ 'crds.k0rdent': 'always' })).rejects.toThrow(
       `CRD ${POLICIES}: ${belongs}. Set crds.k0rdent=auto or crds.k0rdent=never`,

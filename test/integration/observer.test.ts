@@ -254,7 +254,7 @@ describe("a user removes KCM's label from a HelmRelease", () => {
     await own.waitUntilSettled('c');
   }
 
-  test("the operator does not write anything after KCM's label is removed, even before KCM restores it", async () => {
+  test("the operator does not write anything while KCM's label is missing", async () => {
     await kcm.stop();
     await api.mergePatch(helmReleases(own.namespace, 'c'), { metadata: { labels: null } });
     await own.settledWrites();

@@ -88,7 +88,7 @@ test.each([
   },
 );
 
-test("the packaged manager delivers a policy, and validate and simulate read the API server's policy and log", async () => {
+test('the packaged operator delivers a policy, and the packaged CLI reads a real policy and audit log', async () => {
   const objects = fleet(api, await createNamespace(api, 'package'));
   await objects.createPolicy('p', METADATA_RULES);
   await objects.createRelease('c');

@@ -72,7 +72,7 @@ function escapeJson(text: string): string {
   return JSON.stringify(text).slice(1, -1);
 }
 
-/** Decodes a quoted CSV field from the index `start`, which is inside the field, up to the closing quote. */
+/** Decodes the rest of a quoted CSV field, starting at `start`. */
 export function decodeCsvField(text: string, start: number): string {
   return text.slice(start, findCsvFieldEnd(text, start)).replaceAll('""', '"');
 }

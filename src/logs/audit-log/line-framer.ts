@@ -20,7 +20,7 @@ export class LineFramer {
   }
 
   push(chunk: Buffer): void {
-    // Slice the chunk so that only the first line of each slice can exceed the size limit, by continuing a buffered line.
+    // Slice the chunk to the size limit. Only a slice's first line can then be too long, because it may continue a buffered line.
     for (let from = 0; from < chunk.length; from += MAX_VALUE_BYTES) {
       const piece = chunk.subarray(from, from + MAX_VALUE_BYTES);
       const [second, rest] = [piece.indexOf(NEWLINE) + 1, piece.lastIndexOf(NEWLINE) + 1];

@@ -61,7 +61,7 @@ function isRevertSafe(cluster: Assessment, { earlier, isDisplaced, stateBefore }
   // Without `release`, the rollout history may have been lost, so an empty history does not prove that the cluster had no policy.
   const [previous] = earlier;
   const isPreviousGood = previous ? isFinished(previous.state) : configMap?.release !== undefined;
-  // If the write only restored auditing, reverting it would remove or replace the policy that the cluster is running.
+  // If the write restored the policy that the nodes already run, a revert would take that policy away from them.
   const mayBeRestored =
     stateBefore === 'unhealthy' &&
     (rollout.spec === 'revision' || (previous?.hash ?? NO_POLICY) === NO_POLICY);

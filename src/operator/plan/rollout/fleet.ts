@@ -137,7 +137,7 @@ function listFinished(
   return finished;
 }
 
-/** Returns when the cluster's soak time ends and later waves can start, or undefined if no soak time is running. */
+/** Returns the time at which the cluster's soak time ends and later waves can start, or undefined if no soak time is running. */
 export function findSoakEnd({ now, policy, record }: ClusterFacts): number | undefined {
   if (!policy?.soakMs || record === undefined || !isFinished(record.state)) return undefined;
   if (record.stateBefore === undefined || record.stateBefore === 'new') return undefined;

@@ -70,7 +70,7 @@ function hasLostCanary(own: FleetMember, summary: RevisionSummary, fleet: FleetI
   return canaries.some((canary) => isNeeded(canary) && !isSameCluster(canary, fleet.getMember(canary.key)));
 }
 
-/** Reports whether the cluster's failed or ongoing rollout uses a possibly bad revision. Such a cluster receives the next edit first. */
+/** Reports whether the cluster's failed or ongoing rollout uses a suspect revision. Such a cluster is the first to get a fixed policy. */
 function needsFix({ kind, namespace, phase, recorded }: FleetMember, fleet: FleetIndex): boolean {
   if ((phase !== 'failed' && phase !== 'rolling') || recorded === NO_POLICY) return false;
   const state = getStateByKind(fleet.summary(namespace, recorded), kind);

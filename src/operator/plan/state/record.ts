@@ -171,7 +171,7 @@ export function isRolledBack(observed: Observed): boolean {
 const MAX_SKEW_MS = 5 * 60_000;
 
 /**
- * Returns when the values stopped referencing the ConfigMap, in epoch milliseconds. Anyone who can write ConfigMaps can set the annotation,
+ * Returns the time at which the values stopped referencing the ConfigMap, in epoch milliseconds. Anyone who can write ConfigMaps can set the annotation,
  * so invalid times are ignored, as are future times, which would retain the ConfigMap forever.
  */
 export function parseReleasedAt({ releasedAt }: PolicyConfigMap, now: number): number | undefined {

@@ -83,7 +83,7 @@ test('__proto__ and constructor are treated as ordinary names', () => {
   expect({}).not.toHaveProperty('polluted');
 });
 
-test('simulate reads events from single-line lists and counts any line without an event as unrelated', () => {
+test('simulate reads a list of events from one line, and counts the lines that contain no event', () => {
   const lines = [
     JSON.stringify({ kind: 'EventList', items: [event(), event(), { foreign: true }, 1] }),
     JSON.stringify([event(), 'x']),

@@ -158,7 +158,7 @@ describe('rollout records written by version 0.2.0', () => {
     expect(evaluatePhase(cluster(paused, { ...done, annotations }))).toBe('rolling');
   });
 
-  test('a rollout that an older operator version started and that failed in Flux is reported but not reverted', () => {
+  test('a Flux failure is reported but not reverted if an older operator version started the rollout', () => {
     const given = cluster(healthy(), { annotations: { release: '' }, flux: givenUp('denied'), minutes: 30 });
     expect(buildPlan(given)).toMatchObject({
       actions: [{ type: 'MarkChange' }],
