@@ -10,7 +10,7 @@ import {
 import { LruMap } from './lru-map.ts';
 import { inspectError } from './list-watch-errors.ts';
 
-export type { InvolvedObject as EventRegarding, EventWriter, EventType } from './event-correlator.ts';
+export type { EventWriter, EventType } from './event-correlator.ts';
 
 export interface EventRecorderOptions {
   readonly writer: EventWriter;
