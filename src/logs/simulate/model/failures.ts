@@ -25,7 +25,9 @@ export function readResponses({ status, sums, who, topUser }: Row): ResponseStat
 export function sumResponses(parts: readonly ResponseStats[]): ResponseStats {
   const codes = parts.flatMap(listCodes);
   const [topSource] = sumByName(parts.flatMap((part) => part.topSource ?? []));
-  const responseCodes = Object.fromEntries(sumByName(codes).map(({ name, events }) => [name, events]));
+  const counts = Object.fromEntries(sumByName(codes).map(({ name, events }) => [name, events]));
+  // V8 stores integer keys in an array, so the key 200 costs kilobytes per activity. JSON.parse builds a compact object instead.
+  const responseCodes = JSON.parse(JSON.stringify(counts)) as typeof counts;
   return { ...(codes.length > 0 && { responseCodes }), ...(topSource && { topSource }) };
 }
 
