@@ -112,7 +112,7 @@ const BLOCKING_EFFECTS: ReadonlySet<ClusterImpact['outlook']> = new Set(['refuse
 interface Forecast {
   impacts: ClusterImpact[];
   references: ReferenceChange[];
-  /** The number of policies in the input files that are invalid or that the API server would refuse to update. */
+  /** The number of policies in the input files that are invalid or whose update the API server would reject. */
   invalid: number;
   /** If the selected namespace has no clusters, this hint suggests other namespaces. */
   hint: string;

@@ -30,7 +30,7 @@ export interface ChangedReference {
 
 /** Describes how applying the input files would change a fleet. */
 export interface Overlay {
-  /** The keys of the policies that the API server would refuse to update because their spec is immutable. They are left unchanged. */
+  /** The keys of the policies whose update the API server would reject because their spec is immutable. They are left unchanged. */
   rejected: ReadonlySet<string>;
   references: readonly ChangedReference[];
   /** The keys of the clusters whose policy reference or policy content changes. */
