@@ -235,6 +235,7 @@ export const helmReleaseRows = defineRows({ group }, [
     given: "The chart's values schema rejects `audit.policyRef`, so every later upgrade would also fail.",
     arrange: async (w) => {
       await w.prepare();
+      await w.waitUntilSettled();
       w.pauseFlux();
       await w.setReference();
       await w.waitForCondition('True', 'Succeeded');

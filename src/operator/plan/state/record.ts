@@ -150,9 +150,11 @@ export function hasFluxApplied(observed: Observed): boolean {
   const isDeployed = newest?.isAttempt === true && newest.version === deployed.version;
   if (attemptedGeneration === generation && isDeployed && failure === undefined) return true;
   const { before, release } = readSnapshot(observed);
-  // The operator's update created the generation immediately after `before`.
-  if (before?.uid !== uid || attemptedGeneration <= before.generation || generation === before.generation + 1)
-    return false;
+  if (before?.uid !== uid) return false;
+  const writtenGeneration = before.generation + 1;
+  if (attemptedGeneration < writtenGeneration || generation === writtenGeneration) return false;
+  // A release can be newer than the snapshot and still have the earlier values, if Flux was applying those when the operator wrote.
+  if (attemptedGeneration === writtenGeneration && !isDeployed) return false;
   if (release === undefined) return failure === undefined;
   return deployed.version > release.version && deployed.digest !== release.digest;
 }

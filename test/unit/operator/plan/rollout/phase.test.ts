@@ -260,7 +260,7 @@ describe('when there is no Cluster API Cluster and Flux is applying a later chan
   });
   const later = (...history: object[]) =>
     cluster(undefined, {
-      flux: { lastAttemptedGeneration: 2, history },
+      flux: { lastAttemptedGeneration: 2, lastAttemptedConfigDigest: 'new', history },
       helmReleaseParts: { metadata: { generation: 3 } },
     });
   const before = release(1, 'old', 'superseded');

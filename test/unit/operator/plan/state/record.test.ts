@@ -110,6 +110,22 @@ test('restoring a policy reference that another writer removed reuses the existi
   ]);
 });
 
+describe('the operator wrote while Flux was still installing the earlier values, and the HelmRelease has changed again since', () => {
+  test.each([
+    ['applied', 'succeeded', FLUX.settled],
+    ['rolling', 'failed', FLUX.failed],
+  ])("the rollout is %s if Flux's upgrade to the operator's values %s", (state, _, flux) => {
+    const given = cluster(undefined, {
+      record: [`${NEW}/rolling`],
+      annotations: { release: '1/0/' },
+      flux,
+      helmReleaseParts: { metadata: { generation: 3 } },
+    });
+    expect(given.configMap?.release).toEqual({ version: 0, digest: '' });
+    expect(listEntries(given)).toEqual([`${NEW}/${state}`]);
+  });
+});
+
 describe('rollout records written by version 0.1.0', () => {
   const old = (annotations: Record<string, string>): Parts => ({
     record: [],
