@@ -128,6 +128,14 @@ const flux = createFluxStandIn(api).run({ namespace, intervalMs: 500, upgradeMs:
 
 /** Whether a Cluster API Cluster exists, even while the HelmRelease has no status. Every second cluster of the initial fleet has one. */
 const hasCluster = (name: string) => /[02468]$/.test(name);
+// Create the Clusters before the operators start. Until its watch has delivered a Cluster, an operator sees a new installation.
+for (const name of Array.from({ length: CLUSTERS }, (_, index) => `c${index}`).filter(hasCluster))
+  await api.create(paths.capiClusters(namespace), {
+    apiVersion: 'cluster.x-k8s.io/v1beta2',
+    kind: 'Cluster',
+    metadata: { name, labels: { 'helm.toolkit.fluxcd.io/name': name } },
+    spec: { paused: false },
+  });
 const changeLog = new ChangeLog(hasCluster);
 const direct = createTestClient(controlPlane.kubeconfig, 'witness');
 startReflector({
@@ -158,13 +166,6 @@ let least = 0;
 const listWrites = () => proxy.writes.filter(({ kind }) => kind !== 'events' && kind !== 'leases');
 
 async function create({ name, policy }: Cluster): Promise<void> {
-  if (hasCluster(name))
-    await api.create(paths.capiClusters(namespace), {
-      apiVersion: 'cluster.x-k8s.io/v1beta2',
-      kind: 'Cluster',
-      metadata: { name, labels: { 'helm.toolkit.fluxcd.io/name': name } },
-      spec: { paused: false },
-    });
   await users.createRelease(name, { replicas: 3 });
   await users.createDeployment(name, { auditPolicy: policy });
 }
