@@ -44,7 +44,9 @@ export function explain(policy: AuditPolicy, request: RequestAttributes): Explan
 
 function explainMissingObject(request: RequestAttributes): string | undefined {
   if (sendsObject(request)) return undefined;
-  return request.verb.startsWith('delete') ? 'a deletion sends at most its options' : 'a read sends none';
+  return request.verb.startsWith('delete')
+    ? 'a delete request contains only its options'
+    : 'a read sends none';
 }
 
 /** The first rule condition that a request fails. Conditions are checked in the same order as in kube-apiserver. */

@@ -39,17 +39,17 @@ const table = {
   ChangeHalted: {
     type: 'Warning',
     meaning:
-      'The same revision has broken another cluster, so it is not delivered to this one. The ClusterAuditPolicy gets this Event, too.',
+      'The same revision has broken another cluster, so it is not delivered to this one. The ClusterAuditPolicy also gets this Event.',
   },
   RolloutFailed: {
     type: 'Warning',
     meaning:
-      'The rollout of a policy has failed on this cluster. The ClusterAuditPolicy gets this Event, too, unless its revision is halted.',
+      'The rollout of a policy has failed on this cluster. The ClusterAuditPolicy also gets this Event, unless its revision is halted.',
   },
   RolloutReverted: {
     type: 'Warning',
     meaning:
-      'A revision has reached no node of this cluster, so the values reference the previous revision again.',
+      'A revision did not reach any node of this cluster, so the values reference the previous revision again.',
   },
   PolicyNotConsumed: {
     type: 'Warning',

@@ -16,7 +16,7 @@ const table = {
   Succeeded: {
     status: 'True',
     meaning:
-      'The HelmRelease values contain the hash of the policy, and the ConfigMap holds its bytes. After the reference is cleared: KCM has removed both.',
+      'The HelmRelease values contain the hash of the policy, and the ConfigMap has its content. If the reference was cleared, KCM has removed both.',
     remedy: '',
   },
   InvalidReference: {
@@ -45,8 +45,8 @@ const table = {
   NotWritten: {
     status: 'False',
     meaning:
-      'The HelmRelease values do not reference a policy yet. KCM has not reached the cluster, has an error of its own, or is older than 1.10.',
-    remedy: "If it lasts, check the conditions of the ClusterDeployment and KCM's log.",
+      'The HelmRelease values do not reference a policy yet. KCM has not reached the cluster, has failed, or is older than 1.10.',
+    remedy: "If this persists, check the conditions of the ClusterDeployment and KCM's log.",
   },
   OtherContent: {
     status: 'False',
@@ -64,15 +64,16 @@ const table = {
   ConfigMapDiffers: {
     status: 'False',
     meaning:
-      'The values contain the expected hash, but the ConfigMap holds other bytes. Control-plane nodes that start now read another policy than the running ones.',
+      'The values contain the expected hash, but the ConfigMap has different content. New control-plane nodes would read a different policy from the running nodes.',
     remedy:
       'Change an annotation of the ClusterDeployment, so that KCM restores the ConfigMap. Find out who changed it.',
   },
   LeftBehind: {
     status: 'False',
-    meaning: 'The cluster references no policy, but the values or the ConfigMap of one still exist.',
+    meaning:
+      'The cluster does not reference a policy, but the previous policy is still in the values or the ConfigMap.',
     remedy:
-      "If the problem persists, KCM is probably 1.11.0 to 1.11.4, which has no permission to delete ConfigMaps, and applies no further change of the cluster. Upgrade it to 1.12, or grant the permission: see `kubectl audit-policy docs operations`. With other versions, check KCM's log.",
+      "If the problem persists, KCM is probably 1.11.0 to 1.11.4, which has no permission to delete ConfigMaps, and applies no further changes to the cluster. Upgrade it to 1.12, or grant the permission: see `kubectl audit-policy docs operations`. With other versions, check KCM's log.",
   },
   NotConsumed: {
     status: 'False',

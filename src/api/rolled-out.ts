@@ -22,7 +22,7 @@ const table = {
   Unconfirmed: {
     status: 'Unknown',
     meaning:
-      'Flux has applied the revision, but the operator cannot observe the nodes, for example without Cluster API. The condition stays Unknown. Run `kubectl audit-policy verify` to ask the API servers.',
+      'Flux has applied the revision, but the operator cannot observe the nodes, for example without Cluster API. The condition stays Unknown. Run `kubectl audit-policy verify` to query the API servers.',
   },
   ChangeHalted: {
     status: 'False',

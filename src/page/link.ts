@@ -29,7 +29,7 @@ export async function decodeLink(fragment: string): Promise<PageState | undefine
   const limit = new TransformStream<Uint8Array, Uint8Array>({
     transform(chunk, stream) {
       bytes += chunk.length;
-      if (bytes > MAX_UNPACKED_BYTES) throw new RangeError('the link unpacks to too much');
+      if (bytes > MAX_UNPACKED_BYTES) throw new RangeError('the link expands to too much data');
       stream.enqueue(chunk);
     },
   });

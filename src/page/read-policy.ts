@@ -31,7 +31,9 @@ export function readPolicy(text: string): PolicyContent {
   const other = objects.length === 1 ? readOtherKind(objects[0]?.value) : undefined;
   if (other === undefined) return readPolicyFile(text);
   return {
-    problems: [wrongKindProblem(`this is a ${other}, and no audit policy is in it`, 'paste an audit policy')],
+    problems: [
+      wrongKindProblem(`this is a ${other}, and it contains no audit policy`, 'paste an audit policy'),
+    ],
   };
 }
 

@@ -167,7 +167,7 @@ function validateDecoded(
   }
   const storedBytes = bytes * 2 <= MAX_STORED_BYTES ? 0 : Buffer.byteLength(JSON.stringify(rendered.yaml));
   if (storedBytes > MAX_STORED_BYTES) {
-    const message = `the rendered policy has ${storedBytes} bytes as JSON; its second copy holds at most ${MAX_STORED_BYTES}: shorten it, or use fewer quotation marks, backslashes and lines.`;
+    const message = `the rendered policy has ${storedBytes} bytes as JSON; its ControllerRevision can hold at most ${MAX_STORED_BYTES}: shorten it, or use fewer quotation marks, backslashes and lines.`;
     return { problems: [...decoding, { code: 'TooLarge', severity: 'error', path: '', message }] };
   }
   return { accepted: accept(policy, rendered.yaml, locate), problems: [...decoding, ...warnings] };

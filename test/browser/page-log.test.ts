@@ -242,7 +242,7 @@ test('the page escapes HTML in names from a log, and reports files that are not 
     ['', 'No audit event found.'],
     [
       '\x1f\x8b\x08\x00'.padEnd(30, 'x'),
-      `No audit event found. ${name}:1: its gzip data is damaged: it was read up to about there.`,
+      `No audit event found. ${name}:1: its gzip data is damaged: only the part before that point was read.`,
     ],
     ['hello\n', 'No audit event found. It has 1 line from other programs.'],
     [TYPO, 'No audit event found. This is an audit policy. Open it in the other tab.'],

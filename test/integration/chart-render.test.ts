@@ -111,7 +111,7 @@ describe('the chart', () => {
       'No ServiceMonitor was created',
       'No PrometheusRule was created',
       'The webhooks are disabled',
-      'manager.maxConcurrentChanges is 0, which also switches off the canary',
+      'manager.maxConcurrentChanges is 0, which also disables the canary',
     ];
     for (const text of [...special, 'standaloneClusterDeployment']) expect(usual).not.toContain(text);
     const other = await renderNotes({

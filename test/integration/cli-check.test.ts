@@ -320,7 +320,7 @@ describe('permissions', () => {
     expect(ended.code).toBe(1);
     expect(ended.out).not.toContain('✗');
     expect(ended.out).toMatch(
-      /\nNo check has failed, but you have no permission for these: crd\/clusterdeployments\.k0rdent\.mirantis\.com, webhook, minimum, rbac, modes, default-policy, operator\. Run this as a user who has it\.\n$/,
+      /\nNo check has failed, but you have no permission for these: crd\/clusterdeployments\.k0rdent\.mirantis\.com, webhook, minimum, rbac, modes, default-policy, operator\. Run this as a user who has that permission\.\n$/,
     );
     expect(
       filterLines(
@@ -512,7 +512,7 @@ describe('the operator itself', () => {
       const containers = [{ name: 'manager', image: 'example.org/operator:1', ...options }];
       await api.mergePatch(`${DEPLOYMENT}/${NAME}`, { spec: { template: { spec: { containers } } } });
       const ended = await kubectl(['check']);
-      const warning = '► warning: --max-concurrent-changes=0 also switches off the canary';
+      const warning = '► warning: --max-concurrent-changes=0 also disables the canary';
       expect(filterLines(ended, warning)).toHaveLength(warnings);
       expect(ended.code).toBe(0);
     },

@@ -101,7 +101,7 @@ describe('get', () => {
     const empty = await createNamespace(s.api, 'cli-empty');
     const { code, out, err } = await runOn(sharedKubeconfig(), ['get', '-n', empty]);
     expect({ code, out }).toEqual({ code: 0, out: '' });
-    expect(err).toContain(`no policies in namespace "${empty}"\nOther namespaces have some: `);
+    expect(err).toContain(`no policies in namespace "${empty}"\nFound in other namespaces: `);
     expect(err).toMatch(/ \(\d+\)(?: and \d+ more)?\. Choose one with -n, or all with -A\.\n$/);
   });
 
@@ -152,7 +152,7 @@ describe('get', () => {
   ])('%s suggests other namespaces when the namespace has no clusters', async (_, args) => {
     const empty = await createNamespace(s.api, 'cli-empty');
     const { err } = await runOn(sharedKubeconfig(), [...args, '-n', empty]);
-    expect(err).toContain('Other namespaces have some: ');
+    expect(err).toContain('Found in other namespaces: ');
   });
 
   test('the CLI reports rejected credentials and exits with code 2', async () => {
@@ -501,7 +501,7 @@ describe('adopt --check', () => {
       ['suspended', 'waits', 'later'],
     ]);
     const message = (name: string) => rows.find(({ CLUSTER }) => CLUSTER === name)?.MESSAGE;
-    expect(message('foreign')).toContain("not the operator's, so it is not changed");
+    expect(message('foreign')).toContain('not managed by the operator, so it is left unchanged');
     expect(message('left-by-kcm')).toBe('Would keep a copy of hash da099788, adopt the ConfigMap as it is.');
     expect(message('new')).toContain(
       'write hash da099788 to the HelmRelease values. The control plane has 1 node',

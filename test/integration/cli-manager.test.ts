@@ -45,7 +45,7 @@ test.each([
       const clusters = await Promise.all(tenants.map((each) => each.deployment('c')));
       expect(clusters.map((each) => dig(each, 'status', 'conditions', 0, 'reason')).sort()).toEqual(reasons);
     });
-    const found = manager.log().filter(({ msg }) => msg.includes('switches off the canary'));
+    const found = manager.log().filter(({ msg }) => msg.includes('disables the canary'));
     expect(found.map(({ level }) => level)).toEqual(Array(warnings).fill('warn'));
   },
 );

@@ -109,8 +109,8 @@ test('after a failed rollout, the release command keeps the ConfigMap and does n
   await s.flux.stall(s.namespace, 'a');
   const { code, out } = await ended;
   expect(code).toBe(1);
-  expect(out).toContain(`✗ ${s.namespace}/a: the rollout by Flux failed (Stalled`);
-  expect(out).toContain('0 clusters released, 1 not\n2 clusters not begun');
+  expect(out).toContain(`✗ ${s.namespace}/a: the Flux rollout failed (Stalled`);
+  expect(out).toContain('0 clusters released, 1 not\n2 clusters not started');
   expect(await s.configMap('a')).toBeDefined();
   expect([await s.hash('b'), await s.hash('c')]).toEqual(['da099788', 'da099788']);
 });
@@ -210,7 +210,7 @@ describe('a running operator would restore the policy', () => {
     const { code, err } = await release(['--all', '--yes']);
     expect(code).toBe(2);
     expect(err).toMatch(
-      /^error: an operator runs \(its Lease in cli-release-\w+ was renewed \d+ s ago by "pod-1"\) and would restore the policy of cli-release-\w+\/a\./,
+      /^error: an operator is running \(its Lease in cli-release-\w+ was renewed \d+ s ago by "pod-1"\) and would restore the policy of cli-release-\w+\/a\./,
     );
     expect(err).toContain(`kubectl -n ${s.namespace} scale deployment/${OPERATOR} --replicas=0`);
     expect(err).toContain('opt out before you clear it (annotation auditpolicy.dev/default: "false")');
@@ -298,7 +298,7 @@ describe('a running operator would restore the policy', () => {
     const args = ['release', 'a', '--yes', '--operator-name', OPERATOR];
     const refused = await runOn(tenant, args);
     expect(refused.code).toBe(2);
-    expect(refused.err).toContain('cannot check whether an operator runs');
+    expect(refused.err).toContain('cannot check for a running operator');
     expect(refused.err).toContain('--operator-stopped');
     expect((await runOn(tenant, [...args, '--operator-stopped'])).code).toBe(0);
     expect(await s.configMap('a')).toBeUndefined();
@@ -317,7 +317,7 @@ test('the release command succeeds when it impersonates the operator with --as',
 test('a ConfigMap whose ClusterDeployment was deleted is reported, with the command that removes it', async () => {
   await start(['gone', 'here']);
   await s.api.delete(clusterDeployments(s.namespace, 'gone'));
-  const named = `► ${s.namespace}/gone: the ClusterDeployment was deleted, but ConfigMap "gone-audit-policy" is left. HelmRelease "gone" still references it. Remove spec.values.audit.policyRef there, wait for the rollout by Flux, and run: kubectl -n ${s.namespace} delete configmap gone-audit-policy\n`;
+  const named = `► ${s.namespace}/gone: the ClusterDeployment was deleted, but ConfigMap "gone-audit-policy" is left. HelmRelease "gone" still references it. Remove spec.values.audit.policyRef there, wait for the Flux rollout, and run: kubectl -n ${s.namespace} delete configmap gone-audit-policy\n`;
   expect((await release(['--all', '--dry-run'])).out).toContain(named);
   expect(await release(['gone', '--yes'])).toEqual({
     code: 2,

@@ -110,7 +110,7 @@ test('status -A shows which cluster halted the rollout in another namespace, and
   const isBad = (hash: string | undefined) => hash === bad;
   await tenant.fleet.editPolicy('p', buildRules('bad'));
   await canary.planes.step(canary.name, { isBad });
-  await waitForStatus(canary, 'RollingOut', 'The provider waits for Machine');
+  await waitForStatus(canary, 'RollingOut', 'The provider has been waiting for Machine');
   skippedMs += 31 * 60_000;
   await waitForStatus(canary, 'RollOutFailed');
   await waitForStatus(tenant, 'ChangeHalted', 'it broke a cluster in another namespace.');
@@ -142,7 +142,7 @@ describe('a halted rollout that is not blocking any cluster', () => {
     const bad = String(await canary.apply(() => canary.fleet.editPolicy('p', buildRules(user))));
     for (const tenant of tenants) await tenant.fleet.editPolicy('p', buildRules(user));
     await canary.planes.step(canary.name, { isBad: (hash) => hash === bad });
-    await waitForCondition(canary, 'The provider waits for Machine');
+    await waitForCondition(canary, 'The provider has been waiting for Machine');
     skippedMs += 31 * 60_000;
     await waitForCondition(canary, 'RolloutFailed');
     for (const tenant of tenants) {
@@ -256,16 +256,16 @@ test('status never blames the policy for a rollout that is stuck waiting for a h
   await c.planes.exhaustQuota('c');
   await c.apply(() => c.fleet.editPolicy('p', buildRules('no-quota')));
   await c.planes.step('c');
-  await waitForCondition(c, 'The provider waits for Machine');
+  await waitForCondition(c, 'The provider has been waiting for Machine');
   skippedMs += 31 * 60_000;
-  await waitForCondition(c, 'a problem of the cluster itself');
+  await waitForCondition(c, 'an unrelated problem in the cluster');
   for (const args of [[], ['--watch', '--timeout', '1s']]) {
     const { code, out } = await c.run('status', ...args);
     const text = out.replaceAll(/\s+/g, ' ');
     expect(code).toBe(1);
     expect(text).toMatch(/^Failed: (the rollout on )?c\. /);
-    expect(text).toContain('the rollout is stuck because of a problem of the cluster itself.');
-    expect(text).toContain('The provider waits for Machine');
+    expect(text).toContain('the rollout is stuck because of an unrelated problem in the cluster.');
+    expect(text).toContain('The provider has been waiting for Machine');
     expect(text).not.toMatch(/correct|halt/i);
   }
 });
@@ -277,7 +277,7 @@ test('status reports a change that is blocked by a pause or is waiting for Flux,
   expect(await waitForStatus(c, 'ControlPlanePaused', 'paused in Cluster API')).toBe(1);
   await api.mergePatch(helmReleases(c.namespace, 'c'), { spec: { values: { other: 1 } } });
   await c.planes.pause('c', undefined);
-  expect(await waitForStatus(c, 'HelmReleasePending', 'Flux has not tried')).toBe(1);
+  expect(await waitForStatus(c, 'HelmReleasePending', 'Flux has not attempted')).toBe(1);
 });
 
 test('status detects that a rollout has finished even if a stopped operator still reports it as running', async () => {

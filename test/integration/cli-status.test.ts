@@ -87,7 +87,7 @@ beforeAll(async () => {
   await s.waitFor('edge-3', 'Unknown', 'RollingOut', 'API server has not answered');
   skippedMs += 5 * 60_000;
   await s.waitFor('edge-1', 'True', 'Succeeded', `hash ${REQUEST}`);
-  await s.waitFor('edge-2', 'Unknown', 'RollingOut', 'The provider waits for Machine');
+  await s.waitFor('edge-2', 'Unknown', 'RollingOut', 'The provider has been waiting for Machine');
   await s.waitFor('edge-3', 'False', 'RolloutFailed');
   for (const name of ['deaf', 'edge-4', 'edge-5']) await s.waitFor(name, 'False', 'ChangeHalted');
 });
@@ -217,9 +217,9 @@ describe('the exit code', () => {
     const empty = await createNamespace(s.api, 'status-empty');
     const { code, out, err } = await runOn(sharedKubeconfig(), ['status', '-n', empty]);
     expect({ code, out }).toEqual({ code: 1, out: '' });
-    expect(err).toContain(`no cluster in namespace "${empty}"\nOther namespaces have some: `);
+    expect(err).toContain(`no cluster in namespace "${empty}"\nFound in other namespaces: `);
     // Other tests have clusters on the same API server.
-    expect(err).toMatch(/ have some: \S+ \(\d+\).* Choose one with -n, or all with -A\.\n$/);
+    expect(err).toMatch(/ other namespaces: \S+ \(\d+\).* Choose one with -n, or all with -A\.\n$/);
   });
 
   test('--timeout without --watch is a usage error', async () =>
@@ -269,9 +269,9 @@ unnamed  -                  -         -    NoPolicy
 legacy   -                  -         -    NoClusterDeployment
 
 RolloutFailed: Policy "baseline" (hash 61d03756): the rollout has failed (its
-  API server has not answered since 2026-01-01 00:00 UTC). The provider waits
-  for Machine "edge-3-m6" since 2026-01-01 00:00 UTC. Fix the policy. This
-  cluster gets the fix first.
+  API server has not answered since 2026-01-01 00:00 UTC). The provider has been
+  waiting for Machine "edge-3-m6" since 2026-01-01 00:00 UTC. Fix the policy.
+  This cluster gets the fix first.
 ChangeHalted (deaf, edge-4 and edge-5), for example deaf: ClusterAuditPolicy
   "baseline" (hash 61d03756) is halted, because it broke cluster "edge-3" (its
   API server has not answered since 2026-01-01 00:00 UTC). To go back to
@@ -288,14 +288,14 @@ ChangeHalted (single): ClusterAuditPolicy "baseline" (hash 61d03756) is halted,
   that cluster, or retry here with
   "kubectl annotate --overwrite clusterdeployment -n fleet single auditpolicy.dev/change-now=61d03756".
 RollingOut: Policy "baseline" (hash 61d03756) is delivered. Not all
-  control-plane nodes use it yet. The provider waits for Machine "edge-2-m6"
-  since 2026-01-01 00:00 UTC.
+  control-plane nodes use it yet. The provider has been waiting for Machine
+  "edge-2-m6" since 2026-01-01 00:00 UTC.
 InvalidReference: ClusterDeployment "typo": spec has a field "auditpolicy",
-  which references no policy. Write spec.auditPolicy.
+  which is ignored. Rename it to spec.auditPolicy.
 HelmReleaseNotFound: HelmRelease "waiting": not found. Policy "baseline" (hash
   61d03756) waits for this HelmRelease.
-Cleared: The cluster references no policy. ConfigMap "cleared-audit-policy" is
-  deleted later.
+Cleared: The cluster does not reference a policy. ConfigMap
+  "cleared-audit-policy" will be deleted later.
 NoClusterDeployment: HelmRelease "legacy": has installed a cluster, but there is
   no ClusterDeployment to reference a policy.
 

@@ -151,7 +151,7 @@ describe('a policy that breaks a control plane', () => {
     await planes.render('a', 'K0sControlPlane', REQUEST);
     await planes.step('a', { isBad: (hash) => hash === REQUEST });
     s.resumeFlux();
-    await time.skipUntil(s, 'a', 'RolloutFailed', 'The provider waits for Machine "a-');
+    await time.skipUntil(s, 'a', 'RolloutFailed', 'The provider has been waiting for Machine "a-');
     for (const name of ['b', 'c']) await s.waitFor(name, 'False', 'ChangeHalted', 'broke cluster "a"');
     await s.restartOperator();
     await s.settledWrites();

@@ -93,7 +93,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
         if (version === '0.3.0') await s.waitFor('c', 'Unknown', 'RollingOut', 'its provider has not begun');
         else await waitForRecord(s, 'c', 'done', METADATA);
       });
-      await s.waitFor('c', 'Unknown', 'RollingOut', 'its provider has not begun');
+      await s.waitFor('c', 'Unknown', 'RollingOut', 'its provider has not started the rollout');
       await getControlPlanes(s).step('c');
       await s.waitFor('c', 'True', 'Succeeded', METADATA);
       await expectNoRollout(s);

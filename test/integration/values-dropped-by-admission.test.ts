@@ -16,7 +16,7 @@ test('the operator reports WriteRefused and stops retrying if an admission contr
   const allow = await dropAuditValues(s.api, s.namespace);
   await s.fleet.createRelease('dropped', { other: 1 });
   await s.fleet.createDeployment('dropped', { auditPolicy: 'metadata' });
-  await s.waitFor('dropped', 'False', 'WriteRefused', 'does not keep spec.values.audit.policyRef');
+  await s.waitFor('dropped', 'False', 'WriteRefused', 'changes or removes spec.values.audit.policyRef');
   await s.settledWrites();
   await s.restartOperator();
   await s.settledWrites();

@@ -50,7 +50,7 @@ export class Stage {
       prefix,
       {
         clock,
-        // Only the row itself may cause or prevent writes, so the operator removes no old revisions, and no cluster waits for its turn.
+        // Only the row itself may cause or prevent writes, so the operator removes no old revisions, and no cluster is waiting for its turn.
         revisionHistoryLimit: 10_000,
         settings: { maxConcurrentChanges: 10_000, ...settings },
         ...(prepareNamespace ? { isEverywhere: true } : {}),

@@ -270,10 +270,10 @@ function findStrayChanges(
     );
   const edited = [...rewritten(before, after), ...rewritten(after, before)];
   const own = before.rules?.[ruleIndex ?? -1] ?? {};
-  // The message lists the dead rules for AP011, and the rule that causes "everybody".
+  // The message lists the dead rules for AP011, and the rule that causes "every authenticated user".
   const named = [...message.matchAll(/rule (\d+)/g)].flatMap(([, n]) => before.rules?.[Number(n) - 1] ?? []);
-  const isWholeRule = id === 'AP011' || (id === 'AP050' && message.startsWith('everybody'));
-  const isOfAccounts = id === 'AP015' && message.startsWith('the user of a ServiceAccount');
+  const isWholeRule = id === 'AP011' || (id === 'AP050' && message.startsWith('every authenticated user'));
+  const isOfAccounts = id === 'AP015' && message.startsWith('a ServiceAccount must be written');
   const subjects = isOfAccounts
     ? [{ ...own, users: [] }]
     : isWholeRule

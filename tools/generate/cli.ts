@@ -42,7 +42,7 @@ const OBJECTS: Readonly<Record<string, string>> = {
 /** Cluster states that are not condition reasons. */
 const STATES: Readonly<Record<string, string>> = {
   Pending:
-    'The operator has not written the policy yet, or has not updated the report that you read. If this lasts, run `check`.',
+    'The operator has not written the policy yet, or has not updated the report that you read. If this persists, run `check`.',
   RollOutFailed:
     'The spelling of `RolloutFailed` in JSON and YAML. Tables use the spelling of the condition.',
   NoPolicy: 'The ClusterDeployment references no policy.',

@@ -77,7 +77,7 @@ export function fixText(text: string, read: PolicyReader, options: FixOptions): 
     if (sideEffect !== undefined) return finish(sideEffect);
     if (state.content.accepted && !addsErrors([...findings, ...hidden], state.findings)) best = state;
   }
-  return { ...finish('is one of too many'), isPartial: true };
+  return { ...finish('exceeds the limit for one run'), isPartial: true };
 }
 
 /** Applies the first automatic fix and returns the new state. If no fix can be applied, returns the skipped fixes with reasons. */
@@ -109,10 +109,11 @@ function tryFix(
 ): FixState | string {
   const { finding } = applied;
   const changes = finding.fix?.changes ?? [];
-  if (options.keepsIndices && changes.some(shiftsItems)) return 'renumbers items that a patch counts';
+  if (options.keepsIndices && changes.some(shiftsItems))
+    return 'would shift list indices that a patch refers to';
   const text = editText(from.text, from.content, changes);
   const content = text === undefined ? undefined : read(text);
-  if (text === undefined || content === undefined) return 'cannot be written into this text';
+  if (text === undefined || content === undefined) return 'cannot be applied to this formatting';
   if (from.content.accepted && !content.accepted) return 'makes the policy invalid';
   const findings = lintText(text, content, options);
   // Fixing an invalid policy can reveal a new error. Allow that, because a later fix may resolve the error.

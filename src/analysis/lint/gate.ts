@@ -65,7 +65,7 @@ export function withoutDeadRules(context: LintContext, finding: RawFinding): Raw
     // Discard the fix. Keep the example request only if it is handled by the rule that the finding points to.
     return witness && witness.rule === finding.at[1] ? { ...unfixed, witness } : unfixed;
   const replaced = formatList(dead.flatMap(({ old }) => (old < 0 ? [] : context.formatRule(old))));
-  const removal = replaced && `. Then remove ${replaced}, which no request reaches any more`;
+  const removal = replaced && `. Then remove ${replaced}, which would become unreachable`;
   return { ...finding, hint: finding.hint + removal, fix: { ...fix, changes } };
 }
 

@@ -1,5 +1,6 @@
 const HEADER = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:';
-const DISCLAIMER = '# An aid, not the opinion of an assessor. Read it, and adapt it to your platform.';
+const DISCLAIMER =
+  '# This is a starting point, not a compliance assessment. Read it, and adapt it to your platform.';
 const WRITES = '[create, update, patch, delete, deletecollection]';
 
 /** The built-in minimum policies, keyed by their name in `generate`. Each requirement's comment starts with its control number. */

@@ -138,7 +138,7 @@ function readVersion(context: DecodeContext, found: unknown): { kubernetesVersio
   reportInvalid(
     context,
     ['kubernetesVersion'],
-    `${quote(written)} is not a version. Write it like 1.34 or v1.34.2`,
+    `${quote(written)} is not a version. Use a value such as 1.34 or v1.34.2`,
   );
   return {};
 }
@@ -194,7 +194,7 @@ function readExpectation(context: DecodeContext, path: (string | number)[], foun
     reportInvalid(
       context,
       [...path, 'rule'],
-      `expected the number of a rule (from 1), words of the comment above it, or "none", found ${describe(rule)}`,
+      `expected the number of a rule (from 1), text from the comment above it, or "none", found ${describe(rule)}`,
     );
   return {
     level: level ?? '',

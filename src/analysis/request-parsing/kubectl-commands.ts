@@ -137,7 +137,7 @@ function describe(line: KubectlCommand): Step[] {
     return target.name === ''
       ? [
           step(line, 'list', target),
-          { ...object, note: 'for each object of the list' },
+          { ...object, note: 'for each listed object' },
           events(object.target.namespace),
         ]
       : [object, events(object.target.namespace)];
@@ -206,7 +206,7 @@ function dump(line: KubectlCommand): Step[] {
       const eachPod = { ...collection('pods', namespace), name: ANY_NAME };
       return [
         ...DUMPED_RESOURCES.map((word) => step(line, 'list', collection(word, namespace))),
-        step(line, 'get', eachPod, { subresource: 'log', note: 'for each pod of the list' }),
+        step(line, 'get', eachPod, { subresource: 'log', note: 'for each listed pod' }),
       ];
     }),
   ];
@@ -296,7 +296,7 @@ function logs(line: KubectlCommand): Step[] {
     const pods = collection('pods');
     return [
       prerequisite(line, 'list', pods),
-      step(line, 'get', { ...pods, name: ANY_NAME }, { subresource, note: 'for each pod of the list' }),
+      step(line, 'get', { ...pods, name: ANY_NAME }, { subresource, note: 'for each listed pod' }),
     ];
   }
   const { pod, steps } = resolvePod(line, word);
@@ -336,7 +336,7 @@ function auth(line: KubectlCommand): Step[] {
 /** Handles `auth reconcile`, which only processes roles and role bindings. */
 function reconcileRbac(line: KubectlCommand): Step[] {
   if (!line.flags.has('filename') && !line.flags.has('kustomize'))
-    throw new UnclearRequest('kubectl auth reconcile needs the roles and bindings. Name them by -f FILE');
+    throw new UnclearRequest('kubectl auth reconcile needs the roles and bindings. Pass them with -f FILE');
   const objects = listTargets(line).filter(({ resource }) => resource.group === 'rbac.authorization.k8s.io');
   return objects.flatMap((object) => {
     const readObject = prerequisite(line, 'get', object);
@@ -403,7 +403,7 @@ function forEachNode(line: KubectlCommand, steps: (node: Target) => Step[]): Ste
 function drain(line: KubectlCommand): Step[] {
   const pods = collection('pods');
   const eachPod = { ...pods, name: ANY_NAME };
-  const note = 'for each pod of the node';
+  const note = 'for each pod on the node';
   return forEachNode(line, (node) => [
     ...getAndPatch(line, node),
     prerequisite({ ...line, flags: new Map([['all-namespaces', ['true']]]) }, 'list', pods),

@@ -142,7 +142,7 @@ export function splitShellWords(text: string): string[] {
       word = undefined;
     } else if (quote !== "'" && SHELL_OPERATORS.has(character) && (quote === '' || character === '`')) {
       throw new UnclearRequest(
-        `the command line contains ${character}, which is for a shell. Write a single kubectl command`,
+        `the command line contains ${character}, which is shell syntax. Pass a single kubectl command`,
       );
     } else word = (word ?? '') + character;
   }

@@ -41,7 +41,7 @@ export function parseTargets(
         'explain cannot read these files',
         '. Describe the request with --verb and --resource',
       );
-    if (objects.length === 0) throw new UnclearRequest('the files of -f contain no object');
+    if (objects.length === 0) throw new UnclearRequest('the files passed to -f contain no objects');
     return objects.map(fromManifest);
   }
   const [first, ...names] = args;
@@ -50,7 +50,7 @@ export function parseTargets(
   if (args.every((arg) => arg.includes('/'))) return args.map((arg) => parseTypeAndName(arg, group));
   if (first.includes('/'))
     throw new UnclearRequest(
-      `"${first}" is TYPE/NAME, but the other arguments are not. Write all of them like that, or none`,
+      `"${first}" is TYPE/NAME, but the other arguments are not. Use the same form for all of them`,
     );
   const types = first.split(',').flatMap((word) => (word === 'all' ? CATEGORY_ALL : [word]));
   return types.flatMap((word) => {
@@ -95,7 +95,7 @@ export interface KubectlCommand extends KubectlLine {
 
 /** Placeholder for the name of each object in a list. */
 export const ANY_NAME = 'NAME';
-const EACH_OBJECT_NOTE = 'for each object of the list';
+const EACH_OBJECT_NOTE = 'for each listed object';
 const WEBSOCKET_NOTE = 'kubectl 1.31 and newer, over WebSockets';
 const SPDY_NOTE = 'older kubectl';
 

@@ -57,7 +57,7 @@ export function listManifestFiles(line: readonly string[]): readonly string[] {
 
 function toUnknownCommandError(command: string): UnclearRequest {
   if (command === '')
-    return new UnclearRequest('no kubectl command given. Write one such as: kubectl get secrets -n prod');
+    return new UnclearRequest('no kubectl command given. For example: kubectl get secrets -n prod');
   if (COMMANDS_WITHOUT_REQUESTS.includes(command))
     return new UnclearRequest(`kubectl ${command} sends no request to audit`);
   const intended = findClosest(command, Object.keys(COMMANDS));

@@ -119,7 +119,7 @@ function fromResource(spec: RequestSpec): DescribedTarget {
     notes: [
       ...noteInvalidVerb(verb, attributes.resource),
       ...(isNameless && (spec.name ?? '') !== ''
-        ? [`the name "${spec.name ?? ''}" is ignored, because audit rules see no name in a ${verb}`]
+        ? [`the name "${spec.name ?? ''}" is ignored, because audit rules cannot see the name in a ${verb}`]
         : []),
       ...noteUnknownResource(found.isKnown, resource, found.group, apiGroup !== undefined).map((note) =>
         formatNote(note),
@@ -158,8 +158,7 @@ function fromUrl(url: string, spec: RequestSpec): DescribedTarget {
   const given = (['resource', ...RESOURCE_FIELDS] as const).find((field) => spec[field] !== undefined);
   if (given !== undefined)
     throw new UnclearRequest(`a request for a URL has no ${given}. Remove one of them`);
-  if (!url.startsWith('/'))
-    throw new UnclearRequest(`the URL "${url}" is not a path. Write one such as /healthz`);
+  if (!url.startsWith('/')) throw new UnclearRequest(`the URL "${url}" is not a path such as /healthz`);
   const { verb = 'get' } = spec;
   const target = parseRequest(toHttpMethod(verb), url);
   if (!target.isResourceRequest) return { target: urlTarget(verb, target.path), notes: [] };

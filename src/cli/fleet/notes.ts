@@ -54,7 +54,7 @@ export function formatNotes(
     const more = groups.slice(MAX_NOTES_PER_STATE).flat().length;
     return more === 0
       ? shown
-      : [...shown, `${state}: -o wide has the messages of ${count(more, 'more cluster')}.`];
+      : [...shown, `${state}: -o wide shows the messages of ${count(more, 'more cluster')}.`];
   });
   return notes.map((note) => wrap(note, '  ')).join('');
 }

@@ -113,7 +113,7 @@ function evaluate({ auditPolicy }: ClusterDeployment, report: ClusterAuditReport
   );
   if (agrees === undefined || rolledOut === undefined) {
     const message =
-      'The operator has not reported on the current spec.auditPolicy yet. If this lasts, ask an administrator to run "check".';
+      'The operator has not reported on the current spec.auditPolicy yet. If this persists, ask an administrator to run "check".';
     return { ok: false, state: 'Pending', message };
   }
   const { message, reason } = rolledOut;

@@ -82,7 +82,7 @@ export async function suggestOtherNamespaces(
     if (counts.length === 0) return '';
     const shown = counts.slice(0, MAX_NAMESPACES).map(({ name, length }) => `${name} (${length})`);
     const more = counts.length - shown.length;
-    return `Other namespaces have some: ${shown.join(', ')}${more > 0 ? ` and ${more} more` : ''}. Choose one with -n, or all with -A.\n`;
+    return `Found in other namespaces: ${shown.join(', ')}${more > 0 ? ` and ${more} more` : ''}. Choose one with -n, or all with -A.\n`;
   } catch (error) {
     if (!isKubeError(error)) throw error;
     return '';

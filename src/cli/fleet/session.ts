@@ -45,7 +45,7 @@ export function addConnectionOptions(command: Command): Command {
     .option('--insecure-skip-tls-verify [boolean]', 'accept any certificate', parseBoolean)
     .option(
       '--kuberc <file>',
-      'let this file of preferences decide which credential programs run (default: KUBERC, then ~/.kube/kuberc)',
+      'use this preferences file to decide which credential plugins may run (default: KUBERC, then ~/.kube/kuberc)',
     )
     .option('--as <user>', 'impersonate this user')
     .option('--as-group <group>', 'impersonate this group, too; can be repeated', collect)

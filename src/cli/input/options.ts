@@ -78,7 +78,7 @@ export function collect(value: string, before: readonly string[] | undefined): s
 
 function parseVersion(text: string): KubernetesVersion {
   const version = parseKubernetesVersion(text);
-  if (version === undefined) throw new InvalidArgumentError('Write it like 1.34 or v1.34.2.');
+  if (version === undefined) throw new InvalidArgumentError('Use a value such as 1.34 or v1.34.2.');
   return version;
 }
 

@@ -88,7 +88,7 @@ async function requireNotFolder(path: string): Promise<void> {
 
 /** Throws a UsageError if writing the report would overwrite one of the command's inputs, a pipe or a device. */
 export async function checkReportPath(path: string, inputs: readonly string[]): Promise<void> {
-  if (path === '-') throw new UsageError('--report needs a file: standard output is for the figures.');
+  if (path === '-') throw new UsageError('--report needs a file: standard output is used for the results.');
   const target = await tryStat(path);
   if (target === undefined) return;
   if (!target.isFile())

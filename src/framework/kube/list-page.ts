@@ -54,7 +54,7 @@ function parsePage(body: unknown): ListPage {
   if (resourceVersion === undefined || !Array.isArray(items))
     throw new KubeError({
       code: 'InvalidResponse',
-      message: 'API server: the answer to a list request is not a list',
+      message: 'API server: the response to a list request is not a list',
     });
   return { items, resourceVersion, continueToken: token === '' ? undefined : token };
 }

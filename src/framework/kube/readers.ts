@@ -22,7 +22,10 @@ export function createJsonReader(
       chunks.push(chunk);
       bytes += chunk.length;
       if (bytes <= maxBytes) return;
-      throw new KubeError({ code: 'TooLarge', message: `API server: the answer exceeds ${maxBytes} bytes` });
+      throw new KubeError({
+        code: 'TooLarge',
+        message: `API server: the response exceeds ${maxBytes} bytes`,
+      });
     },
     end: () => ({ status, headers, body: parse(chunks, headers) }),
   };
@@ -58,7 +61,7 @@ function parse(chunks: readonly Buffer[], headers: IncomingHttpHeaders): unknown
   } catch (error) {
     throw new KubeError({
       code: 'InvalidResponse',
-      message: 'API server: the answer is not valid JSON',
+      message: 'API server: the response is not valid JSON',
       cause: error,
     });
   }

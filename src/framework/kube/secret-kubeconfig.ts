@@ -7,10 +7,10 @@ import { KubeError } from './errors.ts';
 const FORBIDDEN_FIELDS: Readonly<Record<string, string>> = {
   exec: 'would run a program on this machine',
   'auth-provider': 'could run a program on this machine',
-  tokenFile: 'would read a file of this machine',
-  'client-certificate': 'would read a file of this machine',
-  'client-key': 'would read a file of this machine',
-  'certificate-authority': 'would read a file of this machine',
+  tokenFile: 'would read a file on this machine',
+  'client-certificate': 'would read a file on this machine',
+  'client-key': 'would read a file on this machine',
+  'certificate-authority': 'would read a file on this machine',
   'insecure-skip-tls-verify': 'would accept any server',
   'proxy-url': 'would send all requests through a proxy',
 };

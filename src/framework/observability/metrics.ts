@@ -60,7 +60,7 @@ export class Metrics {
     });
     this.#requests = new Counter({
       name: 'audit_policy_requests_total',
-      help: 'Requests to the API server, by verb and HTTP status. Code "none" means no answer. A watch counts when it ends.',
+      help: 'Requests to the API server, by verb and HTTP status. Code "none" means no response. A watch counts when it ends.',
       labelNames: ['verb', 'code'],
       registers,
     });
@@ -146,11 +146,8 @@ export class Metrics {
   }
 
   #addSources(): void {
-    this.#gauge(
-      'audit_policy_workqueue_depth',
-      'Keys that wait for a worker, by queue.',
-      'queue',
-      (sources) => Object.entries(sources.queueDepths()),
+    this.#gauge('audit_policy_workqueue_depth', 'Keys waiting for a worker, by queue.', 'queue', (sources) =>
+      Object.entries(sources.queueDepths()),
     );
     this.#gauge(
       'audit_policy_watch_age_seconds',

@@ -57,13 +57,13 @@ export function describeInvalidReference(auditPolicy: string): string {
 /** Returns a warning if a ClusterDeployment field looks like a misspelling of `spec.auditPolicy`. */
 export function describeMisspelledField({ misspelled, name }: Observed['deployment']): string | undefined {
   if (misspelled === undefined) return undefined;
-  return `ClusterDeployment "${name}": spec has a field ${quoted(misspelled)}, which references no policy. Write spec.auditPolicy.`;
+  return `ClusterDeployment "${name}": spec has a field ${quoted(misspelled)}, which is ignored. Rename it to spec.auditPolicy.`;
 }
 
 /** Returns a warning if the wave annotation is not an integer. */
 export function describeInvalidWave({ wave }: Observed['deployment']): string | undefined {
   if (wave !== LAST_WAVE) return undefined;
-  return `Annotation ${ANNOTATION_WAVE} is not a whole number, so this cluster changes after all others. Write it like "1".`;
+  return `Annotation ${ANNOTATION_WAVE} is not a whole number, so this cluster changes after all others. Use a value such as "1".`;
 }
 
 export function formatManagers(owners: readonly Pick<PolicyRefOwner, 'manager'>[]): string {

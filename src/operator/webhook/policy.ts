@@ -101,7 +101,7 @@ function warnAboutDroppedFields({ policy: { rules = [] } }: AcceptedPolicy): str
   const index = rules.slice(0, -1).findIndex((rule) => !hasConditions(rule));
   if (index < 0) return [];
   return [
-    `policy: rule ${index + 1} has no conditions, so it decides every request that reaches it. With --validate=false, KCM's CRD silently drops a misspelt field, such as "user" for "users". Check your file with kubectl audit-policy validate.`,
+    `policy: rule ${index + 1} has no conditions, so it matches every request that reaches it. With --validate=false, KCM's CRD silently drops a misspelt field, such as "user" for "users". Check your file with kubectl audit-policy validate.`,
   ];
 }
 

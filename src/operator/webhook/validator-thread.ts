@@ -17,7 +17,7 @@ export class ValidationAbortedError extends Error {
 
 /** Thrown when the queue is full. This can happen very often, because clients may retry immediately. */
 export class QueueFullError extends ValidationAbortedError {
-  override readonly message = 'webhook: too many objects wait for their check. Try again.';
+  override readonly message = 'webhook: too many objects are waiting to be checked. Try again.';
 }
 
 export interface ValidatorThreadOptions {

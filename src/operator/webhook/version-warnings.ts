@@ -22,7 +22,7 @@ export interface PolicyCluster {
   target: TargetVersion;
 }
 
-export const KCM_STARTUP_WARNING = 'KCM delivers it anyway, and such a kube-apiserver does not start.';
+export const KCM_STARTUP_WARNING = 'KCM delivers it anyway, and that kube-apiserver will fail to start.';
 
 /** Returns the tested Kubernetes versions that reject a policy. If there are none, as is usual, cluster versions need not be read. */
 export function findRejections(policy: AcceptedPolicy): VersionRejection[] {

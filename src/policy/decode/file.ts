@@ -62,7 +62,7 @@ function preservesValue(
 function checkJsonSyntax(text: string, first: ParsedDocument): Problem[] {
   if (first.format === 'json' || first.value === undefined || !looksLikeJson(text)) return [];
   const message =
-    'the file begins with "{", so kube-apiserver reads it as JSON, which it is not: put keys and texts in double quotes, remove comments and commas before a closing bracket, or write it as YAML without the outer braces';
+    'the file begins with "{", so kube-apiserver reads it as JSON, but it is not valid JSON: put keys and strings in double quotes, remove comments and commas before a closing bracket, or write it as YAML without the outer braces';
   return [documentProblem(first.startLine, { code: 'SyntaxError', message })];
 }
 
@@ -73,7 +73,7 @@ function reportEmptyFile(): Problem {
 
 function reportEmptyDocument(first: ParsedDocument): Problem {
   const message =
-    'the first document of the file is empty, and kube-apiserver reads no other: remove the "---" or "..." after it';
+    'the first document of the file is empty, and kube-apiserver reads only the first: remove the "---" or "..." after it';
   return documentProblem(first.startLine, { code: 'WrongType', message });
 }
 

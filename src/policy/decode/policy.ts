@@ -109,7 +109,9 @@ function checkTypeMeta(
   const code = field === 'apiVersion' ? 'WrongApiVersion' : 'WrongKind';
   if (reportPlaceholder(context, [field], 'value', found)) return false;
   const state = found === undefined ? 'is missing' : found === null || found === '' ? 'is empty' : undefined;
-  const advice = isEmbedded ? 'remove the field, it has no place here' : `write ${field}: ${expected}`;
+  const advice = isEmbedded
+    ? 'remove the field, because it is not allowed here'
+    : `write ${field}: ${expected}`;
   // Distinguish a policy from a ClusterRole, which also has rules but no levels.
   const isPolicy =
     Array.isArray(policy.rules) && policy.rules.some((rule) => at(rule, 'level') !== undefined);

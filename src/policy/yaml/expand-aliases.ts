@@ -13,7 +13,7 @@ export function expandAliases(root: Node, maxDepth: number): Node {
   const expand = (node: Node, depth: number, isAdded: boolean): Node => {
     if (isAdded) added += 1 + (node.kind === 'scalar' ? node.text.length : 0);
     if (added > MAX_ADDED_CHARACTERS)
-      throw new ParseError('TooLarge', 'the aliases add too much', node.start);
+      throw new ParseError('TooLarge', 'the aliases expand to too much data', node.start);
     if (depth > maxDepth) throw tooDeep(maxDepth, node.start);
     const inner = (part: Node) => expand(part, depth + 1, isAdded);
     switch (node.kind) {

@@ -40,9 +40,7 @@ class Parser {
     if (this.#is('document')) this.#scanner.take();
     const root = this.#is('eof') ? this.#empty() : this.#node(0, true);
     if (!this.#is('eof'))
-      throw this.#error(
-        'something follows after the end of the value: is it indented as the lines before it?',
-      );
+      throw this.#error('unexpected text after the value: does its indentation match the previous lines?');
     return root;
   }
 
@@ -53,11 +51,11 @@ class Parser {
       const [, handle, prefix] = TAG_PREFIX.exec(text) ?? [];
       const name = handle ?? '%YAML';
       if ((handle === undefined && !VERSION.test(text)) || seen.has(name))
-        throw syntaxError('the only lines with % that Kubernetes reads are one "%YAML 1.1" and %TAG', start);
+        throw syntaxError('the only directives that Kubernetes supports are one "%YAML 1.1" and %TAG', start);
       seen.add(name);
       if (handle !== undefined && prefix !== undefined) this.#prefixes.set(handle, prefix);
     }
-    if (!this.#is('document')) throw this.#error('a line "---" must follow the lines with %');
+    if (!this.#is('document')) throw this.#error('a line "---" must follow the % directives');
   }
 
   #is(...types: Token['type'][]): boolean {
@@ -120,7 +118,7 @@ class Parser {
     const [, handle = '!', suffix = ''] = /^(![\w-]*!|!)(.*)$/.exec(text) ?? [];
     const prefix = this.#prefixes.get(handle);
     if (suffix === '') return '!';
-    if (prefix === undefined) throw syntaxError(`no line with %TAG says what the tag ${handle} means`, start);
+    if (prefix === undefined) throw syntaxError(`no %TAG directive defines the tag ${handle}`, start);
     return prefix + suffix;
   }
 
@@ -133,7 +131,7 @@ class Parser {
     }
     if (isAtKey) return items;
     if (!this.#is('end'))
-      throw this.#error('an entry of a list must begin with "- ", below the one before it');
+      throw this.#error('a list entry must begin with "- ", aligned with the previous entry');
     this.#scanner.take();
     return items;
   }
@@ -146,8 +144,7 @@ class Parser {
       return this.#is('key', 'value', 'end') ? this.#empty(start + 1) : this.#node(depth, true, true);
     };
     while (this.#is('key')) fields.push([part('key'), part('value')]);
-    if (!this.#is('end'))
-      throw this.#error('the fields of one object must be indented alike, each with a key');
+    if (!this.#is('end')) throw this.#error('all fields of an object need a key and the same indentation');
     this.#scanner.take();
     return fields;
   }
@@ -173,9 +170,9 @@ class Parser {
       if (parts.length > 0) {
         const next = this.#scanner.peek();
         if (next.type === 'key' && next.text === '?')
-          throw syntaxError('a text with "?" needs quotes within brackets', next.start);
+          throw syntaxError('a string with "?" needs quotes inside brackets', next.start);
         if (!this.#is(','))
-          throw syntaxError('the bracket is not closed, or a "," is missing between its parts', start);
+          throw syntaxError('the bracket is not closed, or a "," is missing between its entries', start);
         this.#scanner.take();
         if (this.#is(end)) break;
       }

@@ -129,7 +129,7 @@ export class Scanner {
       throw this.#error(
         character === '\t'
           ? 'tabs are not allowed as indentation'
-          : `a text that begins with ${character} needs quotes`,
+          : `a string that begins with ${character} needs quotes`,
       );
     else this.#plain();
   }
@@ -220,7 +220,7 @@ export class Scanner {
   }
 
   #missingColon({ start }: PossibleKey): Error {
-    return this.#error('a ":" is missing after the key, or the line is not indented as it should be', start);
+    return this.#error('a ":" is missing after the key, or the line is indented incorrectly', start);
   }
 
   #rememberKey(): void {
@@ -274,7 +274,7 @@ export class Scanner {
 
   #item(): void {
     if (!this.#isFlow) {
-      if (!this.#isKeyAllowed) throw this.#error('an entry of a list must begin on a line of its own');
+      if (!this.#isKeyAllowed) throw this.#error('a list entry must begin on its own line');
       this.#roll('list', this.#column, this.#at);
     }
     this.#forgetKey();
@@ -284,7 +284,7 @@ export class Scanner {
 
   #explicitKey(): void {
     if (!this.#isFlow) {
-      if (!this.#isKeyAllowed) throw this.#error('a key with "?" must begin on a line of its own');
+      if (!this.#isKeyAllowed) throw this.#error('a key with "?" must begin on its own line');
       this.#roll('map', this.#column, this.#at);
     }
     this.#forgetKey();
@@ -305,8 +305,8 @@ export class Scanner {
         if (!this.#isKeyAllowed)
           throw this.#error(
             /:[ \t]/.test(this.#text.slice(this.#lineStart, this.#at))
-              ? 'a second ":" follows on one line: put a text with ": " in quotes'
-              : 'this line continues the text before it: write ": " after each key, and indent the fields of one object alike',
+              ? 'a second ":" follows on one line: quote any string that contains ": "'
+              : 'this line continues the previous string: write ": " after each key, and indent all fields of an object equally',
           );
         this.#roll('map', this.#column, this.#at);
       }
@@ -320,7 +320,7 @@ export class Scanner {
     this.#isKeyAllowed = false;
     const start = this.#at;
     const text = this.#match(pattern);
-    if (text === '') throw this.#error(`a text that begins with ${this.#text.charAt(start)} needs quotes`);
+    if (text === '') throw this.#error(`a string that begins with ${this.#text.charAt(start)} needs quotes`);
     if (type === 'tag' && this.#isFlow && /^!(?!<).*[,[\]]/.test(text))
       this.#reporter.warn('write a space after the tag', start);
     this.#queue.push({ type, start, text });
@@ -374,7 +374,7 @@ export class Scanner {
     this.#rememberKey();
     this.#isKeyAllowed = false;
     QUOTED_SCALAR.lastIndex = this.#at;
-    if (!QUOTED_SCALAR.test(this.#text)) throw this.#error('a text in quotes is not closed');
+    if (!QUOTED_SCALAR.test(this.#text)) throw this.#error('a quoted string is not closed');
     const start = this.#at++;
     let text = '';
     while (this.#text[this.#at] !== quote || (quote === "'" && this.#text[this.#at + 1] === quote)) {
@@ -403,7 +403,7 @@ export class Scanner {
     const code = parseInt(x ?? u ?? long ?? '0', 16);
     if (escape === '' || code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff))
       throw this.#error(
-        'an escape within the double quotes is not one of YAML 1.1: write \\\\ for a backslash',
+        'the double-quoted string has an escape that YAML 1.1 does not support: write \\\\ for a backslash',
         offset,
       );
     if (letter === "'") this.#reporter.warn("remove the backslash before the '", offset);

@@ -177,7 +177,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
         createPolicy(`new-${i}`, METADATA_RULES, i % 2 ? other : stage.api),
       );
       expect((await Promise.race(answers)).text).toContain(
-        'too many objects wait for their check. Try again.',
+        'too many objects are waiting to be checked. Try again.',
       );
       await threads[1]?.terminate();
       const texts = (await Promise.all(answers)).map(({ text }) => text);

@@ -290,7 +290,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
 
     test('a misspelled reference field is admitted with a warning that names the field', async () => {
       expect(parseWarnings(await createCluster('typo', { 'audit-policy': 'baseline' }))).toEqual([
-        'ClusterDeployment "typo": spec has a field "audit-policy", which references no policy. Write spec.auditPolicy.',
+        'ClusterDeployment "typo": spec has a field "audit-policy", which is ignored. Rename it to spec.auditPolicy.',
       ]);
     });
 

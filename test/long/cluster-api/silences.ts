@@ -36,14 +36,14 @@ export const ANNOTATED_CLUSTER: Silence = {
   what: 'the Cluster has the pause annotation',
   begin: (cluster) => cluster.patch('Cluster', pauseAnnotation('')),
   end: (cluster) => cluster.patch('Cluster', pauseAnnotation(null)),
-  message: /Cluster "\w+" is paused in Cluster API\. The provider waits for Machine/,
+  message: /Cluster "\w+" is paused in Cluster API\. The provider has been waiting for Machine/,
 };
 
 export const IDLE_PROVIDER: Silence = {
   what: 'the KubeadmControlPlane controller is idle',
   begin: (_, managers) => managers['control-plane'].idle(),
   end: (_, managers) => managers['control-plane'].start(),
-  message: /its provider has not begun\. Check that the provider runs/,
+  message: /its provider has not started the rollout\. Check that the provider is running/,
 };
 
 export const STOPPED_PROVIDER: Silence = {

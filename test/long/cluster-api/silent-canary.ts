@@ -57,7 +57,7 @@ export async function testPauseBeyondDeadline(fleet: Fleet): Promise<void> {
   await paused.waitForValues(first);
   await paused.waitForFlux();
   await PAUSED_CLUSTER.end(paused, fleet.management.managers);
-  await other.waitForCondition('RolloutFailed', new RegExp(`waits for Machine "${broken.name}"`));
+  await other.waitForCondition('RolloutFailed', new RegExp(`waiting for Machine "${broken.name}"`));
   await paused.waitForCondition('ChangeHalted', new RegExp(`it broke cluster "${other.name}"`));
   await sleep(QUIET_MS);
   await paused.waitUntilRunning(first);
@@ -118,7 +118,7 @@ async function breakSilently(pair: Pair, silence: Silence, name: string): Promis
   const broken = await canary.waitUntilBroken();
   await canary.waitForCondition(
     'RollingOut',
-    new RegExp(`yet\\. The provider waits for Machine "${broken.name}"`),
+    new RegExp(`yet\\. The provider has been waiting for Machine "${broken.name}"`),
   );
   await assertOtherWaits();
 }

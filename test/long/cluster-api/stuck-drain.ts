@@ -70,7 +70,7 @@ async function waitUntilStuck(cluster: Cluster, { name }: Machine, type: string)
   assert.match(
     text,
     new RegExp(
-      `stuck because of a problem of the cluster itself\\. The provider waits for Machine "${name}"`,
+      `stuck because of an unrelated problem in the cluster\\. The provider has been waiting for Machine "${name}"`,
     ),
   );
   const quote = `(${reason}: ${message?.replaceAll('\n', ' ')})`;

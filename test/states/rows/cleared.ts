@@ -35,7 +35,7 @@ export const clearedRows = defineRows({ group }, [
     requeue: 'when the retention has passed',
     deployed: 'nothing',
     eventMessage:
-      'HelmRelease "cleared": hash <hash> removed from the values. The ConfigMap is deleted later.',
+      'HelmRelease "cleared": hash <hash> removed from the values. The ConfigMap will be deleted later.',
     verify: async (w) => {
       expect((await w.release()).spec?.values).toEqual({ audit: { logPath: '-' }, other: 1 });
       expect((await w.readDeployed()).content).toContain('cleared');
@@ -64,7 +64,7 @@ export const clearedRows = defineRows({ group }, [
     events: ['Normal AuditPolicyConfigMapDeleted'],
     deployed: 'nothing',
     eventMessage:
-      'ConfigMap "retention-passed-audit-policy": deleted. The cluster no longer uses it, and its retention has passed.',
+      'ConfigMap "retention-passed-audit-policy": deleted. The cluster no longer uses it, and its retention period has ended.',
     verify: async (w) => expect(await w.configMap()).toBeUndefined(),
   },
   {
@@ -90,7 +90,7 @@ export const clearedRows = defineRows({ group }, [
     writes: ['patch ConfigMap', 'status'],
     condition: { status: 'Unknown', reason: 'RollingOut' },
     message:
-      'The removal of the policy has not reached all control-plane nodes yet. The state of its nodes is unknown. Flux has not finished it in time. Check HelmRelease "retention-unsettled", and that helm-controller runs.',
+      'The removal of the policy has not reached all control-plane nodes yet. The state of its nodes is unknown. Flux did not finish in time. Check HelmRelease "retention-unsettled", and that helm-controller is running.',
   },
   {
     id: 'removal-fails',
@@ -99,7 +99,7 @@ export const clearedRows = defineRows({ group }, [
     act: (w) => w.failUpgrade('stalled', `${'cannot patch "control-plane": '.repeat(10)}${WEBHOOK_DENIAL}`),
     condition: { status: 'False', reason: 'RolloutFailed' },
     message:
-      'The removal of the policy: Flux could not roll it out (Stalled (RetriesExceeded): …admission webhook denied the request: clusterConfiguration: cannot be removed). Remove the cause, then let Flux try again with "kubectl annotate --overwrite helmrelease -n <namespace> removal-fails reconcile.fluxcd.io/requestedAt=retry-1 reconcile.fluxcd.io/resetAt=retry-1".',
+      'The removal of the policy: Flux could not roll it out (Stalled (RetriesExceeded): …admission webhook denied the request: clusterConfiguration: cannot be removed). Fix the cause, then make Flux retry with "kubectl annotate --overwrite helmrelease -n <namespace> removal-fails reconcile.fluxcd.io/requestedAt=retry-1 reconcile.fluxcd.io/resetAt=retry-1".',
     events: ['Warning RolloutFailed'],
     requeue: 'at the roll deadline',
     deployed: 'nothing',
@@ -151,7 +151,7 @@ export const clearedRows = defineRows({ group }, [
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'HelmReleaseSuspended' },
     message:
-      'HelmRelease "cleared-suspended": hash <deployed> stays in the values, although spec.auditPolicy is cleared. The HelmRelease is suspended. The removal of the policy waits until you resume it with "kubectl patch helmrelease -n <namespace> cleared-suspended --type=merge -p \'spec: {suspend: false}\'".',
+      'HelmRelease "cleared-suspended": hash <deployed> is still in the values, although spec.auditPolicy was cleared. The HelmRelease is suspended. The removal of the policy waits until you resume it with "kubectl patch helmrelease -n <namespace> cleared-suspended --type=merge -p \'spec: {suspend: false}\'".',
   },
   {
     id: 'cleared-suspended-changed',
@@ -180,7 +180,7 @@ export const clearedRows = defineRows({ group }, [
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'RollInProgress' },
     message:
-      'HelmRelease "cleared-rolling": hash <deployed> stays in the values, although spec.auditPolicy is cleared. The removal of the policy waits until the rollout of hash <deployed> is finished. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> cleared-rolling auditpolicy.dev/change-now=none".',
+      'HelmRelease "cleared-rolling": hash <deployed> is still in the values, although spec.auditPolicy was cleared. The removal of the policy waits until the rollout of hash <deployed> is finished. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> cleared-rolling auditpolicy.dev/change-now=none".',
     requeue: 'at the roll deadline',
   },
   {
@@ -214,7 +214,7 @@ export const clearedRows = defineRows({ group }, [
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'FieldConflict' },
     message:
-      'HelmRelease "cleared-owned-by-another": hash <deployed> stays in the values, although spec.auditPolicy is cleared. The reference is owned by "kustomize-controller". Remove spec.values.audit.policyRef from its source, such as a manifest in Git.',
+      'HelmRelease "cleared-owned-by-another": hash <deployed> is still in the values, although spec.auditPolicy was cleared. The reference is owned by "kustomize-controller". Remove spec.values.audit.policyRef from its source, such as a manifest in Git.',
   },
   {
     id: 'cleared-after-takeover',
@@ -296,6 +296,6 @@ export const clearedRows = defineRows({ group }, [
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'RemoteTargetUnsupported' },
     message:
-      'HelmRelease "cleared-remote": hash <deployed> stays in the values, although spec.auditPolicy is cleared. The release goes to region "eu" (status.region). Remote targets are not supported.',
+      'HelmRelease "cleared-remote": hash <deployed> is still in the values, although spec.auditPolicy was cleared. The release goes to region "eu" (status.region). Remote targets are not supported.',
   },
 ]);

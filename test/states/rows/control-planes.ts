@@ -125,7 +125,7 @@ export const controlPlaneRows = defineRows({ group }, [
     writes: ENDED,
     condition: { status: 'False', reason: 'NotConsumed' },
     message:
-      'Policy "not-consumed-policy" (hash <deployed>) is delivered but not in use. K0sControlPlane "not-consumed": it has no audit-policy-file. The chart of the cluster does not use audit.policyRef. See "kubectl audit-policy docs control-planes".',
+      'Policy "not-consumed-policy" (hash <deployed>) is delivered but not in use. K0sControlPlane "not-consumed": it has no audit-policy-file. The cluster chart does not use audit.policyRef. See "kubectl audit-policy docs control-planes".',
     events: ['Warning PolicyNotConsumed'],
     requeue: 'after 5m',
     deployed: 'desired',
@@ -138,7 +138,7 @@ export const controlPlaneRows = defineRows({ group }, [
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'NotConsumed' },
     message:
-      'K0sControlPlane "not-consumed-edited": it has no audit-policy-file. The chart of the cluster does not use audit.policyRef. See "kubectl audit-policy docs control-planes". ClusterAuditPolicy "not-consumed-edited-policy" (hash <hash>) waits until this is fixed. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> not-consumed-edited auditpolicy.dev/change-now=<hash>". Hash <deployed> stays deployed.',
+      'K0sControlPlane "not-consumed-edited": it has no audit-policy-file. The cluster chart does not use audit.policyRef. See "kubectl audit-policy docs control-planes". ClusterAuditPolicy "not-consumed-edited-policy" (hash <hash>) waits until this is fixed. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> not-consumed-edited auditpolicy.dev/change-now=<hash>". Hash <deployed> stays deployed.',
     requeue: 'after 5m',
   },
   {
@@ -148,7 +148,7 @@ export const controlPlaneRows = defineRows({ group }, [
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'NotConsumed' },
     message:
-      'AWSManagedControlPlane "managed-control-plane": its provider configures the API servers, so no policy of yours reaches them. Clear spec.auditPolicy, and switch on the provider\'s audit log. See "kubectl audit-policy docs control-planes".',
+      'AWSManagedControlPlane "managed-control-plane": its provider configures the API servers, so your policy cannot reach them. Clear spec.auditPolicy, and enable the provider\'s audit log. See "kubectl audit-policy docs control-planes".',
     deployed: 'nothing',
   },
   {
@@ -159,7 +159,7 @@ export const controlPlaneRows = defineRows({ group }, [
     writes: ENDED,
     condition: { status: 'True', reason: 'Succeeded' },
     message:
-      'Policy "unknown-control-plane-policy" (hash <deployed>) is delivered by ConfigMap "unknown-control-plane-audit-policy" and the values of HelmRelease "unknown-control-plane". The operator cannot see whether the control plane reads it. OtherControlPlane "unknown-control-plane": a kind that the operator does not read. Run kubectl audit-policy verify to ask its API servers. Kubernetes version unknown, assumed 1.34.',
+      'Policy "unknown-control-plane-policy" (hash <deployed>) is delivered by ConfigMap "unknown-control-plane-audit-policy" and the values of HelmRelease "unknown-control-plane". The operator cannot see whether the control plane reads it. OtherControlPlane "unknown-control-plane": the operator cannot read this kind. Run kubectl audit-policy verify to query its API servers. Kubernetes version unknown, assumed 1.34.',
     deployed: 'desired',
   },
   {
@@ -194,7 +194,7 @@ export const controlPlaneRows = defineRows({ group }, [
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'ControlPlaneUnwell' },
     message:
-      'HelmRelease "unhealthy-cleared": hash <deployed> stays in the values, although spec.auditPolicy is cleared. Cluster "unhealthy-cleared": ControlPlaneMachinesUpToDate is False. The removal of the policy waits until the control plane is healthy. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> unhealthy-cleared auditpolicy.dev/change-now=none".',
+      'HelmRelease "unhealthy-cleared": hash <deployed> is still in the values, although spec.auditPolicy was cleared. Cluster "unhealthy-cleared": ControlPlaneMachinesUpToDate is False. The removal of the policy waits until the control plane is healthy. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> unhealthy-cleared auditpolicy.dev/change-now=none".',
     requeue: 'after 1m',
   },
   {
@@ -215,7 +215,7 @@ export const controlPlaneRows = defineRows({ group }, [
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'ControlPlanePaused' },
     message:
-      'K0sControlPlane "control-plane-paused": paused in Cluster API. ClusterAuditPolicy "control-plane-paused-policy" (hash <hash>) waits until the pause ends. Hash <deployed> stays deployed.',
+      'K0sControlPlane "control-plane-paused": paused in Cluster API. ClusterAuditPolicy "control-plane-paused-policy" (hash <hash>) waits until the cluster is unpaused. Hash <deployed> stays deployed.',
     requeue: 'after 1m',
   },
   {
@@ -247,7 +247,7 @@ export const controlPlaneRows = defineRows({ group }, [
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'HelmReleasePending' },
     message:
-      'HelmRelease "status-lost": Flux has not tried its current values. ClusterAuditPolicy "status-lost-policy" (hash <hash>) waits until it has. Hash <deployed> stays deployed.',
+      'HelmRelease "status-lost": Flux has not attempted its current values. ClusterAuditPolicy "status-lost-policy" (hash <hash>) waits for that attempt. Hash <deployed> stays deployed.',
   },
   {
     id: 'no-permission',
@@ -270,7 +270,7 @@ export const controlPlaneRows = defineRows({ group }, [
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'ConsentNeeded' },
     message:
-      'The control plane has 1 node, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change. ClusterAuditPolicy "consent-needed-policy" (hash <hash>) waits for your consent. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> consent-needed auditpolicy.dev/change-now=<hash>".',
+      'The control plane has 1 node, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change. ClusterAuditPolicy "consent-needed-policy" (hash <hash>) is waiting for your consent. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> consent-needed auditpolicy.dev/change-now=<hash>".',
     events: ['Warning SingleControlPlane'],
     deployed: 'nothing',
   },

@@ -76,7 +76,7 @@ export const deliveryRows = defineRows({ group }, [
     ...CREATED,
     condition: { status: 'True', reason: 'Succeeded' },
     message:
-      'Policy "version-unreadable-policy" (hash <deployed>) is delivered by ConfigMap "version-unreadable-audit-policy" and the values of HelmRelease "version-unreadable". The operator cannot see whether the control plane reads it. Checked for Kubernetes 1.34. Annotation auditpolicy.dev/kubernetes-version is "newest", which is not a version. Write it like "v1.34".',
+      'Policy "version-unreadable-policy" (hash <deployed>) is delivered by ConfigMap "version-unreadable-audit-policy" and the values of HelmRelease "version-unreadable". The operator cannot see whether the control plane reads it. Checked for Kubernetes 1.34. Annotation auditpolicy.dev/kubernetes-version is "newest", which is not a version. Use a value such as "v1.34".',
   },
   {
     id: 'name-at-the-limit',

@@ -60,7 +60,7 @@ export const helmReleaseRows = defineRows({ group }, [
     act: (w) => w.patchRelease({ spec: { suspend: true } }),
     condition: { status: 'True', reason: 'Succeeded' },
     message:
-      'Policy "suspended-deployed-policy" (hash <deployed>) is delivered by ConfigMap "suspended-deployed-audit-policy" and the values of HelmRelease "suspended-deployed". The HelmRelease is suspended, so Flux does not roll changes out. The operator cannot see whether the control plane reads it. Kubernetes version unknown, assumed 1.34.',
+      'Policy "suspended-deployed-policy" (hash <deployed>) is delivered by ConfigMap "suspended-deployed-audit-policy" and the values of HelmRelease "suspended-deployed". The HelmRelease is suspended, so Flux does not roll out changes. The operator cannot see whether the control plane reads it. Kubernetes version unknown, assumed 1.34.',
   },
   {
     id: 'suspended-change',
@@ -168,7 +168,7 @@ export const helmReleaseRows = defineRows({ group }, [
     writes: ['patch ConfigMap', 'status'],
     condition: { status: 'Unknown', reason: 'RollingOut' },
     message:
-      'Policy "never-finished-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. The state of its nodes is unknown. Flux has not finished it in time. Check HelmRelease "never-finished", and that helm-controller runs.',
+      'Policy "never-finished-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. The state of its nodes is unknown. Flux did not finish in time. Check HelmRelease "never-finished", and that helm-controller is running.',
   },
   {
     id: 'release-pending',
@@ -177,7 +177,7 @@ export const helmReleaseRows = defineRows({ group }, [
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'HelmReleasePending' },
     message:
-      'HelmRelease "release-pending": Flux has not tried its current values. ClusterAuditPolicy "release-pending-policy" (hash <hash>) waits until it has. Hash <deployed> stays deployed.',
+      'HelmRelease "release-pending": Flux has not attempted its current values. ClusterAuditPolicy "release-pending-policy" (hash <hash>) waits for that attempt. Hash <deployed> stays deployed.',
   },
   {
     id: 'release-tried',
@@ -198,7 +198,7 @@ export const helmReleaseRows = defineRows({ group }, [
     act: (w) => w.s.flux.fail(w.namespace, w.name),
     condition: { status: 'False', reason: 'RolloutFailed' },
     message:
-      'Policy "upgrade-failed-policy" (hash <deployed>): Flux could not roll it out (UpgradeFailed: Helm upgrade failed for release <namespace>/upgrade-failed: timed out waiting for the condition). Its wait for the release has ended. Check the nodes, and raise spec.timeout of HelmRelease "upgrade-failed" if they need more time.',
+      'Policy "upgrade-failed-policy" (hash <deployed>): Flux could not roll it out (UpgradeFailed: Helm upgrade failed for release <namespace>/upgrade-failed: timed out waiting for the condition). Flux timed out waiting for the release. Check the nodes, and raise spec.timeout of HelmRelease "upgrade-failed" if they need more time.',
     events: ['Warning RolloutFailed'],
     requeue: 'at the roll deadline',
   },
@@ -209,7 +209,7 @@ export const helmReleaseRows = defineRows({ group }, [
     act: (w) => w.s.flux.stall(w.namespace, w.name),
     condition: { status: 'False', reason: 'RolloutFailed' },
     message:
-      'Policy "stalled-policy" (hash <deployed>): Flux could not roll it out (Stalled (RetriesExceeded): Helm upgrade failed for release <namespace>/stalled: timed out waiting for the condition). Its wait for the release has ended. Check the nodes, and raise spec.timeout of HelmRelease "stalled" if they need more time.',
+      'Policy "stalled-policy" (hash <deployed>): Flux could not roll it out (Stalled (RetriesExceeded): Helm upgrade failed for release <namespace>/stalled: timed out waiting for the condition). Flux timed out waiting for the release. Check the nodes, and raise spec.timeout of HelmRelease "stalled" if they need more time.',
     events: ['Warning RolloutFailed'],
     requeue: 'at the roll deadline',
   },

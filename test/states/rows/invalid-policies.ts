@@ -185,7 +185,7 @@ export const invalidPolicyRows = defineRows({ group }, [
     act: (w) => w.setReference(w.otherPolicy),
     condition: { status: 'False', reason: 'HashCollision' },
     message:
-      'ClusterAuditPolicy "hash-collision-other": another policy in this namespace has the same short hash <hash>. Change any value of this one, for example the order of two verbs. Its sha256 is <sha256>, the other one is <sha256>. Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "hash-collision-other": another policy in this namespace has the same short hash <hash>. Make any change to this policy, such as swapping two verbs. Its sha256 is <sha256>, the other one is <sha256>. Hash <deployed> stays deployed.',
     events: ['Warning ClusterAuditPolicyError'],
     requeue: 'after 1m',
   },

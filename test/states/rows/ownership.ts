@@ -37,7 +37,7 @@ export const ownershipRows = defineRows({ group }, [
     writes: ['create ControllerRevision', 'create ConfigMap (refused)', 'status'],
     condition: { status: 'False', reason: 'NameConflict' },
     message:
-      'ConfigMap "foreign-audit-policy": not the operator\'s, so it is not changed. If it holds the deployed policy, label it app.kubernetes.io/managed-by=audit-policy-operator. Otherwise delete it.',
+      'ConfigMap "foreign-audit-policy": not managed by the operator, so it is left unchanged. If it holds the deployed policy, label it app.kubernetes.io/managed-by=audit-policy-operator. Otherwise delete it.',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'after 1m',
   },
@@ -103,7 +103,7 @@ export const ownershipRows = defineRows({ group }, [
     act: (w) => w.createDeployment(),
     condition: { status: 'False', reason: 'NameConflict' },
     message:
-      'ConfigMap "not-taken-over-audit-policy": not the operator\'s, so it is not changed. If it holds the deployed policy, label it app.kubernetes.io/managed-by=audit-policy-operator. Otherwise delete it. Hash <deployed> stays deployed.',
+      'ConfigMap "not-taken-over-audit-policy": not managed by the operator, so it is left unchanged. If it holds the deployed policy, label it app.kubernetes.io/managed-by=audit-policy-operator. Otherwise delete it. Hash <deployed> stays deployed.',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'after 1m',
   },

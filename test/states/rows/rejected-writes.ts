@@ -143,7 +143,7 @@ export const rejectedWriteRows = defineRows({ group, stage }, [
     writes: ['create ControllerRevision', 'create ConfigMap', 'apply HelmRelease', 'status'],
     condition: { status: 'False', reason: 'WriteRefused' },
     message:
-      'HelmRelease "values-not-kept": the write was rejected. A mutating webhook or admission policy does not keep spec.values.audit.policyRef as it is written.',
+      'HelmRelease "values-not-kept": the write was rejected. A mutating webhook or admission policy changes or removes spec.values.audit.policyRef.',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'after 5m',
     deployed: 'nothing',

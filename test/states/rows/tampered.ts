@@ -230,7 +230,7 @@ export const tamperedRows = defineRows({ group }, [
     act: (w) => w.api.delete(w.paths.configMap),
     condition: { status: 'False', reason: 'PolicyNotFound' },
     message:
-      'ClusterAuditPolicy "both-copies-lost-policy": not found in namespace "<namespace>". Create it, or correct spec.auditPolicy. ConfigMap "both-copies-lost-audit-policy": deleted by another writer. No copy of hash <deployed> is left to restore it. Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "both-copies-lost-policy": not found in namespace "<namespace>". Create it, or correct spec.auditPolicy. ConfigMap "both-copies-lost-audit-policy": deleted by another writer. No copy of hash <deployed> is available to restore it from. Hash <deployed> stays deployed.',
     events: ['Warning ClusterAuditPolicyError'],
     deployed: 'hash only',
   },
@@ -257,7 +257,7 @@ export const tamperedRows = defineRows({ group }, [
     act: (w) => w.api.delete(w.paths.configMap),
     condition: { status: 'False', reason: 'WriteRefused' },
     message:
-      'ConfigMap "kept-copy-damaged-audit-policy": the write was rejected. ControllerRevision "audit-policy-<sha256>" is deleted, or its content was changed.',
+      'ConfigMap "kept-copy-damaged-audit-policy": the write was rejected. ControllerRevision "audit-policy-<sha256>" was deleted or modified.',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'after 5m',
     deployed: 'hash only',

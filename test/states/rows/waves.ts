@@ -99,7 +99,7 @@ export const waveRows = defineRows({ group }, [
     act: (w) => w.annotateDeployment(RELEASED),
     condition: { status: 'False', reason: 'ChangeQueued' },
     message:
-      'ClusterAuditPolicy "wave-policy" (hash <hash>) waits for its turn. Wave 1 waits until all lower waves are done. Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "wave-policy" (hash <hash>) is waiting for its turn. Wave 1 waits until all lower waves are done. Hash <deployed> stays deployed.',
   },
   {
     id: 'wave-comes',
@@ -119,7 +119,7 @@ export const waveRows = defineRows({ group }, [
     writes: [],
     condition: { status: 'False', reason: 'ChangeQueued' },
     message:
-      'ClusterAuditPolicy "wave-soaks-policy" (hash <hash>) waits for its turn. Wave 1 waits until all lower waves have run this policy for 30 min. Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "wave-soaks-policy" (hash <hash>) is waiting for its turn. Wave 1 waits until all lower waves have run this policy for 30 min. Hash <deployed> stays deployed.',
   },
   {
     id: 'halted',
@@ -232,7 +232,7 @@ export const waveRows = defineRows({ group }, [
     act: (w) => w.annotateDeployment(RELEASED),
     condition: { status: 'False', reason: 'ChangeQueued' },
     message:
-      'ClusterAuditPolicy "canary-policy" (hash <hash>) waits for its turn. Another cluster gets this policy first, as the canary (--canary). Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "canary-policy" (hash <hash>) is waiting for its turn. Another cluster gets this policy first, as the canary (--canary). Hash <deployed> stays deployed.',
   },
   {
     id: 'canary-finishes',
@@ -267,7 +267,7 @@ export const waveRows = defineRows({ group }, [
     act: deleteFirst,
     condition: { status: 'False', reason: 'CanaryDeleted' },
     message:
-      'ClusterAuditPolicy "canary-deleted-policy" (hash <hash>) waits. Its canary was deleted before the result was known, and the policy may have broken it. If it has not, choose one new canary. For this cluster, run "kubectl annotate --overwrite clusterdeployment -n <namespace> canary-deleted auditpolicy.dev/change-now=<hash>". Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "canary-deleted-policy" (hash <hash>) waits. Its canary was deleted before the result was known, and the policy may have broken it. If the policy was not the cause, choose a new canary. For this cluster, run "kubectl annotate --overwrite clusterdeployment -n <namespace> canary-deleted auditpolicy.dev/change-now=<hash>". Hash <deployed> stays deployed.',
   },
   {
     id: 'canary-chosen',

@@ -243,7 +243,7 @@ test('diff prints the first 100 changes and the number of remaining changes', as
       `rules:\n${Array.from({ length: 120 }, (_, i) => `- {level: ${level}, users: [u${i}], resources: [{group: apps}]}\n`).join('')}`,
     );
   const { out } = await diff(many('m1.yaml', 'Metadata'), many('m2.yaml', 'Request'));
-  expect(out.match(/ {2}and 20 more \(-o json has all\)\n/g)).toHaveLength(2);
+  expect(out.match(/ {2}and 20 more \(-o json lists them all\)\n/g)).toHaveLength(2);
   expect(out).toContain('120 edits. Changes for requests: 120 more. Clusters');
 });
 

@@ -180,7 +180,10 @@ test('policies that contain Terraform interpolation are reported as skipped when
   expect(out).toContain(`${path}/a.tf: here-document (line 1): valid for Kubernetes`);
   expect(err).toBe(
     ['c.tf', 'b.tf: here-document (line 1)']
-      .map((title) => `skipped ${path}/${title}: a program completes this audit policy. Check its result\n`)
+      .map(
+        (title) =>
+          `skipped ${path}/${title}: a program generates part of this audit policy. Check the generated policy\n`,
+      )
       .join(''),
   );
   expect(code).toBe(0);

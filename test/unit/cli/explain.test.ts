@@ -268,7 +268,7 @@ describe('audit events', () => {
     const logs = join(folder.path, 'logs');
     const { code, out, err } = await run(['explain', '-f', POLICY, '--event', logs]);
     expect({ code, events: out.match(/^→/gm)?.length }).toEqual({ code: 0, events: 2 });
-    expect(err).toMatch(/^note: .*audit-1.log.gz:2: its gzip data ends too early/);
+    expect(err).toMatch(/^note: .*audit-1.log.gz:2: its gzip data is truncated/);
     const missing = await run(['explain', '-f', POLICY, '--event', join(logs, 'no')]);
     expect(missing.err).toMatch(/no: no such file or folder\.\n$/);
   });
@@ -360,7 +360,7 @@ test('explain prints only the problems and exits with 1 if kube-apiserver would 
 
 test.each([
   ['update', 'without managed fields'],
-  ['delete', 'without a body: a deletion sends at most its options'],
+  ['delete', 'without a body: a delete request contains only its options'],
 ])('explain says that the verb %s at level Request is recorded %s', async (verb, words) => {
   const lines = await verdict(
     '--group',

@@ -46,7 +46,7 @@ describe.each(['validate', 'render', 'lint'])('%s with unusable input', (command
     folder.write(`empty-${command}/.git/config.yaml`, 'x');
     const path = join(file, '..');
     expect((await run([command, path])).err).toMatch(
-      /: the folder holds no (?:YAML, JSON, Terraform, shell or template|\.yaml, \.yml or \.json) file\.\n$/,
+      /: the folder contains no (?:YAML, JSON, Terraform, shell or template|\.yaml, \.yml or \.json) file\.\n$/,
     );
   });
 
@@ -111,7 +111,7 @@ items:
     const { code, out } = await run(['validate', '-'], { stdin: list });
     expect(code).toBe(1);
     expect(out).toContain('ClusterAuditPolicy fine: valid');
-    expect(out).toContain('standard input:11:44: error: rule 1, level: stands here');
+    expect(out).toContain('standard input:11:44: error: rule 1, level: is repeated here');
     expect(out).toContain('2 policies checked, 1 invalid');
   });
 

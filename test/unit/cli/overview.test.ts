@@ -169,7 +169,7 @@ test('the overview prints at most ten notes for each cluster state', () => {
     cluster(`c${index}`, { state: 'NotConsumed', message: `Cause ${index}.` }),
   );
   expect(formatOverview(clusters, COLUMNS)).toMatch(
-    /Cause 9\.\nNotConsumed: -o wide has the messages of 2 more clusters\.\n$/,
+    /Cause 9\.\nNotConsumed: -o wide shows the messages of 2 more clusters\.\n$/,
   );
 });
 

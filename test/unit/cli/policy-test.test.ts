@@ -249,6 +249,6 @@ test('the test command exits with 2 for a folder without test files', async () =
   const { code, err } = await run(['test', `${folder.path}/c`]);
   expect({ code, err }).toEqual({
     code: 2,
-    err: `error: ${folder.path}/c: the folder holds no *.audit-test.yaml file.\n`,
+    err: `error: ${folder.path}/c: the folder contains no *.audit-test.yaml file.\n`,
   });
 });

@@ -229,7 +229,7 @@ describe('unusable manifests', () => {
     [
       'a duplicate field',
       cluster('c', '{auditPolicy: a, auditPolicy: b}'),
-      'error: FILE:4:24: spec.auditPolicy: stands here for the second time, first on line 4: only one of them would count\n 4 | spec: {auditPolicy: a, auditPolicy: b}\n   |                        ^',
+      'error: FILE:4:24: spec.auditPolicy: is repeated here, first on line 4: only one value would be used\n 4 | spec: {auditPolicy: a, auditPolicy: b}\n   |                        ^',
     ],
   ];
   test.each(rows)('render exits with 2 for %s', async (_, text, message) => {

@@ -52,14 +52,14 @@ describe('folders', () => {
     ['echo.sh', `echo '${GOOD}' > a\n`],
   ])('the template %s is reported as skipped', async (name, text) => {
     const { code, err } = await validateWithValidFile(name, text);
-    expect(err).toMatch(new RegExp(`^skipped .*/${name}.*: a program completes this audit policy`));
+    expect(err).toMatch(new RegExp(`^skipped .*/${name}.*: a program generates part of this audit policy`));
     expect(code).toBe(0);
   });
 
   test('a Helm chart template is reported as skipped', async () => {
     folder.write('chart/templates/policy.yaml', `${HEAD}- level: {{ .Values.level }}\n`);
     const { code, err } = await run(['validate', dirname(folder.write('chart/good.yaml', GOOD))]);
-    expect(err).toMatch(/^skipped .*templates\/policy\.yaml: a program completes this audit policy/);
+    expect(err).toMatch(/^skipped .*templates\/policy\.yaml: a program generates part of this audit policy/);
     expect(code).toBe(0);
   });
 

@@ -184,7 +184,10 @@ describe('--kubernetes-version', () => {
 
   test('an invalid --kubernetes-version is a usage error', async () => {
     const { code, err } = await validate('--kubernetes-version', 'newest');
-    expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining('Write it like 1.34') as unknown });
+    expect({ code, err }).toEqual({
+      code: 2,
+      err: expect.stringContaining('Use a value such as 1.34') as unknown,
+    });
   });
 });
 
@@ -255,7 +258,7 @@ describe('policy file detection', () => {
   test('an audit policy that shares a file with other objects is invalid', async () => {
     const { code, out } = await run(['validate', '-'], { stdin: `${policy('a')}---\n${POLICY_FILE}` });
     expect(code).toBe(1);
-    expect(out).toContain('standard input:6:1: error: the file has other objects beside this audit policy');
+    expect(out).toContain('standard input:6:1: error: the file has other objects besides this audit policy');
   });
 
   test.each([

@@ -131,19 +131,11 @@ test.each<[string, Record<string, unknown>, string]>([
   ['an expired Lease', { [LEASES]: { items: [lease(61)] } }, 'no running kube-apiserver found'],
   ['a malformed Lease list', { [LEASES]: { items: 'x' } }, 'no running kube-apiserver found'],
   ['a response that is not an object', { [LEASES]: [null] }, 'no running kube-apiserver found'],
-  ['an oversized response', { [LEASES]: { items: [], LONG } }, 'the answer exceeds 1048576 bytes'],
+  ['an oversized response', { [LEASES]: { items: [], LONG } }, 'the response exceeds 1048576 bytes'],
   ['a redirect', { [LEASES]: redirect }, 'answered with status 302'],
-  [
-    'a non-numeric uptime',
-    { '/statusz': status('2026-12-17T16:59:00Z', '60') },
-    'cannot understand the answer',
-  ],
-  ['an invalid start time', { '/statusz': status('yesterday') }, 'cannot understand the answer'],
-  [
-    'non-string flags',
-    { '/flagz': { flags: { 'audit-policy-file': ['x'] } } },
-    'cannot understand the answer',
-  ],
+  ['a non-numeric uptime', { '/statusz': status('2026-12-17T16:59:00Z', '60') }, 'cannot parse the response'],
+  ['an invalid start time', { '/statusz': status('yesterday') }, 'cannot parse the response'],
+  ['non-string flags', { '/flagz': { flags: { 'audit-policy-file': ['x'] } } }, 'cannot parse the response'],
   ['a proxy without keep-alive', { '/statusz': closing }, 'a proxy closes each connection'],
 ])('inspecting API servers fails on %s', async (_, more, message) => {
   Object.assign(responses, more);

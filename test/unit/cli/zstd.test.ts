@@ -30,7 +30,7 @@ describe.each([
     async (missing) => {
       const { code, out, err } = await run(['filter', '-'], { stdin: whole.subarray(0, -missing) });
       expect(code).toBe(1);
-      expect(err).toMatch(/its zstd data (ends too early|is damaged)/);
+      expect(err).toMatch(/its zstd data (is truncated|is damaged)/);
       expect(out).toContain(first);
     },
   );

@@ -63,7 +63,7 @@ test('a single fix button corrects a field that is misspelled and should also be
 });
 
 test.each([
-  ['user: [a]', ['Write users', 'Give the rule its condition back: rename user to users'], true],
+  ['user: [a]', ['Write users', 'Restore the condition: rename user to users'], true],
   [
     'users: [a]\n  users: [b]',
     ['Keep one of the two fields, and move the entries of the other into it.'],

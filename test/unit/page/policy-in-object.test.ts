@@ -81,6 +81,6 @@ test('if the input has two ConfigMaps, the page reads the first and warns about 
 
 test("if an object does not contain a policy, the page reports the object's kind", () => {
   expect(readPolicy('kind: ConfigMap\ndata: { a: b }\n').problems).toMatchObject([
-    { message: 'this is a ConfigMap, and no audit policy is in it' },
+    { message: 'this is a ConfigMap, and it contains no audit policy' },
   ]);
 });

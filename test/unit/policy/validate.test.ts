@@ -276,7 +276,9 @@ describe('problems reported to the policy author', () => {
   test('the wildcard group error points to the offending entry', () => {
     const [problem] = findProblems({ rules: [{ level: 'None', resources: [{}, { group: '*' }] }] }, V135);
     expect(problem?.path).toBe('rules[0].resources[1].group');
-    expect(problem?.message).toMatch(/^rules\[0\]\.resources\.group: Invalid value: "\*": .*from 1\.36 on/);
+    expect(problem?.message).toMatch(
+      /^rules\[0\]\.resources\.group: Invalid value: "\*": .*in Kubernetes 1\.36 and later/,
+    );
   });
 
   test('validation reports a policy without rules', () => {

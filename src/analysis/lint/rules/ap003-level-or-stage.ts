@@ -8,7 +8,7 @@ export const rule: LintRule = {
   docs: {
     title: 'unknown level or stage',
     why: 'The levels are None, Metadata, Request and RequestResponse. The stages are RequestReceived, ResponseStarted, ResponseComplete and Panic. kube-apiserver fails to start with any other value.',
-    fix: 'Write one of these words, levels under `level` and stages under `omitStages`. Capital letters count.',
+    fix: 'Use a level under `level` and stages under `omitStages`. The values are case-sensitive.',
     bad: `rules:
 - level: metadata`,
     good: `rules:

@@ -6,7 +6,7 @@ import { ALL_PROFILES, type LintRule } from '../rule.ts';
 const HINTS: Partial<Record<ProblemCode, string>> = {
   UnknownField: 'rename the field, move it to where it belongs, or remove it',
   DuplicateField: 'keep one of the two fields, and move the entries of the other into it',
-  WrongType: 'replace the value by one of the expected type',
+  WrongType: 'use a value of the expected type',
   IgnoredField: 'remove the field',
 };
 

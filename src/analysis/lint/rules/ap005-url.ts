@@ -8,7 +8,7 @@ export const rule: LintRule = {
   docs: {
     title: 'an invalid URL',
     why: 'A URL must start with `/` or be `*`, and may contain `*` only at the end. A rule with URLs cannot also have resources or namespaces. kube-apiserver fails to start otherwise.',
-    fix: 'Begin the URL with `/`, put `*` last, and write URLs into a separate rule.',
+    fix: 'Begin the URL with `/`, put `*` last, and move URLs to a separate rule.',
     bad: `rules:
 - level: None
   nonResourceURLs: [healthz]
@@ -21,7 +21,7 @@ export const rule: LintRule = {
   check: (context) =>
     fromProblems((problem) => isInvalid(problem, 'nonResourceURLs'))(context).map((finding) =>
       finding.problem?.reason === 'ResourcesAndUrls'
-        ? { ...finding, hint: 'write the URLs into a separate rule' }
+        ? { ...finding, hint: 'move the URLs to a separate rule' }
         : finding,
     ),
 };

@@ -44,7 +44,7 @@ function check({ problems, rules }: LintContext): RawFinding[] {
       {
         at: ['rules', index],
         message: 'kube-apiserver ignores the wrong field, so this rule matches every request',
-        hint: `give the rule its condition back: ${remedy}`,
+        hint: `restore the condition: ${remedy}`,
         ...(changes && suggestion !== undefined && { fix: { changes } }),
       },
     ];

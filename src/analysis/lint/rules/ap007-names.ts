@@ -8,7 +8,7 @@ export const rule: LintRule = {
   docs: {
     title: 'resourceNames without resources',
     why: 'kube-apiserver fails to start if a rule has resourceNames but no resources.',
-    fix: 'Add the resources that have these names.',
+    fix: 'List the resources that these names belong to.',
     bad: `rules:
 - level: None
   resources: [{resourceNames: [controller-leader]}]

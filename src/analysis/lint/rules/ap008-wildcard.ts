@@ -68,7 +68,8 @@ function checkResourceNames(rule: PolicyRule, index: number): RawFinding[] {
 /** @param isOnlyCondition whether the rule would drop every request if the field were removed */
 function reportWildcard(at: RawFinding['at'], value: string, isOnlyCondition = false): RawFinding {
   const message = `${JSON.stringify(value)} is not a wildcard here, so it matches no request`;
-  if (value !== '*') return { at, message, hint: 'name each value, because this field has no patterns' };
+  if (value !== '*')
+    return { at, message, hint: 'list each value, because this field does not support patterns' };
   if (isOnlyCondition)
     return { at, message, hint: 'remove the rule, because without this field it drops every request' };
   const changes = [replaceAt(at.slice(0, -1))];

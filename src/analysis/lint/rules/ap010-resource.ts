@@ -90,7 +90,7 @@ function checkEntry({ version }: LintContext, rule: PolicyRule, index: number, e
     if (mistake.hint !== undefined) return { ...place, message, hint: mistake.hint };
     const right = related.flatMap((occurrence) => occurrence.mistake.right ?? []);
     if (right.every((rightName) => isListed(rule, rightName))) {
-      const hint = `${removal.hint}, because the rule has the right name already`;
+      const hint = `${removal.hint}, because the rule already has the correct name`;
       return { ...place, message, hint, fix: { changes: removal.changes }, severity: 'info' };
     }
     const intended = related.map(({ i, written, mistake }): [number, string[]] => [
@@ -204,6 +204,6 @@ function checkSubresource({ resource, subresource, group }: NamedResource): Reso
     hint:
       names.length > 0
         ? `the subresources are ${names.join(', ')}`
-        : `${resource} has no subresources. Write names of objects under resourceNames`,
+        : `${resource} has no subresources. Put object names under resourceNames`,
   };
 }

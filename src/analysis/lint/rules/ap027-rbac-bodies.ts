@@ -40,7 +40,7 @@ rules:
         {
           at: ['rules', index, 'level'],
           message:
-            'changes to RBAC are recorded without their content, so the log does not say what was granted',
+            'changes to RBAC are recorded without their content, so the log does not show what was granted',
           hint: isWhole
             ? 'write level: Request'
             : 'record writes of rbac.authorization.k8s.io at Request in a rule before this one',

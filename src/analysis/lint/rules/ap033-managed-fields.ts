@@ -43,7 +43,7 @@ rules:
     return combineParts(parts, ([first]) => ({
       at: ['rules', first.index, 'level'],
       alsoAt: recording.map((index) => ['rules', index]),
-      message: 'bodies are recorded with metadata.managedFields, which only make them larger',
+      message: 'bodies are recorded with metadata.managedFields, which only makes them larger',
       hint: 'add omitManagedFields: true to the policy',
       fix: { changes: [replaceAt(['omitManagedFields'], true)] },
     }));

@@ -15,7 +15,7 @@ const IGNORED_READS = {
   ],
 };
 
-const RULE_COMMENT = 'The responses to reads hold whole lists of objects.';
+const RULE_COMMENT = 'Read responses can contain whole lists of objects.';
 
 export const rule: LintRule = {
   id: 'AP034',
@@ -53,7 +53,7 @@ export const rule: LintRule = {
       return [
         {
           at,
-          message: 'this rule records the responses to reads, which hold whole lists of objects',
+          message: 'this rule records read responses, which can contain whole lists of objects',
           hint: hasOtherBodies
             ? `put a copy of this rule before it, with level: Metadata and verbs: [${verbs.join(', ')}]`
             : 'write level: Metadata',

@@ -105,7 +105,7 @@ function buildAdvice(
               verbs: left,
               resources: [{ ...collection, resourceNames }],
             },
-            'Only requests with these verbs have the name of an object.',
+            'Only requests with these verbs include an object name.',
           ),
         ]
       : removeItems(['rules', index, 'verbs'], verbs, indices);

@@ -23,7 +23,7 @@ rules:
     const toFinding = (at: (string | number)[]) => ({
       at,
       part: 'key' as const,
-      message: `Kubernetes ${formatVersion(version)} does not know omitManagedFields, and ignores it`,
+      message: `Kubernetes ${formatVersion(version)} does not support omitManagedFields, and ignores it`,
       hint: 'remove the field, or accept managed fields in the bodies',
       fix: { changes: [replaceAt(at)] },
     });

@@ -9,7 +9,7 @@ export const YAML_APPLY_FIXED_IN = { major: 1, minor: 37 };
 /** A server-side apply is a patch, even if it creates the object. */
 const RBAC_PATCHES = matchRequests(RBAC_OBJECTS, ['patch']);
 const MESSAGE =
-  'up to Kubernetes 1.36 a server-side apply in YAML can grant permissions and leave no line in the log';
+  'up to Kubernetes 1.36 a server-side apply in YAML can grant permissions without being logged';
 const HINTS = {
   policy: `omit ${STAGE} in each rule instead, except in one for writes of rbac.authorization.k8s.io`,
   rule: `remove ${STAGE} here, or put a rule that keeps it before this one, for writes of rbac.authorization.k8s.io`,

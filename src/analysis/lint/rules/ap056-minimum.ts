@@ -57,7 +57,7 @@ export const rule: LintRule = {
 const TOO_LARGE_FINDING: RawFinding = {
   at: ['rules'],
   severity: 'warning',
-  message: 'the policy is too large to be compared with the minimum, so it may break it',
+  message: 'the policy is too large to be compared with the minimum, so it may not meet it',
   hint: 'merge rules that differ in only one list',
 };
 
@@ -81,7 +81,11 @@ function describeShortfalls(
   );
   const drops = `drops ${shortfalls.length > 1 ? 'them' : 'it'}`;
   const effect =
-    level === 'None' ? drops : found === 'None' ? 'omits the stages with the outcome' : `has only ${found}`;
+    level === 'None'
+      ? drops
+      : found === 'None'
+        ? 'omits the stages that record the outcome'
+        : `has only ${found}`;
   const cause = index < 0 ? 'no rule matches' : `this rule ${effect}`;
   return [
     {

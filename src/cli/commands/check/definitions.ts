@@ -187,7 +187,7 @@ const BUGGY_KCM_VERSIONS = /^v?1\.11\.[0-4]$/;
 /** The ServiceAccount used by a default KCM installation. */
 const KCM_ACCOUNT = { namespace: 'kcm-system', name: 'kcm-controller-manager' };
 const KCM_BUG_ADVICE =
-  'Without that permission, KCM cannot clear a policy, and then applies no further change of that cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations"';
+  'Without that permission, KCM cannot clear a policy, and then applies no further changes to that cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations"';
 
 /** Reports the KCM version, which is read from the Release that the Management object references. */
 export async function checkKcm(client: KubeClient, { hasManagements }: CrdChecks): Promise<Finding> {
@@ -219,7 +219,7 @@ async function checkClearPermission(client: KubeClient, kcm: string): Promise<Fi
       : info(CHECK, `${kcm}: ${account} is missing the permission to delete ConfigMaps. ${KCM_BUG_ADVICE}`);
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
-    const message = `${kcm}: comes without the permission to delete ConfigMaps, and you may not check whether it was granted. ${KCM_BUG_ADVICE}`;
+    const message = `${kcm}: ships without permission to delete ConfigMaps, and you may not check whether it was granted. ${KCM_BUG_ADVICE}`;
     return { ...info(CHECK, message), unseen: 'aside' };
   }
 }

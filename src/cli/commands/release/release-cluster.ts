@@ -177,7 +177,7 @@ const SETTINGS = { ...DEFAULT_SETTINGS, configMapRetentionMs: 0 };
 /** Maps each transient condition reason to a progress message. */
 const WAIT_MESSAGES: Partial<Record<Reason, string>> = {
   RollInProgress: 'an earlier rollout has not finished',
-  HelmReleasePending: 'Flux has not tried the current values',
+  HelmReleasePending: 'Flux has not attempted the current values',
   RollingOut: 'the removal has not reached all control-plane nodes',
 };
 
@@ -217,7 +217,7 @@ export function planRelease(observed: Observed): ReleaseStep {
   if (helmRelease.failure !== undefined) {
     return {
       type: 'failed',
-      why: `the rollout by Flux failed (${helmRelease.failure}). ConfigMap "${name}" stays until it succeeds`,
+      why: `the Flux rollout failed (${helmRelease.failure}). ConfigMap "${name}" stays until it succeeds`,
     };
   }
   if (helmRelease.suspended) {

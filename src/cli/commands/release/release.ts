@@ -182,6 +182,6 @@ async function releaseAll(
   const rest = todo.length - started;
   io.out(`${count(released, 'cluster')} released, ${started - released} not\n`);
   if (rest > 0)
-    io.out(`${count(rest, 'cluster')} not begun because of the failure. Run this again to continue.\n`);
+    io.out(`${count(rest, 'cluster')} not started because of the failure. Run this again to continue.\n`);
   return released === todo.length ? EXIT.ok : EXIT.problems;
 }

@@ -10,7 +10,7 @@ import { createFleetSource, type ItemSource } from '../../fleet/show.ts';
 import { UsageError, type Io } from '../../io.ts';
 
 const MISSING_CLUSTERS_NOTE =
-  'note: you have no permission to read Cluster API Clusters. Clusters without a ClusterDeployment are missing, and more facts are unknown.\n';
+  'note: you have no permission to read Cluster API Clusters. Clusters without a ClusterDeployment are missing, and some details are unknown.\n';
 
 const REPORTS_ONLY_NOTE =
   'note: you have no permission to list HelmReleases, ConfigMaps or policies. This status is from the ClusterAuditReports, and is current only while the operator runs.\n';

@@ -53,7 +53,7 @@ unless the only reason is that its nodes are not visible. If you omit the file,
 put cluster names before --minimum.`;
 
 const MISSING_HALTS_NOTE =
-  'note: you have no permission to read ControllerRevisions. A halt is shown only if a cluster waits for it.\n';
+  'note: you have no permission to read ControllerRevisions. A halt is shown only if it blocks a cluster.\n';
 
 interface StatusOptions extends MinimumOptions {
   requirePolicy?: boolean;

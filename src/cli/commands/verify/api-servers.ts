@@ -108,7 +108,7 @@ function parseResponses(status: unknown, flagz: unknown, nowMs: number): ApiServ
   const uptimeSeconds = getNumber(status, 'uptimeSeconds');
   const isValid = uptimeSeconds !== undefined && getString(flagz, 'flags', 'audit-policy-file') !== undefined;
   if (Number.isNaN(startMs) || !isValid)
-    throw invalidResponse('cannot understand the answer to /statusz or /flagz');
+    throw invalidResponse('cannot parse the response from /statusz or /flagz');
   const startedMs = nowMs - uptimeSeconds * 1000;
   return toApiServer(startMs, startedMs, (name) => getString(flagz, 'flags', name));
 }

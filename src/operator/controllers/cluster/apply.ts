@@ -207,7 +207,7 @@ export class Applier {
     const result = await this.#applyPolicyRef(action, signal, serverDryRun);
     if (result.sent && readHelmRelease(result.object).policyRef?.hash !== action.hash) {
       throw new ValuesMutatedError(
-        'A mutating webhook or admission policy does not keep spec.values.audit.policyRef as it is written.',
+        'A mutating webhook or admission policy changes or removes spec.values.audit.policyRef.',
       );
     }
     return result;
@@ -267,7 +267,7 @@ export class Applier {
     const raw = await this.#client.find(CONTROLLER_REVISIONS, { namespace, name }, { signal });
     const yaml = getString(raw, 'data', 'policy');
     if (yaml === undefined || sha256Hex(yaml) !== sha256) {
-      throw new CorruptRevisionError(`ControllerRevision "${name}" is deleted, or its content was changed.`);
+      throw new CorruptRevisionError(`ControllerRevision "${name}" was deleted or modified.`);
     }
     return yaml;
   }

@@ -74,7 +74,7 @@ export class ClusterReconciler {
     this.#timers = new RolloutTimers(options);
     this.#applier = new Applier(client, cache, memory, until);
     this.#conflict = new ConditionConflict(memory, ({ key }, losses, retryInMs) => {
-      logger.warn({ cluster: key, losses, retryInMs }, 'another writer replaces the condition');
+      logger.warn({ cluster: key, losses, retryInMs }, 'another writer keeps overwriting the condition');
     });
     cache.deployments.follow(({ key, before, after }) => {
       if (before && after && before.requestedAt !== after.requestedAt)

@@ -181,13 +181,13 @@ function waitingForWaveOrCanary(cluster: Assessment, change: Change): FailedChec
     case 'stuckCanary':
       return queueChange(
         change,
-        'Its canary is stuck, so the result is unknown. Repair that cluster, which "kubectl audit-policy status -A" names.',
+        'Its canary is stuck, so the result is unknown. Find that cluster with "kubectl audit-policy status -A", and repair it.',
         `To try the policy here instead, run ${formatChangeNowCommand(deployment, change.hash)}.`,
       );
     case 'lostCanary':
       return {
         reason: 'CanaryDeleted',
-        message: `${describeChange(change)} waits. Its canary was deleted before the result was known, and the policy may have broken it. If it has not, choose one new canary. For this cluster, run ${formatChangeNowCommand(deployment, change.hash)}.`,
+        message: `${describeChange(change)} waits. Its canary was deleted before the result was known, and the policy may have broken it. If the policy was not the cause, choose a new canary. For this cluster, run ${formatChangeNowCommand(deployment, change.hash)}.`,
       };
     case undefined:
       return undefined;
@@ -197,7 +197,7 @@ function waitingForWaveOrCanary(cluster: Assessment, change: Change): FailedChec
 function queueChange(change: Change, ...why: string[]): FailedCheck {
   return {
     reason: 'ChangeQueued',
-    message: joinSentences(`${describeChange(change)} waits for its turn.`, ...why),
+    message: joinSentences(`${describeChange(change)} is waiting for its turn.`, ...why),
   };
 }
 

@@ -43,7 +43,7 @@ export function planClear(cluster: Assessment): Plan {
 function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: PolicyRef): Plan {
   const { configMap, isSoleManager, now, otherManagers, ownership, quorumWarning, remoteTarget } = cluster;
   const hash = policyRef.hash ?? '(none)';
-  const subject = `HelmRelease "${helmRelease.name}": hash ${hash} stays in the values, although spec.auditPolicy is cleared.`;
+  const subject = `HelmRelease "${helmRelease.name}": hash ${hash} is still in the values, although spec.auditPolicy was cleared.`;
   if (remoteTarget !== undefined) {
     const message = `${subject} The release goes to ${remoteTarget}. Remote targets are not supported.`;
     const condition = buildClusterCondition(cluster, 'False', 'RemoteTargetUnsupported', message);
@@ -81,7 +81,7 @@ function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: P
       ? { type: 'ReleasePolicyRef', helmRelease }
       : { type: 'RemovePolicyRef', helmRelease, policyRef },
   );
-  const cleared = `HelmRelease "${helmRelease.name}": hash ${hash} removed from the values. The ConfigMap is deleted later.`;
+  const cleared = `HelmRelease "${helmRelease.name}": hash ${hash} removed from the values. The ConfigMap will be deleted later.`;
   return {
     actions,
     condition: cluster.controlPlane.isObservable
@@ -121,7 +121,7 @@ function retireConfigMap(cluster: Assessment, helmRelease: HelmRelease, configMa
   // Until the rollout has finished, a node can still start with values that reference the ConfigMap.
   if (!helmRelease.settled || !isFinished(rollout.phase)) return NO_OP;
   if (controlPlane.isObservable && (rollout.spec === 'other' || rollout.isInconclusive)) return NO_OP;
-  const message = `ConfigMap "${configMap.name}": deleted. The cluster no longer uses it, and its retention has passed.`;
+  const message = `ConfigMap "${configMap.name}": deleted. The cluster no longer uses it, and its retention period has ended.`;
   return {
     actions: [{ type: 'DeleteConfigMap', configMap }],
     condition: 'remove',

@@ -115,7 +115,7 @@ function buildSuccessCondition(cluster: DeliverableCluster): ClusterCondition {
   const mount = checkPolicyMounted(controlPlane, desired.hash);
   const message = joinSentences(
     `Policy "${policy.name}" (hash ${desired.hash}) is delivered by ConfigMap "${configMapName(deployment.name)}" and the values of HelmRelease "${deployment.name}".`,
-    helmRelease.suspended ? 'The HelmRelease is suspended, so Flux does not roll changes out.' : undefined,
+    helmRelease.suspended ? 'The HelmRelease is suspended, so Flux does not roll out changes.' : undefined,
     mount === 'reads'
       ? 'The control plane reads it.'
       : 'The operator cannot see whether the control plane reads it.',

@@ -66,7 +66,7 @@ function configMapIsNotOwned({ configMap, ownership, settings }: DeliverableClus
   if (configMap === undefined || ownership !== 'foreign') return undefined;
   return {
     reason: 'NameConflict',
-    message: `ConfigMap "${configMap.name}": not the operator's, so it is not changed. If it holds the deployed policy, label it ${LABEL_MANAGED_BY}=${FIELD_MANAGER}. Otherwise delete it.`,
+    message: `ConfigMap "${configMap.name}": not managed by the operator, so it is left unchanged. If it holds the deployed policy, label it ${LABEL_MANAGED_BY}=${FIELD_MANAGER}. Otherwise delete it.`,
     event: 'AuditPolicyConfigMapError',
     requeueAfterMs: settings.pollIntervalMs,
   };
@@ -79,7 +79,7 @@ function shortHashCollides({ desired, storedRevisions, policy, settings }: Deliv
   if (collision === undefined) return undefined;
   return {
     reason: 'HashCollision',
-    message: `ClusterAuditPolicy "${policy.name}": another policy in this namespace has the same short hash ${desired.hash}. Change any value of this one, for example the order of two verbs. Its sha256 is ${desired.sha256}, the other one is ${collision}.`,
+    message: `ClusterAuditPolicy "${policy.name}": another policy in this namespace has the same short hash ${desired.hash}. Make any change to this policy, such as swapping two verbs. Its sha256 is ${desired.sha256}, the other one is ${collision}.`,
     event: 'ClusterAuditPolicyError',
     requeueAfterMs: settings.pollIntervalMs,
   };
@@ -110,7 +110,7 @@ function rewriteLimitReached({
       `HelmRelease "${helmRelease.name}": another writer has ${what} spec.values.audit.policyRef ${desiredReverts.count} times.`,
       'Each rewrite rolls the control plane, so the operator no longer restores it.',
       known === undefined ? undefined : `The last known writer of spec.values is "${known}".`,
-      'Make that writer keep the key.',
+      'Configure that writer to preserve the key.',
       `Then change the policy, or remove annotation auditpolicy.dev/reverted from ConfigMap "${configMapName(helmRelease.name)}".`,
     ),
     event: 'AuditPolicyConfigMapError',

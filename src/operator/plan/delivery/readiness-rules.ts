@@ -89,14 +89,14 @@ export function pausedOrPending(cluster: Assessment, change: Change): FailedChec
   if (paused !== undefined)
     return {
       reason: 'ControlPlanePaused',
-      message: `${paused}: paused in Cluster API. ${describeChange(change)} waits until the pause ends.`,
+      message: `${paused}: paused in Cluster API. ${describeChange(change)} waits until the cluster is unpaused.`,
       requeueAfterMs: settings.pollIntervalMs,
     };
   if (helmRelease === undefined || hasFluxTried(cluster)) return undefined;
   const { name, waitsFor } = helmRelease;
   return {
     reason: 'HelmReleasePending',
-    message: `HelmRelease "${name}": Flux has not tried its current values${waitsFor ? ` (${waitsFor})` : ''}. ${describeChange(change)} waits until it has.`,
+    message: `HelmRelease "${name}": Flux has not attempted its current values${waitsFor ? ` (${waitsFor})` : ''}. ${describeChange(change)} waits for that attempt.`,
   };
 }
 
@@ -117,11 +117,11 @@ export function helmReleaseIsNotReady(cluster: Assessment, change: Change): Fail
   return {
     reason: 'HelmReleasePending',
     message: joinSentences(
-      `HelmRelease "${name}": ${failure === undefined ? 'not ready' : `Flux fails with its current values (${failure})`}.`,
+      `HelmRelease "${name}": ${failure === undefined ? 'not ready' : `Flux fails to apply its current values (${failure})`}.`,
       `${describeChange(change)} waits until the HelmRelease is ready, or another cluster has run the policy.`,
       failure === undefined || isRetried
         ? suggestChangeNow(cluster, change)
-        : `Remove the cause, then let Flux try again with ${formatRetryCommand(helmRelease)}.`,
+        : `Fix the cause, then make Flux retry with ${formatRetryCommand(helmRelease)}.`,
     ),
     // Flux clears its error during each retry. Keeping the existing message avoids a status write per attempt.
     // https://github.com/fluxcd/helm-controller/blob/0f61a8607a62be64638f2f912d9487e653960a6e/internal/reconcile/atomic_release.go#L260
@@ -146,7 +146,7 @@ export function quorumRiskNeedsConsent(cluster: Assessment, change: Change): Fai
     reason: 'ConsentNeeded',
     message: joinSentences(
       quorumWarning,
-      `${describeChange(change)} waits for your consent.`,
+      `${describeChange(change)} is waiting for your consent.`,
       suggestChangeNow(cluster, change),
     ),
     event: 'SingleControlPlane',

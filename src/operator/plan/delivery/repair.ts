@@ -38,7 +38,7 @@ export function repairInPlace(cluster: Assessment): RepairPlan {
   if (hasContent && configMap?.labelled) return NO_OP;
   const problem = `ConfigMap "${configMapName(deployment.name)}": ${describeDrift(cluster)}.`;
   if (content === undefined) {
-    const loss = `${problem} No copy of hash ${hash} is left to restore it.`;
+    const loss = `${problem} No copy of hash ${hash} is available to restore it from.`;
     return { ...NO_OP, loss };
   }
   const message = `${problem} Restored hash ${hash}, which the HelmRelease values reference.`;

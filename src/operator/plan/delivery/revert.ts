@@ -25,7 +25,7 @@ export function planRevert(cluster: Assessment): Plan | undefined {
   const { failure, name = '', waitsFor } = helmRelease ?? {};
   const fluxMessage = failure ?? waitsFor;
   const message = joinSentences(
-    `HelmRelease "${name}": hash ${record.hash} has reached no node, so the values reference ${previous === NO_POLICY ? 'no policy' : `hash ${previous}`} again.`,
+    `HelmRelease "${name}": hash ${record.hash} did not reach any node, so the values reference ${previous === NO_POLICY ? 'no policy' : `hash ${previous}`} again.`,
     fluxMessage && `Flux says: ${fluxMessage}.`,
   );
   return {

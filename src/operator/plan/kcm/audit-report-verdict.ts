@@ -40,7 +40,7 @@ function toVerdict({ reason, message }: Finding, isDesired: boolean): ReportVerd
 }
 
 const KCM_PERMISSION_BUG =
-  'If this persists, KCM has no permission to delete ConfigMaps (1.11.0 to 1.11.4), and applies no further change of this cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations".';
+  'If this persists, KCM has no permission to delete ConfigMaps (1.11.0 to 1.11.4), and applies no further changes to this cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations".';
 
 function checkRemoval({ configMap, deployment, helmRelease }: Assessment): Finding {
   const left: string[] = [];
@@ -82,7 +82,7 @@ function describePolicyProblem(cluster: Assessment, auditPolicy: string): Findin
 
 function describeUnsupported(cluster: Assessment, unsupported: string): Finding {
   const kcmWrite = cluster.areValuesCurrent
-    ? 'KCM has written it, so a control-plane node that starts now fails.'
+    ? 'KCM has written it, so a control-plane node will fail to start.'
     : describeKcmWrite(cluster);
   return { reason: 'PolicyUnfit', message: `${unsupported} ${kcmWrite}` };
 }

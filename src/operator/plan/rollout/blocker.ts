@@ -23,7 +23,7 @@ export function describeBlocker(cluster: Assessment): string | undefined {
   const { nodes, phase, spec } = rollout;
   if (helmRelease?.suspended && spec !== 'revision') return describeSuspension(cluster);
   if (helmRelease?.waitsFor !== undefined && spec !== 'revision')
-    return `Flux has not tried it: ${helmRelease.waitsFor}.`;
+    return `Flux has not attempted the upgrade: ${helmRelease.waitsFor}.`;
   const paused = describePause(cluster);
   if (paused !== undefined) return joinSentences(paused, describePendingNode(cluster));
   if (phase === 'rolling' && (elapsed?.rolloutMs ?? 0) < settings.pollIntervalMs) return undefined;
@@ -47,7 +47,7 @@ export function describeBlocker(cluster: Assessment): string | undefined {
   const unknown = spec === 'unknown' ? 'The state of its nodes is unknown.' : undefined;
   return joinSentences(
     unknown,
-    `Flux has not finished it in time. Check HelmRelease "${helmRelease?.name ?? ''}", and that helm-controller runs.`,
+    `Flux did not finish in time. Check HelmRelease "${helmRelease?.name ?? ''}", and that helm-controller is running.`,
   );
 }
 
@@ -82,11 +82,11 @@ export function describePause(cluster: Assessment): string | undefined {
 export function describeUnknownNodes({ controlPlane, controlPlaneStatus }: Assessment): string {
   const { label, readProblem } = controlPlane;
   if (controlPlaneStatus?.isUnanswered) return `${label} cannot be read. Check the webhooks of its provider.`;
-  return readProblem ?? `${label} reports no nodes. Check its conditions, and that its provider runs.`;
+  return readProblem ?? `${label} reports no nodes. Check its conditions, and that its provider is running.`;
 }
 
 export function describeIdleProvider(cluster: Assessment): string {
-  const idle = `${cluster.controlPlane.label} references it, but its provider has not begun. Check that the provider runs.`;
+  const idle = `${cluster.controlPlane.label} references it, but its provider has not started the rollout. Check that the provider is running.`;
   return joinSentences(idle, suggestWakeUp(cluster));
 }
 
@@ -100,7 +100,7 @@ function suggestWakeUp(cluster: Assessment): string | undefined {
   if (!controlPlane.isHosted || !isObjectName(name) || controlPlane.pausedObject || fleet?.recorded?.halt)
     return undefined;
   const command = `kubectl annotate --overwrite ${kind.toLowerCase()} -n ${deployment.namespace} ${name} auditpolicy.dev/wake=${helmRelease?.generation ?? 0}`;
-  return `After a pause, wake it with "${command}".`;
+  return `If it was just unpaused, trigger a reconcile with "${command}".`;
 }
 
 /**
@@ -119,10 +119,14 @@ export function describePendingNode(
   const node = lastName === undefined ? `${kind} "${name}"` : `one of the pods "${name}" to "${lastName}"`;
   // The replica counts do not show which pod is unready, so ask the user to find it. Deleting an unready pod is harmless.
   if (lastName !== undefined && state !== 'old')
-    return `The provider waits for ${node}. Find it with "kubectl get pods -n ${deployment.namespace}", and delete it if it does not become ready.`;
+    return `The provider is waiting for ${node}. Find it with "kubectl get pods -n ${deployment.namespace}", and delete it if it does not become ready.`;
+  const waiting =
+    createdMs === undefined
+      ? `is waiting for ${node}`
+      : `has been waiting for ${node} since ${formatTime(createdMs)}`;
   if (!isSpecGood || state !== 'leftover' || controlPlane.pausedObject !== undefined)
     return joinSentences(
-      `The provider waits for ${node}${createdMs === undefined ? '' : ` since ${formatTime(createdMs)}`}${error === undefined ? '' : ` (${error})`}.`,
+      `The provider ${waiting}${error === undefined ? '' : ` (${error})`}.`,
       state === 'old' ? suggestWakeUp(cluster) : undefined,
     );
   const command = `kubectl delete ${kind.toLowerCase()} -n ${deployment.namespace} ${name}`;
@@ -130,7 +134,7 @@ export function describePendingNode(
     kind === 'Machine' && needsEtcdMemberRemoval(cluster)
       ? `${REMOVE_ETCD_MEMBER} Then delete it`
       : 'Delete it';
-  return `${node} has an earlier revision and has not started, and the provider waits for it. ${action} with "${command}".`;
+  return `${node} has an earlier revision and has not started, and the provider is waiting for it. ${action} with "${command}".`;
 }
 
 const REMOVE_ETCD_MEMBER =

@@ -42,9 +42,9 @@ export function describeRollout(cluster: Assessment): RolloutCondition | undefin
     return toFailure(
       controlPlane.mayHaveFailedNode
         ? `${subject}: the rollout is stuck, and nothing shows that the policy is the cause.`
-        : `${subject}: the rollout is stuck because of a problem of the cluster itself.`,
+        : `${subject}: the rollout is stuck because of an unrelated problem in the cluster.`,
       describeBlocker(cluster),
-      'It continues when that problem is solved.',
+      'The rollout continues when that problem is fixed.',
     );
   if (phase === 'failed')
     return toFailure(
@@ -151,7 +151,7 @@ function suggestRecovery(cluster: Assessment): (string | undefined)[] {
   return [
     ...details,
     fix,
-    `If the policy was not the cause, remove that cause and run ${formatRetryCommand(helmRelease)}.`,
+    `If the policy was not the cause, fix the actual problem and run ${formatRetryCommand(helmRelease)}.`,
   ];
 }
 
@@ -177,10 +177,10 @@ function suggestFluxFix(cluster: Assessment): (string | undefined)[] {
   const { isRetried, isTimeout, name } = helmRelease;
   if (isTimeout)
     return [
-      `Its wait for the release has ended. Check the nodes, and raise spec.timeout of HelmRelease "${name}" if they need more time.`,
+      `Flux timed out waiting for the release. Check the nodes, and raise spec.timeout of HelmRelease "${name}" if they need more time.`,
     ];
-  if (isRetried) return ['Remove the cause. Flux tries again automatically.'];
-  return [`Remove the cause, then let Flux try again with ${formatRetryCommand(helmRelease)}.`];
+  if (isRetried) return ['Fix the cause. Flux retries automatically.'];
+  return [`Fix the cause, then make Flux retry with ${formatRetryCommand(helmRelease)}.`];
 }
 
 export function describeNotConsumed(cluster: Assessment): string {
@@ -188,7 +188,7 @@ export function describeNotConsumed(cluster: Assessment): string {
   if (rollout.flux === 'rolledBack') return `Flux has rolled it back (${helmRelease?.failure ?? ''}).`;
   const hash = record?.hash ?? NO_POLICY;
   if (hash === NO_POLICY)
-    return `${controlPlane.label}: it still references the old policy file. Check the chart of the cluster.`;
+    return `${controlPlane.label}: it still references the old policy file. Check the cluster chart.`;
   const mount = checkPolicyMounted(controlPlane, hash);
   return typeof mount === 'object' ? mount.missing : 'The control plane does not read the policy.';
 }

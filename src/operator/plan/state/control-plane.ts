@@ -150,12 +150,12 @@ export function checkPolicyMounted(controlPlane: ControlPlaneState, hash: string
     };
   if (controlPlane.isManaged)
     return missing(
-      "its provider configures the API servers, so no policy of yours reaches them. Clear spec.auditPolicy, and switch on the provider's audit log.",
+      "its provider configures the API servers, so your policy cannot reach them. Clear spec.auditPolicy, and enable the provider's audit log.",
     );
   if (controlPlane.object === undefined || !controlPlane.isReadable) return 'unknown';
   const { policyFile, hasPolicyFile } = controlPlane.object;
   if (policyFile === undefined)
-    return missing('it has no audit-policy-file. The chart of the cluster does not use audit.policyRef.');
+    return missing('it has no audit-policy-file. The cluster chart does not use audit.policyRef.');
   const flag = `audit-policy-file is ${quoted(policyFile)}`;
   if (!policyFile.includes(hash))
     return missing(`${flag}, which is not the file of hash ${hash}. Another setting overrides the chart.`);
@@ -167,7 +167,7 @@ function describeReadProblem(observed: ControlPlaneObjects, label: string): stri
   const { audit } = getControlPlaneKind(observed) ?? {};
   const { isVersionUnknown, missingPermission } = observed.controlPlaneStatus ?? {};
   if (audit === undefined)
-    return `${label}: a kind that the operator does not read. Run kubectl audit-policy verify to ask its API servers.`;
+    return `${label}: the operator cannot read this kind. Run kubectl audit-policy verify to query its API servers.`;
   if (missingPermission !== undefined)
     return `${label}: the operator has no permission to ${missingPermission}. Add it to the operator's role.`;
   if (!isVersionUnknown) return undefined;

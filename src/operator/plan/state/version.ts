@@ -54,7 +54,7 @@ export interface VersionSources {
 export function describeTargetVersion(target: TargetVersion): string {
   const version = formatVersion(target.version);
   if (target.unreadableAnnotation !== undefined) {
-    return `Checked for Kubernetes ${version}. Annotation auditpolicy.dev/kubernetes-version is ${JSON.stringify(target.unreadableAnnotation.slice(0, 40))}, which is not a version. Write it like "v1.34".`;
+    return `Checked for Kubernetes ${version}. Annotation auditpolicy.dev/kubernetes-version is ${JSON.stringify(target.unreadableAnnotation.slice(0, 40))}, which is not a version. Use a value such as "v1.34".`;
   }
   return target.assumed
     ? `Kubernetes version unknown, assumed ${version}.`

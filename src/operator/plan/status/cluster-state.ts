@@ -210,7 +210,7 @@ function evaluateCleared(cluster: Assessment): StateVerdict {
     findReportedProblem(cluster) ?? (typeof condition === 'string' ? undefined : toProblem(condition));
   if (found !== undefined) return asRemoval(found);
   if (deployed !== undefined) {
-    const message = `The cluster references no policy, but hash ${deployed.hash} is still in the HelmRelease values.`;
+    const message = `The cluster does not reference a policy, but hash ${deployed.hash} is still in the HelmRelease values.`;
     return actions.every(isRecordUpdate) ? WITHOUT_POLICY : { ok: false, state: 'Clearing', message };
   }
   // If the operator's updates landed between the reads of the ConfigMap and the values, the phase still describes the old policy.
@@ -219,14 +219,14 @@ function evaluateCleared(cluster: Assessment): StateVerdict {
     return {
       ok: false,
       state: 'Clearing',
-      message: 'The cluster references no policy. Flux has not finished its removal.',
+      message: 'The cluster does not reference a policy. Flux has not finished removing the previous one.',
     };
-  const message = `The cluster references no policy. ConfigMap "${configMapName(deployment.name)}" is deleted later.`;
+  const message = `The cluster does not reference a policy. ConfigMap "${configMapName(deployment.name)}" will be deleted later.`;
   return { ok: true, state: 'Cleared', message };
 }
 
 function describePending({ actions }: Plan): string {
-  return `The operator has not written the policy yet (${describeActions(actions.filter((action) => !isRecordUpdate(action)))}). If this lasts, run "check".`;
+  return `The operator has not written the policy yet (${describeActions(actions.filter((action) => !isRecordUpdate(action)))}). If this persists, run "check".`;
 }
 
 /** Returns Flux's progress in rolling out a policy change. Unrelated HelmRelease upgrades are ignored. */

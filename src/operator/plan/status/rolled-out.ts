@@ -39,6 +39,6 @@ export function evaluateObservedRollout(cluster: Assessment, agrees: ConditionCo
     return buildRolledOutCondition('RollingOut', 'Flux has not finished the rollout.');
   return buildRolledOutCondition(
     'Unconfirmed',
-    `The operator cannot observe whether the control-plane nodes run ${revision}. Run kubectl audit-policy verify to ask the API servers.`,
+    `The operator cannot observe whether the control-plane nodes run ${revision}. Run kubectl audit-policy verify to query the API servers.`,
   );
 }

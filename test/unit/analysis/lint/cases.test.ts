@@ -516,7 +516,7 @@ test.each<Advice>([
     { users: ['ci/builder'] },
     [
       [
-        '"ci/builder" is probably a ServiceAccount, whose requests have its full name',
+        '"ci/builder" is probably a ServiceAccount, whose requests use its full name',
         'write system:serviceaccount:ci:builder',
       ],
     ],
@@ -525,7 +525,7 @@ test.each<Advice>([
     { users: ['system:kube-scheduler'], userGroups: ['system:nodes'] },
     [
       [
-        'none of the users is in one of the groups, so this rule matches no request',
+        'none of these users is in any of these groups, so this rule matches no request',
         'write two rules, one with users and one with userGroups, or leave userGroups out',
       ],
     ],
@@ -534,14 +534,19 @@ test.each<Advice>([
     { users: ['backup', 'my-operator'], userGroups: ['system:serviceaccounts'] },
     [
       [
-        'the user of a ServiceAccount has its full name, so this rule matches no request',
+        'a ServiceAccount must be written with its full user name, so this rule matches no request',
         'write system:serviceaccount:NAMESPACE:backup, system:serviceaccount:NAMESPACE:my-operator',
       ],
     ],
   ],
   [
     { users: ['system:anonymous'], userGroups: ['system:authenticated'] },
-    [['none of the users is in one of the groups, so this rule matches no request', 'leave userGroups out']],
+    [
+      [
+        'none of these users is in any of these groups, so this rule matches no request',
+        'leave userGroups out',
+      ],
+    ],
   ],
 ])('AP015 suggests the correct name or field for %j', (rule, expected) => {
   const findings = listFindings('AP015', { rules: [{ level: 'None', ...rule }, CATCH_ALL] }, UNEXTENDED_HINT);
@@ -630,7 +635,7 @@ test.each<[group: string, resources: string[], hints: string[]]>([
   ['', ['nodes/exec'], ['the subresources are nodes/status, nodes/proxy, nodes/log']],
   ['', ['exec', 'pods/logs', 'pods/port-forward'], ['write pods/exec, pods/log, pods/portforward']],
   ['', ['nodes/metrics', 'nodes/stats'], ['write nodes/proxy']],
-  ['', ['secrets/db'], ['secrets has no subresources. Write names of objects under resourceNames']],
+  ['', ['secrets/db'], ['secrets has no subresources. Put object names under resourceNames']],
   ['', ['events.events.k8s.io'], ['write {group: events.k8s.io, resources: [events]}']],
   ['', ['services.serving.knative.dev'], ['write {group: serving.knative.dev, resources: [services]}']],
   ['apps', ['all'], ['write *']],
@@ -650,7 +655,7 @@ test.each<[group: string, resources: string[], hints: string[]]>([
       'write {group: networking.k8s.io, resources: [ingresses]} as a separate entry',
     ],
   ],
-  ['', ['pods', 'pod'], ['remove the name, because the rule has the right name already']],
+  ['', ['pods', 'pod'], ['remove the name, because the rule already has the correct name']],
   ['policy', ['podsecuritypolicies'], ['remove the rule']],
   ['policy', ['podsecuritypolicies', 'poddisruptionbudgets'], ['remove the name']],
   ['cert-manager.io', ['Certificate'], ['write the lower-case plural, as kubectl api-resources does']],
@@ -732,7 +737,11 @@ describe('AP011', () => {
 
   test('AP011 reports an error if the policy does not record anything', () => {
     expect(listFindings('AP011', { rules: [{ level: 'None' }, CATCH_ALL] })).toMatchObject([
-      { path: 'rules[0]', severity: 'error', hint: 'remove this rule, because rule 2 is for the rest' },
+      {
+        path: 'rules[0]',
+        severity: 'error',
+        hint: 'remove this rule, because rule 2 handles the remaining requests',
+      },
     ]);
   });
 

@@ -150,7 +150,7 @@ test('a URL in a flow sequence needs quotes, because YAML 1.1 ends a plain scala
     'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None, nonResourceURLs: [/readyz?verbose]}]';
   expect(readPolicyFile(text).problems).toMatchObject([
     {
-      message: expect.stringMatching(/a text with "\?" needs quotes within brackets$/) as string,
+      message: expect.stringMatching(/a string with "\?" needs quotes inside brackets$/) as string,
       position: { line: 3, column: 48 },
     },
   ]);

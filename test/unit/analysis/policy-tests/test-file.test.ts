@@ -51,7 +51,7 @@ test.each<[string, [string, string] | string, string[]]>([
   [
     'syntax',
     ['kind: PolicyTest', 'kind: [PolicyTest'],
-    ['2:7 not readable as YAML or JSON: the bracket is not closed, or a "," is missing between its parts'],
+    ['2:7 not readable as YAML or JSON: the bracket is not closed, or a "," is missing between its entries'],
   ],
   [
     'another kind',
@@ -69,7 +69,7 @@ test.each<[string, [string, string] | string, string[]]>([
   [
     'a version',
     ['"1.34"', 'newest'],
-    ['5:20 kubernetesVersion: "newest" is not a version. Write it like 1.34 or v1.34.2'],
+    ['5:20 kubernetesVersion: "newest" is not a version. Use a value such as 1.34 or v1.34.2'],
   ],
   [
     'a number for a version',
@@ -134,7 +134,7 @@ test.each<[string, [string, string] | string, string[]]>([
     ['rule: 3', `rule: ${rule}`],
     [
       expect.stringContaining(
-        '10:37 tests[0].expect.rule: expected the number of a rule (from 1), words of the comment above it, or "none"',
+        '10:37 tests[0].expect.rule: expected the number of a rule (from 1), text from the comment above it, or "none"',
       ) as string,
     ],
   ]),

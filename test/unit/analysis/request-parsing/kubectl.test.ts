@@ -330,11 +330,11 @@ test.each([
   ['kubectl exec', 'no pod given'],
   ['kubectl cp a b', 'kubectl cp needs a file in a pod'],
   ['kubectl auth frob', 'unknown command: kubectl auth frob'],
-  ['kubectl auth reconcile', 'Name them by -f FILE'],
+  ['kubectl auth reconcile', 'Pass them with -f FILE'],
   ['kubectl rollout frob x', 'unknown command: kubectl rollout frob'],
   ['kubectl top secrets', 'kubectl top needs pods or nodes'],
   ['kubectl run web --image=x --dry-run=client', 'kubectl run sends no request'],
-  ['kubectl get pods | grep x', 'the command line contains |, which is for a shell'],
+  ['kubectl get pods | grep x', 'the command line contains |, which is shell syntax'],
   ['kubectl get pods "x', 'the command line has an opening " without a closing one'],
 ])(
   'the kubectl command %s is rejected with an explanation of why its requests cannot be predicted',

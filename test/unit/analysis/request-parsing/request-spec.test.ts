@@ -71,7 +71,7 @@ test.each<[RequestSpec, string, string[]]>([
   [
     { verb: 'create', resource: 'ns', name: 'prod' },
     `${WHO} verb=create namespaces`,
-    ['the name "prod" is ignored, because audit rules see no name in a create'],
+    ['the name "prod" is ignored, because audit rules cannot see the name in a create'],
   ],
   [
     { verb: 'create', resource: 'sa', subresource: 'token', namespace: 'a', name: 'x' },

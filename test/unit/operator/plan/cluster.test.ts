@@ -105,7 +105,7 @@ const rows: Row[] = [
       }),
     },
     condition: 'False Reverted',
-    message: `HelmRelease "c": another writer has changed spec.values.audit.policyRef 3 times. Each rewrite rolls the control plane, so the operator no longer restores it. The last known writer of spec.values is "manager". Make that writer keep the key. Then change the policy, or remove annotation auditpolicy.dev/reverted from ConfigMap "c-audit-policy". ${STAYS}`,
+    message: `HelmRelease "c": another writer has changed spec.values.audit.policyRef 3 times. Each rewrite rolls the control plane, so the operator no longer restores it. The last known writer of spec.values is "manager". Configure that writer to preserve the key. Then change the policy, or remove annotation auditpolicy.dev/reverted from ConfigMap "c-audit-policy". ${STAYS}`,
     events: ['AuditPolicyConfigMapError'],
   },
   {
@@ -281,7 +281,7 @@ const rows: Row[] = [
       ),
     }),
     ...FIRST_DELIVERY,
-    message: `${DELIVERED} Checked for Kubernetes 1.34. Annotation auditpolicy.dev/kubernetes-version is "${'x'.repeat(40)}", which is not a version. Write it like "v1.34".`,
+    message: `${DELIVERED} Checked for Kubernetes 1.34. Annotation auditpolicy.dev/kubernetes-version is "${'x'.repeat(40)}", which is not a version. Use a value such as "v1.34".`,
   },
   {
     state: 'truncates a long invalid reference in the message',
@@ -318,7 +318,7 @@ const rows: Row[] = [
       storedRevisions: [],
     },
     condition: 'False PolicyNotFound',
-    message: `ClusterAuditPolicy "p": not found in namespace "ns". Create it, or correct spec.auditPolicy. ConfigMap "c-audit-policy": changed by another writer. No copy of hash 61d03756 is left to restore it. ${STAYS}`,
+    message: `ClusterAuditPolicy "p": not found in namespace "ns". Create it, or correct spec.auditPolicy. ConfigMap "c-audit-policy": changed by another writer. No copy of hash 61d03756 is available to restore it from. ${STAYS}`,
     events: ['ClusterAuditPolicyError'],
   },
   {
@@ -337,7 +337,7 @@ const rows: Row[] = [
     },
     condition: 'False FieldConflict',
     message:
-      'HelmRelease "c": hash (none) stays in the values, although spec.auditPolicy is cleared. The reference is owned by another writer. Remove spec.values.audit.policyRef from its source, such as a manifest in Git.',
+      'HelmRelease "c": hash (none) is still in the values, although spec.auditPolicy was cleared. The reference is owned by another writer. Remove spec.values.audit.policyRef from its source, such as a manifest in Git.',
   },
 ];
 

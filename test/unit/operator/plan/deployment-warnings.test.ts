@@ -5,7 +5,7 @@ import { deployment } from './fixtures.ts';
 test('warns about a misspelled policy reference field and suggests the correct name', () => {
   expect(describeMisspelledField(deployment())).toBeUndefined();
   expect(describeMisspelledField({ ...deployment(), misspelled: 'auditpolicy' })).toBe(
-    'ClusterDeployment "c": spec has a field "auditpolicy", which references no policy. Write spec.auditPolicy.',
+    'ClusterDeployment "c": spec has a field "auditpolicy", which is ignored. Rename it to spec.auditPolicy.',
   );
 });
 

@@ -29,7 +29,7 @@ test.each(['auditpolicy', 'AuditPolicy', 'auditPolicyRef', 'audit-policy', 'audi
   'the misspelt field spec.%s produces a warning',
   (field) =>
     expect(getWarnings(FACTS, { [field]: 'baseline' })).toEqual([
-      `ClusterDeployment "edge-1": spec has a field "${field}", which references no policy. Write spec.auditPolicy.`,
+      `ClusterDeployment "edge-1": spec has a field "${field}", which is ignored. Rename it to spec.auditPolicy.`,
     ]),
 );
 

@@ -68,7 +68,9 @@ test('a worker that exceeds its deadline is replaced, and only the current reque
 test('when the queue is full, new requests are rejected, but requests that were already parsed are still accepted', async () => {
   startValidator('hang');
   const waiting = Array.from({ length: 17 }, () => validator.read(BODY));
-  await expect(validator.read(BODY)).rejects.toThrow('too many objects wait for their check. Try again.');
+  await expect(validator.read(BODY)).rejects.toThrow(
+    'too many objects are waiting to be checked. Try again.',
+  );
   const read = validator.admitPolicy(BODY, {});
   await Promise.all([expect(waiting[0]).rejects.toThrow('took longer'), clock.advance(5_000)]);
   expect(await Promise.all([read, ...waiting.slice(1)])).toEqual(Array(17).fill('validated'));

@@ -186,7 +186,7 @@ const RULES: Record<string, Row[]> = {
       `pause by ${pause}`,
       edit('done', { ...updated(), pause }, { policy: immediate }),
     ]),
-    ['HelmReleasePending', 'Flux has not tried the current values', idle({ flux: FLUX.untried })],
+    ['HelmReleasePending', 'Flux has not attempted the current values', idle({ flux: FLUX.untried })],
     ['HelmReleasePending', 'the HelmRelease has no status', idle({ flux: FLUX.restored })],
   ],
   'other clusters': [

@@ -122,6 +122,6 @@ test.each([
   (found, state) =>
     expect(repair(state)).toEqual({
       ...NOTHING,
-      loss: `ConfigMap "c-audit-policy": ${found} by another writer. No copy of hash ${other.hash} is left to restore it.`,
+      loss: `ConfigMap "c-audit-policy": ${found} by another writer. No copy of hash ${other.hash} is available to restore it from.`,
     }),
 );

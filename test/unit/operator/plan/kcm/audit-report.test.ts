@@ -108,7 +108,7 @@ test('the operator writes a complete report when KCM has delivered the desired p
           status: 'Unknown',
           reason: 'Unconfirmed',
           message:
-            'The operator cannot observe whether the control-plane nodes run revision da099788. Run kubectl audit-policy verify to ask the API servers.',
+            'The operator cannot observe whether the control-plane nodes run revision da099788. Run kubectl audit-policy verify to query the API servers.',
           lastTransitionTime: '2026-11-01T12:00:00Z',
         },
       ],
@@ -173,7 +173,7 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
       configMap: f.configMap(fatal),
     }),
     'PolicyUnfit',
-    ['not supported by kube-apiserver 1.34', 'a control-plane node that starts now fails'],
+    ['not supported by kube-apiserver 1.34', 'a control-plane node will fail to start'],
   ],
   [
     'an unwritten policy that a cluster of unknown version may not support',
@@ -310,7 +310,7 @@ test('the report says whether the Kubernetes version is assumed or known', () =>
 test('the report and the cluster condition use the same wording for an invalid version annotation', () => {
   const annotated = f.deployment({ auditPolicy: 'p' }, {}, { 'auditpolicy.dev/kubernetes-version': 'new' });
   expect(verdict(plan(kcmCluster({ deployment: annotated }))).message).toContain(
-    'Checked for Kubernetes 1.34. Annotation auditpolicy.dev/kubernetes-version is "new", which is not a version. Write it like "v1.34".',
+    'Checked for Kubernetes 1.34. Annotation auditpolicy.dev/kubernetes-version is "new", which is not a version. Use a value such as "v1.34".',
   );
 });
 

@@ -32,7 +32,7 @@ const RESUME = `"kubectl patch helmrelease -n ns c --type=merge -p 'spec: {suspe
 const ROLLING = `${POLICY} is delivered. Not all control-plane nodes use it yet.`;
 const FIRST = 'This cluster gets the fix first.';
 const RETRY = (value: string) =>
-  `Remove the cause, then let Flux try again with "kubectl annotate --overwrite helmrelease -n ns c reconcile.fluxcd.io/requestedAt=${value} reconcile.fluxcd.io/resetAt=${value}".`;
+  `Fix the cause, then make Flux retry with "kubectl annotate --overwrite helmrelease -n ns c reconcile.fluxcd.io/requestedAt=${value} reconcile.fluxcd.io/resetAt=${value}".`;
 const pastDeadline = { minutes: 30 };
 const fix = {
   record: [`${FIX}/rolling`, `${NEW}/failed`, `${OLD}/done`],
@@ -44,12 +44,12 @@ const { controlPlane } = buildControlPlaneStatus(broken(K0S));
 
 test.each<[string, Observed, string]>([
   ['during the first minute', cluster(broken(), { minutes: 0.5 }), ROLLING],
-  ['a Machine is not ready', cluster(broken()), `${ROLLING} The provider waits for Machine "c-m3".`],
-  ['a pod is not ready', cluster(broken(HOSTED)), `${ROLLING} The provider waits for Pod "kmc-c-2".`],
+  ['a Machine is not ready', cluster(broken()), `${ROLLING} The provider is waiting for Machine "c-m3".`],
+  ['a pod is not ready', cluster(broken(HOSTED)), `${ROLLING} The provider is waiting for Pod "kmc-c-2".`],
   [
     'the API server is unreachable',
     cluster(down()),
-    `${ROLLING} Its API server does not answer. The provider waits for Machine "c-m3".`,
+    `${ROLLING} Its API server does not answer. The provider is waiting for Machine "c-m3".`,
   ],
   [
     'paused',
@@ -59,7 +59,7 @@ test.each<[string, Observed, string]>([
   [
     'the provider is idle',
     cluster(withPolicy(healthy())),
-    `${ROLLING} KubeadmControlPlane "c" references it, but its provider has not begun. Check that the provider runs.`,
+    `${ROLLING} KubeadmControlPlane "c" references it, but its provider has not started the rollout. Check that the provider is running.`,
   ],
   [
     'suspended',
@@ -84,7 +84,7 @@ test.each<[string, Observed, string]>([
   [
     'the provider reports nothing',
     cluster(broken(), { controlPlaneStatus: { nodes: 'silent' } }),
-    `${ROLLING} The state of its nodes is unknown. KubeadmControlPlane "c" reports no nodes. Check its conditions, and that its provider runs.`,
+    `${ROLLING} The state of its nodes is unknown. KubeadmControlPlane "c" reports no nodes. Check its conditions, and that its provider is running.`,
   ],
 ])('RollingOut: %s', (_, given, message) =>
   expect(buildPlan(given).condition).toMatchObject({ status: 'Unknown', reason: 'RollingOut', message }),
@@ -94,12 +94,12 @@ test.each<[string, Observed, string]>([
   [
     'the deadline has passed',
     cluster(broken(), pastDeadline),
-    `the rollout has failed (it has not finished in 30 minutes). The provider waits for Machine "c-m3". Fix the policy. ${FIRST}`,
+    `the rollout has failed (it has not finished in 30 minutes). The provider is waiting for Machine "c-m3". Fix the policy. ${FIRST}`,
   ],
   [
     'policies are immutable',
     cluster(broken(), { ...pastDeadline, arePoliciesImmutable: true }),
-    `the rollout has failed (it has not finished in 30 minutes). The provider waits for Machine "c-m3". Create a fixed policy under a new name, and reference it in spec.auditPolicy. ${FIRST}`,
+    `the rollout has failed (it has not finished in 30 minutes). The provider is waiting for Machine "c-m3". Create a fixed policy under a new name, and reference it in spec.auditPolicy. ${FIRST}`,
   ],
   [
     'a rollback after a timeout',
@@ -109,7 +109,7 @@ test.each<[string, Observed, string]>([
   [
     'a timeout',
     cluster(broken(), { flux: FLUX.timedOut }),
-    'Flux could not roll it out (Stalled (RetriesExceeded): context deadline exceeded). The provider waits for Machine "c-m3". Its wait for the release has ended. Check the nodes, and raise spec.timeout of HelmRelease "c" if they need more time.',
+    'Flux could not roll it out (Stalled (RetriesExceeded): context deadline exceeded). The provider is waiting for Machine "c-m3". Flux timed out waiting for the release. Check the nodes, and raise spec.timeout of HelmRelease "c" if they need more time.',
   ],
   [
     'an unresponsive webhook',
@@ -195,7 +195,7 @@ describe('the advice for a Machine that has not started', () => {
     'the message suggests removing the etcd member first for a %s with %i replicas',
     (kind, replicas) =>
       expect(planAdvice(kind, replicas)).toContain(
-        'waits for it. First remove its etcd member, or etcd can lose its quorum: follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs rollouts". ' +
+        'waiting for it. First remove its etcd member, or etcd can lose its quorum: follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs rollouts". ' +
           `Then delete it with "kubectl delete machine -n ns c-m${replicas}".`,
       ),
   );
@@ -205,7 +205,7 @@ describe('the advice for a Machine that has not started', () => {
     [K0S, 3],
     [HOSTED, 1],
   ] as const)('the message suggests simply deleting the node for a %s with %i replicas', (kind, replicas) =>
-    expect(planAdvice(kind, replicas)).toMatch(/waits for it\. Delete it with "kubectl delete [^"]+"\.$/),
+    expect(planAdvice(kind, replicas)).toMatch(/waiting for it\. Delete it with "kubectl delete [^"]+"\.$/),
   );
 });
 

@@ -48,7 +48,7 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
     given: { ...inPlace, helmRelease: delivered(metadata.hash, { status: FAILED }) },
     ok: false,
     message:
-      'Policy "p" (hash da099788): Flux could not roll it out (Stalled (RetriesExceeded)). Remove the cause, then let Flux try again with "kubectl annotate --overwrite helmrelease -n ns c reconcile.fluxcd.io/requestedAt=retry-1 reconcile.fluxcd.io/resetAt=retry-1".',
+      'Policy "p" (hash da099788): Flux could not roll it out (Stalled (RetriesExceeded)). Fix the cause, then make Flux retry with "kubectl annotate --overwrite helmrelease -n ns c reconcile.fluxcd.io/requestedAt=retry-1 reconcile.fluxcd.io/resetAt=retry-1".',
   },
   {
     state: 'HelmReleaseSuspended',
@@ -58,9 +58,9 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
   { state: 'Pending', given: observed(), ok: false },
   {
     state: 'ChangeQueued',
-    given: observed({ deployment: withCondition('ChangeQueued', 'It waits for its turn.') }),
+    given: observed({ deployment: withCondition('ChangeQueued', 'It is waiting for its turn.') }),
     ok: false,
-    message: 'It waits for its turn.',
+    message: 'It is waiting for its turn.',
   },
   {
     state: 'Pending',
@@ -76,7 +76,7 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
     given: without(observed({ deployment: deployment({ auditPolicyRef: 'p' }) }), 'policy'),
     ok: false,
     message:
-      'ClusterDeployment "c": spec has a field "auditPolicyRef", which references no policy. Write spec.auditPolicy.',
+      'ClusterDeployment "c": spec has a field "auditPolicyRef", which is ignored. Rename it to spec.auditPolicy.',
   },
   // Only the operator could read the control plane, so the state comes from the operator's condition.
   {
