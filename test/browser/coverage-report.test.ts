@@ -113,6 +113,21 @@ test.each([
   expect(await findClipped(page)).toEqual([]);
 });
 
+test('on A4 paper, the matrix repeats its headings on every page and never splits a row', async () => {
+  const { page } = await browser.open(renderCoverage(PCI, buildLargeFleet(100)), { viewport: PAPER });
+  await page.emulateMedia({ media: 'print' });
+  // Pages cannot be measured, but Chromium breaks a table across columns in the same way.
+  await page.locator('main').evaluate((main, { width, height }) => {
+    main.style.cssText = `height: ${height}px; column-width: ${width}px; column-fill: auto`;
+  }, PAPER);
+  const countFragments = (selector: string) =>
+    page.locator(selector).evaluateAll((all) => all.map((box) => box.getClientRects().length));
+  const [pages] = await countFragments('#matrix');
+  expect(pages).toBeGreaterThan(2);
+  expect(await countFragments('#matrix thead')).toEqual([pages]);
+  expect(await countFragments('#matrix tbody tr')).toEqual(Array(100).fill(1));
+});
+
 test('with 1,000 clusters, the headings stay in view and each reason is stated once', async () => {
   const report = renderCoverage(PCI, buildLargeFleet(1000));
   expect(Buffer.byteLength(report)).toBeLessThan(500_000);

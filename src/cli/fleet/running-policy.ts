@@ -40,7 +40,7 @@ export interface NodeStatus {
   reads: (hash: string) => boolean;
 }
 
-function readNodeStatus(observed: Observed | undefined): NodeStatus {
+export function readNodeStatus(observed: Observed | undefined): NodeStatus {
   if (observed === undefined)
     return { nodes: 'unseen', hasLog: true, isApiServerDown: false, reads: () => false };
   const controlPlane = deriveControlPlaneState(observed);

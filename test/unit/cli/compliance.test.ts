@@ -5,9 +5,11 @@ import { formatCoverage } from '../../../src/cli/fleet/audit-coverage/terminal.t
 import { evaluateRequirements, summarizeCompliance } from '../../../src/cli/fleet/compliance.ts';
 import {
   determineRunningPolicy,
+  readNodeStatus,
   type RunningCluster,
   type NodeStatus,
 } from '../../../src/cli/fleet/running-policy.ts';
+import { readCapiCluster } from '../../../src/operator/plan/objects/capi-cluster.ts';
 import type { Phase } from '../../../src/operator/plan/objects/changes.ts';
 import type { AuditPolicy } from '../../../src/policy/types.ts';
 import { SCOPE } from '../../support/coverage.ts';
@@ -15,6 +17,21 @@ import { edited, metadata, observed, request, settings, steady } from '../operat
 import { run } from './run.ts';
 
 const [MAY, JUNE] = ['2026-05-01T00:00:00.000Z', '2026-06-01T00:00:00.000Z'];
+
+test.each([
+  ['KubeadmControlPlane', 'Unknown', true],
+  ['KubeadmControlPlane', 'True', false],
+  ['UnsupportedControlPlane', 'False', true],
+  ['UnsupportedControlPlane', 'Unknown', false],
+])('for a %s with ControlPlaneAvailable=%s, isApiServerDown is %s', (kind, status, isApiServerDown) => {
+  const capiCluster = readCapiCluster({
+    apiVersion: 'cluster.x-k8s.io/v1beta2',
+    metadata: { name: 'c', namespace: 'ns' },
+    spec: { controlPlaneRef: { kind, name: 'c' } },
+    status: { conditions: [{ type: 'ControlPlaneAvailable', status }] },
+  });
+  expect(readNodeStatus({ ...steady, capiCluster })).toMatchObject({ isApiServerDown });
+});
 
 describe('determineRunningPolicy', () => {
   const { hash } = metadata;
