@@ -52,7 +52,10 @@ async function beginEdit(
   await s.waitForHash(`${policy}-canary`, hash);
 }
 
-/** Flux stays busy, because releases before 0.3.0 mistake a ready HelmRelease with a stale Cluster status for a finished rollout. */
+/**
+ * Releases before 0.3.0 mistake a stale Cluster status for a finished rollout. Flux therefore stays busy, and the release must be stopped
+ * between the change of the control plane's spec and the change of its status.
+ */
 async function replaceFirstNode(s: Scenario, cluster: string, isBad: boolean): Promise<void> {
   await getControlPlanes(s).render(cluster, 'KubeadmControlPlane', REQUEST);
   await getControlPlanes(s).step(cluster, { steps: 4, isBad: () => isBad });
@@ -96,9 +99,9 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('an upgrade from release %s', (versio
   });
 
   test("an operator upgrade does not modify any HelmRelease while the canary's nodes are being replaced, and the rollout continues", async () => {
-    await runRelease(s, version, async (editPolicy) => {
+    await runRelease(s, version, async (editPolicy, whileStopped) => {
       await beginEdit(s, 'p', REQUEST_RULES, REQUEST, editPolicy);
-      await replaceFirstNode(s, 'p-canary', false);
+      await whileStopped(() => replaceFirstNode(s, 'p-canary', false));
       await s.waitFor('p-next', 'False', 'ChangeQueued');
     });
     await s.flux.settle(s.namespace, 'p-canary');
@@ -111,9 +114,9 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('an upgrade from release %s', (versio
   });
 
   test('an operator upgrade during a halt does not modify any HelmRelease, and the halt remains in effect', async () => {
-    await runRelease(s, version, async (editPolicy) => {
+    await runRelease(s, version, async (editPolicy, whileStopped) => {
       await beginEdit(s, 'p', REQUEST_RULES, REQUEST, editPolicy);
-      await replaceFirstNode(s, 'p-canary', true);
+      await whileStopped(() => replaceFirstNode(s, 'p-canary', true));
     });
     await s.flux.settle(s.namespace, 'p-canary');
     expect(await s.hash('p-next')).toBe(METADATA);
