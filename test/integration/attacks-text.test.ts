@@ -1,10 +1,8 @@
-import { join } from 'node:path';
-import { REPO_ROOT } from '../control-plane/paths.ts';
 import { sharedOperatorKubeconfig } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES } from '../support/fleet.ts';
 import { auditPolicies, clusterDeployments, coreEvents, helmReleases } from '../support/kinds.ts';
-import { OperatorProcess } from '../support/operator-process.ts';
+import { buildProgram, OperatorProcess, type BuiltProgram } from '../support/operator-process.ts';
 import { Scenario } from '../support/scenario.ts';
 
 /** Strings that forge log lines, move the terminal cursor or reverse text, used in every field that a user may write. */
@@ -14,16 +12,18 @@ const NASTY =
 const SAFE = /^[^\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]*$/u;
 
 let s: Scenario;
+let program: BuiltProgram;
 let operator: OperatorProcess;
 beforeAll(async () => {
   s = await Scenario.start('attacks-text');
   await s.operator.stop();
-  const program = { home: REPO_ROOT, path: join(REPO_ROOT, 'src/main.ts'), remove: () => undefined };
+  program = buildProgram();
   operator = new OperatorProcess(program, sharedOperatorKubeconfig(), s.namespace);
   await s.fleet.createPolicy('metadata', METADATA_RULES);
 });
 afterAll(async () => {
   await operator.stop();
+  program.remove();
   await s.stop();
 });
 
