@@ -150,6 +150,8 @@ describe('KCM does not label its HelmReleases', () => {
     const own = await Scenario.start('usurped');
     await own.fleet.createPolicy('metadata', METADATA_RULES);
     await own.deliver('c', 'metadata');
+    // The times in managedFields are whole seconds, so KCM is only the last writer if it writes in a later second than this test.
+    await sleep(1000);
     const kcm = startKcm(own.api, { namespace: own.namespace, labels: false, render: addComment });
     try {
       await own.writesAfterQuiet(2500);
