@@ -9,7 +9,7 @@ import { runNode } from './child.ts';
  */
 const USUAL_MINOR = DEFAULT_VERSION.replace(/^v|\d+$/g, '');
 const VERSIONS = RELEASES.filter((release) => !release.startsWith(USUAL_MINOR));
-const TESTS = ['delivery', 'hold', 'repair'].map((name) => `test/integration/${name}.test.ts`);
+const TESTS = ['delivery', 'edit-during-rollout', 'repair'].map((name) => `test/integration/${name}.test.ts`);
 
 async function run(version: string): Promise<boolean> {
   const controlPlane = await startControlPlane({ version });
@@ -17,7 +17,12 @@ async function run(version: string): Promise<boolean> {
     console.log(`-- kube-apiserver ${controlPlane.version}`);
     const jest = ['--experimental-vm-modules', '--no-warnings', 'node_modules/jest/bin/jest.js'];
     const env = { AUDIT_POLICY_TEST_KUBECONFIG: controlPlane.kubeconfig };
-    return (await runNode([...jest, '--selectProjects', 'integration', '--ci', ...TESTS], env)) === 0;
+    return (
+      (await runNode(
+        [...jest, '--selectProjects', 'integration', '--ci', '--runTestsByPath', ...TESTS],
+        env,
+      )) === 0
+    );
   } finally {
     await controlPlane.stop();
   }
