@@ -100,7 +100,8 @@ export class ControlPlanes {
     const found = await this.#api.get(path);
     return this.#api.replace(path, {
       ...found,
-      spec: { ...found.spec, ...buildAuditSpec(kind, cluster, hash) },
+      // Without a policy, the audit spec of a KubeadmControlPlane is empty and would not replace the previous one.
+      spec: { ...found.spec, kubeadmConfigSpec: undefined, ...buildAuditSpec(kind, cluster, hash) },
     });
   }
 

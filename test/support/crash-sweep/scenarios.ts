@@ -4,6 +4,7 @@ import type { Api } from '../api.ts';
 import { ControlPlanes } from '../control-planes.ts';
 import { eventually } from '../eventually.ts';
 import { METADATA_RULES, REQUEST_RULES, type Fleet } from '../fleet.ts';
+import { createFluxStandIn } from '../flux-stand-in.ts';
 import { asArray, dig } from '../json.ts';
 import { configMaps } from '../kinds.ts';
 import type { Shape } from '../providers.ts';
@@ -197,8 +198,13 @@ export function getShape(cluster: string): Shape {
 
 async function deliverToControlPlanes(world: World): Promise<void> {
   const planes = new ControlPlanes(world.api, world.fleet.namespace);
-  await forEachCluster(world, (cluster) => planes.create(cluster, getShape(cluster).kind));
-  await deliver(world);
+  await forEachCluster(world, async (cluster) => {
+    await planes.create(cluster, getShape(cluster).kind);
+    await world.fleet.createRelease(cluster, VALUES);
+    await createFluxStandIn(world.api).settle(world.fleet.namespace, cluster);
+  });
+  await createAll(world);
+  await waitUntil(() => assertAllHaveHash(world, METADATA_HASH));
 }
 
 /** Creates the state that KCM leaves behind: a ConfigMap without a label, values that reference it, and a completed rollout. */
