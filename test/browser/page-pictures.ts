@@ -15,6 +15,7 @@ try {
     for (const key of ['End', 'ArrowLeft']) await page.keyboard.press(key);
     await page.keyboard.insertText(', delete');
     await page.waitForSelector('#changes .lost');
+    await page.keyboard.press('Escape');
     await page.locator('.cm-content').blur();
     await page.waitForSelector('#main[aria-busy=false]');
     await page.waitForSelector('.cm-tooltip', { state: 'detached' });
