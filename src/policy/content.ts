@@ -9,7 +9,7 @@ import { fingerprint, sha256Hex } from './hash.ts';
 import { NEWEST_TESTED, formatVersion, type KubernetesVersion } from './kubernetes-version.ts';
 import { limitProblems, type Problem } from './problem.ts';
 import { roundTripPolicy, renderPolicy } from './render/render.ts';
-import { findTemplateSyntax } from './template-syntax.ts';
+import { findUserDataProblem } from './user-data.ts';
 import type { AuditPolicy } from './types.ts';
 import {
   type ValidationError,
@@ -158,8 +158,8 @@ function validateDecoded(
       'a string holds U+0085 or half of a surrogate pair, which kube-apiserver reads differently: remove it.';
     return { problems: [...decoding, { code: 'CannotRender', severity: 'error', path: '', message }] };
   }
-  const templateSyntax = findTemplateSyntax(policy, rendered.yaml, locate);
-  if (templateSyntax) return { problems: [...decoding, templateSyntax] };
+  const unsafe = findUserDataProblem(policy, rendered.yaml, locate);
+  if (unsafe) return { problems: [...decoding, unsafe] };
   const bytes = Buffer.byteLength(rendered.yaml);
   if (bytes > MAX_RENDERED_BYTES) {
     const message = `the rendered policy has ${bytes} bytes; a ConfigMap holds at most ${MAX_RENDERED_BYTES}: shorten it.`;

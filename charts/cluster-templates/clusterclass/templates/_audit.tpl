@@ -15,7 +15,7 @@ webhook to 400 events and 30s. See processIncomingEvents in
 https://github.com/kubernetes/apiserver/blob/v0.36.3/plugin/pkg/audit/buffered/buffered.go
 */}}
 {{- define "audit.settings" -}}
-{{- $audit := omit .Values.audit "policyRef" | deepCopy }}
+{{- $audit := omit .Values.audit "policyRef" "dir" | deepCopy }}
 {{- $backends := list (list ($audit.webhook).batch 400 "30s") }}
 {{- if include "audit.logPath" . }}{{ $backends = append $backends (list $audit.logBatch 1 "0s") }}{{ end }}
 {{- range $backends }}
@@ -35,8 +35,9 @@ makes every provider replace its API servers, also those that do not compare fla
 {{- include "audit.settings" . | sha256sum | trunc 8 }}
 {{- end }}
 
+{{/* Only a chart sets audit.dir, with "defaults.apply". */}}
 {{- define "audit.dir" -}}
-/etc/kubernetes/audit
+{{ .Values.audit.dir | default "/etc/kubernetes/audit" }}
 {{- end }}
 
 {{- define "audit.policyDir" -}}
@@ -80,6 +81,8 @@ audit-log-path: {{ . | quote }}
 {{- if include "audit.logDir" . }}
 {{- /* The defaults of k0rdent. Without them, Kubernetes before 1.36 keeps every file for ever. */}}
 {{- $rotation := merge (pick $audit "logMaxAge" "logMaxBackup" "logMaxSize") (dict "logMaxAge" 7 "logMaxBackup" 7 "logMaxSize" 50) }}
+{{- /* `merge` replaces 0. "defaults.apply" lists those settings when a cluster can take the change. */}}
+{{- range $audit.unlimited }}{{ $_ := set $rotation . 0 }}{{ end }}
 audit-log-maxage: {{ $rotation.logMaxAge | toJson | quote }}
 audit-log-maxbackup: {{ $rotation.logMaxBackup | toJson | quote }}
 audit-log-maxsize: {{ $rotation.logMaxSize | toJson | quote }}
@@ -140,6 +143,10 @@ template. The operator rejects these policies too, but an older operator or KCM 
 {{- $content := include "audit.policyBytes" . }}
 {{- with regexFind `\{[{%#]` $content }}
 {{- fail (printf "audit.policyRef: the policy contains %q, which cloud-init would evaluate as Jinja on the control-plane nodes. Remove it from the policy." .) }}
+{{- end }}
+{{- /* As in src/policy/user-data.ts. CRLF in a handwritten policy is safe, because the providers indent after its line feed. */}}
+{{- with regexFind `[^\t\n\x20-\x7e\x{a0}-\x{2027}\x{202a}-\x{fffd}\x{10000}-\x{10ffff}]` (replace "\r\n" "\n" $content) }}
+{{- fail (printf "audit.policyRef: the policy contains the character %+q, which would break the user data of the control-plane nodes. Remove it from the policy." .) }}
 {{- end }}
 {{- $content }}
 {{- end }}

@@ -1,7 +1,9 @@
+import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { readPolicyFile, readPolicySpec } from '../../../src/policy/content.ts';
 import { formatProblemLine } from '../../../src/policy/problem.ts';
 import { renderPolicy } from '../../../src/policy/render/render.ts';
+import { UNSAFE_CHARACTER } from '../../../src/policy/user-data.ts';
 import { run, TestFolder } from '../cli/run.ts';
 
 const PADDED = `robot-{{ 6*7${'+0'.repeat(150)} }}`;
@@ -40,7 +42,7 @@ test('template syntax is allowed in comments and metadata, which are not rendere
   expect(readPolicyFile(text).accepted?.yaml).toContain('a{b}');
 });
 
-test('a policy is accepted only if its rendered text does not contain a Jinja delimiter', () => {
+test('a policy is accepted only if its rendered text has no Jinja delimiter and no final empty line', () => {
   const name = fc.string({ unit: fc.constantFrom('{', '{', '%', '#', ' ', '\n', 'a', 'a'.repeat(79)) });
   const rule = fc.oneof(
     ...['users', 'userGroups', 'verbs', 'namespaces'].map((field) => fc.record({ [field]: fc.tuple(name) })),
@@ -52,7 +54,7 @@ test('a policy is accepted only if its rendered text does not contain a Jinja de
     fc.property(rule, (fields) => {
       const policy = { rules: [{ level: 'Metadata', ...fields }] };
       const rendered = renderPolicy(policy);
-      const isSafe = rendered.ok && !/\{[{%#]/.test(rendered.yaml);
+      const isSafe = rendered.ok && !/\{[{%#]|\n\n$/.test(rendered.yaml);
       expect(readPolicySpec({ policy }).accepted !== undefined).toBe(isSafe);
     }),
     { numRuns: 300 },
@@ -69,3 +71,25 @@ test.each(['validate', 'lint'])(
     expect(out + err).toContain('Jinja');
   },
 );
+
+test.each(['2028', '2029'])('a user name with the line break U+%s is rejected', (point) => {
+  const { accepted, problems } = readPolicyFile(policyFile(`jane\\u${point}doe`));
+  expect(accepted).toBeUndefined();
+  expect(problems).toMatchObject([
+    { code: 'CannotRender', path: 'rules[0].users[1]', position: { line: 7 } },
+  ]);
+  expect(problems[0]?.message).toContain(`U+${point}`);
+});
+
+test.each([
+  ['José', '4fd24779'],
+  ['田中', 'bb04edf2'],
+  ['😀', '2265b6d6'],
+])('the user name %s has the same hash as in release 0.4.0', (user, hash) => {
+  expect(readPolicyFile(policyFile(user)).accepted?.hash).toBe(hash);
+});
+
+test('the cluster charts reject the same characters', () => {
+  const template = readFileSync('charts/cluster-templates/common/templates/_audit.tpl', 'utf8');
+  expect(template).toContain(UNSAFE_CHARACTER.source.replaceAll('\\u', '\\x'));
+});
