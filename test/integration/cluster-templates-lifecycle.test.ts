@@ -88,6 +88,26 @@ describe('an upgrade from a released chart', () => {
     },
   );
 
+  test.each([
+    ['rke2-settings-0-3-0', 'audit-policy-file=/etc/rancher/rke2/audit/'],
+    ['rke2-settings-0-4-0', 'audit-webhook-config-file=/etc/rancher/rke2/audit/'],
+    ['rke2-cis-0-4-0', '"audit-log-maxage=30","audit-log-maxbackup=10","audit-log-maxsize=100"'],
+    ['kubeadm-unlimited-0-4-0', '{"name":"audit-log-maxage","value":"0"}'],
+    ['k0smotron-settings-0-4-0', '"audit-webhook-batch-max-wait":"1s"'],
+  ])('%s gets %s with its next policy, and a revert restores its spec', async (name, text) => {
+    const { chart, objects, values } = RECORDINGS.find((recording) => recording.name === name)!;
+    const upgrade = async (policy: string) => {
+      const audit = await withPolicy(name, policy, dig(values, 'audit') as object);
+      return (await deploy(chart, name, { ...values, ...audit })).spec;
+    };
+    const [, before] = await bench.apply(objects);
+    const edited = await upgrade(`${POLICY}  - level: None\n`);
+    expect(JSON.stringify(edited)).toContain(text);
+    expect(await upgrade(`${POLICY}  - level: None\n`)).toEqual(edited);
+    expect(await upgrade(POLICY)).toEqual(before?.spec);
+    expect(await upgrade(POLICY)).toEqual(before?.spec);
+  });
+
   test('a chart upgrade repairs a k0s cluster that could not create Machines because it had no policy', async () => {
     const { objects = [], values } = RECORDINGS.find(({ name }) => name === 'k0s-none') ?? {};
     const api = ['spec', 'k0sConfigSpec', 'k0s', 'spec', 'api'];
@@ -124,12 +144,36 @@ test.each<[string, string, string, object]>([
   expect(hasSpinningBatchTimer(flags)).toBe(false);
 });
 
+test.each([
+  [{}, ['--audit-webhook-batch-max-wait=1s']],
+  [{ batch: { maxWait: '5s' } }, ['--audit-webhook-batch-max-wait=5s']],
+  [{ mode: 'blocking-strict' }, []],
+])('a new hosted control plane with the webhook settings %j gets %j', async (settings, expected) => {
+  const webhook = { ...DOCUMENTED.webhook, ...settings };
+  const { flags } = await deployNode('k0smotron', 'hosted-wait', { webhook });
+  expect(flags.filter((flag) => flag.includes('max-wait'))).toEqual(expected);
+});
+
+test('the retention in the values takes precedence over that of the CIS profile', async () => {
+  const audit = await withPolicy('cis', POLICY, {
+    logPath: '/logs/audit.log',
+    logMaxAge: 365,
+    logMaxBackup: 0,
+  });
+  const { spec } = await deploy('rke2', 'cis', { ...audit, ...own({ agentConfig: { cisProfile: 'cis' } }) });
+  expect(JSON.stringify(spec)).toContain(
+    '"audit-log-maxage=365","audit-log-maxbackup=0","audit-log-maxsize=100"',
+  );
+});
+
 test('kube-apiserver starts with the documented settings, and writes events to the file and the webhook', async () => {
   const layout = await deployNode('kubeadm', 'kubeadm-documented', DOCUMENTED);
   // The other Machine-based charts render the same flags and files, so one API server covers all three.
   for (const chart of ['k0s', 'rke2']) {
     const { flags, files } = await deployNode(chart, `${chart}-documented`, DOCUMENTED);
-    expect([flags.toSorted(), files]).toEqual([layout.flags.toSorted(), layout.files]);
+    const folder = chart === 'rke2' ? '/etc/rancher/rke2/' : '/etc/kubernetes/';
+    const expected = JSON.stringify([layout.flags.toSorted(), layout.files]);
+    expect([flags.toSorted(), files]).toEqual(JSON.parse(expected.replaceAll('/etc/kubernetes/', folder)));
   }
   expect(hasSpinningBatchTimer(layout.flags)).toBe(false);
   const node = await startNode(layout);
@@ -153,6 +197,14 @@ describe.each([
     await expect(render(chart, name, values)).rejects.toThrow(
       `contains "${opener}", which cloud-init would evaluate`,
     );
+  });
+
+  test.each([
+    ['\\u2028', '\u2028'],
+    ['\\r', '\r'],
+  ])('the line break %s in the policy is rejected', async (escaped, character) => {
+    const values = await withPolicy(name, `${POLICY}    users: ['a${character}b']\n`);
+    await expect(render(chart, name, values)).rejects.toThrow(`contains the character "${escaped}"`);
   });
 
   test('Jinja syntax in controlPlane.spec is passed through, alongside a JSON policy', async () => {

@@ -77,7 +77,7 @@ const CHARTS = [
     kind: 'RKE2ControlPlane',
     kubernetes: 'v1.36.3+rke2r1',
     audit: {
-      logPath: '/var/log/rke2/audit.log',
+      logPath: '/var/lib/rancher/rke2/server/logs/audit.log',
       logFormat: 'json',
       logMode: 'batch',
       logBatch: {

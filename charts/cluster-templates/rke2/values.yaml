@@ -23,5 +23,6 @@ controlPlane: {}
 
 audit:
   # "-" is the standard output of kube-apiserver, a path is a file on the node, and '' is no log (then a webhook is needed).
+  # With SELinux, the file must be in /var/lib/rancher/rke2/server/logs.
   # values.schema.json describes the other settings. The operator adds policyRef.
   logPath: '-'

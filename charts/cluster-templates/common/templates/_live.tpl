@@ -18,14 +18,18 @@ The charts read it where a default that suits a new cluster would replace the no
 {{- end }}
 
 {{/*
-Remembers that path after the switch to an inline policy. Reverting a bad edit must restore the spec of the old Machines
-exactly, or the provider would replace them too.
+Remembers that path after the switch to an inline policy, and the path from "defaults.apply". Reverting a bad edit must restore
+the spec of the old Machines exactly, or the provider would replace them too.
 */}}
 {{- define "live.annotations" -}}
 {{- $path := include "live.referencedFile" . }}
+{{- $annotations := dict }}
 {{- if and $path (include "audit.enabled" .) (ne $path (include "audit.policyPath" .)) }}
-  annotations:
-    charts.auditpolicy.dev/referenced-file: {{ quote $path }}
+{{- $_ := set $annotations "charts.auditpolicy.dev/referenced-file" $path }}
+{{- end }}
+{{- with .fileBeforeDefaults }}{{ $_ := set $annotations "charts.auditpolicy.dev/file-before-defaults" . }}{{ end }}
+{{- with $annotations }}
+  annotations: {{ toJson . }}
 {{- end }}
 {{- end }}
 

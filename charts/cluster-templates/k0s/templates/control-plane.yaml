@@ -66,4 +66,5 @@ spec:
           {{- end }}
 {{- end -}}
 
+{{- include "defaults.apply" (list . dict) }}
 {{ include "merge.controlPlane" . }}

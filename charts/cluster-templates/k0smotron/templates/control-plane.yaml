@@ -6,6 +6,7 @@ apiVersion: controlplane.cluster.x-k8s.io/v1beta2
 kind: K0smotronControlPlane
 metadata:
   name: {{ .Release.Name | quote }}
+  {{- include "live.annotations" . }}
 spec:
   replicas: {{ .Values.replicas }}
   version: {{ .Values.version | quote }}
@@ -48,4 +49,9 @@ spec:
         {{- end }}
 {{- end -}}
 
+{{- /* k0smotron stops a pod without signalling kube-apiserver, so the last batch is lost. A flag in controlPlane takes precedence. */}}
+{{- $webhook := (.Values.audit).webhook }}
+{{- if and $webhook (eq ($webhook.mode | default "batch") "batch") (not (contains "audit-webhook-batch-max-wait" (toJson .Values.controlPlane))) }}
+{{- include "defaults.apply" (list . (dict "webhook" (dict "batch" (dict "maxWait" "1s")))) }}
+{{- end }}
 {{ include "merge.controlPlane" . }}

@@ -3,6 +3,7 @@ apiVersion: controlplane.cluster.x-k8s.io/v1beta2
 kind: KubeadmControlPlane
 metadata:
   name: {{ .Release.Name | quote }}
+  {{- include "live.annotations" . }}
 spec:
   replicas: {{ .Values.replicas }}
   version: {{ .Values.version | quote }}
@@ -68,4 +69,5 @@ spec:
   {{- end }}
 {{- end -}}
 
+{{- include "defaults.apply" (list . dict) }}
 {{ include "merge.controlPlane" . }}

@@ -49,4 +49,11 @@ spec:
   {{- end }}
 {{- end -}}
 
+{{- /* With SELinux, RKE2's kube-apiserver cannot read /etc/kubernetes. */}}
+{{- $defaults := dict "dir" "/etc/rancher/rke2/audit" }}
+{{- if and (((.Values.controlPlane).spec).agentConfig).cisProfile (include "audit.enabled" .) (include "audit.logDir" .) }}
+{{- /* The chart's flags override those of the CIS profile. */}}
+{{- $defaults = merge $defaults (dict "logMaxAge" 30 "logMaxBackup" 10 "logMaxSize" 100) }}
+{{- end }}
+{{- include "defaults.apply" (list . $defaults) }}
 {{ include "merge.controlPlane" . }}
