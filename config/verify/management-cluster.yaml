@@ -17,6 +17,10 @@ rules:
   - apiGroups: ['']
     resources: [configmaps]
     verbs: [get, list]
+  # Optional. After a revert, these show whether an API server started before the reverted edit.
+  - apiGroups: [apps]
+    resources: [controllerrevisions]
+    verbs: [list]
   # This kubeconfig makes its reader an administrator of the cluster. An auditor does without it, and uses --child-kubeconfig.
   - apiGroups: ['']
     resources: [secrets]

@@ -391,3 +391,19 @@ test('verify reports a usage error if no cluster is given, the options conflict,
     err: `cluster "nowhere" not found in namespace "${s.namespace}"\n`,
   });
 });
+
+test('after a revert, verify accepts an API server that never had the reverted edit', async () => {
+  await s.fleet.createPolicy('reverted', METADATA_RULES);
+  await s.deliver('survivor', 'reverted');
+  await s.waitUntilSettled('survivor');
+  const survivor = await startControlPlane({ auditPolicyFile: policyFile(METADATA) });
+  cleanups.push(() => survivor.stop());
+  await storeKubeconfig('survivor', await readFile(survivor.kubeconfig, 'utf8'));
+  // Start times and write times are whole seconds.
+  await new Promise((resolve) => setTimeout(resolve, 3_000));
+  await s.fleet.editPolicy('reverted', [{ level: 'RequestResponse' }]);
+  await eventually(async () => expect(await s.hash('survivor')).not.toBe(METADATA));
+  await s.fleet.editPolicy('reverted', METADATA_RULES);
+  await s.waitForHash('survivor', METADATA);
+  await eventually(async () => expect(await readResult('survivor')).toMatchObject({ result: 'enforced' }));
+});

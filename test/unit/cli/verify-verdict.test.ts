@@ -1,3 +1,4 @@
+import { findEarlierPeriods } from '../../../src/cli/commands/verify/earlier-periods.ts';
 import {
   evaluateApiServer,
   evaluateCluster,
@@ -94,3 +95,20 @@ test.each<[string, Verdict[], number, Verdict]>([
 ])('verify returns the expected verdict for a cluster with %s', (_, apiServers, live, expected) =>
   expect(evaluateCluster(apiServers, live)).toEqual(expected),
 );
+
+test.each([
+  ['before the first rollout', 50, 500, 'unknown'],
+  ['during the first rollout', 150, 0, 'enforced'],
+  ['between that rollout and the edit', 400, 500, 'enforced'],
+  ['during the edit', 600, 500, 'unknown'],
+  ['during an edit whose revision was stored again', 600, 900, 'unknown'],
+])('after a revert, verify evaluates an API server that started %s', (_, startedMs, createdMs, result) => {
+  const history = [
+    { hash: DESIRED.hash, state: 'done', sinceMs: 1100 },
+    { hash: '61d03756', state: 'failed', sinceMs: 800 },
+    { hash: DESIRED.hash, state: 'done', sinceMs: 200 },
+    { hash: 'none', state: 'done', sinceMs: 100 },
+  ] as const;
+  const earlier = findEarlierPeriods(DESIRED.hash, history, [{ sha256: '61d03756', createdMs }]);
+  expect(evaluateApiServer({ ...ENFORCING_SERVER, startedMs }, { ...DESIRED, earlier }).result).toBe(result);
+});

@@ -6,6 +6,7 @@ import type { Connection } from '../../../framework/kube/connection.ts';
 import { isKubeError, KubeError } from '../../../framework/kube/errors.ts';
 import { loadSecretConnection } from '../../../framework/kube/secret-kubeconfig.ts';
 import { getAcceptedPolicy, findRemoteTarget } from '../../../operator/plan/state/deployed-state.ts';
+import { readStoredEntries } from '../../../operator/plan/state/record.ts';
 import type { Observed } from '../../../operator/plan/types.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
 import type { ClusterState } from '../../../operator/plan/status/cluster-state.ts';
@@ -13,6 +14,7 @@ import type { Fleet } from '../../fleet/read-fleet.ts';
 import { formatAddress } from '../../fleet/session.ts';
 import { VERSION } from '../../io.ts';
 import { inspectApiServers, type ApiServerReport } from './api-servers.ts';
+import { findEarlierPeriods } from './earlier-periods.ts';
 import { evaluateApiServer, evaluateCluster, type ApiServer, type Verdict } from './verdict.ts';
 
 /** The result of verifying one cluster, as printed by `-o json`. A field is null if its value is unknown. */
@@ -86,9 +88,11 @@ export async function verifyEnforcement(
       () => clock.now(),
       AbortSignal.timeout(TIMEOUT_SECONDS * 1000),
     );
+    const revisions = fleet.cache.revisions.byIndex('namespace', namespace);
+    const earlier = findEarlierPeriods(accepted.hash, readStoredEntries(observed), revisions);
     const evaluated = apiServers.map(({ startedMs, ...server }) => ({
       ...server,
-      ...evaluateApiServer({ ...server, startedMs }, { hash: accepted.hash, writtenMs }),
+      ...evaluateApiServer({ ...server, startedMs }, { hash: accepted.hash, writtenMs, earlier }),
     }));
     return { ...proof, method, live, apiServers: evaluated, ...evaluateCluster(evaluated, live) };
   } catch (error) {

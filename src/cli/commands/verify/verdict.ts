@@ -1,4 +1,5 @@
 import { quoted } from '../../../text/escape.ts';
+import type { Period } from './earlier-periods.ts';
 
 export type EnforcementStatus = 'enforced' | 'not enforced' | 'unknown';
 
@@ -23,6 +24,8 @@ export interface DesiredRevision {
   hash: string;
   /** The time (epoch milliseconds) at which the hash was first written for this cluster, or Infinity if it never was. */
   writtenMs: number;
+  /** When the revision was deployed before an edit that has since been reverted. */
+  earlier?: readonly Period[];
 }
 
 /** Combines the verdicts of a cluster's API servers. The worst verdict wins. `live` is the number of running API servers. */
@@ -45,7 +48,10 @@ export function evaluateCluster(apiServers: readonly Verdict[], live: number): V
 }
 
 /** kube-apiserver reads its policy file only at startup, so the file name and the start time together identify the policy. */
-export function evaluateApiServer(server: ApiServer, { hash, writtenMs }: DesiredRevision): Verdict {
+export function evaluateApiServer(
+  server: ApiServer,
+  { earlier = [], hash, writtenMs }: DesiredRevision,
+): Verdict {
   const { auditLogPath, auditPolicyFile, auditWebhookConfigFile, startedMs } = server;
   const notEnforced = (reason: string): Verdict => ({ result: 'not enforced', reason });
   const unknown = (reason: string): Verdict => ({ result: 'unknown', reason });
@@ -65,8 +71,8 @@ export function evaluateApiServer(server: ApiServer, { hash, writtenMs }: Desire
           `the policy file is ${quoted(file)}, which has no hash. See "kubectl audit-policy docs control-planes".`,
         );
   }
-  // This can happen after a policy is changed and then reverted.
-  if (startedMs < writtenMs)
+  // A server that started during a reverted edit may have read the edit under this file name.
+  if (startedMs < writtenMs && !earlier.some(({ fromMs, toMs }) => fromMs <= startedMs && startedMs < toMs))
     return unknown('it started before the hash was written, so it may use older content. Restart it.');
   return { result: 'enforced', reason: '' };
 }
