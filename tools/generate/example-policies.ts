@@ -1,5 +1,6 @@
 import { PRESETS } from '../../src/analysis/presets/all.ts';
-import { KUBERNETES_APIS } from '../../src/analysis/presets/preset.ts';
+import { dropK0sLeaseRenewals } from '../../src/analysis/presets/parts.ts';
+import { type CommentedRule, KUBERNETES_APIS } from '../../src/analysis/presets/preset.ts';
 import { formatPreset } from '../../src/cli/commands/generate.ts';
 import type { ManifestName } from '../../src/cli/output/policy-manifest.ts';
 
@@ -8,15 +9,16 @@ const PRESET = 'baseline';
 /** The policies of `examples/hosts` and `examples/gitops`, by their path in the repository. */
 export const examplePolicies: Readonly<Record<string, () => string>> = {
   'examples/gitops/policies/baseline.yaml': () => renderExamplePolicy({ name: PRESET, namespace: 'fleet' }),
-  'examples/hosts/k0s/policy-1.yaml': () => renderExamplePolicy(),
+  'examples/hosts/k0s/policy-1.yaml': () => renderExamplePolicy(undefined, dropK0sLeaseRenewals()),
   'examples/hosts/k3s/policy-1.yaml': () => renderExamplePolicy(),
   'examples/hosts/kubeadm/policy-1.yaml': () => renderExamplePolicy(),
   'examples/hosts/rke2/policy-1.yaml': () => renderExamplePolicy(),
 };
 
-function renderExamplePolicy(manifest?: ManifestName): string {
+function renderExamplePolicy(manifest?: ManifestName, firstRule?: CommentedRule): string {
   const preset = PRESETS.find(({ name }) => name === PRESET);
   if (preset === undefined) throw new Error(`there is no preset ${PRESET}`);
-  const built = preset.build({ knownApis: KUBERNETES_APIS, groups: [] });
-  return formatPreset(preset, built, `kubectl audit-policy generate ${PRESET}`, manifest);
+  const { rules } = preset.build({ knownApis: KUBERNETES_APIS, groups: [] });
+  const origin = `kubectl audit-policy generate ${PRESET}${firstRule ? ' (the first rule was added)' : ''}`;
+  return formatPreset(preset, { rules: firstRule ? [firstRule, ...rules] : rules }, origin, manifest);
 }

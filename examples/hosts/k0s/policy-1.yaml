@@ -1,10 +1,20 @@
 # baseline: Bodies where an investigation needs them, all else at Metadata, and never the content of secrets.
-# Made by: kubectl audit-policy generate baseline
+# Made by: kubectl audit-policy generate baseline (the first rule was added)
 
 apiVersion: audit.k8s.io/v1
 kind: Policy
 omitManagedFields: true
 rules:
+  # k0s renews its leases as kubernetes-admin, the user of its admin kubeconfig. All other requests of that user are
+  # recorded.
+  - level: None
+    users: [kubernetes-admin]
+    verbs: [update]
+    namespaces: [k0s-autopilot, kube-node-lease]
+    resources:
+      - group: coordination.k8s.io
+        resources: [leases]
+
   # Health checks, the version and the schemas. Clients ask for them all the time. Only reads of these paths are
   # dropped: a wider wildcard would hide an attacker who explores the API.
   - level: None

@@ -35,6 +35,19 @@ const endpointSlices = (): GroupResources => ({
   resources: ['endpointslices'],
 });
 
+export function dropK0sLeaseRenewals(): CommentedRule {
+  return {
+    why: 'k0s renews its leases as kubernetes-admin, the user of its admin kubeconfig. All other requests of that user are\nrecorded.',
+    rule: {
+      level: 'None',
+      users: ['kubernetes-admin'],
+      verbs: ['update'],
+      namespaces: ['k0s-autopilot', 'kube-node-lease'],
+      resources: [leases()],
+    },
+  };
+}
+
 export function dropHealthChecks(): CommentedRule {
   return {
     why: 'Health checks, the version and the schemas. Clients ask for them all the time. Only reads of these paths are\ndropped: a wider wildcard would hide an attacker who explores the API.',
