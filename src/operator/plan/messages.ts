@@ -83,3 +83,11 @@ export function describeQuorumRisk(
   const size = nodes === 1 ? '1 node' : `${nodes} nodes, an even number`;
   return `The control plane has ${size}, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change.`;
 }
+
+/** Returns a warning if a rollout replaces the only pod of a hosted control plane. docs/rollouts.md has the measurement. */
+export function describeHostedOutage(
+  observed: Pick<Observed, 'deployment' | 'helmRelease' | 'capiCluster'>,
+): string | undefined {
+  if (!isHosted(observed) || getControlPlaneSize(observed) !== 1) return undefined;
+  return 'The control plane has 1 pod, so each policy change leaves the cluster without an API for about 75 seconds. Add a second pod to avoid this.';
+}

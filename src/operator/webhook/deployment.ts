@@ -1,9 +1,11 @@
 import { isObjectName } from '../../api/names.ts';
 import { quoted } from '../../text/escape.ts';
 import type { ClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
+import type { CapiCluster } from '../plan/objects/capi-cluster.ts';
 import type { ClusterDeployment } from '../plan/objects/cluster-deployment.ts';
 import type { HelmRelease } from '../plan/objects/helm-release.ts';
 import {
+  describeHostedOutage,
   describeMisspelledField,
   describeQuorumRisk,
   joinSentences,
@@ -21,6 +23,7 @@ export interface DeploymentInput {
   isSynced: boolean;
   policy?: ClusterAuditPolicy;
   helmRelease?: HelmRelease;
+  capiCluster?: CapiCluster | undefined;
   isKcmManaged: boolean;
   target: TargetVersion;
 }
@@ -51,12 +54,12 @@ export function admitDeployment(request: RequestSummary, facts: DeploymentInput)
   ];
   if (auditPolicy === undefined || !isPolicyChange(request)) return allow(warnings);
   const isNewReference = auditPolicy !== before.auditPolicy;
-  const { helmRelease } = facts;
-  const quorum = describeQuorumRisk({ deployment, ...(helmRelease ? { helmRelease } : {}) });
+  const cluster = { deployment, helmRelease: facts.helmRelease, capiCluster: facts.capiCluster };
+  const risk = describeQuorumRisk(cluster) ?? describeHostedOutage(cluster);
   return allow([
     ...warnings,
     ...warnAboutPolicy(deployment, auditPolicy, facts),
-    ...(isNewReference ? prefixWithCluster(deployment, quorum) : []),
+    ...(isNewReference ? prefixWithCluster(deployment, risk) : []),
   ]);
 }
 

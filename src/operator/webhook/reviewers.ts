@@ -1,5 +1,6 @@
 import { K0RDENT_GROUP } from '../../api/names.ts';
 import type { ClusterStore } from '../controllers/cluster-store.ts';
+import { findCapiCluster } from '../controllers/cluster/observe.ts';
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS, NAMESPACES } from '../../api/kinds.ts';
 import type { KubeClient } from '../../framework/kube/client.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
@@ -92,6 +93,7 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
     return admitDeployment(request, {
       isSynced: isSynced(namespace),
       isKcmManaged: isKcmManaged(cache, object),
+      capiCluster: findCapiCluster(cache, key),
       target: needsVersion
         ? await readClusterVersion(options, object)
         : determineTargetVersion({ deployment: object, helmRelease }, assumedVersion),

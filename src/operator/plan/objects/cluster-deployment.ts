@@ -23,6 +23,8 @@ export interface ClusterDeployment extends ObjectMeta {
   dryRun: boolean;
   /** True if the cluster uses k0rdent's `adopted-cluster` template, which connects to an existing cluster and creates no control plane. */
   isAdopted?: true;
+  /** True if the cluster uses one of k0rdent's templates for hosted control planes. */
+  isHosted?: true;
   requestedAt?: string;
   /** If `status.region` is set, the ClusterDeployment's objects live in a regional cluster. */
   region?: string;
@@ -44,6 +46,7 @@ export interface ClusterDeployment extends ObjectMeta {
 
 /** k0rdent names a ClusterTemplate after its chart and version. */
 const ADOPTED_TEMPLATE = /^adopted-cluster(-\d|$)/;
+const HOSTED_TEMPLATE = /(-hosted-cp|^remote-cluster)(-\d|$)/;
 
 export function readClusterDeployment(raw: unknown): ClusterDeployment {
   const auditPolicy = getShortString(raw, 'spec', 'auditPolicy');
@@ -64,6 +67,7 @@ export function readClusterDeployment(raw: unknown): ClusterDeployment {
     paused: getAnnotation(raw, ANNOTATION_PAUSED) === 'true',
     dryRun: at(raw, 'spec', 'dryRun') === true,
     ...(ADOPTED_TEMPLATE.test(getString(raw, 'spec', 'template') ?? '') ? { isAdopted: true } : {}),
+    ...(HOSTED_TEMPLATE.test(getString(raw, 'spec', 'template') ?? '') ? { isHosted: true } : {}),
     ...(requestedAt ? { requestedAt } : {}),
     ...(region ? { region } : {}),
     ...(statusVersion ? { statusVersion } : {}),

@@ -54,10 +54,19 @@ export function readMachine(raw: unknown): Machine {
     isProvisioning: hasNoHost && !BOOTSTRAP_ERROR.test(error ?? getString(infrastructure, 'reason') ?? ''),
     isReady: readiness === undefined ? undefined : readiness === 'True',
     isUpToDate: getString(findCapiCondition(raw, 'UpToDate'), 'status') !== 'False',
-    ...(error === undefined ? {} : { error }),
+    ...(error === undefined ? {} : { error: hasNoHost ? withInfrastructureHint(error, raw) : error }),
     ...(k0s ? { k0s } : {}),
     ...(rke2 ? { rke2 } : {}),
   };
+}
+
+/** Some providers keep the cause to themselves. The AWS provider, for example, reports only a step counter to the Machine. */
+function withInfrastructureHint(error: string, raw: unknown): string {
+  const [kind, name] = ['kind', 'name'].map((field) =>
+    getShortString(raw, 'spec', 'infrastructureRef', field),
+  );
+  if (!kind || !name) return error;
+  return `${error}; check the conditions and Events of ${kind} ${name}`.replaceAll('"', "'");
 }
 
 /** Replaces the double quotes in the provider's message, because the operator reserves them for names and commands. */

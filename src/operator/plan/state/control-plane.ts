@@ -97,6 +97,7 @@ function isAdopted({ capiCluster, deployment }: ControlPlaneObjects): boolean {
 }
 
 export function isHosted(observed: ControlPlaneObjects): boolean {
+  if (observed.capiCluster === undefined) return observed.deployment?.isHosted === true;
   return getControlPlaneKind(observed)?.runs === 'hosted';
 }
 

@@ -1,3 +1,4 @@
+import { readCapiCluster } from '../../../../src/operator/plan/objects/capi-cluster.ts';
 import { readHelmRelease } from '../../../../src/operator/plan/objects/helm-release.ts';
 import { admitDeployment, type DeploymentInput } from '../../../../src/operator/webhook/deployment.ts';
 import { summarizeRequest } from '../../../../src/operator/webhook/review.ts';
@@ -86,6 +87,27 @@ test('the quorum warning uses the size of the running control plane, not the siz
   const helmRelease = readHelmRelease({ spec: { values: { controlPlaneNumber: 3 } } });
   expect(getWarnings({ ...FACTS, policy: GOOD, helmRelease }, ONE_NODE)).toEqual([]);
 });
+
+test.each([
+  [
+    'Cluster',
+    readCapiCluster({ spec: { controlPlaneRef: { kind: 'K0smotronControlPlane', name: 'c' } } }),
+    'own',
+  ],
+  ['template', undefined, 'remote-cluster-1-0-38'],
+  ['template', undefined, 'aws-hosted-cp-1-0-12'],
+])(
+  'a control plane that is hosted according to its %s gets a warning only for a single pod',
+  (_, capiCluster, template) => {
+    const warn = (controlPlaneNumber: number) =>
+      getWarnings(
+        { ...FACTS, policy: GOOD, capiCluster },
+        { ...WITH_REFERENCE, template, config: { controlPlaneNumber } },
+      );
+    expect(warn(1)).toEqual([expect.stringContaining('without an API for about 75 seconds')]);
+    expect(warn(2)).toEqual([]);
+  },
+);
 
 test('a policy is not reported as missing until the cache has synced', () =>
   expect(getWarnings({ ...FACTS, isSynced: false })).toEqual([]));

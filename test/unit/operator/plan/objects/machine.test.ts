@@ -86,3 +86,16 @@ test('extracts only the policy path from the RKE2 annotation, because the annota
   expect(machine.rke2).toEqual({ policyFile: '/etc/policy.yaml' });
   expect(JSON.stringify(machine)).not.toContain('hunter2');
 });
+
+test('the error of a Machine without a host points to the infrastructure machine', () => {
+  const condition = {
+    type: 'InfrastructureReady',
+    status: 'False',
+    reason: 'NotReady',
+    message: '0 of 2 completed',
+  };
+  const spec = { infrastructureRef: { kind: 'AWSMachine', name: 'edge-1-x' } };
+  expect(readMachine({ spec, status: { conditions: [condition] } }).error).toContain(
+    '0 of 2 completed; check the conditions and Events of AWSMachine edge-1-x',
+  );
+});
