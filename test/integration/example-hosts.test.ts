@@ -1,15 +1,16 @@
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse, stringify } from 'yaml';
-import { readScript } from '../long/node/readme.ts';
+import { readCommands, readScript } from '../long/node/readme.ts';
 import { ADMIN_USER } from '../control-plane/credentials.ts';
 import { hasSpinningBatchTimer } from '../support/batch-timer.ts';
 import { expectAsExplained } from '../support/expect-explained.ts';
 import { followQuickStart, simulateSsh } from '../support/follow-quick-start.ts';
 import { type Mount, type Node, type NodeLayout, startNode } from '../support/node-layout.ts';
+import { type Answer, Reader } from '../support/reader.ts';
 import { ensureTools } from '../tools/build.ts';
 
 /** A mount of a pod's host path. */
@@ -25,13 +26,13 @@ afterEach(() => rm(root, { recursive: true, force: true }));
 
 describe('RKE2', () => {
   const EXAMPLE = 'examples/hosts/rke2';
-  const LOG = '/var/log/rke2/audit/audit.log';
+  // SELinux lets kube-apiserver write only to this folder.
+  const LOG = '/var/lib/rancher/rke2/server/logs/audit.log';
 
   test('kube-apiserver starts with the example files, and writes its log to the documented path', async () => {
     const files = await install(EXAMPLE);
     const config = parse(files['/etc/rancher/rke2/config.yaml.d/audit.yaml'] ?? '') as {
       'kube-apiserver-arg+': string[];
-      'kube-apiserver-extra-mount+': string[];
     };
     const flags = config['kube-apiserver-arg+'].map((arg) => `--${arg}`);
     const mounts = [
@@ -39,13 +40,10 @@ describe('RKE2', () => {
       ...Object.keys(files)
         .filter((path) => flags.includes(`--audit-policy-file=${path}`))
         .map((path) => ({ host: path, container: path, readOnly: true })),
-      ...config['kube-apiserver-extra-mount+'].map((mount) => {
-        const [host = '', container = ''] = mount.split(':');
-        return { host, container };
-      }),
+      // Since 1.24.13, 1.25.9 and 1.26.4, RKE2 mounts this folder itself, and the kubelet rejects a duplicate mount.
+      { host: dirname(LOG), container: dirname(LOG) },
     ];
-    // Since April 2023 (1.24.13, 1.25.9, 1.26.4), RKE2 mounts this folder itself, and the API server rejects a duplicate mount.
-    expect(mounts.map(({ container }) => container)).not.toContain(dirname(LOG));
+    expect(Object.keys(config)).toEqual(['kube-apiserver-arg+']);
     await expectAuditLog(LOG, { flags, files, mounts }, `${EXAMPLE}/policy-1.yaml`);
   });
 });
@@ -63,12 +61,36 @@ describe('k3s', () => {
   });
 });
 
+test.each([
+  ['rke2', '/etc/rancher/rke2/config.yaml', 'kube-apiserver-arg: [audit-log-maxage=365]'],
+  ['rke2', '/etc/rancher/rke2/config.yaml.d/50-rancher.yaml', 'audit-policy-file: /etc/policy.yaml'],
+  ['rke2', '/etc/sysconfig/rke2-server', 'RKE2_AUDIT_POLICY_FILE=/etc/policy.yaml'],
+  ['k3s', '/etc/rancher/k3s/config.yaml', 'kube-apiserver-arg: [audit-log-maxage=365]'],
+  [
+    'k3s',
+    '/etc/systemd/system/k3s.service',
+    'ExecStart=k3s server --kube-apiserver-arg=audit-policy-file=/p.yaml',
+  ],
+])('the %s example reports earlier settings in %s, and changes nothing', async (platform, path, setting) => {
+  await mkdir(dirname(join(root, path)), { recursive: true });
+  await writeFile(join(root, path), setting);
+  const answer = await runSection(`examples/hosts/${platform}`, 'Enable auditing', root);
+  expect(answer).toEqual({ code: 1, out: `${root}${path}:1:${setting}\n` });
+  expect(await readHostFiles()).toEqual({ [path]: setting });
+});
+
 describe('k0s', () => {
   const EXAMPLE = 'examples/hosts/k0s';
 
   test('kube-apiserver starts with the example k0s configuration, and writes its log to the documented path', async () => {
-    const files = await install(EXAMPLE, 'kube-apiserver');
-    const config = parse(await readFile(`${EXAMPLE}/k0s.yaml`, 'utf8')) as {
+    const files = await install(EXAMPLE);
+    // kube-apiserver does not run as root.
+    const steps = readCommands('Enable auditing', EXAMPLE).filter(({ command }) => command.includes('audit'));
+    expect(steps.map(({ command }) => / -o (\S+)/.exec(command)?.[1])).toEqual([
+      'kube-apiserver',
+      'kube-apiserver',
+    ]);
+    const config = parse(files['/etc/k0s/k0s.yaml'] ?? '') as {
       spec: { api: { extraArgs: Record<string, string> } };
     };
     const { extraArgs } = config.spec.api;
@@ -83,7 +105,7 @@ describe('kubeadm', () => {
   const EXAMPLE = 'examples/hosts/kubeadm';
 
   test('kube-apiserver starts with the patch for an existing cluster, and writes its log', async () => {
-    const files = await install(EXAMPLE);
+    const files = await install(EXAMPLE, 'First, on every control-plane node');
     const { flags, mounts } = await readPatch(`${EXAMPLE}/kube-apiserver.patch.yaml`);
     for (const { host } of mounts) expect((await stat(join(root, host))).isDirectory()).toBe(true);
     const log = '/var/log/kubernetes/audit/audit.log';
@@ -160,20 +182,67 @@ describe('hasSpinningBatchTimer', () => {
   });
 });
 
-/**
- * Runs the README's first `install` commands under the temporary root, and returns the files by host path.
- * @param owner the user that every command must set as owner, because kube-apiserver does not run as root
- */
-async function install(example: string, owner?: string): Promise<Record<string, string>> {
-  const readme = await readFile(join(example, 'README.md'), 'utf8');
-  const [, firstSteps = ''] = /```console\n(.*?)```/s.exec(readme) ?? [];
-  for (const [, command = ''] of firstSteps.matchAll(/^# (install .*)$/gm)) {
-    expect(/ -o (\S+)/.exec(command)?.[1]).toBe(owner);
-    // The user does not exist on this machine.
-    const words = command.replace(/ -o \S+/, '').split(' ');
-    const [program = '', ...args] = words.map((word) => word.replace(/^\//, `${root}/`));
-    await promisify(execFile)(program, args, { cwd: resolve(example) });
-  }
+/** Runs a section of a README with its paths below `hostRoot`. The platform's own programs and users do not exist on this machine. */
+async function runSection(
+  example: string,
+  heading: string,
+  hostRoot: string,
+  node?: Node,
+  prepare = '',
+): Promise<Answer> {
+  const script = readCommands(heading, example)
+    .map(({ command }) => command)
+    .join('\n')
+    .replace(/\S*kubectl --kubeconfig \S+|k[03]s kubectl/, 'kubectl')
+    .replaceAll(' -o kube-apiserver', '')
+    .replaceAll(/systemctl|k0s config/g, 'echo')
+    .replaceAll(' /', ` ${hostRoot}/`);
+  const reader = await Reader.start(node?.controlPlane.kubeconfig ?? '/dev/null');
+  // An interactive shell has no pipefail.
+  return await reader
+    .run(`set +o pipefail; cd ${example}\n${prepare}\n${script}`)
+    .finally(() => reader.stop());
+}
+
+/** Expects that the README's check passes, and that it fails after each of three faults. Stops kube-apiserver. */
+async function expectHonestCheck(node: Node, example: string): Promise<void> {
+  const { controlPlane } = node;
+  const pid = String(controlPlane.pids().apiserver);
+  const flags = (await readFile(`/proc/${pid}/cmdline`, 'utf8')).replaceAll('\0', ' ');
+  /** @param journal the flags that k3s has logged. Without them, pgrep finds this test's kube-apiserver. */
+  const check = (journal?: string) =>
+    runSection(
+      example,
+      'Check the node',
+      node.hostFile(''),
+      node,
+      `export TRIES=1 SERVER=${controlPlane.url}
+      echo '${journal === undefined ? `echo ${pid}` : 'exit 1'}' > ~/bin/pgrep
+      echo 'echo "Running kube-apiserver ${journal ?? ''}"' > ~/bin/journalctl
+      chmod +x ~/bin/{pgrep,journalctl}`,
+    );
+  const failure = (text: string) => ({ code: 1, out: expect.stringContaining(text) as string });
+
+  expect(await check()).toEqual({ code: 0, out: readCommands('Check the node', example)[0]?.output });
+  expect(await check(`${flags} --audit-policy-file=/earlier.yaml`)).toEqual(failure('is /earlier.yaml'));
+  // kube-apiserver keeps writing to the deleted file, so the copy has only the earlier checks.
+  const log = /.*--audit-log-path=(\S+)/.exec(flags)?.[1] ?? '';
+  const events = await readFile(log);
+  await rm(log);
+  await writeFile(log, events);
+  expect(await check(flags)).toEqual(failure('is not in'));
+  await controlPlane.stopApiserver('SIGKILL');
+  expect(await check(flags)).toEqual(failure('is not ready'));
+}
+
+/** Validates and installs an example under the temporary root, and returns the files by host path. */
+async function install(example: string, heading = 'Enable auditing'): Promise<Record<string, string>> {
+  for (const section of ['Validate the policy', heading])
+    expect(await runSection(example, section, root)).toMatchObject({ code: 0 });
+  return await readHostFiles();
+}
+
+async function readHostFiles(): Promise<Record<string, string>> {
   const entries = await readdir(root, { recursive: true, withFileTypes: true });
   const paths = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
   return Object.fromEntries(
@@ -189,6 +258,8 @@ async function expectAuditLog(log: string, layout: NodeLayout, policy: string): 
     await followSingleCluster(node, dirname(policy), log);
     await expectAsExplained(node, await readFile(policy, 'utf8'));
     expect((await stat(node.hostFile(log))).size).toBeGreaterThan(0);
+    // The check reads /proc.
+    if (process.platform === 'linux') await expectHonestCheck(node, dirname(policy));
   } finally {
     await node.stop();
   }

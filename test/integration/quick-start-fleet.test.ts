@@ -96,8 +96,9 @@ const simulateLogs = (command: string): NotRun => ({
   reason: 'no kubelet serves the standard output of kube-apiserver',
   async standIn() {
     // kube-apiserver may respond before it writes the event.
-    await eventually(async () => expect(JSON.stringify(await node.loggedEvents())).toContain('"hello"'));
-    return `cp '${node.controlPlane.logs.apiserver}' audit.log`;
+    await eventually(async () => expect(JSON.stringify(await node.loggedEvents())).toContain('"audit-test-'));
+    const prefix = command.includes('--prefix') ? '[pod/kmc-edge-1-0/controller] ' : '';
+    return `sed 's|^|${prefix}|' '${node.controlPlane.logs.apiserver}' > audit.log`;
   },
 });
 
@@ -145,10 +146,18 @@ describe('k0rdent', () => {
       await expectRollout(kinds.auditReports(...CLUSTER), 'Succeeded');
     }
 
-    const row = await follow('docs/quick-start/k0rdent.md', [simulateLogs('kubectl logs ')], {
-      'k0rdent-docker.yaml': acceptTemplateAndCredential,
-      '--for=create': installTemplate,
-    });
+    const row = await follow(
+      'docs/quick-start/k0rdent.md',
+      [
+        simulateLogs(
+          'kubectl logs -n fleet -l app=k0smotron,cluster=edge-1,app.kubernetes.io/component=control-plane -c controller --tail=-1 --prefix',
+        ),
+      ],
+      {
+        'k0rdent-docker.yaml': acceptTemplateAndCredential,
+        '--for=create': installTemplate,
+      },
+    );
     expect(row).toContain(ADMIN_USER);
   });
 });

@@ -27,7 +27,7 @@ afterEach(async () => {
   folder.remove();
 });
 
-test("Rancher: the patch sets a policy that records an impersonated user's request", async () => {
+test("Rancher: the steps record an impersonated user's request, and fail if another policy would override theirs", async () => {
   // One API server serves as both the local cluster and the downstream cluster.
   controlPlane = await startControlPlane();
   const rancher = await Reader.start(controlPlane.kubeconfig);
@@ -39,12 +39,19 @@ test("Rancher: the patch sets a policy that records an impersonated user's reque
   const log = '/var/lib/rancher/rke2/server/logs/audit.log';
   const hostFile = (path: string): string => join(folder.path, path);
 
+  let nodeFlags = '';
+
   /** Rancher writes the field to a file (pkg/capr/planner/config.go), and RKE2 adds the flags (pkg/executor/staticpod/staticpod.go). */
   const provision = async (): Promise<void> => {
     const cluster = await kubectl('get clusters.provisioning.cattle.io shop -n fleet-default -o json');
     const config = dig(JSON.parse(cluster), 'spec', 'rkeConfig', 'machineGlobalConfig');
     expect(config).toHaveProperty('cni', 'calico');
     const policy = folder.write('audit-policy-file', dig(config, 'audit-policy-file') as string);
+    folder.write(
+      'var/lib/rancher/rke2/agent/pod-manifests/kube-apiserver.yaml',
+      `- --audit-policy-file=/audit-policy-file\n${nodeFlags}`,
+    );
+    if (nodeFlags !== '') return;
     await controlPlane.restartApiserver({
       extraArgs: [`--audit-policy-file=${policy}`, `--audit-log-path=${hostFile(log)}`],
     });
@@ -55,16 +62,32 @@ test("Rancher: the patch sets a policy that records an impersonated user's reque
     const config = parse(await readFile(controlPlane.kubeconfig, 'utf8')) as { users: { user: object }[] };
     for (const { user } of config.users)
       Object.assign(user, { as: 'u-abc12', 'as-groups': ['system:masters'] });
-    const row = await followQuickStart({
-      page: 'docs/quick-start/rancher.md',
-      kubeconfig: folder.write('kubeconfig', stringify(config)),
-      placeholders: { CLUSTER: 'shop' },
-      notRun: [simulateSsh(log, hostFile)],
-      afterCommand: async (command) => {
-        if (command.startsWith('kubectl patch')) await provision();
-      },
-    });
-    expect(row).toContain('u-abc12');
+    const follow = () =>
+      followQuickStart({
+        page: 'docs/quick-start/rancher.md',
+        kubeconfig: folder.write('kubeconfig', stringify(config)),
+        placeholders: { CLUSTER: 'shop' },
+        notRun: [simulateSsh(log, hostFile)],
+        afterCommand: async (command) => {
+          if (command.includes('kubectl patch')) await provision();
+        },
+      });
+    expect(await follow()).toContain('u-abc12');
+
+    const setFlags = (flags: string[]) => {
+      const machineGlobalConfig = { 'audit-policy-file': null, 'kube-apiserver-arg': flags };
+      const patch = JSON.stringify({ spec: { rkeConfig: { machineGlobalConfig } } });
+      return kubectl(
+        `patch clusters.provisioning.cattle.io shop -n fleet-default --type merge -p '${patch}'`,
+      );
+    };
+    await setFlags(['audit-policy-file=/earlier.yaml']);
+    await expect(follow()).rejects.toThrow(/^\d+: +"audit-policy-file=\/earlier\.yaml"/m);
+
+    await setFlags([]);
+    folder.write('earlier.yaml', 'rules: []\n');
+    nodeFlags = '- --audit-policy-file=/earlier.yaml\n';
+    await expect(follow()).rejects.toThrow('< rules: []');
   } finally {
     await rancher.stop();
   }

@@ -25,12 +25,12 @@ export interface QuickStart {
 }
 
 /** Any other program could reach a real host or cloud account. */
-const RUNNABLE = /^(kubectl|jq) /;
+const RUNNABLE = /^((until )?kubectl|jq|! grep|\w+=[\w-]*\$\((date|grep)) /;
 
 /**
- * Runs the commands of a quick start in order, in an empty home folder. Expects that the last command prints the table that the page
- * shows, apart from the time, the user and the source.
- * @returns the row of that table
+ * Runs the commands of a quick start in order, in an empty home folder. Expects that the last command prints the row that the page
+ * shows, apart from the time, the user and the source, and that it fails for a request that is not in the log.
+ * @returns that row
  * @throws if a command fails, if it is neither runnable nor listed in `notRun`, or if an entry of `notRun` matches no command
  */
 export async function followQuickStart(quickStart: QuickStart): Promise<string> {
@@ -48,7 +48,9 @@ export async function followQuickStart(quickStart: QuickStart): Promise<string> 
       throw new Error(`neither run nor listed: ${command}`);
     const script = listed === undefined ? filled : await listed.standIn?.(filled);
     if (script === undefined) return '';
-    const { code, out } = await reader.run(`cd ~; ${script}`);
+    // Each command has its own shell, so a file keeps the variables.
+    const save = /^\w+=/.test(script) ? `; declare -p ${script.replace(/=.*/, '')} >> variables` : '';
+    const { code, out } = await reader.run(`cd ~; touch variables; . ./variables; ${script}${save}`);
     if (code !== 0) throw new Error(`exit code ${String(code)}: ${command}\n${out}`);
     await afterCommand?.(command);
     return out;
@@ -62,19 +64,21 @@ export async function followQuickStart(quickStart: QuickStart): Promise<string> 
     // The standard output of kube-apiserver also has messages, and their number varies.
     printed = printed.replace(/^[\d,]+ lines without an audit event skipped\.\n/m, '');
     expect(readStableCells(printed)).toEqual(readStableCells(shown.at(-1)?.output ?? ''));
-    return printed.split('\n')[1] ?? '';
+    expect(await reader.run(`cd ~; name=audit-test-0; ${shown.at(-1)?.command ?? ''}`)).toMatchObject({
+      code: 1,
+    });
+    return printed;
   } finally {
     await reader.stop();
   }
 }
 
-/** Returns the header of a table of requests, and the columns CODE, VERB and OBJECT of its rows. */
-function readStableCells(table: string): string[][] {
-  const [header = [], ...rows] = table
+/** Returns the columns CODE, VERB and OBJECT of each row, without the time in the object's name. */
+function readStableCells(rows: string): string[][] {
+  return rows
     .trimEnd()
     .split('\n')
-    .map((line) => line.split(/ {2,}/));
-  return [header, ...rows.map((cells) => cells.slice(-3))];
+    .map((line) => line.replace(/\d+$/, '').split(/ {2,}/).slice(-3));
 }
 
 /** Returns the lines of an audit log as soon as it has the reader's deletion. kube-apiserver may respond before it writes the event. */
@@ -93,7 +97,7 @@ export function simulateSsh(log: string, hostFile: (path: string) => string): No
     command: 'ssh NODE sudo cat ',
     reason: 'the node is a folder on this machine',
     standIn: async (command) => {
-      await waitForDeletion(hostFile(log));
+      if (command.includes(log)) await waitForDeletion(hostFile(log));
       return command.replace(/^ssh NODE sudo cat (\S+)/, (_, path: string) => `cat ${hostFile(path)}`);
     },
   };

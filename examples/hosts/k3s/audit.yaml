@@ -1,5 +1,5 @@
 # /etc/rancher/k3s/config.yaml.d/audit.yaml on every server.
-# "+" adds to the list of config.yaml. Without it this one would replace it.
+# "+" appends to the list in config.yaml. If both set the same flag, this file wins.
 kube-apiserver-arg+:
   - audit-policy-file=/etc/rancher/k3s/audit/policy-1.yaml
   - audit-log-path=/var/log/k3s/audit/audit.log

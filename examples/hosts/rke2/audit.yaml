@@ -1,11 +1,8 @@
 # /etc/rancher/rke2/config.yaml.d/audit.yaml on every server.
-# "+" adds to the lists of config.yaml. Without it these would replace them.
+# "+" appends to the list in config.yaml. If both set the same flag, this file wins.
 kube-apiserver-arg+:
   - audit-policy-file=/etc/rancher/rke2/audit/policy-1.yaml
-  - audit-log-path=/var/log/rke2/audit/audit.log
+  - audit-log-path=/var/lib/rancher/rke2/server/logs/audit.log
   - audit-log-maxage=30
   - audit-log-maxbackup=10
   - audit-log-maxsize=100
-# The parent of the log's directory: newer versions mount the directory itself, and refuse a second mount of it.
-kube-apiserver-extra-mount+:
-  - /var/log/rke2:/var/log/rke2

@@ -43,7 +43,7 @@ export async function testStuckDrain(fleet: Fleet): Promise<void> {
   await assertNothingIsHalted(fleet);
   const { output } = await fleet.command('status');
   fleet.record(`$ kubectl audit-policy status\n${output}`);
-  assert.doesNotMatch(output, /orrect\s+the\s+policy/);
+  assert.doesNotMatch(output, /Fix\s+the\s+policy|Revert\s+the\s+edit/);
 
   await releaseDrain();
   await provideHost(fleet, noHost, waiting);

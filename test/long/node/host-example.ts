@@ -29,7 +29,7 @@ const EARLIER_SETTINGS = {
 
 /** Creates a cluster as the section "A new cluster" describes. */
 export async function createAuditedCluster(node: Node): Promise<void> {
-  await follow(node, 'First, on every control-plane node');
+  await follow(node, 'Validate the policy', 'First, on every control-plane node');
   console.log('kubeadm init, with apiServer from cluster-configuration.yaml');
   const configuration: unknown = parse(await node.run(`cat ${EXAMPLE}/cluster-configuration.yaml`));
   await node.runKubeadm('init', dig(configuration, 'apiServer'));
@@ -52,6 +52,9 @@ export async function patchFreshNode(node: Node): Promise<void> {
   await follow(node, 'Undo');
   await node.waitForApiServer(undefined);
   console.log('  kube-apiserver is ready, without a policy');
+  await assert.rejects(node.run(`cd ${EXAMPLE}\nTRIES=1 ${readScript('Check the node')}`), {
+    stderr: /^FAILED/,
+  });
 }
 
 export async function patchAuditingNode(node: Node): Promise<void> {
@@ -81,15 +84,12 @@ async function follow(node: Node, ...headings: string[]): Promise<void> {
 
 /** Checks that kube-apiserver runs with the example, and that the commands of the README show this. */
 async function checkExample(node: Node): Promise<void> {
+  console.log('README: Check the node');
+  for (const { command, output } of readCommands('Check the node'))
+    assert.equal(await node.run(`cd ${EXAMPLE}\n${command}`), output);
   const flags = await node.waitForApiServer('/etc/kubernetes/audit/policy-1.yaml');
   assert.ok(!hasSpinningBatchTimer(flags), 'the batch timer of kube-apiserver spins');
-  console.log('README: Check the node');
   await assertConfigMapLevel(node, 'Metadata');
-  for (const { command, output } of readCommands('Check the node')) {
-    const printed = await node.run(command);
-    if (output === '') assert.match(printed, /^\{"kind":"Event"/);
-    else assert.equal(printed, output);
-  }
 }
 
 /** Makes the manual edit that the README describes for a node that already audits. */

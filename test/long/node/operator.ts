@@ -27,9 +27,10 @@ export async function deliverPolicies(node: Node): Promise<void> {
   const firstHash = await waitForPolicyHash(node);
   await waitForDelivery(node, firstHash);
   // Exit status 1 means that the rollout has not finished. A missing permission would be 2.
-  const status = await node.run('kubectl audit-policy status -n fleet --as jane || [ $? = 1 ]');
-  console.log(status.trimEnd().replaceAll(/^/gm, '  '));
-  assert.match(status, /^edge-1 +yes .* RollingOut$/m);
+  const status = await node.run('kubectl audit-policy status -n fleet --as jane -o json || [ $? = 1 ]');
+  assert.partialDeepStrictEqual(JSON.parse(status), {
+    clusters: [{ name: 'edge-1', state: 'RollingOut', helmRelease: { hash: firstHash } }],
+  });
 
   await rollOut(node, firstHash);
   await assertExecAndSecretRecorded(node);
@@ -70,8 +71,8 @@ async function installOperator(node: Node): Promise<void> {
   await node.run(`helm install audit-policy-operator charts/audit-policy-operator \
     --namespace audit-policy-system --wait --timeout 15m \
     --set crds.standaloneClusterDeployment=true --set image.repository=${OPERATOR_REPOSITORY}`);
-  assert.match(await node.run('kubectl audit-policy check'), /No check has failed/);
-  console.log('  check: No check has failed');
+  // The exit status is 1 if a check fails.
+  await node.run('kubectl audit-policy check');
 }
 
 async function createClusterDeployment(node: Node): Promise<void> {

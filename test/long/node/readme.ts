@@ -7,12 +7,12 @@ import { parseShownCommands, type ShownCommand } from '../../support/shown-comma
 export const EXAMPLE = 'examples/hosts/kubeadm';
 
 /** Returns the commands below a heading of the example's README, up to the next heading. */
-export function readCommands(heading: string): ShownCommand[] {
-  const sections = readFileSync(join(REPO_ROOT, EXAMPLE, 'README.md'), 'utf8').split(/^##+ /m);
+export function readCommands(heading: string, example = EXAMPLE): ShownCommand[] {
+  const sections = readFileSync(join(REPO_ROOT, example, 'README.md'), 'utf8').split(/^##+ /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? '';
   // The README shows a root prompt.
   const commands = parseShownCommands(section.replaceAll(/^# /gm, '$ '));
-  assert.ok(commands.length > 0, `${EXAMPLE}/README.md has no commands below "${heading}"`);
+  assert.ok(commands.length > 0, `${example}/README.md has no commands below "${heading}"`);
   return commands;
 }
 
