@@ -128,7 +128,17 @@ export class ChartNode {
     });
     const path = `${REPLICA_SETS}/${replicaSet.metadata.name}`;
     await this.#api.patchStatus(path, { ...counts, observedGeneration: replicaSet.metadata.generation });
-    await this.#api.patchStatus(deployments(NAMESPACE, name), { ...counts, observedGeneration: generation });
+    // Flux also waits for these conditions.
+    const conditions = [
+      { type: 'Available', status: 'True', reason: 'MinimumReplicasAvailable' },
+      { type: 'Progressing', status: 'True', reason: 'NewReplicaSetAvailable' },
+    ];
+    await this.#api.patchStatus(deployments(NAMESPACE, name), {
+      ...counts,
+      updatedReplicas: replicas,
+      conditions,
+      observedGeneration: generation,
+    });
   }
 
   async #runJob(): Promise<void> {

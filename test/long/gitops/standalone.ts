@@ -1,0 +1,187 @@
+import assert from 'node:assert/strict';
+import { NAMESPACE, RELEASE } from '../../support/chart.ts';
+import { dig } from '../../support/json.ts';
+import * as kinds from '../../support/kinds.ts';
+import { type Management, until } from './management.ts';
+import { DEADLY_USER } from './provider.ts';
+
+const GUIDE = 'docs/rollouts.md';
+const POLICY_FILE = 'policies/baseline.yaml';
+const POLICY = kinds.auditPolicies('fleet', 'baseline');
+/** The Kustomization that waits for the nodes. It applies nothing. */
+const ROLLOUT = 'audit-rollout';
+
+/** A week of commits to examples/gitops. */
+export async function runStandalone(m: Management): Promise<void> {
+  const steps = [
+    install,
+    addClusters,
+    editPolicy,
+    holdAndLift,
+    annotatePlainly,
+    revertBadEdit,
+    renamePolicy,
+    addAndRemoveOwnPolicy,
+    uninstall,
+  ];
+  for (const step of steps) {
+    console.log(step.name);
+    await step(m);
+    await m.pushUnrelated();
+  }
+}
+
+async function install(m: Management): Promise<void> {
+  m.repository.copyFromProject('examples/gitops');
+  await m.bootstrap();
+  await m.push();
+  await waitUntilRunning(m, 1);
+  await m.follow('examples/gitops/README.md', 'status');
+}
+
+async function addClusters(m: Management): Promise<void> {
+  for (const name of ['edge-2', 'edge-3']) addCluster(m, name);
+  // The last name goes first, so only its wave can make it the canary.
+  m.repository.edit('clusters/edge-3.yaml', 'metadata:\n', "$&  annotations: {auditpolicy.dev/wave: '-1'}\n");
+  await m.push();
+  await waitUntilRunning(m, 3);
+}
+
+async function editPolicy(m: Management): Promise<void> {
+  const [before] = await m.readHashes();
+  addRule(m, 'first');
+  await m.push();
+  // Flux has waited for the rollout.
+  assert.ok(!(await m.readHashes()).includes(before));
+  await waitUntilRunning(m, 3);
+}
+
+async function holdAndLift(m: Management): Promise<void> {
+  const [before] = await m.readHashes();
+  assert.doesNotMatch(await m.follow(GUIDE, 'propagation=Hold'), /Warning/);
+  addRule(m, 'held');
+  await m.push(ROLLOUT);
+  await m.waitForReason(kinds.clusterDeployments('fleet', 'edge-3'), 'ClusterAuditPolicyReady', 'ChangeHeld');
+  await m.pushUnrelated(ROLLOUT);
+  assert.deepEqual(await m.readHashes(), [before, before, before]);
+  await m.follow(GUIDE, 'propagation-');
+  await waitUntilRunning(m, 3);
+
+  for (const part of ['propagation=Hold', 'paused=true']) await m.follow('docs/install.md', part);
+  await m.follow('docs/quick-start/k0rdent.md', 'kubectl label');
+  await m.pushUnrelated(ROLLOUT);
+  await m.follow('docs/install.md', 'paused-');
+}
+
+async function annotatePlainly(m: Management): Promise<void> {
+  const hold = 'kubectl annotate clusterauditpolicy -n fleet baseline auditpolicy.dev/propagation=Hold';
+  const annotate = 'kubectl annotate --overwrite clusterdeployment -n fleet';
+  const before = await m.readFleet();
+  assert.match(await m.run(hold), /Warning: .*Flux will remove/);
+  // The documented command does not take over an annotation that already has its value.
+  assert.match(await m.follow(GUIDE, 'propagation=Hold'), /Warning: .*Flux will remove/);
+  assert.match(await m.run(`${annotate} edge-3 auditpolicy.dev/wave=5`), /Warning: .*Change it in Git/);
+  await m.push();
+  assert.deepEqual(await m.readFleet(), before);
+
+  const warnings = await m.run(
+    `${hold}; ${annotate} edge-1 auditpolicy.dev/wave=0 auditpolicy.dev/change-now=none`,
+  );
+  const commands = warnings.match(/(?<=or run: ).*/g) ?? [];
+  assert.equal(commands.length, 3, warnings);
+  const annotated = await m.readFleet();
+  for (const command of commands) await m.run(command);
+  await m.push();
+  await m.pushUnrelated();
+  assert.deepEqual(await m.readFleet(), annotated);
+  await m.follow(GUIDE, 'propagation-');
+}
+
+async function revertBadEdit(m: Management): Promise<void> {
+  const [good] = await m.readHashes();
+  addRule(m, DEADLY_USER);
+  const commit = await m.push(ROLLOUT);
+  assert.match(await m.waitForReason(POLICY, 'RolledOut', 'ChangeHalted'), /broke edge-3/);
+  await m.waitForFlux(ROLLOUT, /status: 'Failed'/);
+  await m.pushUnrelated(ROLLOUT);
+  assert.deepEqual((await m.readHashes()).slice(0, 2), [good, good]);
+  m.repository.git('revert', '--no-commit', commit);
+  await m.push();
+  assert.deepEqual(await m.readHashes(), [good, good, good]);
+}
+
+async function renamePolicy(m: Management): Promise<void> {
+  const hashes = await m.readHashes();
+  const deletePolicy = () => m.follow('examples/gitops/README.md', 'delete clusterauditpolicy');
+  for (const file of m.repository.git('grep', '-lE', '(name|auditPolicy): baseline').split('\n'))
+    m.repository.edit(file, /(name|auditPolicy): baseline/, '$1: standard');
+  await assert.rejects(deletePolicy, /still referenced/);
+  await m.push();
+  await deletePolicy();
+  assert.deepEqual(await m.readHashes(), hashes);
+}
+
+async function addAndRemoveOwnPolicy(m: Management): Promise<void> {
+  const { api, repository } = m;
+  const scale = (replicas: number) =>
+    api.mergePatch(kinds.deployments(NAMESPACE, RELEASE), { spec: { replicas } });
+  await scale(0);
+  await until(async () => assert.ok(!(await api.get(kinds.leases(NAMESPACE, RELEASE))).spec?.holderIdentity));
+  repository.write('policies/own.yaml', repository.read(POLICY_FILE).replace('name: standard', 'name: own'));
+  repository.edit('policies/kustomization.yaml', /$/, '  - own.yaml\n');
+  addCluster(m, 'edge-4');
+  repository.edit('clusters/edge-4.yaml', 'standard', 'own');
+  const commit = repository.commit();
+  // Without the operator, the policy is not accepted, and its cluster must wait.
+  await m.waitForFlux('audit-policies', /own status: 'InProgress'/);
+  assert.equal(await api.find(kinds.helmReleases('fleet', 'edge-4')), undefined);
+  await scale(2);
+  await m.waitForReason(kinds.auditPolicies('fleet', 'own'), 'RolledOut', 'Succeeded');
+  await m.follow(GUIDE, 'change-now=');
+  await m.pushUnrelated();
+
+  repository.git('revert', '--no-commit', commit);
+  await m.push();
+  for (const path of [kinds.capiClusters, kinds.helmReleases])
+    await m.waitUntilDeleted(path('fleet', 'edge-4'));
+}
+
+async function uninstall(m: Management): Promise<void> {
+  const { repository } = m;
+  const before = await m.readFleet();
+  const [, policies = '', clusters] = repository.read('flux/sync.yaml').split('---\n');
+  const independent = policies.replace(/ {2}dependsOn:\n.*\n/, '').replace('  wait: true\n', '');
+  repository.write('flux/sync.yaml', [independent, clusters].join('---\n'));
+  repository.git('rm', '-r', 'operator', 'rollout');
+  await m.push();
+  await m.waitUntilDeleted(kinds.helmReleases(NAMESPACE, RELEASE));
+  await m.waitUntilDeleted(kinds.webhookConfigurations(RELEASE));
+  await m.follow('docs/install.md', 'delete namespace');
+  assert.deepEqual(await m.readFleet(), before);
+
+  // The charts still have a source, and a policy that nobody accepts blocks nothing.
+  addRule(m, 'undelivered');
+  addCluster(m, 'edge-5');
+  await m.push();
+  await m.waitForReason(kinds.helmReleases('fleet', 'edge-5'), 'Ready', 'InstallSucceeded');
+}
+
+function addCluster({ repository }: Management, name: string): void {
+  repository.write(
+    `clusters/${name}.yaml`,
+    repository.read('clusters/edge-1.yaml').replaceAll('edge-1', name),
+  );
+  repository.edit('clusters/kustomization.yaml', /$/, `  - ${name}.yaml\n`);
+}
+
+function addRule({ repository }: Management, user: string): void {
+  repository.edit(POLICY_FILE, '    rules:\n', `$&      - {level: Metadata, users: [${user}]}\n`);
+}
+
+async function waitUntilRunning(m: Management, clusters: number): Promise<void> {
+  await until(async () => {
+    const hash = dig(await m.api.get(POLICY), 'status', 'hash');
+    assert.deepEqual(await m.readHashes(), Array(clusters).fill(hash));
+  });
+  await m.waitForReason(POLICY, 'RolledOut', 'Succeeded');
+}
