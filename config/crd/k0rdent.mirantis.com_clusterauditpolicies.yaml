@@ -171,12 +171,14 @@ spec:
             status:
               type: object
               description: The findings of the operator. Nobody else writes them.
+              # Flux considers an object without a status ready.
+              default: { observedGeneration: -1 }
               properties:
                 observedGeneration:
                   type: integer
                   format: int64
-                  minimum: 0
-                  description: metadata.generation that this status belongs to.
+                  minimum: -1
+                  description: metadata.generation that this status belongs to, or -1 before the first status.
                 rules:
                   type: integer
                   format: int32

@@ -71,7 +71,7 @@ webhooks:
         resources: [clusterdeployments]
         operations: [CREATE, UPDATE]
         scope: Namespaced
-  # Only warns beside KCM. It is separate from policies.auditpolicy.dev, so that annotating works while the operator is down.
+  # Only warns. It is separate from policies.auditpolicy.dev, so that annotating works while the operator is down.
   - name: policy-annotations.auditpolicy.dev
     admissionReviewVersions: [v1]
     sideEffects: None
@@ -92,4 +92,4 @@ webhooks:
         scope: Namespaced
     matchConditions:
       - name: has-rollout-annotation
-        expression: "has(object.metadata.annotations) && ['paused', 'propagation', 'soak'].exists(name, ('auditpolicy.dev/' + name) in object.metadata.annotations)"
+        expression: "[object, oldObject].exists(o, o != null && has(o.metadata.annotations) && o.metadata.annotations.exists(name, name.startsWith('auditpolicy.dev/')))"

@@ -191,7 +191,7 @@ describe('a halted rollout that is not blocking any cluster', () => {
         command: null,
       },
     ]);
-    const changeNow = `kubectl annotate --overwrite clusterdeployment -n ${tenant.namespace} waiting auditpolicy.dev/change-now=${hash}`;
+    const changeNow = `kubectl annotate --overwrite clusterdeployment -n ${tenant.namespace} waiting auditpolicy.dev/change-now=${hash} --field-manager=flux-client-side-apply`;
     expect(await listHalts(tenant)).toEqual([
       { hash, since, policies: [policies[1]], broke: null, endsBy: 'changeNow', command: changeNow },
     ]);

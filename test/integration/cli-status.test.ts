@@ -279,14 +279,14 @@ ChangeHalted (deaf, edge-4 and edge-5), for example deaf: ClusterAuditPolicy
   "kubectl get controllerrevision -n fleet audit-policy-<sha256> -o jsonpath='{.data.policy}' | kubectl audit-policy generate -f - --patch | kubectl patch clusterauditpolicy -n fleet baseline --type=json --patch-file=/dev/stdin".
   If the policy was not the cause, end the halt: repair that cluster, or retry
   here with
-  "kubectl annotate --overwrite clusterdeployment -n fleet deaf auditpolicy.dev/change-now=61d03756".
+  "kubectl annotate --overwrite clusterdeployment -n fleet deaf auditpolicy.dev/change-now=61d03756 --field-manager=flux-client-side-apply".
   Hash da099788 stays deployed.
 ChangeHalted (single): ClusterAuditPolicy "baseline" (hash 61d03756) is halted,
   because it broke cluster "edge-3" (its API server has not answered since
   2026-01-01 00:00 UTC). This cluster has no audit policy, so it records
   nothing. Fix the policy. If the policy was not the cause, end the halt: repair
   that cluster, or retry here with
-  "kubectl annotate --overwrite clusterdeployment -n fleet single auditpolicy.dev/change-now=61d03756".
+  "kubectl annotate --overwrite clusterdeployment -n fleet single auditpolicy.dev/change-now=61d03756 --field-manager=flux-client-side-apply".
 RollingOut: Policy "baseline" (hash 61d03756) is delivered. Not all
   control-plane nodes use it yet. The provider has been waiting for Machine
   "edge-2-m6" since 2026-01-01 00:00 UTC.

@@ -1,49 +1,38 @@
-import { parseKubectl, splitShellWords } from '../../src/analysis/request-parsing/kubectl-line.ts';
+import { readFileSync } from 'node:fs';
+import { parseAllDocuments } from 'yaml';
 import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import { auditPolicies, clusterDeployments } from '../support/kinds.ts';
+import { runPrintedCommand } from '../support/printed-command.ts';
 import { Scenario } from '../support/scenario.ts';
 import { readShownCommands } from '../support/shown-commands.ts';
 
 const METADATA = 'da099788';
 const REQUEST = '61d03756';
-/** The stage of each cluster in the guide. */
-const STAGES = { 'edge-1': 'testing', 'edge-2': 'staging', 'edge-4': 'production' };
 
 let s: Scenario;
 beforeAll(async () => {
   s = await Scenario.start('rollouts');
   await s.fleet.createPolicy('baseline', METADATA_RULES);
-  for (const [name, stage] of Object.entries(STAGES)) {
-    await s.deliver(name, 'baseline');
-    await s.api.mergePatch(clusterDeployments(s.namespace, name), { metadata: { labels: { stage } } });
-  }
+  for (const name of ['edge-1', 'edge-2', 'edge-4']) await s.deliver(name, 'baseline');
 });
 afterAll(() => s.stop());
 
-/** Performs the equivalent of the given `kubectl annotate` command. */
-async function annotate(command: string): Promise<void> {
-  const { args, flags } = parseKubectl(splitShellWords(command));
-  const [kind = '', ...words] = args;
-  const pathsByKind = { clusterauditpolicy: auditPolicies, clusterdeployment: clusterDeployments }[
-    kind.replace(/s$/, '')
-  ]!;
-  const [key = '', value] = words.pop()!.split('=');
-  const [labelSelector] = flags.get('selector') ?? [];
-  const selected = labelSelector && (await s.api.list(pathsByKind(s.namespace), { labelSelector }));
-  const names = selected ? selected.map(({ metadata }) => metadata.name) : words;
-  expect(names).toHaveLength(1);
-  for (const name of names)
-    await s.api.mergePatch(pathsByKind(s.namespace, name), { metadata: { annotations: { [key]: value } } });
-}
+const annotate = (command: string) =>
+  runPrintedCommand(`"${command.replace('-n fleet', `-n ${s.namespace}`)}"`, 'annotate');
 
 test('the annotations in docs/rollouts.md behave as documented', async () => {
   const commands = readShownCommands('docs/rollouts.md').map(({ command }) => command);
-  const [staging, production, soak, hold, changeNow, ...others] = commands.filter((command) =>
+  const [hold, lift, changeNow, ...others] = commands.filter((command) =>
     command.startsWith('kubectl annotate '),
   );
   expect(others).toEqual([]);
 
-  for (const command of [staging, production, soak]) await annotate(command!);
+  const [, settings = ''] = /```yaml\n(.*?)```/s.exec(readFileSync('docs/rollouts.md', 'utf8')) ?? [];
+  for (const document of parseAllDocuments(settings)) {
+    const { kind, metadata } = document.toJS() as { kind: string; metadata: { name: string } };
+    const path = kind === 'ClusterDeployment' ? clusterDeployments : auditPolicies;
+    await s.api.mergePatch(path(s.namespace, metadata.name), { metadata });
+  }
   await s.fleet.editPolicy('baseline', REQUEST_RULES);
   await s.waitFor('edge-1', 'True', 'Succeeded', REQUEST);
   await s.waitFor('edge-2', 'False', 'ChangeQueued', 'Wave 1 waits');
@@ -61,4 +50,7 @@ test('the annotations in docs/rollouts.md behave as documented', async () => {
   await annotate(changeNow!);
   await s.waitFor('edge-4', 'True', 'Succeeded', REQUEST);
   expect(await s.hash('edge-2')).toBe(METADATA);
+
+  await annotate(lift!);
+  await s.waitFor('edge-2', 'False', 'ChangeQueued');
 });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { cp, readdir, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { parse, stringify } from 'yaml';
+import { stringify } from 'yaml';
 import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
@@ -141,7 +141,7 @@ describe('alongside KCM', () => {
     /** Generates a kustomization.yaml with the wave's patches, as Flux does, and applies the result. */
     async function applyWave(wave: Manifest | undefined): Promise<void> {
       const folder = readPath(wave);
-      const resources = (await readdir(folder)).filter((file) => file !== 'kustomization.yaml');
+      const resources = (await readdir(folder)).filter((file) => file.startsWith('edge-'));
       const patches = dig(wave, 'spec', 'patches');
       await writeFile(join(folder, 'kustomization.yaml'), stringify({ resources, patches }));
       await apply(await build(folder));
@@ -285,10 +285,13 @@ describe('without KCM', () => {
   afterAll(() => s.stop());
 
   test("the documented health check follows the policy's rollout", async () => {
-    const spec: unknown = parse(readSnippet('docs/gitops.md', 'healthCheckExprs'));
+    const spec = (await readDocuments(join(REPO_ROOT, 'examples/gitops/flux/sync.yaml'))).at(-1)?.spec;
     const check = async () => evaluateHealth(spec, await s.api.get(auditPolicies(s.namespace, 'p')));
-    // A new policy has no status yet. Flux treats this error as status Unknown, and keeps polling.
-    await expect(evaluateHealth(spec, await s.fleet.createPolicy('p'))).rejects.toThrow('no such attribute');
+    expect(await evaluateHealth(spec, await s.fleet.createPolicy('p'))).toBe('InProgress');
+    await eventually(async () =>
+      expect(JSON.stringify(await s.api.get(auditPolicies(s.namespace, 'p')))).toContain('NoClusters'),
+    );
+    expect(await check()).toBe('InProgress');
     await steps.install(s, 'c');
     await eventually(async () => expect(await check()).toBe('Current'));
     await s.fleet.editPolicy('p', REQUEST_RULES);

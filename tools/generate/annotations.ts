@@ -211,7 +211,7 @@ export function renderAnnotationsPage(): string {
   return page(
     'Labels and annotations',
     'tools/generate/annotations.ts',
-    'The operator reads and writes these labels and annotations, and leaves all others unchanged. It sets none on ClusterDeployments, ClusterAuditPolicies and HelmReleases.',
+    'The operator reads and writes these labels and annotations, and leaves all others unchanged. It sets none on ClusterDeployments, ClusterAuditPolicies and HelmReleases. If Flux applies an object, [set its annotations in Git](../gitops.md#change-objects-that-flux-applies).',
     '## Annotations for you',
     renderRows(FOR_USERS),
     '## Written by the operator',

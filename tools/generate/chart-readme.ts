@@ -8,7 +8,7 @@ const DESCRIBES = '# --';
 
 const KCM_COMES_LATER = `## If KCM comes later
 
-KCM denies every change of a ClusterDeployment without a template, also of \`spec.auditPolicy\` (\`spec.template: Required value\`). So first name a template in each cluster of your own, here or in Git:
+KCM denies every change of a ClusterDeployment without a template, also of \`spec.auditPolicy\` (\`spec.template: Required value\`). So first name a template in each cluster of your own. If Git manages the cluster, make this change there:
 
 \`\`\`console
 $ kubectl patch clusterdeployment edge-1 -n fleet --type merge -p '{"spec": {"template": "own", "config": {}}}'
@@ -20,7 +20,7 @@ Helm cannot install KCM while this release owns CRDs of k0rdent. Hand them over,
 
 \`\`\`console
 $ kubectl annotate --overwrite crd clusterauditpolicies.k0rdent.mirantis.com clusterdeployments.k0rdent.mirantis.com \\
-    meta.helm.sh/release-name=kcm meta.helm.sh/release-namespace=kcm-system
+    meta.helm.sh/release-name=kcm meta.helm.sh/release-namespace=kcm-system --field-manager=flux-client-side-apply
 \`\`\`
 
 Then install KCM, and upgrade this release with \`crds.standaloneClusterDeployment=false\`. Helm cannot roll it back to an earlier revision any more.

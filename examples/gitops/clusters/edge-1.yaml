@@ -18,7 +18,7 @@ spec:
     spec:
       chart: charts/cluster-templates/k0smotron # Change: the chart of your control plane.
       reconcileStrategy: Revision
-      sourceRef: {kind: GitRepository, name: audit-policy-operator, namespace: audit-policy-system}
+      sourceRef: {kind: GitRepository, name: cluster-charts}
   values:
     version: v1.36.3-k0s.0
     infrastructureRef: # Change: the infrastructure of this cluster.

@@ -2,6 +2,9 @@ apiVersion: v1
 kind: Namespace
 metadata:
   name: audit-policy-system
+  annotations:
+    # Helm stores the release here, and needs it to uninstall the webhooks.
+    kustomize.toolkit.fluxcd.io/prune: disabled
 ---
 apiVersion: source.toolkit.fluxcd.io/v1
 kind: GitRepository

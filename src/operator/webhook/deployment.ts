@@ -51,6 +51,7 @@ export function admitDeployment(request: RequestSummary, facts: DeploymentInput)
     ...(facts.isKcmManaged
       ? warnAboutIgnoredDelays(`ClusterDeployment "${deployment.name}"`, newDelays)
       : prefixWithCluster(deployment, badWave)),
+    ...request.fluxWarnings,
   ];
   if (auditPolicy === undefined || !isPolicyChange(request)) return allow(warnings);
   const isNewReference = auditPolicy !== before.auditPolicy;

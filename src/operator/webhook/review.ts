@@ -1,6 +1,7 @@
-import { type JsonObject, at, isObject, getNumber, getString } from '../../api/json.ts';
+import { type JsonObject, at, isObject, getNumber, getShortString, getString } from '../../api/json.ts';
 import { type ClusterDeployment, readClusterDeployment } from '../plan/objects/cluster-deployment.ts';
 import { formatMessage } from '../../text/escape.ts';
+import { warnAboutFlux } from './flux-annotations.ts';
 import { findNewDelays } from './rollout-annotations.ts';
 
 /** The fields of an AdmissionReview request that the webhooks use. */
@@ -12,6 +13,7 @@ export interface AdmissionRequest {
   namespace: string;
   /** Empty if the object is created with generateName. */
   name: string;
+  fieldManager?: string | undefined;
   /** The new object. Empty for DELETE. */
   object: JsonObject;
   /** The existing object. Empty for CREATE. */
@@ -25,6 +27,7 @@ export interface RequestSummary extends Omit<AdmissionRequest, 'object' | 'oldOb
   oldObject: ClusterDeployment;
   /** The annotations that this request sets in order to pause or delay a rollout. */
   newDelays: readonly string[];
+  fluxWarnings: readonly string[];
 }
 
 export function summarizeRequest(request: AdmissionRequest): RequestSummary {
@@ -34,6 +37,7 @@ export function summarizeRequest(request: AdmissionRequest): RequestSummary {
     object: readClusterDeployment(object),
     oldObject: readClusterDeployment(oldObject),
     newDelays: findNewDelays(object, oldObject),
+    fluxWarnings: warnAboutFlux(object, oldObject, request.fieldManager),
   };
 }
 
@@ -59,6 +63,7 @@ export function readReview(body: unknown): AdmissionRequest | undefined {
     // For deletecollection, the request's name is empty, so take the name from the object:
     // https://github.com/kubernetes/apiserver/blob/24a394e516bfda066d7e2221d7d92c052de27c54/pkg/endpoints/handlers/delete.go#L327
     name: getString(operation === 'DELETE' ? oldObject : object, 'metadata', 'name') ?? '',
+    fieldManager: getShortString(request, 'options', 'fieldManager'),
     object,
     oldObject,
   };

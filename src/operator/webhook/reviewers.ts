@@ -73,12 +73,15 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
   };
 
   const reviewAnnotations = (request: RequestSummary): AdmissionResponse => {
-    if (!cache.kcmPresent || request.newDelays.length === 0) return allow();
+    if (!cache.kcmPresent || request.newDelays.length === 0) return allow(request.fluxWarnings);
     const references = cache.deployments.byIndex('policy', toKey(request));
     // The annotations do take effect if the operator, rather than KCM, delivers the policy to every cluster that references it.
     if (references.length > 0 && !references.some((reference) => isKcmManaged(cache, reference)))
-      return allow();
-    return allow(warnAboutIgnoredDelays(`ClusterAuditPolicy "${request.name}"`, request.newDelays));
+      return allow(request.fluxWarnings);
+    return allow([
+      ...warnAboutIgnoredDelays(`ClusterAuditPolicy "${request.name}"`, request.newDelays),
+      ...request.fluxWarnings,
+    ]);
   };
 
   const reviewDeployment = async (request: RequestSummary): Promise<AdmissionResponse> => {

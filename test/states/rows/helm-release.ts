@@ -39,7 +39,7 @@ export const helmReleaseRows = defineRows({ group }, [
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'HelmReleaseSuspended' },
     message:
-      'HelmRelease "suspended-first": suspended. ClusterAuditPolicy "suspended-first-policy" (hash <hash>) waits until you resume it with "kubectl patch helmrelease -n <namespace> suspended-first --type=merge -p \'spec: {suspend: false}\'".',
+      'HelmRelease "suspended-first": suspended. ClusterAuditPolicy "suspended-first-policy" (hash <hash>) waits until you resume it with "kubectl patch helmrelease -n <namespace> suspended-first --type=merge -p \'spec: {suspend: false}\'", or in Git if it is suspended there.',
     deployed: 'nothing',
   },
   {
@@ -73,7 +73,7 @@ export const helmReleaseRows = defineRows({ group }, [
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'HelmReleaseSuspended' },
     message:
-      'HelmRelease "suspended-change": suspended. ClusterAuditPolicy "suspended-change-policy" (hash <hash>) waits until you resume it with "kubectl patch helmrelease -n <namespace> suspended-change --type=merge -p \'spec: {suspend: false}\'". Hash <deployed> stays deployed.',
+      'HelmRelease "suspended-change": suspended. ClusterAuditPolicy "suspended-change-policy" (hash <hash>) waits until you resume it with "kubectl patch helmrelease -n <namespace> suspended-change --type=merge -p \'spec: {suspend: false}\'", or in Git if it is suspended there. Hash <deployed> stays deployed.',
   },
   {
     id: 'release-deleting',
@@ -130,7 +130,7 @@ export const helmReleaseRows = defineRows({ group }, [
     act: (w) => w.setReference(w.otherPolicy),
     condition: { status: 'False', reason: 'RollInProgress' },
     message:
-      'ClusterAuditPolicy "rolling-other" (hash <hash>) waits until the rollout of hash <deployed> is finished. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> rolling auditpolicy.dev/change-now=<hash>". Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "rolling-other" (hash <hash>) waits until the rollout of hash <deployed> is finished. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> rolling auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
     requeue: 'at the roll deadline',
   },
   {

@@ -29,7 +29,7 @@ test('Flux applies the operator, the policies and the clusters, in that order', 
     for (const object of next) ready.add(getName(object));
     waiting = waiting.filter((object) => !next.includes(object));
   }
-  expect(order).toEqual(['./operator', './policies', './clusters']);
+  expect(order).toEqual(['./operator', './policies', './clusters', './rollout']);
   for (const path of order) expect(existsSync(join(ROOT, path, 'kustomization.yaml'))).toBe(true);
 });
 

@@ -1,4 +1,5 @@
 import { CLUSTER_AUDIT_POLICIES } from '../../../api/kinds.ts';
+import { FLUX_SAFE_FLAG } from '../../../api/names.ts';
 import { K0RDENT_GROUP } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
@@ -30,7 +31,8 @@ export async function checkBackup(
     const flags =
       namespaces.length === 0 ? ['-A'] : new Set(omitted.map(({ namespace }) => `-n ${namespace}`));
     const commands = [...flags].map(
-      (flag) => `"kubectl label clusterauditpolicies --all ${flag} --overwrite ${LABEL}=kcm"`,
+      (flag) =>
+        `"kubectl label clusterauditpolicies --all ${flag} --overwrite ${LABEL}=kcm ${FLUX_SAFE_FLAG}"`,
     );
     return [
       info(

@@ -1,6 +1,7 @@
 import {
   ANNOTATION_CHANGE_NOW,
   ANNOTATION_REQUESTED_AT,
+  FLUX_SAFE_FLAG,
   POLICY_KEY,
   revisionName,
 } from '../../../api/names.ts';
@@ -10,7 +11,7 @@ import type { ObjectMeta } from '../objects/object-meta.ts';
 /** This module builds the commands that condition messages suggest. Double quotes set each command off from the surrounding text. */
 
 export function formatChangeNowCommand({ name, namespace }: ObjectMeta, hash: string): string {
-  return `"kubectl annotate --overwrite clusterdeployment -n ${namespace} ${name} ${ANNOTATION_CHANGE_NOW}=${hash}"`;
+  return `"kubectl annotate --overwrite clusterdeployment -n ${namespace} ${name} ${ANNOTATION_CHANGE_NOW}=${hash} ${FLUX_SAFE_FLAG}"`;
 }
 
 /** Returns a command that copies a stored revision back into a ClusterAuditPolicy. */
@@ -24,7 +25,7 @@ export function formatRollbackCommand({ name, namespace }: ObjectMeta, sha256: s
 }
 
 export function formatResumeCommand({ name, namespace }: ObjectMeta): string {
-  return `"kubectl patch helmrelease -n ${namespace} ${name} --type=merge -p 'spec: {suspend: false}'"`;
+  return `"kubectl patch helmrelease -n ${namespace} ${name} --type=merge -p 'spec: {suspend: false}'", or in Git if it is suspended there`;
 }
 
 /**
@@ -33,5 +34,5 @@ export function formatResumeCommand({ name, namespace }: ObjectMeta): string {
  */
 export function formatRetryCommand({ lastReset = '', name, namespace }: HelmRelease): string {
   const value = `retry-${Number(/^retry-(\d{1,9})$/.exec(lastReset)?.[1] ?? 0) + 1}`;
-  return `"kubectl annotate --overwrite helmrelease -n ${namespace} ${name} ${ANNOTATION_REQUESTED_AT}=${value} reconcile.fluxcd.io/resetAt=${value}"`;
+  return `"kubectl annotate --overwrite helmrelease -n ${namespace} ${name} ${ANNOTATION_REQUESTED_AT}=${value} reconcile.fluxcd.io/resetAt=${value} ${FLUX_SAFE_FLAG}"`;
 }

@@ -364,7 +364,9 @@ describe('a halt is lifted only by recovery or by the change-now annotation', ()
     model.remove(canary!);
     await pass(60);
     const [, hash = ''] =
-      /clusterdeployment -n ns c1 auditpolicy\.dev\/change-now=(\w+)"/.exec(message(second)) ?? [];
+      /clusterdeployment -n ns c1 auditpolicy\.dev\/change-now=(\w+) --field-manager=flux-client-side-apply"/.exec(
+        message(second),
+      ) ?? [];
     expect(running()).toEqual([]);
     model.editDeployment('c1', { changeNow: hash });
     await pass(40);

@@ -28,11 +28,11 @@ import {
 } from './fixtures.ts';
 
 const POLICY = `Policy "p" (hash ${NEW})`;
-const RESUME = `"kubectl patch helmrelease -n ns c --type=merge -p 'spec: {suspend: false}'"`;
+const RESUME = `"kubectl patch helmrelease -n ns c --type=merge -p 'spec: {suspend: false}'", or in Git if it is suspended there`;
 const ROLLING = `${POLICY} is delivered. Not all control-plane nodes use it yet.`;
 const FIRST = 'This cluster gets the fix first.';
 const RETRY = (value: string) =>
-  `Fix the cause, then make Flux retry with "kubectl annotate --overwrite helmrelease -n ns c reconcile.fluxcd.io/requestedAt=${value} reconcile.fluxcd.io/resetAt=${value}".`;
+  `Fix the cause, then make Flux retry with "kubectl annotate --overwrite helmrelease -n ns c reconcile.fluxcd.io/requestedAt=${value} reconcile.fluxcd.io/resetAt=${value} --field-manager=flux-client-side-apply".`;
 const pastDeadline = { minutes: 30 };
 const fix = {
   record: [`${FIX}/rolling`, `${NEW}/failed`, `${OLD}/done`],

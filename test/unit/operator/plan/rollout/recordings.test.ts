@@ -144,5 +144,5 @@ test.each<[string, string, Shape, string, number, string]>([
 
 test('in the "down-at-write" recording, the message suggests the two annotations that made Flux retry', () =>
   expect(replay('down-at-write', 'b', ONE_POD, 10).messages.at(-1)?.message).toMatch(
-    /requestedAt=(\S+) \S+resetAt=\1"/,
+    /requestedAt=(\S+) \S+resetAt=\1 --field-manager=flux-client-side-apply"/,
   ));
