@@ -156,7 +156,7 @@ describe('the CRDs of a fleet without KCM', () => {
       status: { rules: 7 },
     });
     expect(edited.metadata.generation).toBe(2);
-    expect(edited.status).toBeUndefined();
+    expect(edited.status).toEqual({ observedGeneration: -1 });
     const sha256 = 'da099788'.padEnd(64, '0');
     const status = { observedGeneration: 2, hash: 'da099788', sha256, rules: 1, conditions: [CONDITION] };
     expect((await api.patchStatus(auditPolicies(namespace, 'edited'), status)).status).toEqual(status);

@@ -207,6 +207,7 @@ async function runSection(
 /** Expects that the README's check passes, and that it fails after each of three faults. Stops kube-apiserver. */
 async function expectHonestCheck(node: Node, example: string): Promise<void> {
   const { controlPlane } = node;
+  await controlPlane.restartApiserver();
   const pid = String(controlPlane.pids().apiserver);
   const flags = (await readFile(`/proc/${pid}/cmdline`, 'utf8')).replaceAll('\0', ' ');
   /** @param journal the flags that k3s has logged. Without them, pgrep finds this test's kube-apiserver. */

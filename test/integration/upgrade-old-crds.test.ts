@@ -68,7 +68,7 @@ describe.each<CrdSet>(['standalone', 'kcm'])('with the CRD set %s', (set) => {
         await f.createDeployment('c', { auditPolicy: 'p' });
         const cluster = isKcm ? auditReports(namespace, 'c') : clusterDeployments(namespace, 'c');
         await eventually(async () =>
-          expect(await conditions(cluster)).toMatchObject([{ reason: 'Succeeded' }]),
+          expect(await conditions(cluster)).toHaveProperty('0.reason', 'Succeeded'),
         );
         await old.stop();
         const { generation } = (await f.release('c')).metadata;

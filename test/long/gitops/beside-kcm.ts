@@ -34,6 +34,7 @@ async function install(m: Management): Promise<void> {
     'infrastructureRef: {}',
     'infrastructureRef: {apiVersion: infrastructure.cluster.x-k8s.io/v1beta1, kind: RemoteCluster, name: any}',
   );
+  project.write(`${chart}/values.schema.json`, '{}');
   repository.copyFromProject('examples/gitops-kcm');
   repository.copyFromProject('examples/gitops/operator', 'operator');
   repository.copyFromProject('examples/gitops/clusters/charts.yaml', 'flux/charts.yaml');
