@@ -5,18 +5,20 @@ import { isException } from '../unit/operator/controllers/rollout-model/invarian
 /**
  * Simulates random histories of a fleet, and counts the violated invariants and the documented exceptions. `--seed` selects the first
  * history, and `--count` the number of histories. `--count 1` prints the whole history. `--without-everyday-events` omits the events in
- * everyday.ts.
+ * everyday.ts, and `--without-wave-events` those in wave-events.ts.
  */
 const { values } = parseArgs({
   options: {
     seed: { type: 'string', default: '1' },
     count: { type: 'string', default: '20000' },
     'without-everyday-events': { type: 'boolean' },
+    'without-wave-events': { type: 'boolean' },
   },
 });
 const [first, count] = [Number(values.seed), Number(values.count)];
 const options = {
   hasEverydayEvents: !values['without-everyday-events'],
+  ...(values['without-wave-events'] && { hasWaveEvents: false }),
   trace: count === 1 ? console.log : undefined,
 };
 const found = new Map<string, number[]>();

@@ -1,4 +1,4 @@
-import { playHistory } from './rollout-model/history.ts';
+import { playHistory, type HistoryOptions } from './rollout-model/history.ts';
 import { isException } from './rollout-model/invariants.ts';
 import { sampleOrFull } from '../../../support/sample-size.ts';
 
@@ -15,24 +15,24 @@ const REGRESSION_SEEDS_WITHOUT_EVERYDAY_EVENTS = [
 
 async function findViolations(
   seeds: number[],
-  hasEverydayEvents: boolean,
+  options: HistoryOptions = {},
 ): Promise<Record<string, number[]>> {
   const found: Record<string, number[]> = {};
   for (const seed of seeds)
-    for (const violation of await playHistory(seed, { hasEverydayEvents }))
+    for (const violation of await playHistory(seed, options))
       if (!isException(violation)) found[violation] = [...(found[violation] ?? []), seed];
   return found;
 }
 
 test(`${COUNT} random sequences of edits, failures and outages do not violate any rollout invariant`, async () =>
-  expect(
-    await findViolations(
-      Array.from({ length: COUNT }, (_, index) => index + 1),
-      true,
-    ),
-  ).toEqual({}));
+  expect(await findViolations(Array.from({ length: COUNT }, (_, index) => index + 1))).toEqual({}));
 
 test('event sequences that once exposed bugs do not violate any invariant', async () => {
-  expect(await findViolations(REGRESSION_SEEDS, true)).toEqual({});
-  expect(await findViolations(REGRESSION_SEEDS_WITHOUT_EVERYDAY_EVENTS, false)).toEqual({});
+  expect(await findViolations(REGRESSION_SEEDS, { hasWaveEvents: false })).toEqual({});
+  expect(
+    await findViolations(REGRESSION_SEEDS_WITHOUT_EVERYDAY_EVENTS, {
+      hasEverydayEvents: false,
+      hasWaveEvents: false,
+    }),
+  ).toEqual({});
 });

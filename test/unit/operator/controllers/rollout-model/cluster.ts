@@ -54,6 +54,8 @@ export interface Traits {
   retries: boolean;
   /** How many times Flux upgrades and rolls back before it gives up. */
   rollbacks: number;
+  /** Whether the control plane has two nodes. A change of such a k0s cluster needs consent. */
+  hasTwoNodes?: boolean;
 }
 
 export const NONE = 'none';
@@ -107,6 +109,8 @@ export class SimulatedCluster {
   silentUntil = 0;
   /** Whether the API server is down and needs a manual repair. */
   isApiServerDown = false;
+  /** The API server goes down once it has run this revision for some minutes. */
+  outage: { hash: string; minutesLeft: number } | undefined;
   flux: Flux;
   plane: Plane;
   /** The revisions that have been fully rolled out at some point. */
@@ -243,7 +247,12 @@ export class SimulatedCluster {
   #buildSpec(hash: string): Json {
     const { kind } = this.traits;
     const named = hash === NONE ? undefined : hash;
-    const spec = buildSpec(KINDS[kind], this.name, kind === 'single' ? 1 : 3, named);
+    const spec = buildSpec(
+      KINDS[kind],
+      this.name,
+      kind === 'single' ? 1 : this.traits.hasTwoNodes ? 2 : 3,
+      named,
+    );
     if (kind === 'workerless')
       return { ...spec, k0sConfigSpec: { ...(spec.k0sConfigSpec as Json), args: [] } };
     return KINDS[kind] === 'OtherControlPlane'
@@ -258,6 +267,8 @@ export class SimulatedCluster {
   stepNodes(now: number, getFault: (hash: string) => Fault): string | undefined {
     const isBad = (hash = NONE) => this.isBrokenBy(getFault(hash));
     const wasDead = this.deadNode;
+    if (this.outage && this.runs(this.outage.hash) && (this.outage.minutesLeft -= 1) === 0)
+      this.isApiServerDown = true;
     const isIdle = now < this.idleUntil;
     const isDown = this.isApiServerDown || (this.traits.isFragile && wasDead !== undefined);
     if (this.plane.isIdle !== isIdle || this.plane.isDown !== isDown)

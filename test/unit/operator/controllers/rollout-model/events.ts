@@ -28,6 +28,7 @@ export function edit(play: History, name: 'p' | 'q', fault: Fault): void {
 /** Makes the repairs that no condition can suggest: restarts the API server, and makes the cluster tolerate the revision. */
 export function repair({ invariants }: History, cluster: SimulatedCluster): void {
   cluster.isApiServerDown = false;
+  cluster.outage = undefined;
   cluster.traits = { ...cluster.traits, isSusceptible: false, needsManualRepair: false };
   invariants.onRepair(cluster);
 }
@@ -121,7 +122,10 @@ export const EVENTS: Readonly<Record<string, Event>> = {
     model.remove(broken);
     model.add(broken.name, broken.traits, { ...wish, changeNow: '' }, broken.namespace);
   },
-  'the ConfigMap is deleted': ({ model }, cluster) => model.loseConfigMap(cluster),
+  'the ConfigMap is deleted': ({ invariants, model }, cluster) => {
+    invariants.waves.forget(cluster);
+    model.loseConfigMap(cluster);
+  },
   'another writer removes the reference': removeReference,
   'another writer removes the reference of the canary': onCanary(removeReference),
   'restore from a backup': restore('backup'),

@@ -46,7 +46,7 @@ export class EverydayInvariants {
   check(hasWorked: boolean): void {
     for (const cluster of this.#model.clusters.values()) {
       this.#updateAttempt(cluster);
-      if (hasWorked) this.#checkAudited(cluster);
+      if (hasWorked && !this.#model.isOutOfReach(cluster)) this.#checkAudited(cluster);
     }
     for (const { hash, name, since } of this.#model.halts()) {
       if (this.#checkedHalts.has(`${hash} ${since}`)) continue;

@@ -6,12 +6,15 @@ import { EVERYDAY_EVENTS } from './everyday.ts';
 import { RolloutModel } from './model.ts';
 import { chooseCanary, followAdvice } from './user.ts';
 import { LIMIT, Invariants, type Violation, type Exception } from './invariants.ts';
+import { WAVE_EVENTS } from './wave-events.ts';
 
 const QUICK = { minutes: 0, waits: false };
 
 export interface HistoryOptions {
   /** Whether to include the events from everyday.ts. */
   hasEverydayEvents?: boolean;
+  /** Whether to include the events from wave-events.ts, and clusters that need consent. By default, every fourth history has them. */
+  hasWaveEvents?: boolean;
   /** Receives one line for each event, and for each new message of the operator. */
   trace?: ((line: string) => void) | undefined;
 }
@@ -19,7 +22,7 @@ export interface HistoryOptions {
 /** Simulates one random history of a small fleet. Returns the invariant violations and documented exceptions that occurred. */
 export async function playHistory(
   seed: number,
-  { hasEverydayEvents = true, trace }: HistoryOptions = {},
+  { hasEverydayEvents = true, hasWaveEvents = seed % 4 === 0, trace }: HistoryOptions = {},
 ): Promise<(Violation | Exception)[]> {
   const random = createRandom(seed);
   const chance = (p: number) => random() < p;
@@ -78,6 +81,7 @@ export async function playHistory(
     model.edit('p', { rules: 'rules-0' });
     model.edit('q', { rules: 'second' });
     const traits = Array.from({ length: 6 }, randomTraits);
+    for (const own of traits) own.hasTwoNodes = hasWaveEvents && own.kind === 'k0s' && chance(0.3);
     const fleet = traits.map((own, id) => {
       const policy = upTo(4) === 0 ? 'q' : 'p';
       const wish = {
@@ -94,6 +98,7 @@ export async function playHistory(
     for (const until = model.now + 40 + upTo(120); model.now < until;) {
       if (chance(0.14)) triggerEvent(EVENTS);
       if (hasEverydayEvents && chance(0.06)) triggerEvent(EVERYDAY_EVENTS);
+      if (hasWaveEvents && chance(0.04)) triggerEvent(WAVE_EVENTS);
       await advanceMinute();
     }
 
@@ -108,6 +113,9 @@ export async function playHistory(
     }
     if (quiet < 40)
       invariants.report('the operator never comes to rest', JSON.stringify(model.api.writes.slice(-4)));
+    for (const end = model.now + 400; model.now < end && invariants.waves.listQueued().length > 0;)
+      await advanceMinute();
+    invariants.waves.checkAtRest();
 
     // Users fix the policies, end all pauses and outages, and then follow the advice in the conditions. The fleet must recover.
     log('all is repaired');
@@ -116,10 +124,19 @@ export async function playHistory(
       model.edit(name, { propagation: '' });
     }
     await advanceMinute();
-    model.frozenUntil = 0;
+    model.frozenUntil = Math.min(model.frozenUntil, model.now);
+    model.unsyncedNamespace = undefined;
+    // A new leader retries the failed writes without a back-off.
+    if (model.unwritable.size > 0) await model.kill();
+    model.unwritable.clear();
     for (const cluster of clusters()) {
       repair(play, cluster);
-      Object.assign(cluster, { isSuspended: false, missingUntil: 0, rejectsUntil: 0, idleUntil: 0 });
+      Object.assign(cluster, {
+        isSuspended: false,
+        missingUntil: 0,
+        rejectsUntil: 0,
+        idleUntil: Math.min(cluster.idleUntil, model.now),
+      });
       Object.assign(cluster, { cannotDrainUntil: 0, noQuotaUntil: 0, nodeFailsUntil: 0 });
       cluster.plane = { ...cluster.plane, pause: undefined };
       // When k0smotron misses a spec change, the operator offers advice only if it started the rollout itself.

@@ -2,6 +2,7 @@ import { isUpToDate } from '../../../../support/provider/model.ts';
 import { NONE, type SimulatedCluster } from './cluster.ts';
 import { EverydayInvariants } from './everyday-invariants.ts';
 import type { RolloutModel } from './model.ts';
+import { WaveInvariants } from './wave-invariants.ts';
 
 export const LIMIT = 2;
 
@@ -18,6 +19,13 @@ export type Violation =
   | 'a dead API server is not named within five minutes'
   | 'a dead node is not named within two minutes'
   | 'a message advises to delete a node too early, or the wrong one'
+  | 'an outage during the soak time does not halt the revision'
+  | 'a wave starts while an earlier cluster soaks or is down'
+  | 'a cluster goes before an earlier wave that can take the revision'
+  | 'a sick cluster stops a healthy cluster'
+  | 'a sick cluster reports success'
+  | 'a printed command deletes a healthy node'
+  | 'a command that can break a cluster has no warning, or comes first'
   | 'the operator never comes to rest';
 
 /** The exceptions that docs/rollouts.md documents. */
@@ -34,6 +42,9 @@ const EXCEPTIONS = [
   'a good revision is halted, because nobody could see which node failed',
   'an audited cluster loses its policy, because its revision cannot be found after a rebuild',
   'a second cluster breaks, because a person has ended the halt on another kind',
+  'a second cluster breaks, because a sick cluster continues after its deadline',
+  'a good revision waits for a person, because the result of its canary is hidden',
+  'a node looks broken, because Cluster API was down while it started',
 ] as const;
 export type Exception = (typeof EXCEPTIONS)[number];
 
@@ -46,11 +57,13 @@ export class Invariants {
   readonly found = new Set<Violation | Exception>();
   /** The minute at which the current operator process started. */
   upSince = 0;
+  readonly waves: WaveInvariants;
   readonly #model: RolloutModel;
   readonly #everyday: EverydayInvariants;
   readonly #log: (line: string) => void;
   /** The clusters that were healthy when their values changed, and whose change was not forced by a user. */
   readonly #unforced = new Map<SimulatedCluster, { hash: string; isRepeated: boolean }>();
+  readonly #passedOver = new Set<string>();
   readonly #victims = new Map<string, Set<SimulatedCluster>>();
   /** For each revision, the reasons why it is allowed to break an additional cluster. */
   readonly #exceptions = new Map<string, Exception[]>();
@@ -61,6 +74,7 @@ export class Invariants {
     this.#model = model;
     this.#log = log;
     this.#everyday = new EverydayInvariants(model, (what, detail) => this.report(what, detail));
+    this.waves = new WaveInvariants(model, (what, detail) => this.report(what, detail));
     model.onValues = (cluster, before) => this.#onValuesChange(cluster, before);
     model.onBroken = (cluster, hash) => {
       log(`${hash} breaks ${cluster.name}`);
@@ -118,6 +132,7 @@ export class Invariants {
       );
     // Restoring a reference that another writer or a recreated HelmRelease removed does not count as a new change.
     const isRepeated = model.wasReapplied(cluster) || (cluster.isInstalled && cluster.flux.generation === 0);
+    this.waves.onValuesChange(cluster, isOrdinary && !isRepeated);
     const isSame = isRepeated && this.#unforced.get(cluster)?.hash === values;
     if (isOrdinary || isSame) this.#unforced.set(cluster, { hash: values, isRepeated });
     else if (!isRepeated && values !== NONE) this.#unforced.delete(cluster);
@@ -134,6 +149,9 @@ export class Invariants {
   /** Checks the invariants that must hold at every minute. */
   check(): void {
     this.#everyday.check(this.#model.isUp);
+    this.waves.check();
+    const { hotLoop } = this.#model.api;
+    if (hotLoop !== undefined) this.report('the operator never comes to rest', hotLoop);
     const changing: string[] = [];
     for (const cluster of this.#model.clusters.values()) {
       if (!cluster.isObservable) continue;
@@ -149,10 +167,12 @@ export class Invariants {
       const hasWorkingNode = cluster.plane.nodes.some(
         (node) => node.revision.hash === hash && node.state === 'ready',
       );
+      const isPassedOver = this.#checkPassedOver(cluster, state);
       // A rollout frees its slot when it is marked as failed or Flux gives up, even though the provider may continue later. A stuck rollout
       // also frees its slot once its revision has started on a node.
       if (
         hasStopped ||
+        isPassedOver ||
         cluster.flux.state === 'gave up' ||
         state === 'failed' ||
         (state === 'stuck' && hasWorkingNode)
@@ -161,6 +181,37 @@ export class Invariants {
       } else if (isReplacing && !isRepeated && !this.hasLostRecord(cluster)) changing.push(cluster.name);
     }
     if (changing.length > LIMIT) this.report('more clusters change than the limit allows', changing.join());
+  }
+
+  /** Whether a cluster has missed its deadline because it is sick. It frees its slot, and without a host it is no longer the canary. */
+  #checkPassedOver(cluster: SimulatedCluster, state: string): boolean {
+    const model = this.#model;
+    const { flux, name, plane, values } = cluster;
+    const isOutOfReach = model.isOutOfReach(cluster) && (state === 'rolling' || state === 'stuck');
+    if (state !== 'stuck' && !isOutOfReach) return false;
+    const blockedUntil = Math.max(
+      cluster.missingUntil,
+      cluster.silentUntil,
+      model.unreadableUntil.get(name) ?? 0,
+    );
+    const isSick =
+      isOutOfReach ||
+      !cluster.isHealthy ||
+      cluster.isSuspended ||
+      plane.pause !== undefined ||
+      flux.isRejected ||
+      flux.generation !== cluster.generation ||
+      model.now <= blockedUntil;
+    const canBreakLater =
+      model.getFault(values) === 'breaks some' || plane.nodes.some((node) => node.state === 'provisioning');
+    if (isSick && canBreakLater && !this.#passedOver.has(`${name} ${values}`)) {
+      this.#passedOver.add(`${name} ${values}`);
+      this.allowException(
+        values,
+        'a second cluster breaks, because a sick cluster continues after its deadline',
+      );
+    }
+    return isSick;
   }
 
   #checkReport(cluster: SimulatedCluster): void {
@@ -178,7 +229,10 @@ export class Invariants {
       cluster.idleUntil,
     );
     const isVisible =
-      model.isUp && model.now > Math.max(hiddenUntil, this.upSince) && plane.pause === undefined;
+      model.isUp &&
+      !model.isOutOfReach(cluster) &&
+      model.now > Math.max(hiddenUntil, this.upSince) &&
+      plane.pause === undefined;
     const isSettled = isVisible && mountedHash === values && hash === values && !plane.hasMissedSpec;
     const hasLasted = (fact: string, isTrue: boolean, minutes: number): boolean => {
       const key = `${name} ${fact}`;

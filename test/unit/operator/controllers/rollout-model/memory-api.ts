@@ -11,8 +11,13 @@ export class MemoryApi implements Transport {
   readonly writes: { path: string; body: unknown }[] = [];
   /** Serves objects that are not stored in `objects`, and returns undefined for any other path. May throw. */
   read: (path: string, labelSelector: string) => JsonObject | undefined = () => undefined;
+  /** Whether a write fails with 500, as it does while an admission webhook is down. */
+  isWriteFailing: (path: string) => boolean = () => false;
   onChange: (path: string, object: JsonObject | undefined) => void = () => undefined;
   readonly #now: () => number;
+  /** Set if the operator has sent so many requests without a pause that it was killed. Holds the last requests. */
+  hotLoop: string | undefined;
+  #burst = { atMs: 0, requests: [] as string[] };
   #version = 0;
 
   constructor(now: () => number) {
@@ -40,6 +45,7 @@ export class MemoryApi implements Transport {
   async request({ method, path: full, body, contentType, query }: KubeRequest): Promise<KubeResponse> {
     const path = full.replace(/\/status$/, '');
     const respond = (found: unknown): KubeResponse => ({ status: 200, headers: {}, body: found });
+    this.#detectHotLoop(`${method} ${full}`);
     if (this.writesLeft <= 0) throw new KubeError({ code: 'Network', message: path });
     if (path.includes('/events')) return respond(body);
     const found = this.objects.get(path) ?? this.read(path, String(query?.labelSelector ?? ''));
@@ -47,6 +53,9 @@ export class MemoryApi implements Transport {
       if (found === undefined) throw new KubeError({ code: 'NotFound', message: path });
       return respond(found);
     }
+    if (this.isWriteFailing(path))
+      throw new KubeError({ code: 'ServerError', message: 'failed calling webhook' });
+    if (query?.dryRun !== undefined && found !== undefined) return respond(this.#applyPolicyRef(found, body));
     this.writesLeft -= 1;
     this.writes.push({ path: full, body });
     if (method === 'POST') {
@@ -67,12 +76,22 @@ export class MemoryApi implements Transport {
     // The operator uses a JSON patch only to remove its condition, the only one in the status.
     if (contentType === 'application/json-patch+json')
       return respond(this.put(path, { ...found, status: {} }));
-    if (contentType !== 'application/apply-patch+yaml')
-      return respond(this.put(path, mergePatch(found, body)));
+    if (contentType !== 'application/apply-patch+yaml') {
+      const patched = mergePatch(found, body);
+      // The API server sends no watch event for a patch that changes nothing.
+      return respond(JSON.stringify(patched) === JSON.stringify(found) ? found : this.put(path, patched));
+    }
     const isStatus = full !== path;
     return respond(
       this.put(path, isStatus ? { ...found, status: at(body, 'status') } : this.#applyPolicyRef(found, body)),
     );
+  }
+
+  #detectHotLoop(request: string): void {
+    if (this.#burst.atMs !== this.#now()) this.#burst = { atMs: this.#now(), requests: [] };
+    if (this.#burst.requests.push(request) !== 10_000) return;
+    this.hotLoop = this.#burst.requests.slice(-16).join('\n');
+    this.writesLeft = 0;
   }
 
   /** Applies `policyRef`. The operator applies nothing else here, and no other manager does. */

@@ -61,10 +61,17 @@ export class RolloutModel {
   onBroken: (cluster: SimulatedCluster, hash: string) => void = () => undefined;
   /** Called when the policy hash in a cluster's values changes. */
   onValues: (cluster: SimulatedCluster, before: string) => void = () => undefined;
+  /** The clusters whose HelmRelease cannot be written. */
+  readonly unwritable = new Set<string>();
+  /** A namespace in which the operator cannot list one of the watched kinds. */
+  unsyncedNamespace: string | undefined;
+  /** The references that a commit will change within this minute. */
+  readonly committed = new Map<string, PolicyName>();
   now = 0;
   /** The minute until which all Cluster API controllers are down. */
   frozenUntil = 0;
   readonly #revisions = new Map<string, JsonObject>();
+  readonly #referencedAt = new Map<string, number>();
   readonly #faults = new Map<string, Fault>();
   readonly #published = new WeakMap<SimulatedCluster, readonly unknown[]>();
   readonly #namespaces: readonly string[];
@@ -83,6 +90,7 @@ export class RolloutModel {
       else if (path.includes('/controllerrevisions/')) this.#revisions.set(path, object);
       this.#operator?.watch(path, object);
     };
+    this.api.isWriteFailing = (path) => this.unwritable.has(path.split('/helmreleases/')[1] ?? '');
     this.api.read = (path, labelSelector) => {
       const [, plural = '', named] =
         /\/(\w+controlplanes|machines|statefulsets|clusters)(?:\/(?:kmc-)?(.+))?$/.exec(path) ?? [];
@@ -118,7 +126,7 @@ export class RolloutModel {
       workers: 2,
       revisionHistoryLimit: 10,
       instance: 'model',
-      isCacheReady: () => true,
+      isCacheReady: (namespace) => namespace !== this.unsyncedNamespace,
       flushTimeoutMs: 0,
       drainTimeoutMs: 0,
     });
@@ -244,6 +252,11 @@ export class RolloutModel {
       this.#put(kinds.CLUSTER_AUDIT_POLICIES, { namespace, name }, { metadata: { annotations }, spec });
   }
 
+  /** Copies an earlier revision back into a policy. */
+  revert(name: PolicyName, hash: string): void {
+    for (const [rules, known] of hashes) if (known === hash) this.edit(name, { rules });
+  }
+
   editDeployment(name: string, parts: Partial<DeploymentSettings>): void {
     const [cluster, before] = [this.clusters.get(name), this.deployments.get(name)];
     if (cluster === undefined || before === undefined) return;
@@ -258,6 +271,25 @@ export class RolloutModel {
       metadata: { annotations },
       spec: { auditPolicy: settings.policy ?? null },
     });
+  }
+
+  /** Changes a reference later in this minute, as a commit of several objects does. */
+  commitReference(name: string, policy: PolicyName, afterSeconds: number): void {
+    this.committed.set(name, policy);
+    this.clock.setTimeout(() => {
+      this.committed.delete(name);
+      if (this.getDesiredHash(name) !== this.getPolicyHash(policy)) this.#referencedAt.set(name, this.now);
+      this.editDeployment(name, { policy });
+    }, afterSeconds * 1000);
+  }
+
+  hasNewReference({ name }: SimulatedCluster): boolean {
+    return this.#referencedAt.get(name) === this.now;
+  }
+
+  /** Whether the operator is unable to deliver anything to this cluster. */
+  isOutOfReach({ name, namespace }: SimulatedCluster): boolean {
+    return this.unwritable.has(name) || namespace === this.unsyncedNamespace;
   }
 
   getPolicyHash(policy: PolicyName | undefined): string {

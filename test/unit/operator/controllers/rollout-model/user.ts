@@ -1,26 +1,39 @@
 import { wake } from '../../../../support/provider/model.ts';
 import type { SimulatedCluster } from './cluster.ts';
-import type { RolloutModel } from './model.ts';
+import type { PolicyName, RolloutModel } from './model.ts';
 import type { Invariants } from './invariants.ts';
+
+/** Runs every command in a cluster's condition. The user heeds the warning on `change-now`, and uses it only to give consent. */
+export function runPrintedCommands(model: RolloutModel, cluster: SimulatedCluster): void {
+  const { message, reason } = model.condition(cluster);
+  const { deadNode, name, plane } = cluster;
+  const [, advised] = /kubectl delete \w+ -n \S+ ([^"]+)"/.exec(message) ?? [];
+  if (plane.nodes.some((node) => node.name === advised)) cluster.deleteNode(advised ?? '');
+  else if (deadNode && message.includes('kubectl get pods')) cluster.deleteNode(deadNode.name);
+  if (message.includes('auditpolicy.dev/wake=')) cluster.plane = wake(cluster.plane);
+  if (message.includes('resetAt=')) cluster.reset();
+  if (message.includes('suspend: false') && !message.includes('Do not resume')) cluster.isSuspended = false;
+  if (reason === 'ConsentNeeded')
+    model.editDeployment(name, { changeNow: /change-now=(\w+)/.exec(message)?.[1] ?? '' });
+  const [, hash, policy] = /audit-policy-(\w{8}).* clusterauditpolicy -n \S+ ([pq])/.exec(message) ?? [];
+  if (hash !== undefined && model.getFault(model.getDesiredHash(name)) !== 'none')
+    model.revert(policy as PolicyName, hash);
+}
 
 /** Follows the advice in a cluster's condition. If the operator cannot observe the nodes, the simulated user inspects them. */
 export function followAdvice(model: RolloutModel, cluster: SimulatedCluster): void {
   const { message } = model.condition(cluster);
+  runPrintedCommands(model, cluster);
   const { deadNode, plane } = cluster;
-  const [, advised] = /kubectl delete \w+ -n \S+ ([^"]+)"/.exec(message) ?? [];
   // The operator never suggests deleting the only Machine. A user would reinstall such a cluster.
   const isOnlyNode = plane.nodes.length === 1;
-  if (plane.nodes.some(({ name }) => name === advised)) cluster.deleteNode(advised ?? '');
-  else if (deadNode && message.includes('kubectl get pods')) cluster.deleteNode(deadNode.name);
   // A broken node needs a restart after its cause is fixed, and the operator has no way to know when that is.
-  else if (
+  if (
     deadNode &&
     !cluster.isBrokenBy(model.getFault(plane.target.hash ?? '')) &&
     (!cluster.isObservable || deadNode.revision.hash === plane.target.hash || isOnlyNode)
   )
     cluster.deleteNode(deadNode.name);
-  if (message.includes('auditpolicy.dev/wake=')) cluster.plane = wake(cluster.plane);
-  if (message.includes('resetAt=')) cluster.reset();
   // Any spec change makes Flux retry.
   if (message.includes('raise spec.timeout')) cluster.reset();
   if (message.includes('remove annotation auditpolicy.dev/reverted')) model.forgetReverts(cluster);
