@@ -17,7 +17,7 @@ const table = {
   RollingOut: {
     status: 'Unknown',
     meaning:
-      'The revision has not reached all nodes yet. A cluster may also wait for its turn, or be paused.',
+      'The revision has not reached all nodes yet. The message names the clusters that are held, paused, suspended, unhealthy or stuck.',
   },
   Unconfirmed: {
     status: 'Unknown',

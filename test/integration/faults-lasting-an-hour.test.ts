@@ -77,7 +77,7 @@ const filterWrites = (kind: string) => faulty.proxy.writes.filter((write) => wri
 
 describe('the API server rejects writes for an hour', () => {
   const REFUSALS: Record<string, { fault: Fault; reason: string }> = {
-    'values writes fail with 500': { fault: { do: 'answer', status: 500 }, reason: 'Succeeded' },
+    'values writes fail with 500': { fault: { do: 'answer', status: 500 }, reason: 'WriteRefused' },
     'values writes are forbidden': { fault: { do: 'answer', status: 403 }, reason: 'Forbidden' },
   };
   test.each(Object.entries(REFUSALS))(
@@ -89,7 +89,10 @@ describe('the API server rejects writes for an hour', () => {
       const conditions = filterWrites('clusterdeployments');
       const removeFault = proxy.add({ match: values, fault });
       await scenario.fleet.editPolicy('p', REQUEST_RULES);
-      await eventually(async () => expect((await readCondition()).reason).toBe(reason));
+      await eventually(async () => {
+        await clock.pass(MINUTE_MS);
+        expect((await readCondition()).reason).toBe(reason);
+      });
       const seen = await runForAnHour(() => undefined);
       expect(new Set(seen.map((each) => each.reason))).toEqual(new Set([reason]));
       expect(new Set(seen.map((each) => each.lastTransitionTime)).size).toBe(1);

@@ -106,7 +106,12 @@ export class ControllerSet {
       },
     });
     this.#recorder = recorder;
-    const controller = (name: keyof typeof queues, workers: number, reconcile: Reconcile) =>
+    const controller = (
+      name: keyof typeof queues,
+      workers: number,
+      reconcile: Reconcile,
+      skip?: (key: string, signal: AbortSignal) => Promise<void>,
+    ) =>
       new Controller({
         name,
         queue: queues[name],
@@ -114,7 +119,10 @@ export class ControllerSet {
         // Until the cache has synced for a namespace, missing objects would look deleted.
         reconcile: async (key, signal) => {
           const [namespace = ''] = key.split('/');
-          if (!options.isCacheReady(namespace)) return { requeueAfterMs: UNSYNCED_RETRY_MS };
+          if (!options.isCacheReady(namespace)) {
+            await skip?.(key, signal);
+            return { requeueAfterMs: UNSYNCED_RETRY_MS };
+          }
           return (await reconcile(key, signal)) ?? undefined;
         },
         clock,
@@ -150,7 +158,12 @@ export class ControllerSet {
     const reports = new ReportReconciler({ ...common, random });
     const revisions = { client, cache, limit: options.revisionHistoryLimit };
     this.#controllers = [
-      controller('clusters', options.workers, (key, stop) => clusters.reconcile(key, stop)),
+      controller(
+        'clusters',
+        options.workers,
+        (key, stop) => clusters.reconcile(key, stop),
+        (key, stop) => clusters.skipUnsynced(key, stop),
+      ),
       controller('policies', POLICY_WORKERS, (key, stop) => policies.reconcile(key, stop)),
       controller('reports', REPORT_WORKERS, (key, stop) => reports.reconcile(key, stop)),
       controller('revisions', 1, (namespace, stop) => deleteOldRevisions(revisions, namespace, stop)),

@@ -178,7 +178,7 @@ function planRejectedValues(cluster: DeliverableCluster, { chart, message }: Sch
 
 /** Reports a failed check in the condition, without making any other changes. */
 function planStop(cluster: Assessment, failed: FailedCheck): Plan {
-  const { event, keepsReport, message, reason, requeueAfterMs } = failed;
+  const { event, heldBy, keepsReport, message, reason, requeueAfterMs } = failed;
   const { deployed } = cluster;
   const retained = deployed && `Hash ${deployed.hash} stays deployed.`;
   const condition = buildClusterCondition(cluster, 'False', reason, joinSentences(message, retained));
@@ -187,6 +187,7 @@ function planStop(cluster: Assessment, failed: FailedCheck): Plan {
     ...(keepsReport && cluster.deployment.condition !== undefined
       ? { condition: 'keep', heldBy: reason }
       : { condition }),
+    ...(heldBy && { heldBy }),
     events: event && !keepsReport ? planEventOnChange(cluster, condition, event) : [],
     ...(requeueAfterMs === undefined ? {} : { requeueAfterMs }),
   };

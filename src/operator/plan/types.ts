@@ -81,6 +81,8 @@ export interface ElapsedTimes {
   updatedNodes: number;
   /** When the operator first saw the node that is holding up the rollout, in epoch milliseconds. */
   waitingSinceMs?: number;
+  /** How long a node of an earlier revision has had to start. */
+  leftoverMs?: number;
 }
 
 /** The state of the rest of the fleet, which determines whether a cluster can start its rollout now. */
@@ -90,6 +92,8 @@ export interface FleetState {
   /** The number of other clusters that are currently rolling out a change. */
   changing: number;
   gate?: Gate | undefined;
+  /** How much longer to wait for the rest of a commit, which may give the revision to an earlier wave. Only set if the gate is open. */
+  commitWaitMs?: number | undefined;
   /** The state of the revision that the cluster should run. `recorded` describes the revision of its most recent rollout. */
   desired?: RevisionState;
   recorded?: RevisionState;
@@ -200,6 +204,8 @@ export interface FailedCheck {
   event?: EventReason;
   /** If set, the existing condition is kept, because it is more informative or the new observation is inconclusive. */
   keepsReport?: true;
+  /** Set if the other clusters should treat this wait as they treat a different reason. */
+  heldBy?: Reason;
   /** The requeue delay. It is needed if the problem can clear without producing a watch event. */
   requeueAfterMs?: number;
 }
@@ -209,8 +215,10 @@ export interface Plan {
   actions: readonly Action[];
   /** `keep` leaves the existing condition unchanged. `remove` is used when the cluster does not reference a policy. */
   condition: ClusterCondition | 'keep' | 'remove';
-  /** Why the change is blocked. This is only needed if the plan keeps the existing condition. */
+  /** Why the change is blocked. This is only needed if the plan's condition does not say so. */
   heldBy?: Reason;
+  /** True if the rollout record could not be written, so that other clusters do not see this cluster's progress. */
+  isRecordRejected?: true;
   /** The Events are emitted after the actions have run. */
   events: readonly PlannedEvent[];
   /** Reconcile again after this delay, even if nothing changes. */

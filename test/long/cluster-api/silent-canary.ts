@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ANNOTATION_PAUSED } from '../../../src/api/names.ts';
 import { FATAL } from '../../cluster-api/kubeadm.ts';
+import { machines } from '../../support/kinds.ts';
 import { Cluster } from './cluster.ts';
 import type { Fleet, Revision } from './fleet.ts';
 import {
@@ -37,7 +38,7 @@ export async function testSilentCanary(
   await breakSilently(pair, ANNOTATED_CONTROL_PLANE, `${FATAL}-2`);
   await undo(pair, first);
   await breakSilently(pair, ANNOTATED_CLUSTER, `${FATAL}-3`);
-  const corrected = await fixPolicy(fleet, canary, other);
+  const corrected = await fixPolicy(fleet, canary, other, false);
 
   await waitForOtherWorkers();
   for (const [index, silence] of [IDLE_PROVIDER, STOPPED_PROVIDER, STOPPED_CORE].entries()) {
@@ -62,7 +63,7 @@ export async function testPauseBeyondDeadline(fleet: Fleet): Promise<void> {
   await sleep(QUIET_MS);
   await paused.waitUntilRunning(first);
 
-  await fixPolicy(fleet, other, paused);
+  await fixPolicy(fleet, other, paused, true);
   const failed = [...fleet.kubeadm.nodes].filter(([, { fault }]) => fault !== undefined);
   assert.deepEqual(Object.keys(Object.fromEntries(failed)), [broken.name], 'Machines that did not start');
 }
@@ -133,7 +134,12 @@ async function undo({ fleet, canary, other }: Pair, good: Revision): Promise<voi
 }
 
 /** Writes a new, good revision, repairs the broken cluster as `status` advises, and checks that the revision reaches both clusters. */
-async function fixPolicy(fleet: Fleet, broken: Cluster, healthy: Cluster): Promise<Revision> {
+async function fixPolicy(
+  fleet: Fleet,
+  broken: Cluster,
+  healthy: Cluster,
+  hasFailed: boolean,
+): Promise<Revision> {
   const machine = await broken.waitUntilBroken();
   // Until the policy is fixed, a replacement Machine would also break.
   assert.deepEqual(await fleet.readAdvice(), []);
@@ -142,10 +148,14 @@ async function fixPolicy(fleet: Fleet, broken: Cluster, healthy: Cluster): Promi
   await broken.waitForValues(corrected);
   await broken.waitForCondition(
     'RollingOut',
-    new RegExp(`Machine "${machine.name}" has an earlier revision`),
+    new RegExp(
+      `Machine "${machine.name}" ${hasFailed ? 'has an earlier revision' : '.* may still be starting'}`,
+    ),
   );
   assert.notEqual(await healthy.readValuesHash(), corrected.hash, 'the broken cluster must go first');
   await fleet.followAdvice();
+  // Before the Machine's deadline, only the user knows that it is broken.
+  if (!hasFailed) await fleet.api.delete(machines(fleet.namespace, machine.name));
 
   await fleet.waitForSuccess();
   for (const cluster of [broken, healthy]) {

@@ -151,7 +151,7 @@ export const clearedRows = defineRows({ group }, [
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'HelmReleaseSuspended' },
     message:
-      'HelmRelease "cleared-suspended": hash <deployed> is still in the values, although spec.auditPolicy was cleared. The HelmRelease is suspended. The removal of the policy waits until you resume it with "kubectl patch helmrelease -n <namespace> cleared-suspended --type=merge -p \'spec: {suspend: false}\'", or in Git if it is suspended there.',
+      'HelmRelease "cleared-suspended": hash <deployed> is still in the values. The HelmRelease is suspended. The removal of the policy waits until you resume it with "kubectl patch helmrelease -n <namespace> cleared-suspended --type=merge -p \'spec: {suspend: false}\'", or in Git if it is suspended there.',
   },
   {
     id: 'cleared-suspended-changed',
@@ -180,7 +180,7 @@ export const clearedRows = defineRows({ group }, [
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'RollInProgress' },
     message:
-      'HelmRelease "cleared-rolling": hash <deployed> is still in the values, although spec.auditPolicy was cleared. The removal of the policy waits until the rollout of hash <deployed> is finished. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> cleared-rolling auditpolicy.dev/change-now=none --field-manager=flux-client-side-apply".',
+      'HelmRelease "cleared-rolling": hash <deployed> is still in the values. The removal of the policy waits until the rollout of hash <deployed> is finished. To change this cluster now, which can break it, run "kubectl annotate --overwrite clusterdeployment -n <namespace> cleared-rolling auditpolicy.dev/change-now=none --field-manager=flux-client-side-apply".',
     requeue: 'at the roll deadline',
   },
   {
@@ -190,7 +190,7 @@ export const clearedRows = defineRows({ group }, [
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'RollInProgress' },
     message:
-      'ClusterAuditPolicy "named-again-rolling-policy" (hash <hash>) waits until the rollout without an audit policy is finished. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> named-again-rolling auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply".',
+      'ClusterAuditPolicy "named-again-rolling-policy" (hash <hash>) waits until the rollout without an audit policy is finished. To change this cluster now, which can break it, run "kubectl annotate --overwrite clusterdeployment -n <namespace> named-again-rolling auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply".',
     requeue: 'at the roll deadline',
     deployed: 'nothing',
   },
@@ -214,7 +214,7 @@ export const clearedRows = defineRows({ group }, [
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'FieldConflict' },
     message:
-      'HelmRelease "cleared-owned-by-another": hash <deployed> is still in the values, although spec.auditPolicy was cleared. The reference is owned by "kustomize-controller". Remove spec.values.audit.policyRef from its source, such as a manifest in Git.',
+      'HelmRelease "cleared-owned-by-another": hash <deployed> is still in the values. The reference is owned by "kustomize-controller". Remove spec.values.audit.policyRef from its source, such as a manifest in Git.',
   },
   {
     id: 'cleared-after-takeover',
@@ -296,6 +296,6 @@ export const clearedRows = defineRows({ group }, [
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'RemoteTargetUnsupported' },
     message:
-      'HelmRelease "cleared-remote": hash <deployed> is still in the values, although spec.auditPolicy was cleared. The release goes to region "eu" (status.region). Remote targets are not supported.',
+      'HelmRelease "cleared-remote": hash <deployed> is still in the values. The release goes to region "eu" (status.region). Remote targets are not supported.',
   },
 ]);

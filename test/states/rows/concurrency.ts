@@ -34,7 +34,7 @@ export const concurrencyRows = defineRows({ group }, [
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'ChangeQueued' },
     message:
-      'ClusterAuditPolicy "queued-policy" (hash <hash>) is waiting for its turn. At most 1 cluster changes at a time (--max-concurrent-changes). To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> queued auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "queued-policy" (hash <hash>) is waiting for its turn. At most 1 cluster changes at a time (--max-concurrent-changes). To change this cluster now, which can break it, run "kubectl annotate --overwrite clusterdeployment -n <namespace> queued auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
   },
   {
     id: 'turn-comes',
@@ -110,7 +110,7 @@ export const concurrencyRows = defineRows({ group }, [
     act: (w) => w.setReference(w.otherPolicy),
     condition: { status: 'False', reason: 'ChangeQueued' },
     message:
-      'ClusterAuditPolicy "queued-reference-other" (hash <hash>) is waiting for its turn. At most 1 cluster changes at a time (--max-concurrent-changes). To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> queued-reference auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "queued-reference-other" (hash <hash>) is waiting for its turn. At most 1 cluster changes at a time (--max-concurrent-changes). To change this cluster now, which can break it, run "kubectl annotate --overwrite clusterdeployment -n <namespace> queued-reference auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
   },
   {
     id: 'queued-first',
@@ -158,7 +158,7 @@ export const concurrencyRows = defineRows({ group }, [
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'ChangeQueued' },
     message:
-      'HelmRelease "queued-cleared": hash <deployed> is still in the values, although spec.auditPolicy was cleared. The removal of the policy is waiting for its turn. At most 1 cluster changes at a time (--max-concurrent-changes). To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> queued-cleared auditpolicy.dev/change-now=none --field-manager=flux-client-side-apply".',
+      'HelmRelease "queued-cleared": hash <deployed> is still in the values. The removal of the policy is waiting for its turn. At most 1 cluster changes at a time (--max-concurrent-changes). To change this cluster now, which can break it, run "kubectl annotate --overwrite clusterdeployment -n <namespace> queued-cleared auditpolicy.dev/change-now=none --field-manager=flux-client-side-apply".',
   },
   {
     id: 'queued-changed',

@@ -138,7 +138,7 @@ export const controlPlaneRows = defineRows({ group }, [
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'NotConsumed' },
     message:
-      'K0sControlPlane "not-consumed-edited": it has no audit-policy-file. The cluster chart does not use audit.policyRef. See "kubectl audit-policy docs control-planes". ClusterAuditPolicy "not-consumed-edited-policy" (hash <hash>) waits until this is fixed. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> not-consumed-edited auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
+      'K0sControlPlane "not-consumed-edited": it has no audit-policy-file. The cluster chart does not use audit.policyRef. See "kubectl audit-policy docs control-planes". ClusterAuditPolicy "not-consumed-edited-policy" (hash <hash>) waits until this is fixed. To change this cluster now, which can break it, run "kubectl annotate --overwrite clusterdeployment -n <namespace> not-consumed-edited auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
     requeue: 'after 5m',
   },
   {
@@ -183,7 +183,7 @@ export const controlPlaneRows = defineRows({ group }, [
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'ControlPlaneUnwell' },
     message:
-      'Cluster "unhealthy": ControlPlaneMachinesUpToDate is False. ClusterAuditPolicy "unhealthy-policy" (hash <hash>) waits until the control plane is healthy. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> unhealthy auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
+      'Cluster "unhealthy": ControlPlaneMachinesUpToDate is False. ClusterAuditPolicy "unhealthy-policy" (hash <hash>) waits until the control plane is healthy. To change this cluster now, which can break it, run "kubectl annotate --overwrite clusterdeployment -n <namespace> unhealthy auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
     requeue: 'after 1m',
   },
   {
@@ -194,7 +194,7 @@ export const controlPlaneRows = defineRows({ group }, [
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'ControlPlaneUnwell' },
     message:
-      'HelmRelease "unhealthy-cleared": hash <deployed> is still in the values, although spec.auditPolicy was cleared. Cluster "unhealthy-cleared": ControlPlaneMachinesUpToDate is False. The removal of the policy waits until the control plane is healthy. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> unhealthy-cleared auditpolicy.dev/change-now=none --field-manager=flux-client-side-apply".',
+      'HelmRelease "unhealthy-cleared": hash <deployed> is still in the values. Cluster "unhealthy-cleared": ControlPlaneMachinesUpToDate is False. The removal of the policy waits until the control plane is healthy. To change this cluster now, which can break it, run "kubectl annotate --overwrite clusterdeployment -n <namespace> unhealthy-cleared auditpolicy.dev/change-now=none --field-manager=flux-client-side-apply".',
     requeue: 'after 1m',
   },
   {
@@ -270,7 +270,7 @@ export const controlPlaneRows = defineRows({ group }, [
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'ConsentNeeded' },
     message:
-      'The control plane has 1 node, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change. ClusterAuditPolicy "consent-needed-policy" (hash <hash>) is waiting for your consent. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> consent-needed auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply".',
+      'The control plane has 1 node, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change. ClusterAuditPolicy "consent-needed-policy" (hash <hash>) is waiting for your consent. To change this cluster now, which can break it, run "kubectl annotate --overwrite clusterdeployment -n <namespace> consent-needed auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply".',
     events: ['Warning SingleControlPlane'],
     deployed: 'nothing',
   },

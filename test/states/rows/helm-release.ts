@@ -130,7 +130,7 @@ export const helmReleaseRows = defineRows({ group }, [
     act: (w) => w.setReference(w.otherPolicy),
     condition: { status: 'False', reason: 'RollInProgress' },
     message:
-      'ClusterAuditPolicy "rolling-other" (hash <hash>) waits until the rollout of hash <deployed> is finished. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> rolling auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "rolling-other" (hash <hash>) waits until the rollout of hash <deployed> is finished. To change this cluster now, which can break it, run "kubectl annotate --overwrite clusterdeployment -n <namespace> rolling auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
     requeue: 'at the roll deadline',
   },
   {

@@ -90,12 +90,12 @@ export const nodeRows = defineRows({ group }, [
   {
     id: 'old-node',
     given:
-      'The provider has the fix, but still waits for the broken Machine. The condition shows the command that deletes it.',
+      'The provider has the fix, but still waits for the broken Machine. Until its deadline, that Machine may only be slow.',
     arrange: setUpFixed,
     act: (w) => w.advanceMinutes(1),
     condition: { status: 'Unknown', reason: 'RollingOut' },
     message:
-      'Policy "old-node-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. Machine "old-node-m3" has an earlier revision and has not started, and the provider is waiting for it. Delete it with "kubectl delete machine -n <namespace> old-node-m3".',
+      'Policy "old-node-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. The provider has been waiting for Machine "old-node-m3" since <time>. It has an earlier revision and may still be starting. Watch it with "kubectl get machines -n <namespace>".',
     requeue: 'after 1m',
   },
   {
@@ -105,7 +105,7 @@ export const nodeRows = defineRows({ group }, [
     act: (w) => w.advanceMinutes(1),
     condition: { status: 'Unknown', reason: 'RollingOut' },
     message:
-      'Policy "old-pod-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. Pod "kmc-old-pod-2" has an earlier revision and has not started, and the provider is waiting for it. Delete it with "kubectl delete pod -n <namespace> kmc-old-pod-2".',
+      'Policy "old-pod-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. The provider is waiting for one of the pods "kmc-old-pod-0" to "kmc-old-pod-2". Run "kubectl get pods -n <namespace>", and delete the pod that does not become ready.',
     requeue: 'after 1m',
   },
   {

@@ -129,7 +129,7 @@ export const waveRows = defineRows({ group }, [
     writes: ['patch ControllerRevision', 'status'],
     condition: { status: 'False', reason: 'ChangeHalted' },
     message:
-      'ClusterAuditPolicy "halted-policy" (hash <hash>) is halted, because it broke cluster "halted-partner" (its API server has not answered since <time>). To go back to revision <deployed>, revert the commit if the policy is in Git. Otherwise run "kubectl get controllerrevision -n <namespace> audit-policy-<sha256> -o jsonpath=\'{.data.policy}\' | kubectl audit-policy generate -f - --patch | kubectl patch clusterauditpolicy -n <namespace> halted-policy --type=json --patch-file=/dev/stdin". If the policy was not the cause, end the halt: repair that cluster, or retry here with "kubectl annotate --overwrite clusterdeployment -n <namespace> halted auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
+      'Revert the edit in Git. If the policy is not in Git, run "kubectl get controllerrevision -n <namespace> audit-policy-<sha256> -o jsonpath=\'{.data.policy}\' | kubectl audit-policy generate -f - --patch | kubectl patch clusterauditpolicy -n <namespace> halted-policy --type=json --patch-file=/dev/stdin". ClusterAuditPolicy "halted-policy" (hash <hash>) is halted, because it broke cluster "halted-partner" (its API server has not answered since <time>). If the policy was not the cause, repair that cluster. To retry here instead, which can break this cluster too, run "kubectl annotate --overwrite clusterdeployment -n <namespace> halted auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
     events: ['Warning ChangeHalted'],
   },
   {
@@ -267,7 +267,7 @@ export const waveRows = defineRows({ group }, [
     act: deleteFirst,
     condition: { status: 'False', reason: 'CanaryDeleted' },
     message:
-      'ClusterAuditPolicy "canary-deleted-policy" (hash <hash>) waits. Its canary was deleted before the result was known, and the policy may have broken it. If the policy was not the cause, choose a new canary. For this cluster, run "kubectl annotate --overwrite clusterdeployment -n <namespace> canary-deleted auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "canary-deleted-policy" (hash <hash>) waits. Its canary was deleted before the result was known, and the policy may have broken it. If the policy was not the cause, choose a new canary. To choose this cluster, which the policy can break too, run "kubectl annotate --overwrite clusterdeployment -n <namespace> canary-deleted auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
   },
   {
     id: 'canary-chosen',
@@ -299,7 +299,7 @@ export const waveRows = defineRows({ group }, [
     writes: ['create ControllerRevision', 'patch ControllerRevision', 'status'],
     condition: { status: 'False', reason: 'ChangeHalted' },
     message:
-      'ClusterAuditPolicy "halted-elsewhere-policy" (hash <hash>) is halted, because it broke a cluster in another namespace. To go back to revision <deployed>, revert the commit if the policy is in Git. Otherwise run "kubectl get controllerrevision -n <namespace> audit-policy-<sha256> -o jsonpath=\'{.data.policy}\' | kubectl audit-policy generate -f - --patch | kubectl patch clusterauditpolicy -n <namespace> halted-elsewhere-policy --type=json --patch-file=/dev/stdin". If the policy was not the cause, end the halt: repair that cluster, or retry here with "kubectl annotate --overwrite clusterdeployment -n <namespace> halted-elsewhere auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
+      'Revert the edit in Git. If the policy is not in Git, run "kubectl get controllerrevision -n <namespace> audit-policy-<sha256> -o jsonpath=\'{.data.policy}\' | kubectl audit-policy generate -f - --patch | kubectl patch clusterauditpolicy -n <namespace> halted-elsewhere-policy --type=json --patch-file=/dev/stdin". ClusterAuditPolicy "halted-elsewhere-policy" (hash <hash>) is halted, because it broke a cluster in another namespace. If the policy was not the cause, repair that cluster. To retry here instead, which can break this cluster too, run "kubectl annotate --overwrite clusterdeployment -n <namespace> halted-elsewhere auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
     events: ['Warning ChangeHalted'],
   },
 ]);

@@ -79,11 +79,13 @@ export class ControlPlaneReader {
     // A pending change is blocked while the control plane is unhealthy, so keep polling the nodes until they recover.
     const isWaiting =
       getDesiredHash(observed) !== getValuesHash(observed) && describeHealthProblem(observed) !== undefined;
-    if (last !== undefined && !isBeforeWrite && !isWaiting && canUseCachedStatus(last)) return last;
+    // Only the current status shows whether an outage during a soak time has an unrelated cause.
+    const isSuspect = Boolean(observed.policy?.soakMs) && capiCluster.apiServerLost !== undefined;
+    const mustRead = isBeforeWrite || isWaiting || isSuspect;
+    if (last !== undefined && !mustRead && canUseCachedStatus(last)) return last;
     const record = readRolloutRecord(observed);
     const isVerified = record === undefined || (record.isVerified && !record.isDisplaced);
-    const withNodes =
-      isBeforeWrite || isWaiting || !isVerified || (cached !== undefined && hasNodeProblem(cached.status));
+    const withNodes = mustRead || !isVerified || (cached !== undefined && hasNodeProblem(cached.status));
     const status = await new ControlPlaneFetcher(this.#client, capiCluster, signal).run(withNodes);
     this.#memory.get(deployment.key).controlPlane = { fingerprint, status };
     return { ...observed, controlPlaneStatus: status };

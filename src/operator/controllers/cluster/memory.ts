@@ -5,6 +5,7 @@ import type { Timers } from '../../plan/rollout/elapsed.ts';
 import type { LastPlan } from '../../plan/rollout/fleet.ts';
 import type { ControlPlaneStatus, Gate } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
+import type { FailureStreak } from './failure-streak.ts';
 
 /**
  * The per-cluster state that the controllers keep between reconciles. It does not have to survive a restart: a new leader starts with empty
@@ -34,6 +35,10 @@ export class ClusterMemory {
   writtenCondition: WrittenCondition | undefined;
   /** What the cluster was waiting for when it was last reconciled. This affects when other clusters can start (rollout-limiter.ts). */
   lastPlan: LastPlan | undefined;
+  /** The result of `describeIntent`, and when it last changed, in epoch milliseconds. */
+  intent: { text: string; sinceMs: number } | undefined;
+  /** Set while the cluster's reconciles keep failing (failure-streak.ts). */
+  failures: FailureStreak | undefined;
   /** Fires when this cluster stops blocking other clusters, for example at the end of its soak time. */
   holdTimer: Timer | undefined;
   /** Set while the cluster is being reconciled, is waiting for a rollout slot, or has reserved a slot. */
@@ -60,7 +65,7 @@ export interface WrittenCondition {
 /** A cluster's current state in the `RolloutLimiter` state machine. */
 export interface SlotState {
   /** The inputs of the current plan, saved because the policy may be edited before the reconcile ends. */
-  planning?: { desired: string | undefined; gate: Gate | undefined } | undefined;
+  planning?: { desired: string | undefined; gate: Gate | undefined; isWaitingForCommit: boolean } | undefined;
   /** The cluster's group in `WaitingClusters`, and the rollout gate that its condition currently reports. */
   waiting?: { group: string; reportedGate: Gate | undefined } | undefined;
   isWoken?: boolean;

@@ -9,7 +9,13 @@ import { assessCluster } from '../../plan/assess.ts';
 import { planCluster } from '../../plan/cluster.ts';
 import { isObserver } from '../../plan/state/deployed-state.ts';
 import { isReadableKind } from '../../plan/state/control-plane.ts';
-import { isRecordUpdate, planFailure, withRecordError } from '../../plan/delivery/failure.ts';
+import {
+  isRecordUpdate,
+  planFailure,
+  planServerError,
+  planUnreadableNamespace,
+  withRecordError,
+} from '../../plan/delivery/failure.ts';
 import type { ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
 import { repairInPlace } from '../../plan/delivery/repair.ts';
 import { NO_POLICY } from '../../plan/objects/changes.ts';
@@ -24,6 +30,7 @@ import { Applier } from './apply.ts';
 import { ConditionConflict } from './condition-conflict.ts';
 import type { ControlPlaneReader } from './control-plane-reader.ts';
 import { executeActions, type SendActions } from './execute-actions.ts';
+import { type Attempt, extendStreak, hasFailedFor } from './failure-streak.ts';
 import type { ControllerMemory } from './memory.ts';
 import { lookUpConfigMap, lookUpPolicy, mustLookUpConfigMap, mustLookUpPolicy, observe } from './observe.ts';
 import { refreshDependencies } from './refresh.ts';
@@ -90,14 +97,48 @@ export class ClusterReconciler {
     try {
       outcome = await this.#runPass(key, [], signal);
       memory.get(key).conflicts = 0;
+      this.#countAttempt(key, classifyOutcome(outcome));
       return outcome && this.#requeue(key, outcome);
     } catch (error) {
       if (isKubeError(error, 'Conflict')) memory.get(key).conflicts += 1;
+      this.#countAttempt(key, isKubeError(error, 'Network', 'Timeout') ? 'inconclusive' : 'failed');
+      if (isKubeError(error, 'ServerError'))
+        await this.#reportLastingFailure(key, (observed) => planServerError(observed, error.message), signal);
       throw error;
     } finally {
       limiter.finishReconcile(key, outcome && getWaitReason(outcome));
       memory.forgetIfDeleted(key);
     }
+  }
+
+  /** Takes the place of `reconcile` while the cache has not synced for the cluster's namespace. */
+  async skipUnsynced(key: string, signal: AbortSignal): Promise<void> {
+    const { cache, limiter, memory } = this.#options;
+    this.#countAttempt(key, 'failed');
+    limiter.finishReconcile(key, undefined);
+    // Without its HelmRelease, it is unknown whether the cluster's condition belongs to KCM.
+    if (!cache.kcmPresent) await this.#reportLastingFailure(key, planUnreadableNamespace, signal);
+    memory.forgetIfDeleted(key);
+  }
+
+  #countAttempt(key: string, attempt: Attempt): void {
+    const cluster = this.#options.memory.get(key);
+    cluster.failures = extendStreak(cluster.failures, attempt, this.#options.clock.monotonic());
+  }
+
+  /** Shows a failure in the condition once it has lasted for a poll interval. That write may fail as well. */
+  async #reportLastingFailure(
+    key: string,
+    plan: (observed: Observed) => Plan,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { logger, memory, settings } = this.#options;
+    const observed =
+      hasFailedFor(memory.get(key).failures, settings.pollIntervalMs) && this.#observeCache(key);
+    if (!observed || (observed.deployment.auditPolicy ?? observed.deployment.condition) === undefined) return;
+    await this.#report(observed.deployment, plan(observed), signal).catch((error: unknown) => {
+      logger.debug({ cluster: key, err: error }, 'failure not reported');
+    });
   }
 
   /** @returns the plan that was reported, or undefined if the cluster no longer exists */
@@ -278,7 +319,12 @@ export class ClusterReconciler {
   }
 }
 
+function classifyOutcome(plan: Plan | undefined): Attempt {
+  if (plan?.isRecordRejected) return 'failed';
+  return plan && getWaitReason(plan) === 'turn' ? 'inconclusive' : 'succeeded';
+}
+
 function getWaitReason({ condition, heldBy }: Plan): LastPlan['waitsFor'] {
-  const reason = typeof condition === 'string' ? heldBy : condition.reason;
+  const reason = heldBy ?? (typeof condition === 'string' ? undefined : condition.reason);
   return reason === undefined ? 'nothing' : REASONS[reason].waitsFor;
 }

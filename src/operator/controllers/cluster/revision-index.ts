@@ -11,6 +11,8 @@ export class RevisionIndex implements FleetIndex {
   readonly #settings: PlanSettings;
   readonly #members = new Map<string, FleetMember>();
   readonly #byRevision = new Map<string, { tally: RevisionTally; summary?: RevisionSummary | undefined }>();
+  /** The number of clusters in each wave: of those that have a revision, and, under the hash "", of all. */
+  readonly #waveSizes = new Map<string, Map<number, number>>();
   /** The number of clusters that occupy one of the `--max-concurrent-changes` slots. */
   changing = 0;
 
@@ -49,6 +51,12 @@ export class RevisionIndex implements FleetIndex {
     return summary;
   }
 
+  /** Reports whether any cluster of an earlier wave does not have this revision, whichever policy it references. */
+  hasEarlierWaveWithout({ namespace, wave }: FleetMember, hash: string): boolean {
+    const [all = [], updated] = ['', hash].map((id) => this.#waveSizes.get(this.#toScopedKey(namespace, id)));
+    return [...all].some(([other, size]) => other < wave && size > (updated?.get(other) ?? 0));
+  }
+
   /** Discards and returns the cached summary of a revision whose annotations have changed. */
   invalidate(namespace: string, hash: string): RevisionSummary | undefined {
     const entry = this.#byRevision.get(this.#toScopedKey(namespace, hash));
@@ -62,6 +70,14 @@ export class RevisionIndex implements FleetIndex {
   }
 
   #count(member: FleetMember, delta: 1 | -1): void {
+    for (const hash of ['', member.recorded]) {
+      const id = this.#toScopedKey(member.namespace, hash);
+      const sizes = this.#waveSizes.get(id) ?? new Map<number, number>();
+      sizes.set(member.wave, (sizes.get(member.wave) ?? 0) + delta);
+      if (sizes.get(member.wave) === 0) sizes.delete(member.wave);
+      if (sizes.size === 0) this.#waveSizes.delete(id);
+      else this.#waveSizes.set(id, sizes);
+    }
     for (const hash of listMemberRevisions(member)) {
       const id = this.#toScopedKey(member.namespace, hash);
       const tally = this.#byRevision.get(id)?.tally ?? new RevisionTally(hash);

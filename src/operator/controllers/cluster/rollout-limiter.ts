@@ -3,7 +3,13 @@ import { parseConfigMapName } from '../../../api/names.ts';
 import type { Logger } from '../../../framework/observability/logger.ts';
 import { getConcurrencyLimit } from '../../plan/delivery/change-rules.ts';
 import type { Halt, StoredRevision } from '../../plan/objects/revision.ts';
-import { getDesiredHash, toFleetMember, type FleetMember, type LastPlan } from '../../plan/rollout/fleet.ts';
+import {
+  describeIntent,
+  getDesiredHash,
+  toFleetMember,
+  type FleetMember,
+  type LastPlan,
+} from '../../plan/rollout/fleet.ts';
 import { findGate, findGateGroup } from '../../plan/rollout/gate.ts';
 import { readRolloutRecord } from '../../plan/state/record.ts';
 import { getStateByKind } from '../../plan/rollout/summary.ts';
@@ -11,6 +17,7 @@ import type { Gate, Observed, FleetState, PlanSettings } from '../../plan/types.
 import type { Clock } from '../../../framework/runtime/clock.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import { isEquivalentPolicy } from '../enqueue.ts';
+import { hasFailedFor } from './failure-streak.ts';
 import type { ControllerMemory, SlotState } from './memory.ts';
 import { RevisionIndex } from './revision-index.ts';
 import { WaitingClusters } from './waiting-clusters.ts';
@@ -44,14 +51,14 @@ function needsManualAction(gate: Gate | undefined): boolean {
  * waiting clusters as there are free slots. Those clusters are *woken*, and count against the free slots until they are reconciled. A
  * cluster whose plan writes the values is *starting*: it reserves a slot until the reconcile ends, and from then on its rollout record
  * holds the slot. If the outcome of the write is unknown, the reservation is *retained* until the end of the next reconcile.
+ *
+ * A cluster that needs consent is *asking*. It is enqueued when its gate closes, so that it withdraws the request.
  */
 export class RolloutLimiter {
   readonly #options: RolloutLimiterOptions;
   readonly #index: RevisionIndex;
-  readonly #waiting = new WaitingClusters((key) => {
-    const member = this.#index.getMember(key);
-    return member === undefined ? '' : findGateGroup(member, this.#index, this.#options.settings);
-  });
+  readonly #waiting = new WaitingClusters((key) => this.#findGroup(key));
+  readonly #asking = new WaitingClusters((key) => this.#findGroup(key));
   #wokenCount = 0;
 
   constructor(options: RolloutLimiterOptions) {
@@ -91,15 +98,26 @@ export class RolloutLimiter {
     const recorded = readRolloutRecord(observed)?.hash;
     // The plan may use a policy from a live read that the watch has not delivered yet.
     const gate = member && findGate({ ...member, desired }, this.#index, settings);
-    this.#getTurn(key).planning = { desired, gate };
+    const commitWaitMs = member && gate === undefined ? this.#findCommitWaitMs(member, observed) : undefined;
+    this.#getTurn(key).planning = { desired, gate, isWaitingForCommit: commitWaitMs !== undefined };
     const getState = (hash: string) => getStateByKind(this.#index.summary(namespace, hash), member?.kind);
     return {
       clusters: cache.deployments.size,
       changing: this.#index.changing - (member?.takesSlot ? 1 : 0),
       gate,
+      commitWaitMs,
       ...(desired === undefined ? {} : { desired: getState(desired) }),
       ...(recorded === undefined ? {} : { recorded: getState(recorded) }),
     };
+  }
+
+  /** A change waits for one poll interval after it becomes due, if the same commit could still give it to an earlier wave. */
+  #findCommitWaitMs(member: FleetMember, observed: Observed): number | undefined {
+    const { clock, memory, settings } = this.#options;
+    if (!this.#index.hasEarlierWaveWithout(member, getDesiredHash(observed) ?? '')) return undefined;
+    const { intent } = memory.get(member.key);
+    const ageMs = intent?.text === describeIntent(observed) ? Math.abs(clock.now() - intent.sinceMs) : 0;
+    return ageMs < settings.pollIntervalMs ? settings.pollIntervalMs - ageMs : undefined;
   }
 
   findHalt(namespace: string, hash: string): Halt | undefined {
@@ -121,20 +139,30 @@ export class RolloutLimiter {
 
   /**
    * Stores what a cluster is waiting for, releases its reserved slot, and enqueues the next clusters.
-   * @param waitsFor undefined if the reconcile failed, in which case the cluster's previous plan still applies
+   * @param waitsFor undefined if the reconcile failed, in which case the cluster's previous plan applies until its deadline
    */
   finishReconcile(key: string, waitsFor: LastPlan['waitsFor'] | undefined): void {
     const cluster = this.#options.memory.get(key);
     const { isSlotRetained, isWoken, planning, startingHash, waiting } = cluster.turn ?? {};
-    const turn: SlotState = { waiting, startingHash: isSlotRetained ? startingHash : undefined };
+    const turn: SlotState = {
+      waiting,
+      startingHash:
+        isSlotRetained && !hasFailedFor(cluster.failures, this.#options.settings.rollDeadlineMs)
+          ? startingHash
+          : undefined,
+    };
     if (isWoken) this.#wokenCount -= 1;
-    if (waitsFor === 'turn') this.#waiting.add(key, turn, planning?.gate);
+    // A cluster that waits for the rest of a commit requeues itself.
+    const isQueued = waitsFor === 'turn' && planning?.isWaitingForCommit !== true;
+    this.#asking.delete(key, turn);
+    if (isQueued) this.#waiting.add(key, turn, planning?.gate);
     else this.#waiting.delete(key, turn);
+    if (waitsFor === 'consent' && planning?.gate === undefined) this.#asking.add(key, turn, undefined);
     cluster.turn = turn.waiting === undefined && turn.startingHash === undefined ? undefined : turn;
     if (planning !== undefined && waitsFor !== undefined) this.#recordPlan(key, planning.desired, waitsFor);
     const hasChanged = this.#updateMember(key);
     if (hasChanged || isWoken) this.#wakeNext();
-    else if (waitsFor === 'turn') this.#wakeNext([[key]]);
+    else if (isQueued || waitsFor === 'consent') this.#wakeNext(isQueued ? [[key]] : []);
   }
 
   #getTurn(key: string): SlotState {
@@ -145,7 +173,8 @@ export class RolloutLimiter {
     const { clock, memory, settings } = this.#options;
     const last = memory.get(key).lastPlan;
     const deadlineMs =
-      (last?.desired === desired ? last?.deadlineMs : undefined) ?? clock.now() + settings.rollDeadlineMs;
+      (last?.waitsFor === waitsFor && last.desired === desired ? last.deadlineMs : undefined) ??
+      clock.now() + settings.rollDeadlineMs;
     memory.get(key).lastPlan = { desired, waitsFor, deadlineMs };
   }
 
@@ -156,12 +185,18 @@ export class RolloutLimiter {
 
   /** @returns whether the cluster's entry in the index has changed */
   #updateMember(key: string): boolean {
-    const { clock, memory, observe } = this.#options;
+    const { clock, memory, observe, settings } = this.#options;
     const observed = observe(key);
     // The key may belong to an unrelated HelmRelease, so do not allocate any state for it.
     if (observed === undefined) return this.#setMember(key, undefined);
     const cluster = memory.get(key);
-    const found = toFleetMember(observed, cluster.lastPlan);
+    const text = describeIntent(observed);
+    if (cluster.intent?.text !== text) cluster.intent = { text, sinceMs: clock.now() };
+    const found = toFleetMember(observed, cluster.lastPlan, {
+      intentSinceMs: cluster.intent.sinceMs,
+      isUnreachable: hasFailedFor(cluster.failures, settings.rollDeadlineMs),
+      rollDeadlineMs: settings.rollDeadlineMs,
+    });
     const starting = cluster.turn?.startingHash;
     const member = found && starting !== undefined ? { ...found, starting, takesSlot: true } : found;
     if (member === undefined) cluster.lastPlan = undefined;
@@ -183,7 +218,8 @@ export class RolloutLimiter {
 
   #regroup(key: string): void {
     const turn = this.#options.memory.find(key)?.turn;
-    if (turn?.waiting) this.#waiting.add(key, turn, turn.waiting.reportedGate);
+    for (const queue of [this.#waiting, this.#asking])
+      if (turn?.waiting && queue.has(key, turn)) queue.add(key, turn, turn.waiting.reportedGate);
   }
 
   #onRevisionChange(before: StoredRevision | undefined, after: StoredRevision | undefined): void {
@@ -206,6 +242,14 @@ export class RolloutLimiter {
 
   #wakeNext(groups = this.#waiting.listGroups()): void {
     const { cache, settings, wake } = this.#options;
+    for (const group of this.#asking.listGroups()) {
+      const [first = ''] = group;
+      if (this.#findGate(first) === undefined) continue;
+      for (const key of group) {
+        this.#asking.delete(key, this.#getTurn(key));
+        wake(key);
+      }
+    }
     let free =
       getConcurrencyLimit(settings, cache.deployments.size) - this.#index.changing - this.#wokenCount;
     for (const group of groups) {
@@ -224,10 +268,19 @@ export class RolloutLimiter {
     }
   }
 
+  #findGate(key: string): Gate | undefined {
+    const member = this.#index.getMember(key);
+    return member && findGate(member, this.#index, this.#options.settings);
+  }
+
+  #findGroup(key: string): string {
+    const member = this.#index.getMember(key);
+    return member === undefined ? '' : findGateGroup(member, this.#index, this.#options.settings);
+  }
+
   /** Reports whether a waiting cluster can start now, or whether its condition must be updated to show a different gate. */
   #shouldWake(key: string): boolean {
-    const member = this.#index.getMember(key);
-    const gate = member && findGate(member, this.#index, this.#options.settings);
+    const gate = this.#findGate(key);
     const reported = this.#getTurn(key).waiting?.reportedGate;
     return (
       gate === undefined || (gate !== reported && (needsManualAction(gate) || needsManualAction(reported)))

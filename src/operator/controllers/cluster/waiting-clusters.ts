@@ -23,7 +23,12 @@ export class WaitingClusters {
     this.#groups.set(group, (this.#groups.get(group) ?? new Set<string>()).add(key));
   }
 
+  has(key: string, turn: SlotState): boolean {
+    return this.#groups.get(turn.waiting?.group ?? '')?.has(key) === true;
+  }
+
   delete(key: string, turn: SlotState): void {
+    if (!this.has(key, turn)) return;
     const group = turn.waiting?.group ?? '';
     turn.waiting = undefined;
     const keys = this.#groups.get(group);

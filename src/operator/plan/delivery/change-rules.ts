@@ -1,9 +1,9 @@
 import { formatDuration } from '../../../text/format.ts';
 import type { Assessment } from '../assess.ts';
 import { joinSentences, describeInvalidWave } from '../messages.ts';
-import { isInProgress, NO_POLICY } from '../objects/changes.ts';
+import { isFinished, isInProgress, NO_POLICY } from '../objects/changes.ts';
 import { OTHER_NAMESPACE, HIDDEN_CLUSTER } from '../objects/revision.ts';
-import { formatChangeNowCommand, formatRollbackCommand } from '../rollout/commands.ts';
+import { findRollbackCommand, formatChangeNowCommand } from '../rollout/commands.ts';
 import { suggestPolicyFix } from '../rollout/condition.ts';
 import { isReplacing } from '../rollout/signals.ts';
 import { isSuspect } from '../rollout/summary.ts';
@@ -48,6 +48,7 @@ const RULES: readonly Rule[] = [
   helmReleaseIsNotReady, // A Flux failure could not be attributed to the revision.
   passIf(propagationIsImmediate), // The policy opts out of waves, canaries and the concurrency limit.
   waitingForWaveOrCanary, // Earlier waves and the canary exist to catch problems first.
+  commitMayBeIncomplete, // The objects of one commit arrive in any order.
   concurrencyLimitReached, // A latent problem must not reach the whole fleet.
 ];
 
@@ -95,29 +96,19 @@ function revisionIsHalted(cluster: Assessment, change: Change): FailedCheck | un
   // Flux may install a new cluster before the operator has seen it.
   const isNew = isUnaudited && (cluster.capiCluster?.createdMs ?? 0) > (halt.sinceMs ?? Infinity);
   if (isNew && fleet?.desired?.isPromoted) return undefined;
+  const rollback = findRollbackCommand(cluster);
   return {
     reason: 'ChangeHalted',
     message: joinSentences(
+      rollback === undefined
+        ? suggestPolicyFix(cluster)
+        : `Revert the edit in Git. If the policy is not in Git, run ${rollback}.`,
       `${describeChange(change)} is halted, because it broke ${isOwn ? `cluster "${halt.cluster}" (${halt.error})` : HIDDEN_CLUSTER}.`,
       isUnaudited ? 'This cluster has no audit policy, so it records nothing.' : undefined,
-      describeRollback(cluster, change) ?? suggestPolicyFix(cluster),
-      `If the policy was not the cause, end the halt: repair that cluster, or retry here with ${formatChangeNowCommand(deployment, change.hash)}.`,
+      `If the policy was not the cause, repair that cluster. To retry here instead, which can break this cluster too, run ${formatChangeNowCommand(deployment, change.hash)}.`,
     ),
     event: 'ChangeHalted',
   };
-}
-
-/** Explains how to roll back to the running revision. That revision must be stored, working, and from the same mutable policy. */
-function describeRollback(cluster: Assessment, { policy }: Change): string | undefined {
-  const { arePoliciesImmutable, configMap, fleet, record, rollout, storedRevisions } = cluster;
-  if (policy === undefined || arePoliciesImmutable || configMap?.policy !== policy.name) return undefined;
-  const isWorking = !isInProgress(rollout.phase) && rollout.phase !== 'failed' && !fleet?.recorded?.halt;
-  if (record === undefined || !isWorking) return undefined;
-  const sha256 = storedRevisions.find((stored) => stored.startsWith(record.hash));
-  return (
-    sha256 &&
-    `To go back to revision ${record.hash}, revert the commit if the policy is in Git. Otherwise run ${formatRollbackCommand(policy, sha256)}.`
-  );
 }
 
 /** Allows a fix to reach a broken cluster, even though the cluster is unhealthy and its rollout is unfinished. */
@@ -152,7 +143,13 @@ function revisionWasRemoved({ record, reverted, rollout }: Assessment, { hash }:
 }
 
 /** This rule does not apply to a single-node control plane, which is never ready while its node is being replaced. */
-function newNodeIsNotReady({ capiCluster, controlPlane, fleet, rollout }: Assessment): boolean {
+function newNodeIsNotReady(
+  { capiCluster, controlPlane, fleet, rollout }: Assessment,
+  { hash }: Change,
+): boolean {
+  // The node may only be booting, so nothing but a revert goes ahead of earlier waves.
+  const isRevert = rollout.changes.some((entry) => entry.hash === hash && isFinished(entry.state));
+  if (!isRevert && (fleet?.gate === 'wave' || fleet?.commitWaitMs !== undefined)) return false;
   if (rollout.phase !== 'rolling' || !isReplacing(rollout) || controlPlane.size === 1) return false;
   if (rollout.spec === 'other' || !isSuspect(fleet?.recorded)) return false;
   const { nodes } = controlPlane;
@@ -182,16 +179,22 @@ function waitingForWaveOrCanary(cluster: Assessment, change: Change): FailedChec
       return queueChange(
         change,
         'Its canary is stuck, so the result is unknown. Find that cluster with "kubectl audit-policy status -A", and repair it.',
-        `To try the policy here instead, run ${formatChangeNowCommand(deployment, change.hash)}.`,
+        `To try the policy here instead, which can break this cluster, run ${formatChangeNowCommand(deployment, change.hash)}.`,
       );
     case 'lostCanary':
       return {
         reason: 'CanaryDeleted',
-        message: `${describeChange(change)} waits. Its canary was deleted before the result was known, and the policy may have broken it. If the policy was not the cause, choose a new canary. For this cluster, run ${formatChangeNowCommand(deployment, change.hash)}.`,
+        message: `${describeChange(change)} waits. Its canary was deleted before the result was known, and the policy may have broken it. If the policy was not the cause, choose a new canary. To choose this cluster, which the policy can break too, run ${formatChangeNowCommand(deployment, change.hash)}.`,
       };
     case undefined:
       return undefined;
   }
+}
+
+function commitMayBeIncomplete({ deployment, fleet }: Assessment, change: Change): FailedCheck | undefined {
+  if (fleet?.commitWaitMs === undefined) return undefined;
+  const why = `Wave ${deployment.wave} waits up to a minute, in case the same commit also changes a lower wave.`;
+  return { ...queueChange(change, why), requeueAfterMs: fleet.commitWaitMs };
 }
 
 function queueChange(change: Change, ...why: string[]): FailedCheck {

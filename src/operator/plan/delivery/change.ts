@@ -23,7 +23,7 @@ export function describeChange({ hash, policy }: Change): string {
 }
 
 export function suggestChangeNow({ deployment }: Assessment, { hash }: Change): string {
-  return `To change this cluster now, run ${formatChangeNowCommand(deployment, hash)}.`;
+  return `To change this cluster now, which can break it, run ${formatChangeNowCommand(deployment, hash)}.`;
 }
 
 /**
@@ -35,5 +35,5 @@ export function suggestResume(cluster: Assessment, change: Change): string | und
   if (warning === undefined)
     return `${describeChange(change)} waits until you resume it with ${formatResumeCommand(cluster.deployment)}.`;
   if (isForced(cluster, change)) return undefined;
-  return `${warning} To replace its values first, run ${formatChangeNowCommand(cluster.deployment, change.hash)}.`;
+  return `${warning} To replace its values first, which skips the canary and can break this cluster, run ${formatChangeNowCommand(cluster.deployment, change.hash)}.`;
 }

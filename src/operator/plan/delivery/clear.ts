@@ -43,7 +43,7 @@ export function planClear(cluster: Assessment): Plan {
 function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: PolicyRef): Plan {
   const { configMap, isSoleManager, now, otherManagers, ownership, quorumWarning, remoteTarget } = cluster;
   const hash = policyRef.hash ?? '(none)';
-  const subject = `HelmRelease "${helmRelease.name}": hash ${hash} is still in the values, although spec.auditPolicy was cleared.`;
+  const subject = `HelmRelease "${helmRelease.name}": hash ${hash} is still in the values.`;
   if (remoteTarget !== undefined) {
     const message = `${subject} The release goes to ${remoteTarget}. Remote targets are not supported.`;
     const condition = buildClusterCondition(cluster, 'False', 'RemoteTargetUnsupported', message);
@@ -61,11 +61,12 @@ function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: P
   }
   const failed = evaluateChangeRules(cluster, { hash: NO_POLICY });
   if (failed !== undefined) {
-    const { keepsReport, message, reason, requeueAfterMs } = failed;
+    const { heldBy, keepsReport, message, reason, requeueAfterMs } = failed;
     const plan = planWait(cluster, reason, joinSentences(subject, message));
     return {
       ...plan,
       ...(keepsReport && cluster.deployment.condition ? { condition: 'keep', heldBy: reason } : {}),
+      ...(heldBy && { heldBy }),
       ...(requeueAfterMs === undefined ? {} : { requeueAfterMs }),
     };
   }

@@ -34,6 +34,25 @@ export function planFailure(cluster: Assessment, failure: WriteFailure): Plan {
   };
 }
 
+/** Reports requests that keep failing with a server error, as they do while an admission webhook is down. */
+export function planServerError(observed: Observed, error: string): Plan {
+  const message = `ClusterDeployment "${observed.deployment.name}": requests for this cluster keep failing, and the operator retries them. ${error}`;
+  return {
+    actions: [],
+    events: [],
+    condition: buildClusterCondition(observed, 'False', 'WriteRefused', message),
+  };
+}
+
+export function planUnreadableNamespace(observed: Observed): Plan {
+  const message = `Namespace "${observed.deployment.namespace}": the operator cannot list all its objects, and delivers nothing here. Run "kubectl audit-policy check".`;
+  return {
+    actions: [],
+    events: [],
+    condition: buildClusterCondition(observed, 'False', 'Forbidden', message),
+  };
+}
+
 /** Reports whether an action is only bookkeeping. Later actions do not depend on it, and its failure does not reflect cluster health. */
 export function isRecordUpdate(action: Action): boolean {
   const { type } = action;
@@ -45,7 +64,7 @@ export function isRecordUpdate(action: Action): boolean {
 /** Appends an error to the condition message when the rollout state could not be saved. The condition's reason is unchanged. */
 export function withRecordError(observed: Observed, plan: Plan, failure: WriteFailure): Plan {
   const requeueAfterMs = Math.min(plan.requeueAfterMs ?? Infinity, REJECTED_RETRY_MS);
-  if (typeof plan.condition === 'string') return { ...plan, requeueAfterMs };
+  if (typeof plan.condition === 'string') return { ...plan, requeueAfterMs, isRecordRejected: true };
   const { message } = plan.condition;
   const condition = {
     ...plan.condition,
@@ -54,7 +73,7 @@ export function withRecordError(observed: Observed, plan: Plan, failure: WriteFa
   const events = plan.events.flatMap((event) =>
     event.message === message ? planEventOnChange(observed, condition, event.reason) : [event],
   );
-  return { ...plan, condition, events, requeueAfterMs };
+  return { ...plan, condition, events, requeueAfterMs, isRecordRejected: true };
 }
 
 function describeFailure({ kind, name, message, fields, owners }: WriteFailure): string {

@@ -7,6 +7,7 @@ import { formatRetryCommand } from '../rollout/commands.ts';
 import { describeNotConsumed } from '../rollout/condition.ts';
 import { isUntouched } from '../rollout/signals.ts';
 import { isSuspect } from '../rollout/summary.ts';
+import { getPropagation } from '../status/policy-status.ts';
 import type { FailedCheck } from '../types.ts';
 import { type Change, describeChange, suggestChangeNow } from './change.ts';
 
@@ -40,7 +41,9 @@ export function controlPlaneUnreadable(cluster: Assessment, change: Change): Fai
       `${describeChange(change)} waits until the control plane can be read.`,
       cluster.controlPlane.readProblem,
     ),
-    ...(isUnanswered ? { keepsReport: true } : {}),
+    // This wait may never end, so later waves need a deadline.
+    heldBy: 'ControlPlaneUnwell',
+    ...(isUnanswered && cluster.deployment.condition?.status !== 'True' ? { keepsReport: true } : {}),
     requeueAfterMs: cluster.settings.pollIntervalMs,
   };
 }
@@ -75,6 +78,7 @@ export function controlPlaneIsUnhealthy(cluster: Assessment, change: Change): Fa
     reason: 'ControlPlaneUnwell',
     message: joinSentences(
       problem,
+      controlPlane.isApiServerDown ? 'Its API server is down.' : undefined,
       `${describeChange(change)} waits until the control plane is healthy.`,
       describePendingNode(cluster, isFinished(cluster.rollout.phase) && hasFluxTried(cluster)),
       suggestChangeNow(cluster, change),
@@ -135,7 +139,10 @@ function hasFluxTried({ helmRelease }: Assessment): boolean {
 }
 
 export function quorumRiskNeedsConsent(cluster: Assessment, change: Change): FailedCheck | undefined {
-  const { controlPlane, quorumWarning, settings } = cluster;
+  const { controlPlane, fleet, quorumWarning, settings } = cluster;
+  // Consent skips every rule, so ask for it only when the earlier waves and the canary are finished.
+  const isImmediate = change.policy !== undefined && getPropagation(change.policy) === 'Immediate';
+  if (!isImmediate && (fleet?.gate ?? fleet?.commitWaitMs) !== undefined) return undefined;
   if (
     controlPlane.kind?.canLoseEtcd !== true ||
     quorumWarning === undefined ||

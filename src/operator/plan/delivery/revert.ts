@@ -67,6 +67,9 @@ function isRevertSafe(cluster: Assessment, { earlier, isDisplaced, stateBefore }
     (rollout.spec === 'revision' || (previous?.hash ?? NO_POLICY) === NO_POLICY);
   // An idle provider may start replacing nodes at any moment. Reverting is riskier than waiting, unless the revision is halted.
   const isHaltedAndIdle = rollout.nodes === 'unchanged' && cluster.fleet?.recorded?.halt !== undefined;
+  // Before another writer removed it from the spec, the revision may have created the node that has not started.
+  const pending = cluster.controlPlane.nodes?.waitsFor?.state;
+  if (configMap?.reverts !== undefined && (pending === 'new' || pending === 'leftover')) return false;
   return isPreviousGood && !mayBeRestored && (isUntouched(cluster, rollout) || isHaltedAndIdle);
 }
 

@@ -15,7 +15,7 @@ export interface CapiCluster extends ObjectMeta {
   conditions: ControlPlaneConditions;
   /** True if the Cluster reports every condition in `NODE_CONDITIONS`, regardless of status. */
   reportsNodes: boolean;
-  /** Set while Cluster API cannot reach the API server. The timestamp is for display only. */
+  /** Set while Cluster API cannot reach the API server. */
   apiServerLost?: { sinceMs?: number };
   /** True if the control plane has not been initialized yet. */
   isInitializing?: true;

@@ -8,7 +8,7 @@ export interface Machine {
   createdMs: number;
   isDeleting: boolean;
   hasNode: boolean;
-  /** True if the infrastructure provider has not provisioned a host yet, so the Machine cannot have booted. */
+  /** True if the Machine has no bootstrap data or no host yet, so it cannot have booted. */
   isProvisioning: boolean;
   /** Undefined until a controller has written the status. */
   isReady: boolean | undefined;
@@ -42,7 +42,14 @@ export function readMachine(raw: unknown): Machine {
   const isProvisioned =
     at(raw, 'status', 'initialization', 'infrastructureProvisioned') ??
     at(raw, 'status', 'infrastructureReady');
+  const hasData =
+    (at(raw, 'status', 'initialization', 'bootstrapDataSecretCreated') ??
+      at(raw, 'status', 'bootstrapReady')) === true;
   const hasNoHost = !hasNode && isProvisioned !== true && getString(infrastructure, 'status') === 'False';
+  const isWaitingForData =
+    !hasData &&
+    (hasNoHost ||
+      (!hasNode && getString(findCapiCondition(raw, 'BootstrapConfigReady'), 'status') === 'False'));
   const error = quoteError(isDeleting ? deleting : hasNoHost ? infrastructure : ready);
   const k0s = readAnnotatedPolicy(raw, K0S_CONFIG, 'K0sControlPlane', 'k0sConfigSpec');
   const rke2 = readAnnotatedPolicy(raw, RKE2_CONFIG, 'RKE2ControlPlane', 'serverConfig');
@@ -51,7 +58,9 @@ export function readMachine(raw: unknown): Machine {
     createdMs: Date.parse(getString(raw, 'metadata', 'creationTimestamp') ?? ''),
     isDeleting,
     hasNode,
-    isProvisioning: hasNoHost && !BOOTSTRAP_ERROR.test(error ?? getString(infrastructure, 'reason') ?? ''),
+    isProvisioning:
+      isWaitingForData ||
+      (hasNoHost && !BOOTSTRAP_ERROR.test(error ?? getString(infrastructure, 'reason') ?? '')),
     isReady: readiness === undefined ? undefined : readiness === 'True',
     isUpToDate: getString(findCapiCondition(raw, 'UpToDate'), 'status') !== 'False',
     ...(error === undefined ? {} : { error: hasNoHost ? withInfrastructureHint(error, raw) : error }),

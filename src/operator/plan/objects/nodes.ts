@@ -228,28 +228,27 @@ function mountsPolicy(pod: unknown, policyFile: string | undefined): boolean {
 }
 
 /**
- * Infers the pod that a StatefulSet is waiting for from the replica counts, so that the operator does not need permission to read pods. The
- * controller creates pods from the lowest ordinal, replaces them from the highest, and stops at the first unready pod.
+ * Infers what a StatefulSet is waiting for from the replica counts, so that the operator does not need permission to read pods. Any pod can
+ * fail at any time, so the counts identify a pod only if it is the only one.
+ * The controller creates pods from the lowest ordinal, replaces them from the highest, and stops at the first unready pod.
  * https://github.com/kubernetes/kubernetes/blob/9891f82d816be0f7ee3ff1eb080089737ad596c9/pkg/controller/statefulset/stateful_set_control.go
  */
 function findPendingPod(raw: unknown, desired: number, isCurrent: boolean): PendingNode | undefined {
   const count = (name: string) => getNumber(raw, 'status', name) ?? 0;
   const [present, updated] = [count('replicas'), count('updatedReplicas')];
-  const pod = (ordinal: number, state: PendingNode['state']): PendingNode => ({
+  const prefix = getShortString(raw, 'metadata', 'name') ?? '';
+  const last = Math.max(present, desired) - 1;
+  const pod = (state: PendingNode['state']): PendingNode => ({
     kind: 'Pod',
-    name: `${getShortString(raw, 'metadata', 'name') ?? ''}-${Math.max(0, ordinal)}`,
+    name: `${prefix}-0`,
+    ...(last > 0 && { lastName: `${prefix}-${last}` }),
     state: isCurrent ? state : 'old',
   });
   const isUpdating = at(raw, 'status', 'currentRevision') !== at(raw, 'status', 'updateRevision');
+  if (isUpdating && updated > 0) return pod('new');
+  const hasUnready = count('readyReplicas') < present;
   // Pods that have neither the current nor the update revision are left over from a rollout that was superseded.
-  const untouched = count('currentReplicas');
-  const anyAbove = untouched < present - 1 && { lastName: pod(present - 1, 'new').name };
-  if (isUpdating && updated > 0)
-    return untouched + updated < present
-      ? { ...pod(untouched, 'new'), ...anyAbove }
-      : pod(present - updated, 'new');
-  if (untouched < present && count('readyReplicas') < present)
-    return { ...pod(untouched, 'leftover'), ...anyAbove };
-  if (isUpdating) return undefined;
-  return present < desired || desired === 1 ? pod(present - 1, 'new') : undefined;
+  if (count('currentReplicas') < present && hasUnready) return pod('leftover');
+  if (isUpdating) return hasUnready ? pod('old') : undefined;
+  return present < desired || desired === 1 ? pod('new') : undefined;
 }

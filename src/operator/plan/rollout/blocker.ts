@@ -116,25 +116,39 @@ export function describePendingNode(
   if (waitsFor === undefined)
     return cluster.controlPlaneStatus?.missingPermission && controlPlane.readProblem;
   const { createdMs = elapsed?.waitingSinceMs, error, kind, lastName, name, state } = waitsFor;
-  const node = lastName === undefined ? `${kind} "${name}"` : `one of the pods "${name}" to "${lastName}"`;
+  const node = `${kind} "${name}"`;
   // The replica counts do not show which pod is unready, so ask the user to find it. Deleting an unready pod is harmless.
-  if (lastName !== undefined && state !== 'old')
-    return `The provider is waiting for ${node}. Find it with "kubectl get pods -n ${deployment.namespace}", and delete it if it does not become ready.`;
+  if (lastName !== undefined)
+    return joinSentences(
+      `The provider is waiting for one of the pods "${name}" to "${lastName}". Run "kubectl get pods -n ${deployment.namespace}", and delete the pod that does not become ready.`,
+      state === 'old' ? suggestWakeUp(cluster) : undefined,
+    );
   const waiting =
     createdMs === undefined
       ? `is waiting for ${node}`
       : `has been waiting for ${node} since ${formatTime(createdMs)}`;
-  if (!isSpecGood || state !== 'leftover' || controlPlane.pausedObject !== undefined)
+  if (!isSpecGood || state !== 'leftover' || waitsFor.hasNoHost || controlPlane.pausedObject !== undefined)
     return joinSentences(
       `The provider ${waiting}${error === undefined ? '' : ` (${error})`}.`,
       state === 'old' ? suggestWakeUp(cluster) : undefined,
     );
+  if (!isLeftoverBroken(cluster))
+    return `The provider ${waiting}. It has an earlier revision and may still be starting. Watch it with "kubectl get ${kind.toLowerCase()}s -n ${deployment.namespace}".`;
   const command = `kubectl delete ${kind.toLowerCase()} -n ${deployment.namespace} ${name}`;
   const action =
     kind === 'Machine' && needsEtcdMemberRemoval(cluster)
       ? `${REMOVE_ETCD_MEMBER} Then delete it`
       : 'Delete it';
   return `${node} has an earlier revision and has not started, and the provider is waiting for it. ${action} with "${command}".`;
+}
+
+/** A node of an earlier revision is known to be broken once that rollout has failed, or the node has had its own deadline. */
+function isLeftoverBroken(cluster: Assessment): boolean {
+  const { elapsed, record, settings } = cluster;
+  const [previous] = record?.earlier ?? [];
+  // A rollout also fails when Flux rolls it back, which says nothing about its node.
+  const hasFailed = previous?.state === 'failed' && cluster.configMap?.release?.wasFailing !== true;
+  return hasFailed || (elapsed?.leftoverMs ?? 0) >= settings.rollDeadlineMs;
 }
 
 const REMOVE_ETCD_MEMBER =

@@ -5,6 +5,8 @@ import {
   POLICY_KEY,
   revisionName,
 } from '../../../api/names.ts';
+import type { Assessment } from '../assess.ts';
+import { isInProgress } from '../objects/changes.ts';
 import type { HelmRelease } from '../objects/helm-release.ts';
 import type { ObjectMeta } from '../objects/object-meta.ts';
 
@@ -12,6 +14,16 @@ import type { ObjectMeta } from '../objects/object-meta.ts';
 
 export function formatChangeNowCommand({ name, namespace }: ObjectMeta, hash: string): string {
   return `"kubectl annotate --overwrite clusterdeployment -n ${namespace} ${name} ${ANNOTATION_CHANGE_NOW}=${hash} ${FLUX_SAFE_FLAG}"`;
+}
+
+/** Returns the command that restores a waiting cluster's revision. That revision must be stored, working, and from the same mutable policy. */
+export function findRollbackCommand(cluster: Assessment): string | undefined {
+  const { arePoliciesImmutable, configMap, fleet, policy, record, rollout, storedRevisions } = cluster;
+  if (policy === undefined || arePoliciesImmutable || configMap?.policy !== policy.name) return undefined;
+  const isWorking = !isInProgress(rollout.phase) && rollout.phase !== 'failed' && !fleet?.recorded?.halt;
+  if (record === undefined || !isWorking) return undefined;
+  const sha256 = storedRevisions.find((stored) => stored.startsWith(record.hash));
+  return sha256 && formatRollbackCommand(policy, sha256);
 }
 
 /** Returns a command that copies a stored revision back into a ClusterAuditPolicy. */

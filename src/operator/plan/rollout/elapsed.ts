@@ -19,6 +19,8 @@ export interface Timers {
   settledMs: number | undefined;
   updatedNodes: number;
   waitsFor: { name: string; sinceMs: number } | undefined;
+  /** Since when a node of an earlier revision has been able to start. */
+  bootedMs: number | undefined;
 }
 
 /**
@@ -49,6 +51,7 @@ export function advanceTimers(
   const step = !isApplied ? STEPS.written : isReplacing(signals) ? STEPS.begun : STEPS.applied;
   const { updated = countUpdatedNodes(capiCluster?.nodes ?? {}), waitsFor } = controlPlane.nodes ?? {};
   const isSameNode = last?.waitsFor?.name === waitsFor?.name;
+  const canStart = waitsFor?.state === 'leftover' && !waitsFor.hasNoHost && !controlPlane.isProviderPaused;
   // The end of an outage does not trigger a reconcile, so the outage may have ended long before now.
   const outageEndMs = monotonicMs - Math.max(0, now - (unreachableUntil ?? now));
   const updatedNodes = Math.max(same?.updatedNodes ?? 0, step === STEPS.begun ? updated : 0);
@@ -73,6 +76,7 @@ export function advanceTimers(
     settledMs: settled && !capiCluster?.isTopologyPending ? (last?.settledMs ?? monotonicMs) : undefined,
     updatedNodes,
     waitsFor: isSameNode ? last?.waitsFor : waitsFor && { name: waitsFor.name, sinceMs: now },
+    bootedMs: canStart ? ((isSameNode ? last?.bootedMs : undefined) ?? monotonicMs) : undefined,
   };
 }
 
@@ -85,6 +89,7 @@ export function measureElapsed(timers: Timers, monotonicMs: number): ElapsedTime
     settledMs: since(timers.settledMs),
     updatedNodes: timers.updatedNodes,
     ...(timers.waitsFor ? { waitingSinceMs: timers.waitsFor.sinceMs } : {}),
+    ...(timers.bootedMs === undefined ? {} : { leftoverMs: since(timers.bootedMs) }),
   };
 }
 

@@ -1,4 +1,5 @@
 import type { ReasonDoc } from '../../../api/reasons.ts';
+import { DEFAULT_SETTINGS } from '../defaults.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import { checkPolicyMounted, OBSERVABILITY, type Observability } from '../state/control-plane.ts';
 import { getAcceptedPolicy, appliesPolicyRef } from '../state/deployed-state.ts';
@@ -6,6 +7,7 @@ import { deriveFacts, type ClusterFacts } from '../state/facts.ts';
 import type { RolloutRecord } from '../state/record.ts';
 import { getPropagation } from '../status/policy-status.ts';
 import type { Observed } from '../types.ts';
+import { findRecoveryDeadline, findSoakEnd } from './soak.ts';
 
 /** The parts of an installed cluster's state that affect when other clusters can start their rollouts (ADR 7). */
 export interface FleetMember {
@@ -23,7 +25,7 @@ export interface FleetMember {
   isWaiting: boolean;
   /** The hash of the cluster's most recent rollout. */
   recorded: string;
-  /** A stuck rollout is only reported as `stuck` if the revision could still break this cluster without the other clusters noticing. */
+  /** A stuck rollout is only reported as `stuck` if the revision may have broken this cluster without the other clusters noticing. */
   phase: 'rolling' | 'stuck' | 'failed' | 'ended';
   /** True if the cluster counts towards `--max-concurrent-changes`. */
   takesSlot: boolean;
@@ -31,6 +33,8 @@ export interface FleetMember {
   finished: ReadonlyMap<string, Observability>;
   /** Later waves must wait until this time (epoch milliseconds), because this cluster is busy or still in its soak time. */
   holdsUntilMs: number | undefined;
+  /** True if the cluster waits for consent. It delays later waves, but its own wave does not wait for it to be the canary. */
+  needsConsent?: true;
   /** The hash that is currently being written to the values. */
   starting?: string;
 }
@@ -38,8 +42,25 @@ export interface FleetMember {
 export interface LastPlan {
   desired: string | undefined;
   waitsFor: ReasonDoc['waitsFor'];
-  /** When the cluster was first reconciled with this revision, plus the rollout deadline, in epoch milliseconds. */
+  /** When the cluster began this wait, plus the rollout deadline, in epoch milliseconds. */
   deadlineMs?: number;
+}
+
+/** What the current process remembers about a cluster, besides its last plan. */
+export interface MemberHistory {
+  /** When `describeIntent` last changed, or the process started, in epoch milliseconds. */
+  intentSinceMs?: number;
+  /** True if the cluster's reconciles have been failing for the whole rollout deadline. No other cluster waits for it any longer. */
+  isUnreachable?: boolean;
+  rollDeadlineMs?: number;
+}
+
+/** Summarizes the settings with which a user can make a change due. */
+export function describeIntent(observed: Observed): string {
+  const { deployment, helmRelease, policy } = observed;
+  const isHeld =
+    deployment.paused || deployment.dryRun || helmRelease?.suspended === true || policy?.paused === true;
+  return [getDesiredHash(observed), deployment.wave, isHeld, policy?.propagation].join();
 }
 
 /** Returns the hash that a cluster should run, or `none`. Returns undefined while the policy is missing or invalid. */
@@ -48,7 +69,16 @@ export function getDesiredHash(observed: Pick<Observed, 'deployment' | 'policy'>
 }
 
 /** Summarizes a cluster for fleet-wide decisions. A cluster is treated as queued until it is reconciled with its desired revision. */
-export function toFleetMember(observed: Observed, lastPlan?: LastPlan): FleetMember | undefined {
+export function toFleetMember(
+  observed: Observed,
+  lastPlan?: LastPlan,
+  history: MemberHistory = {},
+): FleetMember | undefined {
+  const {
+    intentSinceMs = 0,
+    isUnreachable = false,
+    rollDeadlineMs = DEFAULT_SETTINGS.rollDeadlineMs,
+  } = history;
   const facts = deriveFacts(observed);
   const { controlPlane, deployment, helmRelease, record } = facts;
   if (helmRelease === undefined || !facts.isInstalled || facts.isObserver || deployment.deleting)
@@ -56,12 +86,13 @@ export function toFleetMember(observed: Observed, lastPlan?: LastPlan): FleetMem
   const desired = getDesiredHash(facts);
   const { visibility } = controlPlane;
   const { hash = NO_POLICY, stateBefore = isBeingRestored(facts) ? 'healthy' : undefined } = record ?? {};
-  const state = record === undefined || !canRecordResult(facts, record) ? 'applied' : record.state;
+  const stored = record === undefined || !canRecordResult(facts, record) ? 'applied' : record.state;
+  // The operator cannot record that such a cluster has missed its deadline.
+  const state = isUnreachable && stored === 'rolling' ? 'stuck' : stored;
   const isRolling = state === 'rolling' && stateBefore !== 'new' && helmRelease.schemaError === undefined;
-  const isStuck = state === 'stuck' && stateBefore === 'healthy' && !hasWorkingNode(facts, hash);
-  // Flux stops trying once it has exhausted its retries.
-  const hasGivenUp = helmRelease.failure !== undefined && !helmRelease.isRetried;
-  const waitsFor = lastPlan !== undefined && lastPlan.desired === desired ? lastPlan.waitsFor : 'turn';
+  const isStuck = state === 'stuck' && record?.stateBefore === 'healthy' && mayBeBroken(facts, hash);
+  const planned = lastPlan !== undefined && lastPlan.desired === desired ? lastPlan.waitsFor : 'turn';
+  const waitsFor = isUnreachable ? 'nothing' : planned;
   const isDesired = desired === facts.valuesHash;
   return {
     key: deployment.key,
@@ -82,16 +113,45 @@ export function toFleetMember(observed: Observed, lastPlan?: LastPlan): FleetMem
           : 'ended',
     // A cluster that was already broken does not take a rollout slot, or it would keep the fix from reaching other clusters.
     takesSlot:
-      (isRolling && (stateBefore === 'healthy' || hasSuperseded(record))) || (isStuck && !hasGivenUp),
+      (isRolling && (stateBefore === 'healthy' || hasSuperseded(record))) ||
+      (isStuck && !isUnreachable && !isSick(facts)),
     finished: listFinished(record, visibility),
-    holdsUntilMs: isDesired ? findSoakEnd(facts) : findBusyDeadline(facts, waitsFor, lastPlan),
+    holdsUntilMs: isDesired
+      ? (findSoakEnd(facts) ?? findRecoveryDeadline(facts, intentSinceMs, rollDeadlineMs))
+      : findBusyDeadline(facts, waitsFor, lastPlan),
+    ...(waitsFor === 'consent' && { needsConsent: true }),
   };
 }
 
-/** Reports whether the revision is safe for this cluster, meaning that at least one node has started with it and none has failed. */
-function hasWorkingNode({ controlPlane }: ClusterFacts, hash: string): boolean {
-  if (controlPlane.isApiServerLost || controlPlane.nodes?.newNodes !== 'ready') return false;
-  return checkPolicyMounted(controlPlane, hash) === 'reads';
+/** A revision has not broken a cluster if all nodes that booted with it are ready, or if its first Machine has no host. */
+function mayBeBroken({ controlPlane }: ClusterFacts, hash: string): boolean {
+  const { newNodes, waitsFor } = controlPlane.nodes ?? {};
+  if (newNodes === 'none' && waitsFor?.state === 'provisioning') return false;
+  return (
+    controlPlane.isApiServerLost || newNodes !== 'ready' || checkPolicyMounted(controlPlane, hash) !== 'reads'
+  );
+}
+
+/**
+ * Reports whether a stuck cluster shows a problem of its own, and therefore frees its slot. Without such a problem, Flux or the provider is
+ * down. Freeing the slot would then queue the change on the whole fleet, and all clusters would roll together when that controller returns.
+ */
+function isSick({ controlPlane, controlPlaneStatus, helmRelease }: ClusterFacts): boolean {
+  const { isUnanswered, missingPermission, nodes } = controlPlaneStatus ?? {};
+  const { failure, isRetried, isTimeout, suspended, waitsFor } = helmRelease ?? {};
+  const { healthProblem, isApiServerDown, pausedObject } = controlPlane;
+  const isFluxFailing = failure !== undefined && !(isRetried && isTimeout);
+  return [
+    healthProblem,
+    isApiServerDown,
+    pausedObject,
+    isUnanswered,
+    missingPermission,
+    nodes === 'silent',
+    suspended,
+    waitsFor,
+    isFluxFailing,
+  ].some(Boolean);
 }
 
 /** Reports whether the latest rollout replaced one that was still in progress. */
@@ -137,14 +197,6 @@ function listFinished(
   return finished;
 }
 
-/** Returns the time at which the cluster's soak time ends and later waves can start, or undefined if no soak time is running. */
-export function findSoakEnd({ now, policy, record }: ClusterFacts): number | undefined {
-  if (!policy?.soakMs || record === undefined || !isFinished(record.state)) return undefined;
-  if (record.stateBefore === undefined || record.stateBefore === 'new') return undefined;
-  const untilMs = record.sinceMs + policy.soakMs;
-  return now < untilMs ? untilMs : undefined;
-}
-
 /** Later waves wait for a busy cluster, so that the canary comes from the earliest wave. A deadline keeps the fleet from stalling. */
 function findBusyDeadline(
   { now }: ClusterFacts,
@@ -152,7 +204,7 @@ function findBusyDeadline(
   lastPlan?: LastPlan,
 ): number | undefined {
   const { deadlineMs = now } = lastPlan ?? {};
-  return waitsFor === 'cluster' && now < deadlineMs ? deadlineMs : undefined;
+  return (waitsFor === 'cluster' || waitsFor === 'consent') && now < deadlineMs ? deadlineMs : undefined;
 }
 
 export function listMemberRevisions({ desired, finished, recorded, starting }: FleetMember): Set<string> {

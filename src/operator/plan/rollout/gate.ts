@@ -35,13 +35,16 @@ export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSett
     return 'lostCanary';
   // Never block the canary or a cluster that needs a fix. All other clusters wait for them, so the rollout would deadlock.
   const goesFirst = isCanary || needsFix(own, fleet);
-  if (!goesFirst && lowestWave < wave) return 'wave';
+  // A rollout that has not failed yet is no reason to try the next revision ahead of earlier waves.
+  if (lowestWave < wave && !isCanary && !(goesFirst && own.phase === 'failed')) return 'wave';
   if (!needsCanary || activeCanary !== undefined || goesFirst) return activeCanary;
   const willTry = (member?: FleetMember) => member?.isWaiting === true && member.desired === desired;
   const hasBetterCanary =
     (!isPromoted && wave === lowestWave && visibility < bestWaiting) ||
     canaries.some((canary) => willTry(fleet.getMember(canary.key))) ||
-    [...unfinished].some((member) => needsFix(member, fleet));
+    [...unfinished].some(
+      (member) => (member.phase === 'failed' || member.wave <= wave) && needsFix(member, fleet),
+    );
   return hasBetterCanary ? 'canary' : undefined;
 }
 

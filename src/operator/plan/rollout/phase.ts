@@ -3,6 +3,7 @@ import type { ClusterFacts } from '../state/facts.ts';
 import type { RolloutRecord } from '../state/record.ts';
 import type { PlanSettings } from '../types.ts';
 import { deriveSignals, getDownLimitMs, isReplacing, type RolloutSignals } from './signals.ts';
+import { hasOutageSinceSoak } from './soak.ts';
 
 interface PhaseInput extends RolloutSignals {
   facts: ClusterFacts;
@@ -18,12 +19,14 @@ interface PhaseInput extends RolloutSignals {
  * revision, or `applied` when Flux succeeds and the provider cannot report the policy of its nodes. It becomes `failed` when there are
  * signs that the revision broke the cluster, `notConsumed` when the control plane ignores the values, and `stuck` when the deadline passes
  * without a result. A provider that stays silent never makes a rollout succeed. Once a rollout has left `rolling`, it needs a definite
- * signal to change phase again, so that neither an operator restart nor a later, unrelated problem can reopen it.
+ * signal to change phase again, so that neither an operator restart nor a later, unrelated problem can reopen it. An outage during
+ * the soak time is such a signal.
  */
 const TRANSITIONS: readonly (readonly [
   statement: (input: PhaseInput) => boolean,
   phase: Phase | 'recorded',
 ])[] = [
+  [apiServerFailedDuringSoak, 'failed'],
   [allNodesRunRevision, 'done'],
   [chartIgnoresValues, 'notConsumed'],
   [finishedRolloutWasRolledBack, 'notConsumed'],
@@ -40,6 +43,10 @@ const TRANSITIONS: readonly (readonly [
 function choosePhase(input: PhaseInput): Phase {
   const phase = TRANSITIONS.find(([statement]) => statement(input))?.[1] ?? 'rolling';
   return phase === 'recorded' ? input.record.state : phase;
+}
+
+function apiServerFailedDuringSoak({ facts, nodes }: PhaseInput): boolean {
+  return nodes === 'down' && hasOutageSinceSoak(facts);
 }
 
 /** The provider's confirmation is sufficient, even if Flux is still waiting or has stopped retrying. */
@@ -193,16 +200,17 @@ const SLOW_POLL_FACTOR = 5;
 
 /** Control planes are not watched, so they are polled until their rollout succeeds. */
 function chooseRequeueMs(
-  { capiCluster, controlPlane, elapsed, helmRelease }: ClusterFacts,
+  facts: ClusterFacts,
   { flux, isInconclusive, isVerified, phase, spec }: Omit<Rollout, 'requeueAfterMs'>,
   timeLeftMs: number,
   { pollIntervalMs }: PlanSettings,
 ): number {
+  const { capiCluster, controlPlane, elapsed, helmRelease } = facts;
   const { apiServerLostMs = 0, settledMs = 0 } = elapsed ?? {};
   const times: number[] = [];
   if (flux === 'settling' && (spec === 'other' || !isFinished(phase))) times.push(pollIntervalMs - settledMs);
   if (phase === 'rolling' && helmRelease) times.push(timeLeftMs);
-  if (isInProgress(phase) && capiCluster?.apiServerLost)
+  if ((isInProgress(phase) && capiCluster?.apiServerLost) || hasOutageSinceSoak(facts))
     times.push(getDownLimitMs(controlPlane) - apiServerLostMs);
   const isUnconfirmed = controlPlane.reportsPolicy ? !isVerified : !isFinished(phase);
   if (controlPlane.isReadable && (isUnconfirmed || isInconclusive))

@@ -36,6 +36,8 @@ export interface ControlPlaneState {
   /** True if a node with the current spec is not ready, or if its state is unknown. */
   mayHaveFailedNode: boolean;
   isApiServerLost: boolean;
+  /** True if the API server is lost, and that report is reliable without knowing the cluster's earlier health. */
+  isApiServerDown: boolean;
   isUpgrading: boolean;
   /** The kind and name of the object that is paused in Cluster API. */
   pausedObject: string | undefined;
@@ -53,6 +55,16 @@ export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlP
   const nodes = getReportedNodes(observed);
   const { newNodes = 'unready', waitsFor } = nodes ?? {};
   const mayHaveFailedNode = newNodes === 'unready' || (waitsFor?.state === 'leftover' && !waitsFor.hasNoHost);
+  // A single-node KubeadmControlPlane is also unavailable while its old Machine drains, because that etcd member counts as unhealthy.
+  // Unless a new node has failed, Cluster API's own connection probe therefore takes precedence.
+  // https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/controlplane/kubeadm/reconcilers/kubeadmcontrolplane/status.go#L551
+  const isApiServerLost =
+    capiCluster?.apiServerLost !== undefined &&
+    (capiCluster.conditions.RemoteConnectionProbe !== true || mayHaveFailedNode);
+  // An unsupported control-plane provider may always report its availability as Unknown, which does not indicate an outage.
+  const { ControlPlaneAvailable, RemoteConnectionProbe } = capiCluster?.conditions ?? {};
+  const isReliable =
+    isReadableKind(observed) || [ControlPlaneAvailable, RemoteConnectionProbe].includes(false);
   return {
     label,
     kind: getControlPlaneKind(observed),
@@ -67,12 +79,8 @@ export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlP
     reportsPolicy: visibility === OBSERVABILITY.policy,
     nodes,
     mayHaveFailedNode,
-    // A single-node KubeadmControlPlane is also unavailable while its old Machine drains, because that etcd member counts as unhealthy.
-    // Unless a new node has failed, Cluster API's own connection probe therefore takes precedence.
-    // https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/controlplane/kubeadm/reconcilers/kubeadmcontrolplane/status.go#L551
-    isApiServerLost:
-      capiCluster?.apiServerLost !== undefined &&
-      (capiCluster.conditions.RemoteConnectionProbe !== true || mayHaveFailedNode),
+    isApiServerLost,
+    isApiServerDown: isApiServerLost && isReliable,
     isUpgrading: object?.isUpgrading === true,
     pausedObject: object?.isPaused ? label : capiCluster?.pausedBy && `Cluster "${capiCluster.name}"`,
     // Providers honor spec.paused on the Cluster and the pause annotation on the control plane, but ignore the annotation on the Cluster.

@@ -32,6 +32,11 @@ export function readRolloutRecord(observed: Observed): RolloutRecord | undefined
     !policy?.soakMs &&
     isFluxOnly(observed, hash) &&
     hasFluxApplied(observed);
+  const isVerified =
+    last.state === 'done' && (isFromReport ? isStillVerified(observed) : configMap?.verified === last.hash);
+  // A fix has made the cluster healthy, so an outage during its soak time counts against it.
+  const isHealed =
+    isVerified && configMap?.stateBefore === 'unhealthy' && !isFinished(earlier[0]?.state ?? 'done');
   return {
     ...last,
     ...(isApplied && {
@@ -39,9 +44,12 @@ export function readRolloutRecord(observed: Observed): RolloutRecord | undefined
       sinceMs: helmRelease?.deployed?.timeMs ?? Math.min(last.sinceMs, now),
     }),
     earlier,
-    stateBefore: isFromReport ? inferStateBefore(observed, earlier[0]) : configMap?.stateBefore,
-    isVerified:
-      last.state === 'done' && (isFromReport ? isStillVerified(observed) : configMap?.verified === last.hash),
+    stateBefore: isFromReport
+      ? inferStateBefore(observed, earlier[0])
+      : isHealed
+        ? 'healthy'
+        : configMap?.stateBefore,
+    isVerified,
     isDisplaced,
   };
 }

@@ -52,6 +52,11 @@ export type StateVerdict = Pick<ClusterState, 'ok' | 'state' | 'message'>;
 
 export const WITHOUT_POLICY: StateVerdict = { ok: true, state: 'NoPolicy', message: '' };
 export const IN_PLACE: StateVerdict = { ok: true, state: 'InPlace', message: '' };
+const API_SERVER_DOWN: StateVerdict = {
+  ok: false,
+  state: 'ControlPlaneUnwell',
+  message: 'Cluster API reports that its API server is down. Check the control-plane nodes.',
+};
 
 export function evaluateClusterState(
   observed: Observed,
@@ -60,7 +65,9 @@ export function evaluateClusterState(
 ): ClusterState {
   const { deployment, helmRelease, configMap } = observed;
   const cluster = assessCluster(withHalts(observed), settings);
-  const verdict = evaluate(cluster, isReferencePruned);
+  const delivery = evaluate(cluster, isReferencePruned);
+  const verdict =
+    delivery.state === IN_PLACE.state && cluster.controlPlane.isApiServerDown ? API_SERVER_DOWN : delivery;
   const { auditPolicy, name, namespace } = deployment;
   const { version } = cluster.isObserver ? cluster.settledTarget : cluster.target;
   return {
@@ -68,7 +75,7 @@ export function evaluateClusterState(
     name,
     mode: determineMode(observed, isReferencePruned),
     ...verdict,
-    ready: auditPolicy === undefined ? null : determineReadiness(verdict, cluster),
+    ready: auditPolicy === undefined ? null : determineReadiness(delivery, cluster),
     kubernetesVersion: formatVersion(version),
     policy: auditPolicy === undefined ? null : { name: auditPolicy, hash: cluster.desired?.hash ?? null },
     configMap:

@@ -1,7 +1,7 @@
 import type { Reason } from '../../../api/reasons.ts';
 import type { Assessment } from '../assess.ts';
 import { isFinished, type Phase, type RolloutEntry } from '../objects/changes.ts';
-import { findSoakEnd } from '../rollout/fleet.ts';
+import { findSoakEnd } from '../rollout/soak.ts';
 import { checkPolicyMounted } from '../state/control-plane.ts';
 import { findWriteTimeMs, readStoredEntries } from '../state/record.ts';
 import { findReportedCondition } from './reported-condition.ts';

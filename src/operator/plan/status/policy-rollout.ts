@@ -7,7 +7,7 @@ import type { ClusterAuditPolicy } from '../objects/audit-policy.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import { OTHER_NAMESPACE, HIDDEN_CLUSTER, type Halt } from '../objects/revision.ts';
 import { findDeployedRef, isDelivered } from '../state/deployed-state.ts';
-import { readRolloutRecord } from '../state/record.ts';
+import { hasFluxApplied, readRolloutRecord } from '../state/record.ts';
 import type { Observed } from '../types.ts';
 import { buildRolledOutCondition } from './rolled-out.ts';
 
@@ -20,6 +20,8 @@ interface ClusterProgress {
   deployedHash: string | undefined;
   /** `Succeeded`, `Unconfirmed`, `RollingOut`, or the reason why the cluster needs user intervention. */
   state: Reason | 'Unconfirmed';
+  /** Why a cluster in the state `RollingOut` is not moving, unless it only waits for other clusters. */
+  blockedBy: Reason | 'Stuck' | undefined;
 }
 
 /**
@@ -72,10 +74,16 @@ function describeProgress(all: readonly ClusterProgress[], hash: string): Condit
   const rolling = members.filter(({ state }) => state === 'RollingOut').length;
   const unconfirmed = members.filter(({ state }) => state === 'Unconfirmed').length;
   const total = count(members.length, 'cluster');
+  const blockers = [...Map.groupBy(all, ({ blockedBy }) => blockedBy)]
+    .flatMap(([reason, clusters]) => (reason === undefined ? [] : `${reason} on ${listNames(clusters)}`))
+    .sort();
+  const isMoving =
+    blockers.length === 0 ||
+    members.some(({ blockedBy, isWritten, state }) => isWritten && state === 'RollingOut' && !blockedBy);
+  const progress = `${formatNumber(members.length - rolling)} of ${total} in place`;
   const parts = [
-    ...(rolling > 0
-      ? [`Rolling out ${hash}: ${formatNumber(members.length - rolling)} of ${total} updated`]
-      : []),
+    ...(blockers.length > 0 ? [`Waiting: ${blockers.join('; ')}`] : []),
+    ...(rolling > 0 ? [isMoving ? `Rolling out ${hash}: ${progress}` : progress] : []),
     ...(removing > 0 ? [`Removing the policy from ${count(removing, 'cluster')}`] : []),
   ];
   if (parts.length > 0) return buildRolledOutCondition('RollingOut', parts.join('. '));
@@ -84,7 +92,7 @@ function describeProgress(all: readonly ClusterProgress[], hash: string): Condit
         'Unconfirmed',
         `Applied ${hash}; cannot observe the nodes of ${formatNumber(unconfirmed)} of ${total}`,
       )
-    : buildRolledOutCondition('Succeeded', `Running ${hash} on ${total}`);
+    : buildRolledOutCondition('Succeeded', `In place: ${hash} on ${total}`);
 }
 
 /** Returns undefined for a cluster that has finished removing the policy, or is being deleted. */
@@ -98,7 +106,30 @@ function readProgress(observed: Observed): ClusterProgress | undefined {
     : readWaitingState(observed);
   const isGone = observed.helmRelease === undefined || state === 'Succeeded' || state === 'Unconfirmed';
   if (deployment.deleting || (isRemoval && isGone)) return undefined;
-  return { name: deployment.name, isRemoval, isWritten, deployedHash, state };
+  const blockedBy = state === 'RollingOut' ? findBlocker(observed) : undefined;
+  return { name: deployment.name, isRemoval, isWritten, deployedHash, state, blockedBy };
+}
+
+const BLOCKING_REASONS: readonly Reason[] = [
+  'ChangeHeld',
+  'ControlPlanePaused',
+  'ControlPlaneUnwell',
+  'DryRun',
+  'HelmReleaseDeleting',
+  'HelmReleaseNotFound',
+  'HelmReleasePending',
+  'HelmReleaseSuspended',
+  'Paused',
+];
+
+function findBlocker(observed: Observed): ClusterProgress['blockedBy'] {
+  const { capiCluster, deployment, helmRelease } = observed;
+  const reported = BLOCKING_REASONS.find((reason) => reason === deployment.condition?.reason);
+  if (reported !== undefined) return reported;
+  // A rollout that has started keeps the reason RollingOut.
+  if (helmRelease?.suspended && !hasFluxApplied(observed)) return 'HelmReleaseSuspended';
+  if (capiCluster?.pausedBy === 'spec') return 'ControlPlanePaused';
+  return readRolloutRecord(observed)?.state === 'stuck' ? 'Stuck' : undefined;
 }
 
 function readWrittenState(observed: Observed, hash: string): ClusterProgress['state'] {
@@ -116,7 +147,12 @@ function readWrittenState(observed: Observed, hash: string): ClusterProgress['st
 /** These reasons are stale once the policy is valid, because they describe its previous revision. */
 const STALE_REASONS: ReadonlySet<Reason> = new Set(['RolloutFailed', 'PolicyRefused', 'PolicyNotFound']);
 
-function readWaitingState({ deployment }: Observed): ClusterProgress['state'] {
+function readWaitingState(observed: Observed): ClusterProgress['state'] {
+  const { capiCluster, deployment } = observed;
+  // A further edit does not repair a stuck cluster.
+  const isBehindRollout =
+    deployment.condition?.reason === 'RollInProgress' && capiCluster?.pausedBy === undefined;
+  if (isBehindRollout && readRolloutRecord(observed)?.state === 'stuck') return 'RolloutFailed';
   const problem = readProblem(deployment);
   return problem === undefined || STALE_REASONS.has(problem) ? 'RollingOut' : problem;
 }

@@ -131,8 +131,9 @@ describe('a revision is halted only if it caused the failure', () => {
 
   test("while the canary's Machine may still be booting, the other clusters wait and their conditions explain how to proceed", async () => {
     const [canary, second] = await startThreeWaves();
-    canary!.noQuotaUntil = Infinity;
     edit();
+    await until(() => canary!.plane.nodes.some(({ state }) => state === 'starting'));
+    canary!.plane = { ...canary!.plane, pause: 'spec' };
     await pass(120);
     expect([changed, model.halts()]).toEqual([['c0'], []]);
     expect(message(second)).toContain(
@@ -145,7 +146,7 @@ describe('a revision is halted only if it caused the failure', () => {
 
   test('a bad revision is halted once cloud quota is available and the first new node boots', async () => {
     const [canary] = await startThreeWaves();
-    canary!.noQuotaUntil = model.now + 60;
+    canary!.noQuotaUntil = model.now + 25;
     edit('breaks all');
     await pass(120);
     expect([changed, model.halts()]).toMatchObject([['c0'], [{ name: 'c0' }]]);

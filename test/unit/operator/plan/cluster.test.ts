@@ -337,7 +337,7 @@ const rows: Row[] = [
     },
     condition: 'False FieldConflict',
     message:
-      'HelmRelease "c": hash (none) is still in the values, although spec.auditPolicy was cleared. The reference is owned by another writer. Remove spec.values.audit.policyRef from its source, such as a manifest in Git.',
+      'HelmRelease "c": hash (none) is still in the values. The reference is owned by another writer. Remove spec.values.audit.policyRef from its source, such as a manifest in Git.',
   },
 ];
 

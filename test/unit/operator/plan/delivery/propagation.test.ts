@@ -150,7 +150,7 @@ test.each([
   ],
   [
     undefined,
-    'ClusterAuditPolicy "p" (hash 61d03756) is waiting for its turn. At most 10 clusters change at a time (--max-concurrent-changes). To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n ns c auditpolicy.dev/change-now=61d03756 --field-manager=flux-client-side-apply".',
+    'ClusterAuditPolicy "p" (hash 61d03756) is waiting for its turn. At most 10 clusters change at a time (--max-concurrent-changes). To change this cluster now, which can break it, run "kubectl annotate --overwrite clusterdeployment -n ns c auditpolicy.dev/change-now=61d03756 --field-manager=flux-client-side-apply".',
   ],
 ])('the condition explains why the edit is waiting: %s', (annotation, message) => {
   const { condition } = planCluster(edited(annotation, { fleet: others(10) }), settings);

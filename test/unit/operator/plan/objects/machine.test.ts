@@ -15,6 +15,7 @@ const DRAINING = {
   message: 'Drain not completed yet',
 };
 const withInfrastructure = (reason: string, message?: string) => ({
+  initialization: { bootstrapDataSecretCreated: true },
   conditions: [NOT_READY, falseCondition('InfrastructureReady', reason, message)],
 });
 
@@ -38,6 +39,16 @@ test.each<[string, boolean, object]>([
     'it waits for its bootstrap data',
     true,
     withInfrastructure('NotReady', '* VMProvisioned: WaitingForBootstrapData'),
+  ],
+  [
+    'it has no bootstrap data, in any words',
+    true,
+    { ...withInfrastructure('NotReady', 'bootstrap not ready yet'), initialization: {} },
+  ],
+  [
+    'only the bootstrap provider reports the wait',
+    true,
+    { conditions: [falseCondition('BootstrapConfigReady', 'NotReady')] },
   ],
   // The policy is part of the bootstrap data, so it can be the cause of these errors.
   ['the bootstrap has failed', false, withInfrastructure('BootstrapFailed', 'exit status 1')],

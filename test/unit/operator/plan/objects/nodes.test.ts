@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
 import { readMachine } from '../../../../../src/operator/plan/objects/machine.ts';
 import {
@@ -216,7 +217,8 @@ describe.each([KUBEADM, RKE2, K0S] as const)('the new nodes of a %s', (kind) => 
   const edited = withPolicy(healthy(kind));
   const dead = broken(kind);
   const withFailingOld = (plane: Plane) => withState(plane, plane.nodes.slice(0, 1), 'failing');
-  const quota = 'InstanceProvisionFailed: VcpuLimitExceeded';
+  const quota =
+    'InstanceProvisionFailed: VcpuLimitExceeded; check the conditions and Events of AWSMachine c-m3';
   test.each<[string, Plane, string, object | undefined]>([
     ['the provider has not started yet', stepUntilStable(edited)[0] ?? edited, 'none', undefined],
     ['the rollout has finished', updated(kind), 'ready', undefined],
@@ -335,8 +337,32 @@ describe('K0smotronControlPlane', () => {
     ['a fix', fixed(HOSTED), 'kmc-c-2', 'leftover'],
     ['an exact undo', atRest(withPolicy(broken(HOSTED), OLD)), 'kmc-c-2', 'leftover'],
     ['an exact undo of one pod', atRest(withPolicy(broken(HOSTED, 1), OLD)), 'kmc-c-0', 'leftover'],
-  ])('identifies the pending pod after %s', (_, plane, name, state) =>
-    expect(buildControlPlaneStatus(plane).nodes).toHaveProperty('waitsFor', { kind: 'Pod', name, state }),
+  ])('names the pending pod after %s only if there is no other pod', (_, plane, lastName, state) =>
+    expect(buildControlPlaneStatus(plane).nodes).toHaveProperty('waitsFor', {
+      kind: 'Pod',
+      name: 'kmc-c-0',
+      state,
+      ...(plane.replicas > 1 && { lastName }),
+    }),
+  );
+
+  const recording = readFileSync('test/fixtures/recordings/k0smotron/old-pod-statefulset.json', 'utf8');
+  test.each(
+    Object.entries(
+      JSON.parse(recording) as Record<string, { generation: number; replicas: number; status: object }>,
+    ),
+  )(
+    'both pods are candidates while an old pod of real k0s is broken: %s',
+    (_, { generation, replicas, status }) => {
+      const raw = {
+        metadata: { name: 'kmc-c', generation },
+        spec: { ...(statefulSet.spec as object), replicas },
+        status,
+      };
+      expect(readStatefulSetNodes(controlPlane, raw)).toMatchObject({
+        waitsFor: { name: 'kmc-c-0', lastName: 'kmc-c-1' },
+      });
+    },
   );
 
   test.each<[string, string, Plane]>([

@@ -45,7 +45,11 @@ const { controlPlane } = buildControlPlaneStatus(broken(K0S));
 test.each<[string, Observed, string]>([
   ['during the first minute', cluster(broken(), { minutes: 0.5 }), ROLLING],
   ['a Machine is not ready', cluster(broken()), `${ROLLING} The provider is waiting for Machine "c-m3".`],
-  ['a pod is not ready', cluster(broken(HOSTED)), `${ROLLING} The provider is waiting for Pod "kmc-c-2".`],
+  [
+    'a pod is not ready',
+    cluster(broken(HOSTED)),
+    `${ROLLING} The provider is waiting for one of the pods "kmc-c-0" to "kmc-c-2". Run "kubectl get pods -n ns", and delete the pod that does not become ready.`,
+  ],
   [
     'the API server is unreachable',
     cluster(down()),
@@ -149,7 +153,10 @@ describe.each([
   [K0S, 'machine', 'c-m3'],
   [HOSTED, 'pod', 'kmc-c-2'],
 ] as const)('the broken node of a %s', (kind, resource, name) => {
-  const command = `"kubectl delete ${resource} -n ns ${name}"`;
+  const command =
+    kind === HOSTED
+      ? '"kubectl get pods -n ns", and delete the pod that does not become ready'
+      : `"kubectl delete ${resource} -n ns ${name}"`;
 
   test.each<[string, Observed]>([
     ['before there is a fix', cluster(broken(kind), pastDeadline)],

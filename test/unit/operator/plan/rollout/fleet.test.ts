@@ -90,12 +90,19 @@ describe('what a healthy cluster waits for, given the state of a cluster in anot
 describe.each(['failed', 'rolling'])(
   'the next edit goes first to a cluster whose last rollout is %s',
   (state) => {
-    const first = member('other/a', at(state, broken(), { desired: FIX }), { wave: 5 });
+    const first = member('other/a', at(state, broken(), { desired: FIX }), {
+      wave: state === 'failed' ? 5 : 0,
+    });
     const second = member('ns/c', waiting(FIX));
     test('a healthy cluster waits until the broken cluster has received the fix', () =>
       expect(gate(second, [first])).toBe('canary'));
-    test('the cluster that needs the fix is updated first even if it is in a later wave', () =>
-      expect(gate(first, [second])).toBe('none'));
+    test('the cluster goes ahead of an earlier wave only if its rollout has failed', () => {
+      const later = { ...first, wave: 5 };
+      expect([gate(later, [second]), gate(second, [later])]).toEqual(
+        state === 'failed' ? ['none', 'canary'] : ['wave', 'none'],
+      );
+    });
+    test('the cluster that needs the fix is updated first', () => expect(gate(first, [second])).toBe('none'));
     test('a paused cluster that needs the fix does not block other clusters', () => {
       const paused = toFleetMember(at(state, broken(), { desired: FIX }), {
         desired: FIX,

@@ -127,14 +127,15 @@ describe('recordings whose StatefulSet or Machines are derived from the node sta
 
 test.each<[string, string, Shape, string, number, string]>([
   ['bad-one-pod', 'a', ONE_POD, 'Pod "kmc-a-0"', 1006.4, 'kubectl delete pod -n ns kmc-a-0'],
-  ['bad-three-pods', 'b', THREE_PODS, 'Pod "kmc-b-2"', 1943.8, 'kubectl delete pod -n ns kmc-b-2'],
-  ['machines-bad', 'a', MACHINES, 'Machine "a-xkwsq"', 567.3, 'kubectl delete machine -n ns a-xkwsq'],
+  ['bad-three-pods', 'b', THREE_PODS, '"kmc-b-0" to "kmc-b-2"', 0, 'kubectl get pods -n ns'],
+  // This policy was fixed before the Machine's deadline.
+  ['machines-bad', 'a', MACHINES, 'Machine "a-xkwsq"', 567.3, 'kubectl get machines -n ns'],
 ])(
-  '%s: the broken node is reported within two minutes, and a recovery command is suggested once the policy is fixed',
+  '%s: the broken node is reported within two minutes, and is named for deletion only if it is known to be broken',
   (recording, name, shape, node, correctedSeconds, command) => {
     const { messages } = replay(recording, name, shape, 2500);
     const first = (words: string) => messages.find(({ message }) => message.includes(words))?.seconds;
-    const commands = messages.flatMap(({ message }) => /kubectl delete [^"]+/.exec(message) ?? []);
+    const commands = messages.flatMap(({ message }) => /kubectl (?:delete|get) [^"]+/.exec(message) ?? []);
     expect(first(node)).toBeLessThan(120);
     expect(first(command)).toBeGreaterThanOrEqual(correctedSeconds);
     expect(first(command)).toBeLessThan(correctedSeconds + 120);

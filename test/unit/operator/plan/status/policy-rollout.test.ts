@@ -31,16 +31,31 @@ function evaluate(clusters: Observed[], brokenKey?: string): string {
 
 test.each<[string, Observed[], string]>([
   ['no cluster references the policy', [], 'True/NoClusters: No cluster references this policy'],
-  ['all clusters are confirmed', [done, done], `True/Succeeded: Running ${NEW} on 2 clusters`],
+  ['all clusters are confirmed', [done, done], `True/Succeeded: In place: ${NEW} on 2 clusters`],
   [
     'one cluster is rolling',
     [done, cluster('Unknown/RollingOut', {})],
-    `Unknown/RollingOut: Rolling out ${NEW}: 1 of 2 clusters updated`,
+    `Unknown/RollingOut: Rolling out ${NEW}: 1 of 2 clusters in place`,
   ],
   [
     'one cluster is queued',
     [withOldRevision('False/ChangeQueued')],
-    `Unknown/RollingOut: Rolling out ${NEW}: 0 of 1 cluster updated`,
+    `Unknown/RollingOut: Rolling out ${NEW}: 0 of 1 cluster in place`,
+  ],
+  [
+    'the edit is held',
+    [done, withOldRevision('False/ChangeHeld')],
+    'Unknown/RollingOut: Waiting: ChangeHeld on c. 1 of 2 clusters in place',
+  ],
+  [
+    'one cluster is unhealthy while another is rolling',
+    [cluster('Unknown/RollingOut', {}), withOldRevision('False/ControlPlaneUnwell')],
+    `Unknown/RollingOut: Waiting: ControlPlaneUnwell on c. Rolling out ${NEW}: 0 of 2 clusters in place`,
+  ],
+  [
+    'an earlier edit is stuck',
+    [cluster('False/RollInProgress', { record: [`${OLD}/stuck`] })],
+    'False/RolloutFailed: Failed on c',
   ],
   [
     'one cluster has no Cluster API',
@@ -72,12 +87,12 @@ test.each<[string, Observed[], string]>([
   [
     'a removal is done',
     [done, removal('True/Succeeded', 'done')],
-    `True/Succeeded: Running ${NEW} on 1 cluster`,
+    `True/Succeeded: In place: ${NEW} on 1 cluster`,
   ],
   [
     'a failed cluster is being deleted',
     [done, { ...failed, deployment: { ...failed.deployment, deleting: true } }],
-    `True/Succeeded: Running ${NEW} on 1 cluster`,
+    `True/Succeeded: In place: ${NEW} on 1 cluster`,
   ],
 ])('%s', (_case, clusters, expected) => expect(evaluate(clusters)).toBe(expected));
 
