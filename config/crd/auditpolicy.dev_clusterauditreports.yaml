@@ -30,7 +30,7 @@ spec:
         - name: Reason
           type: string
           jsonPath: .status.conditions[?(@.type=="Agrees")].reason
-        - name: Wanted
+        - name: Desired
           type: string
           description: Short hash of the desired content.
           jsonPath: .status.wanted.hash

@@ -44,7 +44,7 @@ test("Argo CD's health check waits for acceptance, passes a hold, and is Degrade
   // A renamed policy has no clusters until the sync continues.
   await waitForHealth(/^Healthy: No cluster/);
   await steps.install(s, 'c');
-  await waitForHealth(/^Healthy: Running/);
+  await waitForHealth(/^Healthy: In place/);
 
   await setPropagation('Hold');
   expect(await assessHealth(await s.fleet.editPolicy('p', REQUEST_RULES))).toMatch(/^Progressing/);

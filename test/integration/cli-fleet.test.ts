@@ -48,9 +48,9 @@ describe('get', () => {
         HASH,
         RULES: '1',
         CLUSTERS: '3',
-        DEPLOYED: '2',
+        'IN PLACE': '2',
         MESSAGE: '1 rule, hash da099788.',
-        ROLLOUT: 'Rolling out da099788: 2 of 3 clusters updated',
+        ROLLOUT: 'Waiting: HelmReleaseNotFound on waiting. 2 of 3 clusters in place',
       },
       {
         NAME: 'typo',
@@ -58,7 +58,7 @@ describe('get', () => {
         HASH: '-',
         RULES: '-',
         CLUSTERS: '0',
-        DEPLOYED: '0',
+        'IN PLACE': '0',
         MESSAGE: 'rule 1: unknown field "user", did you mean "users"?',
         ROLLOUT: 'Not delivered: the policy is invalid (see condition Ready)',
       },
@@ -189,7 +189,7 @@ describe('get', () => {
           rolledOut: {
             status: 'Unknown',
             reason: 'RollingOut',
-            message: 'Rolling out da099788: 2 of 3 clusters updated',
+            message: 'Waiting: HelmReleaseNotFound on waiting. 2 of 3 clusters in place',
           },
           paused: false,
           message: '1 rule, hash da099788.',
@@ -212,7 +212,7 @@ describe('status', () => {
   test('status shows the progress and state of each cluster, followed by a summary, and exits with code 1', async () => {
     const { code, out } = await kubectl(['status']);
     expect(code).toBe(1);
-    expect(out).toMatch(/^no-such-policy \(no hash\): 0 of 1 cluster done\.$/m);
+    expect(out).toMatch(/^no-such-policy \(no hash\): 0 of 1 cluster in place\.$/m);
     expect(parseTable(out.slice(0, out.indexOf('\n\n')))).toEqual([
       {
         CLUSTER: 'lost',
@@ -223,20 +223,22 @@ describe('status', () => {
       },
     ]);
     const others = out.slice(out.indexOf('\n\n'));
-    expect(others).toMatch(/^p \(hash da099788\): 2 of 3 clusters done\./m);
+    expect(others).toMatch(/^p \(hash da099788\): 2 of 3 clusters in place\./m);
     expect(parseTable(others)).toEqual([
       expect.objectContaining({ CLUSTER: 'in-place', RUNNING: `${HASH}(unconfirmed)`, STATE: 'InPlace' }),
       expect.objectContaining({ CLUSTER: 'paused', DESIRED: HASH, STATE: 'InPlace' }),
       expect.objectContaining({ CLUSTER: 'waiting', RUNNING: '-', STATE: 'HelmReleaseNotFound' }),
     ]);
     expect(out).toMatch(/^No policy: 1 cluster\.$/m);
-    expect(out).toContain('\n\n5 clusters: 2 done, 1 HelmReleaseNotFound, 1 NoPolicy, 1 PolicyNotFound\n');
+    expect(out).toContain(
+      '\n\n5 clusters: 2 in place, 1 HelmReleaseNotFound, 1 NoPolicy, 1 PolicyNotFound\n',
+    );
   });
 
   test('status exits with code 0 when all policies are deployed', async () => {
     const { code, out } = await kubectl(['status', '-l', 'stage=test']);
     expect(code).toBe(0);
-    expect(out).toContain('1 cluster: 1 done\n');
+    expect(out).toContain('1 cluster: 1 in place\n');
   });
 
   test('status shows a single cluster as a tree of its objects', async () => {

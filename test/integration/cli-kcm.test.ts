@@ -165,7 +165,7 @@ describe('alongside KCM 1.10 or newer', () => {
 
   test("get policies works even though KCM's CRD has no status", async () => {
     expect(parseTable((await run('get')).out)).toEqual([
-      expect.objectContaining({ NAME: 'p', READY: 'True', HASH: 'da099788', CLUSTERS: '2', DEPLOYED: '1' }),
+      expect.objectContaining({ NAME: 'p', READY: 'True', HASH: 'da099788', CLUSTERS: '2', 'IN PLACE': '1' }),
     ]);
   });
 

@@ -10,6 +10,7 @@ import { createFluxStandIn } from '../support/flux-stand-in.ts';
 import { dig } from '../support/json.ts';
 import { clusterDeployments, configMaps, controllerRevisions, helmReleases } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
+import { runPrintedCommand } from '../support/printed-command.ts';
 import { startOperator, type RunningOperator } from '../support/operator.ts';
 import { ensureTools } from '../tools/build.ts';
 
@@ -84,6 +85,16 @@ function waitForCondition({ fleet: objects, name }: Cluster, text: string): Prom
   );
 }
 
+async function install(cluster: Cluster): Promise<void> {
+  const { name, planes } = cluster;
+  await cluster.fleet.createRelease(name);
+  await createFluxStandIn(api).settle(cluster.namespace, name);
+  await planes.create(name, KIND);
+  await cluster.apply(() => cluster.fleet.createDeployment(name, { auditPolicy: 'p' }));
+  await planes.step(name);
+  await waitForCondition(cluster, 'Succeeded');
+}
+
 /** Starts one operator for clusters that already run their policy. */
 async function start<const Names extends readonly string[]>(...names: Names) {
   const clusters: Cluster[] = [];
@@ -92,14 +103,8 @@ async function start<const Names extends readonly string[]>(...names: Names) {
   const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + skippedMs };
   operator = startOperator({ namespace, alsoNamespaces, clock, settings: { pollIntervalMs: 200 } });
   for (const cluster of clusters) {
-    const { name, planes } = cluster;
     await cluster.fleet.createPolicy('p', buildRules('first'));
-    await cluster.fleet.createRelease(name);
-    await createFluxStandIn(api).settle(cluster.namespace, name);
-    await planes.create(name, KIND);
-    await cluster.apply(() => cluster.fleet.createDeployment(name, { auditPolicy: 'p' }));
-    await planes.step(name);
-    await waitForCondition(cluster, 'Succeeded');
+    await install(cluster);
   }
   return clusters as { [Index in keyof Names]: Cluster };
 }
@@ -189,21 +194,33 @@ describe('a halted rollout that is not blocking any cluster', () => {
         broke,
         endsBy: 'repair',
         command: null,
+        revertCommands: Array(2).fill(expect.stringContaining('kubectl patch clusterauditpolicy')) as unknown,
       },
     ]);
     const changeNow = `kubectl annotate --overwrite clusterdeployment -n ${tenant.namespace} waiting auditpolicy.dev/change-now=${hash} --field-manager=flux-client-side-apply`;
     expect(await listHalts(tenant)).toEqual([
-      { hash, since, policies: [policies[1]], broke: null, endsBy: 'changeNow', command: changeNow },
+      {
+        hash,
+        since,
+        policies: [policies[1]],
+        broke: null,
+        endsBy: 'changeNow',
+        command: changeNow,
+        revertCommands: [expect.stringContaining(`clusterauditpolicy -n ${tenant.namespace} p`)],
+      },
     ]);
-    for (const args of [[], ['--watch', '--timeout', '1s']])
+    for (const args of [
+      ['-o', 'wide'],
+      ['--watch', '--timeout', '1s'],
+    ])
       expect((await tenant.run('status', ...args)).out).toContain(changeNow);
 
     await remove(canary);
-    const { code, out } = await canary.run('status');
+    const { code, out } = await canary.run('status', '-o', 'wide');
     expect(code).toBe(1);
     expect(unwrapLines(out)).toMatch(
       new RegExp(
-        `^Halted: policy "p" \\(hash ${hash}\\) since .* UTC\\. It broke cluster "broken" \\(it has not finished in 30 minutes\\)\\. If the policy was not the cause, end the halt with "kubectl [^"]*"\\.\n$`,
+        `^Revert the edit.*\nHalted: policy "p" \\(hash ${hash}\\) since .* UTC\\. It broke cluster "broken" \\(it has not finished in 30 minutes\\)\\. If the policy was not the cause, end the halt, which can break more clusters, with "kubectl [^"]*"\\.\n+$`,
       ),
     );
     await runPrinted(out);
@@ -224,7 +241,7 @@ describe('a halted rollout that is not blocking any cluster', () => {
     expect(await listFleetHalts(hash)).toMatchObject([{ broke: null }]);
     expect(await tenant.hash()).not.toBe(hash);
 
-    const { out } = await idle.run('status');
+    const { out } = await idle.run('status', '-o', 'wide');
     expect(unwrapLines(out)).toContain('It broke a cluster in another namespace.');
     expect(out).not.toContain(canary.namespace);
     expect(parseOutput(await idle.run('status', 'idle', '-o', 'json')).halts).toEqual([]);
@@ -233,14 +250,15 @@ describe('a halted rollout that is not blocking any cluster', () => {
     expect(await listFleetHalts(hash)).toEqual([]);
   });
 
-  test('if no policy uses a halted revision, status shows only a short note and a command that lifts the halt', async () => {
+  test('if no policy uses a halted revision, status -o wide shows a short note and a command that lifts the halt', async () => {
     const [canary, tenant] = await start('moved-on', 'later');
     const hash = await halt('unused', canary);
     await canary.apply(() => canary.fleet.editPolicy('p', buildRules('unused-corrected')));
-    const { out } = await canary.run('status');
+    expect((await canary.run('status')).out).not.toContain('halted');
+    const { out } = await canary.run('status', '-o', 'wide');
     expect(unwrapLines(out)).toMatch(
       new RegExp(
-        `^Note: no policy uses hash ${hash}, halted since .* UTC\\. To allow it again, run "kubectl `,
+        `^Note: no policy uses hash ${hash}, halted since .* UTC\\. To allow it again, which can break more clusters, run "kubectl `,
       ),
     );
     await tenant.fleet.editPolicy('p', buildRules('unused'));
@@ -249,6 +267,45 @@ describe('a halted rollout that is not blocking any cluster', () => {
     await eventually(async () => expect(await tenant.hash()).toBe(hash));
     expect(await listHalts(canary)).toEqual([]);
   });
+});
+
+test('status fits a halted fleet of three clusters in 20 lines, and opens with a command that reverts the edit', async () => {
+  const [canary] = await start('edge-1');
+  for (const name of ['edge-2', 'edge-3']) {
+    await install(new Cluster(name, canary.namespace));
+    const annotations = { 'auditpolicy.dev/wave': '1' };
+    await api.mergePatch(clusterDeployments(canary.namespace, name), { metadata: { annotations } });
+  }
+  const good = await canary.hash();
+  const bad = await canary.apply(() => canary.fleet.editPolicy('p', buildRules('three')));
+  await canary.planes.step(canary.name, { isBad: (hash) => hash === bad });
+  await canary.planes.takeDown(canary.name);
+  await waitForCondition(canary, 'API server');
+  skippedMs += 5 * 60_000;
+  const out = await eventually(async () => {
+    const status = await canary.run('status');
+    expect(status.out).toContain('2 ChangeHalted, 1 RolloutFailed');
+    return status.out;
+  });
+  expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(20);
+  expect(out).toMatch(/^Revert the edit/);
+  expect(out).not.toContain('change-now');
+  await runPrintedCommand(out, 'kubectl');
+  await eventually(async () => expect(await canary.hash()).toBe(good));
+});
+
+test('status and release say so if an API server goes down after its rollout', async () => {
+  const [c] = await start('c');
+  await operator?.stop();
+  await c.planes.takeDown('c');
+  for (const args of [['status'], ['status', 'c'], ['release', '--yes', 'c']]) {
+    const { code, err, out } = await c.run(...args);
+    expect([code, (out + err).replaceAll(/\s+/g, ' ')]).toEqual([
+      1,
+      expect.stringContaining('its API server is down'),
+    ]);
+    expect(out).not.toContain('✔ control plane');
+  }
 });
 
 test('status never blames the policy for a rollout that is stuck waiting for a host', async () => {

@@ -107,7 +107,7 @@ test("a cluster created from KCM's adopted-cluster template is reported as not u
   await expectStatus('adopted', 1, { running: 'unknown', desired: GOOD, state: 'NotConsumed' });
   expect(parseTable((await run('get', 'clusters', 'adopted')).out)).toMatchObject([{ READY: 'False' }]);
   expect(parseTable((await run('get', 'policies', 'good')).out)).toMatchObject([
-    { CLUSTERS: '3', DEPLOYED: '2', ROLLOUT: 'NotConsumed on adopted' },
+    { CLUSTERS: '3', 'IN PLACE': '2', ROLLOUT: 'NotConsumed on adopted' },
   ]);
 });
 

@@ -7,7 +7,7 @@ import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import { clusterDeployments } from '../support/kinds.ts';
 import { createNamespace, createServiceAccount, createKubeconfig } from '../support/namespace.ts';
 import { Scenario } from '../support/scenario.ts';
-import { readShownOutput } from '../support/shown-commands.ts';
+import { readShownOutput, toOutputPattern } from '../support/shown-commands.ts';
 
 /** A fleet in the middle of a rollout that has broken a cluster. The status is rendered for an 80-column terminal. */
 let s: Scenario;
@@ -111,9 +111,8 @@ test('status for the whole fleet shows the rollout progress and every cluster, a
 
 test('docs/rollouts.md shows the beginning of the status output', () => {
   const shown = readShownOutput('docs/rollouts.md', 'kubectl audit-policy status -n fleet');
-  const [beginning = ''] = withoutAges(shown).split('…');
-  expect(beginning).toContain('\nbaseline ');
-  expect(WHOLE.slice(0, beginning.length)).toBe(beginning);
+  expect(shown).toContain('\nbaseline ');
+  expect(WHOLE).toMatch(toOutputPattern(withoutAges(shown)));
 });
 
 test('the policy history of a single cluster matches docs/rollouts.md', async () => {
@@ -244,13 +243,14 @@ describe('the exit code', () => {
   });
 });
 
-const WHOLE = `Failed: the rollout on edge-3.
+const WHOLE = `Revert the edit in Git. If the policy is not in Git, run
+  "kubectl get controllerrevision -n fleet audit-policy-<sha256> -o jsonpath='{.data.policy}' | kubectl audit-policy generate -f - --patch | kubectl patch clusterauditpolicy -n fleet baseline --type=json --patch-file=/dev/stdin".
+  If the policy was not the cause, see -o wide.
 Halted: policy "baseline" (hash 61d03756) since 2026-01-01 00:00 UTC. It broke
   cluster "edge-3" (its API server has not answered since 2026-01-01 00:00 UTC).
-  The halt ends when that cluster recovers with this hash.
 
-baseline (hash 61d03756): 1 of 8 clusters done. Now in wave 0, the last is 1.
-Changing: edge-2.
+baseline (hash 61d03756): 1 of 8 clusters in place. Now in wave 0, the last is
+1. Changing: edge-2.
 CLUSTER  RUNNING            DESIRED   AGE  STATE
 deaf     unknown            61d03756  now  ChangeHalted
 edge-1   61d03756           61d03756  now  InPlace
@@ -272,24 +272,11 @@ RolloutFailed: Policy "baseline" (hash 61d03756): the rollout has failed (its
   API server has not answered since 2026-01-01 00:00 UTC). The provider has been
   waiting for Machine "edge-3-m6" since 2026-01-01 00:00 UTC. Fix the policy.
   This cluster gets the fix first.
-ChangeHalted (deaf, edge-4 and edge-5), for example deaf: ClusterAuditPolicy
-  "baseline" (hash 61d03756) is halted, because it broke cluster "edge-3" (its
-  API server has not answered since 2026-01-01 00:00 UTC). To go back to
-  revision da099788, revert the commit if the policy is in Git. Otherwise run
-  "kubectl get controllerrevision -n fleet audit-policy-<sha256> -o jsonpath='{.data.policy}' | kubectl audit-policy generate -f - --patch | kubectl patch clusterauditpolicy -n fleet baseline --type=json --patch-file=/dev/stdin".
-  If the policy was not the cause, end the halt: repair that cluster, or retry
-  here with
-  "kubectl annotate --overwrite clusterdeployment -n fleet deaf auditpolicy.dev/change-now=61d03756 --field-manager=flux-client-side-apply".
-  Hash da099788 stays deployed.
-ChangeHalted (single): ClusterAuditPolicy "baseline" (hash 61d03756) is halted,
-  because it broke cluster "edge-3" (its API server has not answered since
-  2026-01-01 00:00 UTC). This cluster has no audit policy, so it records
-  nothing. Fix the policy. If the policy was not the cause, end the halt: repair
-  that cluster, or retry here with
-  "kubectl annotate --overwrite clusterdeployment -n fleet single auditpolicy.dev/change-now=61d03756 --field-manager=flux-client-side-apply".
 RollingOut: Policy "baseline" (hash 61d03756) is delivered. Not all
   control-plane nodes use it yet. The provider has been waiting for Machine
   "edge-2-m6" since 2026-01-01 00:00 UTC.
+ChangeHalted: Cluster "single" has no policy in its values, so it may record
+  nothing.
 InvalidReference: ClusterDeployment "typo": spec has a field "auditpolicy",
   which is ignored. Rename it to spec.auditPolicy.
 HelmReleaseNotFound: HelmRelease "waiting": not found. Policy "baseline" (hash
@@ -299,7 +286,7 @@ Cleared: The cluster does not reference a policy. ConfigMap
 NoClusterDeployment: HelmRelease "legacy": has installed a cluster, but there is
   no ClusterDeployment to reference a policy.
 
-12 clusters: 1 done, 4 ChangeHalted, 1 Cleared, 1 HelmReleaseNotFound,
+12 clusters: 1 in place, 4 ChangeHalted, 1 Cleared, 1 HelmReleaseNotFound,
 1 InvalidReference, 1 NoClusterDeployment, 1 NoPolicy, 1 RolloutFailed,
 1 RollingOut
 `;

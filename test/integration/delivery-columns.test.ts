@@ -58,7 +58,7 @@ test('kubectl and the plugin report the same readiness', async () => {
   expect(await kubectlGet(clusterDeployments(s.namespace), 'Audit Ready')).toEqual(ready);
   expect(await readPluginColumn(['get', 'clusters'], 'READY')).toEqual(ready);
   await eventually(async () => expect(await kubectlGet(auditPolicies(s.namespace), 'In Place')).toEqual([1]));
-  expect(await readPluginColumn(['get', 'policies'], 'DEPLOYED')).toEqual(['1']);
+  expect(await readPluginColumn(['get', 'policies'], 'IN PLACE')).toEqual(['1']);
 });
 
 test('delivery and rollout are shown in separate columns', async () => {

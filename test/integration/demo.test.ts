@@ -133,13 +133,13 @@ test('without Go or kubectl, the demo output matches the README, and --keep leav
   expectInOrder(lines, [
     /the CRDs of Flux and Cluster API are stand-ins/,
     /^✓ One cluster goes first/,
-    /^shops .* True +Running \w{8} on 3 clusters$/,
+    /^shops .* True +In place: \w{8} on 3 clusters$/,
     / alice .* 200 +get +secrets prod\/db-password$/,
     /denied the request: rule 1: unknown field "user"/,
     /denied the request: the policy records less/,
     /injects a failure/,
     /^shops .* False +Halted: broke shop-1; 2 clusters keep \w{8}$/,
-    /^shops .* True +Running \w{8} on 3 clusters$/,
+    /^shops .* True +In place: \w{8} on 3 clusters$/,
     /^✓ All three clusters are healthy, and log new requests/,
   ]);
   expectNoiseScene(out);

@@ -128,7 +128,7 @@ test('kubectl get car shows the policy, the verdict and both hashes on one line'
     'Policy',
     'Agrees',
     'Reason',
-    'Wanted',
+    'Desired',
     'Written',
     'Age',
     'Message (wide)',

@@ -12,6 +12,7 @@ import { installRbac, writeOperatorKubeconfig } from '../support/install-rbac.ts
 import { startKcm, type RunningKcm } from '../support/kcm-stand-in.ts';
 import { auditPolicies, clusterDeployments } from '../support/kinds.ts';
 import { runPrintedCommand } from '../support/printed-command.ts';
+import { Reader, readSectionCommands } from '../support/reader.ts';
 import { Scenario } from '../support/scenario.ts';
 import { ensureTools } from '../tools/build.ts';
 
@@ -112,17 +113,29 @@ describe('without KCM', () => {
   afterAll(stop);
 
   test('RolledOut is True after a finished rollout', async () => {
-    await expectRows('cap', [{ 'ROLLED OUT': 'True', STATUS: `Running ${GOOD} on 3 clusters` }]);
+    await expectRows('cap', [{ 'ROLLED OUT': 'True', STATUS: `In place: ${GOOD} on 3 clusters` }]);
     expect(await kubectlWait('cap/shops', 'RolledOut')).toBe(true);
     expect(await status()).toEqual({ code: 0, states: ['InPlace', 'InPlace', 'InPlace'] });
     await s.pauseFlux();
+  });
+
+  test('the documented wait passes for a finished rollout, but not for a policy without clusters', async () => {
+    const [, command = ''] = readSectionCommands('docs/rollouts.md', 'Follow a rollout');
+    const reader = await Reader.start(controlPlane.kubeconfig);
+    const wait = (name: string) =>
+      reader.run(command.replaceAll('shops -n fleet', `${name} -n ${s.namespace}`).replaceAll('30m', '0'));
+    await s.fleet.createPolicy('renamed');
+    await eventually(async () => expect(await kubectlWait('cap/renamed', 'RolledOut')).toBe(true));
+    expect([await wait('shops'), await wait('renamed')]).toMatchObject([{ code: 0 }, { code: 1 }]);
+    await s.api.delete(auditPolicies(s.namespace, 'renamed'));
+    await reader.stop();
   });
 
   test('running kubectl wait right after an edit does not return the result of the previous rollout', async () => {
     await s.fleet.editPolicy('shops', REQUEST_RULES);
     expect(await kubectlWait('cap/shops', 'RolledOut')).toBe(false);
     await expectRows('cap', [
-      { 'ROLLED OUT': 'Unknown', STATUS: `Rolling out ${BAD}: 0 of 3 clusters updated` },
+      { 'ROLLED OUT': 'Unknown', STATUS: `Rolling out ${BAD}: 0 of 3 clusters in place` },
     ]);
   });
 
@@ -151,7 +164,7 @@ describe('without KCM', () => {
     const path = auditPolicies(s.namespace, 'shops');
     const jsonpath = '{.status.conditions[?(@.reason=="ChangeHalted")].message}';
     const { out: message } = await kubectl('get', 'clusterdeployment/shop-2', `-o=jsonpath=${jsonpath}`);
-    expect(message).toContain(`To go back to revision ${GOOD}, revert the commit if the policy is in Git.`);
+    expect(message).toMatch(new RegExp(`^Revert the edit in Git.* audit-policy-${GOOD}`));
     // `kubectl apply` would leave this field of another manager in place. It does not change the hash.
     const metadata = { annotations: { team: 'shops' } };
     await s.api.mergePatch(path, { metadata, spec: { policy: { omitStages: [] } } });
@@ -163,7 +176,7 @@ describe('without KCM', () => {
 
   test('RolledOut is True again once the canary runs the reverted policy', async () => {
     await expectRows('cap', [
-      { 'ROLLED OUT': 'Unknown', STATUS: `Rolling out ${GOOD}: 2 of 3 clusters updated` },
+      { 'ROLLED OUT': 'Unknown', STATUS: `Rolling out ${GOOD}: 2 of 3 clusters in place` },
     ]);
     await repairCanary();
     await expectRows('cap', [{ 'ROLLED OUT': 'True' }]);
@@ -176,7 +189,7 @@ describe('without KCM', () => {
     await render('shop-1', undefined);
     await expectRows('cap', [{ 'ROLLED OUT': 'Unknown', STATUS: 'Removing the policy from 1 cluster' }]);
     await planes.step('shop-1');
-    await expectRows('cap', [{ 'ROLLED OUT': 'True', STATUS: `Running ${GOOD} on 2 clusters` }]);
+    await expectRows('cap', [{ 'ROLLED OUT': 'True', STATUS: `In place: ${GOOD} on 2 clusters` }]);
   });
 });
 

@@ -24,7 +24,7 @@ const OBJECTS: Readonly<Record<string, string>> = {
   'get clusters':
     '{clusters: [{namespace, name, mode: writer|observer|impossible, ok, ready: True|False|Unknown, state, message, kubernetesVersion, policy: {name, hash}, configMap: {name, hash}, helmRelease: {name, hash, rollOut: done|underWay|failed|suspended}, delivered, consumed: yes|no|unknown, rolledOut: yes|no|unknown, running: {confidence: confirmed|unconfirmed|changing|unknown, hash, from, to}, since, wave, soaksUntil, changes: [{hash, state: rolling|done|applied|failed|notConsumed|stuck, since}]}]}',
   status:
-    '{clusters, summary: {clusters, inPlace, others: {STATE: count}}, rollouts: [{namespace, policy, hash, clusters, done, wave, lastWave, heldUpBy: [{cluster, state}]}], halts: [{hash, since, policies: [{namespace, name}], broke: {namespace, name, error}, endsBy: repair|changeNow|removal, command}]}',
+    '{clusters, summary: {clusters, inPlace, others: {STATE: count}}, rollouts: [{namespace, policy, hash, clusters, done, wave, lastWave, heldUpBy: [{cluster, state}]}], halts: [{hash, since, policies: [{namespace, name}], broke: {namespace, name, error}, endsBy: repair|changeNow|removal, command, revertCommands}]}',
   'status --minimum':
     '{summary: {result: kept|unconfirmed|unknown|noPolicy|broken, clusters, kept, broken, noPolicy, unknown, unconfirmed}, demands: [{rule, reason, isWarning, result, kept, since, findings: [{result, clusters, message, cause: {policy, hash, rule, example}}]}], clusters: [{namespace, name, evidence: confirmed|unconfirmed|unknown|none|noLog, since, note, revisions: [{policy, hash}]}]}',
   verify:

@@ -17,7 +17,7 @@ Examples:
   $ ${name} get clusters -n fleet -l stage=prod -o wide
 
 A cluster is READY if its policy is delivered and it has no known problems.
-DEPLOYED counts the ready clusters. STATE is RollingOut until the rollout ends;
+IN PLACE counts the ready clusters. STATE is RollingOut until the rollout ends;
 run "status" for details. ROLLOUT is the message of the policy's RolledOut
 condition, based on the operator's last records. The operator may be stopped.
 For the fields of -o json and -o yaml, run "${name} docs cli".
@@ -33,7 +33,7 @@ const POLICY_VIEW: View<PolicyState> = {
     { header: 'HASH', cell: ({ hash }) => orDash(hash) },
     { header: 'RULES', cell: ({ rules }) => orDash(rules) },
     { header: 'CLUSTERS', cell: ({ clusters }) => String(clusters) },
-    { header: 'DEPLOYED', cell: ({ clustersInPlace }) => String(clustersInPlace) },
+    { header: 'IN PLACE', cell: ({ clustersInPlace }) => String(clustersInPlace) },
     { header: 'PROPAGATION', isWide: true, cell: ({ propagation }) => propagation },
     { header: 'PAUSED', isWide: true, cell: ({ paused }) => String(paused) },
     { header: 'SHA256', isWide: true, cell: ({ sha256 }) => orDash(sha256) },

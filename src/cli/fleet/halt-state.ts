@@ -1,10 +1,18 @@
 import { CONTROLLER_REVISIONS } from '../../api/kinds.ts';
 import { ANNOTATION_FAILURE, ANNOTATION_CANARY, revisionName } from '../../api/names.ts';
+import { assessCluster } from '../../operator/plan/assess.ts';
+import { DEFAULT_SETTINGS } from '../../operator/plan/defaults.ts';
+import { isFinished } from '../../operator/plan/objects/changes.ts';
 import { OTHER_NAMESPACE, type Halt, type StoredRevision } from '../../operator/plan/objects/revision.ts';
-import { formatChangeNowCommand } from '../../operator/plan/rollout/commands.ts';
+import {
+  findRollbackCommand,
+  formatChangeNowCommand,
+  formatRollbackCommand,
+} from '../../operator/plan/rollout/commands.ts';
 import { findHalt } from '../../operator/plan/rollout/summary.ts';
 import { isBrokenBy, readRolloutRecord } from '../../operator/plan/state/record.ts';
 import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
+import { withHalts } from '../../operator/plan/status/halts.ts';
 import type { NamespacedName } from './follow.ts';
 import type { Fleet } from './read-fleet.ts';
 
@@ -21,6 +29,8 @@ export interface HaltState {
   endsBy: 'repair' | 'changeNow' | 'removal';
   /** The command that ends the halt. Null if `endsBy` is `repair`. */
   command: string | null;
+  /** The commands that undo the edit, one for each policy whose previous revision is known. */
+  revertCommands: readonly string[];
 }
 
 /** Lists the active halts, sorted by hash. Returns null if the user is not allowed to read ControllerRevisions. */
@@ -65,7 +75,33 @@ async function describeHalt(
       .map((policy) => ({ namespace: policy.namespace, name: policy.name })),
     broke: cluster === OTHER_NAMESPACE ? null : { namespace, name: cluster, error },
     ...(await findRemedy(fleet, clusters, sha256, halt)),
+    revertCommands: await listRevertCommands(fleet, clusters, hash),
   };
+}
+
+async function listRevertCommands(
+  fleet: Fleet,
+  clusters: readonly ClusterState[],
+  hash: string,
+): Promise<string[]> {
+  const keys = clusters
+    .filter(({ policy }) => policy?.hash === hash)
+    .map(({ name, namespace }) => `${namespace}/${name}`);
+  const commands = new Map<string, string>();
+  for (const observed of await fleet.observe(keys)) {
+    const cluster = assessCluster(withHalts(observed), DEFAULT_SETTINGS);
+    const { arePoliciesImmutable, policy, record, storedRevisions } = cluster;
+    if (policy === undefined || arePoliciesImmutable || commands.has(policy.key)) continue;
+    // The broken cluster's previous revision may come from another policy, so it is used only if no other cluster would get it.
+    const isAlone =
+      record?.hash === hash && fleet.cache.deployments.byIndex('policy', policy.key).length === 1;
+    const previous =
+      isAlone && record.earlier.find((entry) => entry.hash !== hash && isFinished(entry.state));
+    const sha256 = previous && storedRevisions.find((stored) => stored.startsWith(previous.hash));
+    const command = sha256 ? formatRollbackCommand(policy, sha256) : findRollbackCommand(cluster);
+    if (command !== undefined) commands.set(policy.key, command.slice(1, -1));
+  }
+  return [...commands.values()];
 }
 
 async function findRemedy(

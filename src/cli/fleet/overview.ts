@@ -13,7 +13,7 @@ import { formatRollout, groupByPolicy, summarizeRollout } from './rollout-state.
 export const COLUMN_GAP = 2;
 
 /**
- * Lists the clusters whose rollout has failed, followed by the halted rollouts.
+ * Lists the halted rollouts, followed by the clusters whose rollout has failed.
  * @param halts the halted rollouts that the user was allowed to read. The others are inferred from the state of the clusters.
  * @param hasMessages whether the cluster messages are printed next. If not, they are included here.
  */
@@ -25,10 +25,15 @@ export function formatFailures(
 ): string {
   const formatName = (cluster: ClusterState) => qualifyName(cluster, isAcrossNamespaces);
   const failed = clusters.filter(({ state }) => state === FAILED_STATE);
-  const failures =
-    hasMessages && failed.length > 0
-      ? [`Failed: the rollout on ${formatList(failed.map(formatName))}.`]
-      : failed.map((cluster) => `Failed: ${formatName(cluster)}. ${cluster.message}`);
+  const isNamedByHalt = ({ name, namespace }: ClusterState) =>
+    halts.some(
+      ({ broke, policies }) => policies.length > 0 && broke?.name === name && broke.namespace === namespace,
+    );
+  const failures = hasMessages
+    ? failed.every(isNamedByHalt)
+      ? []
+      : [`Failed: the rollout on ${formatList(failed.map(formatName))}.`]
+    : failed.map((cluster) => `Failed: ${formatName(cluster)}. ${cluster.message}`);
   const halted = clusters.filter(
     ({ policy, state }) => state === 'ChangeHalted' && halts.every(({ hash }) => hash !== policy?.hash),
   );
@@ -36,7 +41,7 @@ export function formatFailures(
     ...Map.groupBy(halted, ({ policy }) => `policy "${policy?.name ?? ''}" (hash ${policy?.hash ?? ''})`),
   ].map(([subject, [first]]) => `Halted: ${hasMessages ? `${subject}.` : (first?.message ?? '')}`);
   const lines = [...failures, ...inferred].map((text) => wrap(text, '  '));
-  return `${lines.join('')}${formatHalts(halts, isAcrossNamespaces, hasMessages)}`;
+  return `${formatHalts(halts, isAcrossNamespaces, hasMessages)}${lines.join('')}`;
 }
 
 /**
@@ -61,9 +66,29 @@ export function formatOverview(
         : formatRollout(rollout, isAcrossNamespaces);
     return `${heading}${print(group)}`;
   });
-  const notes = formatNotes(clusters, hasStates, isAcrossNamespaces);
+  const notes = formatNotes(
+    clusters.map((cluster) => shortenHaltMessage(cluster, halts, hasStates)),
+    hasStates,
+    isAcrossNamespaces,
+  );
   const broken = formatFailures(clusters, halts, isAcrossNamespaces, true);
   return [broken, ...sections, notes].filter((part) => part !== '').join('\n');
+}
+
+/** The heading explains each halt, so a halted cluster's note says only what the heading and the table do not. */
+function shortenHaltMessage(
+  cluster: ClusterState,
+  halts: readonly HaltState[],
+  hasStates: boolean,
+): ClusterState {
+  if (cluster.state !== 'ChangeHalted' || halts.every(({ hash }) => hash !== cluster.policy?.hash))
+    return cluster;
+  if (!cluster.helmRelease?.hash)
+    return {
+      ...cluster,
+      message: `Cluster "${cluster.name}" has no policy in its values, so it may record nothing.`,
+    };
+  return { ...cluster, message: hasStates ? '' : 'The previous revision stays deployed.' };
 }
 
 /** Computes the column widths across all clusters, so that the tables of different groups line up. */

@@ -87,7 +87,7 @@ export function groupByPolicy(clusters: readonly ClusterState[]): ClusterState[]
 export function formatRollout(rollout: RolloutState, isAcrossNamespaces = false): string {
   const { clusters, done, hash, heldUpBy, lastWave, namespace, policy, wave } = rollout;
   const name = isAcrossNamespaces ? `${namespace}/${policy}` : policy;
-  const progress = `${name} (${hash === null ? 'no hash' : `hash ${hash}`}): ${done} of ${count(clusters, 'cluster')} done.`;
+  const progress = `${name} (${hash === null ? 'no hash' : `hash ${hash}`}): ${done} of ${count(clusters, 'cluster')} in place.`;
   const waves =
     wave === null || (wave === 0 && lastWave === 0)
       ? ''

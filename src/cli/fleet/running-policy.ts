@@ -45,14 +45,10 @@ export function readNodeStatus(observed: Observed | undefined): NodeStatus {
     return { nodes: 'unseen', hasLog: true, isApiServerDown: false, reads: () => false };
   const controlPlane = deriveControlPlaneState(observed);
   const nodes = controlPlane.reportsPolicy ? controlPlane.nodes : undefined;
-  // An unsupported control-plane provider may always report its availability as Unknown, which does not indicate an outage.
-  const { ControlPlaneAvailable, RemoteConnectionProbe } = observed.capiCluster?.conditions ?? {};
-  const isReliable =
-    controlPlane.isReadable || [ControlPlaneAvailable, RemoteConnectionProbe].includes(false);
   return {
     nodes: nodes === undefined ? 'unseen' : nodes.hasOutdated ? 'outdated' : 'current',
     hasLog: controlPlane.backendProblem === undefined,
-    isApiServerDown: controlPlane.isApiServerLost && isReliable,
+    isApiServerDown: controlPlane.isApiServerDown,
     reads: (hash) => checkPolicyMounted(controlPlane, hash) === 'reads',
   };
 }

@@ -122,7 +122,7 @@ test('the overview lists failed clusters first and prints each error once below 
   expect(text.split('\n').slice(0, 3)).toEqual([
     'Failed: the rollout on b and d.',
     '',
-    'p (hash 11111111): 1 of 4 clusters done. Changing: c.',
+    'p (hash 11111111): 1 of 4 clusters in place. Changing: c.',
   ]);
   expect(text.match(/.*Error.*/g)).toEqual([
     'RolloutFailed (b): Error of b.',
@@ -145,7 +145,7 @@ test('the overview reports that a rollout is halted even if the user cannot read
 
 test('the overview does not list any blocking clusters for a finished rollout', () =>
   expect(formatOverview([cluster('a', { soaksUntil: '2026-11-01T12:00:00.000Z' })], COLUMNS)).toBe(
-    'p (hash 11111111): 1 of 1 cluster done.\nCLUSTER  STATE\na        InPlace\n',
+    'p (hash 11111111): 1 of 1 cluster in place.\nCLUSTER  STATE\na        InPlace\n',
   ));
 
 test('the overview prints a single note for clusters that are waiting for the same reason', () =>
@@ -215,7 +215,7 @@ test.each([
       return queued(name, { namespace, message: `It waits. Run ${formatCommand({ name, namespace })}.` });
     });
     expect(formatOverview(clusters, COLUMNS, true).split('\n\n').at(-1)).toBe(
-      `ChangeQueued, for example team-0/c0: It waits. Run\n  ${formatCommand({ name: 'c0', namespace: 'team-0' })}.\n`,
+      `ChangeQueued, for example team-0/c0: It waits. Run\n  ${formatCommand({ name: 'c0', namespace: 'team-0' }).replace(', or', ',\n  or')}.\n`,
     );
   },
 );
@@ -227,6 +227,7 @@ describe('halted rollouts', () => {
     policies: [{ namespace: 'fleet', name: 'p' }],
     broke: { namespace: 'fleet', name: 'b', error: 'it is down' },
     endsBy: 'changeNow',
+    revertCommands: [],
     command: 'kubectl annotate',
   };
   const waiting = cluster('a', { state: 'ChangeHalted', message: 'It is halted. Run the command.' });
@@ -237,13 +238,13 @@ describe('halted rollouts', () => {
 
   test("the overview reports a halted rollout once and does not repeat the command suggested in a waiting cluster's status message", () =>
     expect(headline({})).toBe(
-      'Halted: policy "p" (hash 11111111) since 2026-11-01 12:00 UTC. It broke cluster "b" (it is down).',
+      'Revert the edit, or reference a working policy. If the policy was not the cause, see -o wide.\nHalted: policy "p" (hash 11111111) since 2026-11-01 12:00 UTC. It broke cluster "b" (it is down).',
     ));
 
   test('the note about a halted rollout lists up to three policies, and omits the time if operator version 0.1.0 halted the rollout', () => {
     const policies = ['a', 'b', 'c', 'd', 'e'].map((namespace) => ({ namespace, name: 'p' }));
     expect(headline({ policies, since: null }, true)).toBe(
-      'Halted: policies "a/p", "b/p", "c/p" and 2 more (hash 11111111). It broke cluster "fleet/b" (it is down).',
+      'Revert the edit, or reference a working policy. If the policy was not the cause, see -o wide.\nHalted: policies "a/p", "b/p", "c/p" and 2 more (hash 11111111). It broke cluster "fleet/b" (it is down).',
     );
   });
 

@@ -200,6 +200,11 @@ export function planRelease(observed: Observed): ReleaseStep {
       const blocker = describeBlocker(assessCluster(cleared, SETTINGS));
       return { type: 'wait', why: blocker === undefined ? why : `${why}. ${blocker}` };
     }
+    if (
+      condition.reason === 'ControlPlaneUnwell' &&
+      assessCluster(cleared, SETTINGS).controlPlane.isApiServerDown
+    )
+      return { type: 'left', why: 'its API server is down. Repair the cluster, and run this command again' };
     return { type: condition.reason === 'RolloutFailed' ? 'failed' : 'left', why: condition.message };
   }
   const name = configMapName(cleared.deployment.name);

@@ -45,8 +45,9 @@ If neither you nor the operator can see the nodes, run verify to query the API
 servers. The operator only has to be running if you can only read its reports.
 For the fields of -o json and -o yaml, run "${name} docs cli".
 Exit code: 0 every cluster has the policy that it references, 1 a policy is not
-in place, a removal has not finished, a name was not found, or there are no
-clusters, 2 usage error, or the management cluster cannot be read.
+in place, an API server is down, a removal has not finished, a name was not
+found, or there are no clusters, 2 usage error, or the management cluster cannot
+be read.
 --minimum checks the policy that each cluster is running, or both policies
 during a rollout. The exit code is 1 if a cluster is "Fail" or "Not verified",
 unless the only reason is that its nodes are not visible. If you omit the file,

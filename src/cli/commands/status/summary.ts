@@ -18,6 +18,6 @@ export function summarize(items: readonly ClusterState[]): StatusSummary {
 
 export function formatSummary({ clusters, inPlace, others }: StatusSummary): string {
   const counts = Object.entries(others).map(([state, number]) => `${number} ${formatState(state)}`);
-  const parts = [`${count(clusters, 'cluster')}: ${inPlace} done`, ...counts];
+  const parts = [`${count(clusters, 'cluster')}: ${inPlace} in place`, ...counts];
   return wrap(parts.map((part, index) => (index < parts.length - 1 ? `${part},` : part)));
 }

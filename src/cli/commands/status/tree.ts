@@ -96,8 +96,16 @@ const NODE_SUFFIXES: Readonly<Record<TriState, string>> = {
   unknown: ', but its nodes cannot be observed',
 };
 
-function describeControlPlane({ consumed, helmRelease, policy, rolledOut }: ClusterState): DeliveryStep {
+function describeControlPlane({
+  consumed,
+  helmRelease,
+  policy,
+  rolledOut,
+  state,
+}: ClusterState): DeliveryStep {
   const isDesired = helmRelease?.hash === policy?.hash;
+  if (isDesired && state === 'ControlPlaneUnwell')
+    return { isOk: false, text: 'control plane: its API server is down' };
   const revision = isDesired ? 'the policy' : `hash ${helmRelease?.hash ?? ''}`;
   if (consumed === 'no') return { isOk: false, text: `control plane: does not read ${revision}` };
   if (consumed !== 'yes')
