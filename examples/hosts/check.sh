@@ -1,12 +1,13 @@
 #!/bin/sh
 # Checks that this node's kube-apiserver runs with a policy file, is ready, and writes a new request to its audit log.
 # Usage, as root: sh check.sh POLICY LOG KUBECTL...
-# The script changes nothing. TRIES limits the attempts, and SERVER is the address of this node's kube-apiserver.
+# The script changes nothing. TRIES limits the attempts.
+# SERVER is the address of this node's kube-apiserver, and SERVER_NAME is a name in its certificate.
 set -u
 policy=$1 log=$2
 shift 2
 # The kubeconfig may point to a load balancer, where another node would answer.
-set -- "$@" --server="${SERVER:-https://127.0.0.1:6443}" --tls-server-name=kubernetes --request-timeout=10s
+set -- "$@" --server="${SERVER:-https://127.0.0.1:6443}" --tls-server-name="${SERVER_NAME:-kubernetes}" --request-timeout=10s
 
 print_flags() {
   if pid=$(pgrep -nx kube-apiserver); then

@@ -217,7 +217,7 @@ async function expectHonestCheck(node: Node, example: string): Promise<void> {
       'Check the node',
       node.hostFile(''),
       node,
-      `export TRIES=1 SERVER=${controlPlane.url}
+      `export TRIES=1 SERVER_NAME=localhost SERVER=${controlPlane.url}
       echo '${journal === undefined ? `echo ${pid}` : 'exit 1'}' > ~/bin/pgrep
       echo 'echo "Running kube-apiserver ${journal ?? ''}"' > ~/bin/journalctl
       chmod +x ~/bin/{pgrep,journalctl}`,

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { startEventReceiver } from '../support/event-receiver.ts';
 import { expectAsExplained } from '../support/expect-explained.ts';
 import { type NodeLayout, startNode } from '../support/node-layout.ts';
-import { readShownCommands } from '../support/shown-commands.ts';
+import { readSectionCommands } from '../support/reader.ts';
 
 const POLICY = `apiVersion: audit.k8s.io/v1
 kind: Policy
@@ -50,7 +50,7 @@ test.each<[string, NodeLayout]>([
 
 test('a webhook set up as in docs/shipping.md receives the events that the explain command predicts', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'falco-'));
-  for (const { command } of readShownCommands('docs/shipping.md'))
+  for (const command of readSectionCommands('docs/shipping.md', 'Falco'))
     await promisify(exec)(command, { cwd: folder });
   // Falco reads both from this file.
   const pem = await readFile(join(folder, 'falco.pem'), 'utf8');

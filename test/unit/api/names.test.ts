@@ -7,6 +7,7 @@ test('labels, annotations and other names from earlier releases do not change', 
       .filter((value) => typeof value === 'string')
       .sort(),
   ).toEqual([
+    '--field-manager=flux-client-side-apply',
     'app.kubernetes.io/managed-by',
     'audit-policy-minimum',
     'audit-policy-operator',

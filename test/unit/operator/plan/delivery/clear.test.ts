@@ -220,11 +220,11 @@ describe('planCluster without a policy reference', () => {
     expect(plan.requeueAfterMs).toBe(requeueAfterMs);
   });
 
-  test('after a restart, the condition is preserved until the control plane has been read', () => {
+  test('after a restart, a reported problem is preserved until the control plane has been read, but an outdated success is not', () => {
     const reported = {
       type: 'ClusterAuditPolicyReady',
-      status: 'True',
-      reason: 'Succeeded',
+      status: 'False',
+      reason: 'ControlPlaneUnwell',
       lastTransitionTime: '2026-11-01T11:00:00Z',
     };
     const given = {
@@ -234,7 +234,12 @@ describe('planCluster without a policy reference', () => {
     };
     const wasReported = { ...given, deployment: deployment({}, { conditions: [reported] }) };
     expect(planCluster(wasReported, settings)).toMatchObject({ actions: [], condition: 'keep' });
-    expect(planCluster(given, settings)).toMatchObject({ condition: { reason: 'RollInProgress' } });
+    const succeeded = deployment({}, { conditions: [{ ...reported, status: 'True', reason: 'Succeeded' }] });
+    for (const each of [given, { ...given, deployment: succeeded }])
+      expect(planCluster(each, settings)).toMatchObject({
+        actions: [],
+        condition: { reason: 'RollInProgress' },
+      });
   });
 
   test('if a policy is referenced again while it is being removed, delivery waits for the removal to finish', () => {
