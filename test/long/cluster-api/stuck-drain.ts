@@ -73,9 +73,10 @@ async function waitUntilStuck(cluster: Cluster, { name }: Machine, type: string)
       `stuck because of an unrelated problem in the cluster\\. The provider has been waiting for Machine "${name}"`,
     ),
   );
-  const quote = `(${reason}: ${message?.replaceAll('\n', ' ')})`;
+  const hint = type === 'Deleting' ? '' : `; check the conditions and Events of DevMachine ${name}`;
+  const quote = `(${reason}: ${message?.replaceAll('\n', ' ')}${hint})`;
   assert.ok(text.includes(quote), `the condition does not quote ${quote}`);
-  assert.doesNotMatch(text, /orrect the policy/);
+  assert.doesNotMatch(text, /Fix the policy/);
 }
 
 /** Starts the VM before the kubelet. In between, the Machine looks like one that a policy has broken, so it must count as booted. */
