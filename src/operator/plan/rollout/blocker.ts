@@ -148,7 +148,11 @@ function isLeftoverBroken(cluster: Assessment): boolean {
   const [previous] = record?.earlier ?? [];
   // A rollout also fails when Flux rolls it back, which says nothing about its node.
   const hasFailed = previous?.state === 'failed' && cluster.configMap?.release?.wasFailing !== true;
-  return hasFailed || (elapsed?.leftoverMs ?? 0) >= settings.rollDeadlineMs;
+  // If the reference was lost in between, the node may come from the spec without a policy.
+  return (
+    (hasFailed && cluster.configMap?.reverts === undefined) ||
+    (elapsed?.leftoverMs ?? 0) >= settings.rollDeadlineMs
+  );
 }
 
 const REMOVE_ETCD_MEMBER =
