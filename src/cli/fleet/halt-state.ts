@@ -1,5 +1,6 @@
 import { CONTROLLER_REVISIONS } from '../../api/kinds.ts';
 import { ANNOTATION_FAILURE, ANNOTATION_CANARY, revisionName } from '../../api/names.ts';
+import { observe } from '../../operator/controllers/cluster/observe.ts';
 import { assessCluster } from '../../operator/plan/assess.ts';
 import { DEFAULT_SETTINGS } from '../../operator/plan/defaults.ts';
 import { isFinished } from '../../operator/plan/objects/changes.ts';
@@ -75,23 +76,20 @@ async function describeHalt(
       .map((policy) => ({ namespace: policy.namespace, name: policy.name })),
     broke: cluster === OTHER_NAMESPACE ? null : { namespace, name: cluster, error },
     ...(await findRemedy(fleet, clusters, sha256, halt)),
-    revertCommands: await listRevertCommands(fleet, clusters, hash),
+    revertCommands: listRevertCommands(fleet, clusters, hash),
   };
 }
 
-async function listRevertCommands(
-  fleet: Fleet,
-  clusters: readonly ClusterState[],
-  hash: string,
-): Promise<string[]> {
-  const keys = clusters
-    .filter(({ policy }) => policy?.hash === hash)
-    .map(({ name, namespace }) => `${namespace}/${name}`);
+function listRevertCommands(fleet: Fleet, clusters: readonly ClusterState[], hash: string): string[] {
   const commands = new Map<string, string>();
-  for (const observed of await fleet.observe(keys)) {
+  for (const { name, namespace, policy: desired } of clusters) {
+    if (desired?.hash !== hash || commands.has(`${namespace}/${desired.name}`)) continue;
+    // The command depends only on the rollout record, so the control plane is not read again.
+    const observed = observe(fleet.cache, `${namespace}/${name}`, fleet.session.clock.now());
+    if (observed === undefined) continue;
     const cluster = assessCluster(withHalts(observed), DEFAULT_SETTINGS);
     const { arePoliciesImmutable, policy, record, storedRevisions } = cluster;
-    if (policy === undefined || arePoliciesImmutable || commands.has(policy.key)) continue;
+    if (policy === undefined || arePoliciesImmutable) continue;
     // The broken cluster's previous revision may come from another policy, so it is used only if no other cluster would get it.
     const isAlone =
       record?.hash === hash && fleet.cache.deployments.byIndex('policy', policy.key).length === 1;
