@@ -67,8 +67,12 @@ describe.each<CrdSet>(['standalone', 'kcm'])('with the CRD set %s', (set) => {
         if (!isKcm) await f.createRelease('c');
         await f.createDeployment('c', { auditPolicy: 'p' });
         const cluster = isKcm ? auditReports(namespace, 'c') : clusterDeployments(namespace, 'c');
+        // Since 0.4.0, a report also has RolledOut.
+        const conditionCount = isKcm && version >= '0.4.0' ? 2 : 1;
         await eventually(async () =>
-          expect(await conditions(cluster)).toHaveProperty('0.reason', 'Succeeded'),
+          expect(await conditions(cluster)).toMatchObject(
+            Array(conditionCount).fill({ reason: 'Succeeded' }),
+          ),
         );
         await old.stop();
         const { generation } = (await f.release('c')).metadata;

@@ -90,7 +90,13 @@ describe.each(['0.1.0', '0.2.0', '0.3.0', '0.4.0'])('release %s', (version) => {
         await s.waitForHash('c', METADATA);
         // The provider is idle, so its old conditions stay True. Releases before 0.3.0 mistake that for a finished rollout.
         await apply(s, 'c', METADATA);
-        if (version >= '0.3.0') await s.waitFor('c', 'Unknown', 'RollingOut', 'its provider has not');
+        if (version >= '0.3.0')
+          await s.waitFor(
+            'c',
+            'Unknown',
+            'RollingOut',
+            `its provider has not ${version === '0.3.0' ? 'begun' : 'started the rollout'}`,
+          );
         else await waitForRecord(s, 'c', 'done', METADATA);
       });
       await s.waitFor('c', 'Unknown', 'RollingOut', 'its provider has not started the rollout');
