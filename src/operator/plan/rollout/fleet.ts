@@ -87,8 +87,11 @@ export function toFleetMember(
   const { visibility } = controlPlane;
   const { hash = NO_POLICY, stateBefore = isBeingRestored(facts) ? 'healthy' : undefined } = record ?? {};
   const stored = record === undefined || !canRecordResult(facts, record) ? 'applied' : record.state;
-  // The operator cannot record that such a cluster has missed its deadline.
-  const state = isUnreachable && stored === 'rolling' ? 'stuck' : stored;
+  // The operator cannot record a missed deadline if its writes fail, or if a pause keeps it from restoring the ConfigMap.
+  const isRecordLost = stored === 'rolling' && facts.configMap === undefined && !isBeingRestored(facts);
+  const lostUntilMs = isRecordLost ? intentSinceMs + rollDeadlineMs : undefined;
+  const isOverdue = isUnreachable || facts.now >= (lostUntilMs ?? Infinity);
+  const state = isOverdue && stored === 'rolling' ? 'stuck' : stored;
   const isRolling = state === 'rolling' && stateBefore !== 'new' && helmRelease.schemaError === undefined;
   const isStuck = state === 'stuck' && record?.stateBefore === 'healthy' && mayBeBroken(facts, hash);
   const planned = lastPlan !== undefined && lastPlan.desired === desired ? lastPlan.waitsFor : 'turn';
@@ -116,9 +119,11 @@ export function toFleetMember(
       (isRolling && (stateBefore === 'healthy' || hasSuperseded(record))) ||
       (isStuck && !isUnreachable && !isSick(facts)),
     finished: listFinished(record, visibility),
-    holdsUntilMs: isDesired
-      ? (findSoakEnd(facts) ?? findRecoveryDeadline(facts, intentSinceMs, rollDeadlineMs))
-      : findBusyDeadline(facts, waitsFor, lastPlan),
+    holdsUntilMs:
+      (isRolling ? lostUntilMs : undefined) ??
+      (isDesired
+        ? (findSoakEnd(facts) ?? findRecoveryDeadline(facts, intentSinceMs, rollDeadlineMs))
+        : findBusyDeadline(facts, waitsFor, lastPlan)),
     ...(waitsFor === 'consent' && { needsConsent: true }),
   };
 }

@@ -18,14 +18,17 @@ import { buildCapiCluster, buildFluxStatus, buildProviderObject } from './object
 const MINUTE_MS = 60_000;
 const silent = createLogger('silent');
 const [CAPI_CLUSTERS] = kinds.CAPI_CLUSTER_VERSIONS;
-const collections = new Map<string, string>();
-function toPath(kind: kinds.Resource, { namespace, name }: { namespace: string; name: string }): string {
-  const key = `${kind.plural}/${namespace}`;
-  if (!collections.has(key)) collections.set(key, collectionPath(kind, namespace));
-  return `${collections.get(key) ?? ''}/${name}`;
+/** Looking up a path that was concatenated anew is slow, and the invariants read each cluster's objects many times a minute. */
+const paths = new WeakMap<object, Map<kinds.Resource, string>>();
+function toPath(kind: kinds.Resource, object: { namespace: string; name: string }, suffix = ''): string {
+  let known = paths.get(object);
+  if (known === undefined) paths.set(object, (known = new Map<kinds.Resource, string>()));
+  let path = known.get(kind);
+  if (path === undefined)
+    known.set(kind, (path = `${collectionPath(kind, object.namespace)}/${object.name}${suffix}`));
+  return path;
 }
-const toConfigMapPath = ({ namespace, name }: SimulatedCluster) =>
-  toPath(kinds.CONFIG_MAPS, { namespace, name: `${name}-audit-policy` });
+const toConfigMapPath = (cluster: SimulatedCluster) => toPath(kinds.CONFIG_MAPS, cluster, '-audit-policy');
 
 export type PolicyName = 'p' | 'q';
 
