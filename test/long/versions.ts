@@ -9,7 +9,9 @@ import { runNode } from './child.ts';
  */
 const USUAL_MINOR = DEFAULT_VERSION.replace(/^v|\d+$/g, '');
 const VERSIONS = RELEASES.filter((release) => !release.startsWith(USUAL_MINOR));
-const TESTS = ['delivery', 'edit-during-rollout', 'repair'].map((name) => `test/integration/${name}.test.ts`);
+const TESTS = ['delivery/delivery', 'rollouts/edit-during-rollout', 'delivery/repair'].map(
+  (name) => `test/integration/${name}.test.ts`,
+);
 
 async function run(version: string): Promise<boolean> {
   const controlPlane = await startControlPlane({ version });

@@ -1,4 +1,4 @@
-/** Mistakes in a ClusterAuditPolicy. test/integration/webhook-typos.test.ts sends each one to a real API server. */
+/** Mistakes in a ClusterAuditPolicy. test/integration/webhook/typos.test.ts sends each one to a real API server. */
 
 /** The component that catches a mistake, if any. */
 export type Caught =

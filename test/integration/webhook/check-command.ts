@@ -9,7 +9,7 @@ import { waitUntilTrusted, type WebhookStage, type Replica } from '../../support
 import type { RunResult } from '../../unit/cli/run.ts';
 
 export function describeCheckCommand(getStage: () => WebhookStage): void {
-  /** Tests `check` with the project's own webhook. cli-check.test.ts tests faulty webhooks. */
+  /** Tests `check` with the project's own webhook. cli/check.test.ts tests faulty webhooks. */
   let stage: WebhookStage;
   let replica: Replica;
   let folder: string;

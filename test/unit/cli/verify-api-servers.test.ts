@@ -7,7 +7,7 @@ import { TestConnection } from '../../support/test-connection.ts';
 
 /**
  * Paths served by the test server, which simulates situations that are impractical to set up with a real kube-apiserver. See
- * test/integration/cli-verify.test.ts for the other cases.
+ * test/integration/cli/verify.test.ts for the other cases.
  */
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases';
 const PODS = '/api/v1/namespaces/kube-system/pods';

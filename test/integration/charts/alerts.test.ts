@@ -1,0 +1,144 @@
+import { execFile } from 'node:child_process';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { CLUSTER_STATES } from '../../../src/operator/controllers/cluster-states.ts';
+import {
+  ALERT_CASES,
+  ALERTED_STATES,
+  type AlertCase,
+  clusters,
+  HEALTHY,
+  type Series,
+  SILENT_STATES,
+} from '../../support/alert-cases.ts';
+import { NAMESPACE, findOnly, RELEASE, set, renderChart } from '../../support/chart.ts';
+import { asArray, dig } from '../../support/json.ts';
+import { ensurePromtool } from '../../tools/promtool.ts';
+
+interface Rule {
+  alert: string;
+  annotations: Record<string, string>;
+}
+
+const TARGET = { namespace: NAMESPACE, service: `${RELEASE}-metrics` };
+/** The labels that a case must state if its alert has them. */
+const NAMING_LABELS = ['controller', 'instance', 'kind', 'name', 'queue', 'state'];
+
+let folder: string;
+let rules: Rule[];
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'audit-policy-alerts-'));
+  const values = {
+    'metrics.prometheusRule.enabled': true,
+    'metrics.prometheusRule.renderMode': 'alwaysRender',
+  };
+  const rendered = findOnly(await renderChart(set(values)), 'PrometheusRule');
+  const page = await readFile('docs/operations.md', 'utf8');
+  const [, documented = ''] = /```yaml\n(apiVersion: monitoring.*?)```/s.exec(page) ?? [];
+  const groups = [rendered, parse(documented) as unknown].flatMap((each) =>
+    asArray(dig(each, 'spec', 'groups'), 'groups'),
+  );
+  rules = groups.flatMap((group) => asArray(dig(group, 'rules'), 'rules') as Rule[]);
+  await writeFile(join(folder, 'rules.json'), JSON.stringify({ groups }));
+});
+afterAll(() => rm(folder, { recursive: true }));
+
+function formatLabels(labels: Record<string, string>): string {
+  const pairs = Object.entries(labels).map(([name, value]) => `${name}="${value}"`);
+  return `{${pairs.join()}}`;
+}
+
+/** Returns the series as Prometheus stores them: with target labels, and once per replica. */
+function scrapeSeries(all: Series): object[] {
+  return Object.entries({ ...HEALTHY, ...all }).flatMap(([series, values]) => {
+    const own = [...series.matchAll(/\b(\w+)="([^"]*)"/g)].map(
+      ([, name = '', value = '']) => [name, value] as const,
+    );
+    const labels: Record<string, string> = { ...TARGET, ...Object.fromEntries(own) };
+    const metric = series.slice(0, series.indexOf('{'));
+    const replicas = 'pod' in labels ? [labels] : ['a', 'b'].map((pod) => ({ ...labels, pod }));
+    return replicas.map((each) => ({ series: metric + formatLabels(each), values }));
+  });
+}
+
+/**
+ * Runs `promtool test rules`. Returns 'SUCCESS' if `expr` yields one series with value 1 for each label set, and promtool's output
+ * otherwise.
+ */
+async function runPromtool(
+  { series, minutes }: Pick<AlertCase, 'series' | 'minutes'>,
+  expr: string,
+  expected: Record<string, string>[],
+  interval = '1m',
+): Promise<string> {
+  const samples = expected.map((labels) => ({ labels: formatLabels(labels), value: 1 }));
+  const check = { expr, eval_time: `${minutes}m`, exp_samples: samples };
+  const tests = [{ interval: '1m', input_series: scrapeSeries(series), promql_expr_test: [check] }];
+  const file = join(folder, 'test.json');
+  await writeFile(file, JSON.stringify({ rule_files: ['rules.json'], evaluation_interval: interval, tests }));
+  const promtool = await ensurePromtool();
+  return new Promise((resolve) => {
+    execFile(promtool, ['test', 'rules', file], (error, stdout) => {
+      resolve(error === null ? 'SUCCESS' : `${stdout}${error.message}`);
+    });
+  });
+}
+
+/** Counts the firing alerts, so that an alert that fires once for each replica gives 2. */
+const FIRING = `count by (alertname, ${NAMING_LABELS.join()}) (ALERTS{alertstate="firing"})`;
+const buildFiringQuery = (minutes: number): string =>
+  `count_over_time(ALERTS{alertstate="firing"}[${minutes}m])`;
+
+test('every alert has one test case that triggers it and one that falls just short', () => {
+  const tested = Object.entries(ALERT_CASES)
+    .filter(([, { fires, isSilent }]) => fires.length > 0 && isSilent.length > 0)
+    .map(([alert]) => alert);
+  expect(rules.map(({ alert }) => alert).sort()).toEqual(tested.sort());
+});
+
+test('alert annotations use only labels that the alert has', () => {
+  for (const { alert, annotations } of rules) {
+    const used = [...JSON.stringify(annotations).matchAll(/\$labels\.(\w+)/g)].map(([, name]) => name);
+    for (const { labels = {} } of ALERT_CASES[alert]?.fires ?? [])
+      expect(Object.keys(labels)).toEqual(expect.arrayContaining(used));
+  }
+});
+
+describe.each(Object.entries(ALERT_CASES))('%s', (alertname, { fires, isSilent }) => {
+  test.each(fires)('the alert fires when $when', async (each) => {
+    expect(await runPromtool(each, FIRING, [{ alertname, ...each.labels }])).toBe('SUCCESS');
+  });
+
+  test.each(isSilent)('the alert does not fire when $when', async (each) => {
+    expect(await runPromtool(each, buildFiringQuery(each.minutes - (each.silentFrom ?? 0)), [])).toBe(
+      'SUCCESS',
+    );
+  });
+});
+
+describe('cluster states', () => {
+  const alerted = Object.entries(ALERTED_STATES).flatMap(([alertname, { minutes, states }]) =>
+    states.map((state) => ({ state, alertname, minutes })),
+  );
+
+  test('every cluster state either raises an alert or is listed as not needing one', () => {
+    const listed = [...alerted.map(({ state }) => state), ...Object.keys(SILENT_STATES)];
+    expect(listed.sort()).toEqual(CLUSTER_STATES.toSorted());
+  });
+
+  test.each(alerted)('state $state raises $alertname', async ({ state, alertname, minutes }) => {
+    const series = { [clusters(state)]: '1x200' };
+    const firing = 'count by (alertname) (ALERTS{alertstate="firing"})';
+    expect(await runPromtool({ series, minutes }, firing, [{ alertname }], '5m')).toBe('SUCCESS');
+  });
+
+  test('no alert fires within three hours for a non-alerting state, or for a state that no cluster is in', async () => {
+    const series = Object.fromEntries(
+      CLUSTER_STATES.map((state) => [clusters(state), state in SILENT_STATES ? '1x200' : '0x200']),
+    );
+    expect(await runPromtool({ series, minutes: 180 }, buildFiringQuery(180), [], '5m')).toBe('SUCCESS');
+  });
+});

@@ -1,0 +1,170 @@
+import { join } from 'node:path';
+import { REPO_ROOT } from '../../control-plane/paths.ts';
+import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
+import { apiFromKubeconfig } from '../../support/api.ts';
+import { parseOutput, parseTable, runOn } from '../../support/cli.ts';
+import { ControlPlanes, installControlPlaneCrds } from '../../support/control-planes.ts';
+import { eventually } from '../../support/eventually.ts';
+import { METADATA_RULES, REQUEST_RULES } from '../../support/fleet.ts';
+import { installCrdFiles, installCrds } from '../../support/install-crds.ts';
+import { dig } from '../../support/json.ts';
+import { startKcm, type RunningKcm } from '../../support/kcm-stand-in.ts';
+import { auditPolicies, clusterDeployments } from '../../support/kinds.ts';
+import { createServiceAccount, createKubeconfig } from '../../support/namespace.ts';
+import { Scenario } from '../../support/scenario.ts';
+
+/** Tests `status` alongside KCM, for an administrator and for a tenant who may read only ClusterDeployments and reports. */
+const GOOD = 'da099788';
+const BAD = '61d03756';
+const KIND = 'K0sControlPlane';
+const REPORTS_CRD = join(REPO_ROOT, 'config/crd/auditpolicy.dev_clusterauditreports.yaml');
+const POLL = { pollIntervalMs: 200 };
+
+let controlPlane: ControlPlane;
+let s: Scenario;
+let planes: ControlPlanes;
+let kcm: RunningKcm;
+let tenant: string;
+
+async function createTenant(): Promise<string> {
+  const { api, namespace } = s;
+  await createServiceAccount(api, namespace, 'tenant');
+  const rbac = `/apis/rbac.authorization.k8s.io/v1/namespaces/${namespace}`;
+  const head = { apiVersion: 'rbac.authorization.k8s.io/v1', metadata: { name: 'tenant' } };
+  const rule = {
+    apiGroups: ['k0rdent.mirantis.com', 'auditpolicy.dev'],
+    resources: ['clusterdeployments', 'clusterauditpolicies', 'clusterauditreports'],
+    verbs: ['get', 'list', 'watch'],
+  };
+  await api.create(`${rbac}/roles`, { ...head, kind: 'Role', rules: [rule] });
+  await api.create(`${rbac}/rolebindings`, {
+    ...head,
+    kind: 'RoleBinding',
+    roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'tenant' },
+    subjects: [{ kind: 'ServiceAccount', name: 'tenant', namespace }],
+  });
+  return createKubeconfig(api, namespace, 'tenant');
+}
+
+beforeAll(async () => {
+  controlPlane = await startControlPlane();
+  const api = await apiFromKubeconfig(controlPlane.kubeconfig);
+  await Promise.all([
+    installCrds(api, 'kcm'),
+    installControlPlaneCrds(api),
+    installCrdFiles(api, [REPORTS_CRD]),
+  ]);
+  s = await Scenario.start('status-kcm', { kubeconfig: controlPlane.kubeconfig, settings: POLL }, api);
+  planes = new ControlPlanes(api, s.namespace);
+  kcm = startKcm(api, { namespace: s.namespace });
+  tenant = await createTenant();
+  await s.fleet.createPolicy('good', METADATA_RULES);
+  await s.fleet.createPolicy('bad', REQUEST_RULES);
+  for (const name of ['broken', 'cleared']) {
+    await planes.create(name, KIND, 3, GOOD);
+    await s.fleet.createDeployment(name, { auditPolicy: 'good' });
+  }
+  await s.fleet.createDeployment('adopted', { auditPolicy: 'good', template: 'adopted-cluster-1-0-1' });
+});
+
+afterAll(async () => {
+  await kcm.stop();
+  await s.stop();
+  await controlPlane.stop();
+});
+
+const run = (...args: string[]) => runOn(controlPlane.kubeconfig, [...args, '-n', s.namespace]);
+
+/** Waits until both users see this row and exit code. */
+async function expectStatus(cluster: string, code: number, row: object): Promise<void> {
+  for (const user of [tenant, controlPlane.kubeconfig])
+    await eventually(
+      async () => {
+        const ended = await runOn(user, ['status', '-n', s.namespace, cluster, '--no-headers']);
+        const [, running, desired, , state] = ended.out.trim().split(/ +/);
+        expect({ code: ended.code, running, desired, state }).toEqual({ code, ...row });
+      },
+      { intervalMs: 200 },
+    );
+}
+
+async function render(cluster: string, hash: string | undefined): Promise<void> {
+  await eventually(async () => expect(await s.hash(cluster)).toBe(hash));
+  await planes.render(cluster, KIND, hash);
+  await s.flux.settle(s.namespace, cluster);
+}
+
+test('status shows the revision of a finished rollout, and tells a tenant the source of that information', async () => {
+  for (const name of ['broken', 'cleared'])
+    await expectStatus(name, 0, { running: GOOD, desired: GOOD, state: 'InPlace' });
+  const { code, err, out } = await runOn(tenant, ['status', '-n', s.namespace, 'cleared']);
+  expect(code).toBe(0);
+  expect(err).toMatch(/^note: .* from the ClusterAuditReports, .*\n$/);
+  expect(out).toContain('✔ control plane: reads the policy, on all nodes');
+});
+
+test("a cluster created from KCM's adopted-cluster template is reported as not using the policy", async () => {
+  await expectStatus('adopted', 1, { running: 'unknown', desired: GOOD, state: 'NotConsumed' });
+  expect(parseTable((await run('get', 'clusters', 'adopted')).out)).toMatchObject([{ READY: 'False' }]);
+  expect(parseTable((await run('get', 'policies', 'good')).out)).toMatchObject([
+    { CLUSTERS: '3', 'IN PLACE': '2', ROLLOUT: 'NotConsumed on adopted' },
+  ]);
+});
+
+test('changing workersNumber does not affect the age or the history that status shows', async () => {
+  const readTimes = async () => {
+    const json = parseOutput(await run('status', 'cleared', '-o', 'json'));
+    return ['since', 'changes'].map((key) => dig(json, 'clusters', 0, key));
+  };
+  const before = await readTimes();
+  // Kubernetes records the time of a write in whole seconds.
+  await eventually(() => expect(Date.now()).toBeGreaterThan(Date.parse(String(before[0])) + 1000));
+  await s.api.mergePatch(clusterDeployments(s.namespace, 'cleared'), {
+    spec: { config: { workersNumber: 7 } },
+  });
+  await eventually(async () =>
+    expect(dig(await s.fleet.release('cleared'), 'spec', 'values', 'workersNumber')).toBe(7),
+  );
+  await s.waitUntilSettled('cleared');
+  expect(await readTimes()).toEqual(before);
+});
+
+test('get policies does not report a policy as on hold when KCM delivers it, because Hold has no effect', async () => {
+  const annotations = { 'auditpolicy.dev/propagation': 'Hold' };
+  await s.api.mergePatch(auditPolicies(s.namespace, 'good'), { metadata: { annotations } });
+  expect(parseOutput(await run('get', 'policies', 'good', '-o', 'json')).policies).toMatchObject([
+    { propagation: 'Hold', message: `1 rule, hash ${GOOD}.` },
+  ]);
+});
+
+test('after the policy is cleared, status --watch keeps running until the nodes have stopped using it', async () => {
+  await s.pauseFlux();
+  await s.fleet.setReference('cleared', null);
+  await render('cleared', undefined);
+  await expectStatus('cleared', 1, { running: `${GOOD}→none`, desired: 'none', state: 'Clearing' });
+  const watches = [tenant, controlPlane.kubeconfig].map((user) => {
+    const seen = { out: '' };
+    const args = ['status', '-n', s.namespace, 'cleared', '--watch', '--timeout', '10m'];
+    return { seen, ended: runOn(user, args, { onOut: (text) => (seen.out += text) }) };
+  });
+  for (const { seen } of watches) await eventually(() => expect(seen.out).toContain('Clearing'));
+  await planes.setRolledOut('cleared', KIND, true);
+  for (const { ended } of watches) {
+    const { code, out } = await ended;
+    expect(code).toBe(0);
+    expect(out).toMatch(/^cleared +none +none +- +NoPolicy$/m);
+  }
+});
+
+test("a rollout is reported as failed once the operator's deadline has passed", async () => {
+  await s.fleet.setReference('broken', 'bad');
+  await render('broken', BAD);
+  await planes.step('broken', { isBad: (hash) => hash === BAD });
+  const row = { running: `${GOOD}→${BAD}`, desired: BAD };
+  await expectStatus('broken', 1, { ...row, state: 'RollingOut' });
+  await s.restartOperator({ settings: { ...POLL, rollDeadlineMs: 300 } });
+  await expectStatus('broken', 1, { ...row, state: 'RolloutFailed' });
+  expect(parseTable((await run('get', 'policies', 'bad')).out)).toMatchObject([
+    { ROLLOUT: 'Failed on broken' },
+  ]);
+});

@@ -1,0 +1,292 @@
+import { systemClock } from '../../../src/framework/runtime/clock.ts';
+import { ControlPlanes } from '../../support/control-planes.ts';
+import { sharedKubeconfig } from '../../support/api.ts';
+import { parseOutput, parseTable, runOn } from '../../support/cli.ts';
+import { eventually } from '../../support/eventually.ts';
+import { METADATA_RULES, REQUEST_RULES } from '../../support/fleet.ts';
+import { clusterDeployments } from '../../support/kinds.ts';
+import { createNamespace, createServiceAccount, createKubeconfig } from '../../support/namespace.ts';
+import { Scenario } from '../../support/scenario.ts';
+import { readShownOutput, toOutputPattern } from '../../support/shown-commands.ts';
+
+/** A fleet in the middle of a rollout that has broken a cluster. The status is rendered for an 80-column terminal. */
+let s: Scenario;
+let planes: ControlPlanes;
+const METADATA = 'da099788';
+const REQUEST = '61d03756';
+const KIND = 'K0sControlPlane';
+const WAVES: Readonly<Record<string, number>> = {
+  'edge-1': 0,
+  'edge-2': 0,
+  'edge-3': 0,
+  'edge-4': 1,
+  'edge-5': 1,
+};
+
+async function createCluster(name: string, spec: object = {}, nodes = 3): Promise<void> {
+  await s.fleet.createRelease(name);
+  await s.waitUntilSettled(name);
+  await planes.create(name, KIND, nodes);
+  await s.fleet.createDeployment(name, { ...spec });
+}
+
+async function rollOut(name: string, hash: string, isWhole = true): Promise<void> {
+  await s.waitForHash(name, hash);
+  await planes.render(name, KIND, hash);
+  await (isWhole ? planes.setRolledOut(name, KIND, true) : planes.step(name, { steps: 2 }));
+  await s.flux.settle(s.namespace, name);
+}
+
+async function rollOutRemoval(name: string): Promise<void> {
+  await eventually(async () => expect(await s.hash(name)).toBeUndefined());
+  await planes.render(name, KIND, undefined);
+  await planes.setRolledOut(name, KIND, true);
+  await eventually(async () => expect((await status(name)).code).toBe(0), { intervalMs: 200 });
+}
+
+beforeAll(async () => {
+  let skippedMs = 0;
+  const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + skippedMs };
+  s = await Scenario.start('status', { clock, settings: { pollIntervalMs: 300 } });
+  planes = new ControlPlanes(s.api, s.namespace);
+  await s.fleet.createPolicy('baseline', METADATA_RULES);
+  await Promise.all(
+    [...Object.keys(WAVES), 'cleared'].map(async (name) => {
+      await createCluster(name, { auditPolicy: 'baseline' });
+      await rollOut(name, METADATA);
+      await s.waitFor(name, 'True', 'Succeeded', 'The control plane reads it');
+      await s.api.mergePatch(clusterDeployments(s.namespace, name), {
+        metadata: { annotations: { 'auditpolicy.dev/wave': String(WAVES[name] ?? 0) } },
+      });
+    }),
+  );
+  await Promise.all([
+    createCluster('deaf', { auditPolicy: 'baseline' }),
+    createCluster('single', { auditPolicy: 'baseline' }, 1),
+    createCluster('typo', { auditpolicy: 'baseline' }),
+    createCluster('unnamed'),
+    s.fleet.createDeployment('waiting', { auditPolicy: 'baseline' }),
+    s.fleet.createRelease('legacy').then(() => planes.create('legacy', KIND)),
+    s.fleet.setReference('cleared', null),
+  ]);
+  await s.waitFor('deaf', 'False', 'NotConsumed');
+  await rollOutRemoval('cleared');
+  await s.waitUntilSettled('cleared');
+  await s.pauseFlux();
+  // This cluster gets the edit first. Its success lets the others follow.
+  await s.api.mergePatch(clusterDeployments(s.namespace, 'edge-1'), {
+    metadata: { annotations: { 'auditpolicy.dev/change-now': REQUEST } },
+  });
+  await s.fleet.editPolicy('baseline', REQUEST_RULES);
+  await rollOut('edge-1', REQUEST);
+  await rollOut('edge-2', REQUEST, false);
+  await s.waitForHash('edge-3', REQUEST);
+  await planes.render('edge-3', KIND, REQUEST);
+  await planes.step('edge-3', { steps: 2, isBad: (hash) => hash === REQUEST });
+  await planes.takeDown('edge-3');
+  await s.waitFor('edge-3', 'Unknown', 'RollingOut', 'API server has not answered');
+  skippedMs += 5 * 60_000;
+  await s.waitFor('edge-1', 'True', 'Succeeded', `hash ${REQUEST}`);
+  await s.waitFor('edge-2', 'Unknown', 'RollingOut', 'The provider has been waiting for Machine');
+  await s.waitFor('edge-3', 'False', 'RolloutFailed');
+  for (const name of ['deaf', 'edge-4', 'edge-5']) await s.waitFor(name, 'False', 'ChangeHalted');
+});
+
+afterAll(() => s.stop());
+
+const withoutAges = (text: string) =>
+  text.replaceAll(/(?<= )\d+[smd] +/g, 'now  ').replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d/g, '2026-01-01 00:00');
+const status = (...args: string[]) => runOn(sharedKubeconfig(), ['status', '-n', s.namespace, ...args]);
+
+test('status for the whole fleet shows the rollout progress and every cluster, and prints each message only once', async () => {
+  const { code, out, err } = await status();
+  expect({ code, err }).toEqual({ code: 1, err: '' });
+  expect(
+    withoutAges(out)
+      .replaceAll(s.namespace, 'fleet')
+      .replace(/[0-9a-f]{64}/, '<sha256>'),
+  ).toBe(WHOLE);
+  expect(out.split('\n').filter((line) => line.length > 80 && !line.startsWith('  "kubectl '))).toEqual([]);
+});
+
+test('docs/rollouts.md shows the beginning of the status output', () => {
+  const shown = readShownOutput('docs/rollouts.md', 'kubectl audit-policy status -n fleet');
+  expect(shown).toContain('\nbaseline ');
+  expect(WHOLE).toMatch(toOutputPattern(withoutAges(shown)));
+});
+
+test('the policy history of a single cluster matches docs/rollouts.md', async () => {
+  const shown = readShownOutput('docs/rollouts.md', 'kubectl audit-policy status -n fleet edge-7');
+  const [, end = ''] = withoutAges(shown).split('…\n');
+  expect(end).toContain('on all nodes');
+  const { code, out } = await status('edge-1');
+  expect(code).toBe(0);
+  expect(withoutAges(out).slice(-end.length - 1)).toBe(`\n${end}`);
+});
+
+test('status -o json includes the rollouts and the state of each cluster', async () => {
+  const json = parseOutput(await status('edge-1', 'edge-2', 'edge-3', 'edge-4', '-o', 'json'));
+  expect(json.clusters).toEqual([
+    expect.objectContaining({ ok: true, delivered: true, consumed: 'yes', rolledOut: 'yes', wave: 0 }),
+    expect.objectContaining({ state: 'RollingOut', delivered: true, consumed: 'yes', rolledOut: 'no' }),
+    expect.objectContaining({ state: 'RollOutFailed', delivered: true, consumed: 'yes', rolledOut: 'no' }),
+    expect.objectContaining({ state: 'ChangeHalted', delivered: false, consumed: 'yes', wave: 1 }),
+  ]);
+  expect(json.rollouts).toEqual([
+    {
+      namespace: s.namespace,
+      policy: 'baseline',
+      hash: REQUEST,
+      clusters: 4,
+      done: 1,
+      wave: 0,
+      lastWave: 1,
+      heldUpBy: [
+        { cluster: 'edge-3', state: 'RollOutFailed' },
+        { cluster: 'edge-2', state: 'RollingOut' },
+      ],
+    },
+  ]);
+});
+
+test('get policies shows that a rollout is halted', async () => {
+  const get = (...args: string[]) =>
+    runOn(sharedKubeconfig(), ['get', 'policies', '-n', s.namespace, ...args]);
+  const message = `Halted: broke edge-3; 3 clusters keep ${METADATA}; 2 clusters have no policy`;
+  expect(parseTable((await get()).out)).toMatchObject([{ READY: 'True', ROLLOUT: message }]);
+  expect(parseOutput(await get('-o', 'json')).policies).toMatchObject([
+    { rolledOut: { status: 'False', reason: 'ChangeHalted', message } },
+  ]);
+});
+
+test('a user without access to control planes sees only what the operator has reported', async () => {
+  await createServiceAccount(s.api, s.namespace, 'viewer');
+  const rbac = `/apis/rbac.authorization.k8s.io/v1/namespaces/${s.namespace}`;
+  const role = {
+    apiVersion: 'rbac.authorization.k8s.io/v1',
+    kind: 'Role',
+    metadata: { name: 'viewer' },
+    rules: [
+      {
+        apiGroups: ['k0rdent.mirantis.com', 'helm.toolkit.fluxcd.io', 'cluster.x-k8s.io', ''],
+        resources: ['clusterdeployments', 'clusterauditpolicies', 'helmreleases', 'clusters', 'configmaps'],
+        verbs: ['get', 'list'],
+      },
+    ],
+  };
+  await s.api.create(`${rbac}/roles`, role);
+  await s.api.create(`${rbac}/rolebindings`, {
+    apiVersion: 'rbac.authorization.k8s.io/v1',
+    kind: 'RoleBinding',
+    metadata: { name: 'viewer' },
+    roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'viewer' },
+    subjects: [{ kind: 'ServiceAccount', name: 'viewer', namespace: s.namespace }],
+  });
+  const viewer = await createKubeconfig(s.api, s.namespace, 'viewer');
+  const runAsViewer = () => runOn(viewer, ['status', '-n', s.namespace, 'edge-1', 'edge-2', '-o', 'json']);
+  const facts = [
+    expect.objectContaining({ state: 'InPlace', consumed: 'yes', rolledOut: 'yes' }),
+    expect.objectContaining({ state: 'RollingOut', consumed: 'unknown', rolledOut: 'no' }),
+  ];
+  const first = await runAsViewer();
+  expect(first.err).toMatch(/^note: you have no permission to read ControllerRevisions\. [^\n]*\n$/);
+  expect(parseOutput(first)).toMatchObject({ clusters: facts, halts: null });
+  const [rule] = role.rules;
+  const resources = rule?.resources.filter((each) => each !== 'clusters');
+  await s.api.mergePatch(`${rbac}/roles/viewer`, { rules: [{ ...rule, resources }] });
+  await eventually(async () => {
+    const ended = await runAsViewer();
+    expect(ended.err).toMatch(/^note: you have no permission to read Cluster API Clusters\. /);
+    expect(parseOutput(ended).clusters).toEqual(facts);
+  });
+});
+
+describe('the exit code', () => {
+  test('status exits with 0 for a cluster without a policy, and with 1 under --require-policy', async () => {
+    expect((await status('unnamed', 'cleared', 'legacy')).code).toBe(0);
+    expect((await status('unnamed', '--require-policy')).code).toBe(1);
+    expect((await status('legacy', '--require-policy')).code).toBe(1);
+    expect((await status('edge-1', '--require-policy')).code).toBe(0);
+  });
+
+  test('status exits with 1 if the reference field is misspelled, even though the cluster therefore has no policy', async () =>
+    expect((await status('typo')).code).toBe(1));
+
+  test('status exits with 1 for an empty namespace', async () => {
+    const empty = await createNamespace(s.api, 'status-empty');
+    const { code, out, err } = await runOn(sharedKubeconfig(), ['status', '-n', empty]);
+    expect({ code, out }).toEqual({ code: 1, out: '' });
+    expect(err).toContain(`no cluster in namespace "${empty}"\nFound in other namespaces: `);
+    // Other tests have clusters on the same API server.
+    expect(err).toMatch(/ other namespaces: \S+ \(\d+\).* Choose one with -n, or all with -A\.\n$/);
+  });
+
+  test('--timeout without --watch is a usage error', async () =>
+    expect(await status('--timeout', '1m')).toMatchObject({
+      code: 2,
+      err: 'error: --timeout needs --watch.\n',
+    }));
+
+  test('status -w --timeout exits with 1 when the timeout expires, and reports the reason', async () => {
+    const { code, out } = await status('edge-3', '-w', '--timeout', '1s');
+    expect(code).toBe(1);
+    expect(out).toContain(
+      `\nRolloutFailed (edge-3): Policy "baseline" (hash ${REQUEST}): the rollout has\n  failed (its API server has not answered since `,
+    );
+    expect(out).not.toContain('RollOutFailed');
+  });
+
+  test('status -w --timeout exits with 0 as soon as the policy is deployed', async () => {
+    const ended = status('edge-2', '-w', '--timeout', '10m');
+    await planes.setRolledOut('edge-2', KIND, true);
+    expect(await ended).toMatchObject({ code: 0, err: '' });
+  });
+});
+
+const WHOLE = `Revert the edit in Git. If the policy is not in Git, run
+  "kubectl get controllerrevision -n fleet audit-policy-<sha256> -o jsonpath='{.data.policy}' | kubectl audit-policy generate -f - --patch | kubectl patch clusterauditpolicy -n fleet baseline --type=json --patch-file=/dev/stdin".
+  If the policy was not the cause, see -o wide.
+Halted: policy "baseline" (hash 61d03756) since 2026-01-01 00:00 UTC. It broke
+  cluster "edge-3" (its API server has not answered since 2026-01-01 00:00 UTC).
+
+baseline (hash 61d03756): 1 of 8 clusters in place. Now in wave 0, the last is
+1. Changing: edge-2.
+CLUSTER  RUNNING            DESIRED   AGE  STATE
+deaf     unknown            61d03756  now  ChangeHalted
+edge-1   61d03756           61d03756  now  InPlace
+edge-2   da099788→61d03756  61d03756  now  RollingOut
+edge-3   da099788→61d03756  61d03756  now  RolloutFailed
+edge-4   da099788           61d03756  now  ChangeHalted
+edge-5   da099788           61d03756  now  ChangeHalted
+single   -                  61d03756  -    ChangeHalted
+waiting  -                  61d03756  -    HelmReleaseNotFound
+
+No policy: 4 clusters.
+CLUSTER  RUNNING            DESIRED   AGE  STATE
+cleared  none               none      -    Cleared
+typo     -                  -         -    InvalidReference
+unnamed  -                  -         -    NoPolicy
+legacy   -                  -         -    NoClusterDeployment
+
+RolloutFailed: Policy "baseline" (hash 61d03756): the rollout has failed (its
+  API server has not answered since 2026-01-01 00:00 UTC). The provider has been
+  waiting for Machine "edge-3-m6" since 2026-01-01 00:00 UTC. Fix the policy.
+  This cluster gets the fix first.
+RollingOut: Policy "baseline" (hash 61d03756) is delivered. Not all
+  control-plane nodes use it yet. The provider has been waiting for Machine
+  "edge-2-m6" since 2026-01-01 00:00 UTC.
+ChangeHalted: Cluster "single" has no policy in its values, so it may record
+  nothing.
+InvalidReference: ClusterDeployment "typo": spec has a field "auditpolicy",
+  which is ignored. Rename it to spec.auditPolicy.
+HelmReleaseNotFound: HelmRelease "waiting": not found. Policy "baseline" (hash
+  61d03756) waits for this HelmRelease.
+Cleared: The cluster does not reference a policy. ConfigMap
+  "cleared-audit-policy" will be deleted later.
+NoClusterDeployment: HelmRelease "legacy": has installed a cluster, but there is
+  no ClusterDeployment to reference a policy.
+
+12 clusters: 1 in place, 4 ChangeHalted, 1 Cleared, 1 HelmReleaseNotFound,
+1 InvalidReference, 1 NoClusterDeployment, 1 NoPolicy, 1 RolloutFailed,
+1 RollingOut
+`;

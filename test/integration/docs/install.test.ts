@@ -1,0 +1,161 @@
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { fetchUpstreamCrds } from '../../control-plane/crds.ts';
+import { REPO_ROOT } from '../../control-plane/paths.ts';
+import { type ControlPlane, startControlPlane } from '../../control-plane/start.ts';
+import { type Api, apiFromKubeconfig } from '../../support/api.ts';
+import { NAMESPACE, RELEASE } from '../../support/chart.ts';
+import { ChartNode } from '../../support/chart-node.ts';
+import { eventually } from '../../support/eventually.ts';
+import { deploymentManifest, METADATA_RULES, policyManifest, releaseManifest } from '../../support/fleet.ts';
+import { createFluxStandIn, type RunningStandIn } from '../../support/flux-stand-in.ts';
+import { createHelmRelease } from '../../support/helm-release.ts';
+import { installCrdFiles } from '../../support/install-crds.ts';
+import { dig } from '../../support/json.ts';
+import {
+  auditPolicies,
+  clusterDeployments,
+  configMaps,
+  crds,
+  deployments,
+  helmReleases,
+  namespaces,
+} from '../../support/kinds.ts';
+import { type BuiltProgram, buildProgram } from '../../support/operator-process.ts';
+import { readDocuments } from '../../support/read-documents.ts';
+import { readSectionCommands, Reader } from '../../support/reader.ts';
+
+/** Follows the installation guide as a reader would, on one management cluster with Flux and without KCM. */
+
+const PAGE = 'docs/install.md';
+const CLUSTER = ['fleet', 'edge-1'] as const;
+
+let controlPlane: ControlPlane;
+let api: Api;
+let program: BuiltProgram;
+let node: ChartNode;
+let flux: RunningStandIn;
+let reader: Reader;
+
+beforeAll(async () => {
+  controlPlane = await startControlPlane();
+  api = await apiFromKubeconfig(controlPlane.kubeconfig);
+  const [fluxCrds = ''] = await fetchUpstreamCrds();
+  await installCrdFiles(api, [fluxCrds]);
+  await api.create(namespaces(), { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'fleet' } });
+  program = buildProgram();
+  node = new ChartNode(api, program);
+  flux = createFluxStandIn(api).run();
+  reader = await Reader.start(controlPlane.kubeconfig, { 'release --all': 'release --yes --all' });
+});
+
+afterAll(async () => {
+  await reader.stop();
+  await flux.stop();
+  await node.stop();
+  program.remove();
+  api.close();
+  await controlPlane.stop();
+});
+
+const readHash = async (): Promise<unknown> =>
+  dig(await api.get(helmReleases(...CLUSTER)), 'spec', 'values', 'audit', 'policyRef', 'hash');
+
+/** Returns the HelmRelease's generation. Every new generation restarts the control plane. */
+const readGeneration = async (): Promise<unknown> =>
+  (await api.get(helmReleases(...CLUSTER))).metadata.generation;
+
+test('the documented commands install the operator', async () => {
+  await reader.follow(PAGE, 'The kubectl plugin');
+  expect(await reader.follow(PAGE, 'Install the operator')).toContain('No check has failed.');
+});
+
+test('adopting existing policies does not change anything until the ConfigMap is handed over', async () => {
+  const policy = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Request\n';
+  const before = createHash('sha256').update(policy).digest('hex').slice(0, 8);
+  const reference = { name: 'edge-1-audit-policy', key: 'policy', hash: before };
+  await api.create(configMaps('fleet'), {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: reference.name },
+    data: { policy },
+  });
+  await api.create(helmReleases('fleet'), releaseManifest('edge-1', { audit: { policyRef: reference } }));
+  await api.create(auditPolicies('fleet'), policyManifest('p', METADATA_RULES));
+  await api.create(clusterDeployments('fleet'), deploymentManifest('edge-1', { auditPolicy: 'p' }));
+
+  const [forecast = '', handOver = '', ...more] = readSectionCommands(PAGE, 'Take over existing policies');
+  expect(more).toEqual([]);
+  await eventually(async () => {
+    expect((await reader.run('kubectl audit-policy status -A')).out).toContain('NameConflict');
+  });
+  const { code, out } = await reader.run(forecast);
+  expect(code).toBe(1);
+  expect(out).toMatch(/edge-1 .* refused/);
+  expect(await readHash()).toBe(before);
+  expect((await reader.run(handOver)).code).toBe(0);
+  await eventually(async () => expect(await readHash()).toBe('da099788'));
+  await eventually(async () => expect((await reader.run(forecast)).code).toBe(0));
+});
+
+test('the documented commands deliver a first policy', async () => {
+  expect(await reader.follow(PAGE, 'Your first policy')).toMatch(/^edge-1 .* InPlace$/m);
+  expect(await readHash()).not.toBe('da099788');
+});
+
+test('upgrading and uninstalling keep the policies and do not restart any control plane', async () => {
+  const before = await readGeneration();
+  await reader.follow(PAGE, 'Upgrade');
+  const [uninstall = '', deleteNamespace = '', release = '', clean = '', ...more] = readSectionCommands(
+    PAGE,
+    'Uninstall',
+  );
+  expect(more).toEqual([]);
+  expect((await reader.run(uninstall)).code).toBe(0);
+  expect((await reader.run(deleteNamespace)).code).toBe(0);
+  expect(await readGeneration()).toBe(before);
+  expect(await api.find(configMaps('fleet', 'edge-1-audit-policy'))).toBeDefined();
+  expect(await api.find(auditPolicies('fleet', 'baseline'))).toBeDefined();
+
+  expect((await reader.run(release)).out).toContain('1 cluster released, 0 not');
+  expect(await readHash()).toBeUndefined();
+  expect(await api.find(configMaps('fleet', 'edge-1-audit-policy'))).toBeUndefined();
+  expect((await reader.run(clean)).out).toContain('deleted');
+});
+
+test('installing and uninstalling with kustomize keeps the policies', async () => {
+  expect(await reader.follow('config/README.md')).toContain('No check has failed.');
+  expect(await api.find(deployments(NAMESPACE, RELEASE))).toBeUndefined();
+  expect(await api.find(auditPolicies('fleet', 'baseline'))).toBeDefined();
+});
+
+test('if KCM is installed later, it takes over the CRDs, operator upgrades leave them alone, and policies stay editable', async () => {
+  await reader.follow(PAGE, 'Install the operator');
+  const spec = { auditPolicy: 'p' };
+  await api.create(clusterDeployments('fleet'), { ...deploymentManifest('forgotten'), spec });
+  await reader.follow('charts/audit-policy-operator/README.md', 'If KCM comes later');
+  await createHelmRelease(controlPlane.kubeconfig).upgrade({ 'crds.standaloneClusterDeployment': false });
+  for (const name of ['clusterauditpolicies', 'clusterdeployments']) {
+    const { metadata } = await api.get(crds(`${name}.k0rdent.mirantis.com`));
+    expect(metadata.annotations).toMatchObject({ 'meta.helm.sh/release-name': 'kcm' });
+  }
+  const path = crds('clusterdeployments.k0rdent.mirantis.com');
+  const [kcm] = await readDocuments(join(REPO_ROOT, 'test/crds/kcm/clusterdeployments.yaml'));
+  await api.replace(path, { ...(await api.get(path)), spec: dig(kcm, 'spec') });
+  // The API server accepts changes until it has loaded the new schema. Repeating the same change would be a no-op, which is never rejected.
+  const buildPolicyPatch = (auditPolicy: string) => ({ spec: { auditPolicy } });
+  let attempt = 0;
+  await eventually(async () => {
+    attempt += 1;
+    const refused = api.mergePatch(
+      clusterDeployments('fleet', 'forgotten'),
+      buildPolicyPatch(`other-${attempt}`),
+    );
+    await expect(refused).rejects.toThrow('spec.template: Required value');
+  });
+  await api.mergePatch(clusterDeployments(...CLUSTER), buildPolicyPatch('other'));
+});
+
+test('every command in docs/install.md is run by these tests', () => {
+  expect(readSectionCommands(PAGE).filter((command) => !reader.commands.has(command))).toEqual([]);
+});

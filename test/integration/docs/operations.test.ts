@@ -1,0 +1,85 @@
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { splitShellWords } from '../../../src/analysis/request-parsing/kubectl-line.ts';
+import { sharedApi, sharedKubeconfig } from '../../support/api.ts';
+import { renderChart } from '../../support/chart.ts';
+import { runOn } from '../../support/cli.ts';
+import { eventually } from '../../support/eventually.ts';
+import { configMaps } from '../../support/kinds.ts';
+import { createNamespace } from '../../support/namespace.ts';
+import { readSectionCommands, Reader } from '../../support/reader.ts';
+import { readShownCommands } from '../../support/shown-commands.ts';
+
+const PAGE = 'docs/operations.md';
+const PLUGIN = 'kubectl audit-policy ';
+
+test('the plugin commands in docs/operations.md are valid', async () => {
+  const commands = readShownCommands(PAGE).map(({ command }) => command);
+  const own = commands.filter((command) => command.startsWith(PLUGIN));
+  expect(own).toHaveLength(2);
+  for (const command of own) {
+    const { code } = await runOn(sharedKubeconfig(), splitShellWords(command.slice(PLUGIN.length)));
+    // Exit code 1 means that something is wrong, or that there is no cluster yet. Exit code 2 would mean a usage error.
+    expect([0, 1]).toContain(code);
+  }
+});
+
+test('the documented command grants KCM 1.11 the missing permission to clear a policy', async () => {
+  const reader = await Reader.start(sharedKubeconfig());
+  const mayClear =
+    'kubectl auth can-i delete configmaps --as system:serviceaccount:kcm-system:kcm-controller-manager -n default';
+  try {
+    expect((await reader.run(mayClear)).out).toContain('no');
+    for (const command of readSectionCommands(PAGE).filter((each) => each.startsWith('kubectl create')))
+      expect(await reader.run(command)).toMatchObject({ code: 0 });
+    await eventually(async () => expect((await reader.run(mayClear)).code).toBe(0));
+  } finally {
+    await reader.run('kubectl delete clusterrole,clusterrolebinding kcm-clear-policies --ignore-not-found');
+    await reader.stop();
+  }
+});
+
+test('the values in docs/operations.md add the ServiceMonitor, the alerts and the dashboard', async () => {
+  const [, values = ''] = /```yaml\n(metrics:\n.*?)```/s.exec(await readFile(PAGE, 'utf8')) ?? [];
+  const folder = await mkdtemp(join(tmpdir(), 'audit-policy-docs-'));
+  try {
+    const file = join(folder, 'values.yaml');
+    await writeFile(file, values);
+    const served = ['ServiceMonitor', 'PrometheusRule'].map((kind) => `monitoring.coreos.com/v1/${kind}`);
+    const renderKinds = async (...args: string[]) =>
+      (await renderChart([...args, '--api-versions', served.join()])).map(({ kind }) => kind);
+    const without = new Set(await renderKinds());
+    const added = (await renderKinds('--values', file)).filter((kind) => !without.has(kind));
+    expect(added.toSorted()).toEqual(['ConfigMap', 'PrometheusRule', 'ServiceMonitor']);
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+});
+
+test('the commands in docs/minimum.md install a minimum policy, move it to the "refuse" key, and save a copy of it', async () => {
+  const blocks = (await readFile('docs/minimum.md', 'utf8')).matchAll(/^```sh\n(kubectl .*?)^```/gms);
+  const [warn = '', refuse = '', save = '', ...more] = [...blocks].map(([, block]) => block);
+  expect(more).toEqual([]);
+  const api = await sharedApi();
+  const namespace = await createNamespace(api, 'minimum');
+  const reader = await Reader.start(sharedKubeconfig(), {
+    'audit-policy-system': namespace,
+    '=minimum.yaml': '=examples/minimum.yaml',
+    'installed.yaml': '~/installed.yaml',
+  });
+  const minimum = await readFile('examples/minimum.yaml', 'utf8');
+  const readData = async () => (await api.get(configMaps(namespace, 'audit-policy-minimum'))).data;
+  try {
+    expect(await reader.run(warn)).toMatchObject({ code: 0 });
+    expect(await readData()).toEqual({ warn: minimum });
+    expect(await reader.run(refuse)).toMatchObject({ code: 0 });
+    expect(await readData()).toEqual({ refuse: minimum });
+    expect(await reader.run(save)).toMatchObject({ code: 0 });
+    const lint = 'lint --minimum installed.yaml examples/policies/rke2-log-nothing.yaml';
+    expect((await reader.run(PLUGIN + lint)).out).toMatch(/error: .*AP056/s);
+  } finally {
+    await reader.stop();
+    api.close();
+  }
+});

@@ -1,0 +1,53 @@
+import { eventually } from '../../support/eventually.ts';
+import { NONE_FOR_BOB, REQUEST_RULES } from '../../support/fleet.ts';
+import { helmReleases } from '../../support/kinds.ts';
+import { runPrintedCommand } from '../../support/printed-command.ts';
+import { listHalts, install, METADATA, REQUEST, rollOut, WITHOUT_BOB } from '../../support/rollout-steps.ts';
+import { Scenario } from '../../support/scenario.ts';
+
+/** Flux has rolled an edit back on the canary, which halts the edit, and a user has suspended that HelmRelease. */
+
+let s: Scenario;
+beforeEach(async () => {
+  s = await Scenario.startWithoutFlux('suspended', { settings: { pollIntervalMs: 300 } });
+  await s.fleet.createPolicy('p');
+  await Promise.all([install(s, 'canary'), install(s, 'next', { wave: 1 })]);
+  await s.fleet.editPolicy('p', REQUEST_RULES);
+  await s.waitForHash('canary', REQUEST);
+  await s.flux.remediate(s.namespace, 'canary');
+  await s.waitFor('next', 'False', 'ChangeHalted', 'Flux has rolled it back');
+  await s.api.mergePatch(helmReleases(s.namespace, 'canary'), { spec: { suspend: true } });
+  await s.flux.settle(s.namespace, 'canary');
+  // The operator reverts the values, so that Flux does not try the halted revision again.
+  await s.waitForHash('canary', METADATA);
+});
+afterEach(() => s.stop());
+
+/** Resumes the canary with the command in its condition message, and lets Flux apply the reverted values. */
+async function resumeCanary(desiredHash: string): Promise<void> {
+  const message = await s.waitFor('canary', 'False', 'HelmReleaseSuspended', desiredHash);
+  expect(message).not.toContain('Do not resume');
+  await runPrintedCommand(message, 'suspend');
+  expect((await s.fleet.release('canary')).spec?.suspend).toBe(false);
+  await s.flux.settle(s.namespace, 'canary');
+}
+
+test('if the policy caused the failure, the fix reaches all clusters once the suggested resume command is run', async () => {
+  await s.fleet.editPolicy('p', NONE_FOR_BOB);
+  // A suspended HelmRelease does not delay later waves.
+  await rollOut(s, 'next', WITHOUT_BOB);
+  await resumeCanary(WITHOUT_BOB);
+  await rollOut(s, 'canary', WITHOUT_BOB);
+  expect(await listHalts(s)).toHaveLength(1);
+});
+
+test('if the policy did not cause the failure, the suggested change-now command lifts the halt and the canary is updated too', async () => {
+  await runPrintedCommand(await s.waitFor('next', 'False', 'ChangeHalted'), 'change-now');
+  await s.waitForHash('next', REQUEST);
+  expect(await listHalts(s)).toHaveLength(1);
+  await rollOut(s, 'next', REQUEST);
+  await eventually(async () => expect(await listHalts(s)).toEqual([]));
+
+  await resumeCanary(REQUEST);
+  await rollOut(s, 'canary', REQUEST);
+});

@@ -1,0 +1,3 @@
+import { describeStates } from '../../states/describe.ts';
+
+describeStates(['The concurrency limit'], { operator: { settings: { maxConcurrentChanges: 1 } } });

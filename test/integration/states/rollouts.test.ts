@@ -1,0 +1,3 @@
+import { describeStates } from '../../states/describe.ts';
+
+describeStates(['Waves and halts', 'The control plane', 'The nodes are not replaced']);
