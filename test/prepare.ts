@@ -1,17 +1,17 @@
-import { spawnSync } from 'node:child_process';
 import { globSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { ensureBundle } from '../tools/demo/bundle.ts';
 import { ensureBinaries } from './control-plane/build.ts';
 import { fetchUpstreamCrds } from './control-plane/crds.ts';
 import { REPO_ROOT } from './control-plane/paths.ts';
 import { ensureChromium } from './support/chromium.ts';
 import { ensureTools } from './tools/build.ts';
+import { listMissingTools } from './tools/missing.ts';
 import { ensurePromtool } from './tools/promtool.ts';
 
 /**
- * Prepares everything that the tests need. Tests have timeouts, so none of them downloads or compiles anything. `npm test` runs this file
- * first, and each Jest project prepares its own part. A missing tool aborts the run with a message that says what to install.
+ * Prepares everything that the tests need. Tests have timeouts, so none of them downloads or compiles anything. `npm run test:all` runs
+ * this file first, and each Jest project prepares its own part.
  *
  * Only the tests of the bundling itself (image, licences, logins) bundle again, which takes half a second.
  */
@@ -24,6 +24,12 @@ export async function prepareBrowser(): Promise<void> {
   await step('unpacking Chromium', () => ensureChromium());
 }
 
+/** Prepares the integration tests of `npm test`, which accept the same binaries as the demo. */
+export async function prepareCore(): Promise<void> {
+  await prepareBundle();
+  process.env.KUBEBUILDER_ASSETS = dirname((await ensureBinaries({ allowConda: true, log })).etcd);
+}
+
 /** Runs the quick steps first, so that a missing tool is reported within seconds. */
 export async function prepareIntegration(): Promise<void> {
   await prepareBundle();
@@ -34,11 +40,6 @@ export async function prepareIntegration(): Promise<void> {
   await ensurePromtool(log);
   await ensureBinaries({ log });
   await ensureTools(log);
-}
-
-function requireJq(): void {
-  if (spawnSync('jq', ['--version']).status !== 0)
-    throw new Error('jq is not installed. Install it: the tests run the jq examples of the docs.');
 }
 
 /** Runs a step, and logs its name if it takes long enough to be noticed. */
@@ -57,8 +58,11 @@ function log(line: string): void {
 
 async function prepareAll(): Promise<void> {
   try {
-    requireJq();
-    await prepareBrowser();
+    const missing = await listMissingTools();
+    if (missing.length > 0)
+      throw new Error(
+        ['Install these tools, or run "npm test", which needs none of them:', ...missing].join('\n- '),
+      );
     await prepareIntegration();
     log('all tools are ready');
   } catch (error) {

@@ -28,8 +28,8 @@ export interface BuildOptions {
   /** Kubernetes version, `v1.36.3` or `1.36.3`. By default, any patch release of the default version is accepted. */
   version?: string;
   /**
-   * Accepts conda-forge's older Kubernetes instead of compiling, unless `version` is set. Tests and benchmarks must not set this, because
-   * their results must come from the default version.
+   * Accepts conda-forge's older Kubernetes instead of compiling, unless `version` is set. The demo and `npm test` set this.
+   * The other tests and the benchmarks need the default version.
    */
   allowConda?: boolean;
   /** Receives progress lines. By default, they go to stderr. */

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { copyFile, mkdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { fillCache } from './cache.ts';
@@ -16,8 +17,8 @@ export interface LockedFile {
 }
 
 /**
- * Returns the paths of the CRD files listed in test/crds.lock. Each is downloaded once, cached outside the repository and verified on every
- * call. Rejects if a checksum differs, or with GoMissingError if a download is needed and Go is not installed.
+ * Returns the paths of the CRD files listed in test/crds.lock. A file without a copy in test/crds/upstream is downloaded once, and cached
+ * outside the repository. Rejects if a checksum differs, or with GoMissingError if a download is needed and Go is not installed.
  */
 export async function fetchUpstreamCrds(
   lockFile: string = join(REPO_ROOT, 'test', 'crds.lock'),
@@ -40,6 +41,8 @@ export function parseLock(text: string): LockedFile[] {
 }
 
 async function fetchFile({ module, version, path, sha256 }: LockedFile): Promise<string> {
+  const copy = join(REPO_ROOT, 'test/crds/upstream', basename(path));
+  if (existsSync(copy)) return await check(copy, sha256).then(() => copy);
   // The checksum is part of the name, so that a changed lock file never uses an old copy.
   const dir = await fillCache(join('crds', sha256), async (temporary) => {
     const source = join((await downloadModule(module, version)).dir, path);

@@ -80,7 +80,7 @@ export async function downloadArchive(
       () => log(`waiting for another process that downloads kube-apiserver ${version}`),
     );
   } catch (error) {
-    log(`the download failed: ${describeError(error)}`);
+    log(`the download of ${url} failed: ${describeError(error)}`);
     return undefined;
   }
 }

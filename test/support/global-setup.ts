@@ -2,7 +2,7 @@ import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startControlPlane } from '../control-plane/start.ts';
-import { prepareIntegration } from '../prepare.ts';
+import { prepareCore, prepareIntegration } from '../prepare.ts';
 import { apiFromKubeconfig } from './api.ts';
 import { installControlPlaneCrds } from './control-planes.ts';
 import { GO_SETTINGS } from './go-settings.ts';
@@ -15,7 +15,7 @@ import { shared } from './shared.ts';
  * If AUDIT_POLICY_TEST_KUBECONFIG is set already, the tests use that server. It only gets the CRDs, and keeps running.
  */
 export default async function globalSetup(): Promise<void> {
-  await prepareIntegration();
+  await (process.env.AUDIT_POLICY_TEST_PART === 'core' ? prepareCore() : prepareIntegration());
   // After the compilation: these settings are only for the servers, several of which share the cores.
   Object.assign(process.env, GO_SETTINGS);
   let kubeconfig = process.env.AUDIT_POLICY_TEST_KUBECONFIG;

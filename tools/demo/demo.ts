@@ -48,10 +48,7 @@ async function main({ keep, color }: Options): Promise<number> {
         () => Promise.race([work, interrupted]),
       );
     stage = await prepare('starting the management cluster', Stage.open());
-    await prepare(
-      'starting the operator and three clusters',
-      stage.start((line) => terminal.say(line)),
-    );
+    await prepare('starting the operator and three clusters', stage.start());
     await introduce(stage, terminal);
     await playStory(new Play(stage, terminal, stop.signal));
     if (!hasShownNoise) await findNoise(terminal, stop.signal);

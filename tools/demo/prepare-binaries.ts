@@ -8,7 +8,7 @@ import type { Terminal } from './terminal.ts';
 /** If the binaries take longer than this, the demo plays the scene that needs no cluster meanwhile. */
 const PATIENCE_MS = 2_000;
 const OTHER_WAY =
-  'Without Go, install micromamba, or set KUBEBUILDER_ASSETS to a folder that holds kube-apiserver and etcd.';
+  'Without Go, install micromamba, or set KUBEBUILDER_ASSETS to a folder that holds kube-apiserver and etcd. Behind a proxy, set HTTPS_PROXY.';
 
 /** A message from binaries.ts. */
 export type Report = { line: string } | { error: string };
@@ -23,9 +23,11 @@ export async function prepareBinaries(terminal: Terminal, signal: AbortSignal): 
   const child = fork(join(import.meta.dirname, 'binaries.ts'), { detached: true });
   let progress = 'preparing kube-apiserver and etcd';
   let failure = 'kube-apiserver and etcd could not be prepared';
+  const failedDownloads: string[] = [];
   child.on('message', (message: Report) => {
-    if ('line' in message) progress = message.line;
-    else failure = `${message.error}\n${OTHER_WAY}`;
+    if ('error' in message) failure = [...failedDownloads, message.error, OTHER_WAY].join('\n');
+    else if (message.line.includes(' failed: ')) failedDownloads.push(message.line);
+    else progress = message.line;
   });
   const end = once(child, 'exit', { signal });
   const isSlow = Promise.all([once(child, 'message', { signal }), sleep(PATIENCE_MS, undefined, { signal })]);

@@ -56,8 +56,8 @@ export class Stage {
   }
 
   /** Installs the CRDs of a fleet without KCM, and starts the operator, the clusters and the webhook. */
-  async start(log: (line: string) => void): Promise<void> {
-    await installCrdFiles(this.api, await listCrdFiles(log));
+  async start(): Promise<void> {
+    await installCrdFiles(this.api, await listCrdFiles());
     await installRbac(this.api);
     await this.api.create(namespaces(), { metadata: { name: NAMESPACE } });
     if (this.#isClosed) return;

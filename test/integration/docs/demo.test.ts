@@ -1,15 +1,17 @@
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { ensureBinaries } from '../../control-plane/build.ts';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { apiFromKubeconfig } from '../../support/api.ts';
 import { eventually } from '../../support/eventually.ts';
+import { listProcesses } from '../../support/processes.ts';
 import { auditPolicies, configMaps, secrets } from '../../support/kinds.ts';
 
 /** A run counts as hung after this long. */
@@ -57,18 +59,12 @@ function startDemo(args: string[] = [], settings: NodeJS.ProcessEnv = {}): Run {
 }
 
 /** Returns the processes whose command line mentions the run's temporary folder. */
-async function listProcesses(): Promise<{ pid: number; args: string }[]> {
-  const { stdout } = await promisify(execFile)('ps', ['-eo', 'pid=,args='], { maxBuffer: 1 << 24 });
-  return stdout
-    .split('\n')
-    .filter((line) => line.includes(temp))
-    .map((line) => ({ pid: Number.parseInt(line, 10), args: line.trim().replace(/^\d+ /, '') }));
-}
+const listDemoProcesses = () => listProcesses().filter(({ args }) => args.includes(temp));
 
 /** Checks that the run left no files or processes behind. The control plane's watchdog is killed last, and may take a moment to exit. */
 async function expectNothingLeft(): Promise<void> {
   expect(await readdir(temp)).toEqual([]);
-  await eventually(async () => expect(await listProcesses()).toEqual([]));
+  await eventually(() => expect(listDemoProcesses()).toEqual([]));
 }
 
 /** Fills a folder with links to the programs that the control plane's watchdog needs, and returns it as a PATH. */
@@ -131,7 +127,6 @@ test('without Go or kubectl, the demo output matches the README, and --keep leav
   expect(out).not.toContain('\x1b');
   expect(out).not.toMatch(/unknown(?! field)|unconfirmed/i);
   expectInOrder(lines, [
-    /the CRDs of Flux and Cluster API are stand-ins/,
     /^✓ One cluster goes first/,
     /^shops .* True +In place: \w{8} on 3 clusters$/,
     / alice .* 200 +get +secrets prod\/db-password$/,
@@ -159,9 +154,11 @@ test('without Go or kubectl, the demo output matches the README, and --keep leav
   management.close();
   const policyFile = join(dir, `shop-2/policy-${String(status?.hash)}.yaml`);
   expect(await readFile(policyFile, 'utf8')).toBe(data?.policy);
-  expect((await listProcesses()).map(({ args }) => args).join('\n')).toContain(
-    `--audit-policy-file=${policyFile}`,
-  );
+  expect(
+    listDemoProcesses()
+      .map(({ args }) => args)
+      .join('\n'),
+  ).toContain(`--audit-policy-file=${policyFile}`);
   const shop = await apiFromKubeconfig(join(dir, 'shop-2/kubeconfig'));
   expect(await shop.list(secrets('prod'))).toHaveLength(1);
   shop.close();
@@ -195,8 +192,8 @@ exec '${kubeApiserver}' "$@"
 test("the demo fails with the tail of the operator's log if the operator is killed, and cleans up", async () => {
   const run = startDemo();
   const operator = await eventually(
-    async () => {
-      const found = (await listProcesses()).find(({ args }) => args.includes(' manager '));
+    () => {
+      const found = listDemoProcesses().find(({ args }) => args.includes(' manager '));
       if (found === undefined) throw new Error(`no operator yet:\n${run.out()}${run.err()}`);
       return found;
     },
@@ -254,6 +251,21 @@ tail -f "$0"
     expect({ code: await run.exit, err: run.err() }).toEqual({ code: 130, err: '' });
     expect(await readdir(join(home, CACHE))).toEqual([]);
     await expectNothingLeft();
+  });
+
+  test('if no source has the binaries, the demo names the download that failed', async () => {
+    const server = createServer((_, response) => response.writeHead(404).end()).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const mirror = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const env = {
+      AUDIT_POLICY_OFFLINE: undefined,
+      AUDIT_POLICY_ENVTEST_MIRROR: mirror,
+      NO_PROXY: '127.0.0.1',
+    };
+    const run = startDemo([], { ...buildBareEnv(), ...env });
+    expect(await run.exit.finally(() => server.close())).toBe(1);
+    expect(run.err()).toContain(`the download of ${mirror}/envtest-`);
+    expect(run.err()).toContain('HTTPS_PROXY');
   });
 
   test('without Go, the demo runs its offline steps and then recommends installing Go', async () => {

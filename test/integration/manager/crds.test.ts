@@ -296,11 +296,13 @@ test('each pinned upstream CRD is fetched, and a file with the wrong checksum is
   // The cache refuses to fetch files while this variable is set. This test exercises the fetch, and Go already has the module.
   delete process.env.JEST_WORKER_ID;
   const dir = await mkdtemp(join(tmpdir(), 'crds-lock-'));
-  const path = 'config/crd/bases/helm.toolkit.fluxcd.io_helmreleases.yaml';
-  const wrong = '0'.repeat(64);
-  await writeFile(join(dir, 'lock'), `github.com/fluxcd/helm-controller@v1.6.3 ${path} ${wrong}\n`);
-  await expect(fetchUpstreamCrds(join(dir, 'lock'))).rejects.toThrow(
-    /has sha256 [1-9a-f][0-9a-f]{63}, but test\/crds\.lock asks for 0{64}$/,
-  );
+  // The first file has a copy in the repository, and the second is fetched.
+  for (const kind of ['machines', 'machinehealthchecks']) {
+    const path = `config/crd/bases/cluster.x-k8s.io_${kind}.yaml`;
+    await writeFile(join(dir, 'lock'), `sigs.k8s.io/cluster-api@v1.13.4 ${path} ${'0'.repeat(64)}\n`);
+    await expect(fetchUpstreamCrds(join(dir, 'lock'))).rejects.toThrow(
+      /has sha256 [1-9a-f][0-9a-f]{63}, but test\/crds\.lock asks for 0{64}$/,
+    );
+  }
   await rm(dir, { recursive: true });
 });

@@ -15,6 +15,7 @@ import { join } from 'node:path';
 import { sharedApi, sharedOperatorKubeconfig, type Api } from '../../support/api.ts';
 import { copyImageFiles, readDockerfile, parseExecForm } from '../../support/dockerfile.ts';
 import { eventually } from '../../support/eventually.ts';
+import { listProcesses } from '../../support/processes.ts';
 import { METADATA_RULES, fleet } from '../../support/fleet.ts';
 import { dig } from '../../support/json.ts';
 import { createNamespace } from '../../support/namespace.ts';
@@ -119,8 +120,8 @@ test('the operator runs without root, HOME or writable directories, and does not
       const hash = dig(await objects.release('c'), 'spec', 'values', 'audit', 'policyRef', 'hash');
       expect(hash).toBe('da099788');
     });
-    const user = execFileSync('ps', ['-o', 'uid=', '-p', String(child.pid)], { encoding: 'utf8' });
-    expect(user.trim()).toBe(String(isRoot ? IMAGE_USER : process.getuid?.()));
+    const user = listProcesses().find(({ pid }) => pid === child.pid)?.uid;
+    expect(user).toBe(isRoot ? IMAGE_USER : process.getuid?.());
   } finally {
     child.kill('SIGTERM');
   }

@@ -95,7 +95,9 @@ describe('a download', () => {
   ])('%s is reported in one line, and does not leave a file in the cache', async (_, answer, reason) => {
     process.env.AUDIT_POLICY_ENVTEST_MIRROR = `${(await serve(answer)).url.origin}/releases`;
     expect(await downloadArchive(archive, log)).toBeUndefined();
-    expect(lines.slice(1)).toEqual([`the download failed: ${reason}`]);
+    expect(lines.slice(1).map((line) => line.replace(/http\S+\.tar\.gz/, 'URL'))).toEqual([
+      `the download of URL failed: ${reason}`,
+    ]);
     expect(listCached()).toEqual([]);
   });
 
@@ -105,7 +107,7 @@ describe('a download', () => {
     process.env.AUDIT_POLICY_ENVTEST_MIRROR = 'http://mirror.invalid/releases';
     process.env.NO_PROXY = 'mirror.invalid';
     expect(await downloadArchive(archive, log)).toBeUndefined();
-    expect(lines.at(-1)).toMatch(/^the download failed: getaddrinfo \w+ mirror\.invalid$/);
+    expect(lines.at(-1)).toMatch(/^the download of \S+ failed: getaddrinfo \w+ mirror\.invalid$/);
     expect(proxy.received).toEqual([]);
 
     process.env.NO_PROXY = '';
@@ -127,7 +129,7 @@ test('a download from an unresponsive server times out, and the error suggests i
   await expect(ensureBinaries({ log })).rejects.toThrow('go is not on PATH. Install Go 1.26 or newer');
   expect(lines).toEqual([
     `downloading kube-apiserver v1.36.2 and etcd from 127.0.0.1:${port}`,
-    expect.stringMatching(/^the download failed: Connect Timeout Error/),
+    expect.stringMatching(/^the download of \S+ failed: Connect Timeout Error/),
   ]);
   expect(listCached()).toEqual([]);
   silent.close();

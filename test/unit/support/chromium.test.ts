@@ -1,7 +1,7 @@
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ensureChromium } from '../../support/chromium.ts';
+import { ensureChromium, findChromium } from '../../support/chromium.ts';
 
 let folder: string;
 
@@ -26,6 +26,22 @@ test('AUDIT_POLICY_TEST_CHROMIUM takes precedence over a browser on PATH', async
   const path = program('mine');
   const env = { PATH: folder, AUDIT_POLICY_TEST_CHROMIUM: path };
   expect(await ensureChromium(env)).toEqual({ executablePath: path, env: {} });
+});
+
+test('on macOS, Chrome is found in the Applications folder', async () => {
+  const app = 'Applications/Google Chrome.app/Contents/MacOS';
+  mkdirSync(join(folder, app), { recursive: true });
+  const executablePath = program(`${app}/Google Chrome`);
+  expect(await ensureChromium({ HOME: folder }, 'darwin-arm64')).toEqual({ executablePath, env: {} });
+});
+
+test('a snap is used only if there is no other browser', async () => {
+  symlinkSync(program('snap'), join(folder, 'chromium'));
+  writeFileSync(program('chromium-browser'), '#!/bin/sh\nexec /snap/bin/chromium "$@"\n');
+  expect(findChromium({ PATH: folder }, 'linux-x64')).toBeUndefined();
+  expect(findChromium({ PATH: folder }, 'linux-arm64')).toBe(join(folder, 'chromium'));
+  const executablePath = program('google-chrome');
+  expect(await ensureChromium({ PATH: folder }, 'linux-arm64')).toEqual({ executablePath, env: {} });
 });
 
 test.each([
