@@ -11,6 +11,11 @@ concurrency:
   group: ci-${{ github.ref }}
   cancel-in-progress: true
 
+# An explicit shell turns on pipefail.
+defaults:
+  run:
+    shell: bash
+
 jobs:
   test:
     runs-on: ubuntu-24.04
@@ -62,15 +67,12 @@ jobs:
           docker build --tag audit-policy-operator:ci .
           docker run --rm --read-only --network none --cap-drop ALL --security-opt no-new-privileges audit-policy-operator:ci --version
       - name: Try it on kind, by the commands of docs/install.md
-        run: |
-          sed -n '/^## Try it on kind/,/^## /{/^```console/,/^```$/{/^```/d;s/^\$ //;p}}' docs/install.md | bash -euxo pipefail
+        run: tools/run-guide.sh docs/install.md 'Try it on kind'
 
-  # Publishes the page that checks a policy in the browser. It fails without harm until a person has chosen "GitHub Actions" as the
-  # source of GitHub Pages, in the settings of the repository.
+  # Publishes the page that checks a policy in the browser. CONTRIBUTING.md lists the repository setting that this needs.
   page:
     needs: [test, image]
     if: github.event_name == 'push' && github.ref == 'refs/heads/main'
-    continue-on-error: true
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:

@@ -8,6 +8,11 @@ on:
 
 permissions: {}
 
+# An explicit shell turns on pipefail.
+defaults:
+  run:
+    shell: bash
+
 jobs:
   test:
     runs-on: ubuntu-24.04
@@ -28,7 +33,7 @@ jobs:
       # Ubuntu 24.04 restricts user namespaces, and the test needs one for its network namespace.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm ci --no-progress
-      - run: npm run test:long -- --only cluster-api
+      - run: npm run test:long -- --only cluster-api --no-skip
       - if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:

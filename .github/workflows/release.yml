@@ -1,4 +1,4 @@
-# A tag v1.2.3 publishes image, chart and CLI of version 1.2.3. Everything is signed without keys, by the identity of this workflow;
+# A tag v1.2.3 publishes the image, charts and plugin of version 1.2.3. Everything is signed without keys, by the identity of this workflow;
 # SECURITY.md says how to verify it.
 name: release
 
@@ -51,119 +51,7 @@ jobs:
           } >> "$GITHUB_OUTPUT"
       - run: .ci/run
 
-  image:
-    needs: check
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    permissions:
-      contents: read
-      packages: write # pushes the image
-      id-token: write # signs it as this workflow
-      attestations: write
-      artifact-metadata: write # records where the attested artifact is
-    outputs:
-      digest: ${{ steps.build.outputs.digest }}
-    env:
-      IMAGE: ${{ needs.check.outputs.image }}
-    steps:
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
-        with:
-          persist-credentials: false
-      - uses: docker/setup-buildx-action@37fe631027851001ddb9b187196cc803df7f5f0e # v4.3.0
-      - uses: docker/login-action@4907a6ddec9925e35a0a9e82d7399ccc52663121 # v4.1.0
-        with:
-          registry: ghcr.io
-          username: ${{ github.actor }}
-          password: ${{ secrets.GITHUB_TOKEN }}
-      - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
-      - name: Pin the base images as they are now
-        id: bases
-        run: |
-          tag() { sed -n "s/^ARG $1_TAG=//p" Dockerfile; }
-          digest() { docker buildx imagetools inspect "$1" --format '{{json .Manifest}}' | jq -er .digest; }
-          base=$(sed -n 's/^FROM \(gcr.io[^:]*\):.*/\1/p' Dockerfile)
-          node_digest=$(digest "docker.io/library/node:$(tag NODE)")
-          base_digest=$(digest "$base:$(tag BASE)")
-          {
-            echo "node=$node_digest"
-            echo "base=$base_digest"
-          } >> "$GITHUB_OUTPUT"
-      - name: Build and push
-        id: build
-        uses: docker/build-push-action@53b7df96c91f9c12dcc8a07bcb9ccacbed38856a # v7.3.0
-        with:
-          context: .
-          platforms: linux/amd64,linux/arm64
-          push: true
-          sbom: true
-          provenance: mode=max
-          tags: ${{ env.IMAGE }}:${{ needs.check.outputs.version }}
-          build-args: |
-            NODE_DIGEST=${{ steps.bases.outputs.node }}
-            BASE_DIGEST=${{ steps.bases.outputs.base }}
-            VERSION=${{ needs.check.outputs.version }}
-            REVISION=${{ github.sha }}
-          annotations: |
-            index:org.opencontainers.image.source=${{ github.server_url }}/${{ github.repository }}
-      - name: Provenance
-        uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
-        with:
-          subject-name: ${{ env.IMAGE }}
-          subject-digest: ${{ steps.build.outputs.digest }}
-          push-to-registry: true
-      - name: Sign
-        env:
-          DIGEST: ${{ steps.build.outputs.digest }}
-        run: cosign sign --yes --recursive "$IMAGE@$DIGEST"
-
-  chart:
-    needs: [check, image]
-    runs-on: ubuntu-24.04
-    timeout-minutes: 20
-    permissions:
-      contents: read
-      packages: write # pushes the chart
-      id-token: write # signs it as this workflow
-      attestations: write
-      artifact-metadata: write # records where the attested artifact is
-    env:
-      CHARTS: ${{ needs.check.outputs.charts }}
-      IMAGE: ${{ needs.check.outputs.image }}
-      DIGEST: ${{ needs.image.outputs.digest }}
-      VERSION: ${{ needs.check.outputs.version }}
-    steps:
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
-        with:
-          persist-credentials: false
-      - uses: docker/login-action@4907a6ddec9925e35a0a9e82d7399ccc52663121 # v4.1.0
-        with:
-          registry: ghcr.io
-          username: ${{ github.actor }}
-          password: ${{ secrets.GITHUB_TOKEN }}
-      - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
-      - name: The chart names the image by digest
-        run: yq -i '.image.repository = strenv(IMAGE) | .image.digest = strenv(DIGEST)' charts/audit-policy-operator/values.yaml
-      - name: Package and push
-        id: push
-        run: |
-          helm lint --strict charts/audit-policy-operator
-          helm package charts/audit-policy-operator
-          helm push "audit-policy-operator-$VERSION.tgz" "oci://$CHARTS" 2>&1 | tee push.log
-          digest=$(sed -n 's/^Digest: \(sha256:[0-9a-f]\{64\}\)$/\1/p' push.log)
-          test -n "$digest"
-          echo "digest=$digest" >> "$GITHUB_OUTPUT"
-      - name: Provenance
-        uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
-        with:
-          subject-name: ${{ env.CHARTS }}/audit-policy-operator
-          subject-digest: ${{ steps.push.outputs.digest }}
-          push-to-registry: true
-      - name: Sign
-        env:
-          CHART_DIGEST: ${{ steps.push.outputs.digest }}
-        run: cosign sign --yes "$CHARTS/audit-policy-operator@$CHART_DIGEST"
-
-  # Each platform makes its own program, which needs no Node.js, and tries it. macOS signs it there.
+  # Each platform builds and tries its own executable. Node.js does not support single executables on Intel Macs.
   executable:
     needs: check
     strategy:
@@ -171,14 +59,11 @@ jobs:
         include:
           - { runner: ubuntu-24.04, platform: linux-amd64 }
           - { runner: ubuntu-24.04-arm, platform: linux-arm64 }
-          - { runner: macos-15-intel, platform: darwin-amd64 }
           - { runner: macos-15, platform: darwin-arm64 }
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 20
     permissions:
       contents: read
-    env:
-      ARCHIVE: audit-policy-operator-${{ needs.check.outputs.version }}-${{ matrix.platform }}.tar.gz
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
@@ -186,31 +71,23 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version-file: .nvmrc
-      - name: Make the program, and run it without Node.js
-        run: |
-          npm ci --ignore-scripts --no-progress
-          node build.mjs
-          mkdir out
-          tools/release/executable.sh out/audit-policy-operator
-          env -i out/audit-policy-operator validate examples/recording
-          cp LICENSE dist/THIRD_PARTY_LICENSES.txt out
-          cp "$(dirname "$(node --print process.execPath)")/../LICENSE" out/NODE_LICENSE
-          tar -czf "$ARCHIVE" -C out .
+      - run: npm ci --ignore-scripts --no-progress
+      - run: tools/release/build.sh "$RUNNER_TEMP/release" executable
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
-          name: ${{ matrix.platform }}
-          path: ${{ env.ARCHIVE }}
+          name: executable-${{ matrix.platform }}
+          path: ${{ runner.temp }}/release/files/*-${{ matrix.platform }}.tar.gz
+          if-no-files-found: error
 
-  cli:
-    needs: [check, image, chart, executable]
+  build:
+    needs: [check, executable]
     runs-on: ubuntu-24.04
-    timeout-minutes: 20
+    timeout-minutes: 30
     permissions:
-      contents: write # makes the release and its files
-      id-token: write # signs them as this workflow
-      attestations: write
+      contents: read
     env:
-      VERSION: ${{ needs.check.outputs.version }}
+      IMAGE: ${{ needs.check.outputs.image }}
+      RELEASES: ${{ github.server_url }}/${{ github.repository }}/releases
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
@@ -218,34 +95,98 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version-file: .nvmrc
-      - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
-      - name: Bundle, the same bytes from the same commit
-        run: |
-          npm ci --ignore-scripts --no-progress
-          node build.mjs
-          mkdir out
-          tar --sort=name --mtime="@$(git log -1 --format=%ct)" --owner=0 --group=0 --numeric-owner \
-            -c bin dist/audit-policy-operator.mjs dist/THIRD_PARTY_LICENSES.txt LICENSE | gzip -n > "out/audit-policy-operator-$VERSION.tar.gz"
-          node tools/build-page.mjs out
-          mv out/page.html "out/audit-policy-page-$VERSION.html"
-          node tools/release/sbom.ts "$VERSION" dist/THIRD_PARTY_LICENSES.txt > "out/audit-policy-operator-$VERSION.spdx.json"
+      - run: npm ci --ignore-scripts --no-progress
+      - uses: docker/setup-buildx-action@37fe631027851001ddb9b187196cc803df7f5f0e # v4.3.0
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
-          path: out
+          pattern: executable-*
+          path: ${{ runner.temp }}/release/files
           merge-multiple: true
-      - name: krew manifest
+      - run: tools/release/build.sh "$RUNNER_TEMP/release" image packages charts index
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: release
+          path: ${{ runner.temp }}/release
+          if-no-files-found: error
+
+  # The only job that can write. It builds nothing, and can be run again after a failure.
+  publish:
+    needs: [check, build]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: write # creates the release
+      packages: write # pushes the image and the charts
+      id-token: write # signs them as this workflow
+      attestations: write
+      artifact-metadata: write # records where an attested artifact is
+    env:
+      CHARTS: ${{ needs.check.outputs.charts }}
+      IMAGE: ${{ needs.check.outputs.image }}
+      VERSION: ${{ needs.check.outputs.version }}
+    steps:
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: release
+      - uses: docker/login-action@4907a6ddec9925e35a0a9e82d7399ccc52663121 # v4.1.0
+        with:
+          registry: ghcr.io
+          username: ${{ github.actor }}
+          password: ${{ secrets.GITHUB_TOKEN }}
+      - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
+      - name: Check the npm token before anything is published
         env:
-          RELEASES: ${{ github.server_url }}/${{ github.repository }}/releases
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
         run: |
-          node tools/release/krew.ts "$VERSION" "$RELEASES" "out/audit-policy-operator-$VERSION"-*-*.tar.gz > out/audit-policy.yaml
-          (cd out && sha256sum -- * > SHA256SUMS)
-      - name: Provenance
+          registry=$(npm config get registry)
+          echo "${registry#https:}:_authToken=\${NPM_TOKEN}" > ~/.npmrc
+          npm whoami
+      - name: Attest the files
         uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
         with:
-          subject-path: out/*
-      - name: Sign
-        run: cosign sign-blob --yes --bundle out/SHA256SUMS.sigstore.json out/SHA256SUMS
-      - name: Release
+          subject-path: |
+            files/*
+            charts/*
+      - name: Sign the files
+        run: cosign sign-blob --yes --bundle files/SHA256SUMS.sigstore.json files/SHA256SUMS
+      - name: Push and sign the image
+        id: image
+        run: |
+          pinned=$(cat image.txt)
+          skopeo copy --all --preserve-digests oci-archive:image.tar "docker://$IMAGE:$VERSION"
+          cosign sign --yes --recursive "$pinned"
+          echo "digest=${pinned#*@}" >> "$GITHUB_OUTPUT"
+      - name: Attest the image
+        uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+        with:
+          subject-name: ${{ env.IMAGE }}
+          subject-digest: ${{ steps.image.outputs.digest }}
+          push-to-registry: true
+      - name: Push and sign the charts
+        id: charts
+        run: |
+          for file in charts/*.tgz; do
+            name=$(basename "$file" "-$VERSION.tgz")
+            helm push "$file" "oci://$CHARTS" 2>&1 | tee push.log
+            digest=$(grep -oP '^Digest: \Ksha256:[0-9a-f]{64}$' push.log)
+            cosign sign --yes "$CHARTS/$name@$digest"
+            echo "$name=$digest" >> "$GITHUB_OUTPUT"
+          done
+      - name: Attest the operator's chart
+        uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+        with:
+          subject-name: ${{ env.CHARTS }}/audit-policy-operator
+          subject-digest: ${{ steps.charts.outputs.audit-policy-operator }}
+          push-to-registry: true
+      - name: Publish the npm package and the release
         env:
+          GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ secrets.GITHUB_TOKEN }}
-        run: gh release create "$GITHUB_REF_NAME" --verify-tag --title "$GITHUB_REF_NAME" --notes-file CHANGELOG.md out/*
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+          IS_PRERELEASE: ${{ contains(env.VERSION, '-') }}
+          NPM_CONFIG_TAG: ${{ contains(env.VERSION, '-') && 'next' || 'latest' }}
+        run: |
+          package=./files/audit-policy-operator-$VERSION.tgz
+          # npm accepts a version only once, so skip a package that an earlier attempt has published.
+          if [ "$(npm view "audit-policy-operator@$VERSION" dist.shasum)  -" != "$(sha1sum < "$package")" ]; then npm publish "$package"; fi
+          gh release create "$GITHUB_REF_NAME" --verify-tag --title "$GITHUB_REF_NAME" --notes-file notes.md --prerelease="$IS_PRERELEASE" files/*

@@ -14,6 +14,11 @@ env:
   # The scanner may need a newer Go than the runner has.
   GOTOOLCHAIN: auto
 
+# An explicit shell turns on pipefail.
+defaults:
+  run:
+    shell: bash
+
 jobs:
   scan:
     runs-on: ubuntu-24.04

@@ -55,9 +55,14 @@ const program = new Command('npm run test:long --')
   )
   .option('--only <name>', 'run this check only; may be repeated', parseName, [])
   .option('--seed <n>', 'seed of everything generated (default: a new one, printed)', parseSeed)
+  .option('--no-skip', 'fail if a check is skipped')
   .addHelpText('after', `\nChecks, with their time on two cores:\n${list.join('\n')}\n`)
   .parse();
-const { only, seed = Math.trunc(Math.random() * 2 ** 31) } = program.opts<{ only: Check[]; seed?: number }>();
+const {
+  only,
+  skip,
+  seed = Math.trunc(Math.random() * 2 ** 31),
+} = program.opts<{ only: Check[]; skip: boolean; seed?: number }>();
 
 const outcomes: Outcome[] = [];
 for (const check of only.length > 0 ? only : CHECKS) outcomes.push(await run(check, seed));
@@ -66,4 +71,4 @@ const skipped = outcomes.filter(({ status }) => status === SKIPPED_EXIT_STATUS).
 const failed = outcomes.length - passed - skipped;
 console.log(formatSummary(outcomes, seed));
 console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`);
-process.exitCode = failed > 0 ? 1 : 0;
+process.exitCode = failed > 0 || (skipped > 0 && !skip) ? 1 : 0;

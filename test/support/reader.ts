@@ -25,8 +25,8 @@ export function readSectionCommands(page: string, heading?: string): string[] {
 }
 
 /**
- * Runs the documented commands as a reader would: in a shell, in a clone, with the real kubectl, helm and plugin. docker is simulated
- * because there are no containers here, and npm because the clone is already installed.
+ * Runs the documented commands as a reader would: in a shell, in a clone, with the real kubectl, helm and plugin. docker and kind are
+ * simulated because there are no containers here, and npm because the clone is already installed.
  */
 export class Reader {
   /** All commands that were run, as the pages show them. */
@@ -53,7 +53,8 @@ export class Reader {
     const plugin = join(REPO_ROOT, 'bin/audit-policy-operator.mjs');
     const programs = { helm, kubectl, node: process.execPath, 'kubectl-audit_policy': plugin };
     for (const [name, path] of Object.entries(programs)) await symlink(path, join(bin, name));
-    for (const name of ['docker', 'npm']) await writeFile(join(bin, name), '#!/bin/sh\n', { mode: 0o755 });
+    for (const name of ['docker', 'kind', 'npm'])
+      await writeFile(join(bin, name), '#!/bin/sh\n', { mode: 0o755 });
     return new Reader(home, kubeconfig, substitutes);
   }
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Writes the bundle in dist and a Node.js as one executable: tools/release/executable.sh FILE [NODE]
+# Writes the bundle in $DIST (default: dist) and a Node.js as one executable: tools/release/executable.sh FILE [NODE]
 # NODE may be for another platform, but needs the version of the Node.js in the PATH.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -17,7 +17,7 @@ cat > "$blob.json" <<END
   "output": "$blob",
   "disableExperimentalSEAWarning": true,
   "execArgv": ["--disable-warning=ExperimentalWarning"],
-  "assets": { "bundle": "dist/audit-policy-operator.mjs" }
+  "assets": { "bundle": "${DIST:-dist}/audit-policy-operator.mjs" }
 }
 END
 node --experimental-sea-config "$blob.json"

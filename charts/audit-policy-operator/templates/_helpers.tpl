@@ -46,9 +46,13 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 {{- end }}
 
+{{/* A published chart pins its own image in an annotation. A default in the values would also apply to another tag or repository. */}}
 {{- define "audit-policy-operator.image" -}}
+{{- $released := .Chart.Annotations.releasedImage | default "" -}}
 {{- if .Values.image.digest -}}
 {{ .Values.image.repository }}@{{ .Values.image.digest }}
+{{- else if and (not .Values.image.tag) (hasPrefix (printf "%s@" .Values.image.repository) $released) -}}
+{{ $released }}
 {{- else -}}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}

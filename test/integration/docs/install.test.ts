@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fetchUpstreamCrds } from '../../control-plane/crds.ts';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
@@ -154,6 +155,24 @@ test('if KCM is installed later, it takes over the CRDs, operator upgrades leave
     await expect(refused).rejects.toThrow('spec.template: Required value');
   });
   await api.mergePatch(clusterDeployments(...CLUSTER), buildPolicyPatch('other'));
+});
+
+test('the workflow step "Try it on kind" delivers a policy on an empty API server', async () => {
+  const [step = 'false'] =
+    /tools\/run-guide\.sh .*/.exec(readFileSync('.github/workflows/ci.yml', 'utf8')) ?? [];
+  const empty = await startControlPlane();
+  const emptyApi = await apiFromKubeconfig(empty.kubeconfig);
+  const [kindNode, kindReader] = [new ChartNode(emptyApi, program), await Reader.start(empty.kubeconfig)];
+  try {
+    const { code, out } = await kindReader.run(step);
+    expect(out).toMatch(/kind: Policy.*\+ kind delete cluster/s);
+    expect(code).toBe(0);
+    for (const command of readSectionCommands(PAGE, 'Try it on kind')) reader.commands.add(command);
+  } finally {
+    await Promise.all([kindNode.stop(), kindReader.stop()]);
+    emptyApi.close();
+    await empty.stop();
+  }
 });
 
 test('every command in docs/install.md is run by these tests', () => {

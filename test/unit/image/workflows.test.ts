@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
@@ -12,6 +13,7 @@ interface Step {
   with?: Record<string, unknown>;
 }
 interface Job {
+  needs?: string | string[];
   permissions?: Record<string, string>;
   'timeout-minutes'?: number;
   strategy?: { matrix: { include: { platform: string }[] } };
@@ -79,14 +81,45 @@ test('every job has a timeout, and checkout steps do not persist credentials', (
   }
 });
 
+test('no workflow ignores a failed step, a failure in a pipe or a skipped test', () => {
+  for (const { text, workflow } of workflows) {
+    expect(workflow).toMatchObject({ defaults: { run: { shell: 'bash' } } });
+    expect(text).not.toMatch(/continue-on-error|\|\| true|test:long(?!.*--no-skip)/);
+  }
+});
+
+test('running a section of a guide fails if the section is missing', () => {
+  const { status, stderr } = spawnSync('tools/run-guide.sh', ['docs/install.md', 'Gone'], {
+    encoding: 'utf8',
+  });
+  expect(status).toBe(1);
+  expect(stderr).toContain('docs/install.md has no commands under "Gone"');
+});
+
 describe('a release', () => {
+  test('only one job can publish, and it starts after everything is built', () => {
+    const writers = jobs.filter(
+      ({ at, job }) => at.startsWith('release') && Object.values(job.permissions ?? {}).includes('write'),
+    );
+    expect(writers).toMatchObject([{ at: 'release.yml: publish', job: { needs: ['check', 'build'] } }]);
+    expect(findJob('release.yml', 'build').needs).toContain('executable');
+  });
+
+  test('jobs download only the artifacts that they name', () => {
+    const downloads = jobs.flatMap(({ job }) => findSteps(job, 'actions/download-artifact'));
+    expect(downloads.map((step) => step.with?.name ?? step.with?.pattern)).toEqual([
+      'executable-*',
+      'release',
+    ]);
+  });
+
   test('the release workflow passes only build arguments that the Dockerfile declares', () => {
-    const [build] = findSteps(findJob('release.yml', 'image'), 'docker/build-push-action');
-    const args = String(build?.with?.['build-args']).trim().split('\n');
+    const args = readFileSync('tools/release/build.sh', 'utf8').match(/(?<=--build-arg )\w+/g) ?? [];
+    expect(args).toContain('VERSION');
     const declared = [...readFileSync('Dockerfile', 'utf8').matchAll(/^ARG (\w+)=/gm)].map(
       ([, name]) => name,
     );
-    expect(args.map((text) => text.split('=')[0]).filter((name) => !declared.includes(name))).toEqual([]);
+    expect(args.filter((name) => !declared.includes(name))).toEqual([]);
   });
 
   test('the SBOM lists exactly the bundled packages', () => {
@@ -121,7 +154,6 @@ describe('a release', () => {
             bin: 'audit-policy-operator',
           },
           { selector: { matchLabels: { os: 'linux', arch: 'arm64' } } },
-          { selector: { matchLabels: { os: 'darwin', arch: 'amd64' } } },
           { selector: { matchLabels: { os: 'darwin', arch: 'arm64' } } },
         ],
       },
