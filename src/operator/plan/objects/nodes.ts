@@ -171,10 +171,11 @@ function findPendingMachine(machines: readonly Machine[], isCurrent: boolean): P
   if (machine === undefined) return undefined;
   const { createdMs, error, isDeleting, isProvisioning, isUpToDate, name } = machine;
   const node = { kind: 'Machine', name, ...(error === undefined ? {} : { error }) } as const;
-  if (leftover) return { ...node, state: 'leftover', ...(isProvisioning && { hasNoHost: true }) };
+  const created = Number.isNaN(createdMs) ? {} : { createdMs };
+  if (leftover) return { ...node, ...created, state: 'leftover', ...(isProvisioning && { hasNoHost: true }) };
   if (!isProvisioning && (isDeleting || !isUpToDate)) return { ...node, state: 'old' };
   const state = isProvisioning ? 'provisioning' : 'new';
-  return { ...node, state, ...(Number.isNaN(createdMs) ? {} : { createdMs }) };
+  return { ...node, ...created, state };
 }
 
 /**

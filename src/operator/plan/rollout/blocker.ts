@@ -148,9 +148,10 @@ function isLeftoverBroken(cluster: Assessment): boolean {
   const [previous] = record?.earlier ?? [];
   // A rollout also fails when Flux rolls it back, which says nothing about its node.
   const hasFailed = previous?.state === 'failed' && cluster.configMap?.release?.wasFailing !== true;
-  // If the reference was lost in between, the node may come from the spec without a policy.
+  // A later node may come from another spec, for example the one without a policy after the reference was lost.
+  const { createdMs = 0 } = cluster.controlPlane.nodes?.waitsFor ?? {};
   return (
-    (hasFailed && cluster.configMap?.reverts === undefined) ||
+    (hasFailed && createdMs <= previous.sinceMs && cluster.configMap?.reverts === undefined) ||
     (elapsed?.leftoverMs ?? 0) >= settings.rollDeadlineMs
   );
 }

@@ -82,6 +82,8 @@ export interface Flux {
 
 /** Simulates Flux and the control plane of one cluster. The control-plane model is validated against recordings of real providers. */
 export class SimulatedCluster {
+  /** The creation timestamp of each node, by name. */
+  readonly createdAt = new Map<string, string>();
   readonly namespace: string;
   readonly name: string;
   traits: Traits;

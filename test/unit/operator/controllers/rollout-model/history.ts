@@ -106,10 +106,16 @@ export async function playHistory(
     play.downUntil = play.blackoutUntil = model.now;
     model.api.writesLeft = model.isUp ? Infinity : 0;
     let quiet = 0;
+    const writtenAt = new Map<string, number>();
     for (const end = model.now + 900; model.now < end && quiet < 40; quiet += 1) {
       const before = model.api.writes.length;
       await advanceMinute();
-      if (model.api.writes.length !== before) quiet = 0;
+      for (const path of new Set(model.api.writes.slice(before).map((write) => write.path))) {
+        // A write that keeps failing is retried with a back-off, and each attempt may update the rollout record.
+        const isRetry = [...model.unwritable].some((name) => path.endsWith(`/${name}-audit-policy`));
+        if (!isRetry || model.now - (writtenAt.get(path) ?? 0) < 3) quiet = 0;
+        writtenAt.set(path, model.now);
+      }
     }
     if (quiet < 40)
       invariants.report('the operator never comes to rest', JSON.stringify(model.api.writes.slice(-4)));

@@ -101,7 +101,13 @@ export class RolloutModel {
       if (cluster === undefined) return undefined;
       if (this.now < (this.unreadableUntil.get(cluster.name) ?? 0))
         throw new KubeError({ code: 'Network', message: path });
-      return buildProviderObject(cluster, plural, this.now < cluster.silentUntil);
+      const found = buildProviderObject(cluster, plural, this.now < cluster.silentUntil);
+      if (plural !== 'machines' || found === undefined) return found;
+      const items = (getList(found, 'items') as { metadata: { name: string } }[]).map((machine) => ({
+        ...machine,
+        metadata: { ...machine.metadata, creationTimestamp: cluster.createdAt.get(machine.metadata.name) },
+      }));
+      return { ...found, items };
     };
   }
 
@@ -395,6 +401,8 @@ export class RolloutModel {
     const state = () => [cluster.flux, cluster.generation, cluster.isSuspended, cluster.plane, isSilent];
     const before = this.#published.get(cluster);
     if (state().every((part, index) => part === before?.[index])) return;
+    for (const { name } of cluster.plane.nodes)
+      if (!cluster.createdAt.has(name)) cluster.createdAt.set(name, new Date(this.clock.now()).toISOString());
     this.#put(kinds.HELM_RELEASES, cluster, { spec: { suspend: cluster.isSuspended || null } });
     this.#put(kinds.HELM_RELEASES, cluster, {}, buildFluxStatus(cluster));
     const { status, ...found } = buildCapiCluster(cluster, isSilent) ?? {};

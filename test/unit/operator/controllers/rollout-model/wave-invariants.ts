@@ -184,6 +184,12 @@ export class WaveInvariants {
       if (reason !== 'ChangeQueued' || !this.#isVisible(cluster) || !cluster.isHealthy) return false;
       const hash = model.getDesiredHash(cluster.name);
       if (model.getFault(hash) !== 'none') return false;
+      const needsCanary = (other: SimulatedCluster) =>
+        model.getDesiredHash(other.name) === hash && model.condition(other).reason === 'CanaryDeleted';
+      if ([...model.clusters.values()].some(needsCanary)) {
+        this.#report('a good revision waits for a person, because its canary was deleted', message);
+        return false;
+      }
       if (
         ![...model.clusters.values()].some(
           (other) => model.record(other).hash === hash && this.#hidesResult(other),
