@@ -5,7 +5,7 @@ import { isException } from '../unit/operator/controllers/rollout-model/invarian
 /**
  * Simulates random histories of a fleet, and counts the violated invariants and the documented exceptions. `--seed` selects the first
  * history, and `--count` the number of histories. `--count 1` prints the whole history. `--without-everyday-events` omits the events in
- * everyday.ts, and `--without-wave-events` those in wave-events.ts.
+ * everyday.ts, `--without-wave-events` those in wave-events.ts, and `--without-windows` those in windows.ts.
  */
 const { values } = parseArgs({
   options: {
@@ -13,12 +13,14 @@ const { values } = parseArgs({
     count: { type: 'string', default: '20000' },
     'without-everyday-events': { type: 'boolean' },
     'without-wave-events': { type: 'boolean' },
+    'without-windows': { type: 'boolean' },
   },
 });
 const [first, count] = [Number(values.seed), Number(values.count)];
 const options = {
   hasEverydayEvents: !values['without-everyday-events'],
   ...(values['without-wave-events'] && { hasWaveEvents: false }),
+  ...(values['without-windows'] && { hasWindows: false }),
   trace: count === 1 ? console.log : undefined,
 };
 const found = new Map<string, number[]>();

@@ -36,6 +36,7 @@ export type ExpectedEvent = `${'Normal' | 'Warning'} ${EventReason}`;
 /** When the operator requeues the cluster although nothing has changed. */
 export type Requeue =
   | 'none'
+  | 'when the window opens'
   | 'after 1m'
   | 'within 1m'
   | 'after 5m'

@@ -63,6 +63,7 @@ export const ALERTED_STATES: Record<string, { minutes: number; states: string[] 
         'ValuesRefused',
         'CanaryDeleted',
         'ConsentNeeded',
+        'InvalidWindow',
       ],
       ...['NameConflict', 'FieldConflict', 'Reverted', 'Forbidden', 'WriteRefused'],
       ...['NotWritten', 'OtherContent', 'LeftBehind', 'Pending', 'Other'],
@@ -86,6 +87,7 @@ export const SILENT_STATES: Record<string, string> = {
   HelmReleaseDeleting: 'the cluster is being deleted',
   Paused: 'a user has paused the delivery',
   DryRun: 'a user has asked for a dry run',
+  OutsideWindow: 'a user has chosen the hours',
   ChangeHeld: 'a user holds the change back',
   ChangeQueued: 'a soak may last for days, and a blocking cluster has a state of its own',
 };

@@ -23,6 +23,7 @@ import {
   ANNOTATION_VERIFIED,
   ANNOTATION_VERIFIED_HELM_RELEASE,
   ANNOTATION_WAVE,
+  ANNOTATION_WINDOW,
   ANNOTATION_WAS_HEALTHY,
   FIELD_MANAGER,
   LABEL_CAPI_CLUSTER,
@@ -63,6 +64,12 @@ const FOR_USERS: readonly Row[] = [
     'ClusterDeployment',
     '`"1"`',
     'Clusters with a lower number change first. The number must be whole, and can be negative. Default: 0. With an invalid value, the cluster changes last.',
+  ],
+  [
+    ANNOTATION_WINDOW,
+    'ClusterDeployment',
+    '`Mon-Fri 22:00-04:00 Europe/Berlin`',
+    'A change starts only inside this [window](../rollouts.md#choose-the-hours): `[DAYS] HH:MM-HH:MM [ZONE]`, or several separated by semicolons, in at most 512 characters. A whole day is `00:00-24:00`. The operator asks for consent only inside the window. Outside it, later waves also wait for a cluster that needs consent or whose writes fail. An unhealthy cluster delays them only until the roll deadline.',
   ],
   [
     ANNOTATION_SOAK,

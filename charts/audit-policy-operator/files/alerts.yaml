@@ -100,7 +100,7 @@
 - alert: AuditPolicyNotDelivered
   expr: |
     max by (state) (
-      audit_policy_clusters{SELECTOR,state=~"InvalidReference|PolicyNotFound|PolicyRefused|PolicyUnfit|HashCollision"}
+      audit_policy_clusters{SELECTOR,state=~"InvalidReference|InvalidWindow|PolicyNotFound|PolicyRefused|PolicyUnfit|HashCollision"}
         or audit_policy_clusters{SELECTOR,state=~"HelmReleaseNotFound|RemoteTargetUnsupported|ValuesRefused|CanaryDeleted|ConsentNeeded"}
         or audit_policy_clusters{SELECTOR,state=~"NameConflict|FieldConflict|Reverted|Forbidden|WriteRefused"}
         or audit_policy_clusters{SELECTOR,state=~"NotWritten|OtherContent|LeftBehind|Pending|Other"}

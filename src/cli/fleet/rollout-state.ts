@@ -39,7 +39,14 @@ export function summarizeRollout(group: readonly ClusterState[]): RolloutState |
   // Once every cluster is done, any remaining soak time no longer delays anything.
   const open = done === group.length ? [] : group.filter(({ ok, soaksUntil }) => !ok || soaksUntil !== null);
   const active = open.filter((cluster) =>
-    [...ROLLING_STATES, ...QUEUED_STATES, 'CanaryDeleted', SOAKING].includes(getRolloutStatus(cluster)),
+    [
+      ...ROLLING_STATES,
+      ...QUEUED_STATES,
+      'CanaryDeleted',
+      'InvalidWindow',
+      'OutsideWindow',
+      SOAKING,
+    ].includes(getRolloutStatus(cluster)),
   );
   const waves = (active.length > 0 ? active : open).map(({ wave }) => wave);
   return {
@@ -72,7 +79,7 @@ function listBlockers(open: readonly ClusterState[]): RolloutState['heldUpBy'] {
 
 /** Failures come first, then clusters that need manual action, then clusters that will finish on their own. */
 function rank(state: string): number {
-  return state === FAILED_STATE ? 0 : [...ROLLING_STATES, SOAKING].indexOf(state) + 2;
+  return state === FAILED_STATE ? 0 : [...ROLLING_STATES, SOAKING, 'OutsideWindow'].indexOf(state) + 2;
 }
 
 export function groupByPolicy(clusters: readonly ClusterState[]): ClusterState[][] {

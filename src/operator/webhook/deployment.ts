@@ -11,10 +11,11 @@ import {
   joinSentences,
   describeInvalidWave,
 } from '../plan/messages.ts';
+import { describeInvalidWindow } from '../plan/window/rule.ts';
 import { formatErrors } from '../../policy/problem.ts';
 import { type TargetVersion, describeUnsupportedPolicy } from '../plan/state/version.ts';
 import { formatVersion } from '../../policy/kubernetes-version.ts';
-import { type AdmissionResponse, type RequestSummary, allow } from './review.ts';
+import { type AdmissionResponse, type RequestSummary, allow, denyAsInvalid } from './review.ts';
 import { warnAboutIgnoredDelays } from './rollout-annotations.ts';
 import { KCM_STARTUP_WARNING } from './version-warnings.ts';
 
@@ -36,13 +37,16 @@ export function isPolicyChange({ object, oldObject }: RequestSummary): boolean {
 }
 
 /**
- * Warns about problems with the policy that a ClusterDeployment references. The request is never denied, because GitOps tools apply objects
- * in any order, and a missing policy may be created later.
+ * Warns about problems with the policy that a ClusterDeployment references. A reference is never denied, because GitOps tools apply objects
+ * in any order, and a missing policy may be created later. Only a new invalid window is denied.
  */
 export function admitDeployment(request: RequestSummary, facts: DeploymentInput): AdmissionResponse {
   const { object: deployment, oldObject: before, newDelays } = request;
   const { auditPolicy } = deployment;
   if (deployment.deleting) return allow();
+  const badWindow =
+    deployment.schedule?.problem === before.schedule?.problem ? undefined : describeInvalidWindow(deployment);
+  if (badWindow !== undefined) return denyAsInvalid(badWindow);
   const misspelled =
     deployment.misspelled === before.misspelled ? undefined : describeMisspelledField(deployment);
   const badWave = deployment.wave === before.wave ? undefined : describeInvalidWave(deployment);

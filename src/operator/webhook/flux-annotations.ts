@@ -7,6 +7,7 @@ const USER_ANNOTATIONS = [
   names.ANNOTATION_PAUSED,
   names.ANNOTATION_CHANGE_NOW,
   names.ANNOTATION_WAVE,
+  names.ANNOTATION_WINDOW,
   names.ANNOTATION_SOAK,
   names.ANNOTATION_KUBERNETES_VERSION,
   names.ANNOTATION_DEFAULT,
@@ -66,7 +67,7 @@ function formatLastingCommand(object: unknown, annotation: string): string | und
   const { name, namespace } = readObjectMeta(object);
   const kind = getString(object, 'kind') ?? '';
   const value = getString(object, 'metadata', 'annotations', annotation) ?? '';
-  if (![kind, name, namespace, value].every((text) => /^[\w.+-]{0,253}$/.test(text))) return undefined;
+  if (![kind, name, namespace, value].every((text) => /^[\w.+ :;,/–-]{0,253}$/.test(text))) return undefined;
   const metadata = { namespace, name, annotations: { [annotation]: value } };
   const manifest = JSON.stringify({ apiVersion: names.K0RDENT_API_VERSION, kind, metadata });
   return `echo '${manifest}' | kubectl apply --server-side --field-manager=${annotation} -f -`;

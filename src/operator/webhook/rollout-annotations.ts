@@ -3,6 +3,7 @@ import {
   ANNOTATION_PROPAGATION,
   ANNOTATION_SOAK,
   ANNOTATION_WAVE,
+  ANNOTATION_WINDOW,
 } from '../../api/names.ts';
 import { getAnnotation } from '../plan/objects/object-meta.ts';
 
@@ -12,6 +13,7 @@ const DELAY_ANNOTATIONS: Readonly<Record<string, (value: string) => boolean>> = 
   [ANNOTATION_PROPAGATION]: (value) => value !== 'Immediate',
   [ANNOTATION_SOAK]: () => true,
   [ANNOTATION_WAVE]: () => true,
+  [ANNOTATION_WINDOW]: () => true,
 };
 
 /** Returns the annotations that pause or delay a rollout and that this request adds or changes. */

@@ -1,3 +1,4 @@
+import { buildWindow } from '../../support/window.ts';
 import { CREATED, REPAIRED, UPDATED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
@@ -166,6 +167,31 @@ export const concurrencyRows = defineRows({ group }, [
     arrange: setUpQueued,
     act: (w) => w.patchConfigMap({ data: { policy: 'x' } }),
     ...REPAIRED,
+  },
+  {
+    id: 'outside-window',
+    given: "Someone edits the policy two hours before the cluster's maintenance window.",
+    arrange: async (w) => {
+      await w.deliver();
+      await w.annotateDeployment(buildWindow(Date.now() + 7_200_000));
+    },
+    act: (w) => w.editPolicy(),
+    condition: { status: 'False', reason: 'OutsideWindow' },
+    message:
+      'ClusterAuditPolicy "outside-window-policy" (hash <hash>) waits for the maintenance window, which opens at <time>. Hash <deployed> stays deployed.',
+    requeue: 'when the window opens',
+  },
+  {
+    id: 'invalid-window',
+    given: 'Someone edits the policy of a cluster whose maintenance window is invalid.',
+    arrange: async (w) => {
+      await w.deliver();
+      await w.annotateDeployment({ 'auditpolicy.dev/window': '22:00-04:00 Berlin' });
+    },
+    act: (w) => w.editPolicy(),
+    condition: { status: 'False', reason: 'InvalidWindow' },
+    message:
+      'ClusterDeployment "invalid-window": annotation auditpolicy.dev/window is invalid, because "Berlin" is not a time zone of the form Area/City. Write a window such as "Mon-Fri 22:00-04:00 Europe/Berlin", or remove the annotation. ClusterAuditPolicy "invalid-window-policy" (hash <hash>) waits until then. Hash <deployed> stays deployed.',
   },
   {
     id: 'held',

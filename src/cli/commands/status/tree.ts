@@ -24,6 +24,7 @@ const IN_PROGRESS: ReadonlySet<string> = new Set([
     'LeftBehind',
     'NotWritten',
     'OtherContent',
+    'OutsideWindow',
     'Paused',
     'RollInProgress',
     'RollingOut',

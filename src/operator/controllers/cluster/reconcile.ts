@@ -321,7 +321,7 @@ export class ClusterReconciler {
 
 function classifyOutcome(plan: Plan | undefined): Attempt {
   if (plan?.isRecordRejected) return 'failed';
-  return plan && getWaitReason(plan) === 'turn' ? 'inconclusive' : 'succeeded';
+  return plan && ['turn', 'window'].includes(getWaitReason(plan)) ? 'inconclusive' : 'succeeded';
 }
 
 function getWaitReason({ condition, heldBy }: Plan): LastPlan['waitsFor'] {

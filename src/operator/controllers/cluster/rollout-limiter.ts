@@ -203,7 +203,7 @@ export class RolloutLimiter {
     // Use a timer, because no watch event signals the end of a soak time or of a paused cluster's grace period.
     cluster.holdTimer?.cancel();
     cluster.holdTimer = undefined;
-    if (member?.holdsUntilMs !== undefined) {
+    if (member?.holdsUntilMs !== undefined && member.holdsUntilMs < Infinity) {
       const delayMs = Math.max(MIN_WAIT_MS, member.holdsUntilMs - clock.now());
       cluster.holdTimer = clock.setTimeout(() => this.#update([key]), delayMs);
     }

@@ -3,6 +3,7 @@ import type { Assessment } from '../assess.ts';
 import { joinSentences, describeInvalidWave } from '../messages.ts';
 import { isFinished, isInProgress, NO_POLICY } from '../objects/changes.ts';
 import { OTHER_NAMESPACE, HIDDEN_CLUSTER } from '../objects/revision.ts';
+import { isLeftoverBroken } from '../rollout/blocker.ts';
 import { findRollbackCommand, formatChangeNowCommand } from '../rollout/commands.ts';
 import { suggestPolicyFix } from '../rollout/condition.ts';
 import { isReplacing } from '../rollout/signals.ts';
@@ -11,6 +12,7 @@ import { checkPolicyMounted } from '../state/control-plane.ts';
 import { isBrokenBy } from '../state/record.ts';
 import { getPropagation } from '../status/policy-status.ts';
 import type { FailedCheck, PlanSettings } from '../types.ts';
+import { findWindowChange, isWindowClosed, waitingForWindow } from '../window/rule.ts';
 import { type Change, isForced as changeNowRequested, describeChange, suggestChangeNow } from './change.ts';
 import {
   rolloutIsInProgress,
@@ -46,6 +48,7 @@ const RULES: readonly Rule[] = [
   quorumRiskNeedsConsent, // A rollout can destroy etcd.
   pausedOrPending, // The rollout would be deferred to an unpredictable time.
   helmReleaseIsNotReady, // A Flux failure could not be attributed to the revision.
+  waitingForWindow, // This follows the health rules, so that a sick cluster delays later waves only until its deadline.
   passIf(propagationIsImmediate), // The policy opts out of waves, canaries and the concurrency limit.
   waitingForWaveOrCanary, // Earlier waves and the canary exist to catch problems first.
   commitMayBeIncomplete, // The objects of one commit arrive in any order.
@@ -56,7 +59,11 @@ const RULES: readonly Rule[] = [
 export function evaluateChangeRules(cluster: Assessment, change: Change): FailedCheck | undefined {
   for (const rule of RULES) {
     const result = rule(cluster, change);
-    if (result !== undefined) return result === 'passes' ? undefined : result;
+    if (result === 'passes') return undefined;
+    if (result === undefined) continue;
+    // No watch event signals that a window has opened or closed.
+    const requeueAfterMs = findWindowChange(cluster) - cluster.now;
+    return requeueAfterMs < (result.requeueAfterMs ?? Infinity) ? { ...result, requeueAfterMs } : result;
   }
   return undefined;
 }
@@ -112,9 +119,11 @@ function revisionIsHalted(cluster: Assessment, change: Change): FailedCheck | un
 }
 
 /** Allows a fix to reach a broken cluster, even though the cluster is unhealthy and its rollout is unfinished. */
-function clusterIsBroken({ controlPlane, fleet, helmRelease, record, rollout }: Assessment): boolean {
+function clusterIsBroken(cluster: Assessment): boolean {
+  const { controlPlane, fleet, helmRelease, record, rollout } = cluster;
   const { nodes, phase } = rollout;
-  if (nodes === 'blocked') return true;
+  // The node of an earlier revision may only be booting, which is no reason to skip the window.
+  if (nodes === 'blocked' && (!isWindowClosed(cluster) || isLeftoverBroken(cluster))) return true;
   if (isInProgress(phase)) {
     // The policy itself may be what prevents a new cluster from starting.
     const hasNeverStarted = phase === 'stuck' && record?.stateBefore === 'new';
@@ -128,8 +137,9 @@ function clusterIsBroken({ controlPlane, fleet, helmRelease, record, rollout }: 
 }
 
 /** A stuck cluster is a poor canary. It only receives a possible fix after the fix is promoted, or if no other cluster can test it. */
-function stuckClusterMayNeedFix({ controlPlane, fleet, rollout }: Assessment): boolean {
-  if (rollout.phase !== 'stuck' || rollout.nodes !== 'obstructed') return false;
+function stuckClusterMayNeedFix(cluster: Assessment): boolean {
+  const { controlPlane, fleet, rollout } = cluster;
+  if (rollout.phase !== 'stuck' || rollout.nodes !== 'obstructed' || isWindowClosed(cluster)) return false;
   const mayNeedFix = isSuspect(fleet?.recorded) || controlPlane.mayHaveFailedNode;
   return mayNeedFix && (fleet?.desired?.isPromoted === true || fleet?.desired?.hasCandidate === false);
 }
@@ -143,13 +153,12 @@ function revisionWasRemoved({ record, reverted, rollout }: Assessment, { hash }:
 }
 
 /** This rule does not apply to a single-node control plane, which is never ready while its node is being replaced. */
-function newNodeIsNotReady(
-  { capiCluster, controlPlane, fleet, rollout }: Assessment,
-  { hash }: Change,
-): boolean {
-  // The node may only be booting, so nothing but a revert goes ahead of earlier waves.
+function newNodeIsNotReady(cluster: Assessment, { hash }: Change): boolean {
+  const { capiCluster, controlPlane, fleet, rollout } = cluster;
+  // The node may only be booting, so nothing but a revert goes ahead of earlier waves or the window.
   const isRevert = rollout.changes.some((entry) => entry.hash === hash && isFinished(entry.state));
-  if (!isRevert && (fleet?.gate === 'wave' || fleet?.commitWaitMs !== undefined)) return false;
+  if (!isRevert && (fleet?.gate === 'wave' || fleet?.commitWaitMs !== undefined || isWindowClosed(cluster)))
+    return false;
   if (rollout.phase !== 'rolling' || !isReplacing(rollout) || controlPlane.size === 1) return false;
   if (rollout.spec === 'other' || !isSuspect(fleet?.recorded)) return false;
   const { nodes } = controlPlane;

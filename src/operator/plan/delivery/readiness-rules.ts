@@ -9,6 +9,7 @@ import { isUntouched } from '../rollout/signals.ts';
 import { isSuspect } from '../rollout/summary.ts';
 import { getPropagation } from '../status/policy-status.ts';
 import type { FailedCheck } from '../types.ts';
+import { isWindowClosed, waitingForWindow } from '../window/rule.ts';
 import { type Change, describeChange, suggestChangeNow } from './change.ts';
 
 /** The change rules that test whether the cluster itself is ready. change-rules.ts defines their order. */
@@ -53,7 +54,7 @@ export function policyIsNotConsumed(cluster: Assessment, change: Change): Failed
   const { record } = cluster;
   const { flux, phase } = cluster.rollout;
   if (phase !== 'notConsumed' || flux === 'rolledBack' || record?.hash === NO_POLICY) return undefined;
-  if (change.hash === NO_POLICY) return 'passes';
+  if (change.hash === NO_POLICY) return waitingForWindow(cluster, change) ?? 'passes';
   return {
     reason: 'NotConsumed',
     message: joinSentences(
@@ -140,7 +141,8 @@ function hasFluxTried({ helmRelease }: Assessment): boolean {
 
 export function quorumRiskNeedsConsent(cluster: Assessment, change: Change): FailedCheck | undefined {
   const { controlPlane, fleet, quorumWarning, settings } = cluster;
-  // Consent skips every rule, so ask for it only when the earlier waves and the canary are finished.
+  // Consent skips every rule, so ask for it only inside the window, and when the earlier waves and the canary are finished.
+  if (isWindowClosed(cluster)) return undefined;
   const isImmediate = change.policy !== undefined && getPropagation(change.policy) === 'Immediate';
   if (!isImmediate && (fleet?.gate ?? fleet?.commitWaitMs) !== undefined) return undefined;
   if (

@@ -6,9 +6,11 @@ import {
   ANNOTATION_PAUSED,
   ANNOTATION_REQUESTED_AT,
   ANNOTATION_WAVE,
+  ANNOTATION_WINDOW,
 } from '../../../api/names.ts';
 import { CLUSTER_CONDITION } from '../../../api/reasons.ts';
 import { findClosest, normalise } from '../../../policy/suggest.ts';
+import { parseSchedule, type Schedule } from '../window/parse.ts';
 import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 export interface ClusterDeployment extends ObjectMeta {
@@ -35,6 +37,8 @@ export interface ClusterDeployment extends ObjectMeta {
   controlPlaneNumber?: number;
   /** The `auditpolicy.dev/wave` annotation, which defaults to 0. */
   wave: number;
+  /** The `auditpolicy.dev/window` annotation. */
+  schedule?: Schedule;
   /** The `auditpolicy.dev/change-now` annotation, which is a hash or `none`. */
   changeNow?: string;
   /** The ClusterAuditPolicyReady condition, which the operator owns. */
@@ -57,6 +61,7 @@ export function readClusterDeployment(raw: unknown): ClusterDeployment {
   const requestedAt = getAnnotation(raw, ANNOTATION_REQUESTED_AT);
   const controlPlaneNumber = getNumber(raw, 'spec', 'config', 'controlPlaneNumber');
   const changeNow = getAnnotation(raw, ANNOTATION_CHANGE_NOW)?.slice(0, 64);
+  const window = getString(raw, 'metadata', 'annotations', ANNOTATION_WINDOW);
   const conditions = getList(raw, 'status', 'conditions');
   const conditionIndex = conditions.findIndex((entry) => getString(entry, 'type') === CLUSTER_CONDITION);
   const condition = readCondition(conditions[conditionIndex]);
@@ -74,6 +79,7 @@ export function readClusterDeployment(raw: unknown): ClusterDeployment {
     ...(annotatedVersion ? { annotatedVersion } : {}),
     ...(controlPlaneNumber !== undefined ? { controlPlaneNumber } : {}),
     wave: readWave(getAnnotation(raw, ANNOTATION_WAVE)),
+    ...(window === undefined ? {} : { schedule: parseSchedule(window) }),
     ...(changeNow ? { changeNow } : {}),
     ...(condition ? { condition } : {}),
     conditionIndex,

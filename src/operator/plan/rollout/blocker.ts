@@ -143,7 +143,7 @@ export function describePendingNode(
 }
 
 /** A node of an earlier revision is known to be broken once that rollout has failed, or the node has had its own deadline. */
-function isLeftoverBroken(cluster: Assessment): boolean {
+export function isLeftoverBroken(cluster: Assessment): boolean {
   const { elapsed, record, settings } = cluster;
   const [previous] = record?.earlier ?? [];
   // A rollout also fails when Flux rolls it back, which says nothing about its node.

@@ -31,10 +31,10 @@ export interface FleetMember {
   takesSlot: boolean;
   /** The revisions that the cluster has finished rolling out, each with the level of observability that its rollout had. */
   finished: ReadonlyMap<string, Observability>;
-  /** Later waves must wait until this time (epoch milliseconds), because this cluster is busy or still in its soak time. */
+  /** Later waves must wait until this time (epoch milliseconds), because this cluster is busy or soaking. Infinity while it waits for its window. */
   holdsUntilMs: number | undefined;
-  /** True if the cluster waits for consent. It delays later waves, but its own wave does not wait for it to be the canary. */
-  needsConsent?: true;
+  /** True if the cluster waits for consent or its window. It delays later waves, but its own wave does not wait for it to be the canary. */
+  isDeferred?: true;
   /** The hash that is currently being written to the values. */
   starting?: string;
 }
@@ -124,7 +124,7 @@ export function toFleetMember(
       (isDesired
         ? (findSoakEnd(facts) ?? findRecoveryDeadline(facts, intentSinceMs, rollDeadlineMs))
         : findBusyDeadline(facts, waitsFor, lastPlan)),
-    ...(waitsFor === 'consent' && { needsConsent: true }),
+    ...((waitsFor === 'consent' || waitsFor === 'window') && { isDeferred: true }),
   };
 }
 
@@ -208,6 +208,7 @@ function findBusyDeadline(
   waitsFor: LastPlan['waitsFor'],
   lastPlan?: LastPlan,
 ): number | undefined {
+  if (waitsFor === 'window') return Infinity;
   const { deadlineMs = now } = lastPlan ?? {};
   return (waitsFor === 'cluster' || waitsFor === 'consent') && now < deadlineMs ? deadlineMs : undefined;
 }

@@ -86,7 +86,7 @@ export class RevisionTally {
     if (isWaiting && (phase === 'rolling' || phase === 'failed')) toggle(this.#unfinished);
     if (isWaiting || isInProgress) this.#pending.change(kind, visibility, delta);
     if (isWaiting || phase === 'rolling' || holdsUntilMs !== undefined)
-      this.#waves.change(wave, recorded === hash || member.needsConsent ? -1 : visibility, delta);
+      this.#waves.change(wave, recorded === hash || member.isDeferred ? -1 : visibility, delta);
   }
 
   /** The summary shares its cluster sets with this object, so it is only valid until the next call to `count`. */

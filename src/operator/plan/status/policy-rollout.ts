@@ -2,13 +2,14 @@ import type { ConditionContent } from '../../../api/condition.ts';
 import { REASONS, type Reason } from '../../../api/reasons.ts';
 import { REPORT_REASONS } from '../../../api/report-reasons.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
-import { count, formatList, formatNumber } from '../../../text/format.ts';
+import { count, formatList, formatNumber, formatTime } from '../../../text/format.ts';
 import type { ClusterAuditPolicy } from '../objects/audit-policy.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import { OTHER_NAMESPACE, HIDDEN_CLUSTER, type Halt } from '../objects/revision.ts';
 import { findDeployedRef, isDelivered } from '../state/deployed-state.ts';
 import { hasFluxApplied, readRolloutRecord } from '../state/record.ts';
 import type { Observed } from '../types.ts';
+import { evaluateWindows } from '../window/schedule.ts';
 import { buildRolledOutCondition } from './rolled-out.ts';
 
 /** The progress of one cluster in rolling out or removing a policy. */
@@ -22,6 +23,8 @@ interface ClusterProgress {
   state: Reason | 'Unconfirmed';
   /** Why a cluster in the state `RollingOut` is not moving, unless it only waits for other clusters. */
   blockedBy: Reason | 'Stuck' | undefined;
+  /** When the window that the cluster waits for opens, or Infinity. */
+  opensAtMs: number;
 }
 
 /**
@@ -81,8 +84,10 @@ function describeProgress(all: readonly ClusterProgress[], hash: string): Condit
     blockers.length === 0 ||
     members.some(({ blockedBy, isWritten, state }) => isWritten && state === 'RollingOut' && !blockedBy);
   const progress = `${formatNumber(members.length - rolling)} of ${total} in place`;
+  const opensAtMs = all.reduce((first, cluster) => Math.min(first, cluster.opensAtMs), Infinity);
   const parts = [
     ...(blockers.length > 0 ? [`Waiting: ${blockers.join('; ')}`] : []),
+    ...(opensAtMs < Infinity ? [`The next window opens at ${formatTime(opensAtMs)}`] : []),
     ...(rolling > 0 ? [isMoving ? `Rolling out ${hash}: ${progress}` : progress] : []),
     ...(removing > 0 ? [`Removing the policy from ${count(removing, 'cluster')}`] : []),
   ];
@@ -107,7 +112,17 @@ function readProgress(observed: Observed): ClusterProgress | undefined {
   const isGone = observed.helmRelease === undefined || state === 'Succeeded' || state === 'Unconfirmed';
   if (deployment.deleting || (isRemoval && isGone)) return undefined;
   const blockedBy = state === 'RollingOut' ? findBlocker(observed) : undefined;
-  return { name: deployment.name, isRemoval, isWritten, deployedHash, state, blockedBy };
+  const windows = blockedBy === 'OutsideWindow' ? deployment.schedule?.windows : undefined;
+  const { isOpen, untilMs } = evaluateWindows(windows ?? [], observed.now);
+  return {
+    name: deployment.name,
+    isRemoval,
+    isWritten,
+    deployedHash,
+    state,
+    blockedBy,
+    opensAtMs: isOpen ? Infinity : untilMs,
+  };
 }
 
 const BLOCKING_REASONS: readonly Reason[] = [
@@ -119,6 +134,7 @@ const BLOCKING_REASONS: readonly Reason[] = [
   'HelmReleaseNotFound',
   'HelmReleasePending',
   'HelmReleaseSuspended',
+  'OutsideWindow',
   'Paused',
 ];
 

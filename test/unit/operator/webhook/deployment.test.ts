@@ -75,6 +75,14 @@ test.each<[string, DeploymentInput, Record<string, unknown>, string]>([
   expect(getWarnings(facts, spec)).toEqual([expect.stringContaining(part)]);
 });
 
+test('an invalid window is denied with an example, but does not block other updates', () => {
+  const object = deploymentObject({}, { annotations: { 'auditpolicy.dev/window': 'at night' } });
+  const { allowed, message } = admitDeployment(summarizeRequest(create(object)), FACTS);
+  expect(allowed).toBe(false);
+  expect(message).toContain('"Mon-Fri 22:00-04:00 Europe/Berlin"');
+  expect(admitDeployment(summarizeRequest(update(object, object)), FACTS).allowed).toBe(true);
+});
+
 test('warnings include the cluster name, because one command can apply many clusters', () => {
   const object = deploymentObject(ONE_NODE, { annotations: { 'auditpolicy.dev/wave': 'first' } });
   expect(admitDeployment(summarizeRequest(create(object)), { ...FACTS, policy: GOOD }).warnings).toEqual([
@@ -189,6 +197,7 @@ describe('a cluster that KCM manages', () => {
     ['paused', 'false', 0],
     ['wave', '1', 1],
     ['wave', 'first', 1],
+    ['window', 'Sat 2:00-4:00', 1],
     ['change-now', 'none', 0],
   ])('annotation %s=%s produces %i warnings when set, and none when unchanged', (name, value, count) => {
     const object = deploymentObject({}, { annotations: { [`auditpolicy.dev/${name}`]: value } });

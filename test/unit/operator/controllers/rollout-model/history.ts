@@ -7,6 +7,7 @@ import { RolloutModel } from './model.ts';
 import { chooseCanary, followAdvice } from './user.ts';
 import { LIMIT, Invariants, type Violation, type Exception } from './invariants.ts';
 import { WAVE_EVENTS } from './wave-events.ts';
+import { WINDOW_EVENTS } from './windows.ts';
 
 const QUICK = { minutes: 0, waits: false };
 
@@ -15,6 +16,8 @@ export interface HistoryOptions {
   hasEverydayEvents?: boolean;
   /** Whether to include the events from wave-events.ts, and clusters that need consent. By default, every fourth history has them. */
   hasWaveEvents?: boolean;
+  /** Whether clusters get maintenance windows. By default, they do in every fifth history. */
+  hasWindows?: boolean;
   /** Receives one line for each event, and for each new message of the operator. */
   trace?: ((line: string) => void) | undefined;
 }
@@ -22,7 +25,12 @@ export interface HistoryOptions {
 /** Simulates one random history of a small fleet. Returns the invariant violations and documented exceptions that occurred. */
 export async function playHistory(
   seed: number,
-  { hasEverydayEvents = true, hasWaveEvents = seed % 4 === 0, trace }: HistoryOptions = {},
+  {
+    hasEverydayEvents = true,
+    hasWaveEvents = seed % 4 === 0,
+    hasWindows = seed % 5 === 0,
+    trace,
+  }: HistoryOptions = {},
 ): Promise<(Violation | Exception)[]> {
   const random = createRandom(seed);
   const chance = (p: number) => random() < p;
@@ -99,6 +107,7 @@ export async function playHistory(
       if (chance(0.14)) triggerEvent(EVENTS);
       if (hasEverydayEvents && chance(0.06)) triggerEvent(EVERYDAY_EVENTS);
       if (hasWaveEvents && chance(0.04)) triggerEvent(WAVE_EVENTS);
+      if (hasWindows && chance(0.05)) triggerEvent(WINDOW_EVENTS);
       await advanceMinute();
     }
 
@@ -151,7 +160,7 @@ export async function playHistory(
       // If only Flux is observable, the operator attributes the failure to the other values.
       if (!cluster.isObservable && cluster.otherValues.changes > 0) cluster.reset();
       cluster.traits = { ...cluster.traits, ...QUICK, rollbacks: 0 };
-      model.editDeployment(cluster.name, { isPaused: false });
+      model.editDeployment(cluster.name, { isPaused: false, window: undefined });
       model.unreadableUntil.delete(cluster.name);
     }
     const isMissing = (cluster: SimulatedCluster) =>

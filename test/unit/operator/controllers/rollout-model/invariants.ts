@@ -3,6 +3,7 @@ import { NONE, type SimulatedCluster } from './cluster.ts';
 import { EverydayInvariants } from './everyday-invariants.ts';
 import type { RolloutModel } from './model.ts';
 import { WaveInvariants } from './wave-invariants.ts';
+import { checkWindow } from './windows.ts';
 
 export const LIMIT = 2;
 
@@ -26,6 +27,8 @@ export type Violation =
   | 'a sick cluster reports success'
   | 'a printed command deletes a healthy node'
   | 'a command that can break a cluster has no warning, or comes first'
+  | 'a change starts outside its window'
+  | 'a cluster sleeps through its window'
   | 'the operator never comes to rest';
 
 /** The exceptions that docs/rollouts.md documents. */
@@ -45,6 +48,7 @@ const EXCEPTIONS = [
   'a second cluster breaks, because a sick cluster continues after its deadline',
   'a good revision waits for a person, because the result of its canary is hidden',
   'a node looks broken, because Cluster API was down while it started',
+  'a cluster without Cluster API skips its window, because its HelmRelease looks new',
 ] as const;
 export type Exception = (typeof EXCEPTIONS)[number];
 
@@ -133,6 +137,8 @@ export class Invariants {
     // Restoring a reference that another writer or a recreated HelmRelease removed does not count as a new change.
     const isRepeated = model.wasReapplied(cluster) || (cluster.isInstalled && cluster.flux.generation === 0);
     this.waves.onValuesChange(cluster, isOrdinary && !isRepeated);
+    const violation = checkWindow(model, cluster, isRepeated);
+    if (violation) this.report(violation, name);
     const isSame = isRepeated && this.#unforced.get(cluster)?.hash === values;
     if (isOrdinary || isSame) this.#unforced.set(cluster, { hash: values, isRepeated });
     else if (!isRepeated && values !== NONE) this.#unforced.delete(cluster);

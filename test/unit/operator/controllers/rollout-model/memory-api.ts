@@ -17,6 +17,7 @@ export class MemoryApi implements Transport {
   readonly #now: () => number;
   /** Set if the operator has sent so many requests without a pause that it was killed. Holds the last requests. */
   hotLoop: string | undefined;
+  maxBurst = 10_000;
   #burst = { atMs: 0, requests: [] as string[] };
   #version = 0;
 
@@ -89,7 +90,7 @@ export class MemoryApi implements Transport {
 
   #detectHotLoop(request: string): void {
     if (this.#burst.atMs !== this.#now()) this.#burst = { atMs: this.#now(), requests: [] };
-    if (this.#burst.requests.push(request) !== 10_000) return;
+    if (this.#burst.requests.push(request) !== this.maxBurst) return;
     this.hotLoop = this.#burst.requests.slice(-16).join('\n');
     this.writesLeft = 0;
   }

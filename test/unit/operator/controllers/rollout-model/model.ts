@@ -45,6 +45,7 @@ export interface DeploymentSettings {
   wave: number;
   isPaused: boolean;
   changeNow: string;
+  window?: string | undefined;
 }
 
 /** Caches the hash for each value of `rules`, because hashes are slow to compute and the same in all histories. */
@@ -71,6 +72,8 @@ export class RolloutModel {
   /** The references that a commit will change within this minute. */
   readonly committed = new Map<string, PolicyName>();
   now = 0;
+  /** True while nothing but the operator writes HelmReleases. */
+  isOperatorsTurn = false;
   /** The minute until which all Cluster API controllers are down. */
   frozenUntil = 0;
   readonly #revisions = new Map<string, JsonObject>();
@@ -275,6 +278,7 @@ export class RolloutModel {
       'auditpolicy.dev/wave': String(settings.wave),
       'auditpolicy.dev/paused': String(settings.isPaused),
       'auditpolicy.dev/change-now': settings.changeNow,
+      'auditpolicy.dev/window': settings.window ?? null,
     };
     this.#put(kinds.CLUSTER_DEPLOYMENTS, cluster, {
       metadata: { annotations },
@@ -323,10 +327,13 @@ export class RolloutModel {
     return { reason: getString(found, 'reason') ?? '', message: getString(found, 'message') ?? '' };
   }
 
-  /** Returns the newest entry of a cluster's rollout record. */
-  record(cluster: SimulatedCluster): { hash: string; state: string } {
+  /** Returns an entry of a cluster's rollout record. The newest has the index 0. */
+  record(cluster: SimulatedCluster, index = 0): { hash: string; state: string } {
     const annotations = at(this.api.objects.get(toConfigMapPath(cluster)), 'metadata', 'annotations');
-    const [hash = NONE, state = ''] = getString(annotations, 'auditpolicy.dev/changes')?.split('/', 2) ?? [];
+    const [hash = NONE, state = ''] =
+      getString(annotations, 'auditpolicy.dev/changes')
+        ?.split(' ', index + 1)
+        [index]?.split('/', 2) ?? [];
     return { hash, state };
   }
 
@@ -391,7 +398,9 @@ export class RolloutModel {
       if (broken !== undefined) this.onBroken(cluster, broken);
       this.publish(cluster);
     }
+    this.isOperatorsTurn = true;
     await this.clock.advance(MINUTE_MS);
+    this.isOperatorsTurn = false;
     if (this.api.writesLeft === 0) await this.kill();
   }
 

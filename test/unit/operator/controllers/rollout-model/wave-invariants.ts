@@ -1,6 +1,7 @@
 import { NONE, type SimulatedCluster } from './cluster.ts';
 import type { Exception, Violation } from './invariants.ts';
 import type { RolloutModel } from './model.ts';
+import { isWindowOpen } from './windows.ts';
 
 type Report = (what: Violation | Exception, detail: string) => void;
 
@@ -64,6 +65,10 @@ export class WaveInvariants {
         !/Unwell|Pending|Paused|InProgress|Consent/.test(reason)
       )
         this.#ready.set(cluster, model.now);
+      const isAsleep =
+        reason === 'OutsideWindow' && isWindowOpen(model, cluster) && isWindowOpen(model, cluster, -1);
+      if (this.#isClockSteady && isAsleep && this.#isVisible(cluster))
+        this.#report('a cluster sleeps through its window', cluster.name);
       this.#checkSoak(cluster, isDone);
       this.#checkAdvice(cluster, reason, message);
     }
@@ -184,6 +189,12 @@ export class WaveInvariants {
       if (reason !== 'ChangeQueued' || !this.#isVisible(cluster) || !cluster.isHealthy) return false;
       const hash = model.getDesiredHash(cluster.name);
       if (model.getFault(hash) !== 'none') return false;
+      const getWave = ({ name }: SimulatedCluster) => model.deployments.get(name)?.wave ?? 0;
+      const waitsForWindow = (other: SimulatedCluster) =>
+        getWave(other) < getWave(cluster) &&
+        model.getDesiredHash(other.name) === hash &&
+        model.condition(other).reason.endsWith('Window');
+      if ([...model.clusters.values()].some(waitsForWindow)) return false;
       const needsCanary = (other: SimulatedCluster) =>
         model.getDesiredHash(other.name) === hash && model.condition(other).reason === 'CanaryDeleted';
       if ([...model.clusters.values()].some(needsCanary)) {
