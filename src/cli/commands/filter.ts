@@ -6,12 +6,12 @@ import { COLLECTORS, renderCollectorConfig, type Collector } from '../../logs/co
 import { compilePolicy } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { SeenEvents } from '../../logs/simulate/count/duplicates.ts';
-import { EmptyResult } from '../../logs/simulate/filter/empty-result.ts';
+import { EmptyResult } from '../../logs/search/empty-result.ts';
 import { computeOutcome } from '../../logs/simulate/model/outcome.ts';
 import { toRecordedEvent } from '../../logs/simulate/count/read-event.ts';
-import { COLUMNS, RequestRows } from '../../logs/simulate/filter/request-rows.ts';
-import { compileSelectors, readRequest, type Selectors } from '../../logs/simulate/filter/selectors.ts';
-import { formatEventLine, applyDecisionToLine } from '../../logs/simulate/filter/written-event.ts';
+import { COLUMNS, RequestRows } from '../../logs/search/request-rows.ts';
+import { compileSelectors, readRequest, type Selectors } from '../../logs/search/selectors.ts';
+import { formatEventLine, applyDecisionToLine } from '../../logs/search/written-event.ts';
 import { count, formatRule } from '../../text/format.ts';
 import { readEvents } from '../input/log-events.ts';
 import { findLogs } from '../input/log-files.ts';

@@ -2,7 +2,7 @@ import { InvalidArgumentError, type Command } from 'commander';
 import { isRfc3339 } from '../../policy/go-time.ts';
 import { ALL_VERBS, RESOURCE_VERBS } from '../../policy/kubernetes-api.ts';
 import { inferSubresource, inferVerbs } from '../../policy/suggest-verbs.ts';
-import type { Selectors } from '../../logs/simulate/filter/selectors.ts';
+import type { Selectors } from '../../logs/search/selectors.ts';
 import { parseGoDuration } from '../../text/format.ts';
 import { UsageError } from '../io.ts';
 import { collect, parseNamespaces } from './options.ts';

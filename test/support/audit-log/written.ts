@@ -2,7 +2,7 @@ import { compilePolicy, type Decision, type RequestAttributes } from '../../../s
 import type { AuditPolicy } from '../../../src/policy/types.ts';
 import { computeOutcome } from '../../../src/logs/simulate/model/outcome.ts';
 import { readEventLine } from '../../../src/logs/audit-log/event-line.ts';
-import { applyDecisionToLine } from '../../../src/logs/simulate/filter/written-event.ts';
+import { applyDecisionToLine } from '../../../src/logs/search/written-event.ts';
 import { toRecordedEvent } from '../../../src/logs/simulate/count/read-event.ts';
 import type { RecordedEvent } from '../../../src/logs/simulate/model/recorded-event.ts';
 import { asRecord, asString, isRecord } from '../json.ts';

@@ -1,4 +1,4 @@
-import { MAX_PENDING_REQUESTS } from '../../../src/logs/simulate/filter/request-rows.ts';
+import { MAX_PENDING_REQUESTS } from '../../../src/logs/search/request-rows.ts';
 import { event, toJsonLines, urlEvent, without, type Json } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 

@@ -1,12 +1,12 @@
-import { getString, type JsonObject } from '../../../api/json.ts';
-import { compileRule, type RequestAttributes } from '../../../policy/evaluate.ts';
-import { findResource, resolveKind } from '../../../policy/resource-name.ts';
-import { inferSubresource } from '../../../policy/suggest-verbs.ts';
-import type { GroupResources } from '../../../policy/types.ts';
-import { classifyRequester } from '../model/actors.ts';
-import { isDeletion, isEviction } from '../model/security-relevant.ts';
-import { isFailure } from '../model/failures.ts';
-import type { RecordedEvent } from '../model/recorded-event.ts';
+import { getString, type JsonObject } from '../../api/json.ts';
+import { compileRule, type RequestAttributes } from '../../policy/evaluate.ts';
+import { findResource, resolveKind } from '../../policy/resource-name.ts';
+import { inferSubresource } from '../../policy/suggest-verbs.ts';
+import type { GroupResources } from '../../policy/types.ts';
+import { classifyRequester } from '../simulate/model/actors.ts';
+import { isDeletion, isEviction } from '../simulate/model/security-relevant.ts';
+import { isFailure } from '../simulate/model/failures.ts';
+import type { RecordedEvent } from '../simulate/model/recorded-event.ts';
 
 /** The selectors of the `filter` command, named after their flags. An event must match every selector, but only one value per list. */
 export interface Selectors {

@@ -1,4 +1,4 @@
-import { count, formatList, formatTime } from '../../../text/format.ts';
+import { count, formatList, formatTime } from '../../text/format.ts';
 import { compileSelectors, type LoggedRequest, type Selectors } from './selectors.ts';
 
 const HINTS: Readonly<Record<string, string>> = {

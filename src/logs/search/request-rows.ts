@@ -1,13 +1,13 @@
-import { getString, type JsonObject } from '../../../api/json.ts';
-import { NO_USER_LABEL } from '../../../analysis/request-space/describe.ts';
-import { joinResource } from '../../../policy/kubernetes-api.ts';
-import { copyString, cutString } from '../../../text/escape.ts';
-import { formatTime } from '../../../text/format.ts';
-import { formatActor } from '../model/actors.ts';
-import { SeenEvents } from '../count/duplicates.ts';
-import { isEviction } from '../model/security-relevant.ts';
-import { identifyEvent, readAddresses } from '../count/read-event.ts';
-import type { EventHash } from '../model/recorded-event.ts';
+import { getString, type JsonObject } from '../../api/json.ts';
+import { NO_USER_LABEL } from '../../analysis/request-space/describe.ts';
+import { joinResource } from '../../policy/kubernetes-api.ts';
+import { copyString, cutString } from '../../text/escape.ts';
+import { formatTime } from '../../text/format.ts';
+import { formatActor } from '../simulate/model/actors.ts';
+import { SeenEvents } from '../simulate/count/duplicates.ts';
+import { isEviction } from '../simulate/model/security-relevant.ts';
+import { identifyEvent, readAddresses } from '../simulate/count/read-event.ts';
+import type { EventHash } from '../simulate/model/recorded-event.ts';
 import type { LoggedRequest } from './selectors.ts';
 
 export const COLUMNS = ['TIME', 'USER', 'SOURCE', 'CODE', 'VERB', 'OBJECT'];
