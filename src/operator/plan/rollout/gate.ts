@@ -33,18 +33,18 @@ export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSett
   // A user has to replace a deleted canary, so clusters in every wave report the problem.
   if (needsCanary && activeCanary === undefined && !isCanary && hasLostCanary(own, summary, fleet))
     return 'lostCanary';
-  // Never block the canary or a cluster that needs a fix. All other clusters wait for them, so the rollout would deadlock.
+  // An earlier canary and a cluster that needs a fix go first, but ahead of earlier waves only if their rollout has failed.
   const goesFirst = isCanary || needsFix(own, fleet);
-  // A rollout that has not failed yet is no reason to try the next revision ahead of earlier waves.
-  if (lowestWave < wave && !isCanary && !(goesFirst && own.phase === 'failed')) return 'wave';
+  if (lowestWave < wave && !(goesFirst && own.phase === 'failed')) return 'wave';
   if (!needsCanary || activeCanary !== undefined || goesFirst) return activeCanary;
-  const willTry = (member?: FleetMember) => member?.isWaiting === true && member.desired === desired;
+  // Waiting for a cluster that waits for this wave would be a deadlock.
+  const canGoFirst = (member: FleetMember) => member.phase === 'failed' || member.wave <= wave;
+  const willTry = (member?: FleetMember) =>
+    member?.isWaiting === true && member.desired === desired && canGoFirst(member);
   const hasBetterCanary =
     (!isPromoted && wave === lowestWave && visibility < bestWaiting) ||
     canaries.some((canary) => willTry(fleet.getMember(canary.key))) ||
-    [...unfinished].some(
-      (member) => (member.phase === 'failed' || member.wave <= wave) && needsFix(member, fleet),
-    );
+    [...unfinished].some((member) => canGoFirst(member) && needsFix(member, fleet));
   return hasBetterCanary ? 'canary' : undefined;
 }
 

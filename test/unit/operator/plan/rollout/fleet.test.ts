@@ -115,8 +115,10 @@ describe.each(['failed', 'rolling'])(
   },
 );
 
-test('the canary does not wait for an earlier wave that is itself waiting for the canary', () =>
-  expect(gate(member('other/a', waiting(), { wave: 5 }), [member('ns/c', waiting())], CANARY)).toBe('none'));
+test('a canary that no longer has the revision waits for an earlier wave, which does not wait for it', () => {
+  const [canary, earlier] = [member('other/a', waiting(), { wave: 5 }), member('ns/c', waiting())];
+  expect([gate(canary, [earlier], CANARY), gate(earlier, [canary], CANARY)]).toEqual(['wave', 'none']);
+});
 
 test.each<[boolean, string, Observed, Observed]>([
   [true, 'a verified rollout', verified, waiting()],
