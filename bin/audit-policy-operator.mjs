@@ -25,5 +25,10 @@ if (major < 22 || (major === 22 && minor < 19)) {
   );
   process.exitCode = 2;
 } else {
+  // Node.js runs without the cache if the folder is not writable. Its default folder would be shared with other users.
+  const { HOME, LOCALAPPDATA, XDG_CACHE_HOME } = process.env;
+  const cache = XDG_CACHE_HOME || LOCALAPPDATA || (HOME && `${HOME}/.cache`);
+  if (cache)
+    process.getBuiltinModule('node:module').enableCompileCache(`${cache}/audit-policy-operator/node`);
   await import(bundle.href);
 }

@@ -106,16 +106,14 @@ function toThreeDigits(number: number): string {
 }
 
 const MAX_LIST_ITEMS = 10;
-const LIST_FORMATS = {
-  and: new Intl.ListFormat('en-GB'),
-  or: new Intl.ListFormat('en-GB', { type: 'disjunction' }),
-};
 
 /** Joins items as `a, b and c`. A long list is truncated, and ends with the number of omitted items. */
-export function formatList(items: readonly string[], last: keyof typeof LIST_FORMATS = 'and'): string {
+export function formatList(items: readonly string[], last: 'and' | 'or' = 'and'): string {
   const shown = items.slice(0, MAX_LIST_ITEMS);
   const more = items.length - shown.length;
-  return LIST_FORMATS[last].format(more > 0 ? [...shown, `${more} more`] : shown);
+  // Intl.ListFormat would load its locale data at every start.
+  const end = more > 0 ? `${more} more` : (shown.pop() ?? '');
+  return shown.length === 0 ? end : `${shown.join(', ')} ${last} ${end}`;
 }
 
 /** Formats a zero-based rule index as a one-based label for users, as in `rule 2 (line 14)`. */

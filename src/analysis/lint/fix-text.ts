@@ -28,8 +28,6 @@ export interface FixResult {
 export interface FixOptions extends LintOptions {
   /** If true, fixes that add, move or remove list items are skipped. */
   keepsIndices?: boolean;
-  /** The work limit for fixing, measured as the number of applied fixes multiplied by the number of policy rules. */
-  maxLintedRules?: number;
 }
 
 type PolicyReader = (text: string) => PolicyContent | undefined;
@@ -59,6 +57,7 @@ export function fixText(text: string, read: PolicyReader, options: FixOptions): 
   const origins = text.split('\n').map((_, index) => index + 1);
   const draft = content.accepted ? undefined : (content.draft ?? content.running);
   const hidden = draft ? lintText(text, { ...content, draft, problems: [] }, options) : [];
+  const known = [...findings.filter(({ id }) => !hidden.some((other) => other.id === id)), ...hidden];
   const seen = new Set([text]);
   let state: FixState = { text, content, findings, fixes: [], origins };
   let best = state;
@@ -66,8 +65,7 @@ export function fixText(text: string, read: PolicyReader, options: FixOptions): 
     const undone = state.fixes.slice(best.fixes.length).map((applied) => ({ ...applied, reason }));
     return { text: best.text, fixes: best.fixes, skipped: undone.length > 0 ? undone : skipped };
   };
-  const countLintedRules = () => best.fixes.length * (best.content.accepted?.rules ?? 0);
-  while (state.fixes.length < MAX_FIXES && countLintedRules() < (options.maxLintedRules ?? Infinity)) {
+  while (state.fixes.length < MAX_FIXES) {
     const next = applyNextFix(state, read, options, seen);
     if (Array.isArray(next))
       return finish(state.content.accepted ? 'reveals another error' : 'leaves the policy invalid', next);
@@ -75,7 +73,7 @@ export function fixText(text: string, read: PolicyReader, options: FixOptions): 
     const sideEffect = repaired && content.running && findSideEffect(content.running, repaired);
     state = next;
     if (sideEffect !== undefined) return finish(sideEffect);
-    if (state.content.accepted && !addsErrors([...findings, ...hidden], state.findings)) best = state;
+    if (state.content.accepted && !addsErrors(known, state.findings)) best = state;
   }
   return { ...finish('exceeds the limit for one run'), isPartial: true };
 }
@@ -88,8 +86,12 @@ function applyNextFix(
   seen: Set<string>,
 ): FixState | SkippedFix[] {
   const skipped: SkippedFix[] = [];
+  const locate = (finding: Finding) => ({
+    finding,
+    line: from.origins[(finding.position?.line ?? 1) - 1] ?? 1,
+  });
   for (const finding of selectFixable(from.findings, from.content, options)) {
-    const applied = { finding, line: from.origins[(finding.position?.line ?? 1) - 1] ?? 1 };
+    const applied = locate(finding);
     const result = findFixSideEffect(finding, from.content) ?? tryFix(from, applied, read, options);
     if (typeof result === 'string') skipped.push({ ...applied, reason: result });
     else if (!seen.has(result.text)) {
@@ -97,7 +99,8 @@ function applyNextFix(
       return result;
     }
   }
-  return skipped;
+  const guesses = from.findings.filter(({ fix, hasSuggestion }) => hasSuggestion && fix === undefined);
+  return [...skipped, ...guesses.map((finding) => ({ ...locate(finding), reason: 'is only a guess' }))];
 }
 
 /** Applies a fix to the text and lints the result. Returns the reason if the fix does not work. */

@@ -11,6 +11,8 @@ export interface Fix {
   changes: readonly Change[];
   /** A description of the edits. Set only if the edits implement just part of the hint. */
   summary?: string;
+  /** True if the fix is safe, but is applied only when a user picks it. */
+  isOptional?: true;
 }
 
 /** Fixes are only tested on policies with at most this many rules, because each test costs about as much as a full lint run. */

@@ -36,7 +36,7 @@ export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawF
     };
   return {
     ...finding,
-    hint: `${hint}, but first record ${names} at Metadata, or their content is written to the log`,
+    hint: `${hint}, and record ${names} at Metadata in an earlier rule to keep their content out of the log`,
     fix: { ...fix, changes: [...fix.changes, ...guards] },
   };
 }

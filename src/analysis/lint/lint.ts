@@ -41,6 +41,8 @@ export interface Finding {
   /** An example request that demonstrates the finding. */
   witness?: Witness;
   fix?: Fix;
+  /** Whether a validation error suggests another value. That is not always certain enough for a fix. */
+  hasSuggestion?: true;
   exemption?: Exemption;
   /** The position in the source file, set only if the policy was parsed from text. */
   position?: Position;
@@ -81,7 +83,8 @@ const MAX_FIXES_TO_TEST = 20;
 
 /**
  * Lints a policy in bounded time and never throws. Only validation findings are reported for an invalid policy, because it may have been
- * parsed incorrectly. The exception is an outdated apiVersion, which does not change the meaning of the rules.
+ * parsed incorrectly. The exceptions are an outdated apiVersion, which does not change the meaning of the rules, and leaks in a file that
+ * kube-apiserver would run despite its errors.
  */
 export function lintPolicy(content: PolicyContent, options: LintOptions = {}): LintResult {
   const profiles = new Set<Profile>(options.profiles ?? ['baseline']);
@@ -124,6 +127,10 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
     problem === undefined && [at, ...alsoAt].every((place) => impossible.has(formatPath('', place)));
   const findings = rules.flatMap((rule) => {
     current = rule.id;
+    if (isInvalid && !options.validateOnly && rule.checksRunningPolicy && content.running)
+      return rule
+        .check({ ...context, ...analyzePolicy(content.running, options.space) })
+        .map((raw) => toFinding(rule, raw, content));
     const exemption = rule.fixExemption && { exemption: rule.fixExemption(context) };
     return rule
       .check(context)
@@ -203,6 +210,7 @@ function toFinding(rule: LintRule, raw: RawFinding, content: PolicyContent): Fin
     hint,
     ...(commandHint === undefined ? {} : { commandHint }),
     ...(witness === undefined ? {} : { witness: { ...witness, ...(line !== undefined && { line }) } }),
+    ...(problem?.suggestion !== undefined && { hasSuggestion: true }),
     ...(fix === undefined ? {} : { fix }),
     ...(position === undefined ? {} : { position }),
     ignoreLines: problem?.severity === 'error' || rule.isMandatory ? [] : [...new Set(lines)],
@@ -245,8 +253,10 @@ export function selectFixable(
     ({ id, fix, ignoreLines }) =>
       fix !== undefined &&
       fix.changes.length > 0 &&
-      (accepted !== undefined || ignoreLines.length === 0) &&
-      (minimums.length === 0 || findRule({ id })?.isMandatory),
+      !fix.isOptional &&
+      (accepted === undefined
+        ? ignoreLines.length === 0 && !findRule({ id })?.isMandatory
+        : minimums.length === 0 || findRule({ id })?.isMandatory),
   );
 }
 

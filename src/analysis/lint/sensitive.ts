@@ -44,7 +44,7 @@ const CREDENTIAL_KINDS: readonly CredentialKind[] = [
     response: true,
   },
   {
-    name: 'tokens under review',
+    name: 'TokenReviews',
     resources: [{ group: 'authentication.k8s.io', resources: ['tokenreviews'] }],
     request: true,
     response: true,

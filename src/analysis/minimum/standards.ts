@@ -83,6 +83,15 @@ ${HEADER}
       - system:kube-controller-manager
       - system:kube-proxy
       - system:kube-scheduler
+  # Routine traffic, which some distributions send with an administrator's certificate.
+  - level: None
+    resources:
+      - { group: "", resources: [events, endpoints, "*/status"] }
+      - { group: apps, resources: ["*/status"] }
+      - { group: batch, resources: ["*/status"] }
+      - { group: coordination.k8s.io, resources: [leases] }
+      - { group: discovery.k8s.io, resources: [endpointslices] }
+      - { group: events.k8s.io, resources: [events] }
   # PCI DSS 10.2.1.2: changes by administrators. Add your own groups.
   - level: Metadata
     userGroups: [system:masters, kubeadm:cluster-admins]

@@ -54,6 +54,16 @@ async function run(...args: string[]) {
   return { code, out: started.out, err: started.err };
 }
 
+test('the plugin keeps a compile cache, and also runs if it cannot create one', () => {
+  const start = (HOME: string) =>
+    spawnSync(process.execPath, [program.path, '--version'], { env: { HOME }, encoding: 'utf8' });
+  expect(start('/dev/null')).toMatchObject({ status: 0, stderr: '' });
+  expect(start(home)).toMatchObject({ status: 0, stderr: '' });
+  expect(
+    readdirSync(join(home, '.cache/audit-policy-operator/node'), { recursive: true }).length,
+  ).toBeGreaterThan(1);
+});
+
 test('the package has no dependencies', () => {
   const installed = readdirSync(join(home, 'node_modules')).filter((name) => !name.startsWith('.'));
   expect(installed).toEqual(['audit-policy-operator']);

@@ -213,21 +213,14 @@ test.each<[string, string, Partial<PolicyRule>]>([
 
 test.each([...STANDARD_MINIMUMS])(
   'every preset except "humans" meets the built-in minimum policy %s, apart from the lease renewals of k0s under PCI',
-  (minimumName, text) => {
+  (_, text) => {
     const parameters = { knownApis: KUBERNETES_APIS, groups: ['admins'] };
     const failing = PRESETS.filter(
       (preset) =>
         checkMinimum(readMinimum(text).minimum!, toAuditPolicy(preset.build(parameters))).shortfalls.length >
         0,
     );
-    expect(failing.map(({ name }) => name)).toEqual(
-      minimumName === 'minimum-pci' ? ['k0rdent', 'humans'] : ['humans'],
-    );
-    const { rules } = PRESETS.find(({ name }) => name === 'k0rdent')!.build(parameters);
-    const withLeases = toAuditPolicy({
-      rules: rules.filter(({ why }) => !why.startsWith('k0s renews its leases')),
-    });
-    expect(checkMinimum(readMinimum(text).minimum!, withLeases).shortfalls).toEqual([]);
+    expect(failing.map(({ name }) => name)).toEqual(['humans']);
   },
 );
 

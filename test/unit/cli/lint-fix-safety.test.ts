@@ -107,18 +107,12 @@ test.each([
   ['one fix reveals another', '- level: metadata\n  verbs: [update]\n', 2],
   ['one fix removes two findings', `- level: None\n  user: [jane]\n${REST}`, 1],
   ['a comment prevents a removal', `${REST}  verbs: [update]\n# Again.\n${REST}  verbs: [update]\n`, 1],
-])('lint predicts the number of fixes correctly when %s', async (_, rules, expected) => {
+])('lint suggests --fix, which counts its fixes correctly, when %s', async (_, rules, expected) => {
   const stdin = `${HEAD}rules:\n${rules}`;
   const { out } = await run(['lint', '--profile', 'allow-list', '-'], { stdin });
   const { err } = await fix(stdin, '--profile', 'allow-list');
-  const counts = [/--fix makes (\d+) fix(?:es)?\n/.exec(out), /: (\d+) fix(?:es)?\n/.exec(err)];
-  expect(counts.map((match) => Number(match?.[1]))).toEqual([expected, expected]);
-});
-
-test('lint says that there may be further fixes if the policy is too long to preview them all', async () => {
-  const rules = Array.from({ length: 50 }, (_, i) => `${REST}  users: [u${i}]\n  verbs: [LIST]\n`).join('');
-  const { out } = await run(['lint', '--profile', 'allow-list', '-'], { stdin: `${HEAD}rules:\n${rules}` });
-  expect(out).toContain('--fix makes 2 fixes, and more may follow\n');
+  expect(out).toContain('--fix --dry-run shows');
+  expect(err).toContain(`: ${expected} fix`);
 });
 
 describe.each(['lint', 'validate'])('%s', (command) => {

@@ -73,7 +73,7 @@ test('lint reports all the requirements that a rule violates in one finding, and
   const { code, out } = await lintCase('many-requirements');
   expect(code).toBe(1);
   expect(out.match(/^.*AP056.*$/gm)).toEqual([
-    expect.stringContaining('"Who used a secret", "Who opened a shell", "Who deleted a namespace", but'),
+    expect.stringContaining('"Who used a secret" (and 2 more), but'),
   ]);
   const repaired = await repairCase('many-requirements');
   expect(repaired.rules).toHaveLength(4);

@@ -165,7 +165,7 @@ describe('--kubernetes-version', () => {
     const { code, out } = await validate();
     expect(code).toBe(0);
     expect(out).toContain(
-      'standard input:6:12: warning: rule 1, resources[0].group: Kubernetes 1.34 rejects this: Invalid value: "*"',
+      'standard input:6:12: warning: rule 1, resources[0].group: Kubernetes 1.34 rejects this: "*" matches every group',
     );
     expect(out).toContain(`standard input: valid for Kubernetes ${formatVersion(NEWEST_TESTED)}`);
   });

@@ -13,7 +13,7 @@ export const rule: LintRule = {
   docs: {
     title: 'bodies are recorded with their managed fields',
     why: '`metadata.managedFields` tracks which client owns each field. It is rarely useful in an audit log and can make up a third of a body. At level Request, only creates, updates and patches have such a body.',
-    fix: 'Add `omitManagedFields: true` to the policy.',
+    fix: 'Add `omitManagedFields: true` to the policy. `--fix` leaves that to you, because the saving alone rarely justifies a rollout.',
     bad: `rules:
 - level: Request
   verbs: [create]
@@ -45,7 +45,7 @@ rules:
       alsoAt: recording.map((index) => ['rules', index]),
       message: 'bodies are recorded with metadata.managedFields, which only makes them larger',
       hint: 'add omitManagedFields: true to the policy',
-      fix: { changes: [replaceAt(['omitManagedFields'], true)] },
+      fix: { changes: [replaceAt(['omitManagedFields'], true)], isOptional: true },
     }));
   },
 };

@@ -11,6 +11,9 @@ const OBJECT_READS = { ...matchRequests([{ group: '*' }], ['list', 'get']), user
 const IGNORED_READS = {
   resources: [
     { resources: ['secrets'] },
+    // These groups serve only reviews, which cannot be read.
+    { group: 'authentication.k8s.io' },
+    { group: 'authorization.k8s.io' },
     { group: '*', resources: ['*/scale', '*/resize', '*/ephemeralcontainers'] },
   ],
 };
@@ -19,8 +22,9 @@ const RULE_COMMENT = 'Read responses can contain whole lists of objects.';
 
 export const rule: LintRule = {
   id: 'AP034',
-  severity: 'warning',
+  severity: 'info',
   profiles: [...LEAN_LOG_PROFILES, 'allow-list'],
+  isHabit: true,
   docs: {
     title: 'read responses are recorded',
     why: 'A list response contains every listed object, and each controller sends a list request when it starts. This fills the disk with objects that you can read from the cluster anyway.',

@@ -10,7 +10,7 @@ import { ANONYMOUS_USER } from '../unauthenticated.ts';
 
 export const rule: LintRule = {
   id: 'AP035',
-  severity: 'warning',
+  severity: 'info',
   profiles: LEAN_LOG_PROFILES,
   assumesTraffic: true,
   docs: {
@@ -91,7 +91,7 @@ const CONTROLLER_MANAGER = { user: 'system:kube-controller-manager', groups: [AU
 
 const NOISE: readonly (readonly [name: string, request: RequestAttributes])[] = [
   ['leases', toRequest(NODE, 'update', 'coordination.k8s.io', 'leases', 'kube-node-lease', 'node-1')],
-  ['events', toRequest(NODE, 'create', '', 'events', 'default', '')],
+  ['events of the core group', toRequest(NODE, 'create', '', 'events', 'default', '')],
   ['endpoints', toRequest(CONTROLLER_MANAGER, 'update', '', 'endpoints', 'kube-system', 'kube-dns')],
   [
     'endpointslices',
@@ -113,7 +113,7 @@ const NOISE: readonly (readonly [name: string, request: RequestAttributes])[] = 
     'access reviews by components',
     toRequest(SCHEDULER, 'create', 'authorization.k8s.io', 'subjectaccessreviews', '', ''),
   ],
-  ['health checks', toUrlRequest('/readyz')],
+  ['/readyz', toUrlRequest('/readyz')],
   ['/version', toUrlRequest('/version')],
   ['/openapi', toUrlRequest('/openapi/v2')],
 ];

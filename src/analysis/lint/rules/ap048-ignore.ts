@@ -3,7 +3,7 @@ import { ALL_PROFILES, type LintRule } from '../rule.ts';
 /** This lint rule has no check function of its own. `ignore.ts` reports the findings while it parses the comments. */
 export const rule: LintRule = {
   id: 'AP048',
-  severity: 'warning',
+  severity: 'info',
   profiles: ALL_PROFILES,
   checksComments: true,
   docs: {

@@ -10,6 +10,7 @@ export const rule: LintRule = {
   id: 'AP051',
   severity: 'warning',
   profiles: ALL_PROFILES,
+  isHabit: true,
   docs: {
     title: 'a rule has the verb update but not patch',
     why: '`kubectl apply` and `kubectl edit` send `patch`. A rule with `update` but without `patch` misses most changes made by users.',

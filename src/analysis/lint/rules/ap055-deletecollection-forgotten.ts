@@ -10,6 +10,7 @@ export const rule: LintRule = {
   id: 'AP055',
   severity: 'warning',
   profiles: ALL_PROFILES,
+  isHabit: true,
   docs: {
     title: 'a rule has the verb delete but not deletecollection',
     why: 'A single request can delete all pods in a namespace. Its verb is `deletecollection`, which `delete` does not match, and no other rule records it.',

@@ -76,8 +76,7 @@ function describeShortfalls(
   const { request, found } = example;
   const { level = 'None' } = context.rules[index] ?? {};
   const required = [...Map.groupBy(shortfalls, ({ requiredLevel }) => requiredLevel)].map(
-    ([requiredLevel, atLevel]) =>
-      `${requiredLevel} for ${[...new Set(atLevel.map(({ reason }) => `"${reason}"`))].join(', ')}`,
+    ([requiredLevel, atLevel]) => `${requiredLevel} for ${summarizeReasons(atLevel)}`,
   );
   const drops = `drops ${shortfalls.length > 1 ? 'them' : 'it'}`;
   const effect =
@@ -96,6 +95,12 @@ function describeShortfalls(
       ...buildAdvice(context, minimum, index, shortfalls),
     },
   ];
+}
+
+/** Quotes only one requirement, because a rule that drops much can violate a dozen. */
+function summarizeReasons(shortfalls: readonly Shortfall[]): string {
+  const [first = '', ...others] = new Set(shortfalls.map(({ reason }) => reason));
+  return others.length === 0 ? `"${first}"` : `"${first}" (and ${others.length} more)`;
 }
 
 function buildAdvice(

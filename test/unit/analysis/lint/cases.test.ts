@@ -730,7 +730,7 @@ describe('AP011', () => {
         path: 'rules[1]',
         severity: 'warning',
         message: 'rule 3 and rule 4 never match, because this rule already matches every request',
-        hint: 'move this rule to the end, but first record tokens under review at Metadata, or their content is written to the log',
+        hint: 'move this rule to the end, and record TokenReviews at Metadata in an earlier rule to keep their content out of the log',
       },
     ]);
   });

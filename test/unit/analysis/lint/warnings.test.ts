@@ -12,7 +12,7 @@ describe('webhook lint warnings', () => {
     expect(warnings[1]).toMatch(
       /^AP021 rule 2, level: .* \(user=jane verb=create secrets .* → Request by rule 2\)$/,
     );
-    expect(warnings[2]).toMatch(/^AP035 /);
+    expect(warnings).toHaveLength(2);
   });
 
   test('the webhook returns at most five lint warnings, and the last one says how many findings were omitted', () => {
