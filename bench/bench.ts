@@ -8,6 +8,7 @@ import { formatEditResults, formatReport, formatStartTimes } from './report.ts';
 import type { EditResult } from './result.ts';
 import { measureDelivery, runBench } from './run.ts';
 import { SeriesFile } from './series.ts';
+import { benchSearch } from './search.ts';
 import { compareWithJq, PROGRAM } from './simulate/jq.ts';
 import { reportMemory } from './simulate/memory.ts';
 import { benchSimulate, formatSimulateResults } from './simulate/run.ts';
@@ -29,6 +30,10 @@ if (only === 'simulate') {
   await buildOperator();
   process.stdout.write(compareWithJq());
   process.stdout.write(await reportMemory(PROGRAM));
+}
+if (only === 'search') {
+  await buildOperator();
+  for (const line of benchSearch()) process.stdout.write(line);
 }
 if (only === 'minimum') process.stdout.write(await benchMinimum());
 if (only === 'start') {

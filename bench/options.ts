@@ -6,7 +6,7 @@ const FLEET_PARTS = ['delivery', 'edit'] as const;
  * Parts that can be measured on their own. Besides the fleet parts, these are startup time, reading audit logs, and the webhook with a
  * minimum.
  */
-const ONLY_PARTS = [...FLEET_PARTS, 'start', 'simulate', 'minimum'] as const;
+const ONLY_PARTS = [...FLEET_PARTS, 'start', 'simulate', 'search', 'minimum'] as const;
 export type OnlyPart = (typeof ONLY_PARTS)[number];
 
 export interface BenchOptions {

@@ -10,7 +10,7 @@ export const MAX_MEGABYTES = 600;
 const BLOCK_BYTES = 1024 * 1024;
 
 /** Prints the peak memory in KiB. On Linux, `maxRSS` would include the peak of the parent before the fork. */
-const PRINT_PEAK = `data:text/javascript,${encodeURIComponent(`
+export const PRINT_PEAK = `data:text/javascript,${encodeURIComponent(`
   import { existsSync, readFileSync } from 'node:fs';
   const status = '/proc/self/status';
   process.on('exit', () => process.stderr.write(String(

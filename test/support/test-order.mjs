@@ -1,9 +1,13 @@
 import Sequencer from '@jest/test-sequencer';
 
-/** Runs the unit tests last. They are short, so they keep all cores busy while the last long files finish. */
+/** Without the times of an earlier run, Jest starts the largest files first. These files are small but slow. */
+const SLOW = /\/(?:rollout-model|log-shapes|no-false-saving|any-input|pair|regexes\/lint)\.test\.ts$/;
+
+/** Runs the short unit tests last, so that they keep all cores busy while the last long files finish. */
 export default class extends Sequencer {
   sort(tests) {
-    const isUnit = ({ context }) => Number(context.config.displayName.name === 'unit');
-    return super.sort(tests).toSorted((a, b) => isUnit(a) - isUnit(b));
+    const isShort = ({ context, path }) =>
+      Number(context.config.displayName.name === 'unit' && !SLOW.test(path));
+    return super.sort(tests).toSorted((a, b) => isShort(a) - isShort(b));
   }
 }

@@ -9,7 +9,16 @@ import { collect, parseNamespaces } from './options.ts';
 
 export function addSelectorOptions(command: Command): Command {
   return command
-    .option('--user <names>', 'select accounts, impersonated users or EKS session names', parseUsers)
+    .option(
+      '--user <names>',
+      'select accounts, impersonated users, EKS session names or Rancher logins',
+      parseUsers,
+    )
+    .option(
+      '--exclude-user <names>',
+      'leave out these users, unless another person acted through them',
+      parseUsers,
+    )
     .option('--verb <verbs>', 'select verbs; delete includes evictions and deletecollection', parseVerbs)
     .option('--resource <types>', 'select resources: secrets, deployments.apps, pods/exec', parseList)
     .option('-n, --namespace <names>', 'select namespaces', parseNamespaces)

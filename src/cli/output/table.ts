@@ -15,8 +15,11 @@ export class Table {
 
   /** Formats the header and the rows. Rows added later reuse these column widths. */
   withHeader(rows: readonly (readonly string[])[]): string {
-    this.#fit(rows);
-    return this.#format([this.#headers, ...rows]);
+    const cells = [this.#headers, ...rows].map(measureCells);
+    this.#widths = this.#widths.map((width, column) =>
+      cells.reduce((max, row) => Math.max(max, row[column]?.width ?? 0), width),
+    );
+    return this.#format(cells);
   }
 
   /** Formats the table with a two-space indent and no trailing newline. */
@@ -26,30 +29,36 @@ export class Table {
 
   /** Formats additional rows using the current column widths. */
   formatRows(rows: readonly (readonly string[])[]): string {
-    return this.#format(rows);
+    return this.#format(rows.map(measureCells));
   }
 
-  #fit(rows: readonly (readonly string[])[]): void {
-    this.#widths = this.#widths.map((width, column) =>
-      Math.max(width, ...rows.map((row) => displayWidth(formatCell(row, column)))),
-    );
-  }
-
-  #format(rows: readonly (readonly string[])[]): string {
+  #format(rows: readonly Cell[][]): string {
     return rows.map((row) => `${this.#formatRow(row)}\n`).join('');
   }
 
-  #formatRow(row: readonly string[]): string {
+  #formatRow(row: readonly Cell[]): string {
     return this.#widths
-      .map((width, column) => {
-        const text = formatCell(row, column);
-        return text + ' '.repeat(Math.max(0, width - displayWidth(text)));
+      .map((columnWidth, column) => {
+        const { text = '', width = 0 } = row[column] ?? {};
+        return column === this.#widths.length - 1
+          ? text
+          : text + ' '.repeat(Math.max(0, columnWidth - width));
       })
       .join(this.#gap)
       .trimEnd();
   }
 }
 
-function formatCell(row: readonly string[], column: number): string {
-  return printableLine(row[column] ?? '');
+interface Cell {
+  text: string;
+  width: number;
+}
+
+function measureCells(row: readonly string[]): Cell[] {
+  return row.map((raw) => {
+    // A search can print millions of cells, and nearly all are printable ASCII.
+    if (/^[ -~]*$/.test(raw)) return { text: raw, width: raw.length };
+    const text = printableLine(raw);
+    return { text, width: displayWidth(text) };
+  });
 }

@@ -140,7 +140,7 @@ export function matchesType(value: unknown, kind: FieldType | undefined): boolea
 }
 
 /** kube-apiserver writes compact JSON and escapes `<`, `>` and `&`. Tools such as jq format events differently. */
-function isReformatted(text: string): boolean {
+export function isReformatted(text: string): boolean {
   // Three searches are much faster than a regular expression.
   return !/^\{"kind":"\w+","/.test(text) || text.includes('&') || text.includes('<') || text.includes('>');
 }

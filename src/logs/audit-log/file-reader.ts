@@ -11,7 +11,7 @@ export interface FastPath {
   /** Returns true if the fast path handled the line, in which case the sink is not called. */
   take(block: Buffer, start: number, end: number, line: number): boolean;
   /** Called for each line that `take` did not handle, after the sink has received the line's event. */
-  learn(block: Buffer, start: number, end: number, event: EventLine): void;
+  learn?(block: Buffer, start: number, end: number, event: EventLine): void;
 }
 
 /** Reads the audit events in one file and reports their positions as 1-based line numbers. */
@@ -47,8 +47,11 @@ export class FileReader implements LineSink {
 
   #read(block: Buffer, start: number, end: number): void {
     const line = ++this.#linesRead;
-    if (this.#finder.isIdle && this.#fastPath?.take(block, start, end, line) === true) return;
+    if (this.#finder.isIdle && this.#fastPath?.take(block, start, end, line) === true) {
+      this.#finder.skipEvent();
+      return;
+    }
     const event = this.#finder.read(decodeBytes(block, start, end), line);
-    if (event !== undefined) this.#fastPath?.learn(block, start, end, event);
+    if (event !== undefined) this.#fastPath?.learn?.(block, start, end, event);
   }
 }

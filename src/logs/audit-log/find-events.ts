@@ -68,6 +68,11 @@ export class EventFinder<Place> {
     return undefined;
   }
 
+  /** Must be called instead of `read` for a kube-apiserver line that the caller has handled. */
+  skipEvent(): void {
+    this.#previous = '';
+  }
+
   /** Must be called after the last line. */
   end(): void {
     if (this.#wrapped !== undefined) this.#abandonJoin(this.#wrapped);

@@ -63,6 +63,10 @@ describe('selectors', () => {
     [['--resource', 'helmreleases.v2.helm.toolkit.fluxcd.io'], 'custom'],
     [['--resource', 'helmreleases.example.com'], ''],
     [['--name', 'web-1'], 'delete create exec'],
+    [['--name', 'w*-2,*b'], 'evict secret deploy'],
+    [['--user', '*@example.com,system:nodes'], 'evict exec'],
+    [['--exclude-user', 'jane,system:*'], 'exec deploy login'],
+    [['--people', '--exclude-user', 'jane,*bob*'], 'exec'],
     [['-n', 'dev,test'], 'secret'],
     [['--user', 'carol@example.com,system:node:a'], 'evict exec'],
     [['--user', 'admin-role', '--user', 'CN=bob,O=dev'], 'exec deploy'],
@@ -80,7 +84,7 @@ describe('selectors', () => {
       const selected = EVENTS.filter(({ auditID }) => expected.split(' ').includes(auditID));
       const { code, out } = await run(['filter', ...args], { stdin: toJsonLines(EVENTS) });
       expect({ code, out }).toEqual({ code: 0, out: selected.map((one) => toJsonLines([one])).join('') });
-      expect(await table(EVENTS, ...args)).toEqual(await table(selected));
+      expect(await table(EVENTS, '--no-related', ...args)).toEqual(await table(selected));
     },
   );
 

@@ -21,6 +21,8 @@ export interface RunOptions {
   /** Called with each piece of standard output as soon as the program writes it. */
   onOut?: (text: string) => void;
   onErr?: (text: string) => void;
+  /** If set, standard error behaves like a terminal. */
+  onProgress?: (text: string) => void;
   /** Called with raw piped output. If undefined, standard output behaves like a terminal. */
   onData?: (data: Uint8Array) => void;
 }
@@ -44,6 +46,7 @@ export async function run(args: readonly string[], options: RunOptions = {}): Pr
       options.onErr?.(text);
     },
     env,
+    ...(options.onProgress && { isErrTerminal: true, progress: options.onProgress }),
     isInteractive: options.isInteractive ?? false,
     hasColors: options.hasColors ?? false,
     ...(options.outputEnded ? { outputEnded: options.outputEnded } : {}),

@@ -10,48 +10,10 @@ import {
   type PolicyResult,
   type Simulation,
 } from '../../../logs/simulate/model/result.ts';
-import { formatBytes } from '../../../text/format.ts';
 import { lintInput } from '../../input/linted-policy.ts';
 import type { CheckedPolicy } from '../../input/policies.ts';
 import { type Io, VERSION } from '../../io.ts';
 import { printableJson, printableLine } from '../../output/terminal.ts';
-
-const BAR_WIDTH = 30;
-const REDRAW_MS = 100;
-
-/** Shows a progress bar if standard error is a terminal. `total` is the number of bytes to read, or 0 if unknown. */
-export class Progress {
-  readonly #io: Io;
-  readonly #total: number;
-  readonly #now: () => number;
-  #shownMs = -Infinity;
-  #isShown = false;
-
-  constructor(io: Io, total: number, now = () => performance.now()) {
-    this.#io = io;
-    this.#total = total;
-    this.#now = now;
-  }
-
-  update(bytes: number): void {
-    if (this.#io.isErrTerminal !== true || this.#now() - this.#shownMs < REDRAW_MS) return;
-    this.#shownMs = this.#now();
-    this.#isShown = true;
-    this.#io.progress?.(`\r${formatBar(bytes, this.#total)}\x1b[K`);
-  }
-
-  end(): void {
-    if (this.#isShown) this.#io.progress?.('\r\x1b[K');
-  }
-}
-
-function formatBar(bytes: number, total: number): string {
-  if (total === 0) return `read ${formatBytes(bytes)}`;
-  const share = Math.min(1, bytes / total);
-  const full = Math.floor(share * BAR_WIDTH);
-  const rest = BAR_WIDTH - full;
-  return `[${'#'.repeat(full)}${'.'.repeat(rest)}] ${Math.floor(share * 100)} % of ${formatBytes(total)}`;
-}
 
 /** In the JSON output, rules are numbered from 1, and `rule` is null if no rule matches. */
 export function formatSimulationJson(simulation: Simulation & { growth?: Growth }): string {

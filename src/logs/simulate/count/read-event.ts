@@ -55,6 +55,7 @@ function asString(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }
 
+export const LOGIN_ANNOTATION = 'authentication.openshift.io/username';
 const MAX_ADDRESSES = 4;
 
 /** Returns the source IPs. Only the last one is the actual peer; the others come from headers that a client can forge. */
@@ -74,14 +75,20 @@ function readImpersonatedUser(user: unknown): string | undefined {
  * everyone who assumes an IAM role has the same username, and `extra` holds the session name. The session names of nodes are ignored.
  */
 function findPerson(user: unknown, account: string | null, annotations: JsonObject): string | undefined {
-  const login = asString(annotations['authentication.openshift.io/username']);
+  const login = asString(annotations[LOGIN_ANNOTATION]);
   if (login !== '') return login === account ? undefined : login;
   if (account === null || classifyUser(account).requester !== 'person') return undefined;
-  const readExtra = (name: string): string => asString(getList(user, 'extra', name)[0]);
-  const name = readExtra('sessionName') || (/^arn:.*\/([^/]+)$/.exec(readExtra('arn'))?.[1] ?? '');
+  const name = readSessionName(user);
+  if (name === '') return undefined;
   // An identity mapping can embed the session name in the username, with `@` replaced by `-`.
   const isInAccount = [name, name.replaceAll('@', '-')].some((form) => account.split(/[:/]/).includes(form));
-  return name === '' || isInAccount ? undefined : name;
+  return isInAccount ? undefined : name;
+}
+
+/** Returns the EKS session name, or an empty string. */
+export function readSessionName(user: unknown): string {
+  const readExtra = (name: string): string => asString(getList(user, 'extra', name)[0]);
+  return readExtra('sessionName') || (/^arn:.*\/([^/]+)$/.exec(readExtra('arn'))?.[1] ?? '');
 }
 
 /**

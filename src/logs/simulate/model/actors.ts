@@ -8,6 +8,10 @@ import { clip } from './strings.ts';
 export const OTHER = '(other)';
 export const NODE_PREFIX = 'system:node:';
 
+/** The accounts of EKS and AKS themselves. AWS reserves role names that start with AWSServiceRole. */
+const PROVIDER_ACCOUNT =
+  /^(?:eks:|arn:[\w-]+:sts::\d+:assumed-role\/AWSServiceRoleFor|(?:aksService|aksProblemDetector|hcpService|nodeclient|readinessChecker)$)/;
+
 /** The account that sent a request, and any users that the account acted on behalf of. See `Activity`. */
 export interface Actor {
   who: string;
@@ -21,8 +25,8 @@ export function classifyUser(user: string | null): { who: string; requester: Req
   if (user === ANONYMOUS) return { who: user, requester: 'unauthenticated' };
   if (user.startsWith(NODE_PREFIX)) return { who: 'system:nodes', requester: 'node' };
   if (user.startsWith('system:serviceaccount:')) return { who: user, requester: 'workload' };
-  // In k3s and OpenShift, system:admin is a human administrator. EKS and AKS have their own control-plane accounts.
-  return /^(?:system:(?!admin$)|eks:|aksService$)/.test(user)
+  // In k3s and OpenShift, system:admin is a human administrator.
+  return /^system:(?!admin$)/.test(user) || PROVIDER_ACCOUNT.test(user)
     ? { who: user, requester: 'control-plane' }
     : { who: user, requester: 'person' };
 }

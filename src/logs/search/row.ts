@@ -1,0 +1,104 @@
+import { NO_USER_LABEL } from '../../analysis/request-space/describe.ts';
+import { getString, type JsonObject } from '../../api/json.ts';
+import { joinResource } from '../../policy/kubernetes-api.ts';
+import { cutString } from '../../text/escape.ts';
+import { formatTime } from '../../text/format.ts';
+import { readAddresses } from '../simulate/count/read-event.ts';
+import { formatActor } from '../simulate/model/actors.ts';
+import { isDenial, isFailure } from '../simulate/model/failures.ts';
+import type { RecordedEvent } from '../simulate/model/recorded-event.ts';
+import { isEviction } from '../simulate/model/security-relevant.ts';
+import type { LoggedRequest } from './logged-request.ts';
+import { readRancherLogin } from './identities.ts';
+import type { Match } from './targets.ts';
+
+export const COLUMNS = ['TIME', 'USER', 'SOURCE', 'CODE', 'VERB', 'OBJECT'];
+
+/** One request in the table. The cells are not escaped. An unknown time is 0. */
+export type Row = [receivedMs: number, cells: string[]];
+
+const MAX_NAME_LENGTH = 400;
+
+/** Why a related request is shown. The object's type already shows a subresource. */
+const MATCH_NOTES: Readonly<Record<Match, string>> = {
+  exact: '',
+  subresource: '',
+  collection: ' (may include the object)',
+  allNamespaces: ' (in all namespaces)',
+  namespace: ' (with everything in it)',
+  generated: ' (generated name)',
+  unnamed: ' (generated name, not recorded)',
+};
+
+export function formatRow(
+  fields: JsonObject,
+  event: RecordedEvent,
+  logged: LoggedRequest,
+  match: Match,
+): Row {
+  const { request, status, impersonatedUser, person, isDryRun } = event;
+  const { receivedMs } = logged;
+  const command = request.subresource === 'exec' ? formatCommand(fields) : '';
+  const cells = [
+    formatArrival(fields, receivedMs),
+    formatActor({
+      who: formatUser(request.user ?? NO_USER_LABEL, fields.user),
+      impersonatedUser: impersonatedUser && formatUser(impersonatedUser, fields.impersonatedUser),
+      person: person && shorten(person),
+    }),
+    readAddresses(fields).map(shorten).join(' via ') || '-',
+    status === 0 ? '-' : String(status),
+    isEviction(request) ? 'delete' : shorten(request.verb),
+    `${shorten(formatObject(logged))}${isDryRun ? ' (dry run)' : ''}${MATCH_NOTES[match]}${command}${formatFailure(fields, status)}`,
+  ];
+  return [receivedMs || 0, cells];
+}
+
+function formatArrival({ requestReceivedTimestamp: time }: JsonObject, receivedMs: number): string {
+  if (Number.isNaN(receivedMs)) return '-';
+  // Cutting the text is much faster than formatting a date.
+  if (typeof time === 'string' && /^\d{4}-\d\d-\d\dT[\d:.]{8,}Z$/.test(time))
+    return `${time.slice(0, 10)} ${time.slice(11, 19)}`;
+  return formatTime(receivedMs, 'seconds').replace(' UTC', '');
+}
+
+function formatUser(username: string, user: unknown): string {
+  const login = readRancherLogin(user);
+  return login === '' || login === username ? shorten(username) : `${shorten(login)} (${shorten(username)})`;
+}
+
+function formatCommand(fields: JsonObject): string {
+  const uri = getString(fields, 'requestURI') ?? '';
+  const words = new URLSearchParams(uri.replace(/^[^?]*/, ''))
+    .getAll('command')
+    .map((word) => (/^[^\s"']+$/.test(word) ? word : JSON.stringify(word)));
+  return words.length === 0 ? '' : ` -- ${shorten(words.join(' '))}`;
+}
+
+/** Admission denies requests with many codes, so every failure shows its reason. The reason for a 404 would only repeat the row. */
+function formatFailure(fields: JsonObject, status: number): string {
+  if (!isFailure(status) || status === 404) return '';
+  const isUnauthorized =
+    isDenial(status) && getString(fields, 'annotations', 'authorization.k8s.io/decision') === 'forbid';
+  const reason =
+    getString(fields, 'responseStatus', 'message') ??
+    (isUnauthorized ? getString(fields, 'annotations', 'authorization.k8s.io/reason') : '');
+  return reason ? `: ${shorten(reason)}` : '';
+}
+
+/** Formats the target of a request, for example `deployments.apps/scale prod/web`, `pods in prod` or `/healthz`. */
+function formatObject({ generated, name: logged, request }: LoggedRequest): string {
+  const name = generated?.name ?? logged;
+  const { apiGroup, resource, subresource, namespace } = request;
+  if (!request.isResourceRequest) return request.path;
+  const qualified = apiGroup === '' ? resource : `${resource}.${apiGroup}`;
+  const type = joinResource({ resource: qualified, subresource });
+  // kube-apiserver reports a Namespace object as being in its own namespace.
+  if (namespace === '' || type.startsWith('namespaces/') || type === 'namespaces')
+    return `${type} ${name}`.trimEnd();
+  return name === '' ? `${type} in ${namespace}` : `${type} ${namespace}/${name}`;
+}
+
+function shorten(text: string): string {
+  return text.length > MAX_NAME_LENGTH ? `${cutString(text, MAX_NAME_LENGTH)}…` : text;
+}

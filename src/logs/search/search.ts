@@ -1,0 +1,112 @@
+import { compilePolicy, type Decision } from '../../policy/evaluate.ts';
+import type { AuditPolicy } from '../../policy/types.ts';
+import { count, formatRule } from '../../text/format.ts';
+import type { EventLine } from '../audit-log/event-line.ts';
+import { SeenEvents } from '../simulate/count/duplicates.ts';
+import { computeOutcome } from '../simulate/model/outcome.ts';
+import type { RecordedEvent } from '../simulate/model/recorded-event.ts';
+import { EmptyResult } from './empty-result.ts';
+import { readRequest } from './logged-request.ts';
+import { RequestRows } from './request-rows.ts';
+import { formatRow } from './row.ts';
+import { compileSelectors, type Selectors } from './selectors.ts';
+import { skimLine } from './skim.ts';
+import { applyDecisionToLine } from './written-event.ts';
+
+export interface Query {
+  policy: AuditPolicy;
+  /** The policy's title. Undefined if `-f` was not given. */
+  title: string | undefined;
+  selectors: Selectors;
+  isTable: boolean;
+  /** Whether to include related requests. By default, only the table does. */
+  related: boolean | undefined;
+}
+
+/** A line that matches is read twice, so skimming is suspended while every line matches. */
+const MAX_USELESS_SKIMS = 32;
+
+/** Runs one query over the events of any number of logs. */
+export class Search {
+  readonly rows = new RequestRows();
+  readonly #query: Query;
+  readonly #match: ReturnType<typeof compileSelectors>;
+  readonly #decide: ReturnType<typeof compilePolicy>;
+  readonly #seen = new SeenEvents();
+  /** Undefined once an event has been found. */
+  #emptyResult: EmptyResult | undefined;
+  #repeated = 0;
+  #omitted = 0;
+  #foundInARow = 0;
+  #bodyWarning = '';
+
+  constructor(query: Query) {
+    this.#query = query;
+    this.#match = compileSelectors(query.selectors);
+    this.#decide = compilePolicy(query.policy);
+    this.#emptyResult = new EmptyResult(query.selectors);
+  }
+
+  /** Returns true if a line is a complete event that does not match. Any other line must be parsed and passed to `add`. */
+  skip(block: Buffer, start: number, end: number): boolean {
+    const skimmed = this.#foundInARow < MAX_USELESS_SKIMS ? skimLine(block, start, end) : undefined;
+    if (skimmed === undefined || this.#match(skimmed) !== undefined) return false;
+    this.#foundInARow = 0;
+    this.#emptyResult?.add(skimmed);
+    return true;
+  }
+
+  /** Returns the JSON line to print, if any. For a table, adds the event to `rows` instead. */
+  add(line: EventLine, event: RecordedEvent): string | undefined {
+    const { isTable, related = isTable } = this.#query;
+    const logged = readRequest(line, event);
+    this.#emptyResult?.add(logged);
+    const match = this.#match(logged);
+    this.#foundInARow = match === undefined ? 0 : this.#foundInARow + 1;
+    if (match === undefined) return undefined;
+    if (event.identity && this.#seen.add(event.identity) !== undefined) {
+      this.#repeated++;
+      return undefined;
+    }
+    const decision = this.#decide(event.request);
+    const written = applyDecisionToLine(line, event, decision);
+    if (written === undefined) return undefined;
+    if (match !== 'exact' && !related) {
+      this.#omitted++;
+      return undefined;
+    }
+    this.#emptyResult = undefined;
+    if (isTable) this.rows.add(line.event, event, formatRow(line.event, event, logged, match));
+    else if (decision.level !== line.event.level)
+      this.#bodyWarning ||= this.#describeMissingBodies(event, decision);
+    return isTable ? undefined : written;
+  }
+
+  /** Returns what the user must know to judge whether the output is complete. The lines are not escaped. */
+  listNotes(hasOtherOutput: boolean): string[] {
+    const { isTable, related, selectors } = this.#query;
+    const { name, resource, verb = ['list'] } = selectors;
+    const needsResource =
+      name && !resource && verb.some((each) => ['list', 'watch', 'create'].includes(each));
+    return [
+      this.#repeated > 0 ? `${count(this.#repeated, 'repeated event')} skipped.` : '',
+      ...(hasOtherOutput ? [] : (this.#emptyResult?.describe().split('\n') ?? [])),
+      this.#omitted > 0 && related === undefined
+        ? `Add --related to include ${count(this.#omitted, 'more event')} that may concern these objects, such as lists and subresources.`
+        : '',
+      needsResource && (related ?? isTable)
+        ? 'Add --resource to also see lists, watches and creations that do not name the object.'
+        : '',
+      this.#bodyWarning,
+    ].filter((note) => note !== '');
+  }
+
+  #describeMissingBodies(event: RecordedEvent, decision: Decision): string {
+    const { title } = this.#query;
+    if (title === undefined || event.isTruncated) return '';
+    const { missingRequestBody = false, missingResponseBody = false } = computeOutcome(event, decision) ?? {};
+    if (!missingRequestBody && !missingResponseBody) return '';
+    const { verb, resource } = event.request;
+    return `The recording policy omits bodies that ${formatRule(decision.rule)} of ${title} records, such as those of ${verb} ${resource}.`;
+  }
+}
