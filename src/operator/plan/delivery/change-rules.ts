@@ -119,11 +119,11 @@ function revisionIsHalted(cluster: Assessment, change: Change): FailedCheck | un
 }
 
 /** Allows a fix to reach a broken cluster, even though the cluster is unhealthy and its rollout is unfinished. */
-function clusterIsBroken(cluster: Assessment): boolean {
+function clusterIsBroken(cluster: Assessment, change: Change): boolean {
   const { controlPlane, fleet, helmRelease, record, rollout } = cluster;
   const { nodes, phase } = rollout;
-  // The node of an earlier revision may only be booting, which is no reason to skip the window.
-  if (nodes === 'blocked' && (!isWindowClosed(cluster) || isLeftoverBroken(cluster))) return true;
+  // The node of an earlier revision may only be booting.
+  if (nodes === 'blocked' && (isLeftoverBroken(cluster) || mayTryAsFix(cluster, change))) return true;
   if (isInProgress(phase)) {
     // The policy itself may be what prevents a new cluster from starting.
     const hasNeverStarted = phase === 'stuck' && record?.stateBefore === 'new';
@@ -153,18 +153,22 @@ function revisionWasRemoved({ record, reverted, rollout }: Assessment, { hash }:
 }
 
 /** This rule does not apply to a single-node control plane, which is never ready while its node is being replaced. */
-function newNodeIsNotReady(cluster: Assessment, { hash }: Change): boolean {
+function newNodeIsNotReady(cluster: Assessment, change: Change): boolean {
   const { capiCluster, controlPlane, fleet, rollout } = cluster;
-  // The node may only be booting, so nothing but a revert goes ahead of earlier waves or the window.
-  const isRevert = rollout.changes.some((entry) => entry.hash === hash && isFinished(entry.state));
-  if (!isRevert && (fleet?.gate === 'wave' || fleet?.commitWaitMs !== undefined || isWindowClosed(cluster)))
-    return false;
+  if (!mayTryAsFix(cluster, change)) return false;
   if (rollout.phase !== 'rolling' || !isReplacing(rollout) || controlPlane.size === 1) return false;
   if (rollout.spec === 'other' || !isSuspect(fleet?.recorded)) return false;
   const { nodes } = controlPlane;
   return nodes
     ? nodes.waitsFor?.state === 'new' || nodes.waitsFor?.state === 'provisioning'
     : capiCluster?.conditions.ControlPlaneMachinesReady === false;
+}
+
+/** While a node may only be booting, nothing but a revert goes ahead of earlier waves or the window. */
+function mayTryAsFix(cluster: Assessment, { hash }: Change): boolean {
+  const { fleet, rollout } = cluster;
+  if (rollout.changes.some((entry) => entry.hash === hash && isFinished(entry.state))) return true;
+  return fleet?.gate !== 'wave' && fleet?.commitWaitMs === undefined && !isWindowClosed(cluster);
 }
 
 function propagationIsImmediate(_: Assessment, { policy }: Change): boolean {

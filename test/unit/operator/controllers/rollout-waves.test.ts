@@ -218,3 +218,14 @@ test.each([
     expect(isNamed).toBe(expected);
   },
 );
+
+test('a node that boots after its reference was restored does not let production go first', async () => {
+  await start({ minutes: 8 }, { minutes: 5 });
+  edit();
+  await pass(1);
+  model.removeReference(production);
+  await pass(15);
+  expect(isDone(staging)).toBe(false);
+  expect(hasEdit(production)).toBe(false);
+  await within(90, () => isDone(production));
+});
