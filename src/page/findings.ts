@@ -90,7 +90,7 @@ export function renderLintResult(
           ${notes.map((note, index) => renderFinding(note, visible[index]))}
         </ul>`
     ).toString(),
-    hasFixes: visible.some(({ fix }) => fix !== undefined),
+    hasFixes: visible.some(({ fix }) => fix !== undefined && !fix.isOptional),
     count: found.length === 0 ? 'No findings' : formatList(found),
     notes,
     minimum: html`${hasMinimum && 'The findings now include the minimum.'}${
