@@ -11,6 +11,7 @@ import {
   type ClusterDeployment,
 } from '../../operator/plan/objects/cluster-deployment.ts';
 import {
+  API_SERVER_DOWN,
   IN_PLACE,
   WITHOUT_POLICY,
   type ClusterState,
@@ -87,7 +88,11 @@ export function deriveReportedState(
   const isDelivered =
     desired !== null && deployed === desired && readField('written', 'configMap', 'hash') === desired;
   const ready =
-    verdict.state === 'RollingOut' ? (deployment.condition?.status ?? 'True') : verdict.ok ? 'True' : 'False';
+    verdict.state === 'RollingOut'
+      ? (deployment.condition?.status ?? 'True')
+      : verdict.ok || verdict === API_SERVER_DOWN
+        ? 'True'
+        : 'False';
   return {
     namespace,
     name,
@@ -118,6 +123,7 @@ function evaluate({ auditPolicy }: ClusterDeployment, report: ClusterAuditReport
   }
   const { message, reason } = rolledOut;
   const isRemoval = auditPolicy === undefined;
+  if (!isRemoval && message.endsWith(API_SERVER_DOWN.message)) return API_SERVER_DOWN;
   if (reason === 'Succeeded' || reason === 'Unconfirmed') return isRemoval ? WITHOUT_POLICY : IN_PLACE;
   if (reason !== 'RollingOut') return { ok: false, state: toState(reason), message };
   if (agrees.status !== 'True') return { ok: false, state: agrees.reason, message };

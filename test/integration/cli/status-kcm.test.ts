@@ -168,3 +168,13 @@ test("a rollout is reported as failed once the operator's deadline has passed", 
     { ROLLOUT: 'Failed on broken' },
   ]);
 });
+
+test('a tenant also sees that an API server has gone down after its rollout', async () => {
+  await s.restartOperator({ settings: POLL });
+  await s.fleet.setReference('cleared', 'good');
+  await render('cleared', GOOD);
+  await planes.setRolledOut('cleared', KIND, true);
+  await expectStatus('cleared', 0, { running: GOOD, desired: GOOD, state: 'InPlace' });
+  await planes.takeDown('cleared');
+  await expectStatus('cleared', 1, { running: GOOD, desired: GOOD, state: 'ControlPlaneUnwell' });
+});

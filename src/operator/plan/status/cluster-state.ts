@@ -15,7 +15,7 @@ import type { Action, Observed, Plan, PlanSettings } from '../types.ts';
 import { getRolloutProgress, NO_PROGRESS, type RolloutProgress } from './control-plane-facts.ts';
 import { withHalts } from './halts.ts';
 import { CONTROL_PLANE_UNREADABLE, findReportedCondition, isResultUnverified } from './reported-condition.ts';
-import { evaluateObservedRollout } from './rolled-out.ts';
+import { evaluateObservedRollout, OUTAGE_NOTE } from './rolled-out.ts';
 import { toState } from './state-names.ts';
 
 /** Who delivers policies: the operator (`writer`), KCM (`observer`), or neither, because the CRD prunes the reference (`impossible`). */
@@ -52,10 +52,10 @@ export type StateVerdict = Pick<ClusterState, 'ok' | 'state' | 'message'>;
 
 export const WITHOUT_POLICY: StateVerdict = { ok: true, state: 'NoPolicy', message: '' };
 export const IN_PLACE: StateVerdict = { ok: true, state: 'InPlace', message: '' };
-const API_SERVER_DOWN: StateVerdict = {
+export const API_SERVER_DOWN: StateVerdict = {
   ok: false,
   state: 'ControlPlaneUnwell',
-  message: 'Cluster API reports that its API server is down. Check the control-plane nodes.',
+  message: OUTAGE_NOTE,
 };
 
 export function evaluateClusterState(

@@ -12,6 +12,9 @@ export function buildRolledOutCondition(reason: RolledOutReason, message: string
   return { type: ROLLED_OUT, status, reason, message: formatMessage(message) };
 }
 
+/** Ends the message of a finished rollout. Tenants can read only the report, so `status` looks for this text there. */
+export const OUTAGE_NOTE = 'Cluster API reports that its API server is down. Check the control-plane nodes.';
+
 /** These reasons mean that KCM has not acted on the latest change yet, so any rollout in progress is for the previous policy. */
 const KCM_PENDING_REASONS: ReadonlySet<string> = new Set<ReportReason>([
   'NotWritten',
@@ -34,11 +37,13 @@ export function evaluateObservedRollout(cluster: Assessment, agrees: ConditionCo
   const { isVerified, phase } = cluster.rollout;
   const hash = record?.hash ?? NO_POLICY;
   const revision = hash === NO_POLICY ? 'without the policy' : `revision ${hash}`;
-  if (isVerified) return buildRolledOutCondition('Succeeded', `All control-plane nodes run ${revision}.`);
+  const outage = cluster.controlPlane.isApiServerDown ? ` ${OUTAGE_NOTE}` : '';
+  if (isVerified)
+    return buildRolledOutCondition('Succeeded', `All control-plane nodes run ${revision}.${outage}`);
   if (phase === 'rolling' || phase === 'stuck')
     return buildRolledOutCondition('RollingOut', 'Flux has not finished the rollout.');
   return buildRolledOutCondition(
     'Unconfirmed',
-    `The operator cannot observe whether the control-plane nodes run ${revision}. Run kubectl audit-policy verify to query the API servers.`,
+    `The operator cannot observe whether the control-plane nodes run ${revision}. Run kubectl audit-policy verify to query the API servers.${outage}`,
   );
 }
