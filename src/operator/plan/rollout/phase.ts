@@ -107,8 +107,9 @@ function failedRolloutIsNotRetried(input: PhaseInput): boolean {
 /** Reports whether Flux has reapplied a revision that was rolled back but not halted. If so, the deadline restarts. */
 function isFluxRetrying(input: PhaseInput): boolean {
   const { configMap, fleet, helmRelease } = input.facts;
-  // The failed attempt and its rollback each create one Helm release.
-  if ((helmRelease?.newest?.version ?? 0) < (configMap?.release?.version ?? Infinity) + 2) return false;
+  // The failed attempt and its rollback each create one Helm release. A restored ConfigMap has no snapshot to compare with.
+  const versionBefore = configMap?.release?.version ?? (configMap?.before === undefined ? 0 : Infinity);
+  if ((helmRelease?.newest?.version ?? 0) < versionBefore + 2) return false;
   if (fleet?.recorded === undefined || input.record.stateBefore !== 'healthy') return false;
   const { halt, haltEndedMs = -Infinity } = fleet.recorded;
   const wasHalted = halt !== undefined || haltEndedMs >= input.record.sinceMs;

@@ -71,9 +71,11 @@ export function continueRecord(cluster: Assessment): RecordUpdate {
   const isUnfinished = record?.state === 'rolling' && (phase === 'rolling' || phase === 'failed');
   if (configMap !== undefined || !isUnfinished) return { changes, isVerified };
   const { earlier, hash, sinceMs, state } = record;
+  // During a Kubernetes upgrade, a node that this revision broke also looks outdated.
+  const wasBroken = nodes === 'blocked' && !cluster.controlPlane.isUpgrading;
   return {
     changes: [{ hash, state, sinceMs }, ...earlier],
-    stateBefore: !isInstalled ? 'new' : nodes === 'blocked' ? 'unhealthy' : 'healthy',
+    stateBefore: !isInstalled ? 'new' : wasBroken ? 'unhealthy' : 'healthy',
   };
 }
 
