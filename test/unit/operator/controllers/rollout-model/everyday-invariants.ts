@@ -128,7 +128,10 @@ export class EverydayInvariants {
       model.record(cluster).hash === mountedHash,
     ];
     const isRecreated = cluster.flux.generation === 0 && model.record(cluster).state !== 'failed';
-    const isFindable = isReadable ? isStored || isRecorded : isStored && isRecorded && isRecreated;
+    // Without a readable control plane, the operator does not trust a record that names another policy.
+    const isFindable = isReadable
+      ? isStored || isRecorded
+      : isStored && isRecorded && isRecreated && !model.hasSwitchedSinceWrite(cluster);
     this.#report(
       isFindable
         ? 'an audited cluster loses its policy'

@@ -373,6 +373,15 @@ export class RolloutModel {
     return this.#annotation(cluster, 'reverted') !== undefined;
   }
 
+  /** Whether the operator has written to the current HelmRelease, and the cluster has since moved to another policy. */
+  hasSwitchedSinceWrite(cluster: SimulatedCluster): boolean {
+    const uid = getString(this.api.objects.get(toPath(kinds.HELM_RELEASES, cluster)), 'metadata', 'uid');
+    return (
+      this.#annotation(cluster, 'helmrelease-before')?.split('/')[0] === uid &&
+      this.#annotation(cluster, 'policy') !== this.deployments.get(cluster.name)?.policy
+    );
+  }
+
   countReapplies(cluster: SimulatedCluster): number {
     return Number(this.#annotation(cluster, 'reverted')?.split('/')[1] ?? 0);
   }
