@@ -161,7 +161,9 @@ export class WaveInvariants {
     if (!message.includes('"kubectl')) return;
     const model = this.#model;
     const detail = `${cluster.name}: ${message}`;
-    if (reason === 'ConsentNeeded' && this.#isVisible(cluster))
+    const { policy } = model.deployments.get(cluster.name) ?? {};
+    const skipsWaves = policy !== undefined && model.policies.get(policy)?.propagation === 'Immediate';
+    if (reason === 'ConsentNeeded' && !skipsWaves && this.#isVisible(cluster))
       this.#checkOrder(cluster, model.getDesiredHash(cluster.name));
     const isSafeFirst = reason !== 'ChangeHalted' || /^(Revert|Fix) /.test(message);
     if (message.includes('change-now=') && !(message.includes('can break') && isSafeFirst))
