@@ -3,14 +3,17 @@ import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { parse } from 'yaml';
+import { fetchUpstreamCrds } from '../../control-plane/crds.ts';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { type ControlPlane, startControlPlane } from '../../control-plane/start.ts';
 import { type Api, apiFromKubeconfig } from '../../support/api.ts';
 import { NAMESPACE, RELEASE } from '../../support/chart.ts';
 import { type ChartBench, startChartBench } from '../../support/cluster-chart.ts';
 import { installControlPlaneCrds } from '../../support/control-planes.ts';
+import { eventually } from '../../support/eventually.ts';
+import { fleet } from '../../support/fleet.ts';
 import { createHelmRelease } from '../../support/helm-release.ts';
-import { fetchUpstreamCrds } from '../../control-plane/crds.ts';
 import { installCrdFiles } from '../../support/install-crds.ts';
 import { dig } from '../../support/json.ts';
 import { deployments } from '../../support/kinds.ts';
@@ -36,12 +39,37 @@ async function sh(command: string): Promise<string> {
     KUBECONFIG: controlPlane.kubeconfig,
     npm_config_offline: 'true',
   };
-  return (await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', command], { cwd: folder, env }))
-    .stdout;
+  return (
+    await promisify(execFile)('bash', ['--norc', '-euo', 'pipefail', '-c', command], { cwd: folder, env })
+  ).stdout;
 }
 
 const getRelease = () => createHelmRelease(controlPlane.kubeconfig, findChart(RELEASE));
 const STANDALONE = { 'crds.standaloneClusterDeployment': true };
+
+/** Creates a ClusterClass with the patches that the packaged chart brings. */
+async function createClusterClass(name: string): Promise<void> {
+  await installCrdFiles(api, await fetchUpstreamCrds(join(REPO_ROOT, 'test/crds-cluster-class.lock')));
+  const { spec } = parse(
+    await sh(`tar -xOf ${findChart('clusterclass')} clusterclass/class/kubeadm.yaml`),
+  ) as { spec: object };
+  const template = {
+    apiVersion: 'controlplane.cluster.x-k8s.io/v1beta2',
+    kind: 'KubeadmControlPlaneTemplate',
+  };
+  const rollout = { strategy: { type: 'RollingUpdate' } };
+  await bench.apply([{ ...template, metadata: { name }, spec: { template: { spec: { rollout } } } }]);
+  await api.create(`/apis/cluster.x-k8s.io/v1beta2/namespaces/${bench.namespace}/clusterclasses`, {
+    apiVersion: 'cluster.x-k8s.io/v1beta2',
+    kind: 'ClusterClass',
+    metadata: { name },
+    spec: {
+      ...spec,
+      infrastructure: { templateRef: { apiVersion: 'example.com/v1', kind: 'InfraTemplate', name } },
+      controlPlane: { templateRef: { ...template, name } },
+    },
+  });
+}
 
 beforeAll(async () => {
   controlPlane = await startControlPlane({
@@ -56,6 +84,8 @@ beforeAll(async () => {
   writeFileSync(join(folder, 'image.txt'), `${REPOSITORY}@${DIGEST}\n`);
   await sh('"$REPO_ROOT/tools/release/build.sh" .');
   await getRelease().install(STANDALONE);
+  await eventually(() => fleet(api, bench.namespace).createDeployment('shop'));
+  await createClusterClass('clusterclass');
 });
 afterAll(async () => {
   bench.stop();
@@ -83,7 +113,7 @@ test.each([
   expect(await sh(`${plugin} filter ${controlPlane.logs.audit} --resource deployments -o table`)).toContain(
     RELEASE,
   );
-  expect(JSON.parse(await sh(`${plugin} status -A -o json`))).toMatchObject({ clusters: [] });
+  expect(await sh(`${plugin} status -A`)).toMatch(/shop .*NoPolicy/);
   expect(await sh(`${plugin} docs install`)).toContain('helm install');
 });
 

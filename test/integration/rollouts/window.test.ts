@@ -8,7 +8,7 @@ import { buildWindow } from '../../support/window.ts';
 
 let s: Scenario;
 beforeAll(async () => {
-  s = await Scenario.start('window');
+  s = await Scenario.start('window', { countIntervalMs: 100 });
   await s.fleet.createPolicy('p', METADATA_RULES);
   await s.deliver('shop', 'p');
   await s.waitUntilSettled('shop');
