@@ -24,7 +24,8 @@ const NAMES = String.raw`\[${listOf(`"${ASCII}"`)}\]`;
 const USER = String.raw`\{(?:"username":"${ASCII}"${optional('uid', `"${ASCII}"`)}${optional('groups', NAMES)}${optional('extra', String.raw`\{${listOf(`"${ASCII}":${NAMES}`)}\}`)})?\}`;
 const TIME = String.raw`[\d:.T-]+Z`;
 
-const HEAD = new RegExp(
+/* eslint-disable no-restricted-syntax -- these expressions consist of constants, and a test lints the result */
+export const HEAD = new RegExp(
   [
     String.raw`^\{"kind":"Event","apiVersion":"audit\.k8s\.io/v1","level":"(?:Metadata|Request|RequestResponse)","auditID":${STRING}`,
     String.raw`,"stage":"\w+","requestURI":"(/[ !#->@-\[\]-~]*)(?:\?${ASCII})?","verb":"([a-z]+)"`,
@@ -48,12 +49,13 @@ const HEAD = new RegExp(
     ),
   ].join(''),
 );
-const TAIL = new RegExp(
+export const TAIL = new RegExp(
   `,"requestReceivedTimestamp":"(${TIME})","stageTimestamp":"(${TIME})"` +
     optional('annotations', String.raw`\{${listOf(`"(?!${LOGIN_ANNOTATION})${PLAIN}":${STRING}`)}\}`) +
     String.raw`\}$`,
   'y',
 );
+/* eslint-enable no-restricted-syntax */
 const BODIES = [',"requestObject":', ',"responseObject":'];
 const MAX_LINE_BYTES = 1024 * 1024;
 

@@ -1,4 +1,5 @@
 import { Linter } from 'eslint';
+import { HEAD, TAIL } from '../../../src/logs/search/skim.ts';
 
 /** Returns the IDs of the ESLint rules that reject this expression in src/. */
 async function lintExpression(expression: string): Promise<(string | null)[]> {
@@ -24,4 +25,8 @@ test.each([
 
 test('ESLint accepts a regular expression that runs in linear time', async () => {
   expect(await lintExpression('/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/')).toEqual([]);
+});
+
+test('the expressions that skim a log line run in linear time', async () => {
+  expect(await lintExpression(`[${String(HEAD)}, ${String(TAIL)}]`)).toEqual([]);
 });
