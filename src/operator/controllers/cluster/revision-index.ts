@@ -57,6 +57,13 @@ export class RevisionIndex implements FleetIndex {
     return [...all].some(([other, size]) => other < wave && size > (updated?.get(other) ?? 0));
   }
 
+  /** Reports whether the revision that this cluster waits for is being written to some cluster right now. */
+  isBeingWritten(key: string): boolean {
+    const { desired = '', namespace = '' } = this.#members.get(key) ?? {};
+    const groups = [...this.summary(namespace, desired).inProgress.values()];
+    return groups.some((members) => [...members].some(({ starting }) => starting === desired));
+  }
+
   /** Discards and returns the cached summary of a revision whose annotations have changed. */
   invalidate(namespace: string, hash: string): RevisionSummary | undefined {
     const entry = this.#byRevision.get(this.#toScopedKey(namespace, hash));

@@ -244,7 +244,9 @@ export class RolloutLimiter {
     const { cache, settings, wake } = this.#options;
     for (const group of this.#asking.listGroups()) {
       const [first = ''] = group;
-      if (this.#findGate(first) === undefined) continue;
+      const gate = this.#findGate(first);
+      // The canary's write may fail. Asking anew after each failure would restart the deadline for later waves forever.
+      if (gate === undefined || (gate === 'canary' && this.#index.isBeingWritten(first))) continue;
       for (const key of group) {
         this.#asking.delete(key, this.#getTurn(key));
         wake(key);

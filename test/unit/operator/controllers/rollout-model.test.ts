@@ -12,7 +12,7 @@ const REGRESSION_SEEDS = [
 const REGRESSION_SEEDS_WITHOUT_EVERYDAY_EVENTS = [
   1328, 1764, 5035, 6635, 8248, 9934, 13482, 14986, 22516, 22553, 22624,
 ];
-const REGRESSION_SEEDS_WITH_WINDOWS = [1235, 2200, 2480];
+const REGRESSION_SEEDS_WITH_ALL_EVENTS = [1235, 2200, 2480, 17484];
 
 async function findViolations(
   seeds: number[],
@@ -29,7 +29,7 @@ test(`${COUNT} random sequences of edits, failures and outages do not violate an
   expect(await findViolations(Array.from({ length: COUNT }, (_, index) => index + 1))).toEqual({}));
 
 test('event sequences that once exposed bugs do not violate any invariant', async () => {
-  expect(await findViolations(REGRESSION_SEEDS_WITH_WINDOWS)).toEqual({});
+  expect(await findViolations(REGRESSION_SEEDS_WITH_ALL_EVENTS)).toEqual({});
   expect(await findViolations(REGRESSION_SEEDS, { hasWaveEvents: false, hasWindows: false })).toEqual({});
   expect(
     await findViolations(REGRESSION_SEEDS_WITHOUT_EVERYDAY_EVENTS, {

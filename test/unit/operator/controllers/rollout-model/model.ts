@@ -105,7 +105,7 @@ export class RolloutModel {
       if (this.now < (this.unreadableUntil.get(cluster.name) ?? 0))
         throw new KubeError({ code: 'Network', message: path });
       const found = buildProviderObject(cluster, plural, this.now < cluster.silentUntil);
-      if (plural !== 'machines' || found === undefined) return found;
+      if (plural !== 'machines') return found;
       const items = (getList(found, 'items') as { metadata: { name: string } }[]).map((machine) => ({
         ...machine,
         metadata: { ...machine.metadata, creationTimestamp: cluster.createdAt.get(machine.metadata.name) },
