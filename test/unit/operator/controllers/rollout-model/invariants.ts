@@ -226,7 +226,7 @@ export class Invariants {
     const { message, reason } = model.condition(cluster);
     const { hash, state } = model.record(cluster);
     const detail = () => `${name}: ${hash}/${state} ${reason} ${message}`;
-    if (state === 'done' && !cluster.ran.has(hash))
+    if (state === 'done' && !cluster.ran.has(hash) && !cluster.runs(hash))
       this.report('a revision is called done that never ran on all nodes', detail());
     const hiddenUntil = Math.max(
       model.unreadableUntil.get(name) ?? 0,
