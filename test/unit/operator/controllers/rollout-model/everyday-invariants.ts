@@ -88,7 +88,7 @@ export class EverydayInvariants {
     );
     if (attempt?.hasFailed) return;
     this.#report(
-      attempt?.wasHidden
+      attempt?.wasHidden || this.#model.lostWhileDown.get(cluster) === hash
         ? 'a good revision is halted, because nobody could see which node failed'
         : 'a good revision is halted although none of its nodes failed',
       `${hash} by ${cluster.name}: ${this.#model.condition(cluster).message}`,

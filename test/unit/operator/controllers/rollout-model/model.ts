@@ -71,6 +71,8 @@ export class RolloutModel {
   unsyncedNamespace: string | undefined;
   /** The references that a commit will change within this minute. */
   readonly committed = new Map<string, PolicyName>();
+  /** The revision whose record was lost while Cluster API reported an outage. */
+  readonly lostWhileDown = new Map<SimulatedCluster, string>();
   now = 0;
   /** True while nothing but the operator writes HelmReleases. */
   isOperatorsTurn = false;
@@ -196,6 +198,7 @@ export class RolloutModel {
   }
 
   loseConfigMap(cluster: SimulatedCluster): void {
+    if (!cluster.plane.clusterReport.isReachable) this.lostWhileDown.set(cluster, cluster.values);
     this.api.remove(toConfigMapPath(cluster));
   }
 
