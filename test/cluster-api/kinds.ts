@@ -10,6 +10,10 @@ const KINDS = {
   DevClusterTemplate: ['infrastructure.cluster.x-k8s.io/v1beta2', 'devclustertemplates'],
   DevMachine: ['infrastructure.cluster.x-k8s.io/v1beta2', 'devmachines'],
   DevMachineTemplate: ['infrastructure.cluster.x-k8s.io/v1beta2', 'devmachinetemplates'],
+  NodeCluster: ['infrastructure.cluster.x-k8s.io/v1beta2', 'nodeclusters'],
+  NodeClusterTemplate: ['infrastructure.cluster.x-k8s.io/v1beta2', 'nodeclustertemplates'],
+  NodeMachine: ['infrastructure.cluster.x-k8s.io/v1beta2', 'nodemachines'],
+  NodeMachineTemplate: ['infrastructure.cluster.x-k8s.io/v1beta2', 'nodemachinetemplates'],
 } as const;
 
 export type Kind = keyof typeof KINDS;

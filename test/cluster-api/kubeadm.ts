@@ -97,7 +97,7 @@ export class KubeadmStandIn {
    */
   async #boot({ metadata, spec }: KubeObject): Promise<void> {
     const dataSecret = dig(spec, 'bootstrap', 'dataSecretName');
-    if (typeof dataSecret !== 'string') return;
+    if (typeof dataSecret !== 'string' || dig(spec, 'infrastructureRef', 'kind') !== 'DevMachine') return;
     const cluster = asString(spec?.clusterName, 'clusterName');
     const files = decodeFiles(parse(await this.#secret(dataSecret)) as CloudConfig);
     const initial = findClusterConfiguration(files);

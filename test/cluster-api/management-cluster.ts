@@ -10,7 +10,7 @@ import { installCrdFiles, installCrds } from '../support/install-crds.ts';
 import { installAdmissionPolicy, installRbac } from '../support/install-rbac.ts';
 import { ensureTools } from '../tools/build.ts';
 import { ensureClusterApi, type ManagerName } from './build.ts';
-import { installManager, type Manager } from './manager.ts';
+import { type Manager, startManagers } from './manager.ts';
 
 const FLUX_CRDS = join(REPO_ROOT, 'test/crds-flux.lock');
 
@@ -44,11 +44,7 @@ export async function startManagementCluster(dataDir: string): Promise<Managemen
   ]);
   await installAdmissionPolicy(api);
 
-  // The managers watch each other's kinds, so all CRDs are installed first.
-  const managers = {} as Record<ManagerName, Manager>;
-  for (const files of await ensureClusterApi())
-    managers[files.name] = await installManager(files, controlPlane, api);
-  await Promise.all(Object.values(managers).map((manager) => manager.start()));
+  const managers = await startManagers(controlPlane, api);
   const helmController = await startHelmController(controlPlane);
   const fluxPid = Number(readFileSync(join(controlPlane.dir, 'helm-controller.pid'), 'utf8'));
   let freezes = 0;

@@ -10,7 +10,7 @@ import { installCrdFiles } from '../support/install-crds.ts';
 import { asArray, asRecord, asString, dig } from '../support/json.ts';
 import { crds } from '../support/kinds.ts';
 import { readDocuments } from '../support/read-documents.ts';
-import type { ManagerFiles } from './build.ts';
+import { ensureClusterApi, type ManagerFiles, type ManagerName } from './build.ts';
 import { isIsolated } from './network-namespace.ts';
 
 /** A Cluster API manager with its webhooks, run with admin permissions. */
@@ -26,13 +26,22 @@ export interface Manager {
 /** Tells Cluster API which API version of a provider's CRD fulfils which version of its contract. */
 const CONTRACT_LABELS = { 'cluster.x-k8s.io/v1beta1': 'v1beta1', 'cluster.x-k8s.io/v1beta2': 'v1beta2' };
 
+export async function startManagers(controlPlane: ControlPlane, api: Api): Promise<Record<ManagerName, Manager>> {
+  // The managers watch each other's kinds, so all CRDs are installed first.
+  const managers = {} as Record<ManagerName, Manager>;
+  for (const files of await ensureClusterApi())
+    managers[files.name] = await installManager(files, controlPlane, api);
+  await Promise.all(Object.values(managers).map((manager) => manager.start()));
+  return managers;
+}
+
 /** Installs a manager's CRDs and webhook configurations, and returns the manager without starting it. */
-export async function installManager(
+async function installManager(
   files: ManagerFiles,
   { dir, kubeconfig }: ControlPlane,
   api: Api,
 ): Promise<Manager> {
-  if (!isIsolated()) throw new Error('Cluster API listens on all addresses. Call isolate() first.');
+  if (!isIsolated()) throw new Error('Cluster API listens on all addresses. Call rerunIsolated() first.');
   const name = `cluster-api-${files.name}`;
   const [webhookPort = 0, healthPort = 0] = await findFreePorts(2);
   const certDir = join(dir, name);

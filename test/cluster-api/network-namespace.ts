@@ -3,8 +3,11 @@ import { networkInterfaces } from 'node:os';
 
 const MARKER = 'AUDIT_POLICY_TEST_ISOLATED';
 
-/** Runs the command that follows in a new network namespace. The user namespace makes that possible without root. */
-const UNSHARE = ['unshare', '--map-root-user', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
+/** A user namespace allows a network namespace without root. Root must not use one, because a kubelet needs all capabilities. */
+const USER_NAMESPACE = process.getuid?.() === 0 ? [] : ['--map-root-user'];
+
+/** Runs the command that follows in a new network namespace. */
+const UNSHARE = ['unshare', ...USER_NAMESPACE, '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
 
 /** Whether this process was started by `rerunIsolated` and has only a loopback address. */
 export function isIsolated(): boolean {

@@ -2,6 +2,7 @@ import { Command, Option } from 'commander';
 import { ensureBundle } from '../../tools/demo/bundle.ts';
 import { runBesideKcm } from './gitops/beside-kcm.ts';
 import { withManagement } from './gitops/management.ts';
+import { startProvider } from './gitops/provider.ts';
 import { runStandalone } from './gitops/standalone.ts';
 
 /** Lets the real Flux apply the GitOps examples from a Git repository on loopback: `node test/long/gitops.ts [--example NAME]`. */
@@ -17,6 +18,6 @@ await ensureBundle();
 for (const [name, scenario] of Object.entries(EXAMPLES)) {
   if (example !== undefined && example !== name) continue;
   console.log(`\n-- examples/${name}`);
-  await withManagement(scenario);
+  await withManagement(startProvider, scenario);
   console.log('passed');
 }

@@ -11,7 +11,6 @@ import { type BuiltProgram, Program } from './operator-process.ts';
 
 const JOB = `/apis/batch/v1/namespaces/${NAMESPACE}/jobs/${RELEASE}-check`;
 const REPLICA_SETS = `/apis/apps/v1/namespaces/${NAMESPACE}/replicasets`;
-const INTERVAL_MS = 100;
 
 interface Manager {
   /** The program's arguments. Different arguments mean an upgrade. */
@@ -33,10 +32,10 @@ export class ChartNode {
   /** The uid of the last Job that has run. */
   #job: string | undefined;
 
-  constructor(api: Api, program: BuiltProgram) {
+  constructor(api: Api, program: BuiltProgram, intervalMs = 100) {
     this.#api = api;
     this.#program = program;
-    this.#done = this.#run();
+    this.#done = this.#run(intervalMs);
   }
 
   async stop(): Promise<void> {
@@ -44,7 +43,7 @@ export class ChartNode {
     await this.#done;
   }
 
-  async #run(): Promise<void> {
+  async #run(intervalMs: number): Promise<void> {
     while (!this.#stop.signal.aborted) {
       try {
         await this.#runDeployment();
@@ -54,7 +53,7 @@ export class ChartNode {
         // An object may be changed or deleted between two requests. The next round sees it.
         if (!(error instanceof ApiError)) throw error;
       }
-      await sleep(INTERVAL_MS);
+      await sleep(intervalMs);
     }
     await this.#manager?.process.stop();
   }

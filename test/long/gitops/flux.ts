@@ -26,12 +26,18 @@ async function ensureControllers(): Promise<string> {
   );
 }
 
+/** Compiles and downloads what `startFlux` needs, so that it can run without a network. */
+export async function prepareFlux(): Promise<{ bin: string; crds: string[] }> {
+  const bin = await ensureControllers();
+  const crds = await go(['list', '-f', '{{.Dir}}/config/crd/bases/*.yaml', ...PACKAGES], { cwd: MODULE });
+  return { bin, crds: globSync(crds.trim().split('\n')) };
+}
+
 /** Starts source-controller, kustomize-controller and helm-controller on loopback. Returns a function that stops them. */
 export async function startFlux(controlPlane: ControlPlane, api: Api): Promise<() => Promise<unknown>> {
   const { dir, kubeconfig } = controlPlane;
-  const bin = await ensureControllers();
-  const crds = await go(['list', '-f', '{{.Dir}}/config/crd/bases/*.yaml', ...PACKAGES], { cwd: MODULE });
-  await installCrdFiles(api, globSync(crds.trim().split('\n')));
+  const { bin, crds } = await prepareFlux();
+  await installCrdFiles(api, crds);
   const [port = 0] = await findFreePorts(1);
   const storage = join(dir, 'artifacts');
   await mkdir(storage);

@@ -3,10 +3,9 @@ import { randomUUID } from 'node:crypto';
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { fetchUpstreamCrds } from '../../control-plane/crds.ts';
-import { startControlPlane } from '../../control-plane/start.ts';
+import { type ControlPlane, startControlPlane } from '../../control-plane/start.ts';
 import { type Api, apiFromKubeconfig } from '../../support/api.ts';
 import { ChartNode } from '../../support/chart-node.ts';
-import { installControlPlaneCrds } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { installCrdFiles } from '../../support/install-crds.ts';
 import { asArray, dig } from '../../support/json.ts';
@@ -15,7 +14,6 @@ import { buildProgram } from '../../support/operator-process.ts';
 import { Reader, readSectionCommands } from '../../support/reader.ts';
 import { startFlux } from './flux.ts';
 import { Repository, serveRepositories } from './git.ts';
-import { startProvider } from './provider.ts';
 
 const KUSTOMIZATIONS = '/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/flux-system/kustomizations';
 
@@ -43,7 +41,7 @@ export class Management {
   }
 
   /** Fills in the marked lines of the copied examples, shortens their intervals, and does what `flux bootstrap --path=flux` does. */
-  async bootstrap(): Promise<void> {
+  async bootstrap(operatorValues = ['manager: {rollDeadline: 30s}']): Promise<void> {
     const { repository } = this;
     const commit = this.project.commit();
     for (const file of globSync('**/*.yaml', { cwd: repository.dir })) {
@@ -55,7 +53,7 @@ export class Management {
         .replaceAll('timeout: 5m', 'timeout: 30s');
       repository.write(file, text);
     }
-    repository.edit('operator/operator.yaml', '  values:\n', '$&    manager: {rollDeadline: 30s}\n');
+    for (const line of operatorValues) repository.edit('operator/operator.yaml', '  values:\n', `$&    ${line}\n`);
     repository.commit();
     await this.run('kubectl create namespace flux-system');
     const metadata = { name: 'flux-system', namespace: 'flux-system' };
@@ -155,8 +153,11 @@ export class Management {
   }
 }
 
-/** Runs a scenario on a new management cluster. After a failure, prints the state of Flux and of the fleet. */
-export async function withManagement(scenario: (management: Management) => Promise<void>): Promise<void> {
+/**
+ * Runs a scenario on a new management cluster. After a failure, prints the state of Flux and of the fleet.
+ * @param startProviders returns a function that stops the providers
+ */
+export async function withManagement(startProviders: (api: Api, controlPlane: ControlPlane) => Promise<() => unknown>, scenario: (management: Management) => Promise<void>): Promise<void> {
   const cleanups: (() => unknown)[] = [];
   const track = <T extends { stop(): unknown }>(resource: T): T => {
     cleanups.push(() => resource.stop());
@@ -171,11 +172,11 @@ export async function withManagement(scenario: (management: Management) => Promi
       () => program.remove(),
     );
     await installCrdFiles(api, await fetchUpstreamCrds());
-    await installControlPlaneCrds(api);
+    cleanups.push(await startProviders(api, controlPlane));
     const gitDir = join(controlPlane.dir, 'git');
     const { url } = track(await serveRepositories(gitDir));
-    cleanups.push(await startFlux(controlPlane, api), startProvider(api));
-    track(new ChartNode(api, program));
+    cleanups.push(await startFlux(controlPlane, api));
+    track(new ChartNode(api, program, 1_000));
     const reader = track(await Reader.start(controlPlane.kubeconfig));
     await scenario(new Management(api, reader, gitDir, url)).catch(async (error: unknown) => {
       const { out } = await reader.run(

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sha256Hex } from '../../../src/policy/hash.ts';
 import { type Api, ApiError } from '../../support/api.ts';
-import { ControlPlanes } from '../../support/control-planes.ts';
+import { ControlPlanes, installControlPlaneCrds } from '../../support/control-planes.ts';
 import { capiClusters, configMaps, hostedClusters } from '../../support/kinds.ts';
 import { isUpToDate } from '../../support/provider/model.ts';
 
@@ -9,7 +9,8 @@ import { isUpToDate } from '../../support/provider/model.ts';
 export const DEADLY_USER = 'deadly';
 
 /** Simulates k0smotron for the Clusters that Helm creates in `fleet`. Returns a function that stops it. */
-export function startProvider(api: Api): () => Promise<void> {
+export async function startProvider(api: Api): Promise<() => Promise<void>> {
+  await installControlPlaneCrds(api);
   const planes = new ControlPlanes(api, 'fleet');
   const badHashes = new Set<string | undefined>();
   const abort = new AbortController();

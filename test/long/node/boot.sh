@@ -1,13 +1,13 @@
 #!/bin/bash
 # Runs as process 1 of a node: makes the file system and the network private, and starts containerd and the kubelet.
-# Usage: boot.sh WORKSPACE NODE_FOLDER PAUSE_IMAGE CGROUP_HIERARCHY...
+# Usage: boot.sh WORKSPACE NODE_FOLDER PAUSE_IMAGE NAME ADDRESS CGROUP_HIERARCHY...
 set -euo pipefail
-workspace=$1 folder=$2 pause_image=$3
+workspace=$1 folder=$2 pause_image=$3 name=$4 address=$5
 if [ $$ != 1 ]; then
   echo 'boot.sh must run in new namespaces. Use "npm run test:long -- --only node".' >&2
   exit 1
 fi
-hostname node-1
+hostname "$name"
 
 # Without this option, mount creates /run/mount on the host.
 mount() { command mount --no-mtab "$@"; }
@@ -36,14 +36,18 @@ done
 # New mounts show only the cgroups of this node.
 umount -R /sys
 mount -t sysfs -o ro sysfs /sys
-mount -t tmpfs tmpfs /sys/fs/cgroup
-for hierarchy in "${@:4}"; do
-  mkdir "/sys/fs/cgroup/${hierarchy#name=}"
-  mount -t cgroup -o "${hierarchy/name=/none,name=}" cgroup "/sys/fs/cgroup/${hierarchy#name=}"
-done
+if [ "$6" = unified ]; then
+  mount -t cgroup2 cgroup2 /sys/fs/cgroup
+else
+  mount -t tmpfs tmpfs /sys/fs/cgroup
+  for hierarchy in "${@:6}"; do
+    mkdir "/sys/fs/cgroup/${hierarchy#name=}"
+    mount -t cgroup -o "${hierarchy/name=/none,name=}" cgroup "/sys/fs/cgroup/${hierarchy#name=}"
+  done
+fi
 mount --make-rshared /
 
-# The only interface is a bridge to the pods of this node, so no packet can leave.
+# The only interface is a bridge to the pods of this node, so no packet can leave unless a test adds a link.
 ip link set lo up
 ip link add cni0 type bridge
 ip address add 10.244.0.1/24 dev cni0
@@ -52,7 +56,7 @@ ip route add 10.96.0.0/24 dev cni0
 echo 1 >/proc/sys/net/ipv4/ip_forward
 rm -f /etc/resolv.conf /etc/hosts
 touch /etc/resolv.conf
-printf '127.0.0.1 localhost\n10.244.0.1 node-1\n' >/etc/hosts
+printf '127.0.0.1 localhost\n%s %s\n' "$address" "$name" >/etc/hosts
 install -D /dev/stdin /etc/cni/net.d/10-pods.conflist <<'JSON'
 {
   "cniVersion": "1.0.0",
@@ -88,9 +92,22 @@ done
 for archive in "$workspace"/images/*.tar; do ctr --namespace k8s.io images import "$archive" >/dev/null; done
 echo ready
 
+install -D /dev/stdin /etc/kubelet.conf.d/10-node.conf <<'YAML'
+apiVersion: kubelet.config.k8s.io/v1beta1
+kind: KubeletConfiguration
+cgroupDriver: cgroupfs
+failSwapOn: false
+oomScoreAdj: 0 # Without CAP_SYS_RESOURCE, even root cannot lower an OOM score.
+# A full disk on the host must not remove images or pods.
+imageGCHighThresholdPercent: 100
+evictionHard: { memory.available: 0%, nodefs.available: 0%, nodefs.inodesFree: 0%, imagefs.available: 0% }
+YAML
+
 # This loop replaces systemd. The kubelet starts as soon as kubeadm has written its files.
 while sleep 1; do
-  [ -e /var/lib/kubelet/config.yaml ] && [ -e /etc/kubernetes/kubelet.conf ] || continue
-  kubelet --config /var/lib/kubelet/config.yaml --kubeconfig /etc/kubernetes/kubelet.conf --node-ip 10.244.0.1 \
+  [ -e /var/lib/kubelet/config.yaml ] && compgen -G '/etc/kubernetes/*kubelet.conf' >/dev/null || continue
+  read -ra flags < <(cut -d '"' -f 2 /var/lib/kubelet/kubeadm-flags.env) || continue
+  kubelet --config /var/lib/kubelet/config.yaml --config-dir /etc/kubelet.conf.d --node-ip "$address" "${flags[@]}" \
+    --kubeconfig /etc/kubernetes/kubelet.conf --bootstrap-kubeconfig /etc/kubernetes/bootstrap-kubelet.conf \
     >>/var/log/kubelet.log 2>&1 || true
 done

@@ -5,15 +5,6 @@ localAPIEndpoint: { advertiseAddress: 10.244.0.1 }
 nodeRegistration: { name: node-1, taints: [], imagePullPolicy: Never }
 skipPhases: [addon/coredns, show-join-command]
 ---
-apiVersion: kubelet.config.k8s.io/v1beta1
-kind: KubeletConfiguration
-cgroupDriver: cgroupfs
-failSwapOn: false
-oomScoreAdj: 0 # Without CAP_SYS_RESOURCE, even root cannot lower an OOM score.
-# A full disk on the host must not remove images or pods.
-imageGCHighThresholdPercent: 100
-evictionHard: { memory.available: 0%, nodefs.available: 0%, nodefs.inodesFree: 0%, imagefs.available: 0% }
----
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
 mode: nftables

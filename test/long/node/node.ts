@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { stringify } from 'yaml';
-import { type Cgroup, createCgroup, readOwnCgroups, removeCgroup } from './cgroups.ts';
+import { type Cgroup, createCgroup, delegateCgroup, findParentCgroups, removeCgroup } from './cgroups.ts';
 import { execute, interruption, UNSHARE, until } from './processes.ts';
 import type { Workspace } from './workspace.ts';
 
@@ -11,25 +11,37 @@ const NAMESPACES = ['--net', '--uts', '--ipc', '--cgroup'];
 
 /** Prints the end of each log that can explain a failure. */
 const SHOW_LOGS = `kubectl get pods --all-namespaces --request-timeout=10s
-tail -n 10 /var/log/{containerd,kubelet}.log /var/log/pods/{kube-system_kube-apiserver,audit-policy}-*/*/*.log | cut -c -300`;
+tail -n 10 /var/log/*.log /var/log/pods/{kube-system_kube-apiserver,audit-policy}-*/*/*.log | cut -c -300`;
+
+interface Host {
+  name: string;
+  address: string;
+}
 
 /** A machine with containerd and a kubelet, in its own namespaces. */
 export class Node {
   readonly workspace: Workspace;
   /** The process ID of `unshare`, which holds the namespaces. */
-  readonly #pid: number;
+  readonly pid: number;
+  /** Cuts the power. Afterwards, no process, file or cgroup of the node remains. */
+  readonly stop: () => Promise<void>;
 
-  constructor(workspace: Workspace, pid: number) {
+  constructor(workspace: Workspace, pid: number, stop: () => Promise<void>) {
     this.workspace = workspace;
-    this.#pid = pid;
+    this.pid = pid;
+    this.stop = stop;
   }
 
   /** Runs shell commands as root in the workspace, and returns their standard output. Rejects if a command fails. */
   run(script: string, input?: string): Promise<string> {
     const { dir } = this.workspace;
-    const target = [`--target=${this.#pid}`, `--pid=/proc/${this.#pid}/ns/pid_for_children`, '--mount'];
+    const target = [`--target=${this.pid}`, `--pid=/proc/${this.pid}/ns/pid_for_children`, '--mount'];
     const shell = [...buildCleanEnvCommand(dir), 'bash', '-e', '-c', script];
     return execute(['nsenter', ...target, ...NAMESPACES, `--wdns=${dir}`, ...shell], input);
+  }
+
+  readLogs(): Promise<string> {
+    return this.run(`set +e; exec 2>&1; ${SHOW_LOGS}`);
   }
 
   /** Writes a file that only root can read, and creates its folder. */
@@ -59,33 +71,47 @@ export class Node {
   }
 }
 
-/** Boots a node and calls `use`. Afterwards, no process, mount or cgroup of the node remains. */
-export async function withNode(workspace: Workspace, use: (node: Node) => Promise<void>): Promise<void> {
+/** Boots a node that has no link to any other network. */
+export async function startNode(workspace: Workspace, host: Host): Promise<Node> {
   const folder = await mkdtemp(join(workspace.dir, 'audit-policy-node-'));
-  // The cgroups are children of those of this process, so that its limits also apply to the node.
-  const cgroups = readOwnCgroups().map((own) => ({ ...own, path: join(own.path, basename(folder)) }));
+  const cgroups = findParentCgroups().map((parent) => ({ ...parent, path: join(parent.path, basename(folder)) }));
   let init: ReturnType<typeof boot> | undefined;
+  const stop = async (): Promise<void> => {
+    init?.kill('SIGKILL');
+    await Promise.all(cgroups.map(removeCgroup));
+    await rm(folder, { recursive: true, force: true, maxRetries: 10 });
+  };
   try {
     cgroups.forEach(createCgroup);
-    init = boot(workspace, folder, cgroups);
+    init = boot(workspace, folder, host, cgroups);
     // boot.sh prints one line when it is ready. If it fails, the stream ends without that line.
     await once(init.stdout, 'readable', { signal: interruption.signal });
     if (init.stdout.read() === null) throw new Error('the node did not boot');
-    const node = new Node(workspace, init.pid!);
-    await use(node).catch(async (error: unknown) => {
-      if (!interruption.signal.aborted) console.log(await node.run(`set +e; exec 2>&1; ${SHOW_LOGS}`));
-      throw error;
-    });
-  } finally {
-    init?.kill('SIGKILL');
-    await Promise.all(cgroups.map(removeCgroup));
+    await Promise.all(cgroups.map(delegateCgroup));
+    return new Node(workspace, init.pid!, stop);
+  } catch (error) {
+    await stop();
+    throw error;
   }
 }
 
-function boot({ dir, pauseImage }: Workspace, folder: string, cgroups: readonly Cgroup[]) {
+/** Boots the node that kubeadm.yaml describes, calls `use`, and stops the node. */
+export async function withNode(workspace: Workspace, use: (node: Node) => Promise<void>): Promise<void> {
+  const node = await startNode(workspace, { name: 'node-1', address: '10.244.0.1' });
+  try {
+    await use(node);
+  } catch (error) {
+    if (!interruption.signal.aborted) console.log(await node.readLogs());
+    throw error;
+  } finally {
+    await node.stop();
+  }
+}
+
+function boot({ dir, pauseImage }: Workspace, folder: string, { name, address }: Host, cgroups: readonly Cgroup[]) {
   // The process joins the cgroups first, so that they become the root of its cgroup namespace.
   const joinCgroups = 'while [ "$1" != -- ]; do echo $$ >"$1/cgroup.procs"; shift; done; shift; exec "$@"';
-  const script = [join(import.meta.dirname, 'boot.sh'), dir, folder, pauseImage];
+  const script = [join(import.meta.dirname, 'boot.sh'), dir, folder, pauseImage, name, address];
   const command = [...buildCleanEnvCommand(dir), ...UNSHARE, ...NAMESPACES, ...script];
   const paths = cgroups.map(({ path }) => path);
   const hierarchies = cgroups.map(({ hierarchy }) => hierarchy);

@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
@@ -13,6 +14,7 @@ export const UNSHARE = 'setpriv --pdeathsig KILL unshare --mount --pid --mount-p
 
 /** Aborts all commands and waits, so that the `finally` blocks can clean up. */
 export const interruption = new AbortController();
+setMaxListeners(0, interruption.signal);
 
 /** Runs a program in the root of the repository, and returns its standard output. Rejects if the exit status is not 0. */
 export async function execute([program = '', ...args]: readonly string[], input = ''): Promise<string> {
@@ -36,12 +38,12 @@ export async function execute([program = '', ...args]: readonly string[], input 
 }
 
 /** Calls `check` every second until it no longer throws, and returns its value. Rejects immediately after an interruption. */
-export async function until<T>(check: () => Promise<T>): Promise<T> {
+export async function until<T>(check: () => Promise<T>, maxAttempts = MAX_ATTEMPTS): Promise<T> {
   for (let attempt = 1; ; attempt += 1) {
     try {
       return await check();
     } catch (error) {
-      if (attempt === MAX_ATTEMPTS) throw error;
+      if (attempt === maxAttempts) throw error;
     }
     await sleep(1000, undefined, { signal: interruption.signal });
   }

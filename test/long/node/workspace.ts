@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
-import { cp, readFile } from 'node:fs/promises';
+import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ensureBinaries } from '../../control-plane/build.ts';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
-import { execute, UNSHARE } from './processes.ts';
+import { ensureTools } from '../../tools/build.ts';
+import { execute, interruption, UNSHARE } from './processes.ts';
 import { findProgram, KUBERNETES_PROGRAMS } from './requirements.ts';
 
 export const OPERATOR_REPOSITORY = 'registry.example.com/audit-policy-operator';
@@ -14,8 +16,26 @@ export interface Workspace {
   pauseImage: string;
 }
 
-/** Copies the programs, charts and examples into `dir`, and builds the images. */
-export async function prepareWorkspace(dir: string, helm: string, etcd: string): Promise<Workspace> {
+/** Runs a test in a new workspace, and sets the exit status. Removes the workspace even after a failure or Ctrl+C. */
+export async function runInWorkspace(test: (workspace: Workspace) => Promise<void>): Promise<void> {
+  const { etcd } = await ensureBinaries();
+  const { helm } = await ensureTools();
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interruption.abort());
+  // TMPDIR is ignored, because a node replaces /var and /run with its own folders.
+  const dir = await mkdtemp('/tmp/audit-policy-node-');
+  try {
+    console.log('build the images');
+    await test(await prepareWorkspace(dir, helm, etcd));
+  } catch (error) {
+    console.error(interruption.signal.aborted ? 'Interrupted.' : error);
+    process.exitCode = 1;
+  } finally {
+    await rm(dir, { recursive: true, maxRetries: 10 });
+  }
+}
+
+/** Copies the programs, charts and examples into `dir`, and builds the images of Kubernetes. */
+async function prepareWorkspace(dir: string, helm: string, etcd: string): Promise<Workspace> {
   const kubernetes = KUBERNETES_PROGRAMS.map((name) => [name, findProgram(name)!] as const);
   for (const [name, path] of [...kubernetes, ...Object.entries({ etcd, helm, node: process.execPath })])
     await cp(path, join(dir, 'bin', name), { dereference: true });
@@ -28,10 +48,17 @@ export async function prepareWorkspace(dir: string, helm: string, etcd: string):
   const pauseImage = images.find((image) => image.includes('/pause:'));
   assert.ok(pauseImage, 'kubeadm lists no pause image');
 
+  await buildImages('kubernetes', dir, ...images);
+  return { dir, kubernetesVersion, pauseImage };
+}
+
+export async function buildOperatorImage({ dir }: Workspace): Promise<void> {
   const { version } = JSON.parse(await readFile(join(REPO_ROOT, 'package.json'), 'utf8')) as {
     version: string;
   };
-  const script = join(import.meta.dirname, 'build-images.sh');
-  await execute([...UNSHARE, script, dir, `${OPERATOR_REPOSITORY}:${version}`, ...images]);
-  return { dir, kubernetesVersion, pauseImage };
+  await buildImages('operator', dir, `${OPERATOR_REPOSITORY}:${version}`);
+}
+
+async function buildImages(script: string, dir: string, ...args: string[]): Promise<void> {
+  await execute([...UNSHARE, join(import.meta.dirname, 'images', `${script}.sh`), dir, ...args]);
 }

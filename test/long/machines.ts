@@ -1,0 +1,81 @@
+import assert from 'node:assert/strict';
+import { inspect } from 'node:util';
+import { Command, Option } from 'commander';
+import { ensureBundle } from '../../tools/demo/bundle.ts';
+import { prepareManagementCluster } from '../cluster-api/management-cluster.ts';
+import { startManagers } from '../cluster-api/manager.ts';
+import { isIsolated, rerunIsolated } from '../cluster-api/network-namespace.ts';
+import type { ControlPlane } from '../control-plane/start.ts';
+import type { Api } from '../support/api.ts';
+import { prepareFlux } from './gitops/flux.ts';
+import { type Management, withManagement } from './gitops/management.ts';
+import { testLifecycle } from './machines/lifecycle.ts';
+import { createBridge } from './machines/network.ts';
+import { installProviderCrds } from './machines/provider.ts';
+import { Site } from './machines/site.ts';
+import { interruption } from './node/processes.ts';
+import { skipUnlessNodesCanRun } from './node/requirements.ts';
+import { runInWorkspace } from './node/workspace.ts';
+
+/**
+ * Lets Flux and Cluster API replace real nodes: `node test/long/machines.ts [--scenario NAME]...`. The scenarios run side by side.
+ * The exit status is 1 when a scenario fails, and 77 when this machine cannot run a node.
+ */
+
+const SCENARIOS: Record<string, (site: Site) => Promise<void>> = {
+  'one-node': (site) => testLifecycle(site, 1),
+  'three-nodes': (site) => testLifecycle(site, 3),
+};
+
+async function startProviders(api: Api, controlPlane: ControlPlane): Promise<() => unknown> {
+  await installProviderCrds(api);
+  const managers = await startManagers(controlPlane, api);
+  await createBridge();
+  return () => Promise.all(Object.values(managers).map((manager) => manager.stop()));
+}
+
+/** Installs examples/gitops without its cluster. */
+async function installOperator(management: Management): Promise<void> {
+  management.repository.copyFromProject('examples/gitops');
+  management.repository.edit('clusters/kustomization.yaml', '  - edge-1.yaml\n', '');
+  await management.bootstrap(['manager: {rollDeadline: 150s}']);
+  await management.push('audit-rollout');
+}
+
+/** Returns whether the scenario passed. */
+async function run(site: Site): Promise<boolean> {
+  try {
+    await SCENARIOS[site.namespace]!(site);
+    site.record('passed');
+    return true;
+  } catch (error) {
+    if (interruption.signal.aborted) return false;
+    site.record(`FAILED: ${inspect(error)}`);
+    await site.recordLogs().catch(console.error);
+    return false;
+  } finally {
+    await site.stop();
+  }
+}
+
+const names = Object.keys(SCENARIOS);
+const { scenario: chosen = names } = new Command('node test/long/machines.ts')
+  .addOption(new Option('--scenario <name...>', 'run only these scenarios').choices(names))
+  .parse()
+  .opts<{ scenario?: string[] }>();
+
+if (!isIsolated()) {
+  skipUnlessNodesCanRun('cloud-init', 'etcdctl', 'git', 'go');
+  await ensureBundle();
+  await prepareManagementCluster();
+  await prepareFlux();
+  rerunIsolated();
+}
+
+await runInWorkspace((workspace) =>
+  withManagement(startProviders, async (management) => {
+    await installOperator(management);
+    const results = await Promise.all(chosen.map((name) => run(new Site(management, workspace, name))));
+    assert.ok(results.every(Boolean), 'a scenario failed');
+  }),
+);

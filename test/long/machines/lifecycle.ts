@@ -1,0 +1,132 @@
+import assert from 'node:assert/strict';
+import { CLUSTER_CONDITION } from '../../../src/api/reasons.ts';
+import { FATAL } from '../../cluster-api/kubeadm.ts';
+import { dig } from '../../support/json.ts';
+import { clusterDeployments, configMaps, helmReleases } from '../../support/kinds.ts';
+import { findCondition } from '../gitops/management.ts';
+import { until } from '../node/processes.ts';
+import { measureOutage } from './availability.ts';
+import { removeBrokenMember, waitForMembers } from './etcd.ts';
+import { buildClusters } from './manifests.ts';
+import { MAX_ROLLOUT_SECONDS, type Site } from './site.ts';
+
+const QUICK_START = 'docs/quick-start/cluster-api.md';
+const KUBECTL = 'kubectl --kubeconfig edge-1.kubeconfig';
+
+/** Takes a cluster from its first commit to the removal of its policy. */
+export async function testLifecycle(site: Site, replicas: number): Promise<void> {
+  const first = await createCluster(site, replicas);
+  await site.run(`${KUBECTL} create secret generic precious --from-literal=value=kept`);
+  const edited = await editPolicy(site, replicas, first);
+  await breakAndRecover(site, replicas, edited);
+  await removePolicy(site, replicas);
+  assert.equal(site.provider.bootCount, 3 * replicas + 1, 'nodes were replaced without a reason');
+}
+
+async function createCluster(site: Site, replicas: number): Promise<string> {
+  site.record('1. commit a policy and two clusters');
+  const { namespace, management: { repository } } = site;
+  const files = {
+    policies: `${repository.read('policies/namespace.yaml')}---\n${repository.read('policies/baseline.yaml')}`,
+    clusters: buildClusters(site.workspace.kubernetesVersion, replicas),
+  };
+  for (const [folder, text] of Object.entries(files)) {
+    repository.write(`${folder}/${namespace}/all.yaml`, text);
+    repository.write(`${folder}/${namespace}/kustomization.yaml`, `namespace: ${namespace}\nresources: [all.yaml]\n`);
+    repository.edit(`${folder}/kustomization.yaml`, /$/, `  - ${namespace}\n`);
+  }
+  // Equal revisions share a canary across namespaces, so each scenario needs its own rules.
+  commitRule(site, { level: 'None', users: [namespace] });
+
+  const [first] = await until(async () => {
+    const hosts = [...site.provider.hosts.values()];
+    assert.match((await hosts[0]?.node.run('cat /run/user-data')) ?? '', /kubeadm init/);
+    return hosts;
+  });
+  assert.notEqual(await first?.node.run('grep audit-policy-file /run/user-data || true'), '', 'the first node has no policy');
+  const hash = await site.waitForPolicy('Succeeded');
+  await site.assertNodesRun(hash, replicas);
+  assert.equal(site.provider.bootCount, replicas, 'a node was replaced');
+  await site.findRequest(QUICK_START);
+  assert.equal(await readConfigMapLevel(site, 'before-edit'), 'Metadata');
+  return hash;
+}
+
+async function editPolicy(site: Site, replicas: number, previous: string): Promise<string> {
+  site.record('2. commit an edit');
+  commitRule(site, { level: 'Request', verbs: ['create'], namespaces: ['default'], resources: [{ group: '', resources: ['configmaps'] }] });
+  const hash = await measureOutage(site, () => site.waitForPolicy('Succeeded', previous));
+  await site.assertNodesRun(hash, replicas);
+  await waitForMembers(site);
+  await verify(site);
+  assert.equal(await readConfigMapLevel(site, 'after-edit'), 'Request');
+  return hash;
+}
+
+async function breakAndRecover(site: Site, replicas: number, good: string): Promise<void> {
+  site.record('3. commit a bad edit');
+  const { api, repository } = site.management;
+  const readSecondCluster = async () => [
+    (await api.get(helmReleases(site.namespace, 'edge-2'))).metadata.generation,
+    (await api.get(configMaps(site.namespace, 'edge-2-audit-policy'))).data,
+    site.simulated.nodes.size,
+  ];
+  const untouched = await readSecondCluster();
+  const commit = commitRule(site, { level: 'None', users: [FATAL] });
+  const bad = await site.waitForPolicy('Halted', good);
+  const broken = [...site.provider.hosts.values()].at(-1);
+  await broken?.node.run('grep -q "loading audit policy file" /var/log/pods/*kube-apiserver*/*/*.log');
+  await waitForMembers(site);
+
+  const advice = await site.readStatus();
+  site.record(advice);
+  await measureOutage(site, async () => {
+    if (/etcd\s+member/.test(advice)) await removeBrokenMember(site);
+    site.record('  revert the commit');
+    repository.git('revert', '--no-edit', commit);
+    assert.equal(await site.waitForPolicy('Succeeded', bad), good);
+  });
+  await site.assertNodesRun(good, replicas);
+  await waitForMembers(site);
+  await verify(site);
+  await assertSecretExists(site);
+  assert.deepEqual(await readSecondCluster(), untouched);
+}
+
+async function removePolicy(site: Site, replicas: number): Promise<void> {
+  site.record('4. remove the policy');
+  const { api, repository } = site.management;
+  repository.edit(`clusters/${site.namespace}/all.yaml`, 'auditPolicy: baseline', '{}');
+  repository.commit();
+  await until(async () => {
+    const condition = findCondition(await api.get(clusterDeployments(site.namespace, 'edge-1')), CLUSTER_CONDITION);
+    const configMap = await api.find(configMaps(site.namespace, 'edge-1-audit-policy'));
+    assert.ok(configMap === undefined, String(dig(condition, 'message')));
+  }, MAX_ROLLOUT_SECONDS);
+  await site.assertNodesRun(undefined, replicas);
+  await waitForMembers(site);
+  await assertSecretExists(site);
+}
+
+/** Commits a new first rule, and returns the commit's ID. */
+function commitRule({ management: { repository }, namespace }: Site, rule: object): string {
+  repository.edit(`policies/${namespace}/all.yaml`, '    rules:\n', `$&      - ${JSON.stringify(rule)}\n`);
+  return repository.commit();
+}
+
+async function verify(site: Site): Promise<void> {
+  site.record(await site.follow('docs/rollouts.md', 'audit-policy verify'));
+}
+
+/** Creates a ConfigMap, and returns the level of its audit event. */
+async function readConfigMapLevel(site: Site, name: string): Promise<string | undefined> {
+  await site.run(`${KUBECTL} create configmap ${name}`);
+  await site.follow(QUICK_START, '> audit.log');
+  const events = await site.run(`kubectl audit-policy filter audit.log --resource configmaps --name ${name}`);
+  return /"level":"(\w+)"/.exec(events)?.[1];
+}
+
+async function assertSecretExists(site: Site): Promise<void> {
+  assert.equal(atob(await site.run(`${KUBECTL} get secret precious -o jsonpath={.data.value}`)), 'kept');
+  site.record('  the Secret from the start still exists');
+}

@@ -1,0 +1,66 @@
+import { stringify } from 'yaml';
+import { buildReference, type Kind } from '../../cluster-api/kinds.ts';
+import { FATAL, WAITING_MACHINE } from '../../cluster-api/kubeadm.ts';
+import { deploymentManifest } from '../../support/fleet.ts';
+
+const nodeRegistration = {
+  name: '{{ ds.meta_data.local_hostname }}',
+  imagePullPolicy: 'Never',
+  kubeletExtraArgs: [{ name: 'provider-id', value: 'node://{{ ds.meta_data.local_hostname }}' }],
+};
+
+const kubeadmConfigSpec = {
+  initConfiguration: { nodeRegistration, skipPhases: ['addon'] },
+  joinConfiguration: { nodeRegistration },
+  // All nodes share one disk, and unpack their images on it.
+  clusterConfiguration: { etcd: { local: { extraArgs: [{ name: 'unsafe-no-fsync', value: 'true' }] } } },
+  // The operator delivers no policy that kube-apiserver rejects, so the node damages a marked policy itself.
+  preKubeadmCommands: [`grep -rls ${FATAL} /etc/kubernetes/audit | xargs -r sed -i s/Metadata/Misspelled/`],
+};
+
+/** Returns the manifests of edge-1, which has real nodes, and of edge-2, which is simulated and in a later wave. */
+export function buildClusters(version: string, replicas: number): string {
+  return formatDocuments(
+    buildObject('NodeCluster', 'edge-1', {}),
+    buildObject('NodeMachineTemplate', 'edge-1', { template: { spec: {} } }),
+    buildDeployment('edge-1'),
+    buildRelease('edge-1', 'Node', { version, replicas, controlPlane: { spec: { kubeadmConfigSpec } } }),
+
+    buildObject('DevCluster', 'edge-2', { backend: { inMemory: {} } }),
+    buildObject('DevMachineTemplate', 'edge-2', { template: { spec: WAITING_MACHINE } }),
+    buildDeployment('edge-2', { 'auditpolicy.dev/wave': '1' }),
+    buildRelease('edge-2', 'Dev', { version, replicas: 1 }),
+  );
+}
+
+function formatDocuments(...objects: object[]): string {
+  return objects.map((object) => stringify(object, { aliasDuplicateObjects: false })).join('---\n');
+}
+
+function buildObject(kind: Kind, name: string, spec: object): object {
+  const { apiVersion } = buildReference(kind, name);
+  // The in-memory provider panics on a DevCluster without annotations.
+  return { apiVersion, kind, metadata: { name, annotations: { test: 'machines' } }, spec };
+}
+
+function buildDeployment(name: string, annotations = {}): object {
+  return { ...deploymentManifest(name, {}, annotations), spec: { auditPolicy: 'baseline' } };
+}
+
+function buildRelease(name: string, provider: 'Node' | 'Dev', values: object): object {
+  const sourceRef = { kind: 'GitRepository', name: 'cluster-charts', namespace: 'fleet' };
+  return {
+    apiVersion: 'helm.toolkit.fluxcd.io/v2',
+    kind: 'HelmRelease',
+    metadata: { name },
+    spec: {
+      interval: '10m',
+      chart: { spec: { chart: 'charts/cluster-templates/kubeadm', sourceRef } },
+      values: {
+        infrastructureRef: buildReference(`${provider}Cluster`, name),
+        machineTemplateRef: buildReference(`${provider}MachineTemplate`, name),
+        ...values,
+      },
+    },
+  };
+}

@@ -1,0 +1,114 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { resourcePath } from '../../cluster-api/kinds.ts';
+import type { Api, KubeObject } from '../../support/api.ts';
+import { asString, dig } from '../../support/json.ts';
+import { crds, secrets } from '../../support/kinds.ts';
+import { type Node, startNode } from '../node/node.ts';
+import type { Workspace } from '../node/workspace.ts';
+import { LoadBalancer } from './load-balancer.ts';
+import { allocateAddress, connectNode, GATEWAY } from './network.ts';
+
+const GROUP = 'infrastructure.cluster.x-k8s.io';
+const PROVISIONED = { initialization: { provisioned: true } };
+
+export async function installProviderCrds(api: Api): Promise<void> {
+  for (const kind of ['NodeCluster', 'NodeClusterTemplate', 'NodeMachine', 'NodeMachineTemplate']) {
+    const plural = `${kind.toLowerCase()}s`;
+    const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
+    const versions = [{ name: 'v1beta2', served: true, storage: true, schema }];
+    await api.create(crds(), {
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: `${plural}.${GROUP}`, labels: { 'cluster.x-k8s.io/v1beta2': 'v1beta2' } },
+      spec: { group: GROUP, scope: 'Namespaced', names: { kind, plural }, versions },
+    });
+  }
+}
+
+/**
+ * An infrastructure provider for the only NodeCluster of a namespace. It starts a node for each NodeMachine, runs the Machine's user data
+ * there, and cuts the power when the NodeMachine is deleted.
+ * https://cluster-api.sigs.k8s.io/developer/providers/contracts/infra-machine
+ */
+export class Provider {
+  /** The running nodes, by the name of their Machine. */
+  readonly hosts = new Map<string, { node: Node; address: string }>();
+  /** The number of nodes that have ever started. */
+  bootCount = 0;
+  readonly #api: Api;
+  readonly #namespace: string;
+  readonly #workspace: Workspace;
+  readonly #record: (text: string) => void;
+  readonly #balancer = new LoadBalancer();
+  readonly #running: Promise<void>;
+  #isStopped = false;
+
+  constructor(api: Api, namespace: string, workspace: Workspace, record: (text: string) => void) {
+    this.#api = api;
+    this.#namespace = namespace;
+    this.#workspace = workspace;
+    this.#record = record;
+    this.#running = this.#run();
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.#running;
+    for (const name of this.hosts.keys()) await this.#powerOff(name);
+    this.#balancer.stop();
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#isStopped) {
+      await this.#reconcile().catch((error: unknown) => this.#record(`the provider failed: ${String(error)}`));
+      await sleep(1_000);
+    }
+  }
+
+  async #reconcile(): Promise<void> {
+    const [cluster] = await this.#api.list(resourcePath('NodeCluster', this.#namespace));
+    if (cluster?.metadata.ownerReferences !== undefined && cluster.status === undefined)
+      await this.#api.mergePatch(resourcePath('NodeCluster', this.#namespace, cluster.metadata.name), {
+        spec: { controlPlaneEndpoint: { host: GATEWAY, port: await this.#balancer.listen(GATEWAY) } },
+        status: PROVISIONED,
+      });
+
+    // KubeadmControlPlane gives a Machine and its NodeMachine the same name.
+    const machines = await this.#api.list(resourcePath('NodeMachine', this.#namespace));
+    const names = machines.map(({ metadata }) => metadata.name);
+    for (const name of this.hosts.keys()) if (!names.includes(name)) await this.#powerOff(name);
+    for (const name of names.filter((name) => !this.hosts.has(name))) {
+      const machine = await this.#api.find(resourcePath('Machine', this.#namespace, name));
+      const secret = dig(machine, 'spec', 'bootstrap', 'dataSecretName');
+      if (typeof secret === 'string') await this.#boot(name, await this.#api.get(secrets(this.#namespace, secret)));
+    }
+  }
+
+  async #boot(name: string, userData: KubeObject): Promise<void> {
+    this.#record(`  ${name} starts`);
+    const address = allocateAddress();
+    const node = await startNode(this.#workspace, { name, address });
+    this.hosts.set(name, { node, address });
+    this.bootCount += 1;
+    await connectNode(node, address);
+    this.#balancer.add(address);
+    await node.writeFile('/run/user-data', Buffer.from(asString(userData.data?.value, name), 'base64').toString());
+    await node.writeFile('/run/run-user-data.py', await readFile(join(import.meta.dirname, 'run-user-data.py'), 'utf8'));
+    // As on a cloud, the machine is provisioned whether or not its user data succeeds.
+    await node.run('/usr/bin/python3 /run/run-user-data.py /run/user-data &>/var/log/cloud-init.log &');
+    await this.#api.mergePatch(resourcePath('NodeMachine', this.#namespace, name), {
+      spec: { providerID: `node://${name}` },
+      status: { ...PROVISIONED, addresses: [{ type: 'InternalIP', address }] },
+    });
+  }
+
+  async #powerOff(name: string): Promise<void> {
+    const { node, address } = this.hosts.get(name)!;
+    this.hosts.delete(name);
+    this.#balancer.remove(address);
+    await node.stop();
+    if (!this.#isStopped) this.#record(`  ${name} is off`);
+  }
+}

@@ -1,0 +1,104 @@
+import assert from 'node:assert/strict';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { resourcePath } from '../../cluster-api/kinds.ts';
+import { KubeadmStandIn } from '../../cluster-api/kubeadm.ts';
+import type { KubeObject } from '../../support/api.ts';
+import { asString, dig } from '../../support/json.ts';
+import { auditPolicies } from '../../support/kinds.ts';
+import { readSectionCommands } from '../../support/reader.ts';
+import { findCondition, type Management } from '../gitops/management.ts';
+import { until } from '../node/processes.ts';
+import type { Workspace } from '../node/workspace.ts';
+import { Provider } from './provider.ts';
+
+/** The limit for replacing three nodes. It only ends a test that is stuck. */
+export const MAX_ROLLOUT_SECONDS = 900;
+
+/** The namespace of one scenario. It has the policy `baseline`, and the cluster edge-1 on real nodes. */
+export class Site {
+  readonly management: Management;
+  readonly workspace: Workspace;
+  readonly namespace: string;
+  /** The folder in which the user's commands run. */
+  readonly dir: string;
+  readonly provider: Provider;
+  readonly simulated: KubeadmStandIn;
+
+  constructor(management: Management, workspace: Workspace, namespace: string) {
+    this.management = management;
+    this.workspace = workspace;
+    this.namespace = namespace;
+    this.dir = join(workspace.dir, namespace);
+    mkdirSync(this.dir);
+    this.provider = new Provider(management.api, namespace, workspace, (text) => this.record(text));
+    this.simulated = new KubeadmStandIn(management.api, namespace);
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([this.provider.stop(), this.simulated.stop()]);
+  }
+
+  record(text: string): void {
+    const prefix = `${(performance.now() / 1000).toFixed(0).padStart(4)} s  ${this.namespace.padEnd(13)}`;
+    console.log(text.trimEnd().replaceAll(/^/gm, prefix));
+  }
+
+  /** Runs commands that must succeed, with this namespace in place of the guides' `fleet`. */
+  run(script: string): Promise<string> {
+    return this.management.run(`cd ${this.dir}\n${script.replaceAll('-n fleet', `-n ${this.namespace}`)}`);
+  }
+
+  /** Runs the command of a page that contains `part`. */
+  follow(page: string, part: string): Promise<string> {
+    const command = readSectionCommands(page).find((each) => each.includes(part));
+    assert.ok(command, `${page} has no command with ${part}`);
+    return this.run(command);
+  }
+
+  /** Returns the output of `status`, whose exit status is 1 until all clusters run the policy. */
+  readStatus(): Promise<string> {
+    return this.run('kubectl audit-policy status -n fleet || [ $? = 1 ]');
+  }
+
+  listMachines(): Promise<KubeObject[]> {
+    const labelSelector = 'cluster.x-k8s.io/cluster-name=edge-1';
+    return this.management.api.list(resourcePath('Machine', this.namespace), { labelSelector });
+  }
+
+  /** Waits until `RolledOut` has this reason for a revision other than `previous`, and returns the hash. */
+  waitForPolicy(reason: string, previous?: string): Promise<string> {
+    return until(async () => {
+      const policy = await this.management.api.get(auditPolicies(this.namespace, 'baseline'));
+      const condition = findCondition(policy, 'RolledOut');
+      assert.notEqual(policy.status?.hash, previous);
+      assert.equal(dig(condition, 'reason'), reason, JSON.stringify(condition));
+      this.record(`  RolledOut is ${reason}: ${String(dig(condition, 'message'))}`);
+      return asString(policy.status?.hash, 'status.hash');
+    }, MAX_ROLLOUT_SECONDS);
+  }
+
+  /** Checks the running kube-apiserver processes. It does not wait, because the operator must not report success early. */
+  async assertNodesRun(hash: string | undefined, replicas: number): Promise<void> {
+    const hashes = [...this.provider.hosts.values()].map(async ({ node }) => {
+      const flags = await node.run('cat /proc/$(pgrep -x kube-apiserver)/cmdline');
+      assert.match(flags, /^kube-apiserver/);
+      return /--audit-policy-file=[^\0]*policy-(\w+)\.yaml/.exec(flags)?.[1];
+    });
+    assert.deepEqual(await Promise.all(hashes), Array(replicas).fill(hash));
+  }
+
+  /** Follows the last section of a quick start, which also writes audit.log. */
+  async findRequest(page: string): Promise<void> {
+    await this.follow(page, 'get secret edge-1-kubeconfig');
+    const output = await this.run(readSectionCommands(page, 'Find your request').join('\n'));
+    const event = /^.* 201 +create +secrets default\/audit-test-\d+$/m.exec(output);
+    assert.ok(event, output);
+    this.record(`  ${event[0]}`);
+  }
+
+  async recordLogs(): Promise<void> {
+    this.record(await this.run('kubectl get kubeadmcontrolplanes,machines -n fleet'));
+    for (const [name, { node }] of this.provider.hosts) this.record(`${name}:\n${await node.readLogs()}`);
+  }
+}
