@@ -81,6 +81,25 @@ test('verify reports the other API servers as unknown if the load balancer alway
   expect(await inspect()).toMatchObject({ live: 2, apiServers: [{ auditPolicyFile: '/policy.yaml' }] });
 });
 
+test.each([
+  ['ignores the API server of a replaced node', 40, 1],
+  ['still counts an API server that outlives its mirror pod', 5, 2],
+])('verify %s', async (_, leaseAgeSeconds, live) => {
+  const name = 'kube-apiserver';
+  const pod = (nodeName: string, metadata = {}) => ({
+    metadata,
+    spec: { nodeName, containers: [{ name, args: [`--audit-policy-file=/${nodeName}.yaml`] }] },
+    status: { containerStatuses: [{ name, state: { running: { startedAt: '2026-12-17T16:00:00Z' } } }] },
+  });
+  const deleted = { deletionTimestamp: '2026-12-17T17:00:10Z', deletionGracePeriodSeconds: 30 };
+  const metadata = { labels: { 'kubernetes.io/hostname': 'old' } };
+  responses = {
+    [LEASES]: { items: [lease(5), { ...lease(leaseAgeSeconds), metadata }] },
+    [PODS]: { items: [pod('new'), pod('old', deleted)] },
+  };
+  expect(await inspect()).toMatchObject({ live, apiServers: [{ auditPolicyFile: '/new.yaml' }] });
+});
+
 test('verify falls back to the kubeadm and RKE2 static Pods if /flagz is not served', async () => {
   const startedAt = new Date(NOW - 5000).toISOString();
   const pod = (words: object, state: object) => ({

@@ -44,16 +44,22 @@ export async function inspectApiServers(
   const get: HttpGet = (path, more) => transport.request({ method: 'GET', path, ...more, ...limits });
   try {
     const leases = await list(get, LEASES, 'apiserver.kubernetes.io/identity=kube-apiserver');
-    const live = leases.items.filter(
+    const recent = leases.items.filter(
       (lease) => leases.dateMs - readTime(lease, 'spec', 'renewTime') <= MAX_LEASE_AGE_MS,
-    ).length;
+    );
+    const live = recent.length;
     if (live === 0)
       throw invalidResponse('no running kube-apiserver found (by its identity Lease in kube-system)');
     const servers = await queryEachServer(get, () => transport.close(), live, now);
     if (servers !== undefined) return { method: 'flagz', live, apiServers: servers };
     const pods = await list(get, PODS, 'component=kube-apiserver');
-    const apiServers = pods.items.flatMap((pod) => readPod(pod, now() - pods.dateMs));
-    if (apiServers.length > 0) return { method: 'pods', live, apiServers };
+    // The mirror pod and the Lease of a replaced node both outlive it by about a minute.
+    const { current = [], deleted = [] } = Object.groupBy(pods.items, (pod) =>
+      getString(pod, 'metadata', 'deletionTimestamp') === undefined ? 'current' : 'deleted',
+    );
+    const running = recent.filter((lease) => !deleted.some((pod) => hasStoppedBefore(lease, pod)));
+    const apiServers = current.flatMap((pod) => readPod(pod, now() - pods.dateMs));
+    if (apiServers.length > 0) return { method: 'pods', live: running.length, apiServers };
     // After a restart, the kubelet can take 45 seconds to update the status of the new mirror pod.
     if (pods.items.length > 0)
       throw invalidResponse(
@@ -65,6 +71,15 @@ export async function inspectApiServers(
   } finally {
     transport.close();
   }
+}
+
+/** Reports whether a Lease belongs to a pod's node, and has not been renewed since the pod's deletion was requested. */
+function hasStoppedBefore(lease: unknown, pod: unknown): boolean {
+  const graceMs = (getNumber(pod, 'metadata', 'deletionGracePeriodSeconds') ?? 0) * 1000;
+  return (
+    getString(lease, 'metadata', 'labels', 'kubernetes.io/hostname') === getString(pod, 'spec', 'nodeName') &&
+    readTime(lease, 'spec', 'renewTime') <= readTime(pod, 'metadata', 'deletionTimestamp') - graceMs
+  );
 }
 
 /**
