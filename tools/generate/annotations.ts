@@ -23,6 +23,7 @@ import {
   ANNOTATION_VERIFIED,
   ANNOTATION_VERIFIED_HELM_RELEASE,
   ANNOTATION_WAVE,
+  ANNOTATION_ETCD_MEMBER_REMOVED,
   ANNOTATION_WINDOW,
   ANNOTATION_WAS_HEALTHY,
   FIELD_MANAGER,
@@ -70,6 +71,12 @@ const FOR_USERS: readonly Row[] = [
     'ClusterDeployment',
     '`Mon-Fri 22:00-04:00 Europe/Berlin`',
     'A change starts only inside this [window](../rollouts.md#choose-the-hours): `[DAYS] HH:MM-HH:MM [ZONE]`, or several separated by semicolons, in at most 512 characters. A whole day is `00:00-24:00`. The operator asks for consent only inside the window. Outside it, later waves also wait for a cluster that needs consent or whose writes fail. An unhealthy cluster delays them only until the roll deadline.',
+  ],
+  [
+    ANNOTATION_ETCD_MEMBER_REMOVED,
+    'ClusterDeployment',
+    'the name of a Machine',
+    'Confirms that you have [removed the etcd member](../rollouts.md#remove-the-etcd-member-of-a-broken-node) of this Machine, so that a revert can reach a control plane with one node.',
   ],
   [
     ANNOTATION_SOAK,

@@ -25,14 +25,20 @@ export async function testLifecycle(site: Site, replicas: number): Promise<void>
 
 async function createCluster(site: Site, replicas: number): Promise<string> {
   site.record('1. commit a policy and two clusters');
-  const { namespace, management: { repository } } = site;
+  const {
+    namespace,
+    management: { repository },
+  } = site;
   const files = {
     policies: `${repository.read('policies/namespace.yaml')}---\n${repository.read('policies/baseline.yaml')}`,
     clusters: buildClusters(site.workspace.kubernetesVersion, replicas),
   };
   for (const [folder, text] of Object.entries(files)) {
     repository.write(`${folder}/${namespace}/all.yaml`, text);
-    repository.write(`${folder}/${namespace}/kustomization.yaml`, `namespace: ${namespace}\nresources: [all.yaml]\n`);
+    repository.write(
+      `${folder}/${namespace}/kustomization.yaml`,
+      `namespace: ${namespace}\nresources: [all.yaml]\n`,
+    );
     repository.edit(`${folder}/kustomization.yaml`, /$/, `  - ${namespace}\n`);
   }
   // Equal revisions share a canary across namespaces, so each scenario needs its own rules.
@@ -43,7 +49,11 @@ async function createCluster(site: Site, replicas: number): Promise<string> {
     assert.match((await hosts[0]?.node.run('cat /run/user-data')) ?? '', /kubeadm init/);
     return hosts;
   });
-  assert.notEqual(await first?.node.run('grep audit-policy-file /run/user-data || true'), '', 'the first node has no policy');
+  assert.notEqual(
+    await first?.node.run('grep audit-policy-file /run/user-data || true'),
+    '',
+    'the first node has no policy',
+  );
   const hash = await site.waitForPolicy('Succeeded');
   await site.assertNodesRun(hash, replicas);
   assert.equal(site.provider.bootCount, replicas, 'a node was replaced');
@@ -54,7 +64,12 @@ async function createCluster(site: Site, replicas: number): Promise<string> {
 
 async function editPolicy(site: Site, replicas: number, previous: string): Promise<string> {
   site.record('2. commit an edit');
-  commitRule(site, { level: 'Request', verbs: ['create'], namespaces: ['default'], resources: [{ group: '', resources: ['configmaps'] }] });
+  commitRule(site, {
+    level: 'Request',
+    verbs: ['create'],
+    namespaces: ['default'],
+    resources: [{ group: '', resources: ['configmaps'] }],
+  });
   const hash = await measureOutage(site, () => site.waitForPolicy('Succeeded', previous));
   await site.assertNodesRun(hash, replicas);
   await waitForMembers(site);
@@ -78,12 +93,11 @@ async function breakAndRecover(site: Site, replicas: number, good: string): Prom
   await broken?.node.run('grep -q "loading audit policy file" /var/log/pods/*kube-apiserver*/*/*.log');
   await waitForMembers(site);
 
-  const advice = await site.readStatus();
-  site.record(advice);
+  site.record(await site.readStatus());
   await measureOutage(site, async () => {
-    if (/etcd\s+member/.test(advice)) await removeBrokenMember(site);
     site.record('  revert the commit');
     repository.git('revert', '--no-edit', commit);
+    if (replicas === 1) await followAdvice(site);
     assert.equal(await site.waitForPolicy('Succeeded', bad), good);
   });
   await site.assertNodesRun(good, replicas);
@@ -93,16 +107,26 @@ async function breakAndRecover(site: Site, replicas: number, good: string): Prom
   assert.deepEqual(await readSecondCluster(), untouched);
 }
 
+/** Waits until `status` asks for the removal of an etcd member, and does what it says. */
+async function followAdvice(site: Site): Promise<void> {
+  await until(async () => assert.equal(dig(await readCondition(site), 'reason'), 'ConsentNeeded'));
+  const advice = await site.readStatus();
+  site.record(advice);
+  assert.match(advice, /remove\s+its\s+etcd\s+member/);
+  await removeBrokenMember(site);
+  for (const command of advice.match(/(?<=")kubectl (?!audit-policy)[^"]+/g) ?? []) await site.run(command);
+}
+
+async function readCondition({ management, namespace }: Site): Promise<unknown> {
+  return findCondition(await management.api.get(clusterDeployments(namespace, 'edge-1')), CLUSTER_CONDITION);
+}
+
 async function removePolicy(site: Site, replicas: number): Promise<void> {
   site.record('4. remove the policy');
-  const { api, repository } = site.management;
+  const { repository } = site.management;
   repository.edit(`clusters/${site.namespace}/all.yaml`, 'auditPolicy: baseline', '{}');
   repository.commit();
-  await until(async () => {
-    const condition = findCondition(await api.get(clusterDeployments(site.namespace, 'edge-1')), CLUSTER_CONDITION);
-    const configMap = await api.find(configMaps(site.namespace, 'edge-1-audit-policy'));
-    assert.ok(configMap === undefined, String(dig(condition, 'message')));
-  }, MAX_ROLLOUT_SECONDS);
+  await until(async () => assert.equal(await readCondition(site), undefined), MAX_ROLLOUT_SECONDS);
   await site.assertNodesRun(undefined, replicas);
   await waitForMembers(site);
   await assertSecretExists(site);
@@ -115,7 +139,8 @@ function commitRule({ management: { repository }, namespace }: Site, rule: objec
 }
 
 async function verify(site: Site): Promise<void> {
-  site.record(await site.follow('docs/rollouts.md', 'audit-policy verify'));
+  // The guide says to retry for a minute.
+  site.record(await until(() => site.follow('docs/rollouts.md', 'audit-policy verify'), 60));
 }
 
 /** Creates a ConfigMap, and returns the level of its audit event. */

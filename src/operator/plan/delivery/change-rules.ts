@@ -22,6 +22,7 @@ import {
   pausedOrPending,
   helmReleaseIsNotReady,
   quorumRiskNeedsConsent,
+  revertWouldBreakEtcd,
 } from './readiness-rules.ts';
 
 type Rule = (cluster: Assessment, change: Change) => FailedCheck | 'passes' | undefined;
@@ -37,6 +38,7 @@ const RULES: readonly Rule[] = [
   passIf(clusterWouldBeUnaudited), // A revision that passed its canary beats having no policy, even if it is halted.
   revisionIsHalted, // The revision is known to break clusters.
   passIf(clusterIsNotInstalled), // There are no control-plane nodes to replace yet.
+  revertWouldBreakEtcd, // The provider would delete one of two etcd members.
   passIf(clusterIsBroken), // The change may be the fix.
   passIf(stuckClusterMayNeedFix), // An unrelated problem may be masking a failure of the last revision.
   passIf(revisionWasRemoved), // The change only restores a revision that someone else removed.

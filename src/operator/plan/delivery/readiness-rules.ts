@@ -1,9 +1,15 @@
+import { ANNOTATION_ETCD_MEMBER_REMOVED } from '../../../api/names.ts';
 import type { Reason } from '../../../api/reasons.ts';
 import type { Assessment } from '../assess.ts';
 import { joinSentences } from '../messages.ts';
 import { isFinished, isInProgress, NO_POLICY } from '../objects/changes.ts';
-import { describePendingNode, describeBlocker, describeUpgrade } from '../rollout/blocker.ts';
-import { formatRetryCommand } from '../rollout/commands.ts';
+import {
+  describePendingNode,
+  describeBlocker,
+  describeUpgrade,
+  REMOVE_ETCD_MEMBER,
+} from '../rollout/blocker.ts';
+import { formatAnnotateCommand, formatRetryCommand } from '../rollout/commands.ts';
 import { describeNotConsumed } from '../rollout/condition.ts';
 import { isUntouched } from '../rollout/signals.ts';
 import { isSuspect } from '../rollout/summary.ts';
@@ -159,5 +165,31 @@ export function quorumRiskNeedsConsent(cluster: Assessment, change: Change): Fai
       suggestChangeNow(cluster, change),
     ),
     event: 'SingleControlPlane',
+  };
+}
+
+/**
+ * A revert makes the new Machine the only outdated one, so the provider deletes it immediately. If that Machine has no Node, its etcd member
+ * stays, and a control plane with one node loses its quorum for good (ADR 14). See reconcilePreTerminateHook in
+ * https://github.com/kubernetes-sigs/cluster-api/tree/v1.14.2/controlplane/kubeadm/reconcilers/kubeadmcontrolplane
+ */
+export function revertWouldBreakEtcd(cluster: Assessment, change: Change): FailedCheck | undefined {
+  const { controlPlane, deployment, record, rollout, settings } = cluster;
+  const { hasNode, kind, name = '', state } = controlPlane.nodes?.waitsFor ?? {};
+  if (controlPlane.size !== 1 || kind !== 'Machine' || state !== 'new' || hasNode) return undefined;
+  // Before the deadline, the Machine may only be booting, and the revert waits for the rollout anyway.
+  if (!['failed', 'stuck'].includes(rollout.phase) || record?.stateBefore === 'new') return undefined;
+  const running = rollout.changes.find((entry) => isFinished(entry.state))?.hash ?? NO_POLICY;
+  if (change.hash !== running || deployment.etcdMemberRemoved === name) return undefined;
+  return {
+    reason: 'ConsentNeeded',
+    message: joinSentences(
+      `Machine "${name}" has not started, and the revert will make the provider delete it.`,
+      REMOVE_ETCD_MEMBER,
+      `Then run ${formatAnnotateCommand(deployment, ANNOTATION_ETCD_MEMBER_REMOVED, name)}.`,
+    ),
+    event: 'SingleControlPlane',
+    heldBy: 'ControlPlaneUnwell',
+    requeueAfterMs: settings.pollIntervalMs,
   };
 }

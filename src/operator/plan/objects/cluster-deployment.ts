@@ -2,6 +2,7 @@ import { readCondition, type Condition } from '../../../api/condition.ts';
 import { at, isObject, getShortString, getList, getNumber, getString } from '../../../api/json.ts';
 import {
   ANNOTATION_CHANGE_NOW,
+  ANNOTATION_ETCD_MEMBER_REMOVED,
   ANNOTATION_KUBERNETES_VERSION,
   ANNOTATION_PAUSED,
   ANNOTATION_REQUESTED_AT,
@@ -41,6 +42,8 @@ export interface ClusterDeployment extends ObjectMeta {
   schedule?: Schedule;
   /** The `auditpolicy.dev/change-now` annotation, which is a hash or `none`. */
   changeNow?: string;
+  /** The `auditpolicy.dev/etcd-member-removed` annotation, which is the name of a Machine. */
+  etcdMemberRemoved?: string;
   /** The ClusterAuditPolicyReady condition, which the operator owns. */
   condition?: Condition;
   /** The index of the condition and the length of `status.conditions`. A JSON patch needs both if the list is atomic. */
@@ -61,6 +64,7 @@ export function readClusterDeployment(raw: unknown): ClusterDeployment {
   const requestedAt = getAnnotation(raw, ANNOTATION_REQUESTED_AT);
   const controlPlaneNumber = getNumber(raw, 'spec', 'config', 'controlPlaneNumber');
   const changeNow = getAnnotation(raw, ANNOTATION_CHANGE_NOW)?.slice(0, 64);
+  const etcdMemberRemoved = getAnnotation(raw, ANNOTATION_ETCD_MEMBER_REMOVED);
   const window = getString(raw, 'metadata', 'annotations', ANNOTATION_WINDOW);
   const conditions = getList(raw, 'status', 'conditions');
   const conditionIndex = conditions.findIndex((entry) => getString(entry, 'type') === CLUSTER_CONDITION);
@@ -81,6 +85,7 @@ export function readClusterDeployment(raw: unknown): ClusterDeployment {
     wave: readWave(getAnnotation(raw, ANNOTATION_WAVE)),
     ...(window === undefined ? {} : { schedule: parseSchedule(window) }),
     ...(changeNow ? { changeNow } : {}),
+    ...(etcdMemberRemoved ? { etcdMemberRemoved } : {}),
     ...(condition ? { condition } : {}),
     conditionIndex,
     conditionCount: conditions.length,

@@ -38,6 +38,8 @@ export interface PendingNode {
   state: 'new' | 'provisioning' | 'old' | 'leftover';
   /** True for a leftover node that is still waiting for a host, and therefore has not failed. */
   hasNoHost?: true;
+  /** True for a new Machine that has registered its Node. */
+  hasNode?: true;
   error?: string;
   /** Set if the StatefulSet's replica counts do not identify a single pod. The pending pod is one of `name` through `lastName`. */
   lastName?: string;
@@ -169,13 +171,13 @@ function findPendingMachine(machines: readonly Machine[], isCurrent: boolean): P
     unready[0] ??
     machines.find(({ isDeleting }) => isDeleting);
   if (machine === undefined) return undefined;
-  const { createdMs, error, isDeleting, isProvisioning, isUpToDate, name } = machine;
+  const { createdMs, error, hasNode, isDeleting, isProvisioning, isUpToDate, name } = machine;
   const node = { kind: 'Machine', name, ...(error === undefined ? {} : { error }) } as const;
   const created = Number.isNaN(createdMs) ? {} : { createdMs };
   if (leftover) return { ...node, ...created, state: 'leftover', ...(isProvisioning && { hasNoHost: true }) };
   if (!isProvisioning && (isDeleting || !isUpToDate)) return { ...node, state: 'old' };
   const state = isProvisioning ? 'provisioning' : 'new';
-  return { ...node, ...created, state };
+  return { ...node, ...created, state, ...(hasNode && { hasNode }) };
 }
 
 /**

@@ -156,7 +156,7 @@ export function isLeftoverBroken(cluster: Assessment): boolean {
   );
 }
 
-const REMOVE_ETCD_MEMBER =
+export const REMOVE_ETCD_MEMBER =
   'First remove its etcd member, or etcd can lose its quorum: follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs rollouts".';
 
 /**

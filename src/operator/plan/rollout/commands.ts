@@ -12,8 +12,12 @@ import type { ObjectMeta } from '../objects/object-meta.ts';
 
 /** This module builds the commands that condition messages suggest. Double quotes set each command off from the surrounding text. */
 
-export function formatChangeNowCommand({ name, namespace }: ObjectMeta, hash: string): string {
-  return `"kubectl annotate --overwrite clusterdeployment -n ${namespace} ${name} ${ANNOTATION_CHANGE_NOW}=${hash} ${FLUX_SAFE_FLAG}"`;
+export function formatChangeNowCommand(deployment: ObjectMeta, hash: string): string {
+  return formatAnnotateCommand(deployment, ANNOTATION_CHANGE_NOW, hash);
+}
+
+export function formatAnnotateCommand({ name, namespace }: ObjectMeta, key: string, value: string): string {
+  return `"kubectl annotate --overwrite clusterdeployment -n ${namespace} ${name} ${key}=${value} ${FLUX_SAFE_FLAG}"`;
 }
 
 /** Returns the command that restores a waiting cluster's revision. That revision must be stored, working, and from the same mutable policy. */

@@ -45,6 +45,7 @@ export interface DeploymentSettings {
   wave: number;
   isPaused: boolean;
   changeNow: string;
+  etcdMemberRemoved?: string;
   window?: string | undefined;
 }
 
@@ -281,6 +282,7 @@ export class RolloutModel {
       'auditpolicy.dev/wave': String(settings.wave),
       'auditpolicy.dev/paused': String(settings.isPaused),
       'auditpolicy.dev/change-now': settings.changeNow,
+      'auditpolicy.dev/etcd-member-removed': settings.etcdMemberRemoved ?? null,
       'auditpolicy.dev/window': settings.window ?? null,
     };
     this.#put(kinds.CLUSTER_DEPLOYMENTS, cluster, {

@@ -13,7 +13,9 @@ export function runPrintedCommands(model: RolloutModel, cluster: SimulatedCluste
   if (message.includes('auditpolicy.dev/wake=')) cluster.plane = wake(cluster.plane);
   if (message.includes('resetAt=')) cluster.reset();
   if (message.includes('suspend: false') && !message.includes('Do not resume')) cluster.isSuspended = false;
-  if (reason === 'ConsentNeeded')
+  const [, etcdMemberRemoved] = /etcd-member-removed=(\S+)/.exec(message) ?? [];
+  if (etcdMemberRemoved !== undefined) model.editDeployment(name, { etcdMemberRemoved });
+  else if (reason === 'ConsentNeeded')
     model.editDeployment(name, { changeNow: /change-now=(\w+)/.exec(message)?.[1] ?? '' });
   const [, hash, policy] = /audit-policy-(\w{8}).* clusterauditpolicy -n \S+ ([pq])/.exec(message) ?? [];
   if (hash !== undefined && model.getFault(model.getDesiredHash(name)) !== 'none')

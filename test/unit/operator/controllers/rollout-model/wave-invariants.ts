@@ -163,7 +163,12 @@ export class WaveInvariants {
     const detail = `${cluster.name}: ${message}`;
     const { policy } = model.deployments.get(cluster.name) ?? {};
     const skipsWaves = policy !== undefined && model.policies.get(policy)?.propagation === 'Immediate';
-    if (reason === 'ConsentNeeded' && !skipsWaves && this.#isVisible(cluster))
+    if (
+      reason === 'ConsentNeeded' &&
+      message.includes('change-now=') &&
+      !skipsWaves &&
+      this.#isVisible(cluster)
+    )
       this.#checkOrder(cluster, model.getDesiredHash(cluster.name));
     const isSafeFirst = reason !== 'ChangeHalted' || /^(Revert|Fix) /.test(message);
     if (message.includes('change-now=') && !(message.includes('can break') && isSafeFirst))

@@ -1,0 +1,50 @@
+import * as f from '../fixtures.ts';
+import {
+  broken,
+  buildPlan,
+  cluster,
+  HOSTED,
+  K0S,
+  KUBEADM,
+  NEW,
+  OLD,
+  planMessage,
+  planReason,
+  RKE2,
+} from '../rollout/fixtures.ts';
+
+const revert = { record: [`${NEW}/failed`, `${OLD}/done`], desired: OLD };
+const confirm = (machine: string) => ({
+  ...revert,
+  deployment: f.deployment(undefined, {}, { 'auditpolicy.dev/etcd-member-removed': machine }),
+});
+const isWritten = (...given: Parameters<typeof cluster>) =>
+  buildPlan(cluster(...given)).actions.some(({ type }) => type.endsWith('PolicyRef'));
+
+test.each([KUBEADM, RKE2, K0S] as const)(
+  'a revert of a %s with one node waits for the removal of the etcd member',
+  (kind) => {
+    expect(isWritten(broken(kind, 1), revert)).toBe(false);
+    expect(planReason(cluster(broken(kind, 1), revert))).toBe('ConsentNeeded');
+    expect(planMessage(cluster(broken(kind, 1), revert))).toContain('etcd-member-removed=c-m1 ');
+    expect(isWritten(broken(kind, 1), confirm('c-m1'))).toBe(true);
+  },
+);
+
+test('the confirmation from an earlier failure does not count', () =>
+  expect(isWritten(broken(KUBEADM, 1), confirm('c-m0'))).toBe(false));
+
+test('removing a first policy that broke the node is also a revert', () =>
+  expect(planReason(cluster(broken(KUBEADM, 1), { record: [`${NEW}/failed`], desired: 'none' }))).toBe(
+    'ConsentNeeded',
+  ));
+
+test('nobody is told to remove the member of a node that may be booting', () =>
+  expect(planReason(cluster(broken(KUBEADM, 1), { desired: OLD }))).toBe('RollInProgress'));
+
+test.each([
+  [KUBEADM, 3],
+  [HOSTED, 1],
+] as const)('a revert of a %s with %i nodes does not wait', (kind, replicas) =>
+  expect(isWritten(broken(kind, replicas), revert)).toBe(true),
+);
