@@ -5,7 +5,8 @@ import { planCluster } from '../../operator/plan/cluster.ts';
 import { getAcceptedPolicy, chooseOwner } from '../../operator/plan/state/deployed-state.ts';
 import { buildConfigMap, buildPolicyRefApply } from '../../operator/plan/manifests.ts';
 import type { ClusterDeployment } from '../../operator/plan/objects/cluster-deployment.ts';
-import { readHelmRelease, type HelmRelease } from '../../operator/plan/objects/helm-release.ts';
+import { readHelmRelease } from '../../operator/plan/objects/helm-release.ts';
+import type { DeliveryTarget } from '../../operator/plan/objects/target.ts';
 import { DEFAULT_SETTINGS } from '../../operator/plan/defaults.ts';
 import { describeQuorumRisk } from '../../operator/plan/messages.ts';
 import type { Observed, Plan } from '../../operator/plan/types.ts';
@@ -171,13 +172,13 @@ function renderCluster(
   const { key, namespace, auditPolicy } = deployment;
   const policy =
     auditPolicy === undefined ? undefined : manifests.policies.get(`${namespace}/${auditPolicy}`);
-  const helmRelease = withAssumedOwner(deployment, manifests.helmReleases.get(key));
+  const target = withAssumedOwner(deployment, manifests.helmReleases.get(key));
   const observed: Observed = {
     now: 0,
     kcmPresent: false,
     deployment,
     ...(policy === undefined ? {} : { policy }),
-    helmRelease,
+    target,
     storedRevisions: [],
   };
   const plan = planCluster(observed, { ...DEFAULT_SETTINGS, assumedVersion, rollDeadlineMs: 0 });
@@ -190,14 +191,14 @@ function renderCluster(
     findPolicyProblems(
       policy,
       reason,
-      determineTargetVersion({ deployment, helmRelease }, assumedVersion).version,
+      determineTargetVersion({ deployment, target }, assumedVersion).version,
     );
   return {
     deployment,
-    documents: reason === 'Succeeded' ? buildDocuments(observed, helmRelease) : [],
+    documents: reason === 'Succeeded' ? buildDocuments(observed, target) : [],
     notes: [
       ...describeCondition(plan),
-      ...describeRemoval(plan, helmRelease),
+      ...describeRemoval(plan, target),
       ...describeRolloutRisk(plan, observed),
     ],
     isInvalid,
@@ -208,8 +209,8 @@ function renderCluster(
 /** Input files lack managed fields. If the values reference the operator's ConfigMap, assume that the operator set them long ago. */
 function withAssumedOwner(
   { name, namespace }: ClusterDeployment,
-  found: HelmRelease = readHelmRelease({ metadata: { name, namespace } }),
-): HelmRelease {
+  found: DeliveryTarget = readHelmRelease({ metadata: { name, namespace } }),
+): DeliveryTarget {
   const { policyRef } = found;
   if (policyRef?.name !== configMapName(name)) return { ...found, policyRefOwners: [] };
   const owner = { manager: FIELD_MANAGER, applies: true, keys: ['name', 'key', 'hash'], timeMs: 0 };
@@ -218,7 +219,7 @@ function withAssumedOwner(
 }
 
 /** Returns both the ConfigMap and the HelmRelease patch, even if the input files already contain one of them. */
-function buildDocuments(observed: Observed, helmRelease: HelmRelease): object[] {
+function buildDocuments(observed: Observed, target: DeliveryTarget): object[] {
   const desired = getAcceptedPolicy(observed);
   if (desired === undefined) return [];
   const { policy } = observed;
@@ -232,7 +233,7 @@ function buildDocuments(observed: Observed, helmRelease: HelmRelease): object[] 
       changes: [],
       ...(policy === undefined ? {} : { policy: policy.name }),
     }),
-    buildPolicyRefApply(helmRelease, hash),
+    buildPolicyRefApply(target, hash),
   ];
 }
 
@@ -250,7 +251,7 @@ function describeCondition({ condition }: Plan): string[] {
   return [`${condition.reason}: ${condition.message}`];
 }
 
-function describeRemoval({ actions }: Plan, { name, policyRef }: HelmRelease): string[] {
+function describeRemoval({ actions }: Plan, { name, policyRef }: DeliveryTarget): string[] {
   return actions.some(({ type }) => type === 'ReleasePolicyRef')
     ? [
         `would remove spec.values.audit.policyRef (hash ${policyRef?.hash ?? '(none)'}) from HelmRelease "${name}", and later ConfigMap "${configMapName(name)}"`,

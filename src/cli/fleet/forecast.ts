@@ -98,13 +98,13 @@ function planWithReason(cluster: Assessment): Plan {
 
 /** KCM applies a change immediately, without any rollout checks. Returns undefined if KCM would not change anything. */
 function forecastKcmEffect(cluster: Assessment): ForecastEffect | undefined {
-  const { deployed, deployment, desired, helmRelease, policy } = cluster;
+  const { deployed, deployment, desired, target, policy } = cluster;
   const { auditPolicy, deleting, dryRun } = deployment;
   if (auditPolicy !== undefined && policy === undefined) {
     const { reason, message } = evaluateReport(cluster).condition;
     return { outlook: 'refused', willRoll: false, reason, message };
   }
-  if (helmRelease === undefined || deleting || dryRun) return undefined;
+  if (target === undefined || deleting || dryRun) return undefined;
   if (policy === undefined ? deployed === undefined : cluster.areValuesCurrent) return undefined;
   const write =
     policy === undefined
@@ -114,7 +114,7 @@ function forecastKcmEffect(cluster: Assessment): ForecastEffect | undefined {
   if (cluster.controlPlane.isManaged)
     return { ...effect, willRoll: false, message: `${write} This control plane does not read them.` };
   const unsupported =
-    policy && desired && describeUnsupportedPolicy(policy.name, desired, cluster.settledTarget);
+    policy && desired && describeUnsupportedPolicy(policy.name, desired, cluster.settledVersion);
   return { ...effect, willRoll: true, message: joinSentences(write, unsupported, cluster.quorumWarning) };
 }
 

@@ -15,7 +15,7 @@ export const CLUSTER_STATES: readonly string[] = [
   'Other',
 ];
 
-type Cluster = Pick<Observed, 'deployment' | 'kcmPresent' | 'helmRelease' | 'capiCluster' | 'report'>;
+type Cluster = Pick<Observed, 'deployment' | 'kcmPresent' | 'target' | 'capiCluster' | 'report'>;
 
 /** Counts the clusters in each state. Unknown reasons are counted as `Other`, which keeps the metric's label cardinality bounded. */
 export function countByState(clusters: Iterable<Cluster>): Map<string, number> {

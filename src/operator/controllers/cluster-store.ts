@@ -6,7 +6,7 @@ import type { ClusterAuditReport } from '../plan/objects/audit-report.ts';
 import type { CapiCluster } from '../plan/objects/capi-cluster.ts';
 import type { ClusterDeployment } from '../plan/objects/cluster-deployment.ts';
 import type { PolicyConfigMap } from '../plan/objects/config-map.ts';
-import type { HelmRelease } from '../plan/objects/helm-release.ts';
+import type { DeliveryTarget } from '../plan/objects/target.ts';
 import { isAnnotated, type StoredRevision } from '../plan/objects/revision.ts';
 import type { AcceptedPolicy } from '../../policy/content.ts';
 import { summarizeProblems } from '../../policy/problem.ts';
@@ -44,7 +44,7 @@ export class ClusterStore {
     namespace: byNamespace,
     hash: ({ content }) => (content.accepted ? [content.accepted.hash] : []),
   });
-  readonly helmReleases = new Store<HelmRelease>({ namespace: byNamespace });
+  readonly helmReleases = new Store<DeliveryTarget>({ namespace: byNamespace });
   readonly configMaps = new ConfigMapStore({
     namespace: byNamespace,
     policy: ({ namespace, policy }) => (policy === undefined ? [] : [`${namespace}/${policy}`]),

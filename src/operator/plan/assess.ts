@@ -11,9 +11,9 @@ export interface Assessment extends ClusterFacts {
   settings: PlanSettings;
   rollout: Rollout;
   /** The lowest Kubernetes version that any of the cluster's API servers may currently be running. */
-  target: TargetVersion;
+  targetVersion: TargetVersion;
   /** The target version, ignoring any rollout in progress. Messages use this version so that they stay the same during a rollout. */
-  settledTarget: TargetVersion;
+  settledVersion: TargetVersion;
   /** The other field managers that own fields that the operator must change to deliver the desired policy. */
   conflictingManagers: readonly PolicyRefOwner[];
   /** How many times another writer has overwritten the desired revision. Only set while the revision is overwritten. */
@@ -22,15 +22,15 @@ export interface Assessment extends ClusterFacts {
 
 export function assessCluster(observed: Observed, settings: PlanSettings): Assessment {
   const facts = deriveFacts(observed);
-  const { controlPlane, deployment, desired, helmRelease, replaced, reverted } = facts;
+  const { controlPlane, deployment, desired, target, replaced, reverted } = facts;
   const runningVersion = controlPlane.object?.version;
   // Mutate the new object, because copying it would be more expensive than building it.
   return Object.assign(facts, {
     settings,
     rollout: evaluateRollout(facts, settings),
-    target: determineTargetVersion({ deployment, helmRelease, runningVersion }, settings.assumedVersion),
-    settledTarget: determineTargetVersion({ deployment, runningVersion }, settings.assumedVersion),
-    conflictingManagers: desired === undefined ? [] : listConflictingManagers(helmRelease, desired.hash),
+    targetVersion: determineTargetVersion({ deployment, target, runningVersion }, settings.assumedVersion),
+    settledVersion: determineTargetVersion({ deployment, runningVersion }, settings.assumedVersion),
+    conflictingManagers: desired === undefined ? [] : listConflictingManagers(target, desired.hash),
     desiredReverts: replaced !== undefined && replaced === desired?.sha256 ? reverted?.reverts : undefined,
   });
 }

@@ -29,7 +29,7 @@ import {
   type PlanSettings,
 } from './types.ts';
 
-type SchemaError = NonNullable<DeliverableCluster['helmRelease']['schemaError']>;
+type SchemaError = NonNullable<DeliverableCluster['target']['flux']['schemaError']>;
 
 const NO_OP: Plan = { actions: [], condition: 'keep', events: [] };
 
@@ -60,7 +60,7 @@ export function planAssessedCluster(cluster: Assessment): Plan {
 
 /** Chooses what to do with a cluster. The first matching case wins, and the policy is delivered if no case matches. */
 function chooseActions(cluster: Assessment): Plan {
-  const { deployment, policy, desired, helmRelease } = cluster;
+  const { deployment, policy, desired, target } = cluster;
   const { auditPolicy, name, namespace } = deployment;
 
   if (deployment.paused || policy?.paused) return planPaused(cluster);
@@ -77,13 +77,12 @@ function chooseActions(cluster: Assessment): Plan {
   if (policy === undefined) return planHold(cluster, describeMissingPolicy(auditPolicy, namespace));
   if (desired === undefined)
     return planHold(cluster, describeInvalidPolicy(auditPolicy, policy.content.problems));
-  if (helmRelease === undefined)
-    return planHold(cluster, describeMissingRelease(name, auditPolicy, desired.hash));
-  if (helmRelease.deleting) return planStop(cluster, describeDeletingRelease(name));
+  if (target === undefined) return planHold(cluster, describeMissingRelease(name, auditPolicy, desired.hash));
+  if (target.deleting) return planStop(cluster, describeDeletingRelease(name));
 
-  const deliverable = { ...cluster, policy, desired, helmRelease };
-  if (helmRelease.schemaError !== undefined && cluster.deployed !== undefined)
-    return planRejectedValues(deliverable, helmRelease.schemaError);
+  const deliverable = { ...cluster, policy, desired, target };
+  if (target.flux.schemaError !== undefined && cluster.deployed !== undefined)
+    return planRejectedValues(deliverable, target.flux.schemaError);
   const failed = findFailedCheck(deliverable);
   return failed === undefined ? planDelivery(deliverable) : planHold(cluster, failed);
 }
@@ -163,7 +162,7 @@ function planHold(cluster: Assessment, failed: FailedCheck): Plan {
  * ConfigMap is annotated first, so that the reference is not written again. A policy that the control plane already runs is left in place.
  */
 function planRejectedValues(cluster: DeliverableCluster, { chart, message }: SchemaError): Plan {
-  const { configMap, controlPlane, deployed, helmRelease, isSoleManager, ownership, rollout } = cluster;
+  const { configMap, controlPlane, deployed, target, isSoleManager, ownership, rollout } = cluster;
   const isInUse =
     rollout.phase === 'done' || checkPolicyMounted(controlPlane, deployed?.hash ?? '') === 'reads';
   const failed = describeRejectedValues(chart, message);
@@ -171,7 +170,7 @@ function planRejectedValues(cluster: DeliverableCluster, { chart, message }: Sch
   if (isInUse || !isSoleManager || configMap === undefined || ownership !== 'ours') return plan;
   const actions: Action[] = [
     { type: 'MarkRefused', configMap, chart },
-    { type: 'ReleasePolicyRef', helmRelease },
+    { type: 'ReleasePolicyRef', target },
   ];
   return { ...plan, actions };
 }

@@ -25,7 +25,7 @@ import {
 import { formatRolloutEntries } from './objects/changes.ts';
 import type { ClusterDeployment } from './objects/cluster-deployment.ts';
 import { HEALTH_VALUES, type ObservedOwner, type Owner, type PolicyConfigMap } from './objects/config-map.ts';
-import type { HelmRelease } from './objects/helm-release.ts';
+import type { DeliveryTarget } from './objects/target.ts';
 import type { ObjectMeta } from './objects/object-meta.ts';
 import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
 import { listOtherOwners, buildSecondOwner } from './state/deployed-state.ts';
@@ -154,7 +154,7 @@ function buildOwnerReferences(
 }
 
 function formatReverts({ reverts }: RecordUpdate): Record<string, string> {
-  return reverts ? { [ANNOTATION_REVERTED]: `${reverts.helmReleaseUid}/${reverts.count}` } : {};
+  return reverts ? { [ANNOTATION_REVERTED]: `${reverts.targetUid}/${reverts.count}` } : {};
 }
 
 function toNullEntries(keys: readonly string[]): Record<string, null> {
@@ -262,23 +262,19 @@ export function buildCanaryPatch(revision: StoredRevision, canary?: Canary): obj
  * Builds the server-side apply body for the three keys of the policy reference. The uid makes the API server return 409 instead of
  * recreating a deleted HelmRelease. An optional resourceVersion acts as a precondition.
  */
-export function buildPolicyRefApply(
-  helmRelease: HelmRelease,
-  hash: string,
-  resourceVersion?: string,
-): object {
-  const { metadata, ...identity } = buildEmptyApply(helmRelease);
+export function buildPolicyRefApply(target: DeliveryTarget, hash: string, resourceVersion?: string): object {
+  const { metadata, ...identity } = buildEmptyApply(target);
   return {
     ...identity,
     metadata: { ...metadata, ...(resourceVersion === undefined ? {} : { resourceVersion }) },
     spec: {
-      values: { audit: { policyRef: { name: configMapName(helmRelease.name), key: POLICY_KEY, hash } } },
+      values: { audit: { policyRef: { name: configMapName(target.name), key: POLICY_KEY, hash } } },
     },
   };
 }
 
 /** Builds an empty server-side apply body, which removes the keys owned solely by the operator. */
-export function buildEmptyApply({ name, namespace, uid }: HelmRelease) {
+export function buildEmptyApply({ name, namespace, uid }: DeliveryTarget) {
   return {
     apiVersion: HELM_RELEASE_API_VERSION,
     kind: 'HelmRelease',
@@ -287,7 +283,7 @@ export function buildEmptyApply({ name, namespace, uid }: HelmRelease) {
 }
 
 /** Builds a JSON patch that removes another manager's policy reference, with uid and resourceVersion preconditions. */
-export function buildPolicyRefRemoval({ uid, resourceVersion }: HelmRelease): object[] {
+export function buildPolicyRefRemoval({ uid, resourceVersion }: DeliveryTarget): object[] {
   return [
     { op: 'test', path: '/metadata/uid', value: uid },
     { op: 'test', path: '/metadata/resourceVersion', value: resourceVersion },

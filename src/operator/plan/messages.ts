@@ -75,7 +75,7 @@ export function formatManagers(owners: readonly Pick<PolicyRefOwner, 'manager'>[
  * and an even-sized cluster is no more fault-tolerant than the next smaller one. Hosted control planes run etcd separately.
  */
 export function describeQuorumRisk(
-  observed: Pick<Observed, 'deployment' | 'helmRelease' | 'capiCluster' | 'controlPlaneStatus'>,
+  observed: Pick<Observed, 'deployment' | 'target' | 'capiCluster' | 'controlPlaneStatus'>,
 ): string | undefined {
   if (isHosted(observed) || isManaged(observed)) return undefined;
   const nodes = getControlPlaneSize(observed);
@@ -86,7 +86,7 @@ export function describeQuorumRisk(
 
 /** Returns a warning if a rollout replaces the only pod of a hosted control plane. docs/rollouts.md has the measurement. */
 export function describeHostedOutage(
-  observed: Pick<Observed, 'deployment' | 'helmRelease' | 'capiCluster'>,
+  observed: Pick<Observed, 'deployment' | 'target' | 'capiCluster'>,
 ): string | undefined {
   if (!isHosted(observed) || getControlPlaneSize(observed) !== 1) return undefined;
   return 'The control plane has 1 pod, so each policy change leaves the cluster without an API for about 75 seconds. Add a second pod to avoid this.';

@@ -9,7 +9,7 @@ import type { RolloutEntry } from './objects/changes.ts';
 import type { ClusterDeployment } from './objects/cluster-deployment.ts';
 import type { HelmReleaseVersion, Owner, PolicyConfigMap, RevertCount } from './objects/config-map.ts';
 import type { ControlPlane } from './objects/control-plane.ts';
-import type { HelmRelease, PolicyRef, ReleaseInfo } from './objects/helm-release.ts';
+import type { DeliveryTarget, PolicyRef, ReleaseInfo } from './objects/target.ts';
 import type { NodeReport } from './objects/nodes.ts';
 import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
 
@@ -25,7 +25,7 @@ export interface Observed {
   /** True if the CRD makes the policy spec immutable, as KCM's CRD does. */
   arePoliciesImmutable?: boolean | undefined;
   policy?: ClusterAuditPolicy | undefined;
-  helmRelease?: HelmRelease | undefined;
+  target?: DeliveryTarget | undefined;
   /** The ConfigMap with the expected name, regardless of which controller wrote it. */
   configMap?: PolicyConfigMap | undefined;
   capiCluster?: CapiCluster | undefined;
@@ -155,11 +155,11 @@ export type Action =
   /** If `toMakeRoom` is set, the ConfigMap is about to be recreated, so its finalizers are removed. */
   | { type: 'DeleteConfigMap'; configMap: PolicyConfigMap; toMakeRoom?: true }
   /** If `overLeftBehind` is set, keys left behind by another field manager are overwritten, unless they changed after being read. */
-  | { type: 'SetPolicyRef'; helmRelease: HelmRelease; hash: string; overLeftBehind: boolean }
+  | { type: 'SetPolicyRef'; target: DeliveryTarget; hash: string; overLeftBehind: boolean }
   /** Removes only the keys that the operator owns. */
-  | { type: 'ReleasePolicyRef'; helmRelease: HelmRelease }
+  | { type: 'ReleasePolicyRef'; target: DeliveryTarget }
   /** Removes keys left behind by another field manager, provided that they have not changed since they were read. */
-  | { type: 'RemovePolicyRef'; helmRelease: HelmRelease; policyRef: PolicyRef };
+  | { type: 'RemovePolicyRef'; target: DeliveryTarget; policyRef: PolicyRef };
 
 /** Reports whether a write changes the Helm values, and therefore rolls the control plane. */
 export function changesValues({ type }: Action): boolean {

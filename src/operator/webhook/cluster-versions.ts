@@ -34,8 +34,8 @@ export async function readClusterVersion(
   // The webhook fails open: if the read fails or times out, the assumed version is used.
   const runningVersion =
     cluster && (await readRunningVersion(client, cluster, signal).catch(() => undefined));
-  const helmRelease = cache.helmReleases.get(deployment.key);
-  return determineTargetVersion({ deployment, helmRelease, runningVersion }, assumedVersion);
+  const target = cache.helmReleases.get(deployment.key);
+  return determineTargetVersion({ deployment, target, runningVersion }, assumedVersion);
 }
 
 /** Returns the clusters that reference a policy, with their Kubernetes versions. Uses the version in the cached report if possible. */
@@ -51,7 +51,7 @@ export function readPolicyClusters(options: VersionReaderOptions, policy: string
       return await readClusterVersion(options, deployment, signal);
     }
     return determineTargetVersion(
-      { deployment, helmRelease: cache.helmReleases.get(deployment.key) },
+      { deployment, target: cache.helmReleases.get(deployment.key) },
       assumedVersion,
     );
   };
@@ -62,14 +62,14 @@ export function readPolicyClusters(options: VersionReaderOptions, policy: string
       .map(async (deployment) => ({
         name: deployment.name,
         isKcmManaged: isKcmManaged(cache, deployment),
-        target: await findVersion(deployment),
+        targetVersion: await findVersion(deployment),
       })),
   );
 }
 
 export function isKcmManaged(cache: ClusterStore, { key }: ClusterDeployment): boolean {
-  const helmRelease = cache.helmReleases.get(key);
-  return isObserver({ kcmPresent: cache.kcmPresent, ...(helmRelease ? { helmRelease } : {}) });
+  const target = cache.helmReleases.get(key);
+  return isObserver({ kcmPresent: cache.kcmPresent, ...(target ? { target } : {}) });
 }
 
 function findReadableCluster(cache: ClusterStore, { key }: ClusterDeployment) {

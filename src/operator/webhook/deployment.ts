@@ -3,7 +3,7 @@ import { quoted } from '../../text/escape.ts';
 import type { ClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
 import type { CapiCluster } from '../plan/objects/capi-cluster.ts';
 import type { ClusterDeployment } from '../plan/objects/cluster-deployment.ts';
-import type { HelmRelease } from '../plan/objects/helm-release.ts';
+import type { DeliveryTarget } from '../plan/objects/target.ts';
 import {
   describeHostedOutage,
   describeMisspelledField,
@@ -23,10 +23,10 @@ export interface DeploymentInput {
   /** Whether the cache has synced. Until then, a policy missing from the cache may still exist. */
   isSynced: boolean;
   policy?: ClusterAuditPolicy;
-  helmRelease?: HelmRelease;
+  target?: DeliveryTarget;
   capiCluster?: CapiCluster | undefined;
   isKcmManaged: boolean;
-  target: TargetVersion;
+  targetVersion: TargetVersion;
 }
 
 /** Whether a request changes a cluster's policy reference, or the Kubernetes version that the policy is validated against. */
@@ -59,7 +59,7 @@ export function admitDeployment(request: RequestSummary, facts: DeploymentInput)
   ];
   if (auditPolicy === undefined || !isPolicyChange(request)) return allow(warnings);
   const isNewReference = auditPolicy !== before.auditPolicy;
-  const cluster = { deployment, helmRelease: facts.helmRelease, capiCluster: facts.capiCluster };
+  const cluster = { deployment, target: facts.target, capiCluster: facts.capiCluster };
   const risk = describeQuorumRisk(cluster) ?? describeHostedOutage(cluster);
   return allow([
     ...warnings,
@@ -80,7 +80,7 @@ const KCM_BLOCKED_WARNING =
   'Until the policy exists, KCM applies nothing to this cluster, not even its deletion.';
 
 function warnAboutPolicy(deployment: ClusterDeployment, name: string, facts: DeploymentInput): string[] {
-  const { isKcmManaged, isSynced, policy, target } = facts;
+  const { isKcmManaged, isSynced, policy, targetVersion } = facts;
   if (!isObjectName(name))
     return prefixWithCluster(
       deployment,
@@ -106,10 +106,10 @@ function warnAboutPolicy(deployment: ClusterDeployment, name: string, facts: Dep
     const state = isKcmManaged ? 'invalid, but KCM delivers it anyway' : 'invalid and not delivered';
     return [`${subject}: ${state}. ${formatErrors(problems)}`];
   }
-  const unsupported = describeUnsupportedPolicy(name, accepted, target);
+  const unsupported = describeUnsupportedPolicy(name, accepted, targetVersion);
   if (unsupported === undefined) return [];
-  const warning = target.assumed
-    ? `${subject}: may not be supported by this cluster, whose version was not determined. The assumed kube-apiserver ${formatVersion(target.version)} would reject it. ${formatErrors(accepted.checkVersion(target.version))}`
+  const warning = targetVersion.assumed
+    ? `${subject}: may not be supported by this cluster, whose version was not determined. The assumed kube-apiserver ${formatVersion(targetVersion.version)} would reject it. ${formatErrors(accepted.checkVersion(targetVersion.version))}`
     : unsupported;
   return [joinSentences(warning, isKcmManaged ? KCM_STARTUP_WARNING : undefined)];
 }

@@ -89,7 +89,7 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
     const { key, namespace, auditPolicy } = object;
     const referenced =
       auditPolicy === undefined ? undefined : cache.policies.get(`${namespace}/${auditPolicy}`);
-    const helmRelease = cache.helmReleases.get(key);
+    const target = cache.helmReleases.get(key);
     const accepted = referenced?.content.accepted;
     const needsVersion =
       isPolicyChange(request) && accepted !== undefined && findRejections(accepted).length > 0;
@@ -97,11 +97,11 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
       isSynced: isSynced(namespace),
       isKcmManaged: isKcmManaged(cache, object),
       capiCluster: findCapiCluster(cache, key),
-      target: needsVersion
+      targetVersion: needsVersion
         ? await readClusterVersion(options, object)
-        : determineTargetVersion({ deployment: object, helmRelease }, assumedVersion),
+        : determineTargetVersion({ deployment: object, target }, assumedVersion),
       ...(referenced ? { policy: referenced } : {}),
-      ...(helmRelease ? { helmRelease } : {}),
+      ...(target ? { target } : {}),
     });
   };
 

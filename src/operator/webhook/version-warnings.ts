@@ -19,7 +19,7 @@ export interface VersionRejection {
 export interface PolicyCluster {
   name: string;
   isKcmManaged: boolean;
-  target: TargetVersion;
+  targetVersion: TargetVersion;
 }
 
 export const KCM_STARTUP_WARNING = 'KCM delivers it anyway, and that kube-apiserver will fail to start.';
@@ -42,21 +42,23 @@ export function warnAboutVersions(
   clusters: readonly PolicyCluster[],
 ): string[] {
   const unsupported = clusters.flatMap((cluster) => {
-    const rejection = findRejection(rejections, cluster.target.version);
+    const rejection = findRejection(rejections, cluster.targetVersion.version);
     return rejection === undefined ? [] : [{ ...cluster, problem: rejection.problem }];
   });
-  return [...Map.groupBy(unsupported, ({ target }) => target.assumed)].flatMap(([isAssumed, group]) => {
-    const [first] = group;
-    if (first === undefined) return [];
-    const affected = `${group.length} of ${clusters.length} clusters (${summarizeNames(group.map(({ name }) => name))})`;
-    const version = formatVersion(first.target.version);
-    const hasKcm = group.some(({ isKcmManaged }) => isKcmManaged);
-    const finding = isAssumed
-      ? `may not be supported by ${affected}, whose version was not determined. The assumed kube-apiserver ${version}`
-      : `${hasKcm ? 'not supported by' : 'not delivered to'} ${affected}. kube-apiserver ${version}`;
-    const warning = `ClusterAuditPolicy "${policy}": ${finding} would reject it: ${first.problem}`;
-    return hasKcm ? [warning, `ClusterAuditPolicy "${policy}": ${KCM_STARTUP_WARNING}`] : [warning];
-  });
+  return [...Map.groupBy(unsupported, ({ targetVersion }) => targetVersion.assumed)].flatMap(
+    ([isAssumed, group]) => {
+      const [first] = group;
+      if (first === undefined) return [];
+      const affected = `${group.length} of ${clusters.length} clusters (${summarizeNames(group.map(({ name }) => name))})`;
+      const version = formatVersion(first.targetVersion.version);
+      const hasKcm = group.some(({ isKcmManaged }) => isKcmManaged);
+      const finding = isAssumed
+        ? `may not be supported by ${affected}, whose version was not determined. The assumed kube-apiserver ${version}`
+        : `${hasKcm ? 'not supported by' : 'not delivered to'} ${affected}. kube-apiserver ${version}`;
+      const warning = `ClusterAuditPolicy "${policy}": ${finding} would reject it: ${first.problem}`;
+      return hasKcm ? [warning, `ClusterAuditPolicy "${policy}": ${KCM_STARTUP_WARNING}`] : [warning];
+    },
+  );
 }
 
 /** A version outside the tested range is treated as the nearest tested version. */

@@ -60,8 +60,8 @@ function mergePatch(
 function pickComparable(release: KubeObject): Record<string, unknown> {
   const { generation = 0 } = release.metadata;
   const status = release.status ?? {};
-  const { settled, failure, installed, suspended, hasFailedBefore, isRemediated, isRetried } =
-    readHelmRelease(release);
+  const { settled, failure, installed, isRetried, flux } = readHelmRelease(release);
+  const { suspended, hasFailedBefore, isRemediated } = flux;
   // The stand-in words the cause differently.
   const reason = failure?.replace(/: .*/, '');
   const conditions = asArray(status.conditions ?? [], 'conditions').map((entry): [string, string] => [
@@ -158,7 +158,7 @@ test('helm-controller keeps the failure count while retrying, and resets it when
   await expectSameStatus(pair, 'succeeded');
   await change(pair, { values: withHash(SLOW) });
   const read = () => world.api.get(helmReleases(namespace, pair.name));
-  await eventuallyRolled(async () => expect(readHelmRelease(await read()).isTimeout).toBe(true));
+  await eventuallyRolled(async () => expect(readHelmRelease(await read()).flux.isTimeout).toBe(true));
   const repeating = await eventuallyRolled(async () => {
     const release = await read();
     expect(pickComparable(release)).toMatchObject({ conditions: { Ready: 'Unknown Progressing 0' } });

@@ -20,36 +20,32 @@ const FAILED = { ...SETTLED, conditions: [{ type: 'Stalled', status: 'True', rea
 const annotated = configMap(metadata, {
   annotations: { 'auditpolicy.dev/released-at': '2026-11-01T11:59:59Z' },
 });
-const referenceRemoved = { ...inPlace, helmRelease: helmRelease(), configMap: annotated };
+const referenceRemoved = { ...inPlace, target: helmRelease(), configMap: annotated };
 
 const rows: [state: string, given: Observed, step: string][] = [
   ['the policy is deployed and still referenced', inPlace, 'write MarkReleased,ReleasePolicyRef'],
-  [
-    'the removal is rolling out',
-    { ...referenceRemoved, helmRelease: helmRelease({ status: ROLLING }) },
-    'wait',
-  ],
+  ['the removal is rolling out', { ...referenceRemoved, target: helmRelease({ status: ROLLING }) }, 'wait'],
   ['the removal has rolled out', referenceRemoved, 'write DeleteConfigMap'],
   [
     'the rollout of the removal has failed',
-    { ...referenceRemoved, helmRelease: helmRelease({ status: FAILED }) },
+    { ...referenceRemoved, target: helmRelease({ status: FAILED }) },
     'failed',
   ],
   [
     'the HelmRelease is suspended after the removal',
-    { ...referenceRemoved, helmRelease: helmRelease({ spec: { suspend: true } }) },
+    { ...referenceRemoved, target: helmRelease({ spec: { suspend: true } }) },
     'left',
   ],
   ['nothing is left', without(referenceRemoved, 'configMap'), 'done'],
-  ['the HelmRelease was deleted', without(referenceRemoved, 'helmRelease'), 'done'],
+  ['the HelmRelease was deleted', without(referenceRemoved, 'target'), 'done'],
   [
     'a policy rollout is in progress',
-    { ...inPlace, helmRelease: delivered(metadata.hash, { status: ROLLING }) },
+    { ...inPlace, target: delivered(metadata.hash, { status: ROLLING }) },
     'wait',
   ],
   [
     'the HelmRelease is suspended',
-    { ...inPlace, helmRelease: delivered(metadata.hash, { spec: { suspend: true } }) },
+    { ...inPlace, target: delivered(metadata.hash, { spec: { suspend: true } }) },
     'left',
   ],
   [
@@ -65,14 +61,14 @@ const rows: [state: string, given: Observed, step: string][] = [
   ],
   [
     'the policyRef has no known owner',
-    without({ ...inPlace, helmRelease: delivered('00000000', { owners: [] }) }, 'configMap'),
+    without({ ...inPlace, target: delivered('00000000', { owners: [] }) }, 'configMap'),
     'left',
   ],
   [
     'another field manager applies the policyRef',
     {
       ...inPlace,
-      helmRelease: delivered(metadata.hash, {
+      target: delivered(metadata.hash, {
         owners: [{ manager: 'gitops', operation: 'Apply', time: '2026-11-01T11:50:00Z' }],
       }),
     },
@@ -83,7 +79,7 @@ const rows: [state: string, given: Observed, step: string][] = [
     {
       ...inPlace,
       kcmPresent: true,
-      helmRelease: delivered(metadata.hash, {
+      target: delivered(metadata.hash, {
         metadata: { labels: { 'k0rdent.mirantis.com/managed': 'true' } },
       }),
     },
@@ -100,12 +96,10 @@ test.each(rows)('the release command chooses the correct next step when %s', (_,
 
 test('the release command does not advise resuming a HelmRelease if Flux would then apply a revision whose rollout was halted', () => {
   const suspended = delivered(metadata.hash, { status: ROLLING, spec: { suspend: true } });
-  expect(planRelease({ ...inPlace, helmRelease: suspended, annotatedRevisions: [halted(metadata)] })).toEqual(
-    {
-      type: 'left',
-      why: expect.stringContaining(
-        'is suspended. Do not resume it yet: Flux would apply hash da099788',
-      ) as unknown,
-    },
-  );
+  expect(planRelease({ ...inPlace, target: suspended, annotatedRevisions: [halted(metadata)] })).toEqual({
+    type: 'left',
+    why: expect.stringContaining(
+      'is suspended. Do not resume it yet: Flux would apply hash da099788',
+    ) as unknown,
+  });
 });

@@ -18,7 +18,7 @@ const MANAGED = { labels: { 'k0rdent.mirantis.com/managed': 'true' } };
 const byKcm = (hash: string, parts: Partial<Observed> = {}, nodes = 3): Observed => ({
   ...edited,
   kcmPresent: true,
-  helmRelease: delivered(hash, {
+  target: delivered(hash, {
     metadata: MANAGED,
     values: {
       controlPlaneNumber: nodes,
@@ -63,7 +63,7 @@ test.each<[string, Observed, { willRoll: boolean; isRisky: boolean; nodes: numbe
   ],
   [
     'KCM has not created the HelmRelease yet',
-    without(byKcm(metadata.hash), 'helmRelease'),
+    without(byKcm(metadata.hash), 'target'),
     { willRoll: false, isRisky: false, nodes: null },
   ],
 ])('the rollout forecast describes the impact on the cluster when %s', (_, given, expected) => {

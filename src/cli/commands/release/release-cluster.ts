@@ -189,14 +189,14 @@ export function planRelease(observed: Observed): ReleaseStep {
     return { type: 'left', why: 'spec.dryRun is true, so nothing is written' };
   }
   const cleared = withoutReference(observed);
-  const { configMap, helmRelease } = cleared;
+  const { configMap, target } = cleared;
   const { actions: planned, condition } = planCluster(cleared, SETTINGS);
   // Do not record rollout phases or halts here, because only the operator tracks their deadlines.
   const actions = planned.filter((action) => !isRecordUpdate(action));
   if (actions.length > 0) return { type: 'write', actions };
-  if (typeof condition !== 'string' && !(condition.reason === 'RolloutFailed' && helmRelease?.failure)) {
+  if (typeof condition !== 'string' && !(condition.reason === 'RolloutFailed' && target?.failure)) {
     const why = WAIT_MESSAGES[condition.reason];
-    if (why !== undefined && !helmRelease?.suspended) {
+    if (why !== undefined && !target?.flux.suspended) {
       const blocker = describeBlocker(assessCluster(cleared, SETTINGS));
       return { type: 'wait', why: blocker === undefined ? why : `${why}. ${blocker}` };
     }
@@ -208,40 +208,40 @@ export function planRelease(observed: Observed): ReleaseStep {
     return { type: condition.reason === 'RolloutFailed' ? 'failed' : 'left', why: condition.message };
   }
   const name = configMapName(cleared.deployment.name);
-  if (helmRelease?.policyRef?.name === name && !helmRelease.deleting) {
+  if (target?.policyRef?.name === name && !target.deleting) {
     return {
       type: 'left',
       why: 'another writer may own the reference in the HelmRelease values. Remove spec.values.audit.policyRef at its source',
     };
   }
-  if (configMap === undefined || helmRelease === undefined || helmRelease.deleting) return { type: 'done' };
+  if (configMap === undefined || target === undefined || target.deleting) return { type: 'done' };
   if (determineOwnership(configMap, cleared) !== 'ours') {
     return { type: 'done', note: `ConfigMap "${name}" stays, because the operator does not own it` };
   }
   if (configMap.deleting) return { type: 'wait', why: `ConfigMap "${name}" is being deleted` };
-  if (helmRelease.failure !== undefined) {
+  if (target.failure !== undefined) {
     return {
       type: 'failed',
-      why: `the Flux rollout failed (${helmRelease.failure}). ConfigMap "${name}" stays until it succeeds`,
+      why: `the Flux rollout failed (${target.failure}). ConfigMap "${name}" stays until it succeeds`,
     };
   }
-  if (helmRelease.suspended) {
+  if (target.flux.suspended) {
     return {
       type: 'left',
-      why: `HelmRelease "${helmRelease.name}" is suspended. Resume it and run this again`,
+      why: `HelmRelease "${target.name}" is suspended. Resume it and run this again`,
     };
   }
   return { type: 'wait', why: 'Flux is rolling out the change' };
 }
 
 /** Only KCM can remove the policy from a KCM-managed cluster, because KCM would revert any change to the Helm values. */
-function planKcmRelease({ deployment: { auditPolicy }, helmRelease }: Observed): ReleaseStep {
+function planKcmRelease({ deployment: { auditPolicy }, target }: Observed): ReleaseStep {
   if (auditPolicy !== undefined)
     return {
       type: 'left',
       why: `KCM delivers policy "${auditPolicy}". Clear spec.auditPolicy, and KCM removes the policy`,
     };
-  if (helmRelease?.policyRef !== undefined)
+  if (target?.policyRef !== undefined)
     return {
       type: 'left',
       why: 'KCM manages the HelmRelease, and has not removed audit.policyRef from its values',

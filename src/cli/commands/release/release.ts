@@ -148,8 +148,8 @@ function isDone(observed: Observed): boolean {
 
 /** Sorts partially released clusters first, because their rollouts are already in progress. */
 function compareByProgress(a: Observed, b: Observed): number {
-  const isUntouched = ({ deployment, helmRelease }: Observed) =>
-    helmRelease?.policyRef?.name === configMapName(deployment.name) ? 1 : 0;
+  const isUntouched = ({ deployment, target }: Observed) =>
+    target?.policyRef?.name === configMapName(deployment.name) ? 1 : 0;
   return isUntouched(a) - isUntouched(b);
 }
 

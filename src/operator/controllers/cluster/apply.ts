@@ -72,7 +72,7 @@ export class Applier {
   /** @throws KubeError, CorruptRevisionError or ValuesMutatedError */
   async apply(action: Action, deployment: ClusterDeployment, signal: AbortSignal): Promise<void> {
     const { namespace } = deployment;
-    const helmRelease = { namespace, name: deployment.name };
+    const target = { namespace, name: deployment.name };
     const configMap = { namespace, name: configMapName(deployment.name) };
     const annotate = async (patch: object) =>
       this.#cacheConfigMap(await this.#client.mergePatch(CONFIG_MAPS, configMap, patch, { signal }));
@@ -116,13 +116,13 @@ export class Applier {
         return;
       }
       case 'ReleasePolicyRef': {
-        const body = manifests.buildEmptyApply(action.helmRelease);
-        this.#cacheHelmRelease(await this.#client.apply(HELM_RELEASES, helmRelease, body, { signal }));
+        const body = manifests.buildEmptyApply(action.target);
+        this.#cacheHelmRelease(await this.#client.apply(HELM_RELEASES, target, body, { signal }));
         return;
       }
       case 'RemovePolicyRef': {
-        const patch = manifests.buildPolicyRefRemoval(action.helmRelease);
-        this.#cacheHelmRelease(await this.#client.jsonPatch(HELM_RELEASES, helmRelease, patch, { signal }));
+        const patch = manifests.buildPolicyRefRemoval(action.target);
+        this.#cacheHelmRelease(await this.#client.jsonPatch(HELM_RELEASES, target, patch, { signal }));
       }
     }
   }
@@ -214,22 +214,22 @@ export class Applier {
   }
 
   async #applyPolicyRef(
-    { helmRelease, hash, overLeftBehind }: SetPolicyRef,
+    { target, hash, overLeftBehind }: SetPolicyRef,
     signal: AbortSignal,
     serverDryRun: boolean,
   ): Promise<WriteResult> {
     const options = { signal, serverDryRun };
     const force = () => {
-      const body = manifests.buildPolicyRefApply(helmRelease, hash, helmRelease.resourceVersion);
-      return this.#client.apply(HELM_RELEASES, helmRelease, body, { ...options, force: true });
+      const body = manifests.buildPolicyRefApply(target, hash, target.resourceVersion);
+      return this.#client.apply(HELM_RELEASES, target, body, { ...options, force: true });
     };
     if (overLeftBehind) return force();
     try {
-      const body = manifests.buildPolicyRefApply(helmRelease, hash);
-      return await this.#client.apply(HELM_RELEASES, helmRelease, body, options);
+      const body = manifests.buildPolicyRefApply(target, hash);
+      return await this.#client.apply(HELM_RELEASES, target, body, options);
     } catch (error) {
       if (!isKubeError(error, 'Conflict') || error.conflicts.length === 0) throw error;
-      if (!error.conflicts.every(({ field }) => helmRelease.emptyContainers.includes(field))) throw error;
+      if (!error.conflicts.every(({ field }) => target.flux.emptyContainers.includes(field))) throw error;
       return force();
     }
   }

@@ -61,10 +61,11 @@ export class ControlPlaneReader {
     isBeforeWrite: boolean,
     signal: AbortSignal,
   ): Promise<Observed> {
-    const { capiCluster, configMap, deployment, helmRelease, report } = observed;
-    const hasPolicy = (deployment.auditPolicy ?? configMap ?? helmRelease?.policyRef ?? report) !== undefined;
-    if (!hasPolicy || !helmRelease || !capiCluster || !isReadableKind(observed)) return observed;
-    const { failure, generation, newest, settled, uid } = helmRelease;
+    const { capiCluster, configMap, deployment, target, report } = observed;
+    const hasPolicy = (deployment.auditPolicy ?? configMap ?? target?.policyRef ?? report) !== undefined;
+    if (!hasPolicy || !target || !capiCluster || !isReadableKind(observed)) return observed;
+    const { failure, generation, settled, uid } = target;
+    const { newest } = target.flux;
     const fingerprint = [
       uid,
       generation,

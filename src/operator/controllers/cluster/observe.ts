@@ -15,7 +15,7 @@ export function observe(cache: ClusterStore, key: string, now: number): Observed
   if (deployment === undefined) return undefined;
   const { namespace, name, auditPolicy } = deployment;
   const policy = auditPolicy === undefined ? undefined : cache.policies.get(`${namespace}/${auditPolicy}`);
-  const helmRelease = cache.helmReleases.get(key);
+  const target = cache.helmReleases.get(key);
   const configMap = cache.configMaps.get(`${namespace}/${configMapName(name)}`);
   const capiCluster = findCapiCluster(cache, key);
   const report = cache.reports.get(key);
@@ -27,7 +27,7 @@ export function observe(cache: ClusterStore, key: string, now: number): Observed
     arePoliciesImmutable: cache.crd(CLUSTER_AUDIT_POLICIES)?.isSpecImmutable === true,
     deployment,
     ...(policy ? { policy } : {}),
-    ...(helmRelease ? { helmRelease } : {}),
+    ...(target ? { target } : {}),
     ...(configMap ? { configMap } : {}),
     ...(capiCluster ? { capiCluster } : {}),
     ...(report ? { report } : {}),

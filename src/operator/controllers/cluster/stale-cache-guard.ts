@@ -15,7 +15,7 @@ export function dependsOnInitialList(
   observed: Observed,
   { actions }: Plan,
 ): boolean {
-  const { configMap, deployment, helmRelease, policy } = observed;
+  const { configMap, deployment, target, policy } = observed;
   const isDeployed = configMap !== undefined || findDeployedRef(observed) !== undefined;
   if (actions.length === 0 || !isDeployed) return false;
   const confirmed = memory.find(deployment.key)?.confirmed;
@@ -24,7 +24,7 @@ export function dependsOnInitialList(
   return (
     cache.isFromInitialList(cache.deployments, deployment) ||
     cache.isFromInitialList(cache.policies, policy) ||
-    cache.isFromInitialList(cache.helmReleases, helmRelease) ||
+    cache.isFromInitialList(cache.helmReleases, target) ||
     cache.isFromInitialList(cache.configMaps, configMap)
   );
 }

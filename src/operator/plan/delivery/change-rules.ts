@@ -20,7 +20,7 @@ import {
   policyIsNotConsumed,
   controlPlaneIsUnhealthy,
   pausedOrPending,
-  helmReleaseIsNotReady,
+  targetIsNotReady,
   quorumRiskNeedsConsent,
   revertWouldBreakEtcd,
 } from './readiness-rules.ts';
@@ -49,7 +49,7 @@ const RULES: readonly Rule[] = [
   controlPlaneIsUnhealthy, // A rollout could break the remaining nodes.
   quorumRiskNeedsConsent, // A rollout can destroy etcd.
   pausedOrPending, // The rollout would be deferred to an unpredictable time.
-  helmReleaseIsNotReady, // A Flux failure could not be attributed to the revision.
+  targetIsNotReady, // A Flux failure could not be attributed to the revision.
   waitingForWindow, // This follows the health rules, so that a sick cluster delays later waves only until its deadline.
   passIf(propagationIsImmediate), // The policy opts out of waves, canaries and the concurrency limit.
   waitingForWaveOrCanary, // Earlier waves and the canary exist to catch problems first.
@@ -122,7 +122,7 @@ function revisionIsHalted(cluster: Assessment, change: Change): FailedCheck | un
 
 /** Allows a fix to reach a broken cluster, even though the cluster is unhealthy and its rollout is unfinished. */
 function clusterIsBroken(cluster: Assessment, change: Change): boolean {
-  const { controlPlane, fleet, helmRelease, record, rollout } = cluster;
+  const { controlPlane, fleet, target, record, rollout } = cluster;
   const { nodes, phase } = rollout;
   // The node of an earlier revision may only be booting.
   if (nodes === 'blocked' && (isLeftoverBroken(cluster) || mayTryAsFix(cluster, change))) return true;
@@ -130,7 +130,7 @@ function clusterIsBroken(cluster: Assessment, change: Change): boolean {
     // The policy itself may be what prevents a new cluster from starting.
     const hasNeverStarted = phase === 'stuck' && record?.stateBefore === 'new';
     // Without Cluster API, a Flux failure is the only sign of a broken cluster.
-    return hasNeverStarted || (helmRelease?.failure !== undefined && !controlPlane.isObservable);
+    return hasNeverStarted || (target?.failure !== undefined && !controlPlane.isObservable);
   }
   const isUnhealthy = controlPlane.healthProblem !== undefined || nodes === 'down';
   // A failed cluster counts as broken until it is seen to be healthy again.

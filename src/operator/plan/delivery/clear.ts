@@ -4,7 +4,7 @@ import type { Assessment } from '../assess.ts';
 import { buildClusterCondition, formatManagers, planProblemEvents, joinSentences } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
-import type { HelmRelease, PolicyRef } from '../objects/helm-release.ts';
+import type { DeliveryTarget, PolicyRef } from '../objects/target.ts';
 import { REMOVAL_IN_PROGRESS, describeRollout } from '../rollout/condition.ts';
 import { withReleaseSnapshot, startRecord, continueRecord } from '../rollout/record-writes.ts';
 import { appliesPolicyRef } from '../state/deployed-state.ts';
@@ -23,33 +23,33 @@ const NO_OP: Plan = { actions: [], condition: 'remove', events: [] };
  * in use.
  */
 export function planClear(cluster: Assessment): Plan {
-  const { configMap, deployment, helmRelease, otherManagers, ownership } = cluster;
-  if (helmRelease === undefined || helmRelease.deleting || deployment.dryRun) return NO_OP;
-  const { policyRef } = helmRelease;
+  const { configMap, deployment, target, otherManagers, ownership } = cluster;
+  if (target === undefined || target.deleting || deployment.dryRun) return NO_OP;
+  const { policyRef } = target;
   if (policyRef?.name === configMapName(deployment.name)) {
     const isKnown =
-      ownership === 'ours' || appliesPolicyRef(helmRelease) || areKcmLeftovers(cluster, otherManagers);
+      ownership === 'ours' || appliesPolicyRef(target) || areKcmLeftovers(cluster, otherManagers);
     // Leave any other reference alone, because a user set it directly instead of through spec.auditPolicy.
-    return isKnown ? clearValues(cluster, helmRelease, policyRef) : NO_OP;
+    return isKnown ? clearValues(cluster, target, policyRef) : NO_OP;
   }
   if (configMap === undefined || ownership !== 'ours') return NO_OP;
-  const plan = retireConfigMap(cluster, helmRelease, configMap);
+  const plan = retireConfigMap(cluster, target, configMap);
   const problem = cluster.record?.hash === NO_POLICY ? describeRollout(cluster) : undefined;
   if (problem === undefined) return plan;
   const condition = buildClusterCondition(cluster, problem.status, problem.reason, problem.message);
   return { ...plan, condition, events: planProblemEvents(cluster, condition) };
 }
 
-function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: PolicyRef): Plan {
+function clearValues(cluster: Assessment, target: DeliveryTarget, policyRef: PolicyRef): Plan {
   const { configMap, isSoleManager, now, otherManagers, ownership, quorumWarning, remoteTarget } = cluster;
   const hash = policyRef.hash ?? '(none)';
-  const subject = `HelmRelease "${helmRelease.name}": hash ${hash} is still in the values.`;
+  const subject = `HelmRelease "${target.name}": hash ${hash} is still in the values.`;
   if (remoteTarget !== undefined) {
     const message = `${subject} The release goes to ${remoteTarget}. Remote targets are not supported.`;
     const condition = buildClusterCondition(cluster, 'False', 'RemoteTargetUnsupported', message);
     return { ...NO_OP, condition };
   }
-  const advice = helmRelease.suspended ? suggestResume(cluster, { hash: NO_POLICY }) : undefined;
+  const advice = target.flux.suspended ? suggestResume(cluster, { hash: NO_POLICY }) : undefined;
   if (advice !== undefined) {
     const message = joinSentences(subject, 'The HelmRelease is suspended.', advice, quorumWarning);
     return planWait(cluster, 'HelmReleaseSuspended', message);
@@ -78,11 +78,9 @@ function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: P
   if (configMap !== undefined && ownership === 'ours' && !isRecorded)
     actions.push(markReleased(cluster, configMap, startRecord(cluster, NO_POLICY)));
   actions.push(
-    isSoleManager
-      ? { type: 'ReleasePolicyRef', helmRelease }
-      : { type: 'RemovePolicyRef', helmRelease, policyRef },
+    isSoleManager ? { type: 'ReleasePolicyRef', target } : { type: 'RemovePolicyRef', target, policyRef },
   );
-  const cleared = `HelmRelease "${helmRelease.name}": hash ${hash} removed from the values. The ConfigMap will be deleted later.`;
+  const cleared = `HelmRelease "${target.name}": hash ${hash} removed from the values. The ConfigMap will be deleted later.`;
   return {
     actions,
     condition: cluster.controlPlane.isObservable
@@ -104,7 +102,7 @@ function planWait(cluster: Assessment, reason: Reason, message: string): Plan {
   return { actions, condition: buildClusterCondition(cluster, 'False', reason, message), events };
 }
 
-function retireConfigMap(cluster: Assessment, helmRelease: HelmRelease, configMap: PolicyConfigMap): Plan {
+function retireConfigMap(cluster: Assessment, target: DeliveryTarget, configMap: PolicyConfigMap): Plan {
   const { controlPlane, now, rollout, settings } = cluster;
   if (configMap.deleting) return NO_OP;
   const releasedAt = parseReleasedAt(configMap, now);
@@ -120,7 +118,7 @@ function retireConfigMap(cluster: Assessment, helmRelease: HelmRelease, configMa
   const due = Math.max(releasedAt, cluster.unreachableUntil ?? 0) + settings.configMapRetentionMs;
   if (now < due) return { ...NO_OP, requeueAfterMs: due - now };
   // Until the rollout has finished, a node can still start with values that reference the ConfigMap.
-  if (!helmRelease.settled || !isFinished(rollout.phase)) return NO_OP;
+  if (!target.settled || !isFinished(rollout.phase)) return NO_OP;
   if (controlPlane.isObservable && (rollout.spec === 'other' || rollout.isInconclusive)) return NO_OP;
   const message = `ConfigMap "${configMap.name}": deleted. The cluster no longer uses it, and its retention period has ended.`;
   return {

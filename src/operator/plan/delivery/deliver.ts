@@ -15,7 +15,7 @@ import { writeConfigMap } from './repair.ts';
 
 /** Writes the ControllerRevision, then the ConfigMap, then the HelmRelease values, skipping whatever is already up to date. */
 export function planDelivery(cluster: DeliverableCluster): Plan {
-  const { areValuesCurrent, desired, helmRelease, storedRevisions, conflictingManagers } = cluster;
+  const { areValuesCurrent, desired, target, storedRevisions, conflictingManagers } = cluster;
   const { sha256, yaml, hash } = desired;
   const actions: Action[] = [];
   if (!storedRevisions.includes(sha256)) actions.push({ type: 'KeepRevision', sha256, yaml });
@@ -23,7 +23,7 @@ export function planDelivery(cluster: DeliverableCluster): Plan {
   actions.push(...planConfigMapWrites(cluster));
   if (!areValuesCurrent) {
     const overLeftBehind = conflictingManagers.length > 0;
-    actions.push({ type: 'SetPolicyRef', helmRelease, hash, overLeftBehind });
+    actions.push({ type: 'SetPolicyRef', target, hash, overLeftBehind });
   }
   const condition = buildDeliveryCondition(cluster);
   return {
@@ -111,11 +111,11 @@ function planDeliveryEvents(cluster: DeliverableCluster): PlannedEvent[] {
 }
 
 function buildSuccessCondition(cluster: DeliverableCluster): ClusterCondition {
-  const { controlPlane, deployment, desired, helmRelease, policy, rollout } = cluster;
+  const { controlPlane, deployment, desired, target, policy, rollout } = cluster;
   const mount = checkPolicyMounted(controlPlane, desired.hash);
   const message = joinSentences(
     `Policy "${policy.name}" (hash ${desired.hash}) is delivered by ConfigMap "${configMapName(deployment.name)}" and the values of HelmRelease "${deployment.name}".`,
-    helmRelease.suspended ? 'The HelmRelease is suspended, so Flux does not roll out changes.' : undefined,
+    target.flux.suspended ? 'The HelmRelease is suspended, so Flux does not roll out changes.' : undefined,
     mount === 'reads'
       ? 'The control plane reads it.'
       : 'The operator cannot see whether the control plane reads it.',
@@ -123,7 +123,7 @@ function buildSuccessCondition(cluster: DeliverableCluster): ClusterCondition {
       ? 'The operator cannot see whether all nodes run it.'
       : undefined,
     mount === 'reads' ? undefined : controlPlane.readProblem,
-    describeTargetVersion(cluster.settledTarget),
+    describeTargetVersion(cluster.settledVersion),
     cluster.quorumWarning,
   );
   return buildClusterCondition(cluster, 'True', 'Succeeded', message);

@@ -6,7 +6,7 @@ import type { Assessment } from '../assess.ts';
 import { MAX_REWRITES } from '../defaults.ts';
 import { formatManagers, joinSentences } from '../messages.ts';
 import type { ClusterAuditPolicy } from '../objects/audit-policy.ts';
-import type { HelmRelease } from '../objects/helm-release.ts';
+import type { DeliveryTarget } from '../objects/target.ts';
 import { areKcmLeftovers, isRunning } from '../state/facts.ts';
 import { describeUnsupportedPolicy } from '../state/version.ts';
 import { describeHold, getPropagation } from '../status/policy-status.ts';
@@ -19,7 +19,7 @@ import { controlPlaneUnreadable } from './readiness-rules.ts';
 export interface DeliverableCluster extends Assessment {
   policy: ClusterAuditPolicy;
   desired: AcceptedPolicy;
-  helmRelease: HelmRelease;
+  target: DeliveryTarget;
 }
 
 type CheckResult = FailedCheck | undefined;
@@ -56,9 +56,14 @@ export function findFailedCheck(cluster: DeliverableCluster): CheckResult {
 }
 
 /** A policy that is already deployed is only revalidated once the cluster's Kubernetes version is known. */
-function versionUnsupported({ areValuesCurrent, desired, policy, target }: DeliverableCluster): CheckResult {
-  const message = describeUnsupportedPolicy(policy.name, desired, target);
-  if (message === undefined || (areValuesCurrent && target.assumed)) return undefined;
+function versionUnsupported({
+  areValuesCurrent,
+  desired,
+  policy,
+  targetVersion,
+}: DeliverableCluster): CheckResult {
+  const message = describeUnsupportedPolicy(policy.name, desired, targetVersion);
+  if (message === undefined || (areValuesCurrent && targetVersion.assumed)) return undefined;
   return { reason: 'PolicyUnfit', message, event: 'ClusterAuditPolicyError' };
 }
 
@@ -86,32 +91,28 @@ function shortHashCollides({ desired, storedRevisions, policy, settings }: Deliv
 }
 
 function policyRefHasOtherManager(cluster: DeliverableCluster): CheckResult {
-  const { helmRelease, conflictingManagers } = cluster;
+  const { target, conflictingManagers } = cluster;
   if (conflictingManagers.length === 0 || areKcmLeftovers(cluster, conflictingManagers)) return undefined;
   return {
     reason: 'FieldConflict',
-    message: `HelmRelease "${helmRelease.name}": spec.values.audit.policyRef is owned by ${formatManagers(conflictingManagers)}. Remove it from its source, such as a manifest in Git.`,
+    message: `HelmRelease "${target.name}": spec.values.audit.policyRef is owned by ${formatManagers(conflictingManagers)}. Remove it from its source, such as a manifest in Git.`,
     event: 'AuditPolicyConfigMapError',
   };
 }
 
-function rewriteLimitReached({
-  desiredReverts,
-  helmRelease,
-  otherManagers,
-}: DeliverableCluster): CheckResult {
+function rewriteLimitReached({ desiredReverts, target, otherManagers }: DeliverableCluster): CheckResult {
   if (desiredReverts === undefined || desiredReverts.count <= MAX_REWRITES) return undefined;
   // Whoever owns the keys now must have written them. A client that only removed the keys does not appear as an owner.
-  const known = otherManagers[0]?.manager ?? helmRelease.valuesWriter;
-  const what = helmRelease.policyRef === undefined ? 'removed' : 'changed';
+  const known = otherManagers[0]?.manager ?? target.flux.valuesWriter;
+  const what = target.policyRef === undefined ? 'removed' : 'changed';
   return {
     reason: 'Reverted',
     message: joinSentences(
-      `HelmRelease "${helmRelease.name}": another writer has ${what} spec.values.audit.policyRef ${desiredReverts.count} times.`,
+      `HelmRelease "${target.name}": another writer has ${what} spec.values.audit.policyRef ${desiredReverts.count} times.`,
       'Each rewrite rolls the control plane, so the operator no longer restores it.',
       known === undefined ? undefined : `The last known writer of spec.values is "${known}".`,
       'Configure that writer to preserve the key.',
-      `Then change the policy, or remove annotation auditpolicy.dev/reverted from ConfigMap "${configMapName(helmRelease.name)}".`,
+      `Then change the policy, or remove annotation auditpolicy.dev/reverted from ConfigMap "${configMapName(target.name)}".`,
     ),
     event: 'AuditPolicyConfigMapError',
   };
@@ -119,19 +120,19 @@ function rewriteLimitReached({
 
 /** After a HelmRelease is recreated, waits for the control plane to be read, to find out whether the reference must be restored. */
 function runningRevisionIsUnknown(cluster: DeliverableCluster): CheckResult {
-  const { controlPlane, helmRelease } = cluster;
-  const isRecreated = helmRelease.attemptedGeneration === 0 && helmRelease.policyRef === undefined;
+  const { controlPlane, target } = cluster;
+  const isRecreated = target.attemptedGeneration === 0 && target.policyRef === undefined;
   const change = toChange(cluster);
   if (!isRecreated || controlPlane.object !== undefined) return undefined;
-  return isForced(cluster, change) && !helmRelease.suspended
+  return isForced(cluster, change) && !target.flux.suspended
     ? undefined
     : controlPlaneUnreadable(cluster, change);
 }
 
 function helmReleaseIsSuspended(cluster: DeliverableCluster): CheckResult {
-  if (!cluster.helmRelease.suspended) return undefined;
-  const { helmRelease, quorumWarning } = cluster;
-  const problem = `HelmRelease "${helmRelease.name}": suspended.`;
+  if (!cluster.target.flux.suspended) return undefined;
+  const { target, quorumWarning } = cluster;
+  const problem = `HelmRelease "${target.name}": suspended.`;
   const action = suggestResume(cluster, toChange(cluster));
   if (action === undefined) return undefined;
   return { reason: 'HelmReleaseSuspended', message: joinSentences(problem, action, quorumWarning) };
@@ -154,9 +155,9 @@ function toChange({ desired, policy }: DeliverableCluster): Change {
 }
 
 /** Detects that the operator removed the policy reference because the values schema of this chart version rejects it. */
-function chartRejectsValues({ configMap, deployment, helmRelease }: DeliverableCluster): CheckResult {
+function chartRejectsValues({ configMap, deployment, target }: DeliverableCluster): CheckResult {
   const { refusedBy } = configMap ?? {};
-  if (!refusedBy?.endsWith(`@${helmRelease.chartVersion ?? ''}`)) return undefined;
+  if (!refusedBy?.endsWith(`@${target.flux.chartVersion ?? ''}`)) return undefined;
   // Keep the existing message, because Flux stops reporting the schema error once the reference is removed from the values.
   const isReported = deployment.condition?.reason === ('ValuesRefused' satisfies Reason);
   return { ...describeRejectedValues(refusedBy), ...(isReported ? { keepsReport: true } : {}) };

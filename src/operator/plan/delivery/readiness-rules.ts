@@ -21,11 +21,11 @@ import { type Change, describeChange, suggestChangeNow } from './change.ts';
 /** The change rules that test whether the cluster itself is ready. change-rules.ts defines their order. */
 
 export function rolloutIsInProgress(cluster: Assessment, change: Change): FailedCheck | undefined {
-  const { helmRelease, record, rollout } = cluster;
+  const { target, record, rollout } = cluster;
   const { nodes, phase } = rollout;
   if (record === undefined || !isInProgress(phase)) return undefined;
   // A rollout can be superseded if it is not replacing any nodes and will not finish without intervention.
-  const isAbandoned = phase === 'stuck' || helmRelease?.failure !== undefined;
+  const isAbandoned = phase === 'stuck' || target?.failure !== undefined;
   if (isAbandoned && (nodes === 'unchanged' || nodes === 'unknown' || isUntouched(cluster, rollout)))
     return undefined;
   const last = record.hash === NO_POLICY ? 'without an audit policy' : `of hash ${record.hash}`;
@@ -87,7 +87,7 @@ export function controlPlaneIsUnhealthy(cluster: Assessment, change: Change): Fa
       problem,
       controlPlane.isApiServerDown ? 'Its API server is down.' : undefined,
       `${describeChange(change)} waits until the control plane is healthy.`,
-      describePendingNode(cluster, isFinished(cluster.rollout.phase) && hasFluxTried(cluster)),
+      describePendingNode(cluster, isFinished(cluster.rollout.phase) && isGenerationAttempted(cluster)),
       suggestChangeNow(cluster, change),
     ),
     requeueAfterMs: cluster.settings.pollIntervalMs,
@@ -95,7 +95,7 @@ export function controlPlaneIsUnhealthy(cluster: Assessment, change: Change): Fa
 }
 
 export function pausedOrPending(cluster: Assessment, change: Change): FailedCheck | undefined {
-  const { controlPlane, helmRelease, settings } = cluster;
+  const { controlPlane, target, settings } = cluster;
   const paused = controlPlane.pausedObject;
   if (paused !== undefined)
     return {
@@ -103,8 +103,8 @@ export function pausedOrPending(cluster: Assessment, change: Change): FailedChec
       message: `${paused}: paused in Cluster API. ${describeChange(change)} waits until the cluster is unpaused.`,
       requeueAfterMs: settings.pollIntervalMs,
     };
-  if (helmRelease === undefined || hasFluxTried(cluster)) return undefined;
-  const { name, waitsFor } = helmRelease;
+  if (target === undefined || isGenerationAttempted(cluster)) return undefined;
+  const { name, waitsFor } = target;
   return {
     reason: 'HelmReleasePending',
     message: `HelmRelease "${name}": Flux has not attempted its current values${waitsFor ? ` (${waitsFor})` : ''}. ${describeChange(change)} waits for that attempt.`,
@@ -115,10 +115,11 @@ export function pausedOrPending(cluster: Assessment, change: Change): FailedChec
  * Prevents a cluster with a busy or failing HelmRelease from becoming the canary. The cluster receives the revision after it is promoted.
  * The new values then make Flux retry, and a rollback can no longer halt the revision.
  */
-export function helmReleaseIsNotReady(cluster: Assessment, change: Change): FailedCheck | undefined {
-  const { configMap, fleet, helmRelease, rollout, settings } = cluster;
-  if (helmRelease === undefined || helmRelease.settled || change.hash === NO_POLICY) return undefined;
-  const { failure, generation, isRemediated, isRetried, isTimeout, name } = helmRelease;
+export function targetIsNotReady(cluster: Assessment, change: Change): FailedCheck | undefined {
+  const { configMap, fleet, target, rollout, settings } = cluster;
+  if (target === undefined || target.settled || change.hash === NO_POLICY) return undefined;
+  const { failure, generation, isRetried, name } = target;
+  const { isRemediated, isTimeout } = target.flux;
   // If the previous revision caused the Flux failure, this change may be the fix.
   const needsFix = !isFinished(rollout.phase) && isSuspect(fleet?.recorded);
   // Helm only timed out waiting for the nodes of the previous rollout, and those nodes have since started.
@@ -132,17 +133,17 @@ export function helmReleaseIsNotReady(cluster: Assessment, change: Change): Fail
       `${describeChange(change)} waits until the HelmRelease is ready, or another cluster has run the policy.`,
       failure === undefined || isRetried
         ? suggestChangeNow(cluster, change)
-        : `Fix the cause, then make Flux retry with ${formatRetryCommand(helmRelease)}.`,
+        : `Fix the cause, then make Flux retry with ${formatRetryCommand(target)}.`,
     ),
     // Flux clears its error during each retry. Keeping the existing message avoids a status write per attempt.
     // https://github.com/fluxcd/helm-controller/blob/0f61a8607a62be64638f2f912d9487e653960a6e/internal/reconcile/atomic_release.go#L260
-    ...(failure === undefined && isReported && helmRelease.hasFailedBefore && { keepsReport: true }),
+    ...(failure === undefined && isReported && target.flux.hasFailedBefore && { keepsReport: true }),
     requeueAfterMs: settings.pollIntervalMs,
   };
 }
 
-function hasFluxTried({ helmRelease }: Assessment): boolean {
-  return helmRelease?.attemptedGeneration === helmRelease?.generation;
+function isGenerationAttempted({ target }: Assessment): boolean {
+  return target?.attemptedGeneration === target?.generation;
 }
 
 export function quorumRiskNeedsConsent(cluster: Assessment, change: Change): FailedCheck | undefined {

@@ -3,7 +3,7 @@ import type { Assessment } from '../assess.ts';
 import { MAX_REWRITES } from '../defaults.ts';
 import { isFinished } from '../objects/changes.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
-import type { HelmRelease } from '../objects/helm-release.ts';
+import type { DeliveryTarget } from '../objects/target.ts';
 import { startRecord, continueRecord } from '../rollout/record-writes.ts';
 import { checkPolicyMounted } from '../state/control-plane.ts';
 import { hasOwnHash, hasExactContent } from '../state/deployed-state.ts';
@@ -26,8 +26,8 @@ const NO_OP: RepairPlan = { actions: [], events: [] };
  * node that starts now must read the same policy as the other nodes.
  */
 export function repairInPlace(cluster: Assessment): RepairPlan {
-  const { configMap, deployed, deployment, helmRelease, owner, ownership, replaced } = cluster;
-  if (helmRelease === undefined || helmRelease.deleting || deployed === undefined) return NO_OP;
+  const { configMap, deployed, deployment, target, owner, ownership, replaced } = cluster;
+  if (target === undefined || target.deleting || deployed === undefined) return NO_OP;
   if (configMap !== undefined && ownership !== 'ours') return NO_OP;
   const { hash } = deployed;
   const content = findContent(hash, cluster);
@@ -43,7 +43,7 @@ export function repairInPlace(cluster: Assessment): RepairPlan {
   }
   const message = `${problem} Restored hash ${hash}, which the HelmRelease values reference.`;
   // Keep the overwritten revision in the annotation, because otherwise the revert count would be reset.
-  const isCounted = configMap?.reverts?.helmReleaseUid === helmRelease.uid;
+  const isCounted = configMap?.reverts?.targetUid === target.uid;
   const delivered = replaced ?? (isCounted ? configMap.annotatedSha256 : undefined);
   return {
     actions: writeConfigMap(configMap, hasContent, {
@@ -57,12 +57,12 @@ export function repairInPlace(cluster: Assessment): RepairPlan {
   };
 }
 
-function describeDrift({ configMap, helmRelease }: Assessment): string {
+function describeDrift({ configMap, target }: Assessment): string {
   if (configMap === undefined) return 'deleted by another writer';
   const { annotatedSha256 } = configMap;
   const isIntact =
     annotatedSha256 !== undefined && hasExactContent(configMap, annotatedSha256) && configMap.labelled;
-  return isIntact && !hasOwnHash(helmRelease)
+  return isIntact && !hasOwnHash(target)
     ? 'does not contain the revision that another writer referenced in the HelmRelease values'
     : 'changed by another writer';
 }
@@ -87,15 +87,14 @@ export function writeConfigMap(
  * @param mayRoll whether the restore may roll the control plane. A revision that is still running is always restored.
  */
 export function restoreReference(cluster: Assessment, mayRoll: boolean): Action[] {
-  const { configMap, helmRelease, ownership, reverted } = cluster;
-  if (helmRelease === undefined || helmRelease.deleting || reverted === undefined) return [];
+  const { configMap, target, ownership, reverted } = cluster;
+  if (target === undefined || target.deleting || reverted === undefined) return [];
   if (reverted.reverts.count > MAX_REWRITES || (configMap !== undefined && ownership !== 'ours')) return [];
   // Nobody overwrote the reference. The operator was killed before it updated the values, so the change must be queued again.
-  if (hasOwnHash(helmRelease)) return [];
+  if (hasOwnHash(target)) return [];
   // If the delivered revision never reached the control plane, an earlier revision is still running.
   for (const sha256 of new Set([reverted.sha256, cluster.lostRevision])) {
-    const actions =
-      sha256 === undefined ? [] : reapply(cluster, helmRelease, { ...reverted, sha256 }, mayRoll);
+    const actions = sha256 === undefined ? [] : reapply(cluster, target, { ...reverted, sha256 }, mayRoll);
     if (actions.length > 0) return actions;
   }
   return [];
@@ -103,7 +102,7 @@ export function restoreReference(cluster: Assessment, mayRoll: boolean): Action[
 
 function reapply(
   cluster: Assessment,
-  helmRelease: HelmRelease,
+  target: DeliveryTarget,
   { reverts, sha256 }: RevertedRevision,
   mayRoll: boolean,
 ): Action[] {
@@ -111,13 +110,13 @@ function reapply(
   const hash = sha256.slice(0, 8);
   const mount = checkPolicyMounted(controlPlane, hash);
   // If the control plane cannot be read, assume that it is unchanged until Flux first attempts a release.
-  const isInUse = mount === 'reads' || (mount === 'unknown' && helmRelease.attemptedGeneration === 0);
-  const isHarmless = helmRelease.policyRef === undefined && isInUse;
-  if (!isHarmless && (!mayRoll || helmRelease.suspended)) return [];
-  const isRecreated = isHarmless && helmRelease.attemptedGeneration === 0;
+  const isInUse = mount === 'reads' || (mount === 'unknown' && target.attemptedGeneration === 0);
+  const isHarmless = target.policyRef === undefined && isInUse;
+  if (!isHarmless && (!mayRoll || target.flux.suspended)) return [];
+  const isRecreated = isHarmless && target.attemptedGeneration === 0;
   if (hasFailed(cluster, hash) && !isRecreated && !isRunning(cluster, hash)) return [];
   const write = { ...startRecord(cluster, hash), reverts };
-  const values: Action = { type: 'SetPolicyRef', helmRelease, hash, overLeftBehind: false };
+  const values: Action = { type: 'SetPolicyRef', target, hash, overLeftBehind: false };
   const content = findContent(hash, cluster);
   const hasBytes = configMap !== undefined && hasExactContent(configMap, sha256);
   // `clusterctl move` copies the ConfigMap but not the ControllerRevision. Anyone who can write ConfigMaps could have changed the data, so

@@ -16,13 +16,13 @@ import { findContent, writeConfigMap } from './repair.ts';
  * it is unblocked, even if it has broken another cluster by then. Returns undefined if there is nothing to revert.
  */
 export function planRevert(cluster: Assessment): Plan | undefined {
-  const { helmRelease, record } = cluster;
+  const { target, record } = cluster;
   if (record === undefined || !isRevertNeeded(cluster, record) || !isRevertSafe(cluster, record))
     return undefined;
   const actions = planRevertWrites(cluster, record);
   if (actions === undefined) return undefined;
   const previous = record.earlier[0]?.hash ?? NO_POLICY;
-  const { failure, name = '', waitsFor } = helmRelease ?? {};
+  const { failure, name = '', waitsFor } = target ?? {};
   const fluxMessage = failure ?? waitsFor;
   const message = joinSentences(
     `HelmRelease "${name}": hash ${record.hash} did not reach any node, so the values reference ${previous === NO_POLICY ? 'no policy' : `hash ${previous}`} again.`,
@@ -36,13 +36,13 @@ export function planRevert(cluster: Assessment): Plan | undefined {
 }
 
 function isRevertNeeded(cluster: Assessment, { earlier, hash }: RolloutRecord): boolean {
-  const { configMap, controlPlane, fleet, helmRelease, rollout } = cluster;
+  const { configMap, controlPlane, fleet, target, rollout } = cluster;
   if (hash === NO_POLICY || fleet?.recorded === undefined || isForced(cluster, { hash })) return false;
   const { halt, isPromoted } = fleet.recorded;
   // After a rollback, Flux retries the revision when the HelmRelease is resumed.
-  const willRetry = helmRelease?.suspended === true && rollout.phase === 'failed' && !cluster.hasFluxApplied;
+  const willRetry = target?.flux.suspended === true && rollout.phase === 'failed' && !cluster.isWriteApplied;
   if (!isInProgress(rollout.phase) && !willRetry) return false;
-  const needsManualResume = helmRelease?.suspended === true || controlPlane.isProviderPaused;
+  const needsManualResume = target?.flux.suspended === true || controlPlane.isProviderPaused;
   // Resuming the cluster must not roll out a revision that has been replaced or halted in the meantime.
   if (needsManualResume && (halt !== undefined || getDesiredHash(cluster) !== hash)) return true;
   // Upgrading the operator must not change any Helm values, so leave a rollout alone if an older version started it.
@@ -51,12 +51,12 @@ function isRevertNeeded(cluster: Assessment, { earlier, hash }: RolloutRecord): 
   if (needsManualResume && cluster.isRolledBack) return true;
   // Limit the number of reverts, or a cluster on which Flux always fails would alternate between two revisions forever.
   const reverts = earlier.filter((entry) => entry.hash === hash && entry.state === 'stuck').length;
-  return rollout.phase === 'stuck' && (helmRelease?.failure === undefined || reverts < MAX_REWRITES);
+  return rollout.phase === 'stuck' && (target?.failure === undefined || reverts < MAX_REWRITES);
 }
 
 function isRevertSafe(cluster: Assessment, { earlier, isDisplaced, stateBefore }: RolloutRecord): boolean {
-  const { configMap, deployment, helmRelease, isSoleManager, ownership, rollout } = cluster;
-  if (helmRelease?.deleting || deployment.dryRun || cluster.remoteTarget !== undefined) return false;
+  const { configMap, deployment, target, isSoleManager, ownership, rollout } = cluster;
+  if (target?.deleting || deployment.dryRun || cluster.remoteTarget !== undefined) return false;
   if (ownership !== 'ours' || !isSoleManager || isDisplaced || stateBefore === 'new') return false;
   // Without `release`, the rollout history may have been lost, so an empty history does not prove that the cluster had no policy.
   const [previous] = earlier;
@@ -74,8 +74,8 @@ function isRevertSafe(cluster: Assessment, { earlier, isDisplaced, stateBefore }
 }
 
 function planRevertWrites(cluster: Assessment, { earlier, hash }: RolloutRecord): Action[] | undefined {
-  const { configMap, controlPlane, helmRelease, now, owner } = cluster;
-  if (configMap === undefined || helmRelease === undefined) return undefined;
+  const { configMap, controlPlane, target, now, owner } = cluster;
+  if (configMap === undefined || target === undefined) return undefined;
   const withoutPolicy = controlPlane.reportsPolicy ? 'done' : 'applied';
   const previous: RolloutEntry = earlier[0] ?? { hash: NO_POLICY, state: withoutPolicy, sinceMs: now };
   // Keep the reverted entry in the rollout history, in case the process is killed before it updates the Helm values.
@@ -84,13 +84,13 @@ function planRevertWrites(cluster: Assessment, { earlier, hash }: RolloutRecord)
   if (previous.hash === NO_POLICY)
     return [
       { type: 'MarkReleased', configMap, releasedAt: new Date(now).toISOString(), ...record },
-      { type: 'ReleasePolicyRef', helmRelease },
+      { type: 'ReleasePolicyRef', target },
     ];
   const content = findContent(previous.hash, cluster);
   return (
     content && [
       ...writeConfigMap(configMap, false, { content, owner, ...record }),
-      { type: 'SetPolicyRef', helmRelease, hash: previous.hash, overLeftBehind: false },
+      { type: 'SetPolicyRef', target, hash: previous.hash, overLeftBehind: false },
     ]
   );
 }

@@ -28,7 +28,7 @@ export function evaluateReport(cluster: Assessment, unreadable?: string): Report
   if (auditPolicy === undefined) return toVerdict(checkRemoval(cluster), false);
   if (desired === undefined || !isObjectName(auditPolicy))
     return toVerdict(describePolicyProblem(cluster, auditPolicy), false);
-  const unsupported = describeUnsupportedPolicy(auditPolicy, desired, cluster.settledTarget);
+  const unsupported = describeUnsupportedPolicy(auditPolicy, desired, cluster.settledVersion);
   if (unsupported !== undefined) return toVerdict(describeUnsupported(cluster, unsupported), false);
   return toVerdict(compareWithDesired(cluster, desired, unreadable), true);
 }
@@ -42,12 +42,10 @@ function toVerdict({ reason, message }: Finding, isDesired: boolean): ReportVerd
 const KCM_PERMISSION_BUG =
   'If this persists, KCM has no permission to delete ConfigMaps (1.11.0 to 1.11.4), and applies no further changes to this cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations".';
 
-function checkRemoval({ configMap, deployment, helmRelease }: Assessment): Finding {
+function checkRemoval({ configMap, deployment, target }: Assessment): Finding {
   const left: string[] = [];
-  if (helmRelease?.policyRef)
-    left.push(
-      `hash ${quoteValue(helmRelease.policyRef.hash)} in the values of HelmRelease "${deployment.name}"`,
-    );
+  if (target?.policyRef)
+    left.push(`hash ${quoteValue(target.policyRef.hash)} in the values of HelmRelease "${deployment.name}"`);
   if (configMap) left.push(`ConfigMap "${configMap.name}"`);
   if (left.length === 0)
     return {
@@ -57,7 +55,7 @@ function checkRemoval({ configMap, deployment, helmRelease }: Assessment): Findi
   const found = `ClusterDeployment "${deployment.name}": references no policy, but KCM has left ${left.join(' and ')}.`;
   // KCM deletes the ConfigMap before it writes the values, so a failed delete leaves both behind.
   // https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/controller/clusterdeployment_controller.go#L501
-  const fault = helmRelease?.policyRef && configMap ? KCM_PERMISSION_BUG : undefined;
+  const fault = target?.policyRef && configMap ? KCM_PERMISSION_BUG : undefined;
   return { reason: 'LeftBehind', message: joinSentences(found, fault) };
 }
 
@@ -93,20 +91,19 @@ function compareWithDesired(
   { hash, sha256 }: AcceptedPolicy,
   unreadable?: string,
 ): Finding {
-  const { areValuesCurrent, configMap, controlPlane, deployment, helmRelease, remoteTarget } = cluster;
+  const { areValuesCurrent, configMap, controlPlane, deployment, target, remoteTarget } = cluster;
   const release = `HelmRelease "${deployment.name}"`;
   const name = configMapName(deployment.name);
   const subject = `ConfigMap "${name}"`;
   const valuesMatch = `The values of ${release} contain the expected hash ${hash}.`;
 
-  if (helmRelease?.policyRef === undefined) {
-    const problem =
-      helmRelease === undefined ? 'not found' : 'KCM has not written the policy into the values';
+  if (target?.policyRef === undefined) {
+    const problem = target === undefined ? 'not found' : 'KCM has not written the policy into the values';
     const dryRun = deployment.dryRun ? ' spec.dryRun of the ClusterDeployment is true.' : '';
     return { reason: 'NotWritten', message: `${release}: ${problem}.${dryRun}` };
   }
   if (!areValuesCurrent) {
-    const { policyRef } = helmRelease;
+    const { policyRef } = target;
     const found = `ConfigMap ${quoteValue(policyRef.name)}, key ${quoteValue(policyRef.key)}, hash ${quoteValue(policyRef.hash)}`;
     const message = `${release}: the values reference ${found}. They should reference "${name}", "policy", "${hash}".`;
     return { reason: 'OtherContent', message };
@@ -137,12 +134,12 @@ function compareWithDesired(
   if (backendProblem !== undefined)
     return { reason: 'NothingRecorded', message: `${backendProblem} ${valuesMatch}` };
   const delivered = `KCM has delivered policy "${deployment.auditPolicy ?? ''}" (hash ${hash}) by ${subject} and the values of ${release}.`;
-  const version = describeTargetVersion(cluster.settledTarget);
+  const version = describeTargetVersion(cluster.settledVersion);
   return { reason: 'Succeeded', message: joinSentences(delivered, controlPlane.readProblem, version) };
 }
 
-function describeKcmWrite({ helmRelease }: Assessment): string {
-  const hash = helmRelease?.policyRef?.hash;
+function describeKcmWrite({ target }: Assessment): string {
+  const hash = target?.policyRef?.hash;
   return hash === undefined ? 'KCM has written nothing.' : `KCM has written hash ${quoteValue(hash)}.`;
 }
 

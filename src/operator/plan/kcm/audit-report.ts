@@ -68,27 +68,27 @@ export function planReport(observed: Observed, settings: PlanSettings, unreadabl
 }
 
 function needsReport(cluster: Assessment): boolean {
-  const { configMap, deployment, helmRelease } = cluster;
+  const { configMap, deployment, target } = cluster;
   if (!cluster.isObserver) return false;
   return (
     deployment.auditPolicy !== undefined ||
-    referencesOurConfigMap(helmRelease, deployment) ||
+    referencesOurConfigMap(target, deployment) ||
     configMap !== undefined ||
     isRemovalRecent(cluster)
   );
 }
 
 /** The report is kept for the ConfigMap retention period after a confirmed removal, so that `kubectl wait` can see the result. */
-function isRemovalRecent({ helmRelease, now, rollout, settings }: Assessment): boolean {
+function isRemovalRecent({ target, now, rollout, settings }: Assessment): boolean {
   const [last] = rollout.changes;
-  if (last === undefined || helmRelease === undefined || last.state === 'applied') return false;
+  if (last === undefined || target === undefined || last.state === 'applied') return false;
   return last.state !== 'done' || now < last.sinceMs + settings.configMapRetentionMs;
 }
 
 type RolloutHistory = Pick<ClusterAuditReport, 'changes' | 'verified'>;
 
-function findRecord({ helmRelease, rollout }: Assessment): RolloutHistory {
-  return { changes: rollout.changes, verified: rollout.isVerified ? helmRelease : undefined };
+function findRecord({ target, rollout }: Assessment): RolloutHistory {
+  return { changes: rollout.changes, verified: rollout.isVerified ? target : undefined };
 }
 
 /** Formats the rollout state as annotations. In a merge patch, null removes an annotation. */
@@ -99,8 +99,8 @@ function formatRecord({ changes, verified }: RolloutHistory): JsonObject {
   };
 }
 
-function referencesOurConfigMap(helmRelease: Observed['helmRelease'], { name }: ClusterDeployment): boolean {
-  return helmRelease?.policyRef?.name === configMapName(name);
+function referencesOurConfigMap(target: Observed['target'], { name }: ClusterDeployment): boolean {
+  return target?.policyRef?.name === configMapName(name);
 }
 
 /**
@@ -108,14 +108,14 @@ function referencesOurConfigMap(helmRelease: Observed['helmRelease'], { name }: 
  * by name. After the policy reference is cleared, the ConfigMap is fetched for as long as the report exists.
  */
 export function needsConfigMapRead(observed: Observed): boolean {
-  const { deployment, helmRelease, report } = observed;
+  const { deployment, target, report } = observed;
   if (!isObserver(observed) || findRemoteTarget(observed) !== undefined) return false;
-  if (referencesOurConfigMap(helmRelease, deployment)) return true;
+  if (referencesOurConfigMap(target, deployment)) return true;
   return deployment.auditPolicy === undefined && report !== undefined;
 }
 
 /** Returns a key that changes whenever the ConfigMap should be fetched again. KCM's frequent status updates do not affect it. */
-export function buildRefreshKey({ deployment, policy, helmRelease }: Observed): string {
+export function buildRefreshKey({ deployment, policy, target }: Observed): string {
   return JSON.stringify([
     deployment.uid,
     deployment.generation,
@@ -124,15 +124,15 @@ export function buildRefreshKey({ deployment, policy, helmRelease }: Observed): 
     deployment.requestedAt,
     policy?.uid,
     policy?.generation,
-    helmRelease?.uid,
-    helmRelease?.policyRef,
+    target?.uid,
+    target?.policyRef,
   ]);
 }
 
 /** Builds the status fields of the report. Missing values are null, so that a merge patch removes them. */
 function buildStatusFields(cluster: Assessment, isDesired: boolean): JsonObject {
-  const { configMap, deployment, desired, helmRelease, policy, settledTarget } = cluster;
-  const hash = helmRelease?.policyRef?.hash?.slice(0, 80) ?? null;
+  const { configMap, deployment, desired, target, policy, settledVersion } = cluster;
+  const hash = target?.policyRef?.hash?.slice(0, 80) ?? null;
   const sha256 = configMap?.sha256 ?? null;
   const found = configMap ? { name: configMap.name, hash: sha256?.slice(0, 8) ?? null, sha256 } : null;
   return {
@@ -147,8 +147,8 @@ function buildStatusFields(cluster: Assessment, isDesired: boolean): JsonObject 
           },
     wanted: desired && isDesired ? { hash: desired.hash, sha256: desired.sha256 } : null,
     written: hash === null && found === null ? null : { hash, configMap: found },
-    kubernetesVersion: formatVersion(settledTarget.version),
-    kubernetesVersionAssumed: settledTarget.assumed,
+    kubernetesVersion: formatVersion(settledVersion.version),
+    kubernetesVersionAssumed: settledVersion.assumed,
   };
 }
 

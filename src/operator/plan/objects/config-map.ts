@@ -19,7 +19,7 @@ import {
   POLICY_KEY,
 } from '../../../api/names.ts';
 import { parseRolloutEntries, type RolloutEntry } from './changes.ts';
-import type { ReleaseInfo } from './helm-release.ts';
+import type { ReleaseInfo } from './target.ts';
 import { getAnnotation, getLabel, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 export interface Owner {
@@ -36,7 +36,7 @@ export interface ObservedOwner extends Owner {
 
 /** Counts how often another writer has overwritten the policy reference in a HelmRelease's values. */
 export interface RevertCount {
-  helmReleaseUid: string;
+  targetUid: string;
   count: number;
 }
 
@@ -140,8 +140,8 @@ function readOwner(raw: JsonObject): ObservedOwner {
 }
 
 function readReverts(text: string | undefined): RevertCount | undefined {
-  const [, helmReleaseUid = '', count] = /^(.+)\/(\d{1,4})$/.exec(text ?? '') ?? [];
-  return count === undefined ? undefined : { helmReleaseUid, count: Number(count) };
+  const [, targetUid = '', count] = /^(.+)\/(\d{1,4})$/.exec(text ?? '') ?? [];
+  return count === undefined ? undefined : { targetUid, count: Number(count) };
 }
 
 export function readHelmReleaseVersion(text: string | undefined): HelmReleaseVersion | undefined {

@@ -10,102 +10,47 @@ import {
 import { K0RDENT_GROUP, LABEL_KCM_MANAGED } from '../../../api/names.ts';
 import { copyString } from '../../../text/escape.ts';
 import { quoteCondition } from './condition-text.ts';
-import { getLabel, omitUndefined, readObjectMeta, type ObjectMeta } from './object-meta.ts';
-import { readPolicyRefOwners, readValuesWriter, type PolicyRefOwner } from './managed-fields.ts';
+import { getLabel, omitUndefined, readObjectMeta } from './object-meta.ts';
+import { readPolicyRefOwners, readValuesWriter } from './managed-fields.ts';
+import type { DeliveryTarget, FluxState, PolicyRef, ReleaseInfo } from './target.ts';
 
-/** The contents of `spec.values.audit.policyRef`, regardless of who wrote it. */
-export interface PolicyRef {
-  name?: string;
-  key?: string;
-  hash?: string;
-  /** True if the reference has exactly these three string fields, which is how the operator and KCM write it. */
-  isComplete: boolean;
-}
-
-/** A Helm release in the HelmRelease's `status.history`. */
-export interface ReleaseInfo {
-  version: number;
-  /** The digest of the release's values. */
-  digest: string;
-  /** True if the HelmRelease was already failing before the operator updated the values. Only set in the stored rollout state. */
-  wasFailing?: true;
-}
-
-export interface HelmRelease extends ObjectMeta {
-  /**
-   * True if the HelmRelease has KCM's label or is owned by a ClusterDeployment. KCM restores a removed label within seconds.
-   * https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/helm/release.go#L70
-   */
-  managedByKcm: boolean;
-  suspended: boolean;
-  /** Describes where the release is installed, if that is another cluster or namespace. */
-  remoteTarget?: string;
-  policyRef?: PolicyRef;
-  /** Lists which of `.spec.values` and `.spec.values.audit` are empty, in managedFields notation. */
-  emptyContainers: readonly string[];
-  policyRefOwners: readonly PolicyRefOwner[];
-  valuesWriter?: string;
-  controlPlaneNumber?: number;
-  /** True if Flux has successfully rolled out the current generation. */
-  settled: boolean;
-  /** The error that Flux reported for its last attempt to roll out the current generation. */
-  failure?: string;
-  /** True if Flux will retry the failed attempt automatically. */
-  isRetried?: true;
-  /** Why Flux has not tried to release this generation yet, for example because a dependency or source is not ready. */
-  waitsFor?: string;
-  /** True if Helm exceeded `spec.timeout` while waiting for the release's resources. */
-  isTimeout?: true;
-  /** True if Flux has rolled back the failed attempt. */
-  isRemediated?: true;
-  /** The last value of the `reconcile.fluxcd.io/resetAt` annotation that Flux has handled. */
-  lastReset?: string;
-  /** True if an attempt with the current values has failed, even if another attempt is now in progress. */
-  hasFailedBefore?: true;
-  /** The last generation that Flux tried to release, or 0. */
-  attemptedGeneration: number;
-  /** True if the release history is not empty. Restoring from a backup clears the history even though the cluster is still running. */
-  installed: boolean;
-  /** The latest Helm release, even if it failed. `isAttempt` is true if its values match those of Flux's last attempt. */
-  newest?: ReleaseInfo & { isAttempt: boolean };
-  /** The latest successful release. Its timestamp is for display only. */
-  deployed?: ReleaseInfo & { timeMs?: number };
-  /** The chart that Flux last tried to apply (`<chart>@<version>`), and its schema validation error for the `audit` values. */
-  schemaError?: { chart: string; message: string };
-  chartVersion?: string;
-}
-
-export function readHelmRelease(raw: unknown): HelmRelease {
+export function readHelmRelease(raw: unknown): DeliveryTarget {
   const meta = readObjectMeta(raw);
   const policyRef = at(raw, 'spec', 'values', 'audit', 'policyRef');
-  const controlPlaneNumber = getNumber(raw, 'spec', 'values', 'controlPlaneNumber');
-  const remoteTarget = readRemoteTarget(raw, meta.namespace);
   const failure = readFailure(raw, meta.generation);
-  const valuesWriter = readValuesWriter(raw);
-  const policyRefOwners = readPolicyRefOwners(raw);
+  const isRetried = getString(findCondition(raw, 'Reconciling'), 'reason') === 'ProgressingWithRetry';
   const waitsFor = readPendingReason(raw, meta.generation);
-  const schemaError = failure === undefined ? undefined : readSchemaError(raw);
-  const chartVersion = getShortString(raw, 'status', 'lastAttemptedRevision');
   return {
     ...meta,
+    ...(isObject(policyRef) ? { policyRef: readPolicyRef(policyRef) } : {}),
+    policyRefOwners: readPolicyRefOwners(raw),
+    attemptedGeneration: getNumber(raw, 'status', 'lastAttemptedGeneration') ?? 0,
+    ...(waitsFor ? { waitsFor } : {}),
+    settled: isSettled(raw, meta.generation),
+    ...(failure ? { failure, ...(isRetried && { isRetried }) } : {}),
+    installed: getList(raw, 'status', 'history').length > 0,
+    flux: readFluxState(raw, meta.namespace, failure),
+  };
+}
+
+function readFluxState(raw: unknown, namespace: string, failure: string | undefined): FluxState {
+  const chartVersion = getShortString(raw, 'status', 'lastAttemptedRevision');
+  return {
     managedByKcm: getLabel(raw, LABEL_KCM_MANAGED) === 'true' || isOwnedByDeployment(raw),
     suspended: at(raw, 'spec', 'suspend') === true,
-    ...(remoteTarget ? { remoteTarget } : {}),
-    ...(isObject(policyRef) ? { policyRef: readPolicyRef(policyRef) } : {}),
     emptyContainers: [
       ...(isEmpty(at(raw, 'spec', 'values')) ? ['.spec.values'] : []),
       ...(isEmpty(at(raw, 'spec', 'values', 'audit')) ? ['.spec.values.audit'] : []),
     ],
-    policyRefOwners,
-    ...omitUndefined({ valuesWriter, controlPlaneNumber }),
-    settled: isSettled(raw, meta.generation),
+    ...omitUndefined({
+      remoteTarget: readRemoteTarget(raw, namespace),
+      valuesWriter: readValuesWriter(raw),
+      controlPlaneNumber: getNumber(raw, 'spec', 'values', 'controlPlaneNumber'),
+      schemaError: failure === undefined ? undefined : readSchemaError(raw),
+    }),
     ...(failure ? describeFailure(raw, failure) : {}),
     ...(hasFailedBefore(raw) ? { hasFailedBefore: true } : {}),
-    attemptedGeneration: getNumber(raw, 'status', 'lastAttemptedGeneration') ?? 0,
-    installed: getList(raw, 'status', 'history').length > 0,
-    ...(waitsFor ? { waitsFor } : {}),
     ...readHistory(raw),
-    ...(schemaError ? { schemaError } : {}),
     ...(chartVersion ? { chartVersion } : {}),
   };
 }
@@ -118,7 +63,7 @@ function isOwnedByDeployment(raw: unknown): boolean {
   );
 }
 
-function readHistory(raw: unknown): Pick<HelmRelease, 'newest' | 'deployed'> {
+function readHistory(raw: unknown): Pick<FluxState, 'newest' | 'deployed'> {
   const history = getList(raw, 'status', 'history');
   if (history.length === 0) return {};
   const readRelease = (entry: unknown): ReleaseInfo => ({
@@ -146,7 +91,7 @@ function readHistory(raw: unknown): Pick<HelmRelease, 'newest' | 'deployed'> {
 const SCHEMA_ERROR = /with chart (\S{1,253}): values don't meet the specifications of the schema/;
 
 /** Extracts the schema validation error if it concerns the operator's part of the values. */
-function readSchemaError(raw: unknown): HelmRelease['schemaError'] {
+function readSchemaError(raw: unknown): FluxState['schemaError'] {
   const message =
     getString(findCondition(raw, 'Released'), 'message') ?? getString(findCondition(raw, 'Ready'), 'message');
   const chart = SCHEMA_ERROR.exec(message?.slice(0, 4096) ?? '')?.[1];
@@ -224,14 +169,11 @@ function hasFailedBefore(raw: unknown): boolean {
 const TIMEOUT_ERROR =
   /context deadline exceeded|would exceed context deadline|timed out waiting|timeout waiting/;
 
-function describeFailure(raw: unknown, failure: string): Partial<HelmRelease> {
-  const isRetried = getString(findCondition(raw, 'Reconciling'), 'reason') === 'ProgressingWithRetry';
+function describeFailure(raw: unknown, failure: string): Partial<FluxState> {
   const isTimeout = TIMEOUT_ERROR.test(failure) && !failure.includes('calling webhook');
   const isRemediated = getString(findCondition(raw, 'Remediated'), 'reason') === 'RollbackSucceeded';
   const lastReset = getShortString(raw, 'status', 'lastHandledResetAt');
   return {
-    failure,
-    ...(isRetried ? { isRetried } : {}),
     ...(isTimeout ? { isTimeout } : {}),
     ...(isRemediated ? { isRemediated } : {}),
     ...(lastReset ? { lastReset } : {}),

@@ -19,11 +19,11 @@ export function describeOutage({ capiCluster, controlPlane }: Assessment): strin
 
 /** Describes what is blocking an unfinished rollout. Short waits are omitted, because every new message requires a status update. */
 export function describeBlocker(cluster: Assessment): string | undefined {
-  const { capiCluster, controlPlane, elapsed, helmRelease, rollout, settings } = cluster;
+  const { capiCluster, controlPlane, elapsed, target, rollout, settings } = cluster;
   const { nodes, phase, spec } = rollout;
-  if (helmRelease?.suspended && spec !== 'revision') return describeSuspension(cluster);
-  if (helmRelease?.waitsFor !== undefined && spec !== 'revision')
-    return `Flux has not attempted the upgrade: ${helmRelease.waitsFor}.`;
+  if (target?.flux.suspended && spec !== 'revision') return describeSuspension(cluster);
+  if (target?.waitsFor !== undefined && spec !== 'revision')
+    return `Flux has not attempted the upgrade: ${target.waitsFor}.`;
   const paused = describePause(cluster);
   if (paused !== undefined) return joinSentences(paused, describePendingNode(cluster));
   if (phase === 'rolling' && (elapsed?.rolloutMs ?? 0) < settings.pollIntervalMs) return undefined;
@@ -41,13 +41,13 @@ export function describeBlocker(cluster: Assessment): string | undefined {
   }
   if (nodes === 'unreported') return `The state of its nodes is unknown. ${describeUnknownNodes(cluster)}`;
   if (nodes === 'unchanged' && spec === 'revision') return describeIdleProvider(cluster);
-  if (helmRelease?.settled && capiCluster?.isTopologyPending)
+  if (target?.settled && capiCluster?.isTopologyPending)
     return `Cluster "${capiCluster.name}": its topology is not reconciled. Check its condition TopologyReconciled.`;
   if (phase !== 'stuck') return undefined;
   const unknown = spec === 'unknown' ? 'The state of its nodes is unknown.' : undefined;
   return joinSentences(
     unknown,
-    `Flux did not finish in time. Check HelmRelease "${helmRelease?.name ?? ''}", and that helm-controller is running.`,
+    `Flux did not finish in time. Check HelmRelease "${target?.name ?? ''}", and that helm-controller is running.`,
   );
 }
 
@@ -70,7 +70,7 @@ export function describeResumeRisk(cluster: Assessment): string | undefined {
   if (hashAtRisk !== undefined)
     return `Do not resume it yet: Flux would remove hash ${hashAtRisk} from the control plane, which would then record nothing.`;
   const halt = cluster.fleet?.recorded?.halt ?? findAnnotatedRevision(cluster, hash)?.halt;
-  if (halt === undefined || hash === NO_POLICY || cluster.hasFluxApplied) return undefined;
+  if (halt === undefined || hash === NO_POLICY || cluster.isWriteApplied) return undefined;
   return `Do not resume it yet: Flux would apply hash ${hash}, which has broken a cluster.`;
 }
 
@@ -95,11 +95,11 @@ export function describeIdleProvider(cluster: Assessment): string {
  * https://github.com/k0sproject/k0smotron/blob/3897bbe645698acbe9974449bb771e949dedb77e/internal/controller/controlplane/k0smotron_controlplane_controller.go#L877
  */
 function suggestWakeUp(cluster: Assessment): string | undefined {
-  const { capiCluster, controlPlane, deployment, fleet, helmRelease } = cluster;
+  const { capiCluster, controlPlane, deployment, fleet, target } = cluster;
   const { kind = '', name = '' } = capiCluster?.controlPlane ?? {};
   if (!controlPlane.isHosted || !isObjectName(name) || controlPlane.pausedObject || fleet?.recorded?.halt)
     return undefined;
-  const command = `kubectl annotate --overwrite ${kind.toLowerCase()} -n ${deployment.namespace} ${name} auditpolicy.dev/wake=${helmRelease?.generation ?? 0}`;
+  const command = `kubectl annotate --overwrite ${kind.toLowerCase()} -n ${deployment.namespace} ${name} auditpolicy.dev/wake=${target?.generation ?? 0}`;
   return `If it was just unpaused, trigger a reconcile with "${command}".`;
 }
 

@@ -7,7 +7,7 @@ import {
 } from '../../../api/names.ts';
 import type { Assessment } from '../assess.ts';
 import { isInProgress } from '../objects/changes.ts';
-import type { HelmRelease } from '../objects/helm-release.ts';
+import type { DeliveryTarget } from '../objects/target.ts';
 import type { ObjectMeta } from '../objects/object-meta.ts';
 
 /** This module builds the commands that condition messages suggest. Double quotes set each command off from the surrounding text. */
@@ -48,7 +48,7 @@ export function formatResumeCommand({ name, namespace }: ObjectMeta): string {
  * Flux only resets its failure counts if both annotations have the same value and that value differs from the last one it handled.
  * https://github.com/fluxcd/helm-controller/blob/0f61a8607a62be64638f2f912d9487e653960a6e/api/v2/annotations.go#L43
  */
-export function formatRetryCommand({ lastReset = '', name, namespace }: HelmRelease): string {
-  const value = `retry-${Number(/^retry-(\d{1,9})$/.exec(lastReset)?.[1] ?? 0) + 1}`;
+export function formatRetryCommand({ flux, name, namespace }: DeliveryTarget): string {
+  const value = `retry-${Number(/^retry-(\d{1,9})$/.exec(flux.lastReset ?? '')?.[1] ?? 0) + 1}`;
   return `"kubectl annotate --overwrite helmrelease -n ${namespace} ${name} ${ANNOTATION_REQUESTED_AT}=${value} reconcile.fluxcd.io/resetAt=${value} ${FLUX_SAFE_FLAG}"`;
 }

@@ -27,9 +27,9 @@ export interface RolloutCondition {
 
 /** Describes the rollout of the current values. Returns undefined if the rollout has succeeded or cannot be observed. */
 export function describeRollout(cluster: Assessment): RolloutCondition | undefined {
-  const { controlPlane, deployment, helmRelease, record, rollout } = cluster;
+  const { controlPlane, deployment, target, record, rollout } = cluster;
   const { nodes, phase, spec } = rollout;
-  if (record === undefined || helmRelease === undefined) return undefined;
+  if (record === undefined || target === undefined) return undefined;
   if (isFinished(phase)) return describeUnconfirmed(cluster);
   const isRemoval = record.hash === NO_POLICY;
   const subject = isRemoval
@@ -58,10 +58,10 @@ export function describeRollout(cluster: Assessment): RolloutCondition | undefin
     return { status: 'False', reason: 'NotConsumed', message: `${what} ${describeNotConsumed(cluster)}` };
   }
   // Flux can time out while the provider is still replacing nodes. The provider continues regardless.
-  const isProgressing = spec === 'revision' && (helmRelease.isRetried === true || nodes === 'blocked');
-  if (helmRelease.failure !== undefined && !isProgressing)
+  const isProgressing = spec === 'revision' && (target.isRetried === true || nodes === 'blocked');
+  if (target.failure !== undefined && !isProgressing)
     return toFailure(
-      `${subject}: Flux could not roll it out (${helmRelease.failure}).`,
+      `${subject}: Flux could not roll it out (${target.failure}).`,
       describePause(cluster) ??
         (spec === 'revision' && nodes === 'unchanged' ? describeIdleProvider(cluster) : undefined),
       describePendingNode(cluster),
@@ -71,8 +71,8 @@ export function describeRollout(cluster: Assessment): RolloutCondition | undefin
   // https://github.com/fluxcd/helm-controller/blob/0f61a8607a62be64638f2f912d9487e653960a6e/internal/reconcile/atomic_release.go#L260
   const { message = '', reason } = deployment.condition ?? {};
   const isRepeating =
-    helmRelease.attemptedGeneration === helmRelease.generation && !helmRelease.settled && spec !== 'revision';
-  if (isRepeating && reason === ('RolloutFailed' satisfies Reason) && helmRelease.hasFailedBefore)
+    target.attemptedGeneration === target.generation && !target.settled && spec !== 'revision';
+  if (isRepeating && reason === ('RolloutFailed' satisfies Reason) && target.flux.hasFailedBefore)
     return { ...toFailure(message), isRepeated: true };
   if (!controlPlane.isObservable && (phase !== 'stuck' || !cluster.isInstalled)) return undefined;
   const blocker = describeBlocker(cluster);
@@ -121,7 +121,7 @@ export function describeFailureCause(cluster: Assessment): string {
 }
 
 function suggestRecovery(cluster: Assessment): (string | undefined)[] {
-  const { deployment, fleet, helmRelease, record } = cluster;
+  const { deployment, fleet, target, record } = cluster;
   const { flux, nodes } = cluster.rollout;
   if (nodes === 'blocked') return [describePendingNode(cluster)];
   const isRolledBack = flux === 'rolledBack' && nodes !== 'down';
@@ -131,12 +131,13 @@ function suggestRecovery(cluster: Assessment): (string | undefined)[] {
       : isRolledBack && isUnrelatedRollback(cluster)
         ? 'The cause is in this HelmRelease, not in the policy.'
         : `${suggestPolicyFix(cluster)} This cluster gets the fix first.`;
-  if (helmRelease?.suspended && !cluster.hasFluxApplied)
+  if (target?.flux.suspended && !cluster.isWriteApplied)
     return [describePendingNode(cluster), fix, describeSuspension(cluster)];
-  if (helmRelease?.failure === undefined) return [describePendingNode(cluster), fix];
-  const { isRetried, isTimeout, name } = helmRelease;
+  if (target?.failure === undefined) return [describePendingNode(cluster), fix];
+  const { isRetried, name } = target;
+  const { isTimeout } = target.flux;
   // Do not quote the error. It comes and goes with each Flux retry, which would cause a status update per attempt.
-  const quote = isRetried && flux !== 'rolledBack' ? undefined : `Flux says: ${helmRelease.failure}.`;
+  const quote = isRetried && flux !== 'rolledBack' ? undefined : `Flux says: ${target.failure}.`;
   const details = [quote, flux === 'rolledBack' ? undefined : describePendingNode(cluster)];
   // A halted revision may only be retried on the cluster where it caused the failure.
   const { halt } = fleet?.recorded ?? {};
@@ -151,7 +152,7 @@ function suggestRecovery(cluster: Assessment): (string | undefined)[] {
   return [
     ...details,
     fix,
-    `If the policy was not the cause, fix the actual problem and run ${formatRetryCommand(helmRelease)}.`,
+    `If the policy was not the cause, fix the actual problem and run ${formatRetryCommand(target)}.`,
   ];
 }
 
@@ -159,8 +160,8 @@ function suggestRecovery(cluster: Assessment): (string | undefined)[] {
  * Reports whether a rollback is unrelated to the revision, because the revision works on other clusters or the HelmRelease was already
  * failing. An earlier failure does not explain a timeout, which means that Helm applied the revision but the new nodes never started.
  */
-export function isUnrelatedRollback({ configMap, fleet, helmRelease }: Assessment): boolean {
-  return !isSuspect(fleet?.recorded) || (configMap?.release?.wasFailing === true && !helmRelease?.isTimeout);
+export function isUnrelatedRollback({ configMap, fleet, target }: Assessment): boolean {
+  return !isSuspect(fleet?.recorded) || (configMap?.release?.wasFailing === true && !target?.flux.isTimeout);
 }
 
 /** Suggests how to replace a bad revision. With KCM's CRD, policies are immutable and cannot simply be edited. */
@@ -171,21 +172,22 @@ export function suggestPolicyFix({ arePoliciesImmutable }: Assessment): string {
 }
 
 function suggestFluxFix(cluster: Assessment): (string | undefined)[] {
-  const { fleet, helmRelease } = cluster;
+  const { fleet, target } = cluster;
   // Do not suggest a retry, which would apply a revision that is known to be bad.
-  if (helmRelease === undefined || fleet?.recorded?.halt !== undefined) return [suggestPolicyFix(cluster)];
-  const { isRetried, isTimeout, name } = helmRelease;
+  if (target === undefined || fleet?.recorded?.halt !== undefined) return [suggestPolicyFix(cluster)];
+  const { isRetried, name } = target;
+  const { isTimeout } = target.flux;
   if (isTimeout)
     return [
       `Flux timed out waiting for the release. Check the nodes, and raise spec.timeout of HelmRelease "${name}" if they need more time.`,
     ];
   if (isRetried) return ['Fix the cause. Flux retries automatically.'];
-  return [`Fix the cause, then make Flux retry with ${formatRetryCommand(helmRelease)}.`];
+  return [`Fix the cause, then make Flux retry with ${formatRetryCommand(target)}.`];
 }
 
 export function describeNotConsumed(cluster: Assessment): string {
-  const { controlPlane, helmRelease, record, rollout } = cluster;
-  if (rollout.flux === 'rolledBack') return `Flux has rolled it back (${helmRelease?.failure ?? ''}).`;
+  const { controlPlane, target, record, rollout } = cluster;
+  if (rollout.flux === 'rolledBack') return `Flux has rolled it back (${target?.failure ?? ''}).`;
   const hash = record?.hash ?? NO_POLICY;
   if (hash === NO_POLICY)
     return `${controlPlane.label}: it still references the old policy file. Check the cluster chart.`;

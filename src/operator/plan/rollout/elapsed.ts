@@ -38,9 +38,9 @@ export function advanceTimers(
   settings: PlanSettings,
 ): Timers | undefined {
   const facts = deriveFacts(observed);
-  const { capiCluster, controlPlane, helmRelease, now, record, unreachableUntil } = facts;
-  if (record === undefined || helmRelease === undefined) return undefined;
-  const { attemptedGeneration, generation, settled, uid } = helmRelease;
+  const { capiCluster, controlPlane, target, now, record, unreachableUntil } = facts;
+  if (record === undefined || target === undefined) return undefined;
+  const { attemptedGeneration, generation, settled, uid } = target;
   // Rollouts cannot progress during a management cluster outage, so all timers restart when the outage ends.
   const subject = `${uid}/${generation}/${record.hash}`;
   const same = before?.subject === subject ? before : undefined;

@@ -57,9 +57,9 @@ export interface MemberHistory {
 
 /** Summarizes the settings with which a user can make a change due. */
 export function describeIntent(observed: Observed): string {
-  const { deployment, helmRelease, policy } = observed;
+  const { deployment, target, policy } = observed;
   const isHeld =
-    deployment.paused || deployment.dryRun || helmRelease?.suspended === true || policy?.paused === true;
+    deployment.paused || deployment.dryRun || target?.flux.suspended === true || policy?.paused === true;
   return [getDesiredHash(observed), deployment.wave, isHeld, policy?.propagation].join();
 }
 
@@ -80,9 +80,8 @@ export function toFleetMember(
     rollDeadlineMs = DEFAULT_SETTINGS.rollDeadlineMs,
   } = history;
   const facts = deriveFacts(observed);
-  const { controlPlane, deployment, helmRelease, record } = facts;
-  if (helmRelease === undefined || !facts.isInstalled || facts.isObserver || deployment.deleting)
-    return undefined;
+  const { controlPlane, deployment, target, record } = facts;
+  if (target === undefined || !facts.isInstalled || facts.isObserver || deployment.deleting) return undefined;
   const desired = getDesiredHash(facts);
   const { visibility } = controlPlane;
   const { hash = NO_POLICY, stateBefore = isBeingRestored(facts) ? 'healthy' : undefined } = record ?? {};
@@ -92,14 +91,14 @@ export function toFleetMember(
   const lostUntilMs = isRecordLost ? intentSinceMs + rollDeadlineMs : undefined;
   const isOverdue = isUnreachable || facts.now >= (lostUntilMs ?? Infinity);
   const state = isOverdue && stored === 'rolling' ? 'stuck' : stored;
-  const isRolling = state === 'rolling' && stateBefore !== 'new' && helmRelease.schemaError === undefined;
+  const isRolling = state === 'rolling' && stateBefore !== 'new' && target.flux.schemaError === undefined;
   const isStuck = state === 'stuck' && record?.stateBefore === 'healthy' && mayBeBroken(facts, hash);
   const planned = lastPlan !== undefined && lastPlan.desired === desired ? lastPlan.waitsFor : 'turn';
   const waitsFor = isUnreachable ? 'nothing' : planned;
   const isDesired = desired === facts.valuesHash;
   return {
     key: deployment.key,
-    uid: helmRelease.uid,
+    uid: target.uid,
     namespace: deployment.namespace,
     wave: deployment.wave,
     kind: facts.capiCluster?.controlPlane?.kind ?? '',
@@ -141,11 +140,12 @@ function mayBeBroken({ controlPlane }: ClusterFacts, hash: string): boolean {
  * Reports whether a stuck cluster shows a problem of its own, and therefore frees its slot. Without such a problem, Flux or the provider is
  * down. Freeing the slot would then queue the change on the whole fleet, and all clusters would roll together when that controller returns.
  */
-function isSick({ controlPlane, controlPlaneStatus, helmRelease }: ClusterFacts): boolean {
+function isSick({ controlPlane, controlPlaneStatus, target }: ClusterFacts): boolean {
   const { isUnanswered, missingPermission, nodes } = controlPlaneStatus ?? {};
-  const { failure, isRetried, isTimeout, suspended, waitsFor } = helmRelease ?? {};
+  const { failure, isRetried, waitsFor } = target ?? {};
+  const { isTimeout, suspended } = target?.flux ?? {};
   const { healthProblem, isApiServerDown, pausedObject } = controlPlane;
-  const isFluxFailing = failure !== undefined && !(isRetried && isTimeout);
+  const isTargetFailing = failure !== undefined && !(isRetried && isTimeout);
   return [
     healthProblem,
     isApiServerDown,
@@ -155,7 +155,7 @@ function isSick({ controlPlane, controlPlaneStatus, helmRelease }: ClusterFacts)
     nodes === 'silent',
     suspended,
     waitsFor,
-    isFluxFailing,
+    isTargetFailing,
   ].some(Boolean);
 }
 
@@ -165,9 +165,9 @@ export function hasSuperseded(record: RolloutRecord | undefined): boolean {
 }
 
 /** Reports whether the next plan will restore a deleted or unlabelled ConfigMap. The cluster keeps its rollout slot until then. */
-function isBeingRestored({ configMap, deployment, helmRelease, policy }: ClusterFacts): boolean {
+function isBeingRestored({ configMap, deployment, target, policy }: ClusterFacts): boolean {
   const isWritable = !deployment.paused && !deployment.dryRun && policy?.paused !== true;
-  return configMap === undefined && isWritable && helmRelease !== undefined && appliesPolicyRef(helmRelease);
+  return configMap === undefined && isWritable && target !== undefined && appliesPolicyRef(target);
 }
 
 /** The rollout result is stored on the ConfigMap. If the ConfigMap cannot be restored, other clusters would wait for it forever. */

@@ -127,15 +127,15 @@ function planHaltCopy(cluster: Assessment, halt: Halt | undefined): Action | und
 
 /** Marks the cluster as the canary before its Helm values are updated. The annotation remains even if the cluster is deleted. */
 export function claimCanary(cluster: Assessment, sha256: string): Action[] {
-  const { controlPlane, deployment, fleet, helmRelease, settings } = cluster;
+  const { controlPlane, deployment, fleet, target, settings } = cluster;
   const hash = sha256.slice(0, 8);
-  if (helmRelease === undefined || !usesCanary(settings) || isRunning(cluster, hash)) return [];
+  if (target === undefined || !usesCanary(settings) || isRunning(cluster, hash)) return [];
   if (!cluster.isInstalled || !controlPlane.isObservable) return [];
   // A cluster that skips the queue does not become the canary, unless a user has chosen it to replace a deleted canary.
   const isChosen = fleet?.gate === 'lostCanary' && deployment.changeNow === hash;
   if (fleet?.desired?.isPromoted !== false || (fleet.gate !== undefined && !isChosen)) return [];
   const kind = cluster.capiCluster?.controlPlane?.kind;
-  const canary = { key: deployment.key, uid: helmRelease.uid, ...(kind && { kind }) };
+  const canary = { key: deployment.key, uid: target.uid, ...(kind && { kind }) };
   return isCanary(cluster, sha256) ? [] : [{ type: 'MarkCanary', sha256, canary }];
 }
 
@@ -150,5 +150,5 @@ export function releaseCanary(cluster: Assessment, isReverted = false): Action[]
 
 function isCanary(cluster: Assessment, hash: string): boolean {
   const { canary } = findAnnotatedRevision(cluster, hash) ?? {};
-  return canary?.key === cluster.deployment.key && canary.uid === cluster.helmRelease?.uid;
+  return canary?.key === cluster.deployment.key && canary.uid === cluster.target?.uid;
 }

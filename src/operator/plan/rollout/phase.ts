@@ -93,10 +93,10 @@ function rolloutHasFailed({ flux, isPastDeadline, nodes }: PhaseInput): boolean 
 
 function onlyFluxCanConfirm({ facts, flux, nodes, record }: PhaseInput): boolean {
   if (nodes !== 'unknown' || flux !== 'settled') return false;
-  const { configMap, controlPlane, helmRelease } = facts;
+  const { configMap, controlPlane, target } = facts;
   if (record.state !== 'failed' || controlPlane.isObservable || configMap?.release === undefined) return true;
   // The Cluster may have been deleted after the failure. Ignore Flux's first attempt, because its success predates the failure.
-  return (helmRelease?.deployed?.version ?? 0) > configMap.release.version + 1;
+  return (target?.flux.deployed?.version ?? 0) > configMap.release.version + 1;
 }
 
 /** The rollout does not restart when a MachineHealthCheck replaces the broken Machine. */
@@ -106,10 +106,10 @@ function failedRolloutIsNotRetried(input: PhaseInput): boolean {
 
 /** Reports whether Flux has reapplied a revision that was rolled back but not halted. If so, the deadline restarts. */
 function isFluxRetrying(input: PhaseInput): boolean {
-  const { configMap, fleet, helmRelease } = input.facts;
+  const { configMap, fleet, target } = input.facts;
   // The failed attempt and its rollback each create one Helm release. A restored ConfigMap has no snapshot to compare with.
   const versionBefore = configMap?.release?.version ?? (configMap?.before === undefined ? 0 : Infinity);
-  if ((helmRelease?.newest?.version ?? 0) < versionBefore + 2) return false;
+  if ((target?.flux.newest?.version ?? 0) < versionBefore + 2) return false;
   if (fleet?.recorded === undefined || input.record.stateBefore !== 'healthy') return false;
   const { halt, haltEndedMs = -Infinity } = fleet.recorded;
   const wasHalted = halt !== undefined || haltEndedMs >= input.record.sinceMs;
@@ -190,9 +190,8 @@ export function evaluateRollout(facts: ClusterFacts, settings: PlanSettings): Ro
   return Object.assign(rollout, { requeueAfterMs: chooseRequeueMs(facts, rollout, timeLeftMs, settings) });
 }
 
-function areOtherValuesInEffect({ controlPlane, elapsed, helmRelease }: ClusterFacts): boolean {
-  if (!helmRelease?.settled || elapsed === undefined || controlPlane.healthProblem !== undefined)
-    return false;
+function areOtherValuesInEffect({ controlPlane, elapsed, target }: ClusterFacts): boolean {
+  if (!target?.settled || elapsed === undefined || controlPlane.healthProblem !== undefined) return false;
   return !controlPlane.reportsPolicy || controlPlane.nodes?.hasOutdated !== true;
 }
 
@@ -206,11 +205,11 @@ function chooseRequeueMs(
   timeLeftMs: number,
   { pollIntervalMs }: PlanSettings,
 ): number {
-  const { capiCluster, controlPlane, elapsed, helmRelease } = facts;
+  const { capiCluster, controlPlane, elapsed, target } = facts;
   const { apiServerLostMs = 0, settledMs = 0 } = elapsed ?? {};
   const times: number[] = [];
   if (flux === 'settling' && (spec === 'other' || !isFinished(phase))) times.push(pollIntervalMs - settledMs);
-  if (phase === 'rolling' && helmRelease) times.push(timeLeftMs);
+  if (phase === 'rolling' && target) times.push(timeLeftMs);
   if ((isInProgress(phase) && capiCluster?.apiServerLost) || hasOutageSinceSoak(facts))
     times.push(getDownLimitMs(controlPlane) - apiServerLostMs);
   const isUnconfirmed = controlPlane.reportsPolicy ? !isVerified : !isFinished(phase);

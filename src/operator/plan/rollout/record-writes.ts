@@ -45,11 +45,9 @@ function assessCurrentHealth(cluster: Assessment, hash: string): NonNullable<Rec
 }
 
 /** Adds a snapshot of the HelmRelease, which later plans use to detect an interrupted write or a rollback. */
-export function withReleaseSnapshot(
-  { helmRelease }: Assessment,
-  changes: readonly RolloutEntry[],
-): RecordUpdate {
-  const { deployed, failure, generation = 0, hasFailedBefore, newest, settled, uid = '' } = helmRelease ?? {};
+export function withReleaseSnapshot({ target }: Assessment, changes: readonly RolloutEntry[]): RecordUpdate {
+  const { failure, generation = 0, settled, uid = '' } = target ?? {};
+  const { deployed, hasFailedBefore, newest } = target?.flux ?? {};
   // Flux rolls back to the last successful release, which is not always the newest.
   // https://github.com/fluxcd/helm-controller/blob/0f61a8607a62be64638f2f912d9487e653960a6e/api/v2/snapshot_types.go#L85
   const release = {

@@ -95,13 +95,13 @@ function deriveFluxSignal(
   nodes: RolloutSignals['nodes'],
   { pollIntervalMs }: PlanSettings,
 ): RolloutSignals['flux'] {
-  const { capiCluster, controlPlane, elapsed, helmRelease } = facts;
+  const { capiCluster, controlPlane, elapsed, target } = facts;
   if (isDisplaced) return 'open';
   // Unchanged nodes do not excuse a rollback, since Flux may have removed the broken node. A paused provider never created one.
   if (facts.isRolledBack)
     return nodes === 'unchanged' && controlPlane.isProviderPaused ? 'open' : 'rolledBack';
-  if (!controlPlane.isObservable) return facts.hasFluxApplied ? 'settled' : 'open';
-  if (!helmRelease?.settled || capiCluster?.isTopologyPending) return 'open';
+  if (!controlPlane.isObservable) return facts.isWriteApplied ? 'settled' : 'open';
+  if (!target?.settled || capiCluster?.isTopologyPending) return 'open';
   return (elapsed?.settledMs ?? 0) >= pollIntervalMs ? 'settled' : 'settling';
 }
 
@@ -120,14 +120,12 @@ export function isUntouched(facts: ClusterFacts, { nodes, spec }: RolloutSignals
     const { newNodes, waitsFor } = facts.controlPlane.nodes ?? {};
     // A Machine that is waiting for a host already has the revision in its bootstrap data. Flux must also be able to revert the spec.
     const hasNoMachine = newNodes === 'none' && waitsFor?.state === 'old';
-    return spec === 'other' || (hasNoMachine && facts.helmRelease?.settled === true);
+    return spec === 'other' || (hasNoMachine && facts.target?.settled === true);
   }
   if (nodes !== 'unknown' && nodes !== 'unreported') return false;
-  const { configMap, helmRelease } = facts;
+  const { configMap, target } = facts;
   const { before } = configMap ?? {};
   const isUntried =
-    before !== undefined &&
-    before.uid === helmRelease?.uid &&
-    helmRelease.attemptedGeneration <= before.generation;
+    before !== undefined && before.uid === target?.uid && target.attemptedGeneration <= before.generation;
   return (isUntried && spec !== 'revision') || (spec === 'other' && nodes === 'unknown');
 }

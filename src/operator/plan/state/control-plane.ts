@@ -5,7 +5,7 @@ import type { NodeSummary } from '../objects/nodes.ts';
 import type { Observed } from '../types.ts';
 
 type ControlPlaneObjects = Pick<Observed, 'capiCluster' | 'controlPlaneStatus'> &
-  Partial<Pick<Observed, 'deployment' | 'helmRelease'>>;
+  Partial<Pick<Observed, 'deployment' | 'target'>>;
 
 /** What the operator can observe about a rollout, from least to most: the Flux result, node health, and the policy on each node. */
 export const OBSERVABILITY = { flux: 0, health: 1, policy: 2 } as const;
@@ -126,8 +126,8 @@ export function getObservability(observed: ControlPlaneObjects): Observability {
 }
 
 /** Reports whether the cluster is installed. Also checks for a Cluster API Cluster, because a restore clears Flux's release history. */
-export function isInstalled({ capiCluster, helmRelease }: ControlPlaneObjects): boolean {
-  return helmRelease?.installed === true || capiCluster !== undefined;
+export function isInstalled({ capiCluster, target }: ControlPlaneObjects): boolean {
+  return target?.installed === true || capiCluster !== undefined;
 }
 
 export function getReportedNodes({ controlPlaneStatus }: ControlPlaneObjects): NodeSummary | undefined {
@@ -139,7 +139,7 @@ export function getControlPlaneSize(observed: ControlPlaneObjects): number | und
   return (
     observed.capiCluster?.nodes.desired ??
     observed.controlPlaneStatus?.controlPlane?.nodes ??
-    observed.helmRelease?.controlPlaneNumber ??
+    observed.target?.flux.controlPlaneNumber ??
     observed.deployment?.controlPlaneNumber
   );
 }

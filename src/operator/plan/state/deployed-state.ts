@@ -9,18 +9,15 @@ import {
 import type { AcceptedPolicy } from '../../../policy/content.ts';
 import type { ClusterDeployment } from '../objects/cluster-deployment.ts';
 import type { ObservedOwner, Owner, PolicyConfigMap } from '../objects/config-map.ts';
-import type { HelmRelease, PolicyRef } from '../objects/helm-release.ts';
+import type { DeliveryTarget, PolicyRef } from '../objects/target.ts';
 import type { PolicyRefOwner } from '../objects/managed-fields.ts';
 import type { Observed } from '../types.ts';
 
 /** Helpers that derive the state of the ConfigMap and the Helm values. The planner reads the results from `ClusterFacts`. */
 
 /** Reports whether KCM (1.10 or newer) delivers this cluster's policy. If so, the operator only observes and does not repair drift. */
-export function isObserver({
-  kcmPresent,
-  helmRelease,
-}: Pick<Observed, 'kcmPresent' | 'helmRelease'>): boolean {
-  return kcmPresent && (helmRelease === undefined || helmRelease.managedByKcm);
+export function isObserver({ kcmPresent, target }: Pick<Observed, 'kcmPresent' | 'target'>): boolean {
+  return kcmPresent && (target === undefined || target.flux.managedByKcm);
 }
 
 export function getAcceptedPolicy({ policy }: Pick<Observed, 'policy'>): AcceptedPolicy | undefined {
@@ -33,16 +30,16 @@ export type DeployedPolicyRef = PolicyRef & { hash: string };
 /** Returns the policy reference from the Helm values, if it points to the operator's ConfigMap and has a well-formed hash. */
 export function findDeployedRef({
   deployment,
-  helmRelease,
-}: Pick<Observed, 'deployment' | 'helmRelease'>): DeployedPolicyRef | undefined {
-  const ref = helmRelease?.policyRef;
+  target,
+}: Pick<Observed, 'deployment' | 'target'>): DeployedPolicyRef | undefined {
+  const ref = target?.policyRef;
   if (ref?.hash === undefined || !/^[0-9a-f]{8}$/.test(ref.hash)) return undefined;
   if (ref.name !== configMapName(deployment.name) || ref.key !== POLICY_KEY) return undefined;
   return { ...ref, hash: ref.hash };
 }
 
 export function isDelivered(
-  observed: Pick<Observed, 'policy' | 'deployment' | 'helmRelease' | 'configMap'>,
+  observed: Pick<Observed, 'policy' | 'deployment' | 'target' | 'configMap'>,
 ): boolean {
   const desired = getAcceptedPolicy(observed);
   const { configMap } = observed;
@@ -54,9 +51,9 @@ export function isDelivered(
   );
 }
 
-export function findRemoteTarget({ deployment, helmRelease }: Observed): string | undefined {
+export function findRemoteTarget({ deployment, target }: Observed): string | undefined {
   const { region } = deployment;
-  return region === undefined ? helmRelease?.remoteTarget : `region "${region}" (status.region)`;
+  return region === undefined ? target?.flux.remoteTarget : `region "${region}" (status.region)`;
 }
 
 export type Ownership = 'ours' | 'adoptable' | 'foreign';
@@ -72,11 +69,11 @@ export type Ownership = 'ours' | 'adoptable' | 'foreign';
  * It is adoptable if KCM created it and it has exactly the desired content.
  */
 export function determineOwnership(configMap: PolicyConfigMap, observed: Observed): Ownership {
-  const { helmRelease, deployment } = observed;
+  const { target, deployment } = observed;
   const desired = getAcceptedPolicy(observed)?.sha256;
   const deployed = findDeployedRef(observed)?.hash;
   const { sha256 } = configMap;
-  if (deployed !== undefined && helmRelease !== undefined && appliesPolicyRef(helmRelease)) return 'ours';
+  if (deployed !== undefined && target !== undefined && appliesPolicyRef(target)) return 'ours';
   const isReferenced = deployed !== undefined;
   const isDeployed = isReferenced && sha256?.startsWith(deployed) === true;
   const isDesired = sha256 !== undefined && sha256 === desired;
@@ -118,25 +115,20 @@ export function hasExactContent(configMap: PolicyConfigMap, sha256: string): boo
 }
 
 /** Reports whether the ConfigMap was updated but the Helm values were not, meaning that the HelmRelease has not changed since. */
-export function isValuesWritePending({
-  configMap,
-  helmRelease,
-}: Pick<Observed, 'configMap' | 'helmRelease'>): boolean {
+export function isValuesWritePending({ configMap, target }: Pick<Observed, 'configMap' | 'target'>): boolean {
   const before = configMap?.before;
-  return (
-    before !== undefined && before.uid === helmRelease?.uid && before.generation === helmRelease.generation
-  );
+  return before !== undefined && before.uid === target?.uid && before.generation === target.generation;
 }
 
 /** Returns the object that mounts the ConfigMap. That object must own the ConfigMap, so that both have the same lifetime. */
-export function chooseOwner({ capiCluster, deployment, helmRelease }: Observed): Owner {
+export function chooseOwner({ capiCluster, deployment, target }: Observed): Owner {
   return capiCluster
     ? { apiVersion: capiCluster.apiVersion, kind: 'Cluster', name: capiCluster.name, uid: capiCluster.uid }
     : {
         apiVersion: HELM_RELEASE_API_VERSION,
         kind: 'HelmRelease',
         name: deployment.name,
-        uid: helmRelease?.uid ?? '',
+        uid: target?.uid ?? '',
       };
 }
 
@@ -200,28 +192,25 @@ function matchesOwner(found: ObservedOwner | undefined, { apiVersion, kind, name
 }
 
 /** Reports whether the operator wrote the reference, as shown by its server-side apply entry in managedFields. */
-export function appliesPolicyRef({ policyRefOwners }: HelmRelease): boolean {
+export function appliesPolicyRef({ policyRefOwners }: DeliveryTarget): boolean {
   return policyRefOwners.some(({ manager, applies }) => manager === FIELD_MANAGER && applies);
 }
 
 /** Reports whether the hash in the values is still the hash that the operator last wrote. */
-export function hasOwnHash(helmRelease: HelmRelease | undefined): boolean {
-  if (helmRelease === undefined || !appliesPolicyRef(helmRelease)) return false;
-  return listOtherManagers(helmRelease).every(({ keys }) => !keys.includes('hash'));
+export function hasOwnHash(target: DeliveryTarget | undefined): boolean {
+  if (target === undefined || !appliesPolicyRef(target)) return false;
+  return listOtherManagers(target).every(({ keys }) => !keys.includes('hash'));
 }
 
-export function listOtherManagers(helmRelease: HelmRelease | undefined): PolicyRefOwner[] {
-  return (helmRelease?.policyRefOwners ?? []).filter(({ manager }) => manager !== FIELD_MANAGER);
+export function listOtherManagers(target: DeliveryTarget | undefined): PolicyRefOwner[] {
+  return (target?.policyRefOwners ?? []).filter(({ manager }) => manager !== FIELD_MANAGER);
 }
 
 /** Returns the field managers that would conflict with a non-forced server-side apply of this hash. */
-export function listConflictingManagers(
-  helmRelease: HelmRelease | undefined,
-  hash: string,
-): PolicyRefOwner[] {
-  if (helmRelease?.policyRef === undefined) return [];
-  const { policyRef, name } = helmRelease;
+export function listConflictingManagers(target: DeliveryTarget | undefined, hash: string): PolicyRefOwner[] {
+  if (target?.policyRef === undefined) return [];
+  const { policyRef, name } = target;
   const desired = { name: configMapName(name), key: POLICY_KEY, hash };
   const changing = (['name', 'key', 'hash'] as const).filter((key) => policyRef[key] !== desired[key]);
-  return listOtherManagers(helmRelease).filter(({ keys }) => changing.some((key) => keys.includes(key)));
+  return listOtherManagers(target).filter(({ keys }) => changing.some((key) => keys.includes(key)));
 }

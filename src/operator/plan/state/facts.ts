@@ -11,7 +11,7 @@ import {
   type ControlPlaneState,
 } from './control-plane.ts';
 import * as delivery from './deployed-state.ts';
-import { hasFluxApplied, isRolledBack, readRolloutRecord, type RolloutRecord } from './record.ts';
+import { isWriteApplied, isRolledBack, readRolloutRecord, type RolloutRecord } from './record.ts';
 import { findHashAtRisk, findLostRevision } from './recreated-release.ts';
 
 /** A cluster's objects and the state derived from them. The planner reads these fields instead of recomputing them. */
@@ -49,7 +49,7 @@ export interface ClusterFacts extends Required<Observed> {
 
   /** Undefined if the values have never referenced a policy. */
   record: RolloutRecord | undefined;
-  hasFluxApplied: boolean;
+  isWriteApplied: boolean;
   isRolledBack: boolean;
   /** The hash of the running policy. Only set if Flux is about to remove that policy because a recreated HelmRelease lacks it. */
   hashAtRisk: string | undefined;
@@ -68,14 +68,14 @@ export interface RevertedRevision {
 }
 
 export function deriveFacts(observed: Observed): ClusterFacts {
-  const { configMap, helmRelease } = observed;
+  const { configMap, target } = observed;
   const controlPlane = deriveControlPlaneState(observed);
   const desired = delivery.getAcceptedPolicy(observed);
   const deployed = delivery.findDeployedRef(observed);
   const areValuesCurrent = desired !== undefined && deployed?.hash === desired.hash;
   const isValuesWritePending = delivery.isValuesWritePending(observed);
   const ownership = configMap && delivery.determineOwnership(configMap, observed);
-  const otherManagers = delivery.listOtherManagers(helmRelease);
+  const otherManagers = delivery.listOtherManagers(target);
   const lostRevision = findLostRevision(observed, ownership, controlPlane);
   const { replaced, reverted } = detectRevert(observed, { deployed, isValuesWritePending, lostRevision });
   // The observed fields are listed rather than spread, which gives every result the same shape and is several times faster.
@@ -86,7 +86,7 @@ export function deriveFacts(observed: Observed): ClusterFacts {
     deployment: observed.deployment,
     arePoliciesImmutable: observed.arePoliciesImmutable,
     policy: observed.policy,
-    helmRelease,
+    target,
     configMap,
     capiCluster: observed.capiCluster,
     report: observed.report,
@@ -112,10 +112,9 @@ export function deriveFacts(observed: Observed): ClusterFacts {
     ownership,
     owner: delivery.chooseOwner(observed),
     otherManagers,
-    isSoleManager:
-      helmRelease !== undefined && delivery.appliesPolicyRef(helmRelease) && otherManagers.length === 0,
+    isSoleManager: target !== undefined && delivery.appliesPolicyRef(target) && otherManagers.length === 0,
     record: readRolloutRecord(observed),
-    hasFluxApplied: hasFluxApplied(observed),
+    isWriteApplied: isWriteApplied(observed),
     isRolledBack: isRolledBack(observed),
     hashAtRisk: findHashAtRisk(observed),
     lostRevision,
@@ -132,22 +131,22 @@ function detectRevert(
   observed: Observed,
   facts: Pick<ClusterFacts, 'deployed' | 'isValuesWritePending' | 'lostRevision'>,
 ): Pick<ClusterFacts, 'replaced' | 'reverted'> {
-  const { configMap, helmRelease, isValuesWriteUnfinished } = observed;
+  const { configMap, target, isValuesWriteUnfinished } = observed;
   const { annotatedSha256, refusedBy, reverts } = configMap ?? {};
   const absent = annotatedSha256?.slice(0, 8) === facts.deployed?.hash ? undefined : annotatedSha256;
   // Do not count a revert if the operator itself removed the reference, or if the operator's update was interrupted.
   const isOwnWrite =
     refusedBy !== undefined || isValuesWriteUnfinished === true || facts.isValuesWritePending;
   const replaced = isOwnWrite ? undefined : absent;
-  if (helmRelease === undefined) return { replaced, reverted: undefined };
-  const isCounted = reverts?.helmReleaseUid === helmRelease.uid;
+  if (target === undefined) return { replaced, reverted: undefined };
+  const isCounted = reverts?.targetUid === target.uid;
   // Reapplying a revision takes two writes. If the process was killed between them, the revert has already been counted.
   const annotated = replaced ?? (facts.isValuesWritePending && isCounted ? absent : undefined);
   const isTrusted = annotated !== undefined && delivery.hasDesiredMetadata(observed, annotated);
   const sha256 = isTrusted ? annotated : facts.lostRevision;
   if (sha256 === undefined) return { replaced, reverted: undefined };
   const count = (isCounted ? reverts.count : 0) + (replaced === undefined ? 0 : 1);
-  return { replaced, reverted: { sha256, reverts: { helmReleaseUid: helmRelease.uid, count } } };
+  return { replaced, reverted: { sha256, reverts: { targetUid: target.uid, count } } };
 }
 
 /** Reports whether the control plane already runs a revision, so that writing it to the values would not replace any node. */

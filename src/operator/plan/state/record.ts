@@ -19,7 +19,7 @@ export interface RolloutRecord extends RolloutEntry {
 
 /** Reads the state of a cluster's latest rollout. Returns undefined if the Helm values have never referenced a policy. */
 export function readRolloutRecord(observed: Observed): RolloutRecord | undefined {
-  const { configMap, helmRelease, now, policy } = observed;
+  const { configMap, target, now, policy } = observed;
   const isFromReport = isObserver(observed);
   const hash = getValuesHash(observed);
   const [last, ...earlier] = (isFromReport ? readReportEntries : readConfigMapEntries)(observed, hash);
@@ -31,7 +31,7 @@ export function readRolloutRecord(observed: Observed): RolloutRecord | undefined
     !isDisplaced &&
     !policy?.soakMs &&
     isFluxOnly(observed, hash) &&
-    hasFluxApplied(observed);
+    isWriteApplied(observed);
   const isVerified =
     last.state === 'done' && (isFromReport ? isStillVerified(observed) : configMap?.verified === last.hash);
   // A fix has made the cluster healthy, so an outage during its soak time counts against it.
@@ -41,7 +41,7 @@ export function readRolloutRecord(observed: Observed): RolloutRecord | undefined
     ...last,
     ...(isApplied && {
       state: 'applied',
-      sinceMs: helmRelease?.deployed?.timeMs ?? Math.min(last.sinceMs, now),
+      sinceMs: target?.flux.deployed?.timeMs ?? Math.min(last.sinceMs, now),
     }),
     earlier,
     stateBefore: isFromReport
@@ -77,8 +77,8 @@ function readReportEntries(observed: Observed, hash: string): readonly RolloutEn
   return [{ hash, state: 'rolling', sinceMs: writtenMs > 0 ? writtenMs : observed.now }, ...stored];
 }
 
-export function findWriteTimeMs({ helmRelease }: Observed): number | undefined {
-  return helmRelease?.policyRefOwners.reduce((latest, { timeMs }) => Math.max(latest, timeMs), 0);
+export function findWriteTimeMs({ target }: Observed): number | undefined {
+  return target?.policyRefOwners.reduce((latest, { timeMs }) => Math.max(latest, timeMs), 0);
 }
 
 /** The operator only sees KCM's update after the fact, when nodes may already be changing, so infer health from the last rollout. */
@@ -91,9 +91,9 @@ function inferStateBefore(
 }
 
 /** If the operator has missed two generations, KCM may have rolled out a different policy and then switched back. */
-function isStillVerified({ helmRelease, report }: Observed): boolean {
+function isStillVerified({ target, report }: Observed): boolean {
   const { generation = 0, uid } = report?.verified ?? {};
-  return helmRelease !== undefined && helmRelease.uid === uid && helmRelease.generation <= generation + 1;
+  return target !== undefined && target.uid === uid && target.generation <= generation + 1;
 }
 
 /** Returns the stored history, corrected for interrupted updates and for updates that an older operator did not record. */
@@ -104,7 +104,7 @@ function readConfigMapEntries(observed: Observed, hash: string): readonly Rollou
   const isRemoved = (configMap?.releasedAt ?? configMap?.refusedBy) !== undefined;
   const intended = isRemoved ? NO_POLICY : configMap?.annotatedSha256?.slice(0, 8);
   if (stored.length === 0 || intended === hash) return addMissingEntry(observed, hash, stored);
-  const areValuesOurs = hasOwnHash(observed.helmRelease);
+  const areValuesOurs = hasOwnHash(observed.target);
   if (!isValuesWritePending(observed) && !areValuesOurs) return stored;
   // The ConfigMap is written before the values, and in this case the values were never written.
   const earlier = stored.slice(1);
@@ -119,14 +119,14 @@ function addMissingEntry(
   hash: string,
   earlier: readonly RolloutEntry[],
 ): readonly RolloutEntry[] {
-  const { configMap, deployment, helmRelease, now } = observed;
+  const { configMap, deployment, target, now } = observed;
   const writtenMs =
     hash === NO_POLICY ? configMap && parseReleasedAt(configMap, now) : findWriteTimeMs(observed);
   if (hash === NO_POLICY && writtenMs === undefined && earlier.length === 0) return [];
   // Early builds of version 0.1.0 did not store any rollout state, so the rollout may have finished long ago.
   const isOld = configMap?.labelled && configMap.changes.length === 0 && configMap.stateBefore === undefined;
   const hasFailed = findAnnotatedRevision(observed, hash)?.halt?.cluster === deployment.name;
-  const state = hasFailed ? 'failed' : isOld && helmRelease?.settled ? 'applied' : 'rolling';
+  const state = hasFailed ? 'failed' : isOld && target?.settled ? 'applied' : 'rolling';
   return [{ hash, state, sinceMs: writtenMs ?? now }, ...earlier];
 }
 
@@ -139,8 +139,8 @@ export function findAnnotatedRevision(
 }
 
 /** Reports whether a halt refers to this cluster. A cluster that was recreated with the same name counts as a different cluster. */
-export function isBrokenBy({ configMap, deployment, helmRelease }: Observed, halt: Halt): boolean {
-  const isSame = configMap?.before === undefined || configMap.before.uid === helmRelease?.uid;
+export function isBrokenBy({ configMap, deployment, target }: Observed, halt: Halt): boolean {
+  const isSame = configMap?.before === undefined || configMap.before.uid === target?.uid;
   return halt.namespace === deployment.namespace && halt.cluster === deployment.name && isSame;
 }
 
@@ -150,10 +150,11 @@ function readSnapshot(observed: Observed): Pick<PolicyConfigMap, 'before' | 'rel
 }
 
 /** Reports whether Flux has applied the operator's last write, even if Flux is now suspended or busy with a later change. */
-export function hasFluxApplied(observed: Observed): boolean {
-  const { helmRelease } = observed;
-  if (helmRelease === undefined || helmRelease.settled) return helmRelease !== undefined;
-  const { attemptedGeneration, deployed, failure, generation, newest, uid } = helmRelease;
+export function isWriteApplied(observed: Observed): boolean {
+  const { target } = observed;
+  if (target === undefined || target.settled) return target !== undefined;
+  const { attemptedGeneration, failure, generation, uid } = target;
+  const { deployed, newest } = target.flux;
   if (deployed === undefined) return false;
   const isDeployed = newest?.isAttempt === true && newest.version === deployed.version;
   if (attemptedGeneration === generation && isDeployed && failure === undefined) return true;
@@ -169,7 +170,8 @@ export function hasFluxApplied(observed: Observed): boolean {
 
 /** Reports whether Flux failed to apply the current values and rolled back to the release from before the operator's update. */
 export function isRolledBack(observed: Observed): boolean {
-  const { failure, isRemediated, newest, uid } = observed.helmRelease ?? {};
+  const { failure, uid } = observed.target ?? {};
+  const { isRemediated, newest } = observed.target?.flux ?? {};
   if (failure === undefined || newest === undefined || newest.isAttempt) return false;
   const { before, release } = readSnapshot(observed);
   if (release === undefined || before?.uid !== uid) return isRemediated === true;

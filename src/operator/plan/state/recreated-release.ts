@@ -13,8 +13,8 @@ export function findLostRevision(
   ownership: Ownership | undefined,
   controlPlane: ControlPlaneState,
 ): string | undefined {
-  const { configMap, helmRelease, storedRevisions } = observed;
-  if (helmRelease === undefined || helmRelease.policyRef !== undefined) return undefined;
+  const { configMap, target, storedRevisions } = observed;
+  if (target === undefined || target.policyRef !== undefined) return undefined;
   // The operator removed the reference on purpose.
   if ((configMap?.releasedAt ?? configMap?.refusedBy) !== undefined) return undefined;
   const delivered = ownership === 'ours' ? configMap?.sha256 : undefined;
@@ -22,14 +22,14 @@ export function findLostRevision(
     (sha256) => sha256 && checkPolicyMounted(controlPlane, sha256.slice(0, 8)) === 'reads',
   );
   const [last] = configMap?.changes ?? [];
-  const isRecreated = configMap?.before?.uid !== helmRelease.uid;
+  const isRecreated = configMap?.before?.uid !== target.uid;
   const wasInUse = isRecreated && last && last.state !== 'failed' && delivered?.startsWith(last.hash);
   return running ?? (wasInUse ? delivered : undefined);
 }
 
 /** Returns the hash of a policy that Flux will remove from the control plane when it first applies a recreated HelmRelease. */
-export function findHashAtRisk({ configMap, controlPlaneStatus, helmRelease }: Observed): string | undefined {
-  if (helmRelease?.attemptedGeneration !== 0 || helmRelease.policyRef !== undefined) return undefined;
+export function findHashAtRisk({ configMap, controlPlaneStatus, target }: Observed): string | undefined {
+  if (target?.attemptedGeneration !== 0 || target.policyRef !== undefined) return undefined;
   if (configMap?.releasedAt !== undefined) return undefined;
   return /policy-([0-9a-f]{8})\b/.exec(controlPlaneStatus?.controlPlane?.policyFile ?? '')?.[1];
 }

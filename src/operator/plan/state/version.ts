@@ -7,7 +7,7 @@ import {
 } from '../../../policy/kubernetes-version.ts';
 import { formatErrors } from '../../../policy/problem.ts';
 import type { ClusterDeployment } from '../objects/cluster-deployment.ts';
-import type { HelmRelease } from '../objects/helm-release.ts';
+import type { DeliveryTarget } from '../objects/target.ts';
 
 /** The Kubernetes version that a policy is validated against. */
 export interface TargetVersion {
@@ -25,13 +25,13 @@ export interface TargetVersion {
  * https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/controller/clusterdeployment_controller.go#L424
  */
 export function determineTargetVersion(
-  { deployment, helmRelease, runningVersion }: VersionSources,
+  { deployment, target, runningVersion }: VersionSources,
   assumedVersion: KubernetesVersion,
 ): TargetVersion {
   const annotated = parse(deployment.annotatedVersion);
   const running = parse(runningVersion);
   const reported = parse(deployment.statusVersion);
-  const mayHaveBeenRaised = helmRelease !== undefined && helmRelease.installed && !helmRelease.settled;
+  const mayHaveBeenRaised = target !== undefined && target.installed && !target.settled;
   const isCertain = annotated !== undefined || running !== undefined;
   const assumed = !isCertain && (reported === undefined || mayHaveBeenRaised);
   const known = pickLowest(pickLowest(annotated, running), reported);
@@ -46,7 +46,7 @@ export function determineTargetVersion(
 
 export interface VersionSources {
   deployment: ClusterDeployment;
-  helmRelease?: HelmRelease | undefined;
+  target?: DeliveryTarget | undefined;
   /** The version of the oldest control-plane node, as reported by the control-plane object. */
   runningVersion?: string | undefined;
 }

@@ -7,7 +7,7 @@ import { isRecordUpdate } from '../delivery/failure.ts';
 import { evaluateReport } from '../kcm/audit-report-verdict.ts';
 import { describeMisspelledField, joinSentences } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
-import type { HelmRelease } from '../objects/helm-release.ts';
+import type { DeliveryTarget } from '../objects/target.ts';
 import { describeResumeRisk } from '../rollout/blocker.ts';
 import { describeRollout } from '../rollout/condition.ts';
 import { isObserver } from '../state/deployed-state.ts';
@@ -63,13 +63,13 @@ export function evaluateClusterState(
   settings: PlanSettings,
   isReferencePruned: boolean,
 ): ClusterState {
-  const { deployment, helmRelease, configMap } = observed;
+  const { deployment, target, configMap } = observed;
   const cluster = assessCluster(withHalts(observed), settings);
   const delivery = evaluate(cluster, isReferencePruned);
   const verdict =
     delivery.state === IN_PLACE.state && cluster.controlPlane.isApiServerDown ? API_SERVER_DOWN : delivery;
   const { auditPolicy, name, namespace } = deployment;
-  const { version } = cluster.isObserver ? cluster.settledTarget : cluster.target;
+  const { version } = cluster.isObserver ? cluster.settledVersion : cluster.targetVersion;
   return {
     namespace,
     name,
@@ -81,11 +81,11 @@ export function evaluateClusterState(
     configMap:
       configMap === undefined ? null : { name: configMap.name, hash: configMap.sha256?.slice(0, 8) ?? null },
     helmRelease:
-      helmRelease === undefined
+      target === undefined
         ? null
         : {
-            name: helmRelease.name,
-            hash: helmRelease.policyRef?.hash ?? null,
+            name: target.name,
+            hash: target.policyRef?.hash ?? null,
             rollOut: determineFluxProgress(cluster),
           },
     ...getRolloutProgress(cluster),
@@ -104,7 +104,7 @@ function determineReadiness(
 }
 
 /** Returns the state of a HelmRelease that has installed a cluster but has no ClusterDeployment. */
-export function buildOrphanState({ name, namespace, policyRef }: HelmRelease): ClusterState {
+export function buildOrphanState({ name, namespace, policyRef }: DeliveryTarget): ClusterState {
   return {
     namespace,
     name,
@@ -122,7 +122,7 @@ export function buildOrphanState({ name, namespace, policyRef }: HelmRelease): C
 }
 
 export function determineMode(
-  observed: Pick<Observed, 'kcmPresent' | 'helmRelease'>,
+  observed: Pick<Observed, 'kcmPresent' | 'target'>,
   isReferencePruned: boolean,
 ): Mode {
   if (isReferencePruned) return 'impossible';
@@ -158,7 +158,7 @@ function evaluateKcmDelivery(cluster: Assessment): StateVerdict {
 
 /** Evaluates a KCM-managed cluster that does not reference a policy. Only the report's history shows whether the cluster ever had one. */
 function evaluateObservedRemoval(cluster: Assessment): StateVerdict {
-  if (cluster.record === undefined || cluster.helmRelease === undefined) return WITHOUT_POLICY;
+  if (cluster.record === undefined || cluster.target === undefined) return WITHOUT_POLICY;
   const verdict = evaluateKcmDelivery(cluster);
   return verdict.ok ? WITHOUT_POLICY : asRemoval(verdict);
 }
@@ -192,11 +192,11 @@ function evaluateOperatorDelivery(cluster: Assessment): StateVerdict {
 
 /** Evaluates a delivered policy that has no known problems. If only Flux can be observed, the condition turns True mid-rollout. */
 function evaluateFluxStatus(cluster: Assessment): StateVerdict {
-  const { helmRelease, rollout } = cluster;
+  const { target, rollout } = cluster;
   if (rollout.phase === 'done') return IN_PLACE;
-  if (helmRelease?.suspended) {
+  if (target?.flux.suspended) {
     const message = joinSentences(
-      `HelmRelease "${helmRelease.name}": suspended, so its rollout is unknown.`,
+      `HelmRelease "${target.name}": suspended, so its rollout is unknown.`,
       describeResumeRisk(cluster) ?? 'Flux applies the policy when it is resumed.',
     );
     return { ok: false, state: 'HelmReleaseSuspended', message };
@@ -237,13 +237,13 @@ function describePending({ actions }: Plan): string {
 }
 
 /** Returns Flux's progress in rolling out a policy change. Unrelated HelmRelease upgrades are ignored. */
-function determineFluxProgress({ deployment, helmRelease, ownership }: Assessment): FluxProgress | null {
-  if (helmRelease === undefined) return null;
+function determineFluxProgress({ deployment, target, ownership }: Assessment): FluxProgress | null {
+  if (target === undefined) return null;
   const wasRemoved = deployment.auditPolicy === undefined && ownership === 'ours';
-  if (helmRelease.policyRef === undefined && !wasRemoved) return null;
-  if (helmRelease.settled) return 'done';
-  if (helmRelease.failure !== undefined) return 'failed';
-  return helmRelease.suspended ? 'suspended' : 'underWay';
+  if (target.policyRef === undefined && !wasRemoved) return null;
+  if (target.settled) return 'done';
+  if (target.failure !== undefined) return 'failed';
+  return target.flux.suspended ? 'suspended' : 'underWay';
 }
 
 export function describeActions(actions: readonly Action[]): string {
@@ -276,6 +276,6 @@ function describeAction(action: Action): string {
       return `write hash ${action.hash} to the HelmRelease values`;
     case 'ReleasePolicyRef':
     case 'RemovePolicyRef':
-      return `remove hash ${action.helmRelease.policyRef?.hash ?? '(none)'} from the HelmRelease values`;
+      return `remove hash ${action.target.policyRef?.hash ?? '(none)'} from the HelmRelease values`;
   }
 }

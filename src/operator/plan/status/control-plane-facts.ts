@@ -49,7 +49,7 @@ export const NO_PROGRESS: RolloutProgress = {
 
 /** Combines the objects that the CLI has read with the state that the operator has recorded. */
 export function getRolloutProgress(cluster: Assessment): RolloutProgress {
-  const { controlPlane, deployed, deployment, helmRelease, record, rollout } = cluster;
+  const { controlPlane, deployed, deployment, target, record, rollout } = cluster;
   const state = determinePhase(cluster);
   const changes = rollout.changes.map((entry, index) => (index === 0 ? { ...entry, state } : entry));
   const areNodesObservable = controlPlane.reportsPolicy;
@@ -59,7 +59,7 @@ export function getRolloutProgress(cluster: Assessment): RolloutProgress {
     running: record?.isDisplaced
       ? UNKNOWN_REVISION
       : findRunningRevision(changes, { isVerified: rollout.isVerified, areNodesObservable }),
-    since: helmRelease?.policyRef === undefined ? null : formatTimestamp(findSinceMs(cluster)),
+    since: target?.policyRef === undefined ? null : formatTimestamp(findSinceMs(cluster)),
     wave: deployment.wave,
     changes: changes.map(toPastChange),
   };
@@ -68,7 +68,7 @@ export function getRolloutProgress(cluster: Assessment): RolloutProgress {
   const consumed =
     mount === 'unknown' ? PROGRESS_BY_PHASE[rollout.phase].consumed : mount === 'reads' ? 'yes' : 'no';
   const rolledOut =
-    helmRelease?.suspended && state !== 'done' ? 'unknown' : PROGRESS_BY_PHASE[state].rolledOut;
+    target?.flux.suspended && state !== 'done' ? 'unknown' : PROGRESS_BY_PHASE[state].rolledOut;
   return {
     ...facts,
     ...(consumed === 'no' && isFinished(state) && { running: UNKNOWN_REVISION }),

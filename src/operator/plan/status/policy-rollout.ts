@@ -7,7 +7,7 @@ import type { ClusterAuditPolicy } from '../objects/audit-policy.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import { OTHER_NAMESPACE, HIDDEN_CLUSTER, type Halt } from '../objects/revision.ts';
 import { findDeployedRef, isDelivered } from '../state/deployed-state.ts';
-import { hasFluxApplied, readRolloutRecord } from '../state/record.ts';
+import { isWriteApplied, readRolloutRecord } from '../state/record.ts';
 import type { Observed } from '../types.ts';
 import { evaluateWindows } from '../window/schedule.ts';
 import { buildRolledOutCondition } from './rolled-out.ts';
@@ -109,7 +109,7 @@ function readProgress(observed: Observed): ClusterProgress | undefined {
   const state = isWritten
     ? readWrittenState(observed, deployedHash ?? NO_POLICY)
     : readWaitingState(observed);
-  const isGone = observed.helmRelease === undefined || state === 'Succeeded' || state === 'Unconfirmed';
+  const isGone = observed.target === undefined || state === 'Succeeded' || state === 'Unconfirmed';
   if (deployment.deleting || (isRemoval && isGone)) return undefined;
   const blockedBy = state === 'RollingOut' ? findBlocker(observed) : undefined;
   const windows = blockedBy === 'OutsideWindow' ? deployment.schedule?.windows : undefined;
@@ -139,21 +139,21 @@ const BLOCKING_REASONS: readonly Reason[] = [
 ];
 
 function findBlocker(observed: Observed): ClusterProgress['blockedBy'] {
-  const { capiCluster, deployment, helmRelease } = observed;
+  const { capiCluster, deployment, target } = observed;
   const reported = BLOCKING_REASONS.find((reason) => reason === deployment.condition?.reason);
   if (reported !== undefined) return reported;
   // A rollout that has started keeps the reason RollingOut.
-  if (helmRelease?.suspended && !hasFluxApplied(observed)) return 'HelmReleaseSuspended';
+  if (target?.flux.suspended && !isWriteApplied(observed)) return 'HelmReleaseSuspended';
   if (capiCluster?.pausedBy === 'spec') return 'ControlPlanePaused';
   return readRolloutRecord(observed)?.state === 'stuck' ? 'Stuck' : undefined;
 }
 
 function readWrittenState(observed: Observed, hash: string): ClusterProgress['state'] {
-  const { deployment, helmRelease } = observed;
+  const { deployment, target } = observed;
   const record = readRolloutRecord(observed);
   if (record?.hash !== hash) return 'RollingOut';
   // The values are written before the condition, so the condition may still describe the previous revision.
-  const hasBegun = record.state !== 'rolling' || helmRelease?.attemptedGeneration === helmRelease?.generation;
+  const hasBegun = record.state !== 'rolling' || target?.attemptedGeneration === target?.generation;
   const problem = hasBegun ? readProblem(deployment) : undefined;
   if (problem !== undefined) return problem;
   if (!isFinished(record.state) || deployment.condition?.status === 'Unknown') return 'RollingOut';

@@ -38,11 +38,11 @@ function findReportedProblem(observed: Observed): Condition | undefined {
 
 /** Returns the report's `RolledOut` condition, unless the report describes a different policy or different values. */
 export function findCurrentRolledOut(observed: Observed): Condition | undefined {
-  const { helmRelease, report } = observed;
+  const { target, report } = observed;
   const isCurrent =
     isReportCurrent(observed) &&
     getString(report, 'status', 'policy', 'hash') === getAcceptedPolicy(observed)?.hash &&
-    getString(report, 'status', 'written', 'hash') === helmRelease?.policyRef?.hash;
+    getString(report, 'status', 'written', 'hash') === target?.policyRef?.hash;
   return isCurrent ? readConditions(report).find(({ type }) => type === ROLLED_OUT) : undefined;
 }
 

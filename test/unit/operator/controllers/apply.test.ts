@@ -28,7 +28,7 @@ test('the operator recognizes its own write to a ConfigMap until someone else ch
   const cluster = deployment();
   const values = {
     type: 'SetPolicyRef',
-    helmRelease: helmRelease(),
+    target: helmRelease(),
     hash: 'other',
     overLeftBehind: false,
   } as const;
@@ -45,5 +45,5 @@ test('the operator recognizes its own write to a ConfigMap until someone else ch
   expect(isOwnRetryWrite(record, found)).toBe(true);
   expect(isOwnRetryWrite(record, undefined)).toBe(false);
   expect(isOwnRetryWrite(record, { ...found, extraKeys: ['more'] })).toBe(false);
-  expect(isOwnRetryWrite(record, { ...found, reverts: { helmReleaseUid: 'x', count: 1 } })).toBe(false);
+  expect(isOwnRetryWrite(record, { ...found, reverts: { targetUid: 'x', count: 1 } })).toBe(false);
 });

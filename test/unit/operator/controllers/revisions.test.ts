@@ -134,11 +134,11 @@ test.each<[string, string[], Plane | undefined, Parts]>([
 ])(
   'the previous revision is kept only while it may be needed for a revert (the rollout %s)',
   async (_, deleted, plane, parts) => {
-    const { capiCluster, configMap, deployment, helmRelease } = cluster(plane, parts);
+    const { capiCluster, configMap, deployment, target } = cluster(plane, parts);
     const cache = createStore([OLD, NEW, FIX].map((hash) => buildRevision(hash, {})));
     cache.deployments.replaceAll([deployment], '1');
     cache.configMaps.replaceAll(configMap ? [configMap] : [], '1');
-    cache.helmReleases.replaceAll(helmRelease ? [helmRelease] : [], '1');
+    cache.helmReleases.replaceAll(target ? [target] : [], '1');
     cache.clusters.replaceAll(capiCluster ? [{ ...capiCluster, deploymentKey: deployment.key }] : [], '1');
     expect(await collect(cache)).toEqual(deleted.toSorted());
   },

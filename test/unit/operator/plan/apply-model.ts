@@ -51,7 +51,7 @@ export function applyToModel(observed: Observed, action: Action, contents: Conte
     case 'SetPolicyRef':
       return {
         ...observed,
-        helmRelease: helmRelease({
+        target: helmRelease({
           values: { audit: { policyRef: { name: 'c-audit-policy', key: 'policy', hash: action.hash } } },
           owners: [
             {
@@ -66,7 +66,7 @@ export function applyToModel(observed: Observed, action: Action, contents: Conte
       };
     case 'ReleasePolicyRef':
     case 'RemovePolicyRef':
-      return { ...observed, helmRelease: helmRelease({ metadata: { generation: 2 }, status: SETTLED }) };
+      return { ...observed, target: helmRelease({ metadata: { generation: 2 }, status: SETTLED }) };
   }
 }
 

@@ -52,7 +52,7 @@ const rows: Row[] = [
   {
     state: 'writes only the values if the operator was killed after writing the ConfigMap',
     given: observed({
-      helmRelease: delivered(request.hash),
+      target: delivered(request.hash),
       configMap: configMap(metadata, { annotations: { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' } }),
       storedRevisions: [metadata.sha256, request.sha256],
     }),
@@ -62,7 +62,7 @@ const rows: Row[] = [
   {
     state: 'treats a missing reference as removed if the HelmRelease changed after the ConfigMap was written',
     given: observed({
-      helmRelease: helmRelease({ metadata: { generation: 2 } }),
+      target: helmRelease({ metadata: { generation: 2 } }),
       configMap: configMap(metadata, {
         annotations: {
           'auditpolicy.dev/helmrelease-before': 'hr-uid/1',
@@ -77,7 +77,7 @@ const rows: Row[] = [
   {
     state: 'treats a missing reference as removed if the HelmRelease was recreated with the same generation',
     given: observed({
-      helmRelease: helmRelease(),
+      target: helmRelease(),
       configMap: configMap(metadata, { annotations: { 'auditpolicy.dev/helmrelease-before': 'old-uid/1' } }),
       storedRevisions: [metadata.sha256],
     }),
@@ -88,7 +88,7 @@ const rows: Row[] = [
     state: 'restores the ConfigMap and the hash after another writer has replaced them once',
     given: {
       ...steady,
-      helmRelease: delivered(request.hash, { owners: [KCM] }),
+      target: delivered(request.hash, { owners: [KCM] }),
       configMap: configMap(metadata, { data: { policy: request.yaml } }),
     },
     actions: ['PatchConfigMap revert 1', 'SetPolicyRef over what was left behind'],
@@ -98,7 +98,7 @@ const rows: Row[] = [
     state: 'stops restoring the ConfigMap and the hash after another writer has replaced them three times',
     given: {
       ...steady,
-      helmRelease: delivered(request.hash, { owners: [KCM] }),
+      target: delivered(request.hash, { owners: [KCM] }),
       configMap: configMap(metadata, {
         data: { policy: request.yaml },
         annotations: { 'auditpolicy.dev/reverted': 'hr-uid/2' },
@@ -122,7 +122,7 @@ const rows: Row[] = [
   },
   {
     state: "does not count the operator's own failed write as a revert",
-    given: { ...steady, helmRelease: helmRelease(), isValuesWriteUnfinished: true },
+    given: { ...steady, target: helmRelease(), isValuesWriteUnfinished: true },
     actions: ['PatchConfigMap', 'SetPolicyRef'],
     events: ['AuditPolicyConfigMapCreated'],
   },
@@ -130,7 +130,7 @@ const rows: Row[] = [
     state: 'resets a revert count that belongs to an earlier HelmRelease with the same name',
     given: {
       ...steady,
-      helmRelease: helmRelease(),
+      target: helmRelease(),
       configMap: configMap(metadata, { annotations: { 'auditpolicy.dev/reverted': 'old-uid/2' } }),
     },
     actions: ['PatchConfigMap revert 1', 'SetPolicyRef'],
@@ -168,7 +168,7 @@ const rows: Row[] = [
     given: observed({
       policy: anyGroup,
       deployment: deployment({ auditPolicy: 'p' }, { k8sVersion: 'v1.36.0' }),
-      helmRelease: helmRelease({ status: ROLLING }),
+      target: helmRelease({ status: ROLLING }),
     }),
     condition: 'False PolicyUnfit',
     message:
@@ -180,7 +180,7 @@ const rows: Row[] = [
     given: observed({
       policy: anyGroup,
       deployment: deployment({ auditPolicy: 'p' }, { k8sVersion: 'v1.36.0' }),
-      helmRelease: delivered(accepted(anyGroup).hash, { status: ROLLING }),
+      target: delivered(accepted(anyGroup).hash, { status: ROLLING }),
       configMap: configMap(accepted(anyGroup)),
       storedRevisions: [accepted(anyGroup).sha256],
     }),
@@ -191,7 +191,7 @@ const rows: Row[] = [
     given: {
       ...steady,
       deployment: deployment({ auditPolicy: 'p' }, { k8sVersion: 'v1.36.0' }),
-      helmRelease: delivered(metadata.hash, { status: ROLLING }),
+      target: delivered(metadata.hash, { status: ROLLING }),
     },
     requeueAfterMs: 30 * 60_000,
     message: `${DELIVERED} Checked for Kubernetes 1.36.`,
@@ -200,7 +200,7 @@ const rows: Row[] = [
     state: 'the next change still waits if Flux has not tried the values by the deadline',
     given: {
       ...edited,
-      helmRelease: delivered(request.hash, { status: ROLLING }),
+      target: delivered(request.hash, { status: ROLLING }),
       elapsed: { rolloutMs: 30 * 60_000, obstructedMs: 0, apiServerLostMs: 0, settledMs: 0, updatedNodes: 0 },
     },
     actions: ['MarkChange'],
@@ -210,7 +210,7 @@ const rows: Row[] = [
     state: 'ignores a Flux failure from an older generation',
     given: {
       ...edited,
-      helmRelease: delivered(request.hash, {
+      target: delivered(request.hash, {
         metadata: { generation: 2 },
         status: {
           lastAttemptedGeneration: 1,
@@ -231,7 +231,7 @@ const rows: Row[] = [
   {
     state: 'does not overwrite a reference to another ConfigMap that was set with kubectl edit',
     given: observed({
-      helmRelease: helmRelease({
+      target: helmRelease({
         values: { audit: { policyRef: { name: 'theirs', key: 'k', hash: 'h' } } },
         owners: [{ manager: 'kubectl-edit', operation: 'Update', time: '2026-10-01T00:00:00Z' }],
       }),
@@ -244,7 +244,7 @@ const rows: Row[] = [
     state: 'does not restore a deleted ConfigMap for a release with a remote target',
     given: {
       ...without(steady, 'configMap'),
-      helmRelease: delivered(metadata.hash, { spec: { targetNamespace: 'elsewhere' } }),
+      target: delivered(metadata.hash, { spec: { targetNamespace: 'elsewhere' } }),
     },
     condition: 'False RemoteTargetUnsupported',
     events: ['AuditPolicyConfigMapError'],
@@ -260,14 +260,14 @@ const rows: Row[] = [
     state: 'prefers the node count in the values over the count in the ClusterDeployment',
     given: observed({
       deployment: deployment({ auditPolicy: 'p', config: { controlPlaneNumber: 1 } }),
-      helmRelease: helmRelease({ values: { controlPlaneNumber: 3 } }),
+      target: helmRelease({ values: { controlPlaneNumber: 3 } }),
     }),
     ...FIRST_DELIVERY,
     message: `${DELIVERED} ${ASSUMED}`,
   },
   {
     state: 'does not warn about quorum if the values specify zero nodes',
-    given: observed({ helmRelease: helmRelease({ values: { controlPlaneNumber: 0 } }) }),
+    given: observed({ target: helmRelease({ values: { controlPlaneNumber: 0 } }) }),
     ...FIRST_DELIVERY,
     message: `${DELIVERED} ${ASSUMED}`,
   },
@@ -323,7 +323,7 @@ const rows: Row[] = [
   },
   {
     state: 'lists both field managers that own the reference',
-    given: { ...edited, helmRelease: delivered(request.hash, { owners: [GITOPS, KCM] }) },
+    given: { ...edited, target: delivered(request.hash, { owners: [GITOPS, KCM] }) },
     condition: 'False FieldConflict',
     message: `HelmRelease "c": spec.values.audit.policyRef is owned by "kustomize-controller", "manager". ${REMOVAL_ADVICE} ${STAYS}`,
     events: ['AuditPolicyConfigMapError'],
@@ -333,7 +333,7 @@ const rows: Row[] = [
     given: {
       ...edited,
       deployment: deployment({}),
-      helmRelease: helmRelease({ values: { audit: { policyRef: { name: 'c-audit-policy' } } } }),
+      target: helmRelease({ values: { audit: { policyRef: { name: 'c-audit-policy' } } } }),
     },
     condition: 'False FieldConflict',
     message:

@@ -109,17 +109,17 @@ const anyObserved: fc.Arbitrary<Observed> = fc
     deployment: anyDeployment,
     kcmPresent: fc.constantFrom(false, false, false, true),
     policy: maybe(anyPolicy),
-    helmRelease: maybe(anyHelmRelease),
+    target: maybe(anyHelmRelease),
     configMap: maybe(anyConfigMap),
     capiCluster: maybe(fc.constant(capiCluster())),
     storedRevisions: fc.subarray(contents.map(({ sha256 }) => sha256)),
     fleet: fc.constantFrom(0, 9, 10).map((changing) => ({ clusters: 20, changing })),
   })
-  .map(({ policy: named, helmRelease: release, configMap: found, capiCluster: cluster, ...rest }) => ({
+  .map(({ policy: named, target: release, configMap: found, capiCluster: cluster, ...rest }) => ({
     ...rest,
     now: NOW,
     ...(named && rest.deployment.auditPolicy === 'p' ? { policy: named } : {}),
-    ...(release ? { helmRelease: release } : {}),
+    ...(release ? { target: release } : {}),
     ...(found ? { configMap: found } : {}),
     ...(cluster ? { capiCluster: cluster } : {}),
   }));
@@ -161,7 +161,7 @@ describe('planner invariants for arbitrary states', () => {
           .actions.slice(0, writes)
           .reduce((state, action) => applyToModel(state, action, byDigest), observed);
         const resumed = converge(stopped);
-        expect(resumed.helmRelease?.policyRef).toEqual(undisturbed.helmRelease?.policyRef);
+        expect(resumed.target?.policyRef).toEqual(undisturbed.target?.policyRef);
         expect(resumed.configMap?.sha256).toBe(undisturbed.configMap?.sha256);
       }),
       RUNS,
@@ -173,7 +173,7 @@ describe('planner invariants for arbitrary states', () => {
       fc.property(anyObserved, (observed) => {
         const { actions } = planCluster(observed, settings);
         if (!actions.some(({ type }) => /ConfigMap$|SetPolicyRef/.test(type))) return;
-        const { helmRelease: release, configMap: found } = reconcileOnce(observed);
+        const { target: release, configMap: found } = reconcileOnce(observed);
         if (release?.policyRef?.name !== 'c-audit-policy') return;
         expect(found?.sha256?.slice(0, 8)).toBe(release.policyRef.hash);
       }),
@@ -200,7 +200,7 @@ describe('planner invariants for arbitrary states', () => {
   test('the operator writes to a ConfigMap that it does not own only to adopt one that already has the desired revision', () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
-        const { configMap: found, policy: named, helmRelease: release } = observed;
+        const { configMap: found, policy: named, target: release } = observed;
         // A ConfigMap that the operator's own values reference belongs to the operator, even if another writer has removed its labels.
         const isNamedByUs =
           release !== undefined && release.policyRef?.name === 'c-audit-policy' && appliesPolicyRef(release);
@@ -220,13 +220,13 @@ describe('planner invariants for arbitrary states', () => {
   test('the HelmRelease values are never written for a paused, dry-run, remote, KCM-managed or suspended cluster', () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
-        const { deployment: cluster, helmRelease: release } = observed;
+        const { deployment: cluster, target: release } = observed;
         const mustNotBeWritten =
           cluster.paused ||
           cluster.dryRun ||
           cluster.region !== undefined ||
-          release?.remoteTarget !== undefined ||
-          release?.suspended === true ||
+          release?.flux.remoteTarget !== undefined ||
+          release?.flux.suspended === true ||
           (observed.kcmPresent && release === undefined);
         if (!mustNotBeWritten) return;
         const written = planCluster(observed, settings).actions.map(({ type }) => type);

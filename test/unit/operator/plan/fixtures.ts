@@ -179,7 +179,7 @@ export function observed(parts: Partial<Observed> = {}): Observed {
     kcmPresent: false,
     deployment: deployment(),
     policy: policy(),
-    helmRelease: helmRelease(),
+    target: helmRelease(),
     storedRevisions: [],
     ...parts,
   };
@@ -188,19 +188,19 @@ export function observed(parts: Partial<Observed> = {}): Observed {
 /** Returns a cluster in which this content is stored, deployed and rolled out. */
 export function deployedCluster(content: AcceptedPolicy): Observed {
   return observed({
-    helmRelease: delivered(content.hash),
+    target: delivered(content.hash),
     configMap: configMap(content),
     storedRevisions: [content.sha256],
   });
 }
 
 /** Returns a copy of the cluster without the given objects. */
-export function without(from: Observed, ...parts: ('policy' | 'helmRelease' | 'configMap')[]): Observed {
-  const { policy, helmRelease, configMap, ...rest } = from;
+export function without(from: Observed, ...parts: ('policy' | 'target' | 'configMap')[]): Observed {
+  const { policy, target, configMap, ...rest } = from;
   return {
     ...rest,
     ...(policy && !parts.includes('policy') ? { policy } : {}),
-    ...(helmRelease && !parts.includes('helmRelease') ? { helmRelease } : {}),
+    ...(target && !parts.includes('target') ? { target } : {}),
     ...(configMap && !parts.includes('configMap') ? { configMap } : {}),
   };
 }
@@ -212,7 +212,7 @@ export const request = accepted(policy([{ level: 'Request' }]));
 export const steady = deployedCluster(metadata);
 /** `request` is deployed, and `metadata` is desired. */
 export const edited = observed({
-  helmRelease: delivered(request.hash),
+  target: delivered(request.hash),
   configMap: configMap(request),
   storedRevisions: [request.sha256],
 });

@@ -19,7 +19,7 @@ import {
 const plan = (cluster: Observed) => planCluster(cluster, settings);
 
 describe('a HelmRelease that is recreated while 10 other clusters are rolling out', () => {
-  const recreated = observed({ helmRelease: helmRelease({ status: {} }), fleet: others(10) });
+  const recreated = observed({ target: helmRelease({ status: {} }), fleet: others(10) });
 
   test('a recreated HelmRelease waits for a rollout slot if its Cluster API Cluster exists', () => {
     expect(plan({ ...recreated, capiCluster: capiCluster() }).actions.filter(changesValues)).toEqual([]);
@@ -32,7 +32,7 @@ describe('a HelmRelease that is recreated while 10 other clusters are rolling ou
 
 describe('a rollout whose ConfigMap is deleted', () => {
   const lost = observed({
-    helmRelease: delivered(metadata.hash, { status: ROLLING }),
+    target: delivered(metadata.hash, { status: ROLLING }),
     storedRevisions: [metadata.sha256],
   });
 

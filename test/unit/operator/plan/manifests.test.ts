@@ -145,7 +145,7 @@ describe('ConfigMap request bodies', () => {
   });
 
   test('a ConfigMap patch includes the revert count', () => {
-    const reverts = { helmReleaseUid: 'hr-uid', count: 2 };
+    const reverts = { targetUid: 'hr-uid', count: 2 };
     expect(buildConfigMapPatch(configMap(content), deployment(), { ...desiredState, reverts })).toMatchObject(
       {
         metadata: { annotations: { 'auditpolicy.dev/reverted': 'hr-uid/2' } },
@@ -154,7 +154,7 @@ describe('ConfigMap request bodies', () => {
   });
 
   test('a new ConfigMap includes the revert count', () => {
-    const reverts = { helmReleaseUid: 'hr-uid', count: 2 };
+    const reverts = { targetUid: 'hr-uid', count: 2 };
     expect(buildConfigMap(deployment(), { ...desiredState, reverts })).toMatchObject({
       metadata: { annotations: { 'auditpolicy.dev/reverted': 'hr-uid/2' } },
     });
@@ -174,7 +174,7 @@ describe('ConfigMap request bodies', () => {
       ...reset,
       { op: 'remove', path: '/binaryData' },
     ]);
-    const reverts = { helmReleaseUid: 'hr-uid', count: 2 };
+    const reverts = { targetUid: 'hr-uid', count: 2 };
     const counted = buildConfigMapReset(found, deployment(), { ...desiredState, reverts });
     expect(counted).toContainEqual({
       op: 'add',

@@ -7,7 +7,7 @@ import { create, deploymentObject, policy, update } from './requests.ts';
 const FACTS: DeploymentInput = {
   isSynced: true,
   isKcmManaged: false,
-  target: { version: { major: 1, minor: 34 }, assumed: false },
+  targetVersion: { version: { major: 1, minor: 34 }, assumed: false },
 };
 const GOOD = policy({ rules: [{ level: 'Metadata' }] });
 const REQUIRES_1_36 = policy({ rules: [{ level: 'Metadata', resources: [{ group: '*' }] }] });
@@ -92,8 +92,8 @@ test('warnings include the cluster name, because one command can apply many clus
 });
 
 test('the quorum warning uses the size of the running control plane, not the size in the ClusterDeployment', () => {
-  const helmRelease = readHelmRelease({ spec: { values: { controlPlaneNumber: 3 } } });
-  expect(getWarnings({ ...FACTS, policy: GOOD, helmRelease }, ONE_NODE)).toEqual([]);
+  const target = readHelmRelease({ spec: { values: { controlPlaneNumber: 3 } } });
+  expect(getWarnings({ ...FACTS, policy: GOOD, target }, ONE_NODE)).toEqual([]);
 });
 
 test.each([
@@ -147,7 +147,7 @@ describe('ClusterDeployment updates', () => {
       validate(after, {
         ...FACTS,
         policy: REQUIRES_1_36,
-        target: { version: { major: 1, minor: 35 }, assumed: false },
+        targetVersion: { version: { major: 1, minor: 35 }, assumed: false },
       }),
     ).toEqual([expect.stringContaining('not supported by kube-apiserver 1.35')]);
   });
@@ -162,7 +162,7 @@ test("the warning does not present an assumed version as the cluster's actual ve
   const [warning] = getWarnings({
     ...FACTS,
     policy: REQUIRES_1_36,
-    target: { ...FACTS.target, assumed: true },
+    targetVersion: { ...FACTS.targetVersion, assumed: true },
   });
   expect(warning).toContain(
     'whose version was not determined. The assumed kube-apiserver 1.34 would reject it.',

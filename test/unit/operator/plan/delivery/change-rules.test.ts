@@ -90,12 +90,12 @@ const RULES: Record<string, Row[]> = {
     [
       'starts',
       'neither Flux nor Cluster API has a record of the cluster',
-      observed({ helmRelease: restored, fleet: full }),
+      observed({ target: restored, fleet: full }),
     ],
     [
       'HelmReleasePending',
       'only Cluster API has a record of the cluster',
-      observed({ helmRelease: restored, capiCluster: buildCapiCluster(healthy(), { status: {} }) }),
+      observed({ target: restored, capiCluster: buildCapiCluster(healthy(), { status: {} }) }),
     ],
   ],
   failed: [

@@ -18,7 +18,7 @@ import {
 const none = without(observed({ deployment: deployment({}) }), 'policy');
 const named: Observed = {
   ...none,
-  helmRelease: delivered(metadata.hash),
+  target: delivered(metadata.hash),
   configMap: configMap(metadata),
   storedRevisions: [metadata.sha256],
 };
@@ -56,34 +56,34 @@ const rows: {
   },
   {
     state: 'adds released-at if the operator was killed after it wrote the values',
-    given: { ...named, helmRelease: helmRelease() },
+    given: { ...named, target: helmRelease() },
     actions: ['MarkReleased'],
     requeueAfterMs: 60 * 60_000,
   },
   {
     state: 'the retention period has not expired yet',
-    given: { ...named, helmRelease: helmRelease(), configMap: releasedAt('2026-11-01T11:30:00Z') },
+    given: { ...named, target: helmRelease(), configMap: releasedAt('2026-11-01T11:30:00Z') },
     requeueAfterMs: 30 * 60_000,
   },
   {
     state: 'the retention period has expired, but Flux has not applied the removal',
     given: {
       ...named,
-      helmRelease: helmRelease({ status: ROLLING }),
+      target: helmRelease({ status: ROLLING }),
       configMap: releasedAt('2026-11-01T10:00:00Z'),
     },
     requeueAfterMs: 30 * 60_000,
   },
   {
     state: 'the retention period has expired and Flux has settled',
-    given: { ...named, helmRelease: helmRelease(), configMap: releasedAt('2026-11-01T10:00:00Z') },
+    given: { ...named, target: helmRelease(), configMap: releasedAt('2026-11-01T10:00:00Z') },
     actions: ['DeleteConfigMap'],
   },
   {
     state: 'restarts a retention period that expired during an API server outage',
     given: {
       ...named,
-      helmRelease: helmRelease(),
+      target: helmRelease(),
       configMap: releasedAt('2026-11-01T10:00:00Z'),
       unreachableUntil: NOW - 10 * 60_000,
     },
@@ -91,7 +91,7 @@ const rows: {
   },
   {
     state: 'renews a released-at time in the future, which would otherwise never expire',
-    given: { ...named, helmRelease: helmRelease(), configMap: releasedAt('9999-12-31T00:00:00Z') },
+    given: { ...named, target: helmRelease(), configMap: releasedAt('9999-12-31T00:00:00Z') },
     actions: ['MarkReleased'],
     requeueAfterMs: 60 * 60_000,
   },
@@ -99,28 +99,28 @@ const rows: {
     state: 'the ConfigMap is being deleted and is blocked by a finalizer',
     given: {
       ...named,
-      helmRelease: helmRelease(),
+      target: helmRelease(),
       configMap: { ...releasedAt('2026-11-01T10:00:00Z'), deleting: true },
     },
   },
   {
     state: 'leaves the ConfigMap to the garbage collector if the HelmRelease is gone',
-    given: without({ ...named, configMap: releasedAt('2026-11-01T10:00:00Z') }, 'helmRelease'),
+    given: without({ ...named, configMap: releasedAt('2026-11-01T10:00:00Z') }, 'target'),
   },
   {
     state: 'the reference is cleared while the HelmRelease is suspended',
-    given: { ...named, helmRelease: delivered(metadata.hash, { spec: { suspend: true } }) },
+    given: { ...named, target: delivered(metadata.hash, { spec: { suspend: true } }) },
     condition: 'False HelmReleaseSuspended',
   },
   {
     state: 'the reference is cleared during a rollout',
-    given: { ...named, helmRelease: delivered(metadata.hash, { status: ROLLING }) },
+    given: { ...named, target: delivered(metadata.hash, { status: ROLLING }) },
     condition: 'False RollInProgress',
     requeueAfterMs: 30 * 60_000,
   },
   {
     state: 'the reference is cleared for a release with a remote target',
-    given: { ...named, helmRelease: delivered(metadata.hash, { spec: { targetNamespace: 'x' } }) },
+    given: { ...named, target: delivered(metadata.hash, { spec: { targetNamespace: 'x' } }) },
     condition: 'False RemoteTargetUnsupported',
   },
   {
@@ -131,7 +131,7 @@ const rows: {
     state: 'KCM has left a reference that matches the ConfigMap',
     given: {
       ...named,
-      helmRelease: delivered(metadata.hash, {
+      target: delivered(metadata.hash, {
         owners: [KCM],
       }),
     },
@@ -142,7 +142,7 @@ const rows: {
     state: 'another writer has left a reference that does not match the ConfigMap',
     given: {
       ...named,
-      helmRelease: delivered('00000000', { owners: [{ manager: 'somebody', time: '2026-10-01T00:00:00Z' }] }),
+      target: delivered('00000000', { owners: [{ manager: 'somebody', time: '2026-10-01T00:00:00Z' }] }),
     },
     condition: 'False FieldConflict',
   },
@@ -150,7 +150,7 @@ const rows: {
     state: 'the operator and KCM own the reference together',
     given: {
       ...named,
-      helmRelease: delivered(metadata.hash, {
+      target: delivered(metadata.hash, {
         owners: [KCM, { manager: 'audit-policy-operator', operation: 'Apply', time: '2026-10-02T00:00:00Z' }],
       }),
     },
@@ -161,7 +161,7 @@ const rows: {
     state: 'another writer applies a reference that matches the ConfigMap',
     given: {
       ...named,
-      helmRelease: delivered(metadata.hash, {
+      target: delivered(metadata.hash, {
         owners: [GITOPS],
       }),
     },
@@ -172,7 +172,7 @@ const rows: {
     given: {
       ...named,
       configMap: configMap(metadata, { data: { policy: 'x' } }),
-      helmRelease: delivered(metadata.hash, {
+      target: delivered(metadata.hash, {
         owners: [GITOPS],
       }),
     },
@@ -183,7 +183,7 @@ const rows: {
     state: 'preserves a handwritten reference on a cluster that never set spec.auditPolicy',
     given: {
       ...none,
-      helmRelease: delivered(metadata.hash, {
+      target: delivered(metadata.hash, {
         owners: [{ manager: 'kubectl-edit', operation: 'Update', time: '2026-10-01T00:00:00Z' }],
       }),
     },
@@ -196,7 +196,7 @@ const rows: {
     state: "preserves a reference to the user's own ConfigMap",
     given: {
       ...none,
-      helmRelease: helmRelease({
+      target: helmRelease({
         values: { audit: { policyRef: { name: 'mine', key: 'policy', hash: 'x' } } },
       }),
     },
@@ -244,7 +244,7 @@ describe('planCluster without a policy reference', () => {
 
   test('if a policy is referenced again while it is being removed, delivery waits for the removal to finish', () => {
     const again = observed({
-      helmRelease: helmRelease({ status: ROLLING }),
+      target: helmRelease({ status: ROLLING }),
       configMap: releasedAt('2026-11-01T11:55:00Z'),
     });
     const plan = planCluster(again, settings);
@@ -255,7 +255,7 @@ describe('planCluster without a policy reference', () => {
   test('if a policy is referenced again after it has been removed, it is delivered immediately', () => {
     const again = observed({
       now: NOW,
-      helmRelease: helmRelease(),
+      target: helmRelease(),
       configMap: releasedAt('2026-11-01T11:55:00Z'),
       storedRevisions: [metadata.sha256],
     });
@@ -272,10 +272,10 @@ describe('planCluster without a policy reference', () => {
         audit: { policyRef: { name: 'c-audit-policy', key: 'policy', hash: metadata.hash } },
       },
     };
-    const cleared = planCluster({ ...named, helmRelease: delivered(metadata.hash, one) }, settings);
+    const cleared = planCluster({ ...named, target: delivered(metadata.hash, one) }, settings);
     expect(cleared.events.map(({ reason }) => reason)).toEqual(['SingleControlPlane']);
     const waiting = planCluster(
-      { ...named, helmRelease: delivered(metadata.hash, { ...one, spec: { suspend: true } }) },
+      { ...named, target: delivered(metadata.hash, { ...one, spec: { suspend: true } }) },
       settings,
     );
     expect(waiting.condition).toMatchObject({ message: expect.stringContaining('1 node') as string });

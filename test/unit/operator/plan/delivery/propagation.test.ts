@@ -21,7 +21,7 @@ const desired = accepted(policy(REQUEST));
 function edited(annotation: string | undefined, parts: Partial<Observed> = {}): Observed {
   return observed({
     policy: policy(REQUEST, annotation === undefined ? {} : { 'auditpolicy.dev/propagation': annotation }),
-    helmRelease: delivered(before.hash),
+    target: delivered(before.hash),
     configMap: configMap(before),
     storedRevisions: [before.sha256],
     ...parts,
@@ -77,7 +77,7 @@ describe('a revision that broke cluster "c"', () => {
     ['the revision does not reach a new cluster with the same name', observed({ fleet }), 'ChangeHalted'],
     [
       'the revision does not reach a cluster that is being installed',
-      observed({ fleet, helmRelease: helmRelease({ status: {} }) }),
+      observed({ fleet, target: helmRelease({ status: {} }) }),
       'ChangeHalted',
     ],
   ])('%s', (_case, given, expected) => expect(describeOutcome(given)).toBe(expected));
@@ -106,7 +106,7 @@ describe('a restore that was interrupted between its two writes', () => {
     'auditpolicy.dev/reverted': 'hr-uid/1',
     'auditpolicy.dev/changes': `${before.hash}/done/2026-11-01T11:00:00Z`,
   };
-  const half = { helmRelease: helmRelease(), configMap: configMap(before, { annotations }) };
+  const half = { target: helmRelease(), configMap: configMap(before, { annotations }) };
 
   test('an interrupted restore is completed using the old revision, and the revert is counted only once', () => {
     const plan = planCluster(edited(undefined, { ...half, fleet: others(10) }), settings);
@@ -131,7 +131,7 @@ test('a restored ConfigMap has no policy annotation if the source policy is unkn
 
 test('switching to a policy with identical rules updates the ConfigMap without a rollout', () => {
   const given = observed({
-    helmRelease: delivered(before.hash),
+    target: delivered(before.hash),
     configMap: FROM_OTHER_POLICY,
     storedRevisions: [before.sha256],
     fleet: others(10),
@@ -170,12 +170,12 @@ test('the message uses the singular when the concurrency limit is 1', () => {
 
 describe('when another writer removes the old hash from the HelmRelease values while an edit is pending', () => {
   const bare = (annotations: Record<string, string> = {}, annotation = 'Hold') =>
-    edited(annotation, { helmRelease: helmRelease(), configMap: configMap(before, { annotations }) });
+    edited(annotation, { target: helmRelease(), configMap: configMap(before, { annotations }) });
 
   test.each(['Hold', undefined])(
     'the operator restores the old hash and increments the revert count (%s)',
     (annotation) => {
-      const given = { ...edited(annotation, { fleet: others(10) }), helmRelease: helmRelease() };
+      const given = { ...edited(annotation, { fleet: others(10) }), target: helmRelease() };
       const { actions, condition } = planCluster(given, settings);
       expect(actions).toMatchObject([
         {
@@ -183,7 +183,7 @@ describe('when another writer removes the old hash from the HelmRelease values w
           content: { sha256: before.sha256 },
           policy: 'p',
           before: { uid: 'hr-uid', generation: 1 },
-          reverts: { helmReleaseUid: 'hr-uid', count: 1 },
+          reverts: { targetUid: 'hr-uid', count: 1 },
         },
         { type: 'SetPolicyRef', hash: before.hash, overLeftBehind: false },
       ]);
@@ -225,7 +225,7 @@ describe('when another writer removes the old hash from the HelmRelease values w
 
   test('the desired hash is restored immediately if another writer replaces it', () => {
     const spoilt = configMap(desired, { data: { policy: desired.yaml, x: 'y' } });
-    const given = { ...bare(), configMap: spoilt, helmRelease: delivered(before.hash, { owners: [] }) };
+    const given = { ...bare(), configMap: spoilt, target: delivered(before.hash, { owners: [] }) };
     expect(planCluster(given, settings).actions[0]).toMatchObject({
       type: 'KeepRevision',
       sha256: desired.sha256,
@@ -241,8 +241,8 @@ describe('when another writer removes the old hash from the HelmRelease values w
 });
 
 test.each([
-  ['missing', without(edited(undefined, { helmRelease: helmRelease() }), 'policy')],
-  ['invalid', edited(undefined, { helmRelease: helmRelease(), policy: policy([{ level: 'Bogus' }]) })],
+  ['missing', without(edited(undefined, { target: helmRelease() }), 'policy')],
+  ['invalid', edited(undefined, { target: helmRelease(), policy: policy([{ level: 'Bogus' }]) })],
 ])('values that another writer removed are restored while the policy is %s', (_case, given) => {
   expect(planCluster(given, settings).actions).toMatchObject([
     { type: 'PatchConfigMap', content: { sha256: before.sha256 } },

@@ -17,7 +17,7 @@ const other = accepted(policy([{ level: 'Request' }]));
 const owner = { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', name: 'c', uid: 'hr-uid' };
 /** A cluster in which `other` is deployed and stored, and `content` is desired. */
 const given = observed({
-  helmRelease: delivered(other.hash),
+  target: delivered(other.hash),
   configMap: configMap(other),
   storedRevisions: [other.sha256],
 });
@@ -33,14 +33,14 @@ const repair = (state: Observed) => repairInPlace(assessCluster(state, settings)
 
 test.each([
   ['the ConfigMap is intact', given],
-  ['the values reference no policy', { ...given, helmRelease: helmRelease() }],
-  ['there is no HelmRelease', without(given, 'helmRelease')],
+  ['the values reference no policy', { ...given, target: helmRelease() }],
+  ['there is no HelmRelease', without(given, 'target')],
   ['the ConfigMap is intact but its revision is not stored', { ...given, storedRevisions: [] }],
   [
     'the ConfigMap is foreign',
     {
       ...given,
-      helmRelease: delivered(other.hash, { owners: [{ manager: 'm', time: '2026-11-01T11:50:00Z' }] }),
+      target: delivered(other.hash, { owners: [{ manager: 'm', time: '2026-11-01T11:50:00Z' }] }),
       configMap: configMap(content, { labels: {} }),
     },
   ],
@@ -77,18 +77,18 @@ test('patches an immutable ConfigMap that is only missing its label', () => {
 });
 
 test('a repair preserves the revert count', () => {
-  const counted = { ...tampered, reverts: { helmReleaseUid: 'hr-uid', count: 1 } };
+  const counted = { ...tampered, reverts: { targetUid: 'hr-uid', count: 1 } };
   expect(repair({ ...given, configMap: counted }).actions).toMatchObject([
-    { type: 'PatchConfigMap', reverts: { helmReleaseUid: 'hr-uid', count: 1 } },
+    { type: 'PatchConfigMap', reverts: { targetUid: 'hr-uid', count: 1 } },
   ]);
   expect(repair({ ...given, configMap: { ...counted, immutable: true } }).actions).toMatchObject([
     { type: 'DeleteConfigMap' },
-    { type: 'CreateConfigMap', reverts: { helmReleaseUid: 'hr-uid', count: 1 } },
+    { type: 'CreateConfigMap', reverts: { targetUid: 'hr-uid', count: 1 } },
   ]);
 });
 
 test('a repair preserves the revert count and the deployed digest after an unconfirmed write to the HelmRelease values', () => {
-  const reverts = { helmReleaseUid: 'hr-uid', count: 1 };
+  const reverts = { targetUid: 'hr-uid', count: 1 };
   const counted = { ...given, configMap: { ...configMap(content), reverts }, isValuesWriteUnfinished: true };
   expect(repair(counted).actions).toMatchObject([{ content: restored, delivered: content.sha256, reverts }]);
 });

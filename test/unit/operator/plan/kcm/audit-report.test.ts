@@ -23,7 +23,7 @@ function kcmCluster(parts: Partial<Observed> = {}): Observed {
   return f.observed({
     kcmPresent: true,
     deployment: f.deployment({ auditPolicy: 'p' }, { k8sVersion: 'v1.36.1+k0s.0' }),
-    helmRelease: f.delivered(content.hash, { metadata: KCM, owners: KCM_OWNER }),
+    target: f.delivered(content.hash, { metadata: KCM, owners: KCM_OWNER }),
     configMap: f.configMap(content, { labels: {}, annotations: {} }),
     ...parts,
   });
@@ -158,7 +158,7 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
   [
     'a policy that would be misread and that KCM has not written yet',
     f.without(
-      kcmCluster({ policy: f.policy([{ level: 'None', user: ['x'] }]), helmRelease: released() }),
+      kcmCluster({ policy: f.policy([{ level: 'None', user: ['x'] }]), target: released() }),
       'configMap',
     ),
     'PolicyRefused',
@@ -169,7 +169,7 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
     kcmCluster({
       deployment: old,
       policy: f.policy(starGroup),
-      helmRelease: f.delivered(fatal.hash, { metadata: KCM }),
+      target: f.delivered(fatal.hash, { metadata: KCM }),
       configMap: f.configMap(fatal),
     }),
     'PolicyUnfit',
@@ -183,30 +183,30 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
   ],
   [
     'no HelmRelease',
-    f.without(kcmCluster(), 'helmRelease', 'configMap'),
+    f.without(kcmCluster(), 'target', 'configMap'),
     'NotWritten',
     ['HelmRelease "c": not found'],
   ],
-  ['no values', kcmCluster({ helmRelease: released() }), 'NotWritten', ['has not written the policy into']],
+  ['no values', kcmCluster({ target: released() }), 'NotWritten', ['has not written the policy into']],
   [
     'a dry run',
     kcmCluster({
       deployment: f.deployment({ auditPolicy: 'p', dryRun: true }),
-      helmRelease: released(),
+      target: released(),
     }),
     'NotWritten',
     ['spec.dryRun'],
   ],
   [
     'a different hash',
-    kcmCluster({ helmRelease: f.delivered(other.hash, { metadata: KCM }) }),
+    kcmCluster({ target: f.delivered(other.hash, { metadata: KCM }) }),
     'OtherContent',
     [`hash "${other.hash}"`, 'They should reference "c-audit-policy", "policy", "da099788"'],
   ],
   [
     'a different ConfigMap and an invalid hash',
     kcmCluster({
-      helmRelease: released({ values: { audit: { policyRef: { name: 'mine', key: 'policy', hash: 7 } } } }),
+      target: released({ values: { audit: { policyRef: { name: 'mine', key: 'policy', hash: 7 } } } }),
     }),
     'OtherContent',
     ['ConfigMap "mine"', 'hash (none)'],
@@ -241,7 +241,7 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
   ],
   [
     'a ConfigMap left behind',
-    kcmCluster({ deployment: cleared, helmRelease: released() }),
+    kcmCluster({ deployment: cleared, target: released() }),
     'LeftBehind',
     ['KCM has left ConfigMap "c-audit-policy".'],
   ],
@@ -274,8 +274,8 @@ test.each(ROWS)('%s', (_title, observed, reason, words) => {
 
 test('the report does not flag a missing log backend before Flux has updated the control plane', () => {
   const status = { ...f.SETTLED, lastAttemptedGeneration: 0 };
-  const helmRelease = f.delivered(content.hash, { metadata: KCM, owners: KCM_OWNER, status });
-  const observed = kcmCluster({ helmRelease, ...withPolicyFile('/etc/other.yaml') });
+  const target = f.delivered(content.hash, { metadata: KCM, owners: KCM_OWNER, status });
+  const observed = kcmCluster({ target, ...withPolicyFile('/etc/other.yaml') });
   expect(verdict(plan(observed)).reason).toBe('Succeeded');
 });
 
@@ -327,11 +327,11 @@ test("the report's message is always a single escaped line of limited length, wh
 describe('report lifecycle', () => {
   const rows: [string, Observed, boolean][] = [
     ['KCM is not installed', kcmCluster({ kcmPresent: false }), false],
-    ['KCM does not manage the HelmRelease', kcmCluster({ helmRelease: f.delivered(content.hash) }), false],
-    ['no HelmRelease yet', f.without(kcmCluster(), 'helmRelease', 'configMap'), true],
+    ['KCM does not manage the HelmRelease', kcmCluster({ target: f.delivered(content.hash) }), false],
+    ['no HelmRelease yet', f.without(kcmCluster(), 'target', 'configMap'), true],
     [
       'no policy is referenced or deployed',
-      f.without(kcmCluster({ deployment: cleared, helmRelease: released() }), 'configMap'),
+      f.without(kcmCluster({ deployment: cleared, target: released() }), 'configMap'),
       false,
     ],
     [
@@ -339,7 +339,7 @@ describe('report lifecycle', () => {
       f.without(
         kcmCluster({
           deployment: cleared,
-          helmRelease: released({ values: { audit: { policyRef: { name: 'mine' } } } }),
+          target: released({ values: { audit: { policyRef: { name: 'mine' } } } }),
         }),
         'configMap',
       ),
@@ -369,7 +369,7 @@ describe('report writes', () => {
     const next = kcmCluster({
       now: f.NOW + 60_000,
       policy: f.policy([{ level: 'Request' }]),
-      helmRelease: f.delivered(edited.hash, { metadata: KCM }),
+      target: f.delivered(edited.hash, { metadata: KCM }),
       configMap: f.configMap(edited),
     });
     const body = applied(plan(next, { before }));
@@ -434,9 +434,9 @@ describe("KCM's ConfigMap, which the operator does not watch", () => {
 
   test('the ConfigMap is read only if the report depends on its content', () => {
     const report = stored(plan(kcmCluster()));
-    const gone = f.without(kcmCluster({ deployment: cleared, helmRelease: released() }), 'configMap');
+    const gone = f.without(kcmCluster({ deployment: cleared, target: released() }), 'configMap');
     expect(needsConfigMapRead(unseen)).toBe(true);
-    expect(needsConfigMapRead({ ...unseen, helmRelease: released() })).toBe(false);
+    expect(needsConfigMapRead({ ...unseen, target: released() })).toBe(false);
     expect(needsConfigMapRead({ ...gone, report })).toBe(true);
     expect(needsConfigMapRead(gone)).toBe(false);
     expect(needsConfigMapRead({ ...unseen, kcmPresent: false, report })).toBe(false);
@@ -451,7 +451,7 @@ describe("KCM's ConfigMap, which the operator does not watch", () => {
       {
         deployment: f.deployment({ auditPolicy: 'p' }, { k8sVersion: 'v1.36.1+k0s.0', conditions: [ready] }),
       },
-      { helmRelease: f.delivered(content.hash, { metadata: KCM, status: {} }) },
+      { target: f.delivered(content.hash, { metadata: KCM, status: {} }) },
       { now: f.NOW + 1000 },
     ];
     for (const parts of chatter) expect(buildRefreshKey({ ...unseen, ...parts })).toBe(reason);
@@ -460,7 +460,7 @@ describe("KCM's ConfigMap, which the operator does not watch", () => {
       { deployment: { ...unseen.deployment, generation: 4 } },
       { deployment: { ...unseen.deployment, requestedAt: 'now' } },
       { policy: { ...f.policy(), generation: 2 } },
-      { helmRelease: f.delivered(other.hash, { metadata: KCM }) },
+      { target: f.delivered(other.hash, { metadata: KCM }) },
     ];
     for (const parts of news) expect(buildRefreshKey({ ...unseen, ...parts })).not.toBe(reason);
   });

@@ -34,8 +34,8 @@ test('removing the policy reference from a managed control plane is never halted
   const cluster = withControlPlane('AWSManagedControlPlane');
   const fleet = { clusters: 2, changing: 100, gate: 'wave' } as const;
   const deployment = f.deployment({});
-  const helmRelease = f.delivered('da099788');
-  const observed = f.observed({ ...cluster, deployment, helmRelease, fleet });
+  const target = f.delivered('da099788');
+  const observed = f.observed({ ...cluster, deployment, target, fleet });
   expect(planCluster(observed, f.settings).actions).toContainEqual(
     expect.objectContaining({ type: 'ReleasePolicyRef' }),
   );

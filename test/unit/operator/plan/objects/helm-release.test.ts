@@ -66,7 +66,7 @@ describe('fields read from spec', () => {
     ['another namespace', { targetNamespace: 'x' }, 'namespace "x" (spec.targetNamespace)'],
     ['another cluster', { kubeConfig: {} }, 'another cluster (spec.kubeConfig)'],
   ])('detects a HelmRelease that targets a remote cluster: %s', (_case, spec, expected) =>
-    expect(helmRelease({ spec }).remoteTarget).toBe(expected),
+    expect(helmRelease({ spec }).flux.remoteTarget).toBe(expected),
   );
 
   test.each([
@@ -78,7 +78,7 @@ describe('fields read from spec', () => {
     ['audit is a string', { audit: 'x' }, []],
     ['audit with content', { audit: { a: 1 } }, []],
   ])('detects empty or null maps in the HelmRelease values: %s', (_case, values, expected) =>
-    expect(readHelmRelease({ spec: { values } }).emptyContainers).toEqual(expected),
+    expect(readHelmRelease({ spec: { values } }).flux.emptyContainers).toEqual(expected),
   );
 
   test('a malformed policyRef in the HelmRelease values is ignored', () => {
@@ -113,7 +113,7 @@ describe('fields read from spec', () => {
 });
 
 test('a Helm release without a version or digest is not treated as the last attempted release', () =>
-  expect(helmRelease({ status: { history: [{ status: 'failed' }] } }).newest).toEqual({
+  expect(helmRelease({ status: { history: [{ status: 'failed' }] } }).flux.newest).toEqual({
     version: 0,
     digest: '',
     isAttempt: false,
@@ -122,5 +122,5 @@ test('a Helm release without a version or digest is not treated as the last atte
 test("a deadline error from Helm's rate limiter counts as a timeout", () => {
   const message = 'client rate limiter Wait returned an error: rate: Wait(n=1) would exceed context deadline';
   const conditions = [{ type: 'Ready', status: 'False', reason: 'UpgradeFailed', message }];
-  expect(helmRelease({ status: { lastAttemptedGeneration: 1, conditions } }).isTimeout).toBe(true);
+  expect(helmRelease({ status: { lastAttemptedGeneration: 1, conditions } }).flux.isTimeout).toBe(true);
 });

@@ -124,7 +124,7 @@ describe('a policy ConfigMap', () => {
       deploymentUid: 'd',
       annotatedSha256: 's',
       releasedAt: 't',
-      reverts: { helmReleaseUid: 'a/b', count: 12 },
+      reverts: { targetUid: 'a/b', count: 12 },
       policy: 'p',
       before: { uid: 'a/b', generation: 7 },
       changes: [{ hash: 'da099788', state: 'notConsumed', sinceMs: Date.UTC(2026, 0, 1) }],
@@ -199,16 +199,18 @@ describe('a HelmRelease', () => {
     };
     expect(readHelmRelease(raw)).toStrictEqual({
       ...PARSED_META,
-      managedByKcm: true,
-      suspended: true,
       policyRef: { name: 'c-audit-policy', key: 'policy', hash: 'h', isComplete: false },
-      emptyContainers: [],
       policyRefOwners: [],
-      controlPlaneNumber: 5,
       settled: false,
       attemptedGeneration: 2,
       installed: true,
-      newest: { version: 4, digest: 'sha256:a', isAttempt: false },
+      flux: {
+        managedByKcm: true,
+        suspended: true,
+        emptyContainers: [],
+        controlPlaneNumber: 5,
+        newest: { version: 4, digest: 'sha256:a', isAttempt: false },
+      },
     });
   });
 
@@ -224,13 +226,15 @@ describe('a HelmRelease', () => {
   test.each(EMPTY_INPUTS.slice(0, 3))('%s', (_case, raw) =>
     expect(readHelmRelease(raw)).toStrictEqual({
       ...EMPTY_META,
-      managedByKcm: false,
-      suspended: false,
-      emptyContainers: ['.spec.values', '.spec.values.audit'],
       policyRefOwners: [],
       settled: false,
       attemptedGeneration: 0,
       installed: false,
+      flux: {
+        managedByKcm: false,
+        suspended: false,
+        emptyContainers: ['.spec.values', '.spec.values.audit'],
+      },
     }),
   );
 

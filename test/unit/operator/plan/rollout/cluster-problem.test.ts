@@ -90,7 +90,7 @@ describe('a recreated HelmRelease whose previous revision only exists in the Con
       record: [`${OLD}/done`],
       desired: NEW,
       annotations: { 'helmrelease-before': 'earlier-uid/1' },
-      helmRelease: f.helmRelease({ status: FLUX.restored }),
+      target: f.helmRelease({ status: FLUX.restored }),
       storedRevisions: [],
       ...parts,
     });

@@ -205,7 +205,7 @@ export function cluster(plane: Plane | undefined, parts: Parts = {}): Observed {
     kcmPresent: false,
     deployment: f.deployment(policy ? { auditPolicy: 'p' } : {}),
     ...(policy && { policy }),
-    helmRelease: values === 'none' ? f.helmRelease(releaseParts) : f.delivered(values, releaseParts),
+    target: values === 'none' ? f.helmRelease(releaseParts) : f.delivered(values, releaseParts),
     configMap: f.configMap(findContent(values === 'none' ? (delivered ?? OLD) : values), {
       annotations: Object.fromEntries(
         Object.entries(stored).map(([name, value]) => [`auditpolicy.dev/${name}`, value]),

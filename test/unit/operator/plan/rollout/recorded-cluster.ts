@@ -78,7 +78,7 @@ export class RecordedCluster {
     this.#nodes.set(first, { hash, readyAt: Infinity });
   }
 
-  at(seconds: number): Required<Pick<Observed, 'capiCluster' | 'controlPlaneStatus' | 'helmRelease'>> {
+  at(seconds: number): Required<Pick<Observed, 'capiCluster' | 'controlPlaneStatus' | 'target'>> {
     const { kind } = this.#shape;
     const flux = this.#flux();
     const isApplied = flux === FLUX.settled;
@@ -96,8 +96,8 @@ export class RecordedCluster {
             this.#statefulSet(capiCluster.pausedBy ? OLD : (named ?? OLD), seconds),
           )
         : readK0sNodes(controlPlane, this.#machines(seconds).map(readMachine));
-    const helmRelease = delivered(this.values, { status: flux, metadata: { generation: 2 } });
-    return { capiCluster, helmRelease, controlPlaneStatus: { controlPlane, nodes } };
+    const target = delivered(this.values, { status: flux, metadata: { generation: 2 } });
+    return { capiCluster, target, controlPlaneStatus: { controlPlane, nodes } };
   }
 
   #field(source: string, name: string): string | undefined {

@@ -29,7 +29,7 @@ const desired = accepted(policy());
 const other = accepted(policy([{ level: 'Request' }]));
 /** Returns a cluster whose values, written by KCM, reference this hash. */
 const named = (hash: string, parts: Partial<Observed> = {}) =>
-  observed({ helmRelease: delivered(hash, { owners: [KCM] }), ...parts });
+  observed({ target: delivered(hash, { owners: [KCM] }), ...parts });
 const BARE = { labels: {}, annotations: {} };
 const CREATED_BY_KCM = { labels: { 'k0rdent.mirantis.com/managed': 'true' }, annotations: {} };
 const STORED = '0'.repeat(64);
@@ -45,7 +45,7 @@ const OTHER_DEPLOYMENT = { annotations: { 'auditpolicy.dev/cluster-deployment-ui
 describe('findDeployedRef', () => {
   const ref = { name: 'c-audit-policy', key: 'policy', hash: 'da099788' };
   const read = (policyRef?: object) =>
-    findDeployedRef(observed({ helmRelease: helmRelease({ values: { audit: { policyRef } } }) }));
+    findDeployedRef(observed({ target: helmRelease({ values: { audit: { policyRef } } }) }));
 
   test('findDeployedRef accepts a reference in the format that k0rdent defines', () =>
     expect(read(ref)).toMatchObject(ref));
@@ -62,7 +62,7 @@ describe('findDeployedRef', () => {
     expect(read(policyRef)).toBeUndefined(),
   );
   test('findDeployedRef does not find a reference if there is no HelmRelease', () =>
-    expect(findDeployedRef(without(observed(), 'helmRelease'))).toBeUndefined());
+    expect(findDeployedRef(without(observed(), 'target'))).toBeUndefined());
 });
 
 describe('appliesPolicyRef', () => {
@@ -258,13 +258,13 @@ describe('hasDesiredMetadata', () => {
 });
 
 describe('isDelivered', () => {
-  const right = observed({ helmRelease: delivered(desired.hash), configMap: configMap(desired) });
+  const right = observed({ target: delivered(desired.hash), configMap: configMap(desired) });
   test('isDelivered is true if both the ConfigMap and the HelmRelease values have the desired policy', () =>
     expect(isDelivered(right)).toBe(true));
   test.each<[string, Observed]>([
     ['no ConfigMap', without(right, 'configMap')],
     ['no policy', without(right, 'policy')],
-    ['different values', { ...right, helmRelease: delivered(other.hash) }],
+    ['different values', { ...right, target: delivered(other.hash) }],
     ['different content', { ...right, configMap: configMap(other) }],
     ['a different desired policy', { ...right, policy: policy([{ level: 'Request' }]) }],
     ['an invalid desired policy', { ...right, policy: policy([]) }],

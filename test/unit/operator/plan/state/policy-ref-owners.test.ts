@@ -58,7 +58,7 @@ describe('listConflictingManagers', () => {
 
 describe('areKcmLeftovers', () => {
   const left = observed({
-    helmRelease: delivered(content.hash, { owners: [KCM] }),
+    target: delivered(content.hash, { owners: [KCM] }),
     configMap: configMap(content, { labels: {}, annotations: {} }),
   });
   const check = (given: Observed) => {
@@ -86,20 +86,20 @@ describe('areKcmLeftovers', () => {
       'a manager that uses server-side apply',
       {
         ...left,
-        helmRelease: delivered(content.hash, { owners: [KCM, { ...KCM, operation: 'Apply', manager: 'x' }] }),
+        target: delivered(content.hash, { owners: [KCM, { ...KCM, operation: 'Apply', manager: 'x' }] }),
       },
     ],
-    ['an extra key', { ...left, helmRelease: values({ ...REF, more: 'x' }) }],
+    ['an extra key', { ...left, target: values({ ...REF, more: 'x' }) }],
     [
       'a hash that does not match the ConfigMap',
-      { ...left, helmRelease: delivered(other.hash, { owners: [KCM] }) },
+      { ...left, target: delivered(other.hash, { owners: [KCM] }) },
     ],
     ['our ConfigMap with another revision', { ...left, configMap: configMap(other) }],
     ['our ConfigMap without a policy', { ...left, configMap: configMap(content, { data: {} }) }],
     ['a foreign ConfigMap', { ...left, policy: policy([{ level: 'None' }]) }],
-    ['a different ConfigMap', { ...left, helmRelease: values({ ...REF, name: 'x' }) }],
+    ['a different ConfigMap', { ...left, target: values({ ...REF, name: 'x' }) }],
     ['no ConfigMap', without(left, 'configMap')],
-    ['no HelmRelease', without(left, 'helmRelease')],
+    ['no HelmRelease', without(left, 'target')],
   ])('areKcmLeftovers is false with %s', (_case, given) => expect(check(given)).toBe(false));
 });
 

@@ -35,7 +35,7 @@ describe('the rollout record tracks the revision that the operator last wrote', 
   const unwritten = { 'helmrelease-before': 'hr-uid/2', sha256: FIX.padEnd(64, '0') };
   test.each<[string, Observed, string[]]>([
     ['the values never referenced a policy', observed(), []],
-    ['there is no HelmRelease', without(observed(), 'helmRelease'), []],
+    ['there is no HelmRelease', without(observed(), 'target'), []],
     [
       'the process was killed before it wrote the values',
       cluster(updated(), { ...interrupted, annotations: unwritten }),
@@ -97,7 +97,7 @@ test('restoring a policy reference that another writer removed reuses the existi
   const given = cluster(broken(), {
     values: 'none',
     desired: NEW,
-    helmRelease: helmRelease({ metadata: { generation: 3 }, status: FLUX.settled }),
+    target: helmRelease({ metadata: { generation: 3 }, status: FLUX.settled }),
   });
   expect(buildPlan(given).actions.slice(-2)).toMatchObject([
     {

@@ -28,7 +28,7 @@ describe('determineTargetVersion', () => {
     ['the annotation makes the version certain during a rollout', at('v1.36.0', '1.36'), rolling, 36, false],
     ['an unparsable status is ignored', at('latest'), settled, 34, true],
   ])('%s', (_case, cluster, release, minor, assumed) => {
-    expect(determineTargetVersion({ deployment: cluster, helmRelease: release }, ASSUMED)).toMatchObject({
+    expect(determineTargetVersion({ deployment: cluster, target: release }, ASSUMED)).toMatchObject({
       version: { major: 1, minor },
       assumed,
     });
@@ -39,17 +39,17 @@ describe('determineTargetVersion', () => {
     ['the status', at('v1.36.0'), 36],
     ['the lower of the status and the annotation', at('v1.36.0', '1.35'), 35],
   ])('during a rollout, messages still report the Kubernetes version from %s', (_case, deployment, minor) => {
-    const { settledTarget } = assessCluster(observed({ deployment, helmRelease: rolling }), settings);
-    expect(settledTarget).toEqual({ version: { major: 1, minor }, assumed: minor === 34 });
+    const { settledVersion } = assessCluster(observed({ deployment, target: rolling }), settings);
+    expect(settledVersion).toEqual({ version: { major: 1, minor }, assumed: minor === 34 });
   });
 
   test('an invalid version annotation is reported and ignored', () => {
-    expect(
-      determineTargetVersion({ deployment: at('v1.36.0', 'newest'), helmRelease: settled }, ASSUMED),
-    ).toEqual({
-      version: { major: 1, minor: 36 },
-      assumed: false,
-      unreadableAnnotation: 'newest',
-    });
+    expect(determineTargetVersion({ deployment: at('v1.36.0', 'newest'), target: settled }, ASSUMED)).toEqual(
+      {
+        version: { major: 1, minor: 36 },
+        assumed: false,
+        unreadableAnnotation: 'newest',
+      },
+    );
   });
 });

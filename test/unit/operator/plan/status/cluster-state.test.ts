@@ -40,19 +40,19 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
   { state: 'InPlace', given: inPlace, ok: true, message: '' },
   {
     state: 'RollingOut',
-    given: { ...inPlace, helmRelease: delivered(metadata.hash, { status: ROLLING }) },
+    given: { ...inPlace, target: delivered(metadata.hash, { status: ROLLING }) },
     ok: false,
   },
   {
     state: 'RollOutFailed',
-    given: { ...inPlace, helmRelease: delivered(metadata.hash, { status: FAILED }) },
+    given: { ...inPlace, target: delivered(metadata.hash, { status: FAILED }) },
     ok: false,
     message:
       'Policy "p" (hash da099788): Flux could not roll it out (Stalled (RetriesExceeded)). Fix the cause, then make Flux retry with "kubectl annotate --overwrite helmrelease -n ns c reconcile.fluxcd.io/requestedAt=retry-1 reconcile.fluxcd.io/resetAt=retry-1 --field-manager=flux-client-side-apply".',
   },
   {
     state: 'HelmReleaseSuspended',
-    given: { ...inPlace, helmRelease: delivered(metadata.hash, { spec: { suspend: true } }) },
+    given: { ...inPlace, target: delivered(metadata.hash, { spec: { suspend: true } }) },
     ok: false,
   },
   { state: 'Pending', given: observed(), ok: false },
@@ -91,7 +91,7 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
   { state: 'Clearing', given: cleared, ok: false },
   {
     state: 'HelmReleaseSuspended',
-    given: { ...cleared, helmRelease: delivered(metadata.hash, { spec: { suspend: true } }) },
+    given: { ...cleared, target: delivered(metadata.hash, { spec: { suspend: true } }) },
     ok: false,
   },
   // The ConfigMap was read before the operator recorded the removal, and the HelmRelease after the operator wrote the values.
@@ -102,11 +102,11 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
       configMap: configMap(metadata, {
         annotations: { 'auditpolicy.dev/changes': `${metadata.hash}/done/2026-11-01T11:55:00Z` },
       }),
-      helmRelease: helmRelease({ status: ROLLING }),
+      target: helmRelease({ status: ROLLING }),
     },
     ok: false,
   },
-  { state: 'Cleared', given: { ...cleared, helmRelease: helmRelease() }, ok: true },
+  { state: 'Cleared', given: { ...cleared, target: helmRelease() }, ok: true },
   {
     state: 'Deleting',
     given: { ...inPlace, deployment: { ...inPlace.deployment, deleting: true } },
@@ -115,22 +115,19 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
   { state: 'Impossible', given: inPlace, isPruned: true, ok: false },
   {
     state: 'InPlace',
-    given: { ...inPlace, kcmPresent: true, helmRelease: delivered(metadata.hash, { metadata: MANAGED }) },
+    given: { ...inPlace, kcmPresent: true, target: delivered(metadata.hash, { metadata: MANAGED }) },
     ok: true,
   },
   {
     state: 'LeftBehind',
-    given: { ...cleared, kcmPresent: true, helmRelease: delivered(metadata.hash, { metadata: MANAGED }) },
+    given: { ...cleared, kcmPresent: true, target: delivered(metadata.hash, { metadata: MANAGED }) },
     ok: false,
   },
   // The operator stopped before it could report the halt.
   { state: 'ChangeHalted', given: observed({ annotatedRevisions: [halted(metadata)] }), ok: false },
   {
     state: 'NotWritten',
-    given: without(
-      observed({ kcmPresent: true, helmRelease: helmRelease({ metadata: MANAGED }) }),
-      'configMap',
-    ),
+    given: without(observed({ kcmPresent: true, target: helmRelease({ metadata: MANAGED }) }), 'configMap'),
     ok: false,
   },
 ];
@@ -152,7 +149,7 @@ test.each([
   const given = {
     ...inPlace,
     deployment: deployment({ auditPolicy: 'p' }, { conditions }),
-    helmRelease: delivered(metadata.hash, release),
+    target: delivered(metadata.hash, release),
   };
   expect(evaluateClusterState(given, settings, false).ready).toBe(ready);
 });
@@ -160,7 +157,7 @@ test.each([
 const UNREAD = {
   controlPlaneStatus: { controlPlane: readControlPlane({}) },
   elapsed: { rolloutMs: 60_000, obstructedMs: 0, apiServerLostMs: 0, settledMs: 60_000, updatedNodes: 0 },
-  helmRelease: delivered(metadata.hash),
+  target: delivered(metadata.hash),
 };
 
 test.each<[string, string, string, Partial<Observed>]>([
@@ -185,7 +182,7 @@ test.each<[string, string, string, Partial<Observed>]>([
       capiCluster: { ...capiCluster(), controlPlane: { kind: 'KubeadmControlPlane', name: 'c' } },
       deployment: deployment({ auditPolicy: 'p' }, { conditions }),
       configMap: configMap(metadata, { annotations }),
-      helmRelease: delivered(metadata.hash, { status: ROLLING }),
+      target: delivered(metadata.hash, { status: ROLLING }),
       ...seen,
     };
     expect(evaluateClusterState(given, settings, false).state).toBe(state);
@@ -200,7 +197,7 @@ test.each([
   (_, release, advice) => {
     const given = {
       ...inPlace,
-      helmRelease: delivered(metadata.hash, release),
+      target: delivered(metadata.hash, release),
       annotatedRevisions: [halted(metadata)],
     };
     const { message } = evaluateClusterState(given, settings, false);
@@ -227,7 +224,7 @@ test.each([
       ...inPlace,
       kcmPresent: true,
       configMap: configMap(metadata, parts),
-      helmRelease: delivered(metadata.hash, { metadata: MANAGED, owners: [KCM] }),
+      target: delivered(metadata.hash, { metadata: MANAGED, owners: [KCM] }),
       capiCluster: {
         ...capiCluster(),
         reportsNodes: true,
@@ -278,7 +275,7 @@ describe('in observer mode', () => {
       },
     });
     const release = delivered(metadata.hash, { metadata: MANAGED, owners: [KCM] });
-    return { ...inPlace, kcmPresent: true, helmRelease: release, report };
+    return { ...inPlace, kcmPresent: true, target: release, report };
   }
 
   test.each([
@@ -326,7 +323,7 @@ describe('in observer mode', () => {
 
 test('missing objects and hashes are null in the cluster state', () => {
   const found = evaluateClusterState(
-    without(observed({ deployment: deployment({}) }), 'policy', 'helmRelease'),
+    without(observed({ deployment: deployment({}) }), 'policy', 'target'),
     settings,
     false,
   );
@@ -375,7 +372,7 @@ describe('control-plane details', () => {
     const rolling = delivered(metadata.hash, { status: ROLLING, owners });
     const evaluateChange = (state: string) => {
       const annotations = { 'auditpolicy.dev/changes': `${metadata.hash}/${state}/2026-11-01T11:55:00Z` };
-      const deployed = { ...inPlace, configMap: configMap(metadata, { annotations }), helmRelease: rolling };
+      const deployed = { ...inPlace, configMap: configMap(metadata, { annotations }), target: rolling };
       const given = { ...deployed, deployment: withCondition('RollingOut', 'Not all nodes use it yet.') };
       return evaluateClusterState(given, settings, false).changes[0]?.state;
     };
@@ -396,15 +393,15 @@ describe('Flux progress', () => {
   const rolling = { status: ROLLING };
 
   test('rollOut is null until the operator has written the HelmRelease values, regardless of the Flux status', () => {
-    const fresh = without(observed({ helmRelease: helmRelease(rolling) }), 'configMap');
+    const fresh = without(observed({ target: helmRelease(rolling) }), 'configMap');
     expect(rollOut(fresh)).toBeNull();
     expect(rollOut({ ...fresh, configMap: configMap(metadata) })).toBeNull();
     expect(rollOut(without({ ...fresh, deployment: deployment({}) }, 'policy'))).toBeNull();
   });
 
   test('rollOut is "underWay" after a policy is added to or removed from the HelmRelease values', () => {
-    expect(rollOut({ ...inPlace, helmRelease: delivered(metadata.hash, rolling) })).toBe('underWay');
-    expect(rollOut({ ...cleared, helmRelease: helmRelease(rolling) })).toBe('underWay');
-    expect(rollOut({ ...cleared, helmRelease: helmRelease() })).toBe('done');
+    expect(rollOut({ ...inPlace, target: delivered(metadata.hash, rolling) })).toBe('underWay');
+    expect(rollOut({ ...cleared, target: helmRelease(rolling) })).toBe('underWay');
+    expect(rollOut({ ...cleared, target: helmRelease() })).toBe('done');
   });
 });

@@ -40,17 +40,17 @@ const rows: [state: string, given: Observed, outlook: string, willRoll: boolean,
     false,
   ],
   ['nothing is deployed yet', observed(), 'rolls', true],
-  ['another revision is deployed', observed({ helmRelease: delivered('00000000') }), 'rolls', true],
+  ['another revision is deployed', observed({ target: delivered('00000000') }), 'rolls', true],
   [
     'the reference is cleared, but is still in the values',
     without({ ...inPlace, deployment: deployment({}) }, 'policy'),
     'rolls',
     true,
   ],
-  ['no HelmRelease', without(observed(), 'helmRelease'), 'waits', false, 'HelmReleaseNotFound'],
+  ['no HelmRelease', without(observed(), 'target'), 'waits', false, 'HelmReleaseNotFound'],
   [
     'the HelmRelease is suspended before a change',
-    observed({ helmRelease: helmRelease({ spec: { suspend: true } }) }),
+    observed({ target: helmRelease({ spec: { suspend: true } }) }),
     'waits',
     true,
     'HelmReleaseSuspended',
@@ -59,7 +59,7 @@ const rows: [state: string, given: Observed, outlook: string, willRoll: boolean,
     'an edit is on hold',
     observed({
       policy: policy(undefined, { 'auditpolicy.dev/propagation': 'Hold' }),
-      helmRelease: delivered('00000000'),
+      target: delivered('00000000'),
     }),
     'waits',
     true,
@@ -67,7 +67,7 @@ const rows: [state: string, given: Observed, outlook: string, willRoll: boolean,
   ],
   [
     'a rollout in progress',
-    observed({ helmRelease: delivered('00000000', { status: ROLLING }) }),
+    observed({ target: delivered('00000000', { status: ROLLING }) }),
     'waits',
     true,
     'RollInProgress',
@@ -92,7 +92,7 @@ const rows: [state: string, given: Observed, outlook: string, willRoll: boolean,
     'KCM manages it',
     observed({
       kcmPresent: true,
-      helmRelease: helmRelease({ metadata: { labels: { 'k0rdent.mirantis.com/managed': 'true' } } }),
+      target: helmRelease({ metadata: { labels: { 'k0rdent.mirantis.com/managed': 'true' } } }),
     }),
     'observer',
     false,
@@ -117,7 +117,7 @@ test.each([
 ])(
   'the etcd quorum warning is shown only if needed for %d control-plane nodes',
   (controlPlaneNumber, warning) => {
-    const given = observed({ helmRelease: helmRelease({ values: { controlPlaneNumber } }) });
+    const given = observed({ target: helmRelease({ values: { controlPlaneNumber } }) });
     const found = classifyPlan(deriveFacts(given), planCluster(given, settings)).warning;
     expect(found?.slice(0, warning?.length)).toBe(warning);
   },

@@ -1,0 +1,70 @@
+import type { PolicyRefOwner } from './managed-fields.ts';
+import type { ObjectMeta } from './object-meta.ts';
+
+/** The object to which the operator writes a revision. Its controller then applies the revision to the control plane. */
+export interface DeliveryTarget extends ObjectMeta {
+  policyRef?: PolicyRef;
+  policyRefOwners: readonly PolicyRefOwner[];
+  /** The last generation that the controller tried to apply, or 0. */
+  attemptedGeneration: number;
+  /** Why the controller has not tried this generation yet, for example because a dependency or source is not ready. */
+  waitsFor?: string;
+  /** True if the controller has applied the current generation. */
+  settled: boolean;
+  /** The error from the controller's last attempt to apply the current generation. */
+  failure?: string;
+  /** True if the controller will retry the failed attempt automatically. */
+  isRetried?: true;
+  /** True if the controller has created the cluster. A HelmRelease that is restored from a backup forgets this. */
+  installed: boolean;
+  flux: FluxState;
+}
+
+/** The fields that only a HelmRelease has. */
+export interface FluxState {
+  /**
+   * True if the HelmRelease has KCM's label or is owned by a ClusterDeployment. KCM restores a removed label within seconds.
+   * https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/helm/release.go#L70
+   */
+  managedByKcm: boolean;
+  suspended: boolean;
+  /** Describes where the release is installed, if that is another cluster or namespace. */
+  remoteTarget?: string;
+  /** Lists which of `.spec.values` and `.spec.values.audit` are empty, in managedFields notation. */
+  emptyContainers: readonly string[];
+  valuesWriter?: string;
+  controlPlaneNumber?: number;
+  /** True if Helm exceeded `spec.timeout` while waiting for the release's resources. */
+  isTimeout?: true;
+  /** True if Flux has rolled back the failed attempt. */
+  isRemediated?: true;
+  /** The last value of the `reconcile.fluxcd.io/resetAt` annotation that Flux has handled. */
+  lastReset?: string;
+  /** True if an attempt with the current values has failed, even if another attempt is now in progress. */
+  hasFailedBefore?: true;
+  /** The latest Helm release, even if it failed. `isAttempt` is true if its values match those of Flux's last attempt. */
+  newest?: ReleaseInfo & { isAttempt: boolean };
+  /** The latest successful release. Its timestamp is for display only. */
+  deployed?: ReleaseInfo & { timeMs?: number };
+  /** The chart that Flux last tried to apply (`<chart>@<version>`), and its schema validation error for the `audit` values. */
+  schemaError?: { chart: string; message: string };
+  chartVersion?: string;
+}
+
+/** The contents of `spec.values.audit.policyRef`, regardless of who wrote it. */
+export interface PolicyRef {
+  name?: string;
+  key?: string;
+  hash?: string;
+  /** True if the reference has exactly these three string fields, which is how the operator and KCM write it. */
+  isComplete: boolean;
+}
+
+/** A Helm release in the HelmRelease's `status.history`. */
+export interface ReleaseInfo {
+  version: number;
+  /** The digest of the release's values. */
+  digest: string;
+  /** True if the HelmRelease was already failing before the operator updated the values. Only set in the stored rollout state. */
+  wasFailing?: true;
+}
