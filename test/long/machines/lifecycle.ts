@@ -88,12 +88,15 @@ async function breakAndRecover(site: Site, replicas: number, good: string): Prom
   ];
   const untouched = await readSecondCluster();
   const commit = commitRule(site, { level: 'None', users: [FATAL] });
-  const bad = await site.waitForPolicy('Halted', good);
+  const bad = await site.waitForPolicy('ChangeHalted', good);
   const broken = [...site.provider.hosts.values()].at(-1);
   await broken?.node.run('grep -q "loading audit policy file" /var/log/pods/*kube-apiserver*/*/*.log');
   await waitForMembers(site);
 
-  site.record(await site.readStatus());
+  await assertSecretExists(site);
+  const status = await site.readStatus();
+  site.record(status);
+  assert.doesNotMatch(status, /API\s+server/, 'status reports an outage, but the old nodes still answer');
   await measureOutage(site, async () => {
     site.record('  revert the commit');
     repository.git('revert', '--no-edit', commit);

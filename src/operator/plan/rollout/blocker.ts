@@ -12,6 +12,8 @@ import { isReplacing } from './signals.ts';
 export function describeOutage({ capiCluster, controlPlane }: Assessment): string | undefined {
   const lost = capiCluster?.apiServerLost;
   if (lost === undefined || !controlPlane.isApiServerLost) return undefined;
+  // A single node still answers while its broken successor makes the provider report the control plane as unavailable.
+  if (capiCluster?.conditions.RemoteConnectionProbe) return 'ControlPlaneAvailable condition is not True';
   return lost.sinceMs === undefined
     ? 'API server does not answer'
     : `API server has not answered since ${formatTime(lost.sinceMs)}`;

@@ -80,7 +80,7 @@ export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlP
     nodes,
     mayHaveFailedNode,
     isApiServerLost,
-    isApiServerDown: isApiServerLost && isReliable,
+    isApiServerDown: isApiServerLost && isReliable && RemoteConnectionProbe !== true,
     isUpgrading: object?.isUpgrading === true,
     pausedObject: object?.isPaused ? label : capiCluster?.pausedBy && `Cluster "${capiCluster.name}"`,
     // Providers honor spec.paused on the Cluster and the pause annotation on the control plane, but ignore the annotation on the Cluster.

@@ -1,6 +1,7 @@
 import * as f from '../fixtures.ts';
 import {
   broken,
+  buildCapiCluster,
   buildPlan,
   cluster,
   HOSTED,
@@ -48,3 +49,16 @@ test.each([
 ] as const)('a revert of a %s with %i nodes does not wait', (kind, replicas) =>
   expect(isWritten(broken(kind, replicas), revert)).toBe(true),
 );
+
+test('the condition reports no outage while the old node answers', () => {
+  const plane = broken(KUBEADM, 1);
+  // As recorded on real nodes.
+  const conditions = [
+    { type: 'RemoteConnectionProbe', status: 'True' },
+    { type: 'ControlPlaneAvailable', status: 'False', lastTransitionTime: '2026-11-01T11:50:00Z' },
+  ];
+  const capiCluster = buildCapiCluster(plane, { status: { conditions } });
+  const message = planMessage(cluster(plane, { record: revert.record, capiCluster }));
+  expect(message).toContain('has failed (its ControlPlaneAvailable');
+  expect(message).not.toContain('API server');
+});
