@@ -25,6 +25,7 @@ export const COMMANDS = {
   release: async () => (await import('./commands/release/release.ts')).addRelease,
   manager: async () => (await import('./commands/manager/manager.ts')).addManager,
   check: async () => (await import('./commands/check/check.ts')).addCheck,
+  'class-patch': async () => (await import('./commands/class-patch.ts')).addClassPatch,
   docs: async () => (await import('./commands/docs.ts')).addDocs,
   version: async () => (await import('./commands/version.ts')).addVersion,
 } as const satisfies Record<string, () => Promise<AddCommand>>;
@@ -34,7 +35,7 @@ const HELP_GROUPS: Readonly<Record<string, readonly (keyof typeof COMMANDS)[]>> 
   'Policies:': ['validate', 'lint', 'explain', 'generate', 'test', 'diff'],
   'Logs:': ['simulate', 'filter'],
   'Fleet:': ['get', 'status', 'verify', 'render', 'adopt', 'release'],
-  'Operator:': ['manager', 'check'],
+  'Operator:': ['manager', 'check', 'class-patch'],
 };
 
 /** Loads the named command, or all commands if the name is unknown. */

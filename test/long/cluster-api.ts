@@ -12,6 +12,8 @@ import {
 import { isIsolated, rerunIsolated, findIsolationProblem } from '../cluster-api/network-namespace.ts';
 import { Fleet } from './cluster-api/fleet.ts';
 import { type Scenario, SCENARIOS } from './cluster-api/scenarios.ts';
+import { withPlatform } from './cluster-api/without-flux/platform.ts';
+import { testWithoutFlux } from './cluster-api/without-flux/steps.ts';
 
 /**
  * Runs the cluster charts and the operator under the real Cluster API: `node test/long/cluster-api.ts [--scenario NAME]...`.
@@ -63,7 +65,8 @@ async function runAll(management: ManagementCluster, scenarios: readonly Scenari
   return failed;
 }
 
-const names = SCENARIOS.map(({ name }) => name);
+const WITHOUT_FLUX = 'without-flux';
+const names = [...SCENARIOS.map(({ name }) => name), WITHOUT_FLUX];
 const { scenario: chosen = names } = new Command('node test/long/cluster-api.ts')
   .addOption(new Option('--scenario <name...>', 'run only these scenarios').choices(names))
   .parse()
@@ -84,10 +87,20 @@ if (!isIsolated()) {
 
 const dir = mkdtempSync(join(tmpdir(), 'audit-policy-cluster-api-'));
 console.log(`Each scenario prints its record when it ends. Until then, records and logs are in ${dir}.`);
-const management = await startManagementCluster(dir);
 const scenarios = SCENARIOS.filter(({ name }) => chosen.includes(name));
-const failed = await runAll(management, scenarios).finally(() => management.stop());
-console.log(`\n${scenarios.length - failed.length} scenarios passed, ${failed.length} failed`);
+const failed: string[] = [];
+if (scenarios.length > 0) {
+  const management = await startManagementCluster(dir);
+  failed.push(...(await runAll(management, scenarios).finally(() => management.stop())));
+}
+if (chosen.includes(WITHOUT_FLUX)) {
+  console.log(`\n-- ${WITHOUT_FLUX}: the lifecycle of clusters whose ClusterClass passes the policy on`);
+  await withPlatform(join(dir, WITHOUT_FLUX), testWithoutFlux).catch((error: unknown) => {
+    console.log(error);
+    failed.push(WITHOUT_FLUX);
+  });
+}
+console.log(`\n${chosen.length - failed.length} scenarios passed, ${failed.length} failed`);
 if (failed.length === 0) rmSync(dir, { recursive: true });
 else console.log(`Failed: ${failed.join(', ')}. The logs stay in ${dir}.`);
 process.exitCode = failed.length > 0 ? 1 : 0;

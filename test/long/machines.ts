@@ -9,6 +9,7 @@ import type { ControlPlane } from '../control-plane/start.ts';
 import type { Api } from '../support/api.ts';
 import { prepareFlux } from './gitops/flux.ts';
 import { type Management, withManagement } from './gitops/management.ts';
+import { followQuickStart } from './machines/cluster-class.ts';
 import { testLifecycle } from './machines/lifecycle.ts';
 import { createBridge } from './machines/network.ts';
 import { installProviderCrds } from './machines/provider.ts';
@@ -22,10 +23,11 @@ import { runInWorkspace } from './node/workspace.ts';
  * The exit status is 1 when a scenario fails, and 77 when this machine cannot run a node.
  */
 
-const SCENARIOS: Record<string, (site: Site) => Promise<void>> = {
-  'one-node': (site) => testLifecycle(site, 1),
-  'three-nodes': (site) => testLifecycle(site, 3),
-};
+const SCENARIOS = [
+  { name: 'one-node', test: (site: Site) => testLifecycle(site, 1) },
+  { name: 'three-nodes', test: (site: Site) => testLifecycle(site, 3) },
+  { name: 'cluster-class', test: followQuickStart, namespace: 'default' },
+];
 
 async function startProviders(api: Api, controlPlane: ControlPlane): Promise<() => unknown> {
   await installProviderCrds(api);
@@ -38,14 +40,14 @@ async function startProviders(api: Api, controlPlane: ControlPlane): Promise<() 
 async function installOperator(management: Management): Promise<void> {
   management.repository.copyFromProject('examples/gitops');
   management.repository.edit('clusters/kustomization.yaml', '  - edge-1.yaml\n', '');
-  await management.bootstrap(['manager: {rollDeadline: 150s}']);
+  await management.bootstrap(['manager: {rollDeadline: 150s}', 'clusterClass: {enabled: true}']);
   await management.push('audit-rollout');
 }
 
 /** Returns whether the scenario passed. */
-async function run(site: Site): Promise<boolean> {
+async function run(site: Site, test: (site: Site) => Promise<void>): Promise<boolean> {
   try {
-    await SCENARIOS[site.namespace]!(site);
+    await test(site);
     site.record('passed');
     return true;
   } catch (error) {
@@ -58,7 +60,7 @@ async function run(site: Site): Promise<boolean> {
   }
 }
 
-const names = Object.keys(SCENARIOS);
+const names = SCENARIOS.map(({ name }) => name);
 const { scenario: chosen = names } = new Command('node test/long/machines.ts')
   .addOption(new Option('--scenario <name...>', 'run only these scenarios').choices(names))
   .parse()
@@ -75,7 +77,11 @@ if (!isIsolated()) {
 await runInWorkspace((workspace) =>
   withManagement(startProviders, async (management) => {
     await installOperator(management);
-    const results = await Promise.all(chosen.map((name) => run(new Site(management, workspace, name))));
+    const results = await Promise.all(
+      SCENARIOS.filter(({ name }) => chosen.includes(name)).map(({ name, namespace = name, test }) =>
+        run(new Site(management, workspace, namespace), test),
+      ),
+    );
     assert.ok(results.every(Boolean), 'a scenario failed');
   }),
 );

@@ -21,11 +21,12 @@ export const GROUPS = [
   'The API server rejects a write',
   'CRDs are installed or deleted',
   'Alongside KCM',
+  'The target is a Cluster',
 ] as const;
 export type Group = (typeof GROUPS)[number];
 
 type Verb = 'create' | 'patch' | 'apply' | 'delete';
-type Kind = 'ControllerRevision' | 'ConfigMap' | 'HelmRelease';
+type Kind = 'ControllerRevision' | 'ConfigMap' | 'HelmRelease' | 'Cluster';
 type Made = `${Verb} ${Kind}` | 'status';
 
 /** One write of the operator: `patch` is a merge or JSON patch, `apply` a server-side apply, `status` the condition. */
@@ -39,6 +40,7 @@ export type Requeue =
   | 'when the window opens'
   | 'after 1m'
   | 'within 1m'
+  | 'within 3m'
   | 'after 5m'
   | 'at the roll deadline'
   | 'when the retention has passed'

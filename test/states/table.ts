@@ -1,4 +1,5 @@
 import type { StateRow } from './row.ts';
+import { clusterTargetRows } from './rows/cluster-target.ts';
 import { concurrencyRows } from './rows/concurrency.ts';
 import { clearedRows } from './rows/cleared.ts';
 import { controlPlaneRows } from './rows/control-planes.ts';
@@ -38,4 +39,5 @@ export const STATES: readonly StateRow[] = [
   ...rejectedWriteRows,
   ...crdRows,
   ...kcmRows,
+  ...clusterTargetRows,
 ];

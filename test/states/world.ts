@@ -13,6 +13,7 @@ import {
   controllerRevisions,
   coreEvents,
   helmReleases,
+  capiClusters,
 } from '../support/kinds.ts';
 import type { Scenario } from '../support/scenario.ts';
 import { Journal } from './journal.ts';
@@ -67,6 +68,7 @@ export class World {
       policy: auditPolicies(namespace, policy),
       deployment: clusterDeployments(namespace, name),
       release: helmReleases(namespace, name),
+      cluster: capiClusters(namespace, name),
       configMap: configMaps(namespace, `${name}-audit-policy`),
     };
   }
@@ -285,8 +287,13 @@ export class World {
 
   async readDeployed(): Promise<Deployed> {
     const release = await this.api.find(this.paths.release);
+    const annotated = (await this.api.find(this.paths.cluster))?.metadata.annotations?.[
+      'auditpolicy.dev/content'
+    ];
     return {
-      hash: dig(release, 'spec', 'values', 'audit', 'policyRef', 'hash'),
+      hash: annotated
+        ? sha256Hex(annotated).slice(0, 8)
+        : dig(release, 'spec', 'values', 'audit', 'policyRef', 'hash'),
       content: (await this.configMap())?.data?.policy,
     };
   }

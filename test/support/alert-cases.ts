@@ -64,6 +64,8 @@ export const ALERTED_STATES: Record<string, { minutes: number; states: string[] 
         'CanaryDeleted',
         'ConsentNeeded',
         'InvalidWindow',
+        'TargetConflict',
+        'PolicyRequired',
       ],
       ...['NameConflict', 'FieldConflict', 'Reverted', 'Forbidden', 'WriteRefused'],
       ...['NotWritten', 'OtherContent', 'LeftBehind', 'Pending', 'Other'],
@@ -73,7 +75,7 @@ export const ALERTED_STATES: Record<string, { minutes: number; states: string[] 
     minutes: 120,
     states: [
       ...['RollingOut', 'RollInProgress', 'HelmReleasePending', 'HelmReleaseSuspended'],
-      ...['ControlPlanePaused', 'ControlPlaneUnwell'],
+      ...['TopologyPending', 'ControlPlanePaused', 'ControlPlaneUnwell'],
     ],
   },
 };
@@ -85,6 +87,7 @@ export const SILENT_STATES: Record<string, string> = {
   Managed: 'no change of the chart can make this control plane read a policy',
   RemoteTarget: 'the values are right, and the ConfigMap cannot be checked',
   HelmReleaseDeleting: 'the cluster is being deleted',
+  ClusterDeleting: 'the cluster is being deleted',
   Paused: 'a user has paused the delivery',
   DryRun: 'a user has asked for a dry run',
   OutsideWindow: 'a user has chosen the hours',

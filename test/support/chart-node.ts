@@ -38,6 +38,11 @@ export class ChartNode {
     this.#done = this.#run(intervalMs);
   }
 
+  /** The operator's process, while it runs. */
+  get operator(): Program | undefined {
+    return this.#manager?.process;
+  }
+
   async stop(): Promise<void> {
     this.#stop.abort();
     await this.#done;

@@ -34,6 +34,10 @@ import {
   LABEL_HASH,
   LABEL_KCM_MANAGED,
   LABEL_MANAGED_BY,
+  ANNOTATION_CONTENT,
+  ANNOTATION_REQUEST,
+  ANNOTATION_REQUIRED,
+  LABEL_DELIVERY,
 } from '../../src/api/names.ts';
 import { code, page, table } from './markdown.ts';
 
@@ -102,9 +106,33 @@ const FOR_USERS: readonly Row[] = [
     'any new value',
     "Flux's own annotation. The operator reads the HelmRelease, ConfigMap and policy of the cluster again. On a policy, it does so for all clusters that reference it, and reports the value in `status.lastHandledReconcileAt`.",
   ],
+  [
+    LABEL_DELIVERY,
+    'Cluster API Cluster',
+    '`annotation`',
+    'A label. The operator delivers the policy [through the ClusterClass](../cluster-class.md), without Flux.',
+  ],
+  [
+    ANNOTATION_REQUIRED,
+    'Cluster API Cluster',
+    '`"true"`',
+    'Cluster API neither creates nor changes the cluster while it has no policy, and the operator does not remove the policy.',
+  ],
 ];
 
 const BY_THE_OPERATOR: readonly Row[] = [
+  [
+    ANNOTATION_CONTENT,
+    'Cluster API Cluster',
+    'YAML',
+    'The policy, which the patch in the ClusterClass turns into a file.',
+  ],
+  [
+    ANNOTATION_REQUEST,
+    '`spec.topology.controlPlane.metadata` of a Cluster',
+    'a new value with each write',
+    'Raises the generation, so that `TopologyReconciled` confirms the write. Deleting it is harmless.',
+  ],
   [
     LABEL_MANAGED_BY,
     'ConfigMap, ControllerRevision',

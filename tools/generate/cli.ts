@@ -83,6 +83,7 @@ export function renderCliPage(): string {
       Object.entries(STATES).map(([state, meaning]) => [code(state), meaning]),
     ),
     '`running` is the revision on the control-plane nodes, and is null if the cluster never had a policy. Its `hash` is set only after a finished rollout, and is `none` after a removal. While a rollout is unfinished or has failed, `confidence` is `changing`, `to` is its revision, and `from` is the previous revision if all nodes ran that.',
+    'If the policy is [delivered through a ClusterClass](../cluster-class.md), `helmRelease` is null, and the key `cluster` has the same fields.',
     'Beside KCM, a user who may not list HelmReleases gets `status` from the ClusterDeployments and their reports. `halts` and `helmRelease.rollOut` are then null, and `--minimum` does not work.',
     `In ${code('rollouts')}, ${code('wave')} is null only when all clusters are done. ${code('heldUpBy')} names the clusters that have failed, need manual action or are changing, in this order. It has two more states: ${code('stuck')} after the deadline, and ${code('soaks')}.`,
     `${code('halts')} has every halt in the namespaces that were read, even if no cluster waits for it. With cluster names or a selector, it has only the halts of their policies. It is null if you may not read ControllerRevisions. ${code('broke')} is null if the namespace of the broken cluster was not read, or is deleted. A halt alone does not change the exit code.`,

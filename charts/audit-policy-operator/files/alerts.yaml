@@ -89,7 +89,7 @@
 - alert: AuditPolicyRolloutStalled
   # A large fleet always has a cluster in progress, so a rollout counts as stalled only while no cluster finishes.
   expr: |
-    max(audit_policy_clusters{SELECTOR,state=~"RollingOut|RollInProgress|HelmReleasePending|HelmReleaseSuspended|ControlPlanePaused|ControlPlaneUnwell"}) > 0
+    max(audit_policy_clusters{SELECTOR,state=~"RollingOut|RollInProgress|TopologyPending|HelmReleasePending|HelmReleaseSuspended|ControlPlanePaused|ControlPlaneUnwell"}) > 0
       and max(changes(audit_policy_clusters{SELECTOR,state="Succeeded"}[5m])) == 0
   for: 2h
   labels:
@@ -102,7 +102,7 @@
     max by (state) (
       audit_policy_clusters{SELECTOR,state=~"InvalidReference|InvalidWindow|PolicyNotFound|PolicyRefused|PolicyUnfit|HashCollision"}
         or audit_policy_clusters{SELECTOR,state=~"HelmReleaseNotFound|RemoteTargetUnsupported|ValuesRefused|CanaryDeleted|ConsentNeeded"}
-        or audit_policy_clusters{SELECTOR,state=~"NameConflict|FieldConflict|Reverted|Forbidden|WriteRefused"}
+        or audit_policy_clusters{SELECTOR,state=~"TargetConflict|PolicyRequired|NameConflict|FieldConflict|Reverted|Forbidden|WriteRefused"}
         or audit_policy_clusters{SELECTOR,state=~"NotWritten|OtherContent|LeftBehind|Pending|Other"}
     ) > 0
   for: 30m

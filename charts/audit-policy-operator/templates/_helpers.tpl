@@ -107,9 +107,9 @@ operator.
 {{- define "audit-policy-operator.isChecked" -}}
 {{- $served := .Capabilities.APIVersions }}
 {{- $hasClusters := or .Values.crds.standaloneClusterDeployment ($served.Has "k0rdent.mirantis.com/v1beta1/ClusterDeployment") }}
-{{- $hasReleases := $served.Has "helm.toolkit.fluxcd.io/v2/HelmRelease" }}
+{{- $hasTargets := or (.Values.clusterClass).enabled ($served.Has "helm.toolkit.fluxcd.io/v2/HelmRelease") }}
 {{- $isAtWork := and (not .Values.manager.dryRun) (gt (int .Values.replicaCount) 0) .Values.leaderElection.enabled }}
-{{- if and .Values.check.enabled .Values.rbac.create $isAtWork $hasClusters $hasReleases -}}
+{{- if and .Values.check.enabled .Values.rbac.create $isAtWork $hasClusters $hasTargets -}}
 true
 {{- end }}
 {{- end }}

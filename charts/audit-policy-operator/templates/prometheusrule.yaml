@@ -18,7 +18,9 @@ spec:
     - name: audit-policy-operator
       rules:
         {{- $selector := printf "{namespace=%q,service=%q" .Release.Namespace (printf "%s-metrics" $fullname) }}
-        {{- .Files.Get "files/alerts.yaml" | replace "{SELECTOR" $selector | nindent 8 }}
+        {{- /* Flux is optional for a fleet that uses ClusterClasses. */}}
+        {{- $targets := ternary `kind="clusters"` `kind="helmreleases"` (eq (.Values.clusterClass).enabled true) }}
+        {{- .Files.Get "files/alerts.yaml" | replace "{SELECTOR" $selector | replace `kind="helmreleases"` $targets | nindent 8 }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -17,6 +17,12 @@
 - apiGroups: [cluster.x-k8s.io]
   resources: [clusters]
   verbs: [list, watch]
+{{- if (.Values.clusterClass).enabled }}
+# cluster-class.yaml confines this permission.
+- apiGroups: [cluster.x-k8s.io]
+  resources: [clusters]
+  verbs: [patch]
+{{- end }}
 # To see whether the control plane reads the policy, and how far a rollout is. The operator keeps only audit flags, size and version.
 - apiGroups: [controlplane.cluster.x-k8s.io]
   resources:

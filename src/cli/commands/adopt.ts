@@ -46,7 +46,7 @@ Plans every cluster that references a policy, as the operator would. OUTLOOK is:
   nothing      no change
   condition    only the condition is written
   configMap    the ConfigMap is written or adopted, without a rollout
-  rolls        the HelmRelease values change, which rolls the control plane
+  rolls        the deployed revision changes, which rolls the control plane
   waits        the change is blocked, for example by a suspended HelmRelease
   refused      the operator rejects the change, or KCM cannot find the policy
   observer     KCM writes the policy, and the operator only reports on it;

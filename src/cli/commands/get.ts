@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS } from '../../api/kinds.ts';
-import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
+import { type ClusterState, getTargetState } from '../../operator/plan/status/cluster-state.ts';
 import { readFleet, requireKind, CLUSTERS_HINT, POLICIES_HINT } from '../fleet/read-fleet.ts';
 import { buildForecastSettings, resolveNamespace, withSession } from '../fleet/session.ts';
 import { selectPolicies, type PolicyState } from '../fleet/policy-state.ts';
@@ -50,7 +50,7 @@ const CLUSTER_VIEW: View<ClusterState> = {
     { header: 'READY', cell: ({ ready }) => orDash(ready) },
     { header: 'POLICY', cell: ({ policy }) => orDash(policy?.name) },
     { header: 'DESIRED', cell: ({ policy }) => orDash(policy?.hash) },
-    { header: 'IN VALUES', cell: ({ helmRelease }) => orDash(helmRelease?.hash) },
+    { header: 'IN VALUES', cell: (state) => orDash(getTargetState(state)?.hash) },
     { header: 'MODE', isWide: true, cell: ({ mode }) => mode },
     { header: 'KUBERNETES', isWide: true, cell: ({ kubernetesVersion }) => kubernetesVersion },
     { header: 'STATE', cell: ({ state }) => formatState(state) },

@@ -3,7 +3,7 @@ import { configMapName, FIELD_MANAGER } from '../../api/names.ts';
 import { isTransient } from '../../api/reasons.ts';
 import { planCluster } from '../../operator/plan/cluster.ts';
 import { getAcceptedPolicy, chooseOwner } from '../../operator/plan/state/deployed-state.ts';
-import { buildConfigMap, buildPolicyRefApply } from '../../operator/plan/manifests.ts';
+import { buildConfigMap, buildPolicyRefApply, buildContentPatch } from '../../operator/plan/manifests.ts';
 import type { ClusterDeployment } from '../../operator/plan/objects/cluster-deployment.ts';
 import { readHelmRelease } from '../../operator/plan/objects/helm-release.ts';
 import type { DeliveryTarget } from '../../operator/plan/objects/target.ts';
@@ -46,7 +46,9 @@ Examples:
 
 Prints the ConfigMap and the server-side apply patch for the HelmRelease values
 of each ClusterDeployment that references a policy. The command works offline
-and assumes that each cluster has a HelmRelease. Notes go to standard error.
+and assumes that each cluster has a HelmRelease. If the files contain a Cluster
+with the label auditpolicy.dev/delivery, it prints the merge patch for that
+Cluster instead. Notes go to standard error.
 Exit code: 0 success, 1 a policy is missing or invalid (a note identifies the
 cluster), 2 usage error or unusable input.`;
 
@@ -172,13 +174,20 @@ function renderCluster(
   const { key, namespace, auditPolicy } = deployment;
   const policy =
     auditPolicy === undefined ? undefined : manifests.policies.get(`${namespace}/${auditPolicy}`);
-  const target = withAssumedOwner(deployment, manifests.helmReleases.get(key));
+  const release = manifests.helmReleases.get(key);
+  const cluster = manifests.clusters.get(key);
+  // A file does not show whether a Cluster is ready for a change, so plan as for a new one.
+  const target = withAssumedOwner(
+    deployment,
+    cluster?.target ? { ...cluster.target, installed: false } : release,
+  );
   const observed: Observed = {
     now: 0,
     kcmPresent: false,
     deployment,
     ...(policy === undefined ? {} : { policy }),
     target,
+    ...(cluster?.target && release && { targetProblem: 'both' }),
     storedRevisions: [],
   };
   const plan = planCluster(observed, { ...DEFAULT_SETTINGS, assumedVersion, rollDeadlineMs: 0 });
@@ -195,7 +204,7 @@ function renderCluster(
     );
   return {
     deployment,
-    documents: reason === 'Succeeded' ? buildDocuments(observed, target) : [],
+    documents: reason === 'Succeeded' ? buildDocuments({ ...observed, capiCluster: cluster }, target) : [],
     notes: [
       ...describeCondition(plan),
       ...describeRemoval(plan, target),
@@ -233,7 +242,7 @@ function buildDocuments(observed: Observed, target: DeliveryTarget): object[] {
       changes: [],
       ...(policy === undefined ? {} : { policy: policy.name }),
     }),
-    buildPolicyRefApply(target, hash),
+    target.cluster ? buildContentPatch(target, yaml) : buildPolicyRefApply(target, hash),
   ];
 }
 
@@ -251,10 +260,10 @@ function describeCondition({ condition }: Plan): string[] {
   return [`${condition.reason}: ${condition.message}`];
 }
 
-function describeRemoval({ actions }: Plan, { name, policyRef }: DeliveryTarget): string[] {
+function describeRemoval({ actions }: Plan, { name, policyRef, terms }: DeliveryTarget): string[] {
   return actions.some(({ type }) => type === 'ReleasePolicyRef')
     ? [
-        `would remove spec.values.audit.policyRef (hash ${policyRef?.hash ?? '(none)'}) from HelmRelease "${name}", and later ConfigMap "${configMapName(name)}"`,
+        `would remove ${terms.field} (hash ${policyRef?.hash ?? '(none)'}) from ${terms.kind} "${name}", and later ConfigMap "${configMapName(name)}"`,
       ]
     : [];
 }

@@ -1,6 +1,6 @@
 import type { Reason } from '../../api/reasons.ts';
 import type { ReportReason } from '../../api/report-reasons.ts';
-import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
+import { type ClusterState, getTargetState } from '../../operator/plan/status/cluster-state.ts';
 import { FAILED_STATE, formatState } from '../../operator/plan/status/state-names.ts';
 import { count, formatList } from '../../text/format.ts';
 import { wrap } from '../output/wrap.ts';
@@ -60,9 +60,14 @@ export function formatNotes(
 }
 
 /** A waiting cluster is not audited if its Helm values do not contain a policy, so such a cluster gets a separate note. */
-function identifyCause({ helmRelease, message, policy, state, wave }: ClusterState): string {
+function identifyCause(cluster: ClusterState): string {
+  const { message, policy, state, wave } = cluster;
   if (!SHARED_CAUSE_STATES.has(state)) return message;
-  return JSON.stringify([policy, Boolean(helmRelease?.hash), state === 'ChangeQueued' ? wave : 0]);
+  return JSON.stringify([
+    policy,
+    Boolean(getTargetState(cluster)?.hash),
+    state === 'ChangeQueued' ? wave : 0,
+  ]);
 }
 
 export function qualifyName({ name, namespace }: ClusterState, isAcrossNamespaces: boolean): string {

@@ -1,4 +1,8 @@
-import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
+import {
+  type ClusterState,
+  getStateTerms,
+  getTargetState,
+} from '../../operator/plan/status/cluster-state.ts';
 import { FAILED_STATE } from '../../operator/plan/status/state-names.ts';
 import { count, formatList } from '../../text/format.ts';
 import { Table } from '../output/table.ts';
@@ -83,10 +87,10 @@ function shortenHaltMessage(
 ): ClusterState {
   if (cluster.state !== 'ChangeHalted' || halts.every(({ hash }) => hash !== cluster.policy?.hash))
     return cluster;
-  if (!cluster.helmRelease?.hash)
+  if (!getTargetState(cluster)?.hash)
     return {
       ...cluster,
-      message: `Cluster "${cluster.name}" has no policy in its values, so it may record nothing.`,
+      message: `Cluster "${cluster.name}" has no policy in its ${getStateTerms(cluster).place}, so it may record nothing.`,
     };
   return { ...cluster, message: hasStates ? '' : 'The previous revision stays deployed.' };
 }

@@ -4,7 +4,11 @@ import { POLICY_KEY } from '../../api/names.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
 import { isFinished, NO_POLICY, type RolloutEntry } from '../../operator/plan/objects/changes.ts';
 import { checkPolicyMounted, deriveControlPlaneState } from '../../operator/plan/state/control-plane.ts';
-import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
+import {
+  type ClusterState,
+  getStateTerms,
+  getTargetState,
+} from '../../operator/plan/status/cluster-state.ts';
 import { CONTROL_PLANE_UNREADABLE } from '../../operator/plan/status/reported-condition.ts';
 import { formatState } from '../../operator/plan/status/state-names.ts';
 import type { Observed } from '../../operator/plan/types.ts';
@@ -59,7 +63,7 @@ export function determineRunningPolicy(
   status: NodeStatus,
   recorded?: RolloutEntry,
 ): RunningPolicy {
-  const { changes, configMap, consumed, delivered, helmRelease, mode, policy, rolledOut } = cluster;
+  const { changes, configMap, consumed, delivered, mode, policy, rolledOut } = cluster;
   const state = formatState(cluster.state);
   const running = (
     evidence: RunningPolicy['evidence'],
@@ -71,8 +75,10 @@ export function determineRunningPolicy(
     since: null,
     note,
   });
-  const hash = helmRelease?.hash ?? null;
-  if (policy !== null && helmRelease === null) return running('unknown', 'its HelmRelease was not found');
+  const target = getTargetState(cluster);
+  const { kind, place } = getStateTerms(cluster);
+  const hash = target?.hash ?? null;
+  if (policy !== null && target === null) return running('unknown', 'its HelmRelease was not found');
   if (hash === null)
     return running('none', policy === null ? '' : `policy ${policy.name} is not delivered (${state})`);
   if (consumed === null) return running('unknown', 'its policy does not come from a ClusterAuditPolicy');
@@ -83,7 +89,7 @@ export function determineRunningPolicy(
   if (!status.hasLog || state === 'NothingRecorded')
     return running('noLog', 'its API servers have neither a log file nor an audit webhook', [hash]);
   if (configMap?.hash !== hash || changes[0]?.hash !== hash)
-    return running('unknown', 'its ConfigMap and its HelmRelease values disagree');
+    return running('unknown', `its ConfigMap and its ${kind} ${place} disagree`);
   if (policy === null) return running('none', `its policy is being removed (${state})`);
   // During a rollout, a node may be running the revision from the last completed rollout or any later revision.
   const last = changes.findIndex((change) => isFinished(change.state));

@@ -43,14 +43,16 @@ export async function selectClusters(
     });
 }
 
-/** Returns the selected HelmReleases that have a Cluster API Cluster but no ClusterDeployment. */
+/** Returns the selected targets that have a Cluster API Cluster but no ClusterDeployment. */
 export function selectOrphans({ cache }: Fleet, selection: Selection): ClusterState[] {
   // A label selector only applies to ClusterDeployments.
   if (selection.selector !== undefined) return [];
-  const keys = new Set(cache.clusters.list().map(({ deploymentKey }) => deploymentKey));
-  return cache.helmReleases
+  return cache.targets
     .list()
-    .filter(({ key }) => keys.has(key) && cache.deployments.get(key) === undefined)
+    .filter(
+      ({ key }) =>
+        cache.clusters.byIndex('deployment', key).length > 0 && cache.deployments.get(key) === undefined,
+    )
     .filter(isSelected(selection, undefined))
     .sort(compareByKey)
     .map(buildOrphanState);

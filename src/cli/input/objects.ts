@@ -1,12 +1,18 @@
 import { listParseErrors, type ParsedObject } from '../../analysis/embedded/objects.ts';
 import { at, isObject, getString } from '../../api/json.ts';
-import { HELM_RELEASE_API_VERSION, isObjectName, K0RDENT_GROUP } from '../../api/names.ts';
+import {
+  HELM_RELEASE_API_VERSION,
+  isObjectName,
+  K0RDENT_GROUP,
+  CAPI_GROUP,
+  LABEL_DELIVERY,
+} from '../../api/names.ts';
 import { UsageError } from '../io.ts';
 import { formatUsageProblem } from '../output/problems.ts';
 import type { Input } from './files.ts';
 
 /** The kinds that the commands read. All other kinds are skipped. */
-export type KnownKind = 'ClusterAuditPolicy' | 'ClusterDeployment' | 'HelmRelease';
+export type KnownKind = 'ClusterAuditPolicy' | 'ClusterDeployment' | 'HelmRelease' | 'Cluster';
 
 /**
  * Returns an object's kind if it is one that the commands read. The API group must match, because other projects also define a
@@ -18,6 +24,8 @@ export function findKnownKind({ value }: ParsedObject): KnownKind | undefined {
   const kind = getString(value, 'kind');
   if (kind === 'ClusterDeployment' && isInGroup(K0RDENT_GROUP)) return kind;
   if (kind === 'HelmRelease' && isInGroup(parseApiGroup(HELM_RELEASE_API_VERSION))) return kind;
+  if (kind === 'Cluster' && isInGroup(CAPI_GROUP) && at(value, 'metadata', 'labels', LABEL_DELIVERY))
+    return kind;
   return kind === 'ClusterAuditPolicy' ? kind : undefined;
 }
 

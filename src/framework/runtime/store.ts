@@ -135,6 +135,11 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
     if (this.#items.get(item.key)?.resourceVersion !== item.resourceVersion) this.#notify([this.#put(item)]);
   }
 
+  /** Stores an item regardless of its version. This is for a store that is derived from other stores. */
+  set(item: T): void {
+    if (this.#items.get(item.key) !== item) this.#notify([this.#put(item)]);
+  }
+
   /**
    * Removes an item, unless the cached version is newer than the deletion.
    * @param resourceVersion the version from the DELETED event. The store records it as observed.

@@ -44,7 +44,9 @@ export class ClusterStore {
     namespace: byNamespace,
     hash: ({ content }) => (content.accepted ? [content.accepted.hash] : []),
   });
-  readonly helmReleases = new Store<DeliveryTarget>({ namespace: byNamespace });
+  readonly helmReleases = new Store<DeliveryTarget>();
+  /** The HelmRelease or labelled Cluster with each name. This store is derived from `helmReleases` and `clusters`. */
+  readonly targets = new Store<DeliveryTarget>({ namespace: byNamespace });
   readonly configMaps = new ConfigMapStore({
     namespace: byNamespace,
     policy: ({ namespace, policy }) => (policy === undefined ? [] : [`${namespace}/${policy}`]),
@@ -55,13 +57,13 @@ export class ClusterStore {
     annotatedWithHash: (revision) => (isAnnotated(revision) ? [revision.sha256.slice(0, 8)] : []),
   });
   readonly clusters = new Store<CapiCluster>({
-    deployment: ({ deploymentKey }) => (deploymentKey ? [deploymentKey] : []),
+    deployment: ({ deploymentKey, target }) => [deploymentKey, target?.key ?? ''].filter(Boolean),
   });
   readonly reports = new Store<ClusterAuditReport>();
   readonly crds = new Store<Crd>();
   /** Incremented on every initial list, which invalidates any earlier uncached reads. */
   listEpoch = 0;
-  /** The API server outages, tracked separately for each HelmRelease watch. See `unreachableUntil`. */
+  /** The API server outages, tracked separately for each ClusterDeployment watch. See `unreachableUntil`. */
   readonly outages: { readonly until: number | undefined }[] = [];
 
   readonly #acceptedPolicies = new LruMap<string, WeakRef<AcceptedPolicy>>(1_000);
@@ -74,6 +76,17 @@ export class ClusterStore {
     this.revisions.subscribe(({ before, after }) => {
       this.#storedRevisions.delete((after ?? before)?.namespace ?? '');
     });
+    for (const store of [this.helmReleases, this.clusters])
+      store.subscribe(({ key }) => this.#chooseTarget(key));
+  }
+
+  /** If both exist, the planner writes to neither, and the choice only decides whose revision it reports. */
+  #chooseTarget(key: string): void {
+    const release = this.helmReleases.get(key);
+    const cluster = this.clusters.get(key)?.target;
+    const target = cluster?.policyRef && !release?.flux.managedByKcm ? cluster : (release ?? cluster);
+    if (target === undefined) this.targets.remove(key);
+    else this.targets.set(target);
   }
 
   /** Whether KCM 1.10 or newer is installed. These versions deliver audit policies themselves. */
@@ -126,7 +139,7 @@ export class ClusterStore {
     return known ?? accepted;
   }
 
-  /** When the last outage ended (epoch milliseconds), or now if it is ongoing. An outage means that all HelmRelease watches failed. */
+  /** When the last outage ended (epoch milliseconds), or now if it is ongoing. An outage means that all ClusterDeployment watches failed. */
   get unreachableUntil(): number | undefined {
     let first: number | undefined;
     for (const { until } of this.outages) {

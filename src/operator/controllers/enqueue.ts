@@ -27,9 +27,10 @@ export function enqueueOnChange(
     const isOwnCondition = before && after && hasSentCondition(memory.find(key), after);
     if (!(isOwnCondition && differsOnlyInCondition(before, after))) clusters.add(key);
   }, until);
-  cache.helmReleases.follow(({ key }) => {
-    if (cache.deployments.get(key)) clusters.add(key);
-  }, until);
+  for (const store of [cache.helmReleases, cache.clusters])
+    store.follow(({ key }) => {
+      if (cache.deployments.get(key)) clusters.add(key);
+    }, until);
   cache.configMaps.follow(({ key, after }) => {
     const cluster = parseConfigMapName(key);
     if (cluster !== undefined && !isOwnRetryWrite(memory.find(cluster), after)) clusters.add(cluster);
@@ -45,7 +46,7 @@ export function enqueueOnChange(
     const revision = before ?? after;
     if (revision === undefined || (before !== undefined && after !== undefined)) return;
     const hash = revision.sha256.slice(0, 8);
-    for (const { key, policyRef } of cache.helmReleases.byIndex('namespace', revision.namespace)) {
+    for (const { key, policyRef } of cache.targets.byIndex('namespace', revision.namespace)) {
       // A deleted revision is recreated if any Helm values reference it. A newly added revision may be the one still running on a cluster
       // that has lost its `policyRef`.
       const isAffected =
@@ -109,7 +110,7 @@ export function enqueueReports(cache: ClusterStore, reports: WorkQueue, until: A
     if (cache.kcmPresent || cache.reports.get(key)) reports.addAfter(key, REPORT_DEBOUNCE_MS);
   };
   cache.deployments.follow(({ key }) => add(key), until);
-  cache.helmReleases.follow(({ key }) => add(key), until);
+  cache.targets.follow(({ key }) => add(key), until);
   cache.reports.follow(({ key }) => add(key), until);
   cache.clusters.follow(({ before, after }) => {
     for (const item of [before, after]) if (item?.deploymentKey) add(item.deploymentKey);

@@ -148,10 +148,11 @@ export class Reflectors {
   ): void {
     const { clock, random, logger } = this.#options;
     const cache = this.#cache;
-    const outage = Object.is(store, cache.helmReleases) ? new ApiOutage(clock) : undefined;
+    const outage = Object.is(store, cache.deployments) ? new ApiOutage(clock) : undefined;
     if (outage) cache.outages.push(outage);
     this.#sinks.push(sink);
     let isFirst = true;
+    let wasMissing = false;
     const subject = namespace === undefined ? { kind: name } : { kind: name, namespace };
     const reflector = new Reflector({
       name,
@@ -163,7 +164,13 @@ export class Reflectors {
       hooks: {
         onError: ({ error, retryInMs }) => {
           outage?.recordFailure();
-          logger.warn({ ...subject, err: error, retryInMs }, 'watch interrupted');
+          // Flux and Cluster API are both optional, so a missing CRD gets one warning.
+          const isMissing = isKubeError(error, 'NotFound');
+          logger[isMissing && wasMissing ? 'debug' : 'warn'](
+            { ...subject, err: error, retryInMs },
+            'watch interrupted',
+          );
+          wasMissing = isMissing;
           if (namespace !== undefined && isKubeError(error, 'Forbidden')) this.#setForbidden(sink, namespace);
           if (this.isReady) this.#ready.resolve(undefined);
         },
@@ -179,7 +186,7 @@ export class Reflectors {
           const { resourceVersion } = sink;
           if ((isFirst || isReset) && resourceVersion !== undefined)
             cache.markInitialList(sink, resourceVersion);
-          isFirst = false;
+          isFirst = wasMissing = false;
           this.#setReadable(sink);
           if (this.isReady) this.#ready.resolve(undefined);
         },

@@ -1,4 +1,4 @@
-import { MAX_NAME_LENGTH, configMapName, isObjectName } from '../../api/names.ts';
+import { MAX_NAME_LENGTH, configMapName, isObjectName, LABEL_DELIVERY } from '../../api/names.ts';
 import { REASONS, type Reason } from '../../api/reasons.ts';
 import { formatInvalidPolicy, type Problem } from '../../policy/problem.ts';
 import { assessCluster, type Assessment } from './assess.ts';
@@ -64,6 +64,7 @@ function chooseActions(cluster: Assessment): Plan {
   const { auditPolicy, name, namespace } = deployment;
 
   if (deployment.paused || policy?.paused) return planPaused(cluster);
+  if (cluster.targetProblem === 'both') return planTargetConflict(cluster);
   const revert = planRevert(cluster);
   if (revert !== undefined) return revert;
   if (auditPolicy === undefined) return planClear(cluster);
@@ -77,8 +78,8 @@ function chooseActions(cluster: Assessment): Plan {
   if (policy === undefined) return planHold(cluster, describeMissingPolicy(auditPolicy, namespace));
   if (desired === undefined)
     return planHold(cluster, describeInvalidPolicy(auditPolicy, policy.content.problems));
-  if (target === undefined) return planHold(cluster, describeMissingRelease(name, auditPolicy, desired.hash));
-  if (target.deleting) return planStop(cluster, describeDeletingRelease(name));
+  if (target === undefined) return planHold(cluster, describeMissingRelease(cluster, desired.hash));
+  if (target.deleting) return planStop(cluster, describeDeletingTarget(cluster));
 
   const deliverable = { ...cluster, policy, desired, target };
   if (target.flux.schemaError !== undefined && cluster.deployed !== undefined)
@@ -136,13 +137,24 @@ function describeInvalidPolicy(auditPolicy: string, problems: readonly Problem[]
   return { reason: 'PolicyRefused', message, event: 'ClusterAuditPolicyError' };
 }
 
-function describeMissingRelease(name: string, auditPolicy: string, hash: string): FailedCheck {
-  const message = `HelmRelease "${name}": not found. Policy "${auditPolicy}" (hash ${hash}) waits for this HelmRelease.`;
+function describeMissingRelease({ deployment, targetProblem }: Assessment, hash: string): FailedCheck {
+  const { auditPolicy = '', name } = deployment;
+  const message = joinSentences(
+    `HelmRelease "${name}": not found. Policy "${auditPolicy}" (hash ${hash}) waits for this HelmRelease.`,
+    targetProblem &&
+      `Without Flux, Cluster "${name}" needs a ClusterClass and the label ${LABEL_DELIVERY}=annotation: see "kubectl audit-policy docs cluster-class".`,
+  );
   return { reason: 'HelmReleaseNotFound', message };
 }
 
-function describeDeletingRelease(name: string): FailedCheck {
-  return { reason: 'HelmReleaseDeleting', message: `HelmRelease "${name}": being deleted.` };
+function describeDeletingTarget({ deployment, terms }: Assessment): FailedCheck {
+  return { reason: terms.deletingReason, message: `${terms.kind} "${deployment.name}": being deleted.` };
+}
+
+function planTargetConflict(cluster: Assessment): Plan {
+  const message = `Cluster "${cluster.capiCluster?.name ?? ''}": has both the label ${LABEL_DELIVERY} and a HelmRelease, so neither receives changes. Remove the label, or the HelmRelease if it has not installed the cluster.`;
+  const plan = planStop(cluster, { reason: 'TargetConflict', message, event: 'AuditPolicyConfigMapError' });
+  return cluster.deployment.dryRun ? plan : { ...plan, actions: repairInPlace(cluster).actions };
 }
 
 /** Does not deliver the desired policy, but still repairs the revision that is already deployed. */

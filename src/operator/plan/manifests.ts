@@ -21,9 +21,11 @@ import {
   POLICY_KEY,
   configMapName,
   revisionName,
+  ANNOTATION_CONTENT,
 } from '../../api/names.ts';
 import { formatRolloutEntries } from './objects/changes.ts';
 import type { ClusterDeployment } from './objects/cluster-deployment.ts';
+import { MARKER_PATH } from './objects/cluster-target.ts';
 import { HEALTH_VALUES, type ObservedOwner, type Owner, type PolicyConfigMap } from './objects/config-map.ts';
 import type { DeliveryTarget } from './objects/target.ts';
 import type { ObjectMeta } from './objects/object-meta.ts';
@@ -289,6 +291,33 @@ export function buildPolicyRefRemoval({ uid, resourceVersion }: DeliveryTarget):
     { op: 'test', path: '/metadata/resourceVersion', value: resourceVersion },
     { op: 'remove', path: '/spec/values/audit/policyRef' },
   ];
+}
+
+/** Builds the merge patch that writes a policy to a Cluster. */
+export function buildContentPatch(
+  { cluster, name, namespace, resourceVersion, uid }: DeliveryTarget,
+  yaml: string,
+): object {
+  return {
+    apiVersion: cluster?.apiVersion,
+    kind: 'Cluster',
+    metadata: { name, namespace, ...(uid && { uid }), annotations: { [ANNOTATION_CONTENT]: yaml } },
+    spec: { topology: nest(MARKER_PATH, resourceVersion) },
+  };
+}
+
+/** Builds the merge patch that removes both annotations. The CRD rejects empty maps, so those that held only the marker are removed too. */
+export function buildContentRemoval({ cluster, resourceVersion }: DeliveryTarget): object {
+  const metadata = { resourceVersion, annotations: { [ANNOTATION_CONTENT]: null } };
+  if (cluster?.emptyLevels === undefined) return { metadata };
+  return {
+    metadata,
+    spec: { topology: nest(MARKER_PATH.slice(0, MARKER_PATH.length - cluster.emptyLevels), null) },
+  };
+}
+
+function nest(path: readonly string[], value: unknown): unknown {
+  return path.reduceRight((inner, key) => ({ [key]: inner }), value);
 }
 
 /** Builds the ControllerRevision that stores a copy of a policy. The revision has no owner, so that it outlives the ConfigMaps. */

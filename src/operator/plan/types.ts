@@ -26,6 +26,8 @@ export interface Observed {
   arePoliciesImmutable?: boolean | undefined;
   policy?: ClusterAuditPolicy | undefined;
   target?: DeliveryTarget | undefined;
+  /** Set if the Cluster has `both` the delivery label and a HelmRelease, or `neither`. */
+  targetProblem?: 'both' | 'neither' | undefined;
   /** The ConfigMap with the expected name, regardless of which controller wrote it. */
   configMap?: PolicyConfigMap | undefined;
   capiCluster?: CapiCluster | undefined;

@@ -34,7 +34,7 @@ export async function readClusterVersion(
   // The webhook fails open: if the read fails or times out, the assumed version is used.
   const runningVersion =
     cluster && (await readRunningVersion(client, cluster, signal).catch(() => undefined));
-  const target = cache.helmReleases.get(deployment.key);
+  const target = cache.targets.get(deployment.key);
   return determineTargetVersion({ deployment, target, runningVersion }, assumedVersion);
 }
 
@@ -50,10 +50,7 @@ export function readPolicyClusters(options: VersionReaderOptions, policy: string
       reads += 1;
       return await readClusterVersion(options, deployment, signal);
     }
-    return determineTargetVersion(
-      { deployment, target: cache.helmReleases.get(deployment.key) },
-      assumedVersion,
-    );
+    return determineTargetVersion({ deployment, target: cache.targets.get(deployment.key) }, assumedVersion);
   };
   return Promise.all(
     cache.deployments
@@ -68,7 +65,7 @@ export function readPolicyClusters(options: VersionReaderOptions, policy: string
 }
 
 export function isKcmManaged(cache: ClusterStore, { key }: ClusterDeployment): boolean {
-  const target = cache.helmReleases.get(key);
+  const target = cache.targets.get(key);
   return isObserver({ kcmPresent: cache.kcmPresent, ...(target ? { target } : {}) });
 }
 

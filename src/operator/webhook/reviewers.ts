@@ -89,7 +89,7 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
     const { key, namespace, auditPolicy } = object;
     const referenced =
       auditPolicy === undefined ? undefined : cache.policies.get(`${namespace}/${auditPolicy}`);
-    const target = cache.helmReleases.get(key);
+    const target = cache.targets.get(key);
     const accepted = referenced?.content.accepted;
     const needsVersion =
       isPolicyChange(request) && accepted !== undefined && findRejections(accepted).length > 0;

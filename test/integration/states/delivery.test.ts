@@ -7,4 +7,5 @@ describeStates([
   'Stopped by annotation or dry run',
   'The HelmRelease is suspended or busy',
   'Someone changes the ConfigMap',
+  'The target is a Cluster',
 ]);

@@ -57,6 +57,7 @@ async function createCluster(site: Site, replicas: number): Promise<string> {
   const hash = await site.waitForPolicy('Succeeded');
   await site.assertNodesRun(hash, replicas);
   assert.equal(site.provider.bootCount, replicas, 'a node was replaced');
+  await site.follow(QUICK_START, 'get secret edge-1-kubeconfig');
   await site.findRequest(QUICK_START);
   assert.equal(await readConfigMapLevel(site, 'before-edit'), 'Metadata');
   return hash;

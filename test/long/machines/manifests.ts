@@ -33,6 +33,47 @@ export function buildClusters(version: string, replicas: number): string {
   );
 }
 
+/** Returns what Cluster API's quick start creates. As in that class, a patch creates the list of flags for some Clusters only. */
+export function buildQuickStart(version: string): string {
+  const name = 'quick-start';
+  const controlPlane = buildReference('KubeadmControlPlaneTemplate', name);
+  const selector = {
+    apiVersion: controlPlane.apiVersion,
+    kind: controlPlane.kind,
+    matchResources: { controlPlane: true },
+  };
+  const clusterConfiguration = {
+    ...kubeadmConfigSpec.clusterConfiguration,
+    apiServer: { certSANs: ['localhost'] },
+  };
+  const path = '/spec/template/spec/kubeadmConfigSpec/clusterConfiguration/apiServer/extraArgs';
+  const jsonPatches = [{ op: 'add', path, value: [{ name: 'profiling', value: 'false' }] }];
+  return formatDocuments(
+    buildObject('NodeClusterTemplate', name, { template: { spec: { site: name } } }),
+    buildObject('NodeMachineTemplate', name, { template: { spec: { site: name } } }),
+    buildObject(controlPlane.kind, name, {
+      template: { spec: { kubeadmConfigSpec: { ...kubeadmConfigSpec, clusterConfiguration } } },
+    }),
+    buildObject('ClusterClass', name, {
+      infrastructure: { templateRef: buildReference('NodeClusterTemplate', name) },
+      controlPlane: {
+        templateRef: controlPlane,
+        machineInfrastructure: { templateRef: buildReference('NodeMachineTemplate', name) },
+      },
+      patches: [
+        {
+          name: 'hardening',
+          enabledIf: '{{ ne .builtin.cluster.name "lab" }}',
+          definitions: [{ selector, jsonPatches }],
+        },
+      ],
+    }),
+    buildObject('Cluster', 'capi-quickstart', {
+      topology: { classRef: { name }, version, controlPlane: { replicas: 1 } },
+    }),
+  );
+}
+
 function formatDocuments(...objects: object[]): string {
   return objects.map((object) => stringify(object, { aliasDuplicateObjects: false })).join('---\n');
 }

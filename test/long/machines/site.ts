@@ -15,7 +15,7 @@ import { Provider } from './provider.ts';
 /** The limit for replacing three nodes. It only ends a test that is stuck. */
 export const MAX_ROLLOUT_SECONDS = 900;
 
-/** The namespace of one scenario. It has the policy `baseline`, and the cluster edge-1 on real nodes. */
+/** The namespace of one scenario. It has the policy `baseline`, and one cluster on real nodes. */
 export class Site {
   readonly management: Management;
   readonly workspace: Workspace;
@@ -90,7 +90,6 @@ export class Site {
 
   /** Follows the last section of a quick start, which also writes audit.log. */
   async findRequest(page: string): Promise<void> {
-    await this.follow(page, 'get secret edge-1-kubeconfig');
     const output = await this.run(readSectionCommands(page, 'Find your request').join('\n'));
     const event = /^.* 201 +create +secrets default\/audit-test-\d+$/m.exec(output);
     assert.ok(event, output);

@@ -15,6 +15,7 @@ describe('the examples', () => {
       'recording/*',
       'reordered/*',
       'minimum.yaml',
+      'argo-cd/fleet/policy.yaml',
       'gitops/policies/baseline.yaml',
       'gitops-kcm/waves/policy.yaml',
       'hosts/*/policy-*.yaml',

@@ -43,7 +43,10 @@ export async function checkDefinitions(client: KubeClient, acceptsOldKcm = false
       isRequired: true,
       hint: 'Install KCM. Without KCM, install the chart with crds.standaloneClusterDeployment=true',
     }),
-    check(kinds.HELM_RELEASES, { isRequired: true, hint: "Install Flux's helm-controller" }),
+    check(kinds.HELM_RELEASES, {
+      isRequired: true,
+      hint: "Install Flux's helm-controller, or set the chart value clusterClass.enabled",
+    }),
     check(kinds.CLUSTER_AUDIT_REPORTS, {
       isRequired: false,
       hint: 'The operator cannot report on policies that KCM writes',

@@ -9,6 +9,7 @@ import { isKubeError } from '../../../framework/kube/errors.ts';
 import { assessCluster } from '../../../operator/plan/assess.ts';
 import { planCluster } from '../../../operator/plan/cluster.ts';
 import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
+import { getTerms } from '../../../operator/plan/objects/target-terms.ts';
 import { isObserver, determineOwnership } from '../../../operator/plan/state/deployed-state.ts';
 import { isRecordUpdate } from '../../../operator/plan/delivery/failure.ts';
 import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
@@ -80,7 +81,7 @@ export class Releaser {
         const removes = step.actions.some(removesReference);
         // Do not remove the policy reference twice, because every removal triggers another control-plane rollout.
         if (removes && isRemoved)
-          return fatal('another writer has restored audit.policyRef in the HelmRelease values');
+          return fatal(`another writer has restored ${getTerms(observed.target).field}`);
         const sent = await this.#send(step.actions, observed.deployment);
         if (sent.rejection !== undefined) return notReleased(sent.rejection);
         isRemoved ||= removes && sent.isComplete;
@@ -178,6 +179,7 @@ const SETTINGS = { ...DEFAULT_SETTINGS, configMapRetentionMs: 0 };
 const WAIT_MESSAGES: Partial<Record<Reason, string>> = {
   RollInProgress: 'an earlier rollout has not finished',
   HelmReleasePending: 'Flux has not attempted the current values',
+  TopologyPending: 'Cluster API has not attempted the current topology',
   RollingOut: 'the removal has not reached all control-plane nodes',
 };
 
@@ -222,7 +224,7 @@ export function planRelease(observed: Observed): ReleaseStep {
   if (target.failure !== undefined) {
     return {
       type: 'failed',
-      why: `the Flux rollout failed (${target.failure}). ConfigMap "${name}" stays until it succeeds`,
+      why: `the ${target.terms.controller} rollout failed (${target.failure}). ConfigMap "${name}" stays until it succeeds`,
     };
   }
   if (target.flux.suspended) {
@@ -231,7 +233,7 @@ export function planRelease(observed: Observed): ReleaseStep {
       why: `HelmRelease "${target.name}" is suspended. Resume it and run this again`,
     };
   }
-  return { type: 'wait', why: 'Flux is rolling out the change' };
+  return { type: 'wait', why: `${target.terms.controller} is rolling out the change` };
 }
 
 /** Only KCM can remove the policy from a KCM-managed cluster, because KCM would revert any change to the Helm values. */

@@ -42,7 +42,7 @@ Examples:
       --replicas=0
   $ ${name} release --all -A
 
-Removes audit.policyRef from the HelmRelease values, waits for the rollout, and
+Removes the policy from the HelmRelease or Cluster, waits for the rollout, and
 deletes the ConfigMap. The API servers then have no audit policy and stop
 auditing. Stop the operator first, or it will restore the policies. The command
 does not start while an operator is running, unless the clusters are paused or

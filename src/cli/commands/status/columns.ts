@@ -1,10 +1,14 @@
 import { NO_POLICY } from '../../../operator/plan/objects/changes.ts';
-import type { ClusterState } from '../../../operator/plan/status/cluster-state.ts';
+import { type ClusterState, getTargetState } from '../../../operator/plan/status/cluster-state.ts';
 import { orDash, type Column } from '../../fleet/printer.ts';
 import { formatState } from '../../../operator/plan/status/state-names.ts';
 
 /** Returns the table columns. `-o wide` has its own column list, because scripts rely on its column order. */
-export function listColumns(isWide: boolean, now: () => number): Column<ClusterState>[] {
+export function listColumns(
+  isWide: boolean,
+  now: () => number,
+  hasClusterTargets = false,
+): Column<ClusterState>[] {
   const cluster: Column<ClusterState> = { header: 'CLUSTER', cell: ({ name }) => name };
   const state: Column<ClusterState> = { header: 'STATE', cell: (cluster) => formatState(cluster.state) };
   const age = ({ since }: ClusterState) => (since === null ? '-' : formatAge(now() - Date.parse(since)));
@@ -21,7 +25,10 @@ export function listColumns(isWide: boolean, now: () => number): Column<ClusterS
     { header: 'POLICY', cell: ({ policy }) => orDash(policy?.name) },
     { header: 'HASH', cell: ({ policy }) => orDash(policy?.hash) },
     { header: 'CONFIGMAP', cell: ({ configMap }) => orDash(configMap?.hash) },
-    { header: 'HELMRELEASE', cell: ({ helmRelease }) => orDash(helmRelease?.hash) },
+    {
+      header: hasClusterTargets ? 'TARGET' : 'HELMRELEASE',
+      cell: (each) => orDash(getTargetState(each)?.hash),
+    },
     { header: 'WAVE', cell: ({ wave }) => String(wave) },
     { header: 'MODE', cell: ({ mode }) => mode },
     { header: 'KUBERNETES', cell: ({ kubernetesVersion }) => kubernetesVersion },
@@ -47,9 +54,10 @@ function formatDesiredCell({ policy, running }: ClusterState): string {
   return policy === null && running !== null ? NO_POLICY : orDash(policy?.hash);
 }
 
-function formatDeliveredCell({ delivered, helmRelease }: ClusterState): string {
+function formatDeliveredCell(cluster: ClusterState): string {
+  const { delivered } = cluster;
   if (delivered === true) return 'yes';
-  if (helmRelease?.hash) return 'other';
+  if (getTargetState(cluster)?.hash) return 'other';
   return delivered === null ? '-' : 'no';
 }
 

@@ -33,10 +33,10 @@ Columns:
                HASH(unconfirmed)  Flux has applied it; the nodes are not visible
                unknown            not visible, or the policy is not read
   DESIRED      the revision of the policy that the cluster references
-  AGE          time since the revision was written to the HelmRelease values;
+  AGE          time since the revision was delivered;
                with KCM, time since the last rollout step
 With -o wide:
-  DELIVERED    the ConfigMap and the HelmRelease values contain the policy;
+  DELIVERED    the ConfigMap and the HelmRelease or Cluster have the policy;
                "other" if they contain a different revision
   CONSUMED     the control plane reads that revision
   ROLLED OUT   all control-plane nodes use it
@@ -142,7 +142,8 @@ async function showClusters(
   const { clock, fleet } = source;
   const isSelection = names.length > 0 || options.selector !== undefined;
   if (fleet?.unreadable.includes(CONTROLLER_REVISIONS.plural)) io.err(MISSING_HALTS_NOTE);
-  const columns = listColumns(output === 'wide', () => clock.now());
+  const hasClusterTargets = fleet?.cache.targets.list().some(({ cluster }) => cluster);
+  const columns = listColumns(output === 'wide', () => clock.now(), hasClusterTargets);
   if (output !== undefined || watch || !headers) {
     const view = {
       list: 'clusters',

@@ -3,7 +3,13 @@ import type { Reason } from '../../../api/reasons.ts';
 import type { ReportReason } from '../../../api/report-reasons.ts';
 import type { Phase } from '../../../operator/plan/objects/changes.ts';
 import { formatTime } from '../../../text/format.ts';
-import type { ClusterState, Mode, FluxProgress } from '../../../operator/plan/status/cluster-state.ts';
+import {
+  type ClusterState,
+  type Mode,
+  type FluxProgress,
+  getStateTerms,
+  getTargetState,
+} from '../../../operator/plan/status/cluster-state.ts';
 import type { TriState } from '../../../operator/plan/status/control-plane-facts.ts';
 import { COLUMN_GAP } from '../../fleet/overview.ts';
 import { formatState } from '../../../operator/plan/status/state-names.ts';
@@ -28,6 +34,7 @@ const IN_PROGRESS: ReadonlySet<string> = new Set([
     'Paused',
     'RollInProgress',
     'RollingOut',
+    'TopologyPending',
   ] satisfies (Reason | ReportReason)[]),
   'Clearing',
   'Deleting',
@@ -41,7 +48,7 @@ interface DeliveryStep {
 }
 
 const ROLLOUT_LABELS: Readonly<Record<FluxProgress, string>> = {
-  done: 'finished by Flux',
+  done: 'finished by',
   underWay: 'in progress',
   failed: 'failed',
   suspended: 'the HelmRelease is suspended',
@@ -75,18 +82,24 @@ export function formatTree(cluster: ClusterState): string {
 const PHASE_LABELS: Readonly<Record<Phase, string>> = {
   rolling: 'rolling out',
   done: 'on all nodes',
-  applied: 'applied by Flux',
+  applied: 'applied by',
   failed: 'broke the control plane',
   notConsumed: 'not read by the control plane',
   stuck: 'not finished by its deadline',
 };
 
 /** Formats the history of the policy revisions that the cluster has run. */
-function formatHistory({ changes }: ClusterState): string {
+function formatHistory(cluster: ClusterState): string {
+  const { changes } = cluster;
   if (changes.length === 0) return '';
   const rows = changes.map(({ hash, since, state }, index) => {
     const isReplaced = index > 0 && state === 'rolling';
-    return [formatTime(Date.parse(since)), hash, isReplaced ? 'superseded' : PHASE_LABELS[state]];
+    const controller = state === 'applied' ? ` ${getStateTerms(cluster).controller}` : '';
+    return [
+      formatTime(Date.parse(since)),
+      hash,
+      isReplaced ? 'superseded' : PHASE_LABELS[state] + controller,
+    ];
   });
   return `\n${new Table(['SINCE', 'HASH', 'POLICY'], COLUMN_GAP).withHeader(rows)}`;
 }
@@ -97,17 +110,13 @@ const NODE_SUFFIXES: Readonly<Record<TriState, string>> = {
   unknown: ', but its nodes cannot be observed',
 };
 
-function describeControlPlane({
-  consumed,
-  helmRelease,
-  policy,
-  rolledOut,
-  state,
-}: ClusterState): DeliveryStep {
-  const isDesired = helmRelease?.hash === policy?.hash;
+function describeControlPlane(cluster: ClusterState): DeliveryStep {
+  const { consumed, policy, rolledOut, state } = cluster;
+  const target = getTargetState(cluster);
+  const isDesired = target?.hash === policy?.hash;
   if (isDesired && state === 'ControlPlaneUnwell')
     return { isOk: false, text: 'control plane: its API server is down' };
-  const revision = isDesired ? 'the policy' : `hash ${helmRelease?.hash ?? ''}`;
+  const revision = isDesired ? 'the policy' : `hash ${target?.hash ?? ''}`;
   if (consumed === 'no') return { isOk: false, text: `control plane: does not read ${revision}` };
   if (consumed !== 'yes')
     return { isOk: undefined, text: `control plane: unknown whether it reads ${revision}` };
@@ -118,12 +127,14 @@ function describeControlPlane({
 }
 
 function listSteps(cluster: ClusterState): DeliveryStep[] {
-  const { name, policy, configMap, consumed, helmRelease, ok } = cluster;
+  const { name, policy, configMap, consumed, ok } = cluster;
+  const target = getTargetState(cluster);
+  const { controller, kind, place } = getStateTerms(cluster);
   const desired = policy?.hash ?? null;
   const isDesired = (hash: string | null | undefined) => desired !== null && hash === desired;
   // It is not a failure if the ConfigMap still exists only because the operator has not deleted it yet.
   const isCleared = configMap === null || (ok ? undefined : false);
-  const rollOut = helmRelease?.rollOut ?? null;
+  const rollOut = target?.rollOut ?? null;
   const describeHash = (hash: string | null | undefined) =>
     hash === undefined || hash === null ? 'none' : isDesired(hash) ? 'the same hash' : `hash ${hash}`;
   return [
@@ -138,18 +149,18 @@ function listSteps(cluster: ClusterState): DeliveryStep[] {
       text: `ConfigMap ${configMap?.name ?? configMapName(name)}: ${describeHash(configMap?.hash)}`,
     },
     {
-      isOk: policy === null ? (helmRelease?.hash ?? null) === null : isDesired(helmRelease?.hash),
+      isOk: policy === null ? (target?.hash ?? null) === null : isDesired(target?.hash),
       text:
-        helmRelease === null
+        target === null
           ? `HelmRelease ${name}: does not exist`
-          : `HelmRelease ${helmRelease.name}: ${describeHash(helmRelease.hash)} in the values`,
+          : `${kind} ${target.name}: ${describeHash(target.hash)} in the ${place}`,
     },
     ...(rollOut === null
       ? []
       : [
           {
             isOk: rollOut === 'underWay' ? undefined : rollOut === 'done',
-            text: `upgrade: ${ROLLOUT_LABELS[rollOut]}`,
+            text: `${cluster.cluster ? 'topology' : 'upgrade'}: ${ROLLOUT_LABELS[rollOut]}${rollOut === 'done' ? ` ${controller}` : ''}`,
           },
         ]),
     ...(consumed === null ? [] : [describeControlPlane(cluster)]),

@@ -9,7 +9,7 @@ import { getAcceptedPolicy, findRemoteTarget } from '../../../operator/plan/stat
 import { readStoredEntries } from '../../../operator/plan/state/record.ts';
 import type { Observed } from '../../../operator/plan/types.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
-import type { ClusterState } from '../../../operator/plan/status/cluster-state.ts';
+import { type ClusterState, getTargetState } from '../../../operator/plan/status/cluster-state.ts';
 import type { Fleet } from '../../fleet/read-fleet.ts';
 import { formatAddress } from '../../fleet/session.ts';
 import { VERSION } from '../../io.ts';
@@ -105,14 +105,14 @@ export async function verifyEnforcement(
  * manager has a single timestamp for all its fields, and that timestamp can be later than the actual write, so the earliest one is used.
  */
 async function findWriteTime(client: KubeClient, cluster: ClusterState, hash: string): Promise<number> {
-  const { namespace, name, helmRelease, since } = cluster;
+  const { namespace, name, since } = cluster;
   const configMap = await client.find(CONFIG_MAPS, { namespace, name: configMapName(name) });
   const hasContent = sha256Hex(getString(configMap, 'data', POLICY_KEY) ?? '').startsWith(hash);
   const writes = getList(configMap, 'metadata', 'managedFields').filter(
     (entry) => hasContent && at(entry, 'fieldsV1', 'f:data', `f:${POLICY_KEY}`) !== undefined,
   );
   const times = [
-    helmRelease?.hash === hash ? since : null,
+    getTargetState(cluster)?.hash === hash ? since : null,
     ...writes.map((entry) => getString(entry, 'time')),
   ];
   return Math.min(...times.map((time) => Date.parse(time ?? '')).filter((ms) => !Number.isNaN(ms)));

@@ -58,7 +58,7 @@ export function evaluateApiServer(
   const file = auditPolicyFile.split('/').at(-1) ?? '';
   if (file === '')
     return notEnforced(
-      '--audit-policy-file is not set. The chart must use audit.policyRef: see "kubectl audit-policy docs control-planes".',
+      '--audit-policy-file is not set. The chart or ClusterClass must pass the policy on: see "kubectl audit-policy docs control-planes".',
     );
   if (auditLogPath === '' && auditWebhookConfigFile === '')
     return notEnforced('it records nothing. Set --audit-log-path or --audit-webhook-config-file.');

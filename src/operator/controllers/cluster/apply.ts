@@ -2,16 +2,17 @@ import { ANNOTATION_REFUSED_BY, configMapName, revisionName } from '../../../api
 import { getString } from '../../../api/json.ts';
 import type { KubeClient, WriteResult } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
+import { findContent } from '../../plan/delivery/repair.ts';
 import * as manifests from '../../plan/manifests.ts';
 import type { ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
 import { MAX_EXTRA_KEYS, readPolicyConfigMap, type PolicyConfigMap } from '../../plan/objects/config-map.ts';
-import { readHelmRelease } from '../../plan/objects/helm-release.ts';
 import { readStoredRevision } from '../../plan/objects/revision.ts';
 import type { Action, ConfigMapContent, ConfigMapWrite } from '../../plan/types.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
 import type { ClusterStore } from '../cluster-store.ts';
-import { CONFIG_MAPS, CONTROLLER_REVISIONS, HELM_RELEASES } from '../../../api/kinds.ts';
+import { CONFIG_MAPS, CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
 import { ControllerMemory } from './memory.ts';
+import { writeTarget, type TargetWrite } from './write-target.ts';
 
 type DesiredConfigMap = manifests.DesiredConfigMap;
 type RevisionAnnotation = Extract<Action, { type: 'MarkBroken' | 'MarkCanary' }>;
@@ -20,11 +21,6 @@ type SetPolicyRef = Extract<Action, { type: 'SetPolicyRef' }>;
 /** Thrown when a policy's ControllerRevision is missing, or when its content does not match the digest in its name. */
 export class CorruptRevisionError extends Error {
   override readonly name = 'CorruptRevisionError';
-}
-
-/** Thrown when the API server accepts a HelmRelease write but an admission plugin mutates the values. */
-export class ValuesMutatedError extends Error {
-  override readonly name = 'ValuesMutatedError';
 }
 
 /** Sends the writes of a plan. Each response is cached immediately, so the next plan does not have to wait for the watch. */
@@ -46,7 +42,7 @@ export class Applier {
     this.#client = client;
     this.#cache = cache;
     this.#memory = memory;
-    cache.helmReleases.follow(({ key, after }) => {
+    cache.targets.follow(({ key, after }) => {
       const cluster = memory.find(key);
       if (cluster && (after === undefined || after.policyRef?.hash === cluster.unconfirmedWrite?.hash))
         cluster.unconfirmedWrite = undefined;
@@ -65,14 +61,14 @@ export class Applier {
    * then restore the ConfigMap (ADR 6).
    * @throws the same errors as the real write
    */
-  async dryRun(action: SetPolicyRef, { key }: ClusterDeployment, signal: AbortSignal): Promise<void> {
-    if (this.isValuesWriteUnfinished(key)) await this.#setPolicyRef(action, signal, true);
+  async dryRun(action: SetPolicyRef, deployment: ClusterDeployment, signal: AbortSignal): Promise<void> {
+    if (this.isValuesWriteUnfinished(deployment.key))
+      await this.#writeTarget(action, deployment, signal, true);
   }
 
   /** @throws KubeError, CorruptRevisionError or ValuesMutatedError */
   async apply(action: Action, deployment: ClusterDeployment, signal: AbortSignal): Promise<void> {
     const { namespace } = deployment;
-    const target = { namespace, name: deployment.name };
     const configMap = { namespace, name: configMapName(deployment.name) };
     const annotate = async (patch: object) =>
       this.#cacheConfigMap(await this.#client.mergePatch(CONFIG_MAPS, configMap, patch, { signal }));
@@ -111,19 +107,13 @@ export class Applier {
       case 'SetPolicyRef': {
         const cluster = this.#memory.get(deployment.key);
         cluster.unconfirmedWrite = { ...cluster.unconfirmedWrite, hash: action.hash };
-        this.#cacheHelmRelease(await this.#setPolicyRef(action, signal));
+        await this.#writeTarget(action, deployment, signal);
         cluster.unconfirmedWrite = undefined;
         return;
       }
-      case 'ReleasePolicyRef': {
-        const body = manifests.buildEmptyApply(action.target);
-        this.#cacheHelmRelease(await this.#client.apply(HELM_RELEASES, target, body, { signal }));
-        return;
-      }
-      case 'RemovePolicyRef': {
-        const patch = manifests.buildPolicyRefRemoval(action.target);
-        this.#cacheHelmRelease(await this.#client.jsonPatch(HELM_RELEASES, target, patch, { signal }));
-      }
+      case 'ReleasePolicyRef':
+      case 'RemovePolicyRef':
+        return this.#writeTarget(action, deployment, signal);
     }
   }
 
@@ -195,43 +185,20 @@ export class Applier {
     if (sent) this.#cache.configMaps.upsert(readPolicyConfigMap(object));
   }
 
-  #cacheHelmRelease({ sent, object }: WriteResult): void {
-    if (sent) this.#cache.helmReleases.upsert(readHelmRelease(object));
-  }
-
-  /**
-   * Applies `policyRef` to the values. The apply is only forced, with a resourceVersion precondition, if KCM left the keys behind or if
-   * another field manager owns `values` or `audit` as an empty map (ADR 2).
-   */
-  async #setPolicyRef(action: SetPolicyRef, signal: AbortSignal, serverDryRun = false): Promise<WriteResult> {
-    const result = await this.#applyPolicyRef(action, signal, serverDryRun);
-    if (result.sent && readHelmRelease(result.object).policyRef?.hash !== action.hash) {
-      throw new ValuesMutatedError(
-        'A mutating webhook or admission policy changes or removes spec.values.audit.policyRef.',
-      );
-    }
-    return result;
-  }
-
-  async #applyPolicyRef(
-    { target, hash, overLeftBehind }: SetPolicyRef,
+  #writeTarget(
+    action: TargetWrite,
+    { auditPolicy = '', namespace }: ClusterDeployment,
     signal: AbortSignal,
-    serverDryRun: boolean,
-  ): Promise<WriteResult> {
-    const options = { signal, serverDryRun };
-    const force = () => {
-      const body = manifests.buildPolicyRefApply(target, hash, target.resourceVersion);
-      return this.#client.apply(HELM_RELEASES, target, body, { ...options, force: true });
+    serverDryRun = false,
+  ): Promise<void> {
+    const cache = this.#cache;
+    const readYaml = (hash: string) => {
+      const desired = cache.policies.get(`${namespace}/${auditPolicy}`)?.content.accepted;
+      const content = findContent(hash, { desired, storedRevisions: cache.listStoredRevisions(namespace) });
+      if (content === undefined) throw new CorruptRevisionError(`No copy of hash ${hash} is available.`);
+      return this.#resolveYaml(content, namespace, signal);
     };
-    if (overLeftBehind) return force();
-    try {
-      const body = manifests.buildPolicyRefApply(target, hash);
-      return await this.#client.apply(HELM_RELEASES, target, body, options);
-    } catch (error) {
-      if (!isKubeError(error, 'Conflict') || error.conflicts.length === 0) throw error;
-      if (!error.conflicts.every(({ field }) => target.flux.emptyContainers.includes(field))) throw error;
-      return force();
-    }
+    return writeTarget(action, { client: this.#client, cache, readYaml, request: { signal, serverDryRun } });
   }
 
   /** Creates a revision once for all clusters that need it. Callers share the request, so no single caller can abort it. */

@@ -83,7 +83,7 @@ export class ControlPlaneReader {
     // Only the current status shows whether an outage during a soak time has an unrelated cause.
     const isSuspect = Boolean(observed.policy?.soakMs) && capiCluster.apiServerLost !== undefined;
     const mustRead = isBeforeWrite || isWaiting || isSuspect;
-    if (last !== undefined && !mustRead && canUseCachedStatus(last)) return last;
+    if (last !== undefined && !mustRead && !target.needsPolling && canUseCachedStatus(last)) return last;
     const record = readRolloutRecord(observed);
     const isVerified = record === undefined || (record.isVerified && !record.isDisplaced);
     const withNodes = mustRead || !isVerified || (cached !== undefined && hasNodeProblem(cached.status));

@@ -4,7 +4,8 @@ import type { Logger } from '../../../framework/observability/logger.ts';
 import type { WriteFailure } from '../../plan/delivery/failure.ts';
 import type { ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
 import type { Action } from '../../plan/types.ts';
-import { CorruptRevisionError, ValuesMutatedError, type Applier } from './apply.ts';
+import { CorruptRevisionError, type Applier } from './apply.ts';
+import { ValuesMutatedError } from './write-target.ts';
 
 /** Sends the API writes for a cluster. Returns a failure if a write is rejected for a reason that the user has to fix. */
 export type SendActions = (actions: readonly Action[]) => Promise<WriteFailure | undefined>;
@@ -83,6 +84,8 @@ export function explainFailure(error: unknown, action: Action, deployment: strin
   // The API server also returns 422 when the `test` operation of a JSON patch fails, which only means that the object has changed:
   // https://github.com/kubernetes/apiserver/blob/24a394e516bfda066d7e2221d7d92c052de27c54/pkg/endpoints/handlers/patch.go#L425
   if (action.type === 'RemovePolicyRef' && code === 'Invalid') return undefined;
+  if (code === 'Forbidden' && 'target' in action && action.target.cluster)
+    return failed('Forbidden', `${message}. The operator needs the chart value clusterClass.enabled.`);
   if (code === 'Forbidden') return failed('Forbidden', message);
   const isRejected = code === 'Invalid' || code === 'BadRequest' || code === 'TooLarge';
   return isRejected ? failed('WriteRefused', message) : undefined;
@@ -97,7 +100,7 @@ function describeTarget(action: Action, deployment: string): Pick<WriteFailure, 
     case 'SetPolicyRef':
     case 'ReleasePolicyRef':
     case 'RemovePolicyRef':
-      return { target: 'values', name: `HelmRelease "${deployment}"` };
+      return { target: 'values', name: `${action.target.terms.kind} "${deployment}"` };
     default:
       return { target: 'config-map', name: `ConfigMap "${configMapName(deployment)}"` };
   }

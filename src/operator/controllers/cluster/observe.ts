@@ -15,9 +15,10 @@ export function observe(cache: ClusterStore, key: string, now: number): Observed
   if (deployment === undefined) return undefined;
   const { namespace, name, auditPolicy } = deployment;
   const policy = auditPolicy === undefined ? undefined : cache.policies.get(`${namespace}/${auditPolicy}`);
-  const target = cache.helmReleases.get(key);
+  const target = cache.targets.get(key);
   const configMap = cache.configMaps.get(`${namespace}/${configMapName(name)}`);
   const capiCluster = findCapiCluster(cache, key);
+  const targetProblem = findTargetProblem(cache, key, capiCluster);
   const report = cache.reports.get(key);
   const { unreachableUntil } = cache;
   return {
@@ -28,12 +29,23 @@ export function observe(cache: ClusterStore, key: string, now: number): Observed
     deployment,
     ...(policy ? { policy } : {}),
     ...(target ? { target } : {}),
+    ...(targetProblem ? { targetProblem } : {}),
     ...(configMap ? { configMap } : {}),
     ...(capiCluster ? { capiCluster } : {}),
     ...(report ? { report } : {}),
     storedRevisions: cache.listStoredRevisions(namespace),
     annotatedRevisions: cache.revisions.byIndex('annotatedInNamespace', namespace),
   };
+}
+
+function findTargetProblem(
+  { clusters, helmReleases }: ClusterStore,
+  key: string,
+  cluster: CapiCluster | undefined,
+): Observed['targetProblem'] {
+  const hasRelease = (helmReleases.get(key) ?? helmReleases.get(cluster?.deploymentKey ?? '')) !== undefined;
+  if (hasRelease) return cluster?.target && 'both';
+  return cluster === undefined && clusters.get(key)?.deploymentKey === '' ? 'neither' : undefined;
 }
 
 /** Finds the Cluster API Cluster for a ClusterDeployment. If several match, the first by name wins, to keep the choice stable. */

@@ -1,6 +1,8 @@
 import { configMapName, isObjectName } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import * as kinds from '../../../api/kinds.ts';
+import { listAll } from '../../../framework/kube/list-all.ts';
+import { readCapiCluster } from '../../plan/objects/capi-cluster.ts';
 import { readClusterDeployment, type ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
 import { readPolicyConfigMap } from '../../plan/objects/config-map.ts';
 import { readHelmRelease } from '../../plan/objects/helm-release.ts';
@@ -9,7 +11,7 @@ import type { ClusterStore } from '../cluster-store.ts';
 
 type Projector<T> = (raw: unknown) => T | undefined;
 
-/** Refreshes the cached HelmRelease, ConfigMap and policy of a ClusterDeployment from the API server, in case a watch is lagging. */
+/** Refreshes the cached target, ConfigMap and policy of a ClusterDeployment from the API server, in case a watch is lagging. */
 export async function refreshDependencies(
   client: KubeClient,
   cache: ClusterStore,
@@ -17,8 +19,11 @@ export async function refreshDependencies(
   signal: AbortSignal,
 ): Promise<void> {
   const read = createReader(client, namespace, signal);
+  const { cluster } = cache.targets.get(`${namespace}/${name}`) ?? {};
   await Promise.all([
-    read(kinds.HELM_RELEASES, cache.helmReleases, name, readHelmRelease),
+    cluster
+      ? read(kinds.toCapiResource({ ...cluster, kind: 'Cluster' }), cache.clusters, name, readCapiCluster)
+      : read(kinds.HELM_RELEASES, cache.helmReleases, name, readHelmRelease),
     read(kinds.CONFIG_MAPS, cache.configMaps, configMapName(name), (raw) => {
       const configMap = readPolicyConfigMap(raw);
       return configMap.labelled ? configMap : undefined;
@@ -49,7 +54,13 @@ function createReader(client: KubeClient, namespace: string, signal: AbortSignal
   ) => {
     const key = `${namespace}/${name}`;
     const before = store.get(key);
-    const raw = await client.find(kind, { namespace, name }, { signal });
+    // The operator's role does not allow `get` on Clusters.
+    const [raw] =
+      kind.kind === 'Cluster'
+        ? await listAll(client, kind, { namespace, fieldSelector: `metadata.name=${name}` }, (each) => each, {
+            signal,
+          })
+        : [await client.find(kind, { namespace, name }, { signal })];
     const item = raw === undefined ? undefined : project(raw);
     // If the watch updated the item during the read, keep the newer version. Otherwise trust the response, even an older one: etcd may have
     // been restored from a backup.

@@ -67,7 +67,7 @@ export class RolloutLimiter {
     this.#index = new RevisionIndex(cache.revisions, settings);
     const update = ({ key }: { key: string }) => this.#update([key]);
     cache.deployments.follow(update, until);
-    cache.helmReleases.follow(update, until);
+    cache.targets.follow(update, until);
     cache.configMaps.follow(({ key, after }) => {
       const cluster = parseConfigMapName(key);
       // If the ConfigMap is deleted, keep using its last known rollout state until the next reconcile restores it.

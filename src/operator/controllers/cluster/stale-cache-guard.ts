@@ -24,7 +24,9 @@ export function dependsOnInitialList(
   return (
     cache.isFromInitialList(cache.deployments, deployment) ||
     cache.isFromInitialList(cache.policies, policy) ||
-    cache.isFromInitialList(cache.helmReleases, target) ||
+    (target?.cluster
+      ? cache.isFromInitialList(cache.clusters, observed.capiCluster)
+      : cache.isFromInitialList(cache.helmReleases, target)) ||
     cache.isFromInitialList(cache.configMaps, configMap)
   );
 }

@@ -31,7 +31,7 @@ export function enqueuePolicies(
       else addLater(policy);
     }
   }, until);
-  cache.helmReleases.follow(({ key }) => addForCluster(key), until);
+  cache.targets.follow(({ key }) => addForCluster(key), until);
   cache.configMaps.follow(({ key, before }) => {
     addForCluster(parseConfigMapName(key) ?? '');
     if (before?.policy !== undefined) addLater(`${before.namespace}/${before.policy}`);

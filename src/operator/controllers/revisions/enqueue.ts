@@ -25,7 +25,7 @@ export function enqueueRevisions(cache: ClusterStore, namespaces: WorkQueue, unt
     if (before !== undefined && (after === undefined || fingerprintUsage(before) !== fingerprintUsage(after)))
       add(before);
   }, until);
-  cache.helmReleases.follow(({ before, after }) => {
+  cache.targets.follow(({ before, after }) => {
     if (before?.policyRef === undefined) return;
     // Without Cluster API, only the HelmRelease shows that a rollout has finished.
     if (before.policyRef.hash !== after?.policyRef?.hash || (after?.settled && !before.settled)) add(before);

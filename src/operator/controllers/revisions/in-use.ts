@@ -10,7 +10,7 @@ import { observe } from '../cluster/observe.ts';
 export function listReferencedDigests(cache: ClusterStore, namespace: string): string[] {
   const configMaps = cache.configMaps.byIndex('namespace', namespace);
   const digests = new Set([
-    ...cache.helmReleases.byIndex('namespace', namespace).map(({ policyRef }) => policyRef?.hash),
+    ...cache.targets.byIndex('namespace', namespace).map(({ policyRef }) => policyRef?.hash),
     ...configMaps.map(({ sha256 }) => sha256),
     // Keep the annotated revision. It proves that the operator owns a ConfigMap awaiting deletion, even if someone has edited the data.
     ...configMaps.map(({ annotatedSha256 }) => annotatedSha256),

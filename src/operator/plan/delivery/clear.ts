@@ -1,4 +1,4 @@
-import { configMapName } from '../../../api/names.ts';
+import { configMapName, ANNOTATION_REQUIRED } from '../../../api/names.ts';
 import type { Reason } from '../../../api/reasons.ts';
 import type { Assessment } from '../assess.ts';
 import { buildClusterCondition, formatManagers, planProblemEvents, joinSentences } from '../messages.ts';
@@ -43,7 +43,12 @@ export function planClear(cluster: Assessment): Plan {
 function clearValues(cluster: Assessment, target: DeliveryTarget, policyRef: PolicyRef): Plan {
   const { configMap, isSoleManager, now, otherManagers, ownership, quorumWarning, remoteTarget } = cluster;
   const hash = policyRef.hash ?? '(none)';
-  const subject = `HelmRelease "${target.name}": hash ${hash} is still in the values.`;
+  const { kind, place } = target.terms;
+  const subject = `${kind} "${target.name}": hash ${hash} is still in the ${place}.`;
+  if (target.isPolicyRequired) {
+    const action = `First remove its annotation ${ANNOTATION_REQUIRED}, in Git if it is set there, or the cluster could no longer scale or upgrade.`;
+    return planWait(cluster, 'PolicyRequired', `${subject} ${action}`);
+  }
   if (remoteTarget !== undefined) {
     const message = `${subject} The release goes to ${remoteTarget}. Remote targets are not supported.`;
     const condition = buildClusterCondition(cluster, 'False', 'RemoteTargetUnsupported', message);
@@ -80,7 +85,7 @@ function clearValues(cluster: Assessment, target: DeliveryTarget, policyRef: Pol
   actions.push(
     isSoleManager ? { type: 'ReleasePolicyRef', target } : { type: 'RemovePolicyRef', target, policyRef },
   );
-  const cleared = `HelmRelease "${target.name}": hash ${hash} removed from the values. The ConfigMap will be deleted later.`;
+  const cleared = `${kind} "${target.name}": hash ${hash} removed from the ${place}. The ConfigMap will be deleted later.`;
   return {
     actions,
     condition: cluster.controlPlane.isObservable

@@ -87,12 +87,12 @@ function planConfigMapWrites(cluster: DeliverableCluster): Action[] {
 }
 
 function planDeliveryEvents(cluster: DeliverableCluster): PlannedEvent[] {
-  const { configMap, deployed, deployment, desired, policy, quorumWarning } = cluster;
+  const { configMap, deployed, deployment, desired, policy, quorumWarning, terms } = cluster;
   const name = configMapName(deployment.name);
   const what = `policy "${policy.name}" (hash ${desired.hash})`;
   if (!cluster.areValuesCurrent) {
     const message = joinSentences(
-      `Delivered ${what} by ConfigMap "${name}" and the values of HelmRelease "${deployment.name}".`,
+      `Delivered ${what} by ConfigMap "${name}" and the ${terms.place} of ${terms.kind} "${deployment.name}".`,
       deployed && `It replaces hash ${deployed.hash}.`,
       quorumWarning,
     );
@@ -101,7 +101,7 @@ function planDeliveryEvents(cluster: DeliverableCluster): PlannedEvent[] {
     return [{ reason: 'AuditPolicyConfigMapUpdated', message }];
   }
   if (cluster.ownership === 'adoptable') {
-    const message = `ConfigMap "${name}": adopted with ${what}. The HelmRelease values stay the same, so no rollout starts.`;
+    const message = `ConfigMap "${name}": adopted with ${what}. The ${terms.kind} ${terms.place} stay the same, so no rollout starts.`;
     return [{ reason: 'AuditPolicyConfigMapUpdated', message }];
   }
   if (configMap !== undefined && hasExactContent(configMap, desired.sha256)) return [];
@@ -111,10 +111,10 @@ function planDeliveryEvents(cluster: DeliverableCluster): PlannedEvent[] {
 }
 
 function buildSuccessCondition(cluster: DeliverableCluster): ClusterCondition {
-  const { controlPlane, deployment, desired, target, policy, rollout } = cluster;
+  const { controlPlane, deployment, desired, target, policy, rollout, terms } = cluster;
   const mount = checkPolicyMounted(controlPlane, desired.hash);
   const message = joinSentences(
-    `Policy "${policy.name}" (hash ${desired.hash}) is delivered by ConfigMap "${configMapName(deployment.name)}" and the values of HelmRelease "${deployment.name}".`,
+    `Policy "${policy.name}" (hash ${desired.hash}) is delivered by ConfigMap "${configMapName(deployment.name)}" and the ${terms.place} of ${terms.kind} "${deployment.name}".`,
     target.flux.suspended ? 'The HelmRelease is suspended, so Flux does not roll out changes.' : undefined,
     mount === 'reads'
       ? 'The control plane reads it.'

@@ -15,7 +15,7 @@ import { evaluateChangeRules } from './change-rules.ts';
 import { isForced, suggestResume, type Change } from './change.ts';
 import { controlPlaneUnreadable } from './readiness-rules.ts';
 
-/** A cluster that has a valid policy and a HelmRelease, and is therefore ready for the delivery checks. */
+/** A cluster that has a valid policy and a target, and is therefore ready for the delivery checks. */
 export interface DeliverableCluster extends Assessment {
   policy: ClusterAuditPolicy;
   desired: AcceptedPolicy;
@@ -33,6 +33,7 @@ const CHECKS: readonly Check[] = [
 ];
 /** These checks only run when the values have to be written. */
 const VALUES_CHECKS: readonly Check[] = [
+  policyIsTooLarge, // The controller would stop applying any change, including scaling and upgrades.
   policyRefHasOtherManager, // The two writers would overwrite each other forever.
   rewriteLimitReached, // A client that does not own the fields keeps undoing the operator's update.
   chartRejectsValues, // Every later Helm upgrade would fail.
@@ -90,6 +91,14 @@ function shortHashCollides({ desired, storedRevisions, policy, settings }: Deliv
   };
 }
 
+function policyIsTooLarge({ desired, policy, target: { maxPolicyBytes } }: DeliverableCluster): CheckResult {
+  if (maxPolicyBytes === undefined) return undefined;
+  const bytes = new TextEncoder().encode(desired.yaml).length;
+  if (bytes <= maxPolicyBytes) return undefined;
+  const message = `ClusterAuditPolicy "${policy.name}": too large. It has ${bytes} bytes, and the control plane of this cluster accepts ${maxPolicyBytes}. Shorten the policy.`;
+  return { reason: 'PolicyUnfit', message, event: 'ClusterAuditPolicyError' };
+}
+
 function policyRefHasOtherManager(cluster: DeliverableCluster): CheckResult {
   const { target, conflictingManagers } = cluster;
   if (conflictingManagers.length === 0 || areKcmLeftovers(cluster, conflictingManagers)) return undefined;
@@ -108,7 +117,7 @@ function rewriteLimitReached({ desiredReverts, target, otherManagers }: Delivera
   return {
     reason: 'Reverted',
     message: joinSentences(
-      `HelmRelease "${target.name}": another writer has ${what} spec.values.audit.policyRef ${desiredReverts.count} times.`,
+      `${target.terms.kind} "${target.name}": another writer has ${what} ${target.terms.field} ${desiredReverts.count} times.`,
       'Each rewrite rolls the control plane, so the operator no longer restores it.',
       known === undefined ? undefined : `The last known writer of spec.values is "${known}".`,
       'Configure that writer to preserve the key.',

@@ -1,5 +1,4 @@
 import { ANNOTATION_ETCD_MEMBER_REMOVED } from '../../../api/names.ts';
-import type { Reason } from '../../../api/reasons.ts';
 import type { Assessment } from '../assess.ts';
 import { joinSentences } from '../messages.ts';
 import { isFinished, isInProgress, NO_POLICY } from '../objects/changes.ts';
@@ -95,7 +94,7 @@ export function controlPlaneIsUnhealthy(cluster: Assessment, change: Change): Fa
 }
 
 export function pausedOrPending(cluster: Assessment, change: Change): FailedCheck | undefined {
-  const { controlPlane, target, settings } = cluster;
+  const { controlPlane, target, settings, terms } = cluster;
   const paused = controlPlane.pausedObject;
   if (paused !== undefined)
     return {
@@ -106,17 +105,17 @@ export function pausedOrPending(cluster: Assessment, change: Change): FailedChec
   if (target === undefined || isGenerationAttempted(cluster)) return undefined;
   const { name, waitsFor } = target;
   return {
-    reason: 'HelmReleasePending',
-    message: `HelmRelease "${name}": Flux has not attempted its current values${waitsFor ? ` (${waitsFor})` : ''}. ${describeChange(change)} waits for that attempt.`,
+    reason: terms.pendingReason,
+    message: `${terms.kind} "${name}": ${terms.controller} has not attempted its current ${terms.input}${waitsFor ? ` (${waitsFor})` : ''}. ${describeChange(change)} waits for that attempt.`,
   };
 }
 
 /**
- * Prevents a cluster with a busy or failing HelmRelease from becoming the canary. The cluster receives the revision after it is promoted.
+ * Prevents a cluster with a busy or failing target from becoming the canary. The cluster receives the revision after it is promoted.
  * The new values then make Flux retry, and a rollback can no longer halt the revision.
  */
 export function targetIsNotReady(cluster: Assessment, change: Change): FailedCheck | undefined {
-  const { configMap, fleet, target, rollout, settings } = cluster;
+  const { configMap, fleet, target, rollout, settings, terms } = cluster;
   if (target === undefined || target.settled || change.hash === NO_POLICY) return undefined;
   const { failure, generation, isRetried, name } = target;
   const { isRemediated, isTimeout } = target.flux;
@@ -125,12 +124,12 @@ export function targetIsNotReady(cluster: Assessment, change: Change): FailedChe
   // Helm only timed out waiting for the nodes of the previous rollout, and those nodes have since started.
   const wasSlow = isTimeout && !isRemediated && configMap?.before?.generation === generation - 1;
   if (needsFix || wasSlow || fleet?.desired?.isPromoted) return undefined;
-  const isReported = cluster.deployment.condition?.reason === ('HelmReleasePending' satisfies Reason);
+  const isReported = cluster.deployment.condition?.reason === terms.pendingReason;
   return {
-    reason: 'HelmReleasePending',
+    reason: terms.pendingReason,
     message: joinSentences(
-      `HelmRelease "${name}": ${failure === undefined ? 'not ready' : `Flux fails to apply its current values (${failure})`}.`,
-      `${describeChange(change)} waits until the HelmRelease is ready, or another cluster has run the policy.`,
+      `${terms.kind} "${name}": ${failure === undefined ? 'not ready' : `${terms.controller} fails to apply its current ${terms.input} (${failure})`}.`,
+      `${describeChange(change)} waits until the ${terms.kind} is ready, or another cluster has run the policy.`,
       failure === undefined || isRetried
         ? suggestChangeNow(cluster, change)
         : `Fix the cause, then make Flux retry with ${formatRetryCommand(target)}.`,

@@ -41,7 +41,7 @@ export function repairInPlace(cluster: Assessment): RepairPlan {
     const loss = `${problem} No copy of hash ${hash} is available to restore it from.`;
     return { ...NO_OP, loss };
   }
-  const message = `${problem} Restored hash ${hash}, which the HelmRelease values reference.`;
+  const message = `${problem} Restored hash ${hash}, which the ${target.terms.kind} ${target.terms.place} reference.`;
   // Keep the overwritten revision in the annotation, because otherwise the revert count would be reset.
   const isCounted = configMap?.reverts?.targetUid === target.uid;
   const delivered = replaced ?? (isCounted ? configMap.annotatedSha256 : undefined);

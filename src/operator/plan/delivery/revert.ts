@@ -16,17 +16,17 @@ import { findContent, writeConfigMap } from './repair.ts';
  * it is unblocked, even if it has broken another cluster by then. Returns undefined if there is nothing to revert.
  */
 export function planRevert(cluster: Assessment): Plan | undefined {
-  const { target, record } = cluster;
+  const { target, record, terms } = cluster;
   if (record === undefined || !isRevertNeeded(cluster, record) || !isRevertSafe(cluster, record))
     return undefined;
   const actions = planRevertWrites(cluster, record);
   if (actions === undefined) return undefined;
   const previous = record.earlier[0]?.hash ?? NO_POLICY;
   const { failure, name = '', waitsFor } = target ?? {};
-  const fluxMessage = failure ?? waitsFor;
+  const cause = failure ?? waitsFor;
   const message = joinSentences(
-    `HelmRelease "${name}": hash ${record.hash} did not reach any node, so the values reference ${previous === NO_POLICY ? 'no policy' : `hash ${previous}`} again.`,
-    fluxMessage && `Flux says: ${fluxMessage}.`,
+    `${terms.kind} "${name}": hash ${record.hash} did not reach any node, so the ${terms.place} reference ${previous === NO_POLICY ? 'no policy' : `hash ${previous}`} again.`,
+    cause && `${terms.controller} says: ${cause}.`,
   );
   return {
     actions: [...releaseCanary(cluster, true), ...actions],

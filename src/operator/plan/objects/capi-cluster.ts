@@ -1,6 +1,8 @@
 import { at, getShortString, getList, getNumber, getString } from '../../../api/json.ts';
 import { ANNOTATION_CAPI_PAUSED, LABEL_FLUX_NAME, LABEL_FLUX_NAMESPACE } from '../../../api/names.ts';
+import { readClusterTarget } from './cluster-target.ts';
 import { getLabel, omitUndefined, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import type { DeliveryTarget } from './target.ts';
 
 /** A Cluster API Cluster. It is the preferred owner of the ConfigMap, because the Cluster's control plane mounts the policy. */
 export interface CapiCluster extends ObjectMeta {
@@ -8,6 +10,8 @@ export interface CapiCluster extends ObjectMeta {
   createdMs?: number;
   /** The `namespace/name` of the ClusterDeployment whose Helm release created the Cluster, or "" if the Flux label is missing. */
   deploymentKey: string;
+  /** Set if the Cluster has opted in to delivery by annotation. It then belongs to the ClusterDeployment with the same name. */
+  target?: DeliveryTarget;
   controlPlane?: { kind: string; name: string };
   /** The replica counts of the control plane, if Cluster API reports them. */
   nodes: NodeCounts;
@@ -55,17 +59,23 @@ export function readCapiCluster(raw: unknown): CapiCluster {
   const name = getShortString(raw, 'spec', 'controlPlaneRef', 'name');
   const pausedBy = at(raw, 'spec', 'paused') === true ? 'spec' : hasPauseAnnotation(raw) && 'annotation';
   const createdMs = Date.parse(getString(raw, 'metadata', 'creationTimestamp') ?? '');
+  const nodes = readNodes(raw);
+  const isInitializing = getString(findCapiCondition(raw, 'ControlPlaneInitialized'), 'status') === 'False';
+  const target = readClusterTarget(
+    raw,
+    findCapiCondition(raw, 'TopologyReconciled'),
+    isInitializing && !nodes.present,
+  );
   return {
     ...meta,
+    ...(target && { target }),
     ...(Number.isNaN(createdMs) ? {} : { createdMs }),
     apiVersion: getString(raw, 'apiVersion') ?? '',
     deploymentKey: release && isSameNamespace ? `${meta.namespace}/${release}` : '',
     ...(kind && name ? { controlPlane: { kind, name } } : {}),
-    nodes: readNodes(raw),
+    nodes,
     ...readHealth(raw),
-    ...(getString(findCapiCondition(raw, 'ControlPlaneInitialized'), 'status') === 'False'
-      ? { isInitializing: true }
-      : {}),
+    ...(isInitializing && { isInitializing }),
     ...(pausedBy ? { pausedBy } : {}),
     ...(isTopologyPending(raw) ? { isTopologyPending: true } : {}),
   };

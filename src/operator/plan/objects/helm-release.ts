@@ -12,6 +12,7 @@ import { copyString } from '../../../text/escape.ts';
 import { quoteCondition } from './condition-text.ts';
 import { getLabel, omitUndefined, readObjectMeta } from './object-meta.ts';
 import { readPolicyRefOwners, readValuesWriter } from './managed-fields.ts';
+import { HELM_RELEASE_TERMS } from './target-terms.ts';
 import type { DeliveryTarget, FluxState, PolicyRef, ReleaseInfo } from './target.ts';
 
 export function readHelmRelease(raw: unknown): DeliveryTarget {
@@ -22,6 +23,7 @@ export function readHelmRelease(raw: unknown): DeliveryTarget {
   const waitsFor = readPendingReason(raw, meta.generation);
   return {
     ...meta,
+    terms: HELM_RELEASE_TERMS,
     ...(isObject(policyRef) ? { policyRef: readPolicyRef(policyRef) } : {}),
     policyRefOwners: readPolicyRefOwners(raw),
     attemptedGeneration: getNumber(raw, 'status', 'lastAttemptedGeneration') ?? 0,

@@ -1,8 +1,16 @@
 import type { PolicyRefOwner } from './managed-fields.ts';
 import type { ObjectMeta } from './object-meta.ts';
+import type { TargetTerms } from './target-terms.ts';
 
-/** The object to which the operator writes a revision. Its controller then applies the revision to the control plane. */
+/**
+ * The object to which the operator writes a revision. Its controller then applies the revision to the control plane.
+ * - A HelmRelease (helm-release.ts) references the revision in its values, and Flux upgrades the chart.
+ * - A Cluster (cluster-target.ts) holds the revision in an annotation, and Cluster API applies the patches of its ClusterClass.
+ *
+ * The planner says "the values" for both.
+ */
 export interface DeliveryTarget extends ObjectMeta {
+  terms: TargetTerms;
   policyRef?: PolicyRef;
   policyRefOwners: readonly PolicyRefOwner[];
   /** The last generation that the controller tried to apply, or 0. */
@@ -17,7 +25,16 @@ export interface DeliveryTarget extends ObjectMeta {
   isRetried?: true;
   /** True if the controller has created the cluster. A HelmRelease that is restored from a backup forgets this. */
   installed: boolean;
+  /** The size of the largest policy that the controller can apply, if that is known. */
+  maxPolicyBytes?: number;
+  /** True if the controller stops applying any change while there is no policy. */
+  isPolicyRequired?: true;
+  /** True if another object can change the control plane without an event for this one, so that the control plane must be polled. */
+  needsPolling?: true;
+  /** For a Cluster, these fields have neutral values: it is never suspended and never rolls back. */
   flux: FluxState;
+  /** Set for a Cluster, and used only to build requests. `emptyLevels` counts the maps that contain nothing but the request marker. */
+  cluster?: { apiVersion: string; emptyLevels: number | undefined };
 }
 
 /** The fields that only a HelmRelease has. */

@@ -21,7 +21,7 @@ export function describeOutage({ capiCluster, controlPlane }: Assessment): strin
 
 /** Describes what is blocking an unfinished rollout. Short waits are omitted, because every new message requires a status update. */
 export function describeBlocker(cluster: Assessment): string | undefined {
-  const { capiCluster, controlPlane, elapsed, target, rollout, settings } = cluster;
+  const { capiCluster, controlPlane, elapsed, target, rollout, settings, terms } = cluster;
   const { nodes, phase, spec } = rollout;
   if (target?.flux.suspended && spec !== 'revision') return describeSuspension(cluster);
   if (target?.waitsFor !== undefined && spec !== 'revision')
@@ -49,7 +49,7 @@ export function describeBlocker(cluster: Assessment): string | undefined {
   const unknown = spec === 'unknown' ? 'The state of its nodes is unknown.' : undefined;
   return joinSentences(
     unknown,
-    `Flux did not finish in time. Check HelmRelease "${target?.name ?? ''}", and that helm-controller is running.`,
+    `${terms.controller} did not finish in time. Check ${terms.kind} "${target?.name ?? ''}", and that ${terms.process} is running.`,
   );
 }
 

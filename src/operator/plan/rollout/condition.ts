@@ -61,7 +61,7 @@ export function describeRollout(cluster: Assessment): RolloutCondition | undefin
   const isProgressing = spec === 'revision' && (target.isRetried === true || nodes === 'blocked');
   if (target.failure !== undefined && !isProgressing)
     return toFailure(
-      `${subject}: Flux could not roll it out (${target.failure}).`,
+      `${subject}: ${target.terms.controller} could not roll it out (${target.failure}).`,
       describePause(cluster) ??
         (spec === 'revision' && nodes === 'unchanged' ? describeIdleProvider(cluster) : undefined),
       describePendingNode(cluster),
@@ -181,7 +181,7 @@ function suggestFluxFix(cluster: Assessment): (string | undefined)[] {
     return [
       `Flux timed out waiting for the release. Check the nodes, and raise spec.timeout of HelmRelease "${name}" if they need more time.`,
     ];
-  if (isRetried) return ['Fix the cause. Flux retries automatically.'];
+  if (isRetried) return [`Fix the cause. ${target.terms.controller} retries automatically.`];
   return [`Fix the cause, then make Flux retry with ${formatRetryCommand(target)}.`];
 }
 
@@ -190,7 +190,7 @@ export function describeNotConsumed(cluster: Assessment): string {
   if (rollout.flux === 'rolledBack') return `Flux has rolled it back (${target?.failure ?? ''}).`;
   const hash = record?.hash ?? NO_POLICY;
   if (hash === NO_POLICY)
-    return `${controlPlane.label}: it still references the old policy file. Check the cluster chart.`;
+    return `${controlPlane.label}: it still references the old policy file. Check the cluster ${cluster.terms.template}.`;
   const mount = checkPolicyMounted(controlPlane, hash);
   return typeof mount === 'object' ? mount.missing : 'The control plane does not read the policy.';
 }

@@ -197,6 +197,8 @@ function areOtherValuesInEffect({ controlPlane, elapsed, target }: ClusterFacts)
 
 /** The poll interval is multiplied by this factor while a control plane needs user intervention. */
 const SLOW_POLL_FACTOR = 5;
+/** The factor for a target that needs polling even after its rollout has succeeded. */
+const IDLE_POLL_FACTOR = 3;
 
 /** Control planes are not watched, so they are polled until their rollout succeeds. */
 function chooseRequeueMs(
@@ -215,5 +217,6 @@ function chooseRequeueMs(
   const isUnconfirmed = controlPlane.reportsPolicy ? !isVerified : !isFinished(phase);
   if (controlPlane.isReadable && (isUnconfirmed || isInconclusive))
     times.push(pollIntervalMs * (phase === 'rolling' || isInconclusive ? 1 : SLOW_POLL_FACTOR));
+  if (target?.needsPolling) times.push(pollIntervalMs * IDLE_POLL_FACTOR);
   return Math.min(...times.filter((ms) => ms > 0));
 }

@@ -2,6 +2,7 @@ import { quoted } from '../../../text/escape.ts';
 import { findControlPlaneKind, type ControlPlaneKind } from '../objects/control-plane-kinds.ts';
 import type { ControlPlane } from '../objects/control-plane.ts';
 import type { NodeSummary } from '../objects/nodes.ts';
+import { getTerms, type TargetTerms } from '../objects/target-terms.ts';
 import type { Observed } from '../types.ts';
 
 type ControlPlaneObjects = Pick<Observed, 'capiCluster' | 'controlPlaneStatus'> &
@@ -15,6 +16,7 @@ export type Observability = (typeof OBSERVABILITY)[keyof typeof OBSERVABILITY];
 export interface ControlPlaneState {
   /** The kind and name for use in messages, such as `KubeadmControlPlane "prod"`. */
   label: string;
+  terms: TargetTerms;
   kind: ControlPlaneKind | undefined;
   /** The control-plane object, if it was read. */
   object: ControlPlane | undefined;
@@ -65,8 +67,10 @@ export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlP
   const { ControlPlaneAvailable, RemoteConnectionProbe } = capiCluster?.conditions ?? {};
   const isReliable =
     isReadableKind(observed) || [ControlPlaneAvailable, RemoteConnectionProbe].includes(false);
+  const terms = getTerms(observed.target);
   return {
     label,
+    terms,
     kind: getControlPlaneKind(observed),
     object,
     size: getControlPlaneSize(observed),
@@ -88,7 +92,8 @@ export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlP
     isProviderPaused: capiCluster?.pausedBy === 'spec' || object?.isPaused === true,
     healthProblem: describeHealthProblem(observed),
     readProblem: describeReadProblem(observed, label),
-    backendProblem: object?.hasBackend === false ? `${label}: ${NO_BACKEND}` : undefined,
+    backendProblem:
+      object?.hasBackend === false ? `${label}: ${NO_BACKEND} ${terms.logAdvice} ${terms.guide}` : undefined,
   };
 }
 
@@ -125,9 +130,9 @@ export function getObservability(observed: ControlPlaneObjects): Observability {
   return showsHealth ? OBSERVABILITY.health : OBSERVABILITY.flux;
 }
 
-/** Reports whether the cluster is installed. Also checks for a Cluster API Cluster, because a restore clears Flux's release history. */
+/** Reports whether the cluster is installed. A Cluster that a chart has created proves that too, because a restore clears Flux's release history. */
 export function isInstalled({ capiCluster, target }: ControlPlaneObjects): boolean {
-  return target?.installed === true || capiCluster !== undefined;
+  return target?.installed === true || (capiCluster !== undefined && capiCluster.target === undefined);
 }
 
 export function getReportedNodes({ controlPlaneStatus }: ControlPlaneObjects): NodeSummary | undefined {
@@ -144,18 +149,18 @@ export function getControlPlaneSize(observed: ControlPlaneObjects): number | und
   );
 }
 
-const GUIDE = 'See "kubectl audit-policy docs control-planes".';
-const NO_BACKEND = `kube-apiserver has neither audit-log-path nor audit-webhook-config-file. Set audit.logPath in the values of the cluster's chart, for example to "-". ${GUIDE}`;
+const NO_BACKEND = 'kube-apiserver has neither audit-log-path nor audit-webhook-config-file.';
 
 /** Whether the control plane reads a policy file. If it does not, `missing` explains why. */
 export type MountCheck = 'reads' | 'unknown' | { missing: string };
 
 /** Checks that `--audit-policy-file` points to the policy with this hash, and that a file or volume mount provides it. */
 export function checkPolicyMounted(controlPlane: ControlPlaneState, hash: string): MountCheck {
-  const missing = (what: string) => ({ missing: `${controlPlane.label}: ${what} ${GUIDE}` });
+  const { guide, template, unusedCause } = controlPlane.terms;
+  const missing = (what: string) => ({ missing: `${controlPlane.label}: ${what} ${guide}` });
   if (controlPlane.isAdopted)
     return {
-      missing: `Template adopted-cluster does not manage the control plane, so no policy reaches it. Clear spec.auditPolicy, and configure the cluster's API servers directly. ${GUIDE}`,
+      missing: `Template adopted-cluster does not manage the control plane, so no policy reaches it. Clear spec.auditPolicy, and configure the cluster's API servers directly. ${guide}`,
     };
   if (controlPlane.isManaged)
     return missing(
@@ -163,11 +168,12 @@ export function checkPolicyMounted(controlPlane: ControlPlaneState, hash: string
     );
   if (controlPlane.object === undefined || !controlPlane.isReadable) return 'unknown';
   const { policyFile, hasPolicyFile } = controlPlane.object;
-  if (policyFile === undefined)
-    return missing('it has no audit-policy-file. The cluster chart does not use audit.policyRef.');
+  if (policyFile === undefined) return missing(`it has no audit-policy-file. ${unusedCause}`);
   const flag = `audit-policy-file is ${quoted(policyFile)}`;
   if (!policyFile.includes(hash))
-    return missing(`${flag}, which is not the file of hash ${hash}. Another setting overrides the chart.`);
+    return missing(
+      `${flag}, which is not the file of hash ${hash}. Another setting overrides the ${template}.`,
+    );
   return hasPolicyFile ? 'reads' : missing(`${flag}, but no file or mount provides it.`);
 }
 

@@ -3,6 +3,7 @@ import { describeQuorumRisk } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import type { Owner, RevertCount } from '../objects/config-map.ts';
 import type { PolicyRefOwner } from '../objects/managed-fields.ts';
+import { getTerms, type TargetTerms } from '../objects/target-terms.ts';
 import type { Observed } from '../types.ts';
 import {
   checkPolicyMounted,
@@ -19,6 +20,7 @@ export interface ClusterFacts extends Required<Observed> {
   /** True if KCM delivers policies to this cluster and the operator only observes. */
   isObserver: boolean;
   isInstalled: boolean;
+  terms: TargetTerms;
   /** Describes where the release is installed, if that is another cluster or namespace. */
   remoteTarget: string | undefined;
   controlPlane: ControlPlaneState;
@@ -87,6 +89,7 @@ export function deriveFacts(observed: Observed): ClusterFacts {
     arePoliciesImmutable: observed.arePoliciesImmutable,
     policy: observed.policy,
     target,
+    targetProblem: observed.targetProblem,
     configMap,
     capiCluster: observed.capiCluster,
     report: observed.report,
@@ -99,6 +102,7 @@ export function deriveFacts(observed: Observed): ClusterFacts {
     unread: observed.unread,
 
     isObserver: delivery.isObserver(observed),
+    terms: getTerms(target),
     isInstalled: isInstalled(observed),
     remoteTarget: delivery.findRemoteTarget(observed),
     controlPlane,

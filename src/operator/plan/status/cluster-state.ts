@@ -7,6 +7,7 @@ import { isRecordUpdate } from '../delivery/failure.ts';
 import { evaluateReport } from '../kcm/audit-report-verdict.ts';
 import { describeMisspelledField, joinSentences } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
+import { CLUSTER_TERMS, HELM_RELEASE_TERMS, type TargetTerms } from '../objects/target-terms.ts';
 import type { DeliveryTarget } from '../objects/target.ts';
 import { describeResumeRisk } from '../rollout/blocker.ts';
 import { describeRollout } from '../rollout/condition.ts';
@@ -44,8 +45,24 @@ export interface ClusterState extends RolloutProgress {
   /** Null if the cluster does not reference a policy. The hash is null while the policy is missing or invalid. */
   policy: { name: string; hash: string | null } | null;
   configMap: { name: string; hash: string | null } | null;
-  /** `rollOut` is null if the values have never referenced a policy. */
-  helmRelease: { name: string; hash: string | null; rollOut: FluxProgress | null } | null;
+  helmRelease: TargetState | null;
+  /** Takes the place of `helmRelease` if the policy is delivered to a Cluster. */
+  cluster?: TargetState;
+}
+
+interface TargetState {
+  name: string;
+  hash: string | null;
+  /** Null if the values have never referenced a policy. */
+  rollOut: FluxProgress | null;
+}
+
+export function getTargetState({ cluster, helmRelease }: ClusterState): TargetState | null {
+  return cluster ?? helmRelease;
+}
+
+export function getStateTerms({ cluster }: ClusterState): TargetTerms {
+  return cluster ? CLUSTER_TERMS : HELM_RELEASE_TERMS;
 }
 
 export type StateVerdict = Pick<ClusterState, 'ok' | 'state' | 'message'>;
@@ -80,16 +97,18 @@ export function evaluateClusterState(
     policy: auditPolicy === undefined ? null : { name: auditPolicy, hash: cluster.desired?.hash ?? null },
     configMap:
       configMap === undefined ? null : { name: configMap.name, hash: configMap.sha256?.slice(0, 8) ?? null },
-    helmRelease:
-      target === undefined
-        ? null
-        : {
-            name: target.name,
-            hash: target.policyRef?.hash ?? null,
-            rollOut: determineFluxProgress(cluster),
-          },
+    ...describeTarget(target, determineFluxProgress(cluster)),
     ...getRolloutProgress(cluster),
   };
+}
+
+function describeTarget(
+  target: DeliveryTarget | undefined,
+  rollOut: FluxProgress | null,
+): Pick<ClusterState, 'cluster' | 'helmRelease'> {
+  if (target === undefined) return { helmRelease: null };
+  const state = { name: target.name, hash: target.policyRef?.hash ?? null, rollOut };
+  return target.cluster ? { helmRelease: null, cluster: state } : { helmRelease: state };
 }
 
 /** Returns the value of the `Audit Ready` column in kubectl. During a rollout, the value depends on what the operator can observe. */
@@ -103,8 +122,9 @@ function determineReadiness(
   return isProgressing ? (deployment.condition?.status ?? 'True') : 'False';
 }
 
-/** Returns the state of a HelmRelease that has installed a cluster but has no ClusterDeployment. */
-export function buildOrphanState({ name, namespace, policyRef }: DeliveryTarget): ClusterState {
+/** Returns the state of a cluster that has a target but no ClusterDeployment. */
+export function buildOrphanState(target: DeliveryTarget): ClusterState {
+  const { cluster, name, namespace, terms } = target;
   return {
     namespace,
     name,
@@ -112,11 +132,11 @@ export function buildOrphanState({ name, namespace, policyRef }: DeliveryTarget)
     ok: true,
     ready: null,
     state: 'NoClusterDeployment',
-    message: `HelmRelease "${name}": has installed a cluster, but there is no ClusterDeployment to reference a policy.`,
+    message: `${terms.kind} "${name}": has ${cluster ? 'the delivery label' : 'installed a cluster'}, but there is no ClusterDeployment to reference a policy.`,
     kubernetesVersion: '',
     policy: null,
     configMap: null,
-    helmRelease: { name, hash: policyRef?.hash ?? null, rollOut: null },
+    ...describeTarget(target, null),
     ...NO_PROGRESS,
   };
 }
@@ -202,12 +222,16 @@ function evaluateFluxStatus(cluster: Assessment): StateVerdict {
     return { ok: false, state: 'HelmReleaseSuspended', message };
   }
   if (rollout.phase === 'applied') return isResultUnverified(cluster) ? CONTROL_PLANE_UNREADABLE : IN_PLACE;
-  return { ok: false, state: 'RollingOut', message: 'Flux has not finished the rollout.' };
+  return {
+    ok: false,
+    state: 'RollingOut',
+    message: `${cluster.terms.controller} has not finished the rollout.`,
+  };
 }
 
 /** Evaluates a cluster that does not reference a policy. The operator's objects are either being removed or already gone. */
 function evaluateCleared(cluster: Assessment): StateVerdict {
-  const { deployed, deployment, ownership, record, rollout } = cluster;
+  const { deployed, deployment, ownership, record, rollout, terms } = cluster;
   const misspelled = describeMisspelledField(deployment);
   if (misspelled !== undefined) return toProblem({ reason: 'InvalidReference', message: misspelled });
   if (cluster.isObserver) return evaluateObservedRemoval(cluster);
@@ -217,7 +241,7 @@ function evaluateCleared(cluster: Assessment): StateVerdict {
     findReportedProblem(cluster) ?? (typeof condition === 'string' ? undefined : toProblem(condition));
   if (found !== undefined) return asRemoval(found);
   if (deployed !== undefined) {
-    const message = `The cluster does not reference a policy, but hash ${deployed.hash} is still in the HelmRelease values.`;
+    const message = `The cluster does not reference a policy, but hash ${deployed.hash} is still in the ${terms.kind} ${terms.place}.`;
     return actions.every(isRecordUpdate) ? WITHOUT_POLICY : { ok: false, state: 'Clearing', message };
   }
   // If the operator's updates landed between the reads of the ConfigMap and the values, the phase still describes the old policy.
@@ -226,7 +250,7 @@ function evaluateCleared(cluster: Assessment): StateVerdict {
     return {
       ok: false,
       state: 'Clearing',
-      message: 'The cluster does not reference a policy. Flux has not finished removing the previous one.',
+      message: `The cluster does not reference a policy. ${terms.controller} has not finished removing the previous one.`,
     };
   const message = `The cluster does not reference a policy. ConfigMap "${configMapName(deployment.name)}" will be deleted later.`;
   return { ok: true, state: 'Cleared', message };
@@ -273,9 +297,9 @@ function describeAction(action: Action): string {
     case 'DeleteConfigMap':
       return 'delete the ConfigMap';
     case 'SetPolicyRef':
-      return `write hash ${action.hash} to the HelmRelease values`;
+      return `write hash ${action.hash} to the ${action.target.terms.kind} ${action.target.terms.place}`;
     case 'ReleasePolicyRef':
     case 'RemovePolicyRef':
-      return `remove hash ${action.target.policyRef?.hash ?? '(none)'} from the HelmRelease values`;
+      return `remove hash ${action.target.policyRef?.hash ?? '(none)'} from the ${action.target.terms.kind} ${action.target.terms.place}`;
   }
 }

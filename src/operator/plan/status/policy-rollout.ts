@@ -127,6 +127,7 @@ function readProgress(observed: Observed): ClusterProgress | undefined {
 
 const BLOCKING_REASONS: readonly Reason[] = [
   'ChangeHeld',
+  'ClusterDeleting',
   'ControlPlanePaused',
   'ControlPlaneUnwell',
   'DryRun',
@@ -136,6 +137,7 @@ const BLOCKING_REASONS: readonly Reason[] = [
   'HelmReleaseSuspended',
   'OutsideWindow',
   'Paused',
+  'TopologyPending',
 ];
 
 function findBlocker(observed: Observed): ClusterProgress['blockedBy'] {

@@ -59,7 +59,7 @@ export const CONTROL_PLANE_UNREADABLE = {
   ok: false,
   state: 'ControlPlaneUnreadable',
   message:
-    'Flux has applied the values, but you cannot read the Cluster API Cluster or its control plane, and the operator has not confirmed the rollout. Ask for that permission, or run "check".',
+    'The policy is delivered, but you cannot read the Cluster API Cluster or its control plane, and the operator has not confirmed the rollout. Ask for that permission, or run "check".',
 };
 
 const FINISHED_REASONS: ReadonlySet<string> = new Set<RolledOutReason>(['Succeeded', 'Unconfirmed']);

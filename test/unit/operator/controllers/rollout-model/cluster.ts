@@ -56,6 +56,8 @@ export interface Traits {
   rollbacks: number;
   /** Whether the control plane has two nodes. A change of such a k0s cluster needs consent. */
   hasTwoNodes?: boolean;
+  /** Whether the target is a Cluster with a ClusterClass. `flux` then describes the topology controller. */
+  hasClass?: boolean;
 }
 
 export const NONE = 'none';
@@ -94,7 +96,7 @@ export class SimulatedCluster {
   generation = 1;
   /** False until Flux has created the Cluster API objects. */
   isInstalled = true;
-  isSuspended = false;
+  #isSuspended = false;
   /** The minute at which a user resumes the HelmRelease. */
   resumesAt = 0;
   /** The minute until which drains are stuck. The next two fields do the same for the cloud quota and for a failing node. */
@@ -138,6 +140,12 @@ export class SimulatedCluster {
     };
   }
 
+  get isSuspended(): boolean {
+    return this.#isSuspended && !this.traits.hasClass;
+  }
+  set isSuspended(value: boolean) {
+    this.#isSuspended = value;
+  }
   get config(): string {
     return [this.values, this.otherValues.kubernetes, this.otherValues.changes].join('/');
   }
@@ -172,6 +180,7 @@ export class SimulatedCluster {
 
   stepFlux(now: number): void {
     const { flux, plane, traits } = this;
+    if (traits.hasClass) return this.#stepTopology(now);
     if (now === this.resumesAt) this.isSuspended = false;
     if (this.isSuspended) return;
     // Flux finishes the current attempt before it picks up newer values.
@@ -194,6 +203,21 @@ export class SimulatedCluster {
         this.#release(flux.config, false);
       } else if (now >= flux.since + 5) this.#fail(now, false);
     } else if (flux.state === 'retrying' && now >= flux.since + 5) this.#attempt(now);
+  }
+
+  /** The topology controller does not wait for nodes, never gives up and never rolls back. The guard holds back a new cluster. */
+  #stepTopology(now: number): void {
+    const { config, flux, generation, plane } = this;
+    if (now < this.missingUntil) return;
+    const isPaused = plane.pause === 'spec' || plane.pause === 'cluster-annotation';
+    const isChanged = flux.history[0]?.config !== config;
+    const isRejected = !isPaused && isChanged && now < this.rejectsUntil;
+    const state = isPaused ? 'working' : isRejected ? 'retrying' : 'settled';
+    if (flux.generation === generation && flux.config === config && flux.state === state) return;
+    this.flux = { ...flux, generation, config, state, isRejected, failures: Number(isRejected) };
+    if (state !== 'settled' || (!this.isInstalled && this.values === NONE)) return;
+    this.#apply(config);
+    this.#release(config, false);
   }
 
   /** Lets Flux try again after it has given up. */

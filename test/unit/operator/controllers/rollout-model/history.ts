@@ -18,6 +18,8 @@ export interface HistoryOptions {
   hasWaveEvents?: boolean;
   /** Whether clusters get maintenance windows. By default, they do in every fifth history. */
   hasWindows?: boolean;
+  /** The share of clusters whose target is a Cluster. By default, every third history is mixed or has no HelmRelease. */
+  classShare?: number;
   /** Receives one line for each event, and for each new message of the operator. */
   trace?: ((line: string) => void) | undefined;
 }
@@ -29,6 +31,7 @@ export async function playHistory(
     hasEverydayEvents = true,
     hasWaveEvents = seed % 4 === 0,
     hasWindows = seed % 5 === 0,
+    classShare = seed % 3 !== 0 ? 0 : seed % 9 === 0 ? 1 : 0.5,
     trace,
   }: HistoryOptions = {},
 ): Promise<(Violation | Exception)[]> {
@@ -55,6 +58,11 @@ export async function playHistory(
     await model.pass(isBlackout);
     if (shouldRun && !model.isUp) play.downUntil = model.now + upTo(60);
     invariants.check();
+    for (const cluster of clusters().filter(({ traits }) => traits.hasClass)) {
+      const { message, reason } = model.condition(cluster);
+      if (/Helm|Flux|chart/.test(reason + message) && reason !== 'ChangeHalted')
+        invariants.report('the condition of a Cluster mentions Flux', `${cluster.name}: ${message}`);
+    }
     for (const cluster of trace ? clusters() : []) {
       const line = [
         ...Object.values(model.record(cluster)),
@@ -90,6 +98,12 @@ export async function playHistory(
     model.edit('q', { rules: 'second' });
     const traits = Array.from({ length: 6 }, randomTraits);
     for (const own of traits) own.hasTwoNodes = hasWaveEvents && own.kind === 'k0s' && chance(0.3);
+    for (const own of traits.filter(() => classShare > 0 && chance(classShare)))
+      Object.assign(own, {
+        hasClass: true,
+        hasTwoNodes: false,
+        kind: pick(['kubeadm', 'kubeadm', 'single', 'deaf']),
+      });
     const fleet = traits.map((own, id) => {
       const policy = upTo(4) === 0 ? 'q' : 'p';
       const wish = {

@@ -29,6 +29,7 @@ export type Violation =
   | 'a command that can break a cluster has no warning, or comes first'
   | 'a change starts outside its window'
   | 'a cluster sleeps through its window'
+  | 'the condition of a Cluster mentions Flux'
   | 'the operator never comes to rest';
 
 /** The exceptions that docs/rollouts.md documents. */

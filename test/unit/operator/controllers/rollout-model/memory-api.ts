@@ -49,6 +49,12 @@ export class MemoryApi implements Transport {
     this.#detectHotLoop(`${method} ${full}`);
     if (this.writesLeft <= 0) throw new KubeError({ code: 'Network', message: path });
     if (path.includes('/events')) return respond(body);
+    const [, selected] = String(query?.fieldSelector).split('metadata.name=');
+    if (selected)
+      return respond({
+        metadata: { resourceVersion: '1' },
+        items: [this.objects.get(`${path}/${selected}`)].filter(Boolean),
+      });
     const found = this.objects.get(path) ?? this.read(path, String(query?.labelSelector ?? ''));
     if (method === 'GET') {
       if (found === undefined) throw new KubeError({ code: 'NotFound', message: path });
@@ -56,7 +62,10 @@ export class MemoryApi implements Transport {
     }
     if (this.isWriteFailing(path))
       throw new KubeError({ code: 'ServerError', message: 'failed calling webhook' });
-    if (query?.dryRun !== undefined && found !== undefined) return respond(this.#applyPolicyRef(found, body));
+    if (query?.dryRun !== undefined && found !== undefined)
+      return respond(
+        path.includes('/clusters/') ? mergePatch(found, body) : this.#applyPolicyRef(found, body),
+      );
     this.writesLeft -= 1;
     this.writes.push({ path: full, body });
     if (method === 'POST') {

@@ -10,6 +10,7 @@ import { createLogger } from '../../../../../src/framework/observability/logger.
 import { DEFAULT_SETTINGS } from '../../../../../src/operator/plan/defaults.ts';
 import { readClusterAuditPolicy } from '../../../../../src/operator/plan/objects/audit-policy.ts';
 import type { PlanSettings } from '../../../../../src/operator/plan/types.ts';
+import { sha256Hex } from '../../../../../src/policy/hash.ts';
 import { FakeClock } from '../../../../support/fake-clock.ts';
 import { NONE, SimulatedCluster, type Fault, type Traits } from './cluster.ts';
 import { MemoryApi, mergePatch } from './memory-api.ts';
@@ -29,6 +30,8 @@ function toPath(kind: kinds.Resource, object: { namespace: string; name: string 
   return path;
 }
 const toConfigMapPath = (cluster: SimulatedCluster) => toPath(kinds.CONFIG_MAPS, cluster, '-audit-policy');
+const toTargetPath = (cluster: SimulatedCluster) =>
+  toPath(cluster.traits.hasClass ? CAPI_CLUSTERS : kinds.HELM_RELEASES, cluster);
 
 export type PolicyName = 'p' | 'q';
 
@@ -94,12 +97,13 @@ export class RolloutModel {
     this.#settings = { ...DEFAULT_SETTINGS, ...settings };
     this.#namespaces = namespaces;
     this.api.onChange = (path, object) => {
-      if (object && path.includes('/helmreleases/')) this.#readValues(object);
+      const cluster = this.#findByTarget(path);
+      if (object && cluster) this.#readValues(cluster, object);
       if (object === undefined) this.#revisions.delete(path);
       else if (path.includes('/controllerrevisions/')) this.#revisions.set(path, object);
       this.#operator?.watch(path, object);
     };
-    this.api.isWriteFailing = (path) => this.unwritable.has(path.split('/helmreleases/')[1] ?? '');
+    this.api.isWriteFailing = (path) => this.unwritable.has(this.#findByTarget(path)?.name ?? '');
     this.api.read = (path, labelSelector) => {
       const [, plural = '', named] =
         /\/(\w+controlplanes|machines|statefulsets|clusters)(?:\/(?:kmc-)?(.+))?$/.exec(path) ?? [];
@@ -180,6 +184,8 @@ export class RolloutModel {
 
   /** Deletes a HelmRelease without uninstalling it, and applies it again from Git. */
   recreateRelease(cluster: SimulatedCluster): void {
+    if (cluster.traits.hasClass && this.api.objects.has(toTargetPath(cluster)))
+      return this.removeReference(cluster);
     this.api.remove(toPath(kinds.HELM_RELEASES, cluster));
     cluster.flux = { ...cluster.flux, generation: 0, state: 'settled', history: [] };
     this.#put(kinds.HELM_RELEASES, cluster, { spec: { values: {} } });
@@ -189,6 +195,8 @@ export class RolloutModel {
   changeValues(cluster: SimulatedCluster, parts: Partial<SimulatedCluster['otherValues']>): void {
     cluster.otherValues = { ...cluster.otherValues, ...parts };
     this.#put(kinds.HELM_RELEASES, cluster, { spec: { values: cluster.otherValues } });
+    if (cluster.traits.hasClass)
+      this.#put(CAPI_CLUSTERS, cluster, { spec: { topology: cluster.otherValues } });
   }
 
   remove(cluster: SimulatedCluster): void {
@@ -209,7 +217,7 @@ export class RolloutModel {
    */
   restore(namespace: string, from: 'backup' | 'git' | 'move'): void {
     const clusters = [...this.clusters.values()].filter((cluster) => cluster.namespace === namespace);
-    const releases = clusters.map((cluster) => this.api.objects.get(toPath(kinds.HELM_RELEASES, cluster)));
+    const releases = clusters.map((cluster) => this.api.objects.get(toTargetPath(cluster)));
     for (const cluster of clusters)
       for (const kind of [kinds.CLUSTER_DEPLOYMENTS, kinds.HELM_RELEASES, CAPI_CLUSTERS])
         this.api.remove(toPath(kind, cluster));
@@ -223,7 +231,14 @@ export class RolloutModel {
       if (ours.some((collection) => path.startsWith(collection))) this.api.remove(path);
     for (const [index, cluster] of clusters.entries()) {
       cluster.flux = { ...cluster.flux, generation: 0, state: 'settled', history: [] };
-      const { metadata, spec } = releases[index] ?? {};
+      const { apiVersion, metadata, spec } = releases[index] ?? {};
+      // A Cluster always comes from the move or the backup, with its annotations.
+      if (cluster.traits.hasClass)
+        this.#put(CAPI_CLUSTERS, cluster, {
+          apiVersion,
+          metadata: { annotations: at(metadata, 'annotations'), labels: at(metadata, 'labels') },
+          spec,
+        });
       const retained = { metadata: { managedFields: at(metadata, 'managedFields') }, spec };
       this.#put(kinds.HELM_RELEASES, cluster, from === 'backup' ? retained : { spec: { values: {} } });
       this.publish(cluster);
@@ -231,8 +246,10 @@ export class RolloutModel {
     }
   }
 
-  /** Removes the policy reference, simulating another writer that replaces the values. */
+  /** Removes the policy reference, simulating another writer that replaces the values. On a Cluster, a writer can remove only the marker. */
   removeReference(cluster: SimulatedCluster): void {
+    if (cluster.traits.hasClass)
+      return this.#put(CAPI_CLUSTERS, cluster, { spec: { topology: { controlPlane: null } } });
     this.#put(kinds.HELM_RELEASES, cluster, {
       metadata: { managedFields: [] },
       spec: { values: { audit: null } },
@@ -380,7 +397,7 @@ export class RolloutModel {
 
   /** Whether the operator has written to the current HelmRelease, and the cluster has since moved to another policy. */
   hasSwitchedSinceWrite(cluster: SimulatedCluster): boolean {
-    const uid = getString(this.api.objects.get(toPath(kinds.HELM_RELEASES, cluster)), 'metadata', 'uid');
+    const uid = getString(this.api.objects.get(toTargetPath(cluster)), 'metadata', 'uid');
     return (
       this.#annotation(cluster, 'helmrelease-before')?.split('/')[0] === uid &&
       this.#annotation(cluster, 'policy') !== this.deployments.get(cluster.name)?.policy
@@ -440,6 +457,7 @@ export class RolloutModel {
     patch: JsonObject,
     status?: unknown,
   ): void {
+    if (kind === kinds.HELM_RELEASES && this.clusters.get(name)?.traits.hasClass) return;
     const path = toPath(kind, { namespace, name });
     const before = this.api.objects.get(path);
     const patched = mergePatch(
@@ -450,12 +468,18 @@ export class RolloutModel {
     if (JSON.stringify(before) !== JSON.stringify(after)) this.api.put(path, after);
   }
 
-  #readValues(release: JsonObject): void {
-    const cluster = this.clusters.get(getString(release, 'metadata', 'name') ?? '');
-    if (cluster === undefined) return;
+  #findByTarget(path: string): SimulatedCluster | undefined {
+    const cluster = this.clusters.get(path.slice(path.lastIndexOf('/') + 1));
+    return cluster && toTargetPath(cluster) === path ? cluster : undefined;
+  }
+
+  #readValues(cluster: SimulatedCluster, target: JsonObject): void {
     const before = cluster.values;
-    cluster.values = getString(release, 'spec', 'values', 'audit', 'policyRef', 'hash') ?? NONE;
-    cluster.generation = Number(at(release, 'metadata', 'generation'));
+    const content = getString(target, 'metadata', 'annotations', 'auditpolicy.dev/content');
+    cluster.values = content
+      ? sha256Hex(content).slice(0, 8)
+      : (getString(target, 'spec', 'values', 'audit', 'policyRef', 'hash') ?? NONE);
+    cluster.generation = Number(at(target, 'metadata', 'generation'));
     if (cluster.values !== before) this.onValues(cluster, before);
   }
 }

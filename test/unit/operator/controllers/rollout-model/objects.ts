@@ -1,4 +1,5 @@
-import type { JsonObject } from '../../../../../src/api/json.ts';
+import { getList, type JsonObject } from '../../../../../src/api/json.ts';
+import { GUARD_ERROR } from '../../../../../src/operator/plan/objects/cluster-target.ts';
 import {
   buildClusterStatus,
   controlPlaneStatus,
@@ -47,6 +48,7 @@ export function buildFluxStatus({ flux, generation }: SimulatedCluster): JsonObj
 /** Returns the Cluster API Cluster, or undefined if the simulated cluster has none. */
 export function buildCapiCluster(cluster: SimulatedCluster, isSilent: boolean): JsonObject | undefined {
   const { name, plane, traits } = cluster;
+  if (traits.hasClass) return buildClassCluster(cluster, isSilent);
   if (traits.kind === 'dark' || !cluster.isInstalled) return undefined;
   const labels = { 'helm.toolkit.fluxcd.io/name': name };
   return {
@@ -54,6 +56,36 @@ export function buildCapiCluster(cluster: SimulatedCluster, isSilent: boolean): 
     metadata: { labels, annotations: plane.pause === 'cluster-annotation' ? PAUSED : null },
     spec: { controlPlaneRef: { kind: plane.kind, name }, paused: plane.pause === 'spec' },
     status: isSilent || traits.kind === 'managed' ? {} : buildClusterStatus(plane),
+  };
+}
+
+function buildClassCluster(cluster: SimulatedCluster, isSilent: boolean): JsonObject {
+  const { flux, isInstalled, name, otherValues, plane } = cluster;
+  const message = flux.isRejected ? 'failed calling webhook' : isInstalled ? undefined : GUARD_ERROR;
+  const reason = flux.state === 'working' ? 'Paused' : message ? 'ReconcileFailed' : 'ReconcileSucceeded';
+  const condition = {
+    type: 'TopologyReconciled',
+    status: reason === 'ReconcileSucceeded' ? 'True' : 'False',
+    reason,
+    message,
+    observedGeneration: flux.generation,
+  };
+  const status = isSilent || !isInstalled ? {} : buildClusterStatus(plane);
+  return {
+    apiVersion: 'cluster.x-k8s.io/v1beta2',
+    metadata: {
+      labels: { 'auditpolicy.dev/delivery': 'annotation' },
+      annotations: { 'cluster.x-k8s.io/paused': plane.pause === 'cluster-annotation' ? '' : null },
+    },
+    spec: {
+      controlPlaneRef: isInstalled ? { kind: plane.kind, name } : null,
+      paused: plane.pause === 'spec',
+      topology: otherValues,
+    },
+    status: {
+      ...status,
+      conditions: [...getList(status, 'conditions'), ...(flux.generation > 0 ? [condition] : [])],
+    },
   };
 }
 

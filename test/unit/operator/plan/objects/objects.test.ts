@@ -11,6 +11,7 @@ import {
   readValuesWriter,
 } from '../../../../../src/operator/plan/objects/managed-fields.ts';
 import { readStoredRevision } from '../../../../../src/operator/plan/objects/revision.ts';
+import { HELM_RELEASE_TERMS } from '../../../../../src/operator/plan/objects/target-terms.ts';
 
 const META = { name: 'n', namespace: 'ns', uid: 'u', resourceVersion: '7', generation: 3 };
 const PARSED_META = { key: 'ns/n', ...META, deleting: false };
@@ -204,6 +205,7 @@ describe('a HelmRelease', () => {
       settled: false,
       attemptedGeneration: 2,
       installed: true,
+      terms: HELM_RELEASE_TERMS,
       flux: {
         managedByKcm: true,
         suspended: true,
@@ -230,6 +232,7 @@ describe('a HelmRelease', () => {
       settled: false,
       attemptedGeneration: 0,
       installed: false,
+      terms: HELM_RELEASE_TERMS,
       flux: {
         managedByKcm: false,
         suspended: false,

@@ -1,0 +1,87 @@
+import { at, getString } from '../../../api/json.ts';
+import { CAPI_CLUSTER_VERSIONS } from '../../../api/kinds.ts';
+import { CAPI_GROUP, LABEL_DELIVERY } from '../../../api/names.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { listAll } from '../../../framework/kube/list-all.ts';
+import { findPatchProblem } from '../../cluster-class/check.ts';
+import { fetchClusterClass } from '../../cluster-class/read.ts';
+import { UsageError } from '../../io.ts';
+import { failed, info, ok, reportSkipped, type Finding } from './finding.ts';
+import { checkAccess, type Account } from './permissions.ts';
+
+const CHECK = 'classes';
+
+/**
+ * Checks the ClusterClass of each labelled Cluster. Returns no finding unless a Cluster or the operator's role has opted in.
+ * @param account the operator's ServiceAccount, or undefined if that is the current user
+ */
+export async function checkClasses(
+  client: KubeClient,
+  namespaces: readonly string[],
+  account: Account | undefined,
+): Promise<Finding[]> {
+  const scopes = namespaces.length === 0 ? [{}] : namespaces.map((namespace) => ({ namespace }));
+  const attributes = { group: CAPI_GROUP, resource: 'clusters', verb: 'patch', ...scopes[0] };
+  const isEnabled = await checkAccess(client, attributes, account).catch(ignoreForbidden);
+  const keys = await Promise.all(scopes.map((scope) => listClassKeys(client, scope))).catch(ignoreForbidden);
+  if (keys === undefined)
+    return isEnabled ? [reportSkipped(CHECK, 'ClusterClasses', 'You may not list Clusters')] : [];
+  const findings = await Promise.all([...new Set(keys.flat())].sort().map((key) => checkClass(client, key)));
+  if (isEnabled && findings.length === 0)
+    return [info(CHECK, `ClusterClasses: no Cluster has the label ${LABEL_DELIVERY}=annotation yet`)];
+  if (isEnabled === false && findings.length > 0)
+    findings.push(
+      failed(
+        CHECK,
+        `Clusters have the label ${LABEL_DELIVERY}, but the operator may not patch them. Set the chart value clusterClass.enabled`,
+      ),
+    );
+  return findings;
+}
+
+function ignoreForbidden(error: unknown): undefined {
+  if (!isKubeError(error, 'Forbidden')) throw error;
+}
+
+async function listClassKeys(client: KubeClient, scope: object): Promise<string[]> {
+  for (const kind of CAPI_CLUSTER_VERSIONS) {
+    try {
+      return (
+        await listAll(client, kind, { ...scope, labelSelector: `${LABEL_DELIVERY}=annotation` }, readClassKey)
+      ).flat();
+    } catch (error) {
+      if (!isKubeError(error, 'NotFound')) throw error;
+    }
+  }
+  return [];
+}
+
+/** In v1beta1, the fields of `classRef` are called `class` and `classNamespace`. */
+function readClassKey(raw: unknown): string[] {
+  const topology = at(raw, 'spec', 'topology');
+  const name = getString(topology, 'classRef', 'name') ?? getString(topology, 'class');
+  const namespace =
+    getString(topology, 'classRef', 'namespace') ??
+    getString(topology, 'classNamespace') ??
+    getString(raw, 'metadata', 'namespace');
+  return name === undefined ? [] : [`${namespace ?? ''}/${name}`];
+}
+
+async function checkClass(client: KubeClient, key: string): Promise<Finding> {
+  const [namespace = '', name = ''] = key.split('/');
+  const subject = `ClusterClass ${key}`;
+  try {
+    const problem = findPatchProblem(await fetchClusterClass(client, namespace, name));
+    return problem === undefined
+      ? ok(CHECK, `${subject}: its audit patch fits`)
+      : failed(
+          CHECK,
+          `${subject}: ${problem}. Generate the patch with "kubectl audit-policy class-patch -n ${namespace} ${name}" and your log options`,
+        );
+  } catch (error) {
+    if (error instanceof UsageError) return failed(CHECK, error.message);
+    if (!isKubeError(error, 'Forbidden')) throw error;
+    return reportSkipped(CHECK, subject, error.message);
+  }
+}

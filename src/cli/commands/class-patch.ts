@@ -1,0 +1,122 @@
+import { InvalidArgumentError, type Command } from 'commander';
+import type { ClusterClass } from '../cluster-class/class.ts';
+import { generatePatches, type GeneratedPatches, type LogSettings } from '../cluster-class/generate.ts';
+import { fetchClusterClass, findClusterClass } from '../cluster-class/read.ts';
+import { addConnectionOptions, withSession, type ConnectionOptions } from '../fleet/session.ts';
+import { readInputs } from '../input/files.ts';
+import { collect, parseCount, parseNamespace, parseObjectName } from '../input/options.ts';
+import { EXIT, UsageError, type Finish, type Io } from '../io.ts';
+import { printableLine } from '../output/terminal.ts';
+import { toYaml } from '../output/yaml.ts';
+
+interface Options extends ConnectionOptions, LogSettings {
+  filename?: string[];
+  namespace?: string;
+  patch?: boolean;
+}
+
+const help = (name: string) => `
+Examples:
+  $ ${name} class-patch -f examples/argo-cd/fleet/class.yaml
+  $ ${name} class-patch -n fleet standard --patch > patch.yaml
+
+Reads a ClusterClass and its kubeadm or RKE2 control-plane template, and prints
+the entry for spec.patches that passes a Cluster's policy to kube-apiserver.
+Run it again whenever you change the template or the other patches.
+Exit code: 0 success, 2 usage error, unusable input, or a class that already
+sets audit flags or cannot be patched safely.`;
+
+export function addClassPatch(program: Command, io: Io, finish: Finish): void {
+  addConnectionOptions(
+    program
+      .command('class-patch')
+      .description('Print the patch that lets a ClusterClass use audit policies without Flux.')
+      .argument('[class]', 'read the ClusterClass with this name', parseObjectName)
+      .option(
+        '-f, --filename <path>',
+        'read this file or folder instead of the cluster; can be repeated',
+        collect,
+      )
+      .option(
+        '-n, --namespace <name>',
+        'read this namespace (default: the namespace of the context)',
+        parseNamespace,
+      )
+      .option('--patch', 'print a JSON patch for the ClusterClass, for kubectl patch or kustomize')
+      .option(
+        '--log-path <path>',
+        'write the log to this file on the node, or "-" for standard output',
+        parseLogPath,
+        '-',
+      )
+      .option('--log-max-age <days>', 'keep rotated files for this long', parseCount(0), 30)
+      .option('--log-max-backup <count>', 'keep this many rotated files', parseCount(0), 10)
+      .option('--log-max-size <megabytes>', 'rotate the file at this size', parseCount(1), 100),
+  )
+    .addHelpText('after', help(io.programName))
+    .action(async (name: string | undefined, options: Options, command: Command) => {
+      const hasRotation = ['logMaxAge', 'logMaxBackup', 'logMaxSize'].some(
+        (key) => command.getOptionValueSource(key) === 'cli',
+      );
+      if (hasRotation && options.logPath === '-')
+        throw new UsageError('only a file can be rotated. Set --log-path.');
+      const clusterClass = await read(name, options, io);
+      const generated = generatePatches(clusterClass, options);
+      io.out(
+        options.patch
+          ? toYaml([buildJsonPatch(clusterClass, generated)])
+          : formatEntries(clusterClass, generated),
+      );
+      for (const warning of generated.warnings) io.err(`warning: ${printableLine(warning)}\n`);
+      finish(EXIT.ok);
+    });
+}
+
+async function read(name: string | undefined, options: Options, io: Io): Promise<ClusterClass> {
+  if (options.filename !== undefined) return findClusterClass(await readInputs(options.filename, io), name);
+  if (name === undefined)
+    throw new UsageError('no ClusterClass given. Specify its name, or its files with -f.');
+  return withSession(options, io, ({ client, namespace }) =>
+    fetchClusterClass(client, options.namespace ?? namespace, name),
+  );
+}
+
+/** Two entries are separate documents, so that they cannot be pasted into one place by mistake. */
+function formatEntries({ patches }: ClusterClass, { first, last }: GeneratedPatches): string {
+  return [
+    ...patches
+      .filter(({ isOurs }) => isOurs)
+      .map(({ name }) => `# Delete the existing entry "${printableLine(name)}".\n`),
+    first ? `# Add this entry at the START of spec.patches.\n${toYaml([[first]])}---\n` : '',
+    `# Add this entry at the END of spec.patches.\n${toYaml([[last]])}`,
+  ].join('');
+}
+
+/** The tests make the patch fail if the list has changed since, instead of deleting the wrong entries. */
+function buildJsonPatch({ patches }: ClusterClass, { first, last }: GeneratedPatches): object[] {
+  const path = '/spec/patches';
+  if (patches.length === 0)
+    return [
+      { op: 'test', path, value: null },
+      { op: 'add', path, value: [last] },
+    ];
+  const removals = [...patches.entries()].reverse().flatMap(([index, { isOurs, name }]) =>
+    isOurs
+      ? [
+          { op: 'test', path: `${path}/${index}/name`, value: name },
+          { op: 'remove', path: `${path}/${index}` },
+        ]
+      : [],
+  );
+  return [
+    ...removals,
+    ...(first ? [{ op: 'add', path: `${path}/0`, value: first }] : []),
+    { op: 'add', path: `${path}/-`, value: last },
+  ];
+}
+
+/** The path becomes part of the user data, and its folder is mounted over the same folder of kube-apiserver's container. */
+function parseLogPath(text: string): string {
+  if (text === '-' || /^(?!\/(?:etc|usr|dev)\/)(?:\/\w[\w.-]*){2,}$/.test(text)) return text;
+  throw new InvalidArgumentError('Write "-", or a path like /var/log/kubernetes/audit/audit.log.');
+}

@@ -1,0 +1,86 @@
+import { HELM_RELEASES, toCapiResource } from '../../../api/kinds.ts';
+import type { KubeClient, WriteResult } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import * as manifests from '../../plan/manifests.ts';
+import { readCapiCluster } from '../../plan/objects/capi-cluster.ts';
+import { readHelmRelease } from '../../plan/objects/helm-release.ts';
+import type { DeliveryTarget } from '../../plan/objects/target.ts';
+import type { Action } from '../../plan/types.ts';
+import type { ClusterStore } from '../cluster-store.ts';
+
+export type TargetWrite = Extract<Action, { target: DeliveryTarget }>;
+
+export interface TargetWriteOptions {
+  client: KubeClient;
+  cache: ClusterStore;
+  request: { signal: AbortSignal; serverDryRun: boolean };
+  /** Returns the policy with this hash. */
+  readYaml: (hash: string) => Promise<string>;
+}
+
+/** Thrown when the API server accepts a write but an admission plugin changes the revision. */
+export class ValuesMutatedError extends Error {
+  override readonly name = 'ValuesMutatedError';
+}
+
+/** Writes a revision to a HelmRelease or Cluster, or removes it, and caches the response. */
+export async function writeTarget(action: TargetWrite, options: TargetWriteOptions): Promise<void> {
+  const { cache, request } = options;
+  const { cluster, terms } = action.target;
+  const { sent, object } = await (cluster
+    ? writeCluster(action, cluster.apiVersion, options)
+    : writeRelease(action, options));
+  if (!sent) return;
+  const capiCluster = cluster && readCapiCluster(object);
+  const target = capiCluster ? capiCluster.target : readHelmRelease(object);
+  if (action.type === 'SetPolicyRef' && target?.policyRef?.hash !== action.hash)
+    throw new ValuesMutatedError(`A mutating webhook or admission policy changes or removes ${terms.field}.`);
+  if (request.serverDryRun) return;
+  if (capiCluster) cache.clusters.upsert(capiCluster);
+  else if (target) cache.helmReleases.upsert(target);
+}
+
+/**
+ * An apply is only forced, with a resourceVersion precondition, if KCM left the keys behind or if another field manager owns `values` or
+ * `audit` as an empty map (ADR 2).
+ */
+async function writeRelease(
+  action: TargetWrite,
+  { client, request }: TargetWriteOptions,
+): Promise<WriteResult> {
+  const { target } = action;
+  if (action.type === 'ReleasePolicyRef')
+    return client.apply(HELM_RELEASES, target, manifests.buildEmptyApply(target), request);
+  if (action.type === 'RemovePolicyRef')
+    return client.jsonPatch(HELM_RELEASES, target, manifests.buildPolicyRefRemoval(target), request);
+  const force = () => {
+    const body = manifests.buildPolicyRefApply(target, action.hash, target.resourceVersion);
+    return client.apply(HELM_RELEASES, target, body, { ...request, force: true });
+  };
+  if (action.overLeftBehind) return force();
+  try {
+    return await client.apply(
+      HELM_RELEASES,
+      target,
+      manifests.buildPolicyRefApply(target, action.hash),
+      request,
+    );
+  } catch (error) {
+    if (!isKubeError(error, 'Conflict') || error.conflicts.length === 0) throw error;
+    if (!error.conflicts.every(({ field }) => target.flux.emptyContainers.includes(field))) throw error;
+    return force();
+  }
+}
+
+async function writeCluster(
+  action: TargetWrite,
+  apiVersion: string,
+  { client, readYaml, request }: TargetWriteOptions,
+): Promise<WriteResult> {
+  const { target } = action;
+  const patch =
+    action.type === 'SetPolicyRef'
+      ? manifests.buildContentPatch(target, await readYaml(action.hash))
+      : manifests.buildContentRemoval(target);
+  return client.mergePatch(toCapiResource({ apiVersion, kind: 'Cluster' }), target, patch, request);
+}

@@ -1,0 +1,59 @@
+import { ANNOTATION_CONTENT } from '../../../api/names.ts';
+import type { Reason } from '../../../api/reasons.ts';
+
+/** The words and reasons with which messages describe a target, so that no rule has to ask which kind it has. */
+export interface TargetTerms {
+  kind: 'HelmRelease' | 'Cluster';
+  controller: string;
+  /** The program to check if the controller does nothing. */
+  process: string;
+  /** The part of the object that holds the revision, as a plural. */
+  place: string;
+  field: string;
+  /** What the controller applies. */
+  input: string;
+  /** What turns that input into a control plane. */
+  template: string;
+  /** Why a control plane can have no policy flag, and how to give it a log. */
+  unusedCause: string;
+  logAdvice: string;
+  guide: string;
+  pendingReason: Reason;
+  deletingReason: Reason;
+}
+
+export const HELM_RELEASE_TERMS: TargetTerms = {
+  kind: 'HelmRelease',
+  controller: 'Flux',
+  process: 'helm-controller',
+  place: 'values',
+  field: 'spec.values.audit.policyRef',
+  input: 'values',
+  template: 'chart',
+  unusedCause: 'The cluster chart does not use audit.policyRef.',
+  logAdvice: `Set audit.logPath in the values of the cluster's chart, for example to "-".`,
+  guide: 'See "kubectl audit-policy docs control-planes".',
+  pendingReason: 'HelmReleasePending',
+  deletingReason: 'HelmReleaseDeleting',
+};
+
+export const CLUSTER_TERMS: TargetTerms = {
+  kind: 'Cluster',
+  controller: 'Cluster API',
+  process: 'capi-controller-manager',
+  place: 'annotations',
+  field: `annotation ${ANNOTATION_CONTENT}`,
+  input: 'topology',
+  template: 'class',
+  unusedCause:
+    'The audit patch of its ClusterClass is missing or overwritten. Run "kubectl audit-policy check".',
+  logAdvice: 'Generate the audit patch of its ClusterClass again.',
+  guide: 'See "kubectl audit-policy docs cluster-class".',
+  pendingReason: 'TopologyPending',
+  deletingReason: 'ClusterDeleting',
+};
+
+/** A cluster without a target is waiting for a HelmRelease, which is the default. */
+export function getTerms(target: { terms: TargetTerms } | undefined): TargetTerms {
+  return target?.terms ?? HELM_RELEASE_TERMS;
+}

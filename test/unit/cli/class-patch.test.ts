@@ -1,0 +1,159 @@
+import { readFileSync } from 'node:fs';
+import { stringify } from 'yaml';
+import { findPatchProblem } from '../../../src/cli/cluster-class/check.ts';
+import { readClusterClass } from '../../../src/cli/cluster-class/class.ts';
+import { dig } from '../../support/json.ts';
+import { parseDocuments, run } from './run.ts';
+
+const apiVersion = 'controlplane.cluster.x-k8s.io/v1beta2';
+const KUBEADM = 'KubeadmControlPlaneTemplate';
+const RKE2 = 'RKE2ControlPlaneTemplate';
+const SPEC = '/spec/template/spec/kubeadmConfigSpec';
+const SERVER = 'clusterConfiguration/apiServer';
+const FILES = [{ path: '/etc/motd' }];
+const SOMETIMES = { enabledIf: '{{ .on }}' };
+const withServer = (apiServer: object, more = {}) => ({
+  kubeadmConfigSpec: { clusterConfiguration: { apiServer }, ...more },
+});
+const PLAIN = withServer({ certSANs: ['localhost'] });
+
+function patch(field: string, operation: object, more = {}, kind = KUBEADM) {
+  const jsonPatches = [{ op: 'add', path: `${SPEC}/${field}`, ...operation }];
+  return { name: 'mine', definitions: [{ selector: { apiVersion, kind }, jsonPatches }], ...more };
+}
+
+function build(spec: object, patches: unknown[] = [], kind = KUBEADM): [object, object] {
+  return [
+    {
+      kind: 'ClusterClass',
+      metadata: { name: 'c' },
+      spec: { controlPlane: { templateRef: { apiVersion, kind, name: 't' } }, patches },
+    },
+    { apiVersion, kind, metadata: { name: 't' }, spec: { template: { spec } } },
+  ];
+}
+
+const generate = (objects: object[], ...args: string[]) =>
+  run(['class-patch', '-f', '-', ...args], { stdin: objects.map((each) => stringify(each)).join('---\n') });
+const check = (...given: Parameters<typeof build>) => findPatchProblem(readClusterClass(...build(...given)));
+const listCreated = (entry: unknown) =>
+  (dig(entry, 'definitions', 0, 'jsonPatches') as { path: string }[])
+    .map(({ path }) => path.split('/').at(-1))
+    .filter((key) => key !== '-')
+    .join(' ');
+
+test.each([
+  [
+    'an empty template',
+    {},
+    [],
+    ['kubeadmConfigSpec files clusterConfiguration apiServer extraArgs extraVolumes'],
+  ],
+  [
+    'lists in the template',
+    withServer({ extraArgs: [{ name: 'v' }] }, { files: FILES }),
+    [],
+    ['extraVolumes'],
+  ],
+  [
+    'a list from a patch',
+    PLAIN,
+    [patch('files', { valueFrom: { variable: 'files' } })],
+    ['extraArgs extraVolumes'],
+  ],
+  [
+    'a patch for the workers',
+    PLAIN,
+    [patch('files', { value: FILES }, {}, 'KubeadmConfigTemplate')],
+    ['files extraArgs extraVolumes'],
+  ],
+  [
+    'a list for some Clusters',
+    PLAIN,
+    [patch('files', { value: FILES }, SOMETIMES)],
+    ['files', 'extraArgs extraVolumes'],
+  ],
+  [
+    'a parent from a Go template',
+    PLAIN,
+    [patch(SERVER, { valueFrom: { template: 'extraArgs:\n- name: {{ .x }}' } })],
+    ['files extraVolumes'],
+  ],
+  [
+    'a removed list',
+    withServer({ certSANs: ['a'] }, { files: FILES }),
+    [patch('files', { op: 'remove' })],
+    ['files extraArgs extraVolumes'],
+  ],
+  ['a Runtime Extension', PLAIN, [{ name: 'x', external: {} }], ['files extraArgs extraVolumes', '']],
+])('the patch creates only what is missing, and passes the check: %s', async (_, spec, own, created) => {
+  const entries = parseDocuments((await generate(build(spec, own))).out).flat();
+  expect(entries.map(listCreated)).toEqual(created);
+  const patched = [...entries.slice(0, -1), ...own, entries.at(-1)];
+  expect(check(spec, patched)).toBeUndefined();
+  expect(parseDocuments((await generate(build(spec, patched))).out).flat()).toEqual(entries);
+});
+
+test.each([
+  [`audit-log-path in ${KUBEADM} "t"`, build(withServer({ extraArgs: [{ name: 'audit-log-path' }] }))],
+  [
+    'audit-policy-file in patch "mine"',
+    build(PLAIN, [patch(`${SERVER}/extraArgs/-`, { valueFrom: { template: 'name: audit-policy-file' } })]),
+  ],
+  ['auditPolicySecret in', build({ serverConfig: { auditPolicySecret: { name: 's' } } }, [], RKE2)],
+  ['after patch "mine"', build(PLAIN, [patch(SERVER, { valueFrom: { variable: 'server' } })])],
+  ['"K0sControlPlaneTemplate" is not supported', build({}, [], 'K0sControlPlaneTemplate')],
+  [`${KUBEADM} "t": not found`, build(PLAIN).slice(0, 1)],
+  ['found 2', [...build(PLAIN), ...build(PLAIN)]],
+])('class-patch rejects a class with the message: %s', async (message, objects) => {
+  const { code, err, out } = await generate(objects);
+  expect([code, out]).toEqual([2, '']);
+  expect(err).toContain(message);
+});
+
+test.each([
+  '--log-path=/var/log/{{x}}',
+  '--log-path=/var/../etc/a',
+  '--log-path=/audit.log',
+  '--log-path=/etc/kubernetes/a',
+  '--log-max-age=3',
+])('class-patch rejects %s', async (option) => expect((await generate(build(PLAIN), option)).code).toBe(2));
+
+test('for RKE2, the policy is where SELinux allows it, and a log elsewhere gets a warning', async () => {
+  const { err, out } = await generate(
+    build({}, [], RKE2),
+    '--log-path=/var/log/audit.log',
+    '--log-max-age=0',
+  );
+  expect(out).toContain('audit-policy-file=/etc/rancher/rke2/audit/policy-');
+  expect(out).toContain('audit-log-maxage=0');
+  expect(err).toContain('under SELinux');
+});
+
+test('the check reports a patch that is missing, or no longer fits its class', async () => {
+  const ours = parseDocuments((await generate(build(PLAIN))).out).flat();
+  const mine = patch('files', { value: FILES }, SOMETIMES);
+  expect(check(PLAIN)).toContain('is missing');
+  expect(check(withServer({ extraArgs: [{ name: 'v' }] }), ours)).toMatch(/would overwrite .*extraArgs/);
+  expect(check(PLAIN, [mine, ...ours])).toContain('would overwrite kubeadmConfigSpec.files');
+  expect(check(PLAIN, [...ours, mine])).toContain('"mine" would overwrite the audit settings');
+  const appending = parseDocuments(
+    (await generate(build(withServer({ extraArgs: [{ name: 'v' }] })))).out,
+  ).flat();
+  expect(check(PLAIN, appending)).toContain('can be missing');
+});
+
+test('the Argo CD example has the generated patch, and renders without a HelmRelease', async () => {
+  const file = 'examples/argo-cd/fleet/class.yaml';
+  const [generated] = parseDocuments((await run(['class-patch', '-f', file])).out);
+  expect(dig(parseDocuments(readFileSync(file, 'utf8')).at(-1), 'spec', 'patches')).toEqual(generated);
+
+  const { code, err, out } = await run(['render', 'examples/argo-cd/fleet']);
+  const [configMap, cluster] = parseDocuments(out);
+  expect([code, err]).toEqual([0, '']);
+  expect(cluster).toMatchObject({
+    kind: 'Cluster',
+    metadata: { annotations: { 'auditpolicy.dev/content': dig(configMap, 'data', 'policy') } },
+  });
+  expect(out).not.toContain('HelmRelease');
+});
