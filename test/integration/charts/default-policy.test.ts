@@ -171,6 +171,15 @@ describe.each(['standalone', 'kcm'] as const)('with the CRD set "%s"', (crds) =>
       expect(await readPolicyName(replaced)).toBe('baseline');
     });
 
+    if (crds === 'standalone')
+      test.each([[{}], [null], [undefined]])('server-side apply can remove the only field, with the spec %j', async (emptySpec) => {
+        const applySpec = (namespace: string, spec: unknown) =>
+          readPolicyName(api.apply(clusterDeployments(namespace, 'short'), { ...cluster('short'), spec }, { fieldManager: 'flux', force: true }));
+        for (const namespace of ['unwatched', 'fleet']) await applySpec(namespace, OWN);
+        expect(await applySpec('unwatched', emptySpec)).toBeUndefined();
+        expect(await applySpec('fleet', emptySpec)).toBe('baseline');
+      });
+
     testExemptions('default');
 
     test('defaultPolicy is not applied if the policy does not exist, and the check command reports the namespace', async () => {

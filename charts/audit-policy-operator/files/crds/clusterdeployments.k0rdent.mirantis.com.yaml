@@ -63,6 +63,8 @@ spec:
             spec:
               type: object
               description: The desired state of the cluster.
+              # Server-side apply produces null when it removes the last field, which is often auditPolicy.
+              nullable: true
               x-kubernetes-preserve-unknown-fields: true
               properties:
                 template:
