@@ -1,5 +1,5 @@
 import type { Api } from './api.ts';
-import { asString, dig } from './json.ts';
+import { asString, dig, asRecord } from './json.ts';
 import { configMaps, secrets } from './kinds.ts';
 import type { KubeObject } from './kube-object.ts';
 import type { NodeLayout } from './node-layout.ts';
@@ -19,7 +19,7 @@ interface File {
 
 interface Volume {
   path: string;
-  configMap?: { name: string; items: { key: string; path: string }[] };
+  configMap?: { name: string; items?: { key: string; path: string }[] };
   secret?: { secretName: string; items: { key: string; path: string }[] };
 }
 
@@ -77,6 +77,11 @@ export async function buildNodeLayout(
   async function resolveVolumes(volumes: readonly Volume[]): Promise<Record<string, string>> {
     const contents: Record<string, string> = {};
     for (const { path: directory, configMap, secret } of volumes) {
+      if (configMap && !configMap.items) {
+        const data = asRecord(dig(await api.get(configMaps(namespace, configMap.name)), 'data'), 'data');
+        for (const [key, content] of Object.entries(data))
+          contents[`${directory}/${key}`] = asString(content, key);
+      }
       for (const { key, path } of configMap?.items ?? [])
         contents[`${directory}/${path}`] = await fromConfigMap({ name: configMap?.name ?? '', key });
       for (const { key, path } of secret?.items ?? [])

@@ -409,6 +409,53 @@ describe('k0smotron', () => {
   });
 });
 
+describe('the policy folder of the k0smotron chart', () => {
+  const edit = (index: number) => `${POLICY}    users: [<no value>, "{{ ${index} é"]\n`;
+  const deployPolicy = async (name: string, policy: string) =>
+    deploy('k0smotron', name, await withPolicy(name, policy));
+
+  /** Returns the policy that a container reads if it has the mounts of one control plane and the flags of another. */
+  async function readPolicy(mounts: KubeObject, flags: KubeObject): Promise<string | undefined> {
+    const path = dig(flags, 'spec', 'k0sConfig', 'spec', 'api', 'extraArgs', 'audit-policy-file');
+    return (await buildNodeLayout(bench.api, mounts)).files[String(path)];
+  }
+
+  test('an old pod has the newest policy, and its own for three more edits', async () => {
+    const old = await deployPolicy('folder', POLICY);
+    for (const index of [1, 2, 3, 4]) {
+      expect(await readPolicy(old, old)).toBe(POLICY);
+      expect(await readPolicy(old, await deployPolicy('folder', edit(index)))).toBe(edit(index));
+    }
+    expect(await readPolicy(old, old)).toBeUndefined();
+  });
+
+  test("an upgrade between the operator's two writes changes nothing", async () => {
+    const values = await withPolicy('between');
+    const before = await deploy('k0smotron', 'between', values);
+    await bench.deliver('between', edit(1));
+    expect((await deploy('k0smotron', 'between', values)).spec).toEqual(before.spec);
+    expect(await readPolicy(before, before)).toBe(POLICY);
+  });
+
+  test('reverting the edit that switched to the folder gives the broken pod the good policy', async () => {
+    const values = await withPolicy('switch');
+    await bench.deliver('switch', '# Without its content, the chart mounts a single file.');
+    const before = await deploy('k0smotron', 'switch', values);
+    expect(before.spec?.mounts).toHaveLength(1);
+    const broken = await deployPolicy('switch', edit(1));
+    const reverted = await deployPolicy('switch', POLICY);
+    expect(reverted.spec).toEqual(before.spec);
+    expect(await readPolicy(broken, reverted)).toBe(POLICY);
+  });
+
+  test("a policy above 128 KiB is mounted from the operator's ConfigMap", async () => {
+    const policy = '#'.repeat(128 * 1024 + 1);
+    const controlPlane = await deployPolicy('folder-large', policy);
+    expect(controlPlane.spec?.mounts).toHaveLength(1);
+    expect(await readPolicy(controlPlane, controlPlane)).toBe(policy);
+  });
+});
+
 describe('extra fields supplied by the user', () => {
   test('extra fields from the user are passed to the Cluster, and a name that looks like a number stays a string', async () => {
     const cluster = {

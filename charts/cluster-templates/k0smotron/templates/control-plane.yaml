@@ -21,6 +21,13 @@ spec:
   # `mounts` belongs to the spec. Inside k0sConfig it is accepted, and nothing is mounted.
   mounts:
     - path: {{ include "audit.policyDir" . }}
+    {{- if include "files.isMounted" . }}
+      configMap:
+        name: {{ include "files.name" . | quote }}
+        optional: true # Removing the policy deletes the ConfigMap before the old pods.
+    # Nothing reads this file. Its name shows the operator which revision the StatefulSet has.
+    - path: {{ include "audit.dir" . }}/revision
+    {{- end }}
       configMap:
         name: {{ .Values.audit.policyRef.name | quote }}
         items:
@@ -55,3 +62,4 @@ spec:
 {{- include "defaults.apply" (list . (dict "webhook" (dict "batch" (dict "maxWait" "1s")))) }}
 {{- end }}
 {{ include "merge.controlPlane" . }}
+{{- if include "audit.enabled" . }}{{ include "files.configMap" . }}{{ end }}

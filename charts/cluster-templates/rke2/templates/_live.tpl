@@ -7,13 +7,16 @@ The charts read it where a default that suits a new cluster would replace the no
 {{- $live.spec | default dict | toJson }}
 {{- end }}
 
-{{/* The path of the last policy file that the live k0s or RKE2 control plane took from the ConfigMap with contentFrom. */}}
+{{/* The path of the last policy file that the live control plane took directly from the operator's ConfigMap. */}}
 {{- define "live.referencedFile" -}}
 {{- $live := lookup "controlplane.cluster.x-k8s.io/v1beta2" .Chart.Annotations.controlPlaneKind .Release.Namespace .Release.Name }}
 {{- $path := dig "metadata" "annotations" "charts.auditpolicy.dev/referenced-file" "" $live }}
 {{- range (($live.spec).k0sConfigSpec | default $live.spec).files }}
 {{- if and .contentFrom (regexMatch `/policy-[0-9a-f]{8}\.yaml$` .path) }}{{ $path = .path }}{{ end }}
 {{- end }}
+{{- range $mount := ($live.spec).mounts }}{{ range (.configMap).items }}
+{{- $path = printf "%s/%s" $mount.path .path | regexFind `^.*/[0-9a-f]{8}/policy-[0-9a-f]{8}\.yaml$` | default $path }}
+{{- end }}{{ end }}
 {{- $path }}
 {{- end }}
 

@@ -1,6 +1,7 @@
 import { namespaced, type Resource } from '../../../api/kinds.ts';
 import { getList, getString } from '../../../api/json.ts';
 import { CONTROL_PLANE_GROUP } from '../../../api/names.ts';
+import { isInDirectory, joinMounts, mountsFile } from './mounts.ts';
 
 /** The provider-specific behaviour of one control-plane kind. */
 export interface ControlPlaneKind {
@@ -57,7 +58,10 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
       versions: ['v1beta2', 'v1beta1'],
       flags: ['k0sConfig', ...K0S_FLAGS],
       files: (spec, path) =>
-        getList(spec, 'mounts').some((mount) => mountsFile(getString(mount, 'path'), mount, path)),
+        mountsFile(
+          getList(spec, 'mounts').map((volume) => ({ directory: getString(volume, 'path') ?? '', volume })),
+          path,
+        ),
       nodes: 'statefulSet',
     },
   },
@@ -107,12 +111,13 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
       versions: ['v1alpha2', 'v1alpha1'],
       flags: ['apiServer', 'extraArgs'],
       files: (spec, path) =>
-        getList(spec, 'apiServer', 'extraVolumeMounts').some((mount) => {
-          const volume = getList(spec, 'deployment', 'extraVolumes').find(
-            (volume) => getString(volume, 'name') === getString(mount, 'name'),
-          );
-          return mountsFile(getString(mount, 'mountPath'), volume, path);
-        }),
+        mountsFile(
+          joinMounts(
+            getList(spec, 'apiServer', 'extraVolumeMounts'),
+            getList(spec, 'deployment', 'extraVolumes'),
+          ),
+          path,
+        ),
     },
   },
   AWSManagedControlPlane: MANAGED,
@@ -148,17 +153,4 @@ export function getControlPlaneVersions(kind: string): readonly [Resource, ...Re
 
 function hasFile(files: readonly unknown[], path: string): boolean {
   return files.some((file) => getString(file, 'path') === path);
-}
-
-/** Reports whether a ConfigMap or Secret volume mounted at `directory` provides a file at `path`. */
-export function mountsFile(directory: string | undefined, volume: unknown, path: string): boolean {
-  if (directory === undefined || !isInDirectory(path, directory)) return false;
-  const file = path.slice(directory.length).replace(/^\/+/, '');
-  return ['configMap', 'secret'].some((source) =>
-    getList(volume, source, 'items').some((item) => getString(item, 'path') === file),
-  );
-}
-
-function isInDirectory(path: string, directory: string): boolean {
-  return directory !== '' && path.startsWith(directory.endsWith('/') ? directory : `${directory}/`);
 }

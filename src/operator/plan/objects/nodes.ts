@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { at, getShortString, getList, getNumber, getString } from '../../../api/json.ts';
 import { parseConfigMapName } from '../../../api/names.ts';
 import { findCapiCondition, isObserved, type NodeCounts } from './capi-cluster.ts';
-import { mountsFile } from './control-plane-kinds.ts';
 import { readControlPlane, type ControlPlane } from './control-plane.ts';
 import type { Machine } from './machine.ts';
+import { joinMounts, mountsFile } from './mounts.ts';
 
 /**
  * The state of the control-plane nodes according to the provider.
@@ -222,12 +222,8 @@ function mountsPolicy(pod: unknown, policyFile: string | undefined): boolean {
     return volumes.every(
       (volume) => parseConfigMapName(getString(volume, 'configMap', 'name') ?? '') === undefined,
     );
-  return getList(pod, 'containers')
-    .flatMap((container) => getList(container, 'volumeMounts'))
-    .some((mount) => {
-      const volume = volumes.find((candidate) => getString(candidate, 'name') === getString(mount, 'name'));
-      return mountsFile(getString(mount, 'mountPath'), volume, policyFile);
-    });
+  const mounts = getList(pod, 'containers').flatMap((container) => getList(container, 'volumeMounts'));
+  return mountsFile(joinMounts(mounts, volumes), policyFile);
 }
 
 /**
