@@ -26,7 +26,10 @@ export interface Manager {
 /** Tells Cluster API which API version of a provider's CRD fulfils which version of its contract. */
 const CONTRACT_LABELS = { 'cluster.x-k8s.io/v1beta1': 'v1beta1', 'cluster.x-k8s.io/v1beta2': 'v1beta2' };
 
-export async function startManagers(controlPlane: ControlPlane, api: Api): Promise<Record<ManagerName, Manager>> {
+export async function startManagers(
+  controlPlane: ControlPlane,
+  api: Api,
+): Promise<Record<ManagerName, Manager>> {
   // The managers watch each other's kinds, so all CRDs are installed first.
   const managers = {} as Record<ManagerName, Manager>;
   for (const files of await ensureClusterApi())
@@ -36,9 +39,9 @@ export async function startManagers(controlPlane: ControlPlane, api: Api): Promi
 }
 
 /** Installs a manager's CRDs and webhook configurations, and returns the manager without starting it. */
-async function installManager(
+export async function installManager(
   files: ManagerFiles,
-  { dir, kubeconfig }: ControlPlane,
+  { dir, kubeconfig }: Pick<ControlPlane, 'dir' | 'kubeconfig'>,
   api: Api,
 ): Promise<Manager> {
   if (!isIsolated()) throw new Error('Cluster API listens on all addresses. Call rerunIsolated() first.');
@@ -81,10 +84,10 @@ async function installManager(
 }
 
 /** Writes a serving certificate, and returns its CA as a `caBundle`. */
-async function writeCertificate(dir: string): Promise<string> {
+export async function writeCertificate(dir: string): Promise<string> {
   const authority = createAuthority('cluster-api');
   const { cert, key } = authority.issue('webhooks', ['127.0.0.1']);
-  await mkdir(dir);
+  await mkdir(dir, { recursive: true });
   await writeFile(join(dir, 'tls.crt'), cert);
   await writeFile(join(dir, 'tls.key'), key, { mode: 0o600 });
   return Buffer.from(authority.ca).toString('base64');

@@ -1,7 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { networkInterfaces } from 'node:os';
+import { readlinkSync } from 'node:fs';
 
+/** Holds the network namespace that `rerunIsolated` has left. */
 const MARKER = 'AUDIT_POLICY_TEST_ISOLATED';
+const OWN_NAMESPACE = '/proc/self/ns/net';
 
 /** A user namespace allows a network namespace without root. Root must not use one, because a kubelet needs all capabilities. */
 const USER_NAMESPACE = process.getuid?.() === 0 ? [] : ['--map-root-user'];
@@ -9,10 +11,10 @@ const USER_NAMESPACE = process.getuid?.() === 0 ? [] : ['--map-root-user'];
 /** Runs the command that follows in a new network namespace. */
 const UNSHARE = ['unshare', ...USER_NAMESPACE, '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
 
-/** Whether this process was started by `rerunIsolated` and has only a loopback address. */
+/** Whether `rerunIsolated` has moved this process into its own network namespace. */
 export function isIsolated(): boolean {
-  const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
-  return process.env[MARKER] === '1' && addresses.every(({ internal }) => internal);
+  const outer = process.env[MARKER] ?? '';
+  return outer.startsWith('net:') && outer !== readlinkSync(OWN_NAMESPACE);
 }
 
 /** Returns the reason why this machine cannot create a network namespace, or undefined if it can. */
@@ -30,5 +32,8 @@ export function findIsolationProblem(): string | undefined {
 /** Replaces this process with the same command in a network namespace that has only loopback. */
 export function rerunIsolated(): never {
   const command = [...UNSHARE, process.execPath, ...process.execArgv, ...process.argv.slice(1)];
-  return process.execve!('/usr/bin/env', ['env', ...command], { ...process.env, [MARKER]: '1' });
+  return process.execve!('/usr/bin/env', ['env', ...command], {
+    ...process.env,
+    [MARKER]: readlinkSync(OWN_NAMESPACE),
+  });
 }

@@ -16,7 +16,10 @@ export interface HelmController {
 const NAME = 'helm-controller';
 
 /** Starts helm-controller with admin permissions in all namespaces. It stops along with its control plane. */
-export async function startHelmController({ dir, kubeconfig }: ControlPlane): Promise<HelmController> {
+export async function startHelmController({
+  dir,
+  kubeconfig,
+}: Pick<ControlPlane, 'dir' | 'kubeconfig'>): Promise<HelmController> {
   const { helmController } = await ensureTools();
   const [port = 0] = await findFreePorts(1);
   const args = [

@@ -1,19 +1,9 @@
 import { once } from 'node:events';
-import { get, type RequestOptions } from 'node:https';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { probe } from '../node/probe.ts';
 
 const API_PORT = 6443;
 const CHECK_INTERVAL_MS = 1_000;
-const TIMEOUT_MS = 3_000;
-
-/** Sends a request on a new connection, and returns whether it succeeds in time. */
-export function probe(options: RequestOptions): Promise<boolean> {
-  return new Promise((resolve) => {
-    get({ ...options, agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) }, (response) =>
-      resolve(response.resume().statusCode === 200),
-    ).on('error', () => resolve(false));
-  });
-}
 
 /** Forwards a control-plane endpoint to the ready API servers in turn. If none is ready, it tries all of them. */
 export class LoadBalancer {

@@ -18,7 +18,7 @@ for dir in etc usr opt; do
   mkdir -p "$folder/$dir"/{upper,work}
   mount -t overlay overlay -o "lowerdir=/$dir,upperdir=$folder/$dir/upper,workdir=$folder/$dir/work" "/$dir"
 done
-mkdir -p "$folder"/var/{home,log}
+mkdir -p "$folder"/var/{home,lib,log}
 ln -s /run "$folder/var/run"
 mount --bind "$folder/var" /var
 mount -t tmpfs tmpfs /run

@@ -1,8 +1,10 @@
+import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { stringify } from 'yaml';
+import { isIsolated } from '../../cluster-api/network-namespace.ts';
 import { type Cgroup, createCgroup, delegateCgroup, findParentCgroups, removeCgroup } from './cgroups.ts';
 import { execute, interruption, UNSHARE, until } from './processes.ts';
 import type { Workspace } from './workspace.ts';
@@ -16,6 +18,8 @@ tail -n 10 /var/log/*.log /var/log/pods/{kube-system_kube-apiserver,audit-policy
 interface Host {
   name: string;
   address: string;
+  /** Whether the node uses the test's network namespace, so that the test's processes reach its pods. */
+  sharesNetwork?: boolean;
 }
 
 /** A machine with containerd and a kubelet, in its own namespaces. */
@@ -74,7 +78,10 @@ export class Node {
 /** Boots a node that has no link to any other network. */
 export async function startNode(workspace: Workspace, host: Host): Promise<Node> {
   const folder = await mkdtemp(join(workspace.dir, 'audit-policy-node-'));
-  const cgroups = findParentCgroups().map((parent) => ({ ...parent, path: join(parent.path, basename(folder)) }));
+  const cgroups = findParentCgroups().map((parent) => ({
+    ...parent,
+    path: join(parent.path, basename(folder)),
+  }));
   let init: ReturnType<typeof boot> | undefined;
   const stop = async (): Promise<void> => {
     init?.kill('SIGKILL');
@@ -96,8 +103,12 @@ export async function startNode(workspace: Workspace, host: Host): Promise<Node>
 }
 
 /** Boots the node that kubeadm.yaml describes, calls `use`, and stops the node. */
-export async function withNode(workspace: Workspace, use: (node: Node) => Promise<void>): Promise<void> {
-  const node = await startNode(workspace, { name: 'node-1', address: '10.244.0.1' });
+export async function withNode(
+  workspace: Workspace,
+  use: (node: Node) => Promise<void>,
+  sharesNetwork = false,
+): Promise<void> {
+  const node = await startNode(workspace, { name: 'node-1', address: '10.244.0.1', sharesNetwork });
   try {
     await use(node);
   } catch (error) {
@@ -108,11 +119,18 @@ export async function withNode(workspace: Workspace, use: (node: Node) => Promis
   }
 }
 
-function boot({ dir, pauseImage }: Workspace, folder: string, { name, address }: Host, cgroups: readonly Cgroup[]) {
+function boot(
+  { dir, pauseImage }: Workspace,
+  folder: string,
+  { name, address, sharesNetwork }: Host,
+  cgroups: readonly Cgroup[],
+) {
+  assert.ok(!sharesNetwork || isIsolated(), 'a node must not use the network of the host');
+  const namespaces = NAMESPACES.filter((flag) => !sharesNetwork || flag !== '--net');
   // The process joins the cgroups first, so that they become the root of its cgroup namespace.
   const joinCgroups = 'while [ "$1" != -- ]; do echo $$ >"$1/cgroup.procs"; shift; done; shift; exec "$@"';
   const script = [join(import.meta.dirname, 'boot.sh'), dir, folder, pauseImage, name, address];
-  const command = [...buildCleanEnvCommand(dir), ...UNSHARE, ...NAMESPACES, ...script];
+  const command = [...buildCleanEnvCommand(dir), ...UNSHARE, ...namespaces, ...script];
   const paths = cgroups.map(({ path }) => path);
   const hierarchies = cgroups.map(({ hierarchy }) => hierarchy);
   return spawn('sh', ['-e', '-c', joinCgroups, 'sh', ...paths, '--', ...command, ...hierarchies], {

@@ -59,6 +59,6 @@ export async function buildOperatorImage({ dir }: Workspace): Promise<void> {
   await buildImages('operator', dir, `${OPERATOR_REPOSITORY}:${version}`);
 }
 
-async function buildImages(script: string, dir: string, ...args: string[]): Promise<void> {
+export async function buildImages(script: string, dir: string, ...args: string[]): Promise<void> {
   await execute([...UNSHARE, join(import.meta.dirname, 'images', `${script}.sh`), dir, ...args]);
 }
