@@ -1,8 +1,20 @@
-import { autocompletion, type CompletionContext, type CompletionResult } from '@codemirror/autocomplete';
+import {
+  acceptCompletion,
+  autocompletion,
+  type CompletionContext,
+  type CompletionResult,
+} from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap, isolateHistory, redo, undo } from '@codemirror/commands';
 import { yaml } from '@codemirror/lang-yaml';
 import { type Diagnostic, lintGutter, nextDiagnostic, setDiagnostics } from '@codemirror/lint';
-import { EditorState, type Extension, type Line, StateEffect, StateField } from '@codemirror/state';
+import {
+  EditorState,
+  type Extension,
+  type Line,
+  StateEffect,
+  StateField,
+  type Transaction,
+} from '@codemirror/state';
 import { Decoration, type DecorationSet, EditorView, keymap, lineNumbers } from '@codemirror/view';
 import { applyEdit, computeLineEdit } from '../analysis/edit/edit-text.ts';
 import { findCompletions } from './completion.ts';
@@ -30,7 +42,8 @@ export class Editor {
   readonly #extensions: Extension;
   readonly #onChange: () => void;
 
-  constructor(onChange: () => void) {
+  /** @param onOpen called before `onChange` if pasted text has replaced the whole policy */
+  constructor(onChange: () => void, onOpen: (text: string) => void) {
     this.#onChange = onChange;
     this.#extensions = [
       lintGutter(),
@@ -38,12 +51,18 @@ export class Editor {
       history(),
       yaml(),
       autocompletion({ override: [complete], icons: false, activateOnCompletion: () => true }),
-      // The Tab key is deliberately left unbound, so that users can tab out of the editor.
-      keymap.of([...defaultKeymap, ...historyKeymap, { key: 'F8', run: nextDiagnostic }]),
+      // Without an open completion list, Tab leaves the editor.
+      keymap.of([
+        ...defaultKeymap,
+        ...historyKeymap,
+        { key: 'F8', run: nextDiagnostic },
+        { key: 'Tab', run: acceptCompletion },
+      ]),
       EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
       EditorView.lineWrapping,
       EditorView.contentAttributes.of({ 'aria-label': 'Policy', tabindex: '0' }),
-      EditorView.updateListener.of(({ docChanged }) => {
+      EditorView.updateListener.of(({ docChanged, transactions }) => {
+        if (transactions.some(replacesPolicy)) onOpen(this.text);
         if (docChanged) onChange();
       }),
       MATCHED_LINES,
@@ -129,6 +148,15 @@ export class Editor {
     const { doc } = this.#view.state;
     return doc.line(Math.min(line, doc.lines));
   }
+}
+
+/** Also recognizes text that arrives without a paste event, as from the clipboard of a phone's keyboard. */
+function replacesPolicy(transaction: Transaction): boolean {
+  if (!transaction.isUserEvent('input')) return false;
+  const { startState, newDoc } = transaction;
+  const { from, to } = startState.selection.main;
+  const kept = startState.sliceDoc(0, from) + startState.sliceDoc(to);
+  return kept.trim() === '' && newDoc.toString().trim().includes('\n');
 }
 
 /** Handles typing over a selection. Chromium would copy the selection's inline style, which violates the Content-Security-Policy. */

@@ -56,7 +56,7 @@ export class LogPanel {
 
   #reset(files: readonly File[], status: string): void {
     this.#worker.stop();
-    this.#show({ status, headline: '', suggestions: '', report: '' });
+    this.#show({ status, headline: '', chart: '', suggestions: '', report: '' });
     this.#stop.hidden = files.length === 0;
     this.#files = files;
     this.#logId++;

@@ -1,3 +1,4 @@
+import { inferBodyPolicy } from '../logs/simulate/suggest/keep-bodies.ts';
 import { locateRules } from '../policy/content.ts';
 import { html, type Html } from '../logs/report/html.ts';
 import { type PolicyText, renderReportParts } from '../logs/report/report.ts';
@@ -28,6 +29,7 @@ export interface LogTaskOutput {
   status: string;
   /** Empty if the files cannot be used. */
   headline?: string;
+  chart?: string;
   report?: string;
   suggestions?: string;
   /** The policy text that the suggested edits apply to. */
@@ -56,13 +58,13 @@ export async function analyzeLog(input: LogTaskInput, emit: (output: LogTaskOutp
   } catch (error) {
     if (!(error instanceof UnusableLog)) throw error;
     const status = html`<b class="error">${error.message}</b>`.toString();
-    emit({ status, headline: '', report: '', suggestions: '' });
+    emit({ status, headline: '', chart: '', report: '', suggestions: '' });
     return;
   }
   const simulate = createSimulator(log, { pricePerGb });
   if (isExample) {
     const [alone, noise] = [simulate({ policies: [] }), suggestNoisePolicy(simulate)];
-    const offer = renderNoiseOffer(noise, alone.log, text);
+    const offer = renderNoiseOffer(noise, inferBodyPolicy(log.table.rows), alone.log, text);
     emit({ ...renderOutput(alone, [], offer, renderNoiseHeadline(noise)), base: text });
     return;
   }
@@ -79,8 +81,8 @@ export async function analyzeLog(input: LogTaskInput, emit: (output: LogTaskOutp
   // Compare with the log itself to find lost events, because the unedited policy may already drop the same requests.
   const simulation = { ...result, logComparison: compareWithLog(simulate, policy) };
   // Send the savings estimate first, because computing the suggestions doubles the running time.
-  const { headline, report } = renderOutput(simulation, [{ text, ruleLines, findings: [] }], html``);
-  emit({ status: '', headline, report });
+  const { headline, chart, report } = renderOutput(simulation, [{ text, ruleLines, findings: [] }], html``);
+  emit({ status: '', headline, chart, report });
   const suggestions = html`${old && renderEditSavings(simulate({ policies: [old, policy] }))}
   ${renderSuggestions(policy, content, text, simulate)}`;
   emit({ status: '', headline, suggestions: suggestions.toString(), base: text });
@@ -99,7 +101,7 @@ function renderOutput(
   suggestions: Html,
   lead?: Html,
 ): Required<Omit<LogTaskOutput, 'base'>> {
-  const { header, sections } = renderReportParts(simulation, texts, { hasOptions: false, lead });
+  const { header, chart, sections } = renderReportParts(simulation, texts, { hasOptions: false, lead });
   const demoteHeadings = (part: Html): string =>
     part
       .toString()
@@ -107,6 +109,7 @@ function renderOutput(
   return {
     status: '',
     headline: demoteHeadings(header),
+    chart: demoteHeadings(chart),
     report: demoteHeadings(sections),
     suggestions: suggestions.toString(),
   };

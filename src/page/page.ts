@@ -79,7 +79,7 @@ export function startPage(): void {
     comparer.submit({ before, after });
     logBox.setPolicy({ before, after, isExample: Object.values(EXAMPLES).includes(after) });
   };
-  const editor = new Editor(() => {
+  const onChange = (): void => {
     copy.textContent = 'Copy';
     updateElements({ fixed: '' });
     // Deselect an example once it is edited, so that the user can select it again.
@@ -87,7 +87,8 @@ export function startPage(): void {
     example.value = Object.keys(EXAMPLES).find((name) => EXAMPLES[name] === text) ?? '';
     check();
     compare();
-  });
+  };
+  const editor = new Editor(onChange, (text) => void setBaseline(text, 'the pasted policy'));
   const setBaseline = (text: string, name: string): string => {
     before = text;
     compared.textContent = name;

@@ -12,7 +12,6 @@ import { suggestPolicyChanges } from '../logs/simulate/suggest/against-policy.ts
 import { describeActivities, createActivityLabels } from '../logs/simulate/evaluate/groups.ts';
 import { totalBytes } from '../logs/simulate/evaluate/reliability.ts';
 import type { LogSummary, PolicyResult } from '../logs/simulate/model/result.ts';
-import { describeAccountTotal } from '../logs/simulate/evaluate/spread.ts';
 import {
   SUGGESTION_RISK,
   describeDroppedDenials,
@@ -51,22 +50,27 @@ export function renderNoiseHeadline({ left: { atFirst, withRules }, rules }: Noi
 /** Offers to replace the editor's text with a generated policy that filters out the noisy requests in the log. */
 export function renderNoiseOffer(
   { policy, rules, left }: NoisePolicy,
+  bodyPolicy: AuditPolicy | undefined,
   log: LogSummary,
   replaced: string,
 ): Html {
-  const saved = formatPolicySaving(left.atFirst, left.withoutBodies);
+  const saved = formatPolicySaving(left.atFirst, left.withRules);
   if (rules.length === 0 || saved === undefined)
     return html`<p class="note">
       No routine activity reaches 1 % of this log. Paste a policy to see what it would record.
     </p>`;
   const rows = rules.map((rule) => buildRuleRow(rule, left.atFirst, log));
   const head = { apiVersion: POLICY_API_VERSION, kind: POLICY_KIND };
+  const rest = bodyPolicy ?? { ...policy, rules: policy.rules?.slice(rules.length) };
   const base = `# Records every request, except the noise of one audit log.
-${stringify({ ...head, ...policy, rules: policy.rules?.slice(rules.length) })}`;
+${stringify({ ...head, ...rest }, { aliasDuplicateObjects: false })}`;
   const changes = rules.map(({ suggestion }, i) => insertAt(['rules', i], suggestion.rule, rows[i]?.comment));
   const text = editText(base, readPolicy(base), changes);
   return html`<h3>${count(rows.length, 'rule')} would drop this noise</h3>
-    <p>A policy that records all other requests once, without bodies, saves ${saved}. ${SUGGESTION_RISK}</p>
+    <p>
+      Dropping it saves ${saved}. The policy records all other requests, and keeps the bodies that this log
+      has, except those of secrets and tokens. ${SUGGESTION_RISK}
+    </p>
     <p>
       ${text !== undefined && renderEditButton({ start: 0, end: replaced.length, text }, 'Generate this policy')}
     </p>
@@ -112,9 +116,7 @@ export function buildStageRow(
 }
 
 function buildRuleRow({ suggestion, saved }: VerifiedSuggestion, whole: PolicyResult, log: LogSummary) {
-  const drops =
-    describeActivities(createActivityLabels(log), suggestion.activities) +
-    describeAccountTotal(suggestion.activities, whole);
+  const drops = describeActivities(createActivityLabels(log), suggestion.activities);
   const saves = formatRuleSavings([saved], whole);
   const comment = printableLine(`${drops}: saved ${saves}`);
   return { drops: drops + describeDroppedDenials(suggestion).replace(/^ /, '. '), saves, comment };

@@ -78,6 +78,30 @@ test('autocomplete suggests a field and then its value, and Tab moves focus out 
   expect(await page.evaluate(() => document.activeElement?.id)).not.toBe('text');
 });
 
+test('Tab accepts the selected completion', async () => {
+  const { page } = await openBuiltPage();
+  await typePolicy(page, TYPO);
+  await page.focus('.cm-content');
+  await page.keyboard.press('Control+End');
+  await page.keyboard.type('  - lev');
+  await page.getByRole('option', { name: 'level' }).waitFor();
+  // CodeMirror ignores keys for 75 ms after it opens the list.
+  await page.waitForTimeout(300);
+  await page.keyboard.press('Tab');
+  expect(await readEditor(page)).toBe(`${TYPO}  - level: `);
+});
+
+test('text that replaces the whole policy without a paste event opens a new policy', async () => {
+  const { page } = await openBuiltPage();
+  await page.focus('.cm-content');
+  await page.keyboard.press('Control+a');
+  await page.keyboard.insertText(TYPO);
+  await waitUntilIdle(page);
+  expect(await page.innerText('#compared')).toBe('the pasted policy');
+  expect(await page.innerText('#changes')).toMatch(/^Nothing yet/);
+  expect(await page.innerText('#findings')).not.toContain('Checking…');
+});
+
 test('typing over highlighted text does not violate the Content-Security-Policy', async () => {
   const { page, consoleMessages } = await openBuiltPage();
   await page.focus('.cm-content');

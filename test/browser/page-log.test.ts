@@ -71,6 +71,48 @@ test('without a policy, the page shows the size, noise and cost of a log, and of
   expect(consoleMessages).toEqual([]);
 });
 
+test("the policy that is generated from a real node's log keeps its bodies", async () => {
+  const { page } = await openBuiltPage();
+  await page.setInputFiles('#open-log', 'test/corpus/logs/recorded/kubeadm-baseline.log.gz');
+  await page.waitForSelector('#suggestions button');
+  const [chart, text] = await Promise.all(
+    ['#chart svg', '#suggestions'].map((selector) => page.locator(selector).boundingBox()),
+  );
+  expect(chart!.y).toBeLessThan(text!.y);
+  const rows = await page.locator('#suggestions tbody tr, .largest li').allInnerTexts();
+  expect(new Set(rows.map((row) => row.match(/%/g)?.length))).toEqual(new Set([1]));
+  await page.click('#suggestions button');
+  await waitUntilIdle(page);
+  expect(await page.innerText('#headline')).toContain('would miss nothing');
+  expect(await readEditor(page)).toContain('group: rbac.authorization.k8s.io');
+});
+
+test('the generated policy does not repeat a leak of the log', async () => {
+  const { page } = await openBuiltPage();
+  const events = ['secrets', 'pods'].map((resource) =>
+    JSON.stringify({
+      ...(JSON.parse(LOG[0]!) as object),
+      ...{
+        auditID: resource,
+        level: 'Request',
+        stage: 'ResponseComplete',
+        verb: 'create',
+        user: { username: 'jane' },
+      },
+      requestURI: `/api/v1/namespaces/shop/${resource}`,
+      objectRef: { resource, namespace: 'shop', apiVersion: 'v1' },
+      requestObject: { metadata: { name: 'db' } },
+    }),
+  );
+  await openLog(page, createFile('bodies.log', events.join('\n')));
+  await page.click('#suggestions button');
+  await waitUntilIdle(page);
+  const { rules = [] } = readPolicyFile(await readEditor(page)).accepted!.policy;
+  expect(rules.filter(({ level }) => level.startsWith('Request'))).toMatchObject([
+    { resources: [{ resources: ['pods'] }] },
+  ]);
+});
+
 test('the page reports the logged requests that the policy would miss, even if it already missed them before the edit', async () => {
   const { page } = await openBuiltPage();
   const blind = USER_POLICY.replace('rules:\n', 'rules:\n  - level: None\n    verbs: [get, list, watch]\n');

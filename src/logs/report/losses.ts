@@ -79,7 +79,8 @@ export function describeLoss(entries: readonly ReportEntry[], comparison: Compar
       : getLossPrecision(entries, comparison) + formatRequestCount(lost);
   const weakened = detections.filter(isWeakened);
   const falco = formatCount(weakened.length, 'Falco rule');
-  return `An investigation would miss ${missed}${weakened.length > 0 ? `, and ${falco} would lose events` : ''}.`;
+  const conjunction = lost.length === 0 ? 'but' : 'and';
+  return `An investigation would miss ${missed}${weakened.length > 0 ? `, ${conjunction} ${falco} would lose events` : ''}.`;
 }
 
 /** Formats the number of security-relevant requests that are dropped or are no longer recorded with a body. */

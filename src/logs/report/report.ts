@@ -45,7 +45,7 @@ export function renderReport(simulation: Simulation, texts: readonly PolicyText[
 }
 
 interface ReportOptions {
-  /** Whether notes may mention the command-line options of `simulate`. Defaults to true. */
+  /** Whether the text may mention the options of `simulate`, and shows each account's total share as that command does. Defaults to true. */
   hasOptions?: boolean;
   /** A custom headline that replaces the default one. */
   lead?: Html | undefined;
@@ -56,14 +56,15 @@ export function renderReportParts(
   simulation: Simulation,
   texts: readonly PolicyText[],
   { hasOptions = true, lead }: ReportOptions = {},
-): { header: Html; sections: Html } {
+): { header: Html; chart: Html; sections: Html } {
   const { log, logComparison } = simulation;
   const sections = listSections(simulation, texts, hasOptions);
   const header = html`<p class="note">Audit log: ${summarizeLogSize(log)}</p>
     ${lead ?? renderHeadline(listReportEntries(simulation), listComparisons(simulation), logComparison !== undefined)}
     ${listDailyCaveats(log, hasOptions).map((text) => html`<p class="note">${text}</p>`)}
     ${renderNavigation(sections)}`;
-  return { header, sections: html`${sections.map(renderSection)}` };
+  const [chart, ...rest] = sections.map(renderSection);
+  return { header, chart: html`${chart}`, sections: html`${rest}` };
 }
 
 /** With a single policy, entry 0 is the log and entry 1 is the policy. */
@@ -85,7 +86,11 @@ function listSections(simulation: Simulation, texts: readonly PolicyText[], hasO
   const subject = listPolicyNames(policies).at(-1);
   const questions = answers && renderQuestions(answers, (rule) => formatRule(rule, ruleLines[rule]), subject);
   const sections: readonly (Section | false)[] = [
-    ['volume', 'Volume', html`${hasBars && renderBars(entries)} ${renderTimelines(entries, names)}`],
+    [
+      'volume',
+      'Volume',
+      html`${hasBars && renderBars(entries)} ${renderTimelines(entries, names, hasOptions)}`,
+    ],
     comparisons.length > 0 && ['lost', 'What is lost', renderLosses(entries, comparisons)],
     questions !== undefined && ['coverage', 'Coverage', questions],
     ['who', 'Who did what', renderRequesters(simulation)],

@@ -10,7 +10,11 @@ import { REQUESTER_TITLES } from './requesters.ts';
 const ORDER = Object.keys(REQUESTER_TITLES) as readonly Requester[];
 
 /** Renders each policy's output over time as a stacked chart, with a list of the largest activities. All charts share one scale. */
-export function renderTimelines(entries: readonly ReportEntry[], names: ActivityLabels): Html {
+export function renderTimelines(
+  entries: readonly ReportEntry[],
+  names: ActivityLabels,
+  hasTotals: boolean,
+): Html {
   const max = Math.max(0, ...entries.flatMap(({ result }) => result.timeline.bytes));
   return html`${max === 0 && html`<p class="note">The events have no timestamps, so there is no timeline.</p>`}
     <div class="days">
@@ -20,7 +24,7 @@ export function renderTimelines(entries: readonly ReportEntry[], names: Activity
           (entry) =>
             html`<figure>
               ${max > 0 ? renderChart(entry, max) : html`<b>${entry.name}</b>`}
-              ${renderTopActivities(entry, names)}
+              ${renderTopActivities(entry, names, hasTotals)}
             </figure>`,
         )}
     </div>
@@ -29,16 +33,15 @@ export function renderTimelines(entries: readonly ReportEntry[], names: Activity
 
 const MAX_TOP_ACTIVITIES = 5;
 
-function renderTopActivities({ result }: ReportEntry, names: ActivityLabels): Html {
+function renderTopActivities({ result }: ReportEntry, names: ActivityLabels, hasTotals: boolean): Html {
   const { shown } = selectTopActivities(result.activities, MAX_TOP_ACTIVITIES);
   return html`<ol class="largest">
     ${shown.map((row) => {
       const group = toActivityGroup(row.items);
+      const total = hasTotals ? describeTotal(row, result.written) : '';
       return html`<li>
         <span class="num">${formatShare(group.written.bytes, result.written.bytes)}</span>
-        <span
-          >${renderName(describeRow(names, row) + describeMajority(group) + describeTotal(row, result.written))}</span
-        >
+        <span>${renderName(describeRow(names, row) + describeMajority(group) + total)}</span>
       </li>`;
     })}
   </ol>`;
