@@ -46,8 +46,9 @@ export function formatRate(perSecond: number): string {
 /** Formats a number of days, as in `12 days`, `5.2 days` or `7 hours`. */
 export function formatDays(days: number): string {
   if (!Number.isFinite(days)) return UNKNOWN;
-  if (days >= 1) return `${toThreeDigits(days >= 10 ? Math.round(days) : Number(days.toFixed(1)))} days`;
-  return `${toThreeDigits(Number((days * 24).toFixed(1)))} hours`;
+  const [amount, unit] = days >= 1 ? [days, 'day'] : [days * 24, 'hour'];
+  const rounded = Number(amount.toFixed(days >= 10 ? 0 : 1));
+  return `${toThreeDigits(rounded)} ${unit}${rounded === 1 ? '' : 's'}`;
 }
 
 /** Formats a duration with at most two units, as in `2 days 4 h`, `3 h 20 min` or `12 s`. */

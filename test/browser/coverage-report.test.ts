@@ -54,8 +54,7 @@ test('the report shows the title, then the matrix with failures listed first, th
     ['fleet/payments', 'Fail', 'Pass', 'Fail', ...fill('Pass', 5)],
     ['fleet/hosted', ...fill('Not verified')],
     ['fleet/shop-1', ...fill('Not verified')],
-    ['fleet/edge-1', ...fill('Pass')],
-    ['fleet/edge-2', ...fill('Pass')],
+    ['2 clusters', ...fill('Pass')],
     ['fleet/shop-2', ...fill('Pass')],
   ]);
   expect(await page.locator('#matrix small').last().innerText()).toBe(
@@ -114,7 +113,8 @@ test.each([
 });
 
 test('on A4 paper, the matrix repeats its headings on every page and never splits a row', async () => {
-  const { page } = await browser.open(renderCoverage(PCI, buildLargeFleet(100)), { viewport: PAPER });
+  const distinct = buildLargeFleet(100).map((cluster, index) => ({ ...cluster, note: `note ${index}` }));
+  const { page } = await browser.open(renderCoverage(PCI, distinct), { viewport: PAPER });
   await page.emulateMedia({ media: 'print' });
   // Pages cannot be measured, but Chromium breaks a table across columns in the same way.
   await page.locator('main').evaluate((main, { width, height }) => {
@@ -128,14 +128,31 @@ test('on A4 paper, the matrix repeats its headings on every page and never split
   expect(await countFragments('#matrix tbody tr')).toEqual(Array(100).fill(1));
 });
 
-test('with 1,000 clusters, the headings stay in view and each reason is stated once', async () => {
+test('with 1,000 clusters, equal results share a row, the headings stay in view and each reason is stated once', async () => {
   const report = renderCoverage(PCI, buildLargeFleet(1000));
   expect(Buffer.byteLength(report)).toBeLessThan(500_000);
   const { page } = await browser.open(report, { viewport: LAPTOP, javaScriptEnabled: false });
-  expect(await page.locator('tbody tr').count()).toBe(1000);
+  expect(await page.locator('tbody tr').count()).toBe(6);
+  expect(await page.locator('#matrix li:visible').count()).toBe(0);
   expect(await page.locator('.reason').count()).toBe(4);
-  await page.locator('tbody tr').nth(500).scrollIntoViewIfNeeded();
+  for (const summary of await page.locator('#matrix summary').all()) await summary.click();
+  expect(await page.locator('#matrix li:visible').count()).toBe(1000);
+  await page.locator('#matrix li').nth(500).scrollIntoViewIfNeeded();
   expect(await page.locator('thead').boundingBox()).toMatchObject({ y: 0 });
+});
+
+test('a failed rollout passes only if the old and the new policy comply, and the report says so', () => {
+  const render = (level: string) => {
+    const revisions = [
+      { hash: '3956e10f', name: 'baseline', policy: { rules: [{ level }] } },
+      ...buildCluster('').revisions,
+    ];
+    return renderCoverage(PCI, [
+      buildCluster('edge-2', { revisions, note: 'its rollout has not finished (RolloutFailed)' }),
+    ]);
+  };
+  expect(render('Request')).toMatch(/1 of 1 cluster.*old and new policy both comply/s);
+  expect(render('None')).not.toMatch(/both comply|Add your own groups/);
 });
 
 test('HTML in a cluster name, a policy name or the minimum policy is rendered as plain text', async () => {

@@ -25,7 +25,7 @@ const MAX_COMPARISONS = 200_000;
 
 /**
  * Returns the edits that turn one list of rules into another, with as few moves as possible. Rules are normalized before comparison. The
- * edits follow the new order, and a removed rule stays at its old position. The work is bounded by n log n plus `MAX_COMPARED`.
+ * edits follow the new order, and a removed rule stays at its old position. The work is bounded by n log n plus `MAX_COMPARISONS`.
  */
 export function diffRules(before: readonly PolicyRule[], after: readonly PolicyRule[]): RuleEdit[] {
   const same = pairEqualRules(before, after);

@@ -92,9 +92,9 @@ ${HEADER}
       - { group: coordination.k8s.io, resources: [leases] }
       - { group: discovery.k8s.io, resources: [endpointslices] }
       - { group: events.k8s.io, resources: [events] }
-  # PCI DSS 10.2.1.2: changes by administrators. Add your own groups.
+  # PCI DSS 10.2.1.2: changes by administrators.
   - level: Metadata
-    userGroups: [system:masters, kubeadm:cluster-admins]
+    userGroups: [system:masters, kubeadm:cluster-admins] # Add your own groups.
     verbs: ${WRITES}
 `,
   ],

@@ -85,13 +85,15 @@ export function buildCoverage(
       const name = `${cluster.namespace}/${cluster.name}`;
       const findings = columns.map((column) => column.get(name));
       const reason = reasonByCluster.get(name);
+      const isMixed = reason === undefined && cluster.revisions.length > 1;
+      const note = isMixed ? `${cluster.note}; old and new policy both comply` : cluster.note;
       return {
         name,
         verdict: reason?.verdict ?? 'Pass',
         cells: findings.map((finding) => VERDICT_BY_RESULT[finding?.result ?? 'kept']),
         policy: describePolicy(cluster),
         since: cluster.since,
-        note: findings.some((finding) => finding?.message === cluster.note) ? '' : cluster.note,
+        note: findings.some((finding) => finding?.message === cluster.note) ? '' : note,
         reason,
       };
     })

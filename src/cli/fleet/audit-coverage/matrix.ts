@@ -1,4 +1,5 @@
 import { html, type Html, type HtmlValue } from '../../../logs/report/html.ts';
+import { count } from '../../../text/format.ts';
 import {
   capitalize,
   type ClusterRow,
@@ -20,13 +21,23 @@ export const VERDICT_CLASSES: Readonly<Record<Verdict, string>> = {
   Pass: 'pass',
 };
 
+/** Clusters with the same policy and results share a row. */
 export function renderMatrix({ requirements, rows, reasons }: Coverage): Html {
   if (rows.length === 0) return html`<p>No cluster is in scope, so nothing was verified.</p>`;
-  const renderRow = ({ name, verdict, cells, policy, since, note, reason }: ClusterRow): Html => {
+  const groups = Map.groupBy(rows, ({ cells, policy, note, reason }) =>
+    JSON.stringify([cells, policy, note, reason?.text]),
+  );
+  const renderRow = (group: ClusterRow[]): Html | undefined => {
+    const [first] = group;
+    if (first === undefined) return undefined;
+    const { name, verdict, cells, policy, note, reason } = first;
     const badge = renderBadge(verdict);
-    const time = since !== null && html` since ${renderDates(formatSince(since))}`;
+    const isFolded = group.length > 1;
     return html`<tr>
-      <th scope="row"><b>${name}</b> <small>${policy}${time}${note && `; ${note}`}</small></th>
+      <th scope="row">
+        ${isFolded ? renderNames(group) : html`<b>${name}</b>`}
+        <small>${policy}${!isFolded && renderSince(first)}${note && `; ${note}`}</small>
+      </th>
       <td>${reason ? html`<a href="#reason-${reasons.indexOf(reason) + 1}">${badge}</a>` : badge}</td>
       ${cells.map((cell) => html`<td class="${VERDICT_CLASSES[cell]}">${cell}</td>`)}
     </tr>`;
@@ -41,9 +52,22 @@ export function renderMatrix({ requirements, rows, reasons }: Coverage): Html {
       </tr>
     </thead>
     <tbody>
-      ${rows.map(renderRow)}
+      ${[...groups.values()].map(renderRow)}
     </tbody>
   </table>`;
+}
+
+function renderNames(group: readonly ClusterRow[]): Html {
+  return html`<details>
+    <summary><b>${count(group.length, 'cluster')}</b></summary>
+    <ul>
+      ${group.map((row) => html`<li>${row.name}<small>${renderSince(row)}</small></li>`)}
+    </ul>
+  </details>`;
+}
+
+function renderSince({ since }: ClusterRow): Html | false {
+  return since !== null && html` since ${renderDates(formatSince(since))}`;
 }
 
 export function renderBadge(verdict: Verdict): Html {
@@ -57,9 +81,9 @@ export function renderDates(text: string): HtmlValue {
     .map((part, index) => (index % 2 === 0 ? part : html`<time>${part}</time>`));
 }
 
-function renderHeading({ id, reason, isWarning }: Requirement): Html {
+function renderHeading({ id, reason }: Requirement): Html {
   return html`<th scope="col">
-    <a href="#${id}"><b>${id}${isWarning && ' (warn)'}</b> ${shortenReason(reason)}</a>
+    <a href="#${id}"><b>${id}</b> ${shortenReason(reason)}</a>
   </th>`;
 }
 

@@ -16,7 +16,8 @@ export function renderMinimumText(minimum: Minimum, { requirements, rows }: Cove
       <div>
         <h3><span class="id">${requirement?.id ?? 'Exempt'}</span> ${minimum.reasons[index]}</h3>
         <p class="note">
-          Rule ${index + 1}${minimum.isWarning === true && ' of the warn key'} · ${renderDates(facts)}
+          Rule ${index + 1}${minimum.isWarning === true && ', announced but not yet enforced'} ·
+          ${renderDates(facts)}
         </p>
       </div>
       ${renderYaml(rule)}

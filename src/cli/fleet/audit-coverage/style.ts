@@ -183,6 +183,24 @@ export const COVERAGE_STYLE = css`
     color: var(--muted);
     font-size: 0.75rem;
   }
+  #matrix summary {
+    display: flex;
+    gap: 0.375rem;
+    padding: 0;
+    border: 0;
+  }
+  #matrix summary::before {
+    margin: 0;
+  }
+  #matrix ul {
+    width: auto;
+    margin: 0.25rem 0;
+    padding: 0;
+    list-style: none;
+  }
+  #matrix tr:has([open]) > * {
+    vertical-align: top;
+  }
   #matrix td[class] {
     border-left: 2px solid var(--ground);
     color: var(--tone);
@@ -343,8 +361,12 @@ export const COVERAGE_STYLE = css`
     :is(.entry, .violation, .reason:not(:has(details)), #scope, #limits) {
       break-inside: avoid;
     }
-    .reason details {
+    :is(.reason, #matrix) details,
+    #matrix tr:has(li:nth-child(12)) {
       break-inside: auto;
+    }
+    #matrix tr:has(details) > * {
+      vertical-align: top;
     }
   }
 `;
