@@ -55,7 +55,7 @@ export function buildColdWrites(
           owner,
           policy: policy.name,
           before: readHelmRelease(release),
-          changes: [{ hash: policy.hash, state: 'rolling', sinceMs: Date.parse(now) }],
+          changes: [{ hash: policy.hash, phase: 'rolling', sinceMs: Date.parse(now) }],
         }),
       ),
     },

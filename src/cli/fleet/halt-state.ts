@@ -94,7 +94,7 @@ function listRevertCommands(fleet: Fleet, clusters: readonly ClusterState[], has
     const isAlone =
       record?.hash === hash && fleet.cache.deployments.byIndex('policy', policy.key).length === 1;
     const previous =
-      isAlone && record.earlier.find((entry) => entry.hash !== hash && isFinished(entry.state));
+      isAlone && record.earlier.find((entry) => entry.hash !== hash && isFinished(entry.phase));
     const sha256 = previous && storedRevisions.find((stored) => stored.startsWith(previous.hash));
     const command = sha256 ? formatRollbackCommand(policy, sha256) : findRollbackCommand(cluster);
     if (command !== undefined) commands.set(policy.key, command.slice(1, -1));

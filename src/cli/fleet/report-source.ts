@@ -22,7 +22,7 @@ import {
   NO_PROGRESS,
   toPastChange,
   type RolloutProgress,
-} from '../../operator/plan/status/control-plane-facts.ts';
+} from '../../operator/plan/status/rollout-progress.ts';
 import { isReportCurrent } from '../../operator/plan/status/reported-condition.ts';
 import { findRunningRevision } from '../../operator/plan/status/running-revision.ts';
 import { toState } from '../../operator/plan/status/state-names.ts';
@@ -132,7 +132,7 @@ function evaluate({ auditPolicy }: ClusterDeployment, report: ClusterAuditReport
 
 function readRecordedStatus(report: ClusterAuditReport, hasValues: boolean): Partial<RolloutProgress> {
   const changes = report.changes.map(toPastChange);
-  const running = findRunningRevision(changes, {
+  const running = findRunningRevision(report.changes, {
     isVerified: report.verified !== undefined,
     areNodesObservable: changes.some(({ state }) => state === 'done'),
   });

@@ -111,7 +111,7 @@ export function determineRunningPolicy(
   if (status.nodes === 'outdated')
     return running('unknown', 'not all its nodes have the current spec of the control plane', hashes);
   // If KCM manages the cluster, a rollout can happen while the operator is down, so the stored entry may be for an earlier rollout.
-  const isRecorded = mode === 'writer' && recorded?.hash === hash && recorded.state === 'done';
+  const isRecorded = mode === 'writer' && recorded?.hash === hash && recorded.phase === 'done';
   const note =
     delivered === true
       ? ''

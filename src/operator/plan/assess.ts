@@ -22,7 +22,7 @@ export interface Assessment extends ClusterFacts {
 
 export function assessCluster(observed: Observed, settings: PlanSettings): Assessment {
   const facts = deriveFacts(observed);
-  const { controlPlane, deployment, desired, target, replaced, reverted } = facts;
+  const { controlPlane, deployment, desired, target, replaced, overwritten } = facts;
   const runningVersion = controlPlane.object?.version;
   // Mutate the new object, because copying it would be more expensive than building it.
   return Object.assign(facts, {
@@ -31,6 +31,6 @@ export function assessCluster(observed: Observed, settings: PlanSettings): Asses
     targetVersion: determineTargetVersion({ deployment, target, runningVersion }, settings.assumedVersion),
     settledVersion: determineTargetVersion({ deployment, runningVersion }, settings.assumedVersion),
     conflictingManagers: desired === undefined ? [] : listConflictingManagers(target, desired.hash),
-    desiredReverts: replaced !== undefined && replaced === desired?.sha256 ? reverted?.reverts : undefined,
+    desiredReverts: replaced !== undefined && replaced === desired?.sha256 ? overwritten?.reverts : undefined,
   });
 }

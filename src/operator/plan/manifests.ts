@@ -170,7 +170,7 @@ function formatRecord(record: RecordUpdate): Record<string, string> {
   if (last === undefined) return {};
   return {
     [ANNOTATION_CHANGES]: formatRolloutEntries(changes),
-    ...(last.state === 'done' && {
+    ...(last.phase === 'done' && {
       [ANNOTATION_LAST_ROLLOUT]: `${last.hash}/${new Date(last.sinceMs).toISOString()}`,
     }),
     ...(isVerified && { [ANNOTATION_VERIFIED]: last.hash }),

@@ -151,7 +151,7 @@ export type Action =
   /** Records the chart whose values schema rejects the reference. */
   | { type: 'MarkRefused'; configMap: PolicyConfigMap; chart: string }
   /** Records the start or the end of a halt on a stored revision. If `yaml` is set, the revision is stored first. */
-  | { type: 'MarkBroken'; sha256: string; yaml?: string; halt?: Required<Halt>; endedMs?: number }
+  | { type: 'RecordHalt'; sha256: string; yaml?: string; halt?: Required<Halt>; endedMs?: number }
   /** Sets or removes the canary annotation on a stored revision. */
   | { type: 'MarkCanary'; sha256: string; canary?: Canary }
   /** If `toMakeRoom` is set, the ConfigMap is about to be recreated, so its finalizers are removed. */

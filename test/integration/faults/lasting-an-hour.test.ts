@@ -73,7 +73,7 @@ function expectTransitionsOnly(seen: readonly SeenStatus[]): void {
 }
 
 const values: Match = { method: 'PATCH', kind: 'helmreleases' };
-const filterWrites = (kind: string) => faulty.proxy.writes.filter((write) => write.kind === kind).length;
+const countWrites = (kind: string) => faulty.proxy.writes.filter((write) => write.kind === kind).length;
 
 describe('the API server rejects writes for an hour', () => {
   const REFUSALS: Record<string, { fault: Fault; reason: string }> = {
@@ -85,8 +85,8 @@ describe('the API server rejects writes for an hour', () => {
     async (_, { fault, reason }) => {
       const { clock, proxy, scenario } = faulty;
       await eventually(async () => expect(await listEvents()).toHaveLength(1));
-      const events = filterWrites('events');
-      const conditions = filterWrites('clusterdeployments');
+      const events = countWrites('events');
+      const conditions = countWrites('clusterdeployments');
       const removeFault = proxy.add({ match: values, fault });
       await scenario.fleet.editPolicy('p', REQUEST_RULES);
       await eventually(async () => {
@@ -96,8 +96,8 @@ describe('the API server rejects writes for an hour', () => {
       const seen = await runForAnHour(() => undefined);
       expect(new Set(seen.map((each) => each.reason))).toEqual(new Set([reason]));
       expect(new Set(seen.map((each) => each.lastTransitionTime)).size).toBe(1);
-      expect(filterWrites('clusterdeployments') - conditions).toBeLessThanOrEqual(1);
-      expect(filterWrites('events') - events).toBeLessThanOrEqual(2);
+      expect(countWrites('clusterdeployments') - conditions).toBeLessThanOrEqual(1);
+      expect(countWrites('events') - events).toBeLessThanOrEqual(2);
       expect(proxy.findRequests(values).length).toBeLessThan(60);
 
       removeFault();
@@ -127,7 +127,7 @@ describe('the API server rejects writes for an hour', () => {
     expect(events.length).toBeLessThanOrEqual(25);
     // client-go allows a burst of 25 Events, and then one every five minutes.
     expect(events.reduce((sum, { count }) => sum + count, 0)).toBeLessThanOrEqual(25 + 12 + 1);
-    expect(filterWrites('events')).toBeLessThanOrEqual(25 + 12 + 1);
+    expect(countWrites('events')).toBeLessThanOrEqual(25 + 12 + 1);
     expect(seen.at(-1)).toMatchObject({ status: 'True', reason: 'Succeeded' });
     expect(await scenario.hash('c')).toBe(METADATA);
   });

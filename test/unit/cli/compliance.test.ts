@@ -105,9 +105,9 @@ describe('determineRunningPolicy', () => {
   });
 
   test("a rollout's completion time is known only if the operator recorded when the current rollout ended", () => {
-    const recorded = { hash, state: 'done', sinceMs: Date.parse(MAY) } as const;
+    const recorded = { hash, phase: 'done', sinceMs: Date.parse(MAY) } as const;
     expect(determineRunningPolicy(done, seen, recorded).since).toBe(MAY);
-    expect(determineRunningPolicy(done, seen, { ...recorded, state: 'rolling' }).since).toBeNull();
+    expect(determineRunningPolicy(done, seen, { ...recorded, phase: 'rolling' }).since).toBeNull();
     expect(determineRunningPolicy({ ...done, mode: 'observer' }, seen, recorded).since).toBeNull();
     expect(determineRunningPolicy(applied, seen, recorded).since).toBeNull();
   });

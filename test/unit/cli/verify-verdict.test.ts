@@ -104,10 +104,10 @@ test.each([
   ['during an edit whose revision was stored again', 600, 900, 'unknown'],
 ])('after a revert, verify evaluates an API server that started %s', (_, startedMs, createdMs, result) => {
   const history = [
-    { hash: DESIRED.hash, state: 'done', sinceMs: 1100 },
-    { hash: '61d03756', state: 'failed', sinceMs: 800 },
-    { hash: DESIRED.hash, state: 'done', sinceMs: 200 },
-    { hash: 'none', state: 'done', sinceMs: 100 },
+    { hash: DESIRED.hash, phase: 'done', sinceMs: 1100 },
+    { hash: '61d03756', phase: 'failed', sinceMs: 800 },
+    { hash: DESIRED.hash, phase: 'done', sinceMs: 200 },
+    { hash: 'none', phase: 'done', sinceMs: 100 },
   ] as const;
   const earlier = findEarlierPeriods(DESIRED.hash, history, [{ sha256: '61d03756', createdMs }]);
   expect(evaluateApiServer({ ...ENFORCING_SERVER, startedMs }, { ...DESIRED, earlier }).result).toBe(result);

@@ -49,6 +49,7 @@ test('rates, durations and times are formatted with units, and invalid numbers a
   expect(formatRate(0)).toBe('none');
   expect(formatDays(31.2)).toBe('31 days');
   expect(formatDays(0.5)).toBe('12 hours');
+  expect([1, 1.04, 1 / 24].map(formatDays)).toEqual(['1 day', '1 day', '1 hour']);
   expect(formatDuration(86_400_000 * 2 + 4 * 3_600_000)).toBe('2 days 4 h');
   expect(formatDuration(900_000)).toBe('15 min');
   expect(formatDuration(-1)).toBe('unknown');

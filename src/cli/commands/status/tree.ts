@@ -10,7 +10,7 @@ import {
   getStateTerms,
   getTargetState,
 } from '../../../operator/plan/status/cluster-state.ts';
-import type { TriState } from '../../../operator/plan/status/control-plane-facts.ts';
+import type { TriState } from '../../../operator/plan/status/rollout-progress.ts';
 import { COLUMN_GAP } from '../../fleet/overview.ts';
 import { formatState } from '../../../operator/plan/status/state-names.ts';
 import { Table } from '../../output/table.ts';

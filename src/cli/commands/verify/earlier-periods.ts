@@ -22,12 +22,12 @@ export function findEarlierPeriods(
 ): Period[] {
   return history.flatMap((entry, index) => {
     const next = history[index - 1];
-    if (next === undefined || entry.hash !== hash || !isFinished(entry.state)) return [];
+    if (next === undefined || entry.hash !== hash || !isFinished(entry.phase)) return [];
     const older = history.slice(index + 1);
     const isRepeated = older.some((rollout) => rollout.hash === hash);
     const { createdMs = 0 } = revisions.find(({ sha256 }) => sha256.startsWith(next.hash)) ?? {};
     // A revision that is newer than its rollout was deleted and stored again.
-    const nextMs = next.state === 'rolling' ? next.sinceMs : createdMs <= next.sinceMs ? createdMs : 0;
+    const nextMs = next.phase === 'rolling' ? next.sinceMs : createdMs <= next.sinceMs ? createdMs : 0;
     return {
       fromMs: isRepeated ? entry.sinceMs : (older[0]?.sinceMs ?? 0),
       toMs: Math.max(entry.sinceMs, nextMs),

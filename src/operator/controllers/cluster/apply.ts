@@ -15,7 +15,7 @@ import { ControllerMemory } from './memory.ts';
 import { writeTarget, type TargetWrite } from './write-target.ts';
 
 type DesiredConfigMap = manifests.DesiredConfigMap;
-type RevisionAnnotation = Extract<Action, { type: 'MarkBroken' | 'MarkCanary' }>;
+type RevisionAnnotation = Extract<Action, { type: 'RecordHalt' | 'MarkCanary' }>;
 type SetPolicyRef = Extract<Action, { type: 'SetPolicyRef' }>;
 
 /** Thrown when a policy's ControllerRevision is missing, or when its content does not match the digest in its name. */
@@ -97,7 +97,7 @@ export class Applier {
         return annotate(
           manifests.buildAnnotationPatch(action.configMap, { [ANNOTATION_REFUSED_BY]: action.chart }),
         );
-      case 'MarkBroken':
+      case 'RecordHalt':
         if (action.yaml !== undefined) await this.#storeRevision(namespace, action.sha256, action.yaml);
         return this.#annotateRevision(action, namespace, signal);
       case 'MarkCanary':

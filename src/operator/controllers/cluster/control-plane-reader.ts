@@ -113,7 +113,7 @@ function canUseCachedStatus(observed: Observed & { controlPlaneStatus: ControlPl
     typeof checkPolicyMounted(deriveControlPlaneState(observed), record.hash) === 'object'
   )
     return false;
-  return isFinished(record.state) && (record.isVerified || status.nodes !== undefined);
+  return isFinished(record.phase) && (record.isVerified || status.nodes !== undefined);
 }
 
 function hasNodeProblem(status: ControlPlaneStatus): boolean {

@@ -94,7 +94,7 @@ export function explainFailure(error: unknown, action: Action, deployment: strin
 function describeTarget(action: Action, deployment: string): Pick<WriteFailure, 'target' | 'name'> {
   switch (action.type) {
     case 'KeepRevision':
-    case 'MarkBroken':
+    case 'RecordHalt':
     case 'MarkCanary':
       return { target: 'revision', name: `ControllerRevision "${revisionName(action.sha256)}"` };
     case 'SetPolicyRef':

@@ -42,7 +42,7 @@ export class ClusterMemory {
   /** Fires when this cluster stops blocking other clusters, for example at the end of its soak time. */
   holdTimer: Timer | undefined;
   /** Set while the cluster is being reconciled, is waiting for a rollout slot, or has reserved a slot. */
-  turn: SlotState | undefined;
+  slot: SlotState | undefined;
 }
 
 export interface CachedConfigMap {
@@ -99,9 +99,9 @@ export class ControllerMemory {
   /** Drops the state of a deleted cluster. `turn` is kept until the final reconcile, which passes the rollout slot to the next cluster. */
   forgetIfDeleted(key: string): void {
     if (this.#cache.deployments.get(key) !== undefined) return;
-    const { holdTimer, turn } = this.find(key) ?? {};
+    const { holdTimer, slot } = this.find(key) ?? {};
     holdTimer?.cancel();
     this.#clusters.delete(key);
-    if (turn !== undefined) this.get(key).turn = turn;
+    if (slot !== undefined) this.get(key).slot = slot;
   }
 }

@@ -99,7 +99,7 @@ export class RolloutLimiter {
     // The plan may use a policy from a live read that the watch has not delivered yet.
     const gate = member && findGate({ ...member, desired }, this.#index, settings);
     const commitWaitMs = member && gate === undefined ? this.#findCommitWaitMs(member, observed) : undefined;
-    this.#getTurn(key).planning = { desired, gate, isWaitingForCommit: commitWaitMs !== undefined };
+    this.#getSlot(key).planning = { desired, gate, isWaitingForCommit: commitWaitMs !== undefined };
     const getState = (hash: string) => getStateByKind(this.#index.summary(namespace, hash), member?.kind);
     return {
       clusters: cache.deployments.size,
@@ -126,15 +126,15 @@ export class RolloutLimiter {
 
   /** Reserves a rollout slot before the cluster's values are written. */
   acquireSlot(key: string, hash: string): void {
-    const turn = this.#getTurn(key);
-    turn.isSlotRetained = false;
-    turn.startingHash = hash;
+    const slot = this.#getSlot(key);
+    slot.isSlotRetained = false;
+    slot.startingHash = hash;
     this.#updateMember(key);
   }
 
   /** Keeps the slot reserved until the end of the next reconcile, because the outcome of the write is unknown. */
   retainSlot(key: string): void {
-    this.#getTurn(key).isSlotRetained = true;
+    this.#getSlot(key).isSlotRetained = true;
   }
 
   /**
@@ -143,8 +143,8 @@ export class RolloutLimiter {
    */
   finishReconcile(key: string, waitsFor: LastPlan['waitsFor'] | undefined): void {
     const cluster = this.#options.memory.get(key);
-    const { isSlotRetained, isWoken, planning, startingHash, waiting } = cluster.turn ?? {};
-    const turn: SlotState = {
+    const { isSlotRetained, isWoken, planning, startingHash, waiting } = cluster.slot ?? {};
+    const slot: SlotState = {
       waiting,
       startingHash:
         isSlotRetained && !hasFailedFor(cluster.failures, this.#options.settings.rollDeadlineMs)
@@ -154,19 +154,19 @@ export class RolloutLimiter {
     if (isWoken) this.#wokenCount -= 1;
     // A cluster that waits for the rest of a commit requeues itself.
     const isQueued = waitsFor === 'turn' && planning?.isWaitingForCommit !== true;
-    this.#asking.delete(key, turn);
-    if (isQueued) this.#waiting.add(key, turn, planning?.gate);
-    else this.#waiting.delete(key, turn);
-    if (waitsFor === 'consent' && planning?.gate === undefined) this.#asking.add(key, turn, undefined);
-    cluster.turn = turn.waiting === undefined && turn.startingHash === undefined ? undefined : turn;
+    this.#asking.delete(key, slot);
+    if (isQueued) this.#waiting.add(key, slot, planning?.gate);
+    else this.#waiting.delete(key, slot);
+    if (waitsFor === 'consent' && planning?.gate === undefined) this.#asking.add(key, slot, undefined);
+    cluster.slot = slot.waiting === undefined && slot.startingHash === undefined ? undefined : slot;
     if (planning !== undefined && waitsFor !== undefined) this.#recordPlan(key, planning.desired, waitsFor);
     const hasChanged = this.#updateMember(key);
     if (hasChanged || isWoken) this.#wakeNext();
     else if (isQueued || waitsFor === 'consent') this.#wakeNext(isQueued ? [[key]] : []);
   }
 
-  #getTurn(key: string): SlotState {
-    return (this.#options.memory.get(key).turn ??= {});
+  #getSlot(key: string): SlotState {
+    return (this.#options.memory.get(key).slot ??= {});
   }
 
   #recordPlan(key: string, desired: string | undefined, waitsFor: LastPlan['waitsFor']): void {
@@ -197,7 +197,7 @@ export class RolloutLimiter {
       isUnreachable: hasFailedFor(cluster.failures, settings.rollDeadlineMs),
       rollDeadlineMs: settings.rollDeadlineMs,
     });
-    const starting = cluster.turn?.startingHash;
+    const starting = cluster.slot?.startingHash;
     const member = found && starting !== undefined ? { ...found, starting, takesSlot: true } : found;
     if (member === undefined) cluster.lastPlan = undefined;
     // Use a timer, because no watch event signals the end of a soak time or of a paused cluster's grace period.
@@ -217,9 +217,9 @@ export class RolloutLimiter {
   }
 
   #regroup(key: string): void {
-    const turn = this.#options.memory.find(key)?.turn;
+    const slot = this.#options.memory.find(key)?.slot;
     for (const queue of [this.#waiting, this.#asking])
-      if (turn?.waiting && queue.has(key, turn)) queue.add(key, turn, turn.waiting.reportedGate);
+      if (slot?.waiting && queue.has(key, slot)) queue.add(key, slot, slot.waiting.reportedGate);
   }
 
   #onRevisionChange(before: StoredRevision | undefined, after: StoredRevision | undefined): void {
@@ -248,7 +248,7 @@ export class RolloutLimiter {
       // The canary's write may fail. Asking anew after each failure would restart the deadline for later waves forever.
       if (gate === undefined || (gate === 'canary' && this.#index.isBeingWritten(first))) continue;
       for (const key of group) {
-        this.#asking.delete(key, this.#getTurn(key));
+        this.#asking.delete(key, this.#getSlot(key));
         wake(key);
       }
     }
@@ -260,9 +260,9 @@ export class RolloutLimiter {
       if (!this.#shouldWake(first)) continue;
       for (const key of group) {
         if (free <= 0) return;
-        const turn = this.#getTurn(key);
-        if (turn.isWoken) continue;
-        turn.isWoken = true;
+        const slot = this.#getSlot(key);
+        if (slot.isWoken) continue;
+        slot.isWoken = true;
         this.#wokenCount += 1;
         wake(key);
         free -= 1;
@@ -283,7 +283,7 @@ export class RolloutLimiter {
   /** Reports whether a waiting cluster can start now, or whether its condition must be updated to show a different gate. */
   #shouldWake(key: string): boolean {
     const gate = this.#findGate(key);
-    const reported = this.#getTurn(key).waiting?.reportedGate;
+    const reported = this.#getSlot(key).waiting?.reportedGate;
     return (
       gate === undefined || (gate !== reported && (needsManualAction(gate) || needsManualAction(reported)))
     );

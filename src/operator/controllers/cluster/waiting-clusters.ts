@@ -15,22 +15,22 @@ export class WaitingClusters {
   }
 
   /** Adds a cluster to the queue, or moves it if its group has changed. */
-  add(key: string, turn: SlotState, reportedGate: Gate | undefined): void {
+  add(key: string, slot: SlotState, reportedGate: Gate | undefined): void {
     const group = `${reportedGate ?? ''} ${this.#findGroup(key)}`;
-    if (turn.waiting?.group === group) return;
-    this.delete(key, turn);
-    turn.waiting = { group, reportedGate };
+    if (slot.waiting?.group === group) return;
+    this.delete(key, slot);
+    slot.waiting = { group, reportedGate };
     this.#groups.set(group, (this.#groups.get(group) ?? new Set<string>()).add(key));
   }
 
-  has(key: string, turn: SlotState): boolean {
-    return this.#groups.get(turn.waiting?.group ?? '')?.has(key) === true;
+  has(key: string, slot: SlotState): boolean {
+    return this.#groups.get(slot.waiting?.group ?? '')?.has(key) === true;
   }
 
-  delete(key: string, turn: SlotState): void {
-    if (!this.has(key, turn)) return;
-    const group = turn.waiting?.group ?? '';
-    turn.waiting = undefined;
+  delete(key: string, slot: SlotState): void {
+    if (!this.has(key, slot)) return;
+    const group = slot.waiting?.group ?? '';
+    slot.waiting = undefined;
     const keys = this.#groups.get(group);
     if (keys?.delete(key) && keys.size === 0) this.#groups.delete(group);
   }

@@ -33,5 +33,5 @@ export function enqueueRevisions(cache: ClusterStore, namespaces: WorkQueue, unt
 }
 
 function fingerprintUsage({ annotatedSha256, changes, sha256, verified }: PolicyConfigMap): string {
-  return [annotatedSha256, sha256, verified, changes[0]?.state].join();
+  return [annotatedSha256, sha256, verified, changes[0]?.phase].join();
 }

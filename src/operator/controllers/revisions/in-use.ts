@@ -28,8 +28,8 @@ export function listRevertTargets(cache: ClusterStore, namespace: string): strin
     if (observed === undefined || record === undefined) return [];
     // An unverified rollout is not final. It is reopened if the provider later reports that it is incomplete.
     const isFinal =
-      record.isVerified || (isFinished(record.state) && getObservability(observed) < OBSERVABILITY.policy);
-    return isFinal ? [] : (record.earlier.find(({ state }) => isFinished(state))?.hash ?? []);
+      record.isVerified || (isFinished(record.phase) && getObservability(observed) < OBSERVABILITY.policy);
+    return isFinal ? [] : (record.earlier.find(({ phase }) => isFinished(phase))?.hash ?? []);
   });
   return [...new Set(hashes)];
 }

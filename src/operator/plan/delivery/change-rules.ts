@@ -87,9 +87,15 @@ function clusterIsNotInstalled({ isInstalled, record, rollout }: Assessment): bo
 }
 
 /** Reports whether the cluster is being installed, or Flux is about to roll out nodes that do not have an audit policy. */
-function clusterWouldBeUnaudited({ fleet, hashAtRisk, isInstalled, record, reverted }: Assessment): boolean {
+function clusterWouldBeUnaudited({
+  fleet,
+  hashAtRisk,
+  isInstalled,
+  record,
+  overwritten,
+}: Assessment): boolean {
   const isNew = !isInstalled && record === undefined;
-  const hasNoFallback = reverted === undefined && (isNew || hashAtRisk !== undefined);
+  const hasNoFallback = overwritten === undefined && (isNew || hashAtRisk !== undefined);
   return hasNoFallback && fleet?.desired?.isPromoted === true;
 }
 
@@ -101,7 +107,8 @@ function revisionIsHalted(cluster: Assessment, change: Change): FailedCheck | un
   if (isBrokenBy(cluster, halt) && rollout.changes.some(({ hash }) => hash === change.hash)) return undefined;
   // Names and error messages from other namespaces must not leak to tenants.
   const isOwn = halt.namespace === deployment.namespace && halt.cluster !== OTHER_NAMESPACE;
-  const isUnaudited = (cluster.deployed ?? cluster.reverted ?? controlPlane.object?.policyFile) === undefined;
+  const isUnaudited =
+    (cluster.deployed ?? cluster.overwritten ?? controlPlane.object?.policyFile) === undefined;
   // Flux may install a new cluster before the operator has seen it.
   const isNew = isUnaudited && (cluster.capiCluster?.createdMs ?? 0) > (halt.sinceMs ?? Infinity);
   if (isNew && fleet?.desired?.isPromoted) return undefined;
@@ -146,11 +153,11 @@ function stuckClusterMayNeedFix(cluster: Assessment): boolean {
   return mayNeedFix && (fleet?.desired?.isPromoted === true || fleet?.desired?.hasCandidate === false);
 }
 
-function revisionWasRemoved({ record, reverted, rollout }: Assessment, { hash }: Change): boolean {
+function revisionWasRemoved({ record, overwritten, rollout }: Assessment, { hash }: Change): boolean {
   const last = rollout.changes.find((entry) => entry.hash === hash);
   const isFree = record?.hash === hash || !isInProgress(rollout.phase);
   return (
-    reverted?.sha256.startsWith(hash) === true && last !== undefined && last.state !== 'failed' && isFree
+    overwritten?.sha256.startsWith(hash) === true && last !== undefined && last.phase !== 'failed' && isFree
   );
 }
 
@@ -169,7 +176,7 @@ function newNodeIsNotReady(cluster: Assessment, change: Change): boolean {
 /** While a node may only be booting, nothing but a revert goes ahead of earlier waves or the window. */
 function mayTryAsFix(cluster: Assessment, { hash }: Change): boolean {
   const { fleet, rollout } = cluster;
-  if (rollout.changes.some((entry) => entry.hash === hash && isFinished(entry.state))) return true;
+  if (rollout.changes.some((entry) => entry.hash === hash && isFinished(entry.phase))) return true;
   return fleet?.gate !== 'wave' && fleet?.commitWaitMs === undefined && !isWindowClosed(cluster);
 }
 

@@ -114,7 +114,7 @@ function retireConfigMap(cluster: Assessment, target: DeliveryTarget, configMap:
   if (releasedAt === undefined) {
     // Someone else has removed the policy reference, which has already started a rollout.
     const isRecorded = rollout.changes[0]?.hash === NO_POLICY;
-    const changes = [{ hash: NO_POLICY, state: 'rolling', sinceMs: now } as const, ...rollout.changes];
+    const changes = [{ hash: NO_POLICY, phase: 'rolling', sinceMs: now } as const, ...rollout.changes];
     const record = isRecorded ? continueRecord(cluster) : withReleaseSnapshot(cluster, changes);
     const actions = [markReleased(cluster, configMap, record)];
     return { ...NO_OP, actions, requeueAfterMs: settings.configMapRetentionMs };

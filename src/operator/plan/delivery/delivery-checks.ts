@@ -191,8 +191,8 @@ export function describeRejectedValues(chart: string, schemaError?: string): Fai
  * still counts as an edit if another writer or a recreated HelmRelease has dropped the old revision from the values.
  */
 function isEdit(cluster: DeliverableCluster): boolean {
-  const { configMap, deployed, deployment, desired, reverted } = cluster;
-  if (reverted?.sha256 === desired.sha256) return false;
-  if ((reverted ?? deployed ?? cluster.hashAtRisk) === undefined) return false;
+  const { configMap, deployed, deployment, desired, overwritten } = cluster;
+  if (overwritten?.sha256 === desired.sha256) return false;
+  if ((overwritten ?? deployed ?? cluster.hashAtRisk) === undefined) return false;
   return configMap?.policy === undefined || configMap.policy === deployment.auditPolicy;
 }

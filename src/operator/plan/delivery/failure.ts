@@ -57,7 +57,7 @@ export function planUnreadableNamespace(observed: Observed): Plan {
 export function isRecordUpdate(action: Action): boolean {
   const { type } = action;
   return (
-    type === 'MarkChange' || type === 'MarkBroken' || (type === 'MarkCanary' && action.canary === undefined)
+    type === 'MarkChange' || type === 'RecordHalt' || (type === 'MarkCanary' && action.canary === undefined)
   );
 }
 

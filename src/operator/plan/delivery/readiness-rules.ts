@@ -179,7 +179,7 @@ export function revertWouldBreakEtcd(cluster: Assessment, change: Change): Faile
   if (controlPlane.size !== 1 || kind !== 'Machine' || state !== 'new' || hasNode) return undefined;
   // Before the deadline, the Machine may only be booting, and the revert waits for the rollout anyway.
   if (!['failed', 'stuck'].includes(rollout.phase) || record?.stateBefore === 'new') return undefined;
-  const running = rollout.changes.find((entry) => isFinished(entry.state))?.hash ?? NO_POLICY;
+  const running = rollout.changes.find((entry) => isFinished(entry.phase))?.hash ?? NO_POLICY;
   if (change.hash !== running || deployment.etcdMemberRemoved === name) return undefined;
   return {
     reason: 'ConsentNeeded',

@@ -7,7 +7,7 @@ import type { DeliveryTarget } from '../objects/target.ts';
 import { startRecord, continueRecord } from '../rollout/record-writes.ts';
 import { checkPolicyMounted } from '../state/control-plane.ts';
 import { hasOwnHash, hasExactContent } from '../state/deployed-state.ts';
-import { isRunning, type RevertedRevision } from '../state/facts.ts';
+import { isRunning, type OverwrittenRevision } from '../state/facts.ts';
 import { findAnnotatedRevision } from '../state/record.ts';
 import type { Action, ConfigMapContent, ConfigMapWrite, PlannedEvent } from '../types.ts';
 
@@ -87,14 +87,15 @@ export function writeConfigMap(
  * @param mayRoll whether the restore may roll the control plane. A revision that is still running is always restored.
  */
 export function restoreReference(cluster: Assessment, mayRoll: boolean): Action[] {
-  const { configMap, target, ownership, reverted } = cluster;
-  if (target === undefined || target.deleting || reverted === undefined) return [];
-  if (reverted.reverts.count > MAX_REWRITES || (configMap !== undefined && ownership !== 'ours')) return [];
+  const { configMap, target, ownership, overwritten } = cluster;
+  if (target === undefined || target.deleting || overwritten === undefined) return [];
+  if (overwritten.reverts.count > MAX_REWRITES || (configMap !== undefined && ownership !== 'ours'))
+    return [];
   // Nobody overwrote the reference. The operator was killed before it updated the values, so the change must be queued again.
   if (hasOwnHash(target)) return [];
   // If the delivered revision never reached the control plane, an earlier revision is still running.
-  for (const sha256 of new Set([reverted.sha256, cluster.lostRevision])) {
-    const actions = sha256 === undefined ? [] : reapply(cluster, target, { ...reverted, sha256 }, mayRoll);
+  for (const sha256 of new Set([overwritten.sha256, cluster.lostRevision])) {
+    const actions = sha256 === undefined ? [] : reapply(cluster, target, { ...overwritten, sha256 }, mayRoll);
     if (actions.length > 0) return actions;
   }
   return [];
@@ -103,7 +104,7 @@ export function restoreReference(cluster: Assessment, mayRoll: boolean): Action[
 function reapply(
   cluster: Assessment,
   target: DeliveryTarget,
-  { reverts, sha256 }: RevertedRevision,
+  { reverts, sha256 }: OverwrittenRevision,
   mayRoll: boolean,
 ): Action[] {
   const { configMap, controlPlane, owner } = cluster;
@@ -132,10 +133,10 @@ function reapply(
 function hasFailed(cluster: Assessment, hash: string): boolean {
   const { fleet, record, rollout } = cluster;
   const isLatest = record?.hash === hash;
-  const { state } = rollout.changes.find((entry) => entry.hash === hash) ?? {};
-  if (state === 'failed' || (isLatest && record.state === 'failed')) return true;
+  const { phase } = rollout.changes.find((entry) => entry.hash === hash) ?? {};
+  if (phase === 'failed' || (isLatest && record.phase === 'failed')) return true;
   const halt = (isLatest ? fleet?.recorded?.halt : undefined) ?? findAnnotatedRevision(cluster, hash)?.halt;
-  return halt !== undefined && state !== undefined && !isFinished(state);
+  return halt !== undefined && phase !== undefined && !isFinished(phase);
 }
 
 /** Resolves a short hash to its content, using the desired policy or a stored revision. */

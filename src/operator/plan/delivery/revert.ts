@@ -50,7 +50,7 @@ function isRevertNeeded(cluster: Assessment, { earlier, hash }: RolloutRecord): 
   // The pause caused the Helm rollback. Revert now, or the revision would be blamed for the rollback when the pause ends.
   if (needsManualResume && cluster.isRolledBack) return true;
   // Limit the number of reverts, or a cluster on which Flux always fails would alternate between two revisions forever.
-  const reverts = earlier.filter((entry) => entry.hash === hash && entry.state === 'stuck').length;
+  const reverts = earlier.filter((entry) => entry.hash === hash && entry.phase === 'stuck').length;
   return rollout.phase === 'stuck' && (target?.failure === undefined || reverts < MAX_REWRITES);
 }
 
@@ -60,7 +60,7 @@ function isRevertSafe(cluster: Assessment, { earlier, isDisplaced, stateBefore }
   if (ownership !== 'ours' || !isSoleManager || isDisplaced || stateBefore === 'new') return false;
   // Without `release`, the rollout history may have been lost, so an empty history does not prove that the cluster had no policy.
   const [previous] = earlier;
-  const isPreviousGood = previous ? isFinished(previous.state) : configMap?.release !== undefined;
+  const isPreviousGood = previous ? isFinished(previous.phase) : configMap?.release !== undefined;
   // If the write restored the policy that the nodes already run, a revert would take that policy away from them.
   const mayBeRestored =
     stateBefore === 'unhealthy' &&
@@ -77,10 +77,10 @@ function planRevertWrites(cluster: Assessment, { earlier, hash }: RolloutRecord)
   const { configMap, controlPlane, target, now, owner } = cluster;
   if (configMap === undefined || target === undefined) return undefined;
   const withoutPolicy = controlPlane.reportsPolicy ? 'done' : 'applied';
-  const previous: RolloutEntry = earlier[0] ?? { hash: NO_POLICY, state: withoutPolicy, sinceMs: now };
+  const previous: RolloutEntry = earlier[0] ?? { hash: NO_POLICY, phase: withoutPolicy, sinceMs: now };
   // Keep the reverted entry in the rollout history, in case the process is killed before it updates the Helm values.
-  const changes = [previous, { hash, state: 'stuck', sinceMs: now } as const, ...earlier];
-  const record = { ...withReleaseSnapshot(cluster, changes), isVerified: previous.state === 'done' };
+  const changes = [previous, { hash, phase: 'stuck', sinceMs: now } as const, ...earlier];
+  const record = { ...withReleaseSnapshot(cluster, changes), isVerified: previous.phase === 'done' };
   if (previous.hash === NO_POLICY)
     return [
       { type: 'MarkReleased', configMap, releasedAt: new Date(now).toISOString(), ...record },

@@ -81,8 +81,8 @@ function needsReport(cluster: Assessment): boolean {
 /** The report is kept for the ConfigMap retention period after a confirmed removal, so that `kubectl wait` can see the result. */
 function isRemovalRecent({ target, now, rollout, settings }: Assessment): boolean {
   const [last] = rollout.changes;
-  if (last === undefined || target === undefined || last.state === 'applied') return false;
-  return last.state !== 'done' || now < last.sinceMs + settings.configMapRetentionMs;
+  if (last === undefined || target === undefined || last.phase === 'applied') return false;
+  return last.phase !== 'done' || now < last.sinceMs + settings.configMapRetentionMs;
 }
 
 type RolloutHistory = Pick<ClusterAuditReport, 'changes' | 'verified'>;

@@ -14,7 +14,7 @@ export type Phase = (typeof PHASES)[number];
 export interface RolloutEntry {
   /** The hash of the revision, or `none` if the rollout removed the policy. */
   hash: string;
-  state: Phase;
+  phase: Phase;
   /** The time at which the rollout entered this phase, in epoch milliseconds. */
   sinceMs: number;
 }
@@ -34,16 +34,16 @@ export function parseRolloutEntries(text: string): RolloutEntry[] {
     .split(' ', MAX_ENTRIES)
     .flatMap((entry) => {
       const [, hash = '', found, time = ''] = ENTRY_PATTERN.exec(entry) ?? [];
-      const state = PHASES.find((phase) => phase === found);
+      const phase = PHASES.find((phase) => phase === found);
       const sinceMs = Date.parse(time);
-      return Number.isNaN(sinceMs) || state === undefined ? [] : [{ hash, state, sinceMs }];
+      return Number.isNaN(sinceMs) || phase === undefined ? [] : [{ hash, phase, sinceMs }];
     });
 }
 
 export function formatRolloutEntries(changes: readonly RolloutEntry[]): string {
   return changes
     .slice(0, MAX_ENTRIES)
-    .map(({ hash, state, sinceMs }) => `${hash}/${state}/${formatTimestamp(sinceMs)}`)
+    .map(({ hash, phase, sinceMs }) => `${hash}/${phase}/${formatTimestamp(sinceMs)}`)
     .join(' ');
 }
 
@@ -51,11 +51,11 @@ function formatTimestamp(ms: number): string {
   return new Date(ms).toISOString().replace(/\.\d+/, '');
 }
 
-export function isFinished(state: Phase): boolean {
-  return state === 'done' || state === 'applied';
+export function isFinished(phase: Phase): boolean {
+  return phase === 'done' || phase === 'applied';
 }
 
 /** Reports whether a rollout can still make progress without user intervention. */
-export function isInProgress(state: Phase): boolean {
-  return state === 'rolling' || state === 'stuck';
+export function isInProgress(phase: Phase): boolean {
+  return phase === 'rolling' || phase === 'stuck';
 }

@@ -173,7 +173,7 @@ function readVerification(
 function readLegacyDone(text: string | undefined): RolloutEntry[] {
   const [, hash = '', time = ''] = /^([0-9a-f]{8})\/(.{1,40})$/.exec(text ?? '') ?? [];
   const sinceMs = Date.parse(time);
-  return Number.isNaN(sinceMs) ? [] : [{ hash, state: 'done', sinceMs }];
+  return Number.isNaN(sinceMs) ? [] : [{ hash, phase: 'done', sinceMs }];
 }
 
 function listKeys(value: unknown): string[] {

@@ -67,7 +67,7 @@ export function advanceTimers(
     subject,
     unreachableUntil,
     // A rollout has not started while a node from an earlier revision blocks it. Stuck or failed rollouts restart with the next node.
-    step: nodes === 'blocked' || record.state !== 'rolling' ? step : Math.max(step, last?.step ?? step),
+    step: nodes === 'blocked' || record.phase !== 'rolling' ? step : Math.max(step, last?.step ?? step),
     startedMs: startedMs + lostMs,
     obstructedMs: isObstructed ? ((isSameBlocker ? last.obstructedMs : undefined) ?? monotonicMs) : undefined,
     apiServerLostMs: isObstructed
@@ -100,7 +100,7 @@ export function measureElapsed(timers: Timers, monotonicMs: number): ElapsedTime
 export function estimateElapsed(observed: Observed): ElapsedTimes {
   const { capiCluster, now } = observed;
   const [last] = readStoredEntries(observed);
-  const isRecorded = last?.state === 'rolling' && last.hash === readRolloutRecord(observed)?.hash;
+  const isRecorded = last?.phase === 'rolling' && last.hash === readRolloutRecord(observed)?.hash;
   const rolloutMs = isRecorded ? now - last.sinceMs : DEFAULT_SETTINGS.pollIntervalMs;
   const updatedNodes = getReportedNodes(observed)?.updated ?? countUpdatedNodes(capiCluster?.nodes ?? {});
   return { rolloutMs, obstructedMs: 0, apiServerLostMs: 0, settledMs: rolloutMs, updatedNodes };

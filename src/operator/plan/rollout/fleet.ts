@@ -18,7 +18,7 @@ export interface FleetMember {
   wave: number;
   /** The control-plane kind, or an empty string if the cluster does not use Cluster API. */
   kind: string;
-  visibility: Observability;
+  observability: Observability;
   /** The hash that the cluster should run. Undefined while its policy is missing or invalid. */
   desired: string | undefined;
   /** True if the cluster does not have the desired revision yet, but will receive it automatically. */
@@ -83,9 +83,9 @@ export function toFleetMember(
   const { controlPlane, deployment, target, record } = facts;
   if (target === undefined || !facts.isInstalled || facts.isObserver || deployment.deleting) return undefined;
   const desired = getDesiredHash(facts);
-  const { visibility } = controlPlane;
+  const { observability } = controlPlane;
   const { hash = NO_POLICY, stateBefore = isBeingRestored(facts) ? 'healthy' : undefined } = record ?? {};
-  const stored = record === undefined || !canRecordResult(facts, record) ? 'applied' : record.state;
+  const stored = record === undefined || !canRecordResult(facts, record) ? 'applied' : record.phase;
   // The operator cannot record a missed deadline if its writes fail, or if a pause keeps it from restoring the ConfigMap.
   const isRecordLost = stored === 'rolling' && facts.configMap === undefined && !isBeingRestored(facts);
   const lostUntilMs = isRecordLost ? intentSinceMs + rollDeadlineMs : undefined;
@@ -102,7 +102,7 @@ export function toFleetMember(
     namespace: deployment.namespace,
     wave: deployment.wave,
     kind: facts.capiCluster?.controlPlane?.kind ?? '',
-    visibility,
+    observability,
     desired,
     isWaiting: desired !== undefined && !isDesired && isTransient(facts, waitsFor, state === 'stuck'),
     recorded: hash,
@@ -117,7 +117,7 @@ export function toFleetMember(
     takesSlot:
       (isRolling && (stateBefore === 'healthy' || hasSuperseded(record))) ||
       (isStuck && !isUnreachable && !isSick(facts)),
-    finished: listFinished(record, visibility),
+    finished: listFinished(record, observability),
     holdsUntilMs:
       (isRolling ? lostUntilMs : undefined) ??
       (isDesired
@@ -161,7 +161,7 @@ function isSick({ controlPlane, controlPlaneStatus, target }: ClusterFacts): boo
 
 /** Reports whether the latest rollout replaced one that was still in progress. */
 export function hasSuperseded(record: RolloutRecord | undefined): boolean {
-  return record?.earlier[0]?.state === 'rolling';
+  return record?.earlier[0]?.phase === 'rolling';
 }
 
 /** Reports whether the next plan will restore a deleted or unlabelled ConfigMap. The cluster keeps its rollout slot until then. */
@@ -190,13 +190,13 @@ function isTransient(
 
 function listFinished(
   record: RolloutRecord | undefined,
-  visibility: Observability,
+  observability: Observability,
 ): Map<string, Observability> {
   const finished = new Map<string, Observability>();
   for (const entry of record ? [record, ...record.earlier] : []) {
-    if (!isFinished(entry.state) || finished.get(entry.hash) === OBSERVABILITY.policy) continue;
-    const isConfirmed = entry === record ? record.isVerified : entry.state === 'done';
-    const unconfirmed = visibility === OBSERVABILITY.flux ? visibility : OBSERVABILITY.health;
+    if (!isFinished(entry.phase) || finished.get(entry.hash) === OBSERVABILITY.policy) continue;
+    const isConfirmed = entry === record ? record.isVerified : entry.phase === 'done';
+    const unconfirmed = observability === OBSERVABILITY.flux ? observability : OBSERVABILITY.health;
     finished.set(entry.hash, isConfirmed ? OBSERVABILITY.policy : unconfirmed);
   }
   return finished;

@@ -22,7 +22,7 @@ export function usesCanary({ canary, maxConcurrentChanges }: PlanSettings): bool
  * canary gets stuck or is deleted, the other clusters wait for manual action.
  */
 export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSettings): Gate | undefined {
-  const { desired, kind, namespace, visibility, wave } = own;
+  const { desired, kind, namespace, observability, wave } = own;
   if (desired === undefined) return undefined;
   const summary = fleet.summary(namespace, desired);
   const { bestWaiting, canaries, isPromoted, lowestWave, unfinished } = summary;
@@ -42,7 +42,7 @@ export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSett
   const willTry = (member?: FleetMember) =>
     member?.isWaiting === true && member.desired === desired && canGoFirst(member);
   const hasBetterCanary =
-    (!isPromoted && wave === lowestWave && visibility < bestWaiting) ||
+    (!isPromoted && wave === lowestWave && observability < bestWaiting) ||
     canaries.some((canary) => willTry(fleet.getMember(canary.key))) ||
     [...unfinished].some((member) => canGoFirst(member) && needsFix(member, fleet));
   return hasBetterCanary ? 'canary' : undefined;
@@ -66,7 +66,7 @@ function findActiveCanary(own: FleetMember, summary: RevisionSummary): 'canary' 
 function hasLostCanary(own: FleetMember, summary: RevisionSummary, fleet: FleetIndex): boolean {
   const { bestFinished, canaries, isPromoted, pendingKinds, provenKinds } = summary;
   // The pending counts omit this cluster if it was busy until now, so its own observability and kind are checked as well.
-  const isUnproven = !isPromoted || bestFinished < own.visibility;
+  const isUnproven = !isPromoted || bestFinished < own.observability;
   const isNeeded = ({ kind }: Canary) =>
     isUnproven ||
     (kind !== undefined && (kind === own.kind || pendingKinds.has(kind)) && !provenKinds.has(kind));
@@ -86,8 +86,8 @@ function isSameCluster(canary: Canary, member: FleetMember | undefined): boolean
 
 /** Returns a grouping key. Two clusters only have the same key if `findGate` always returns the same result for both. */
 export function findGateGroup(own: FleetMember, fleet: FleetIndex, { rolloutScope }: PlanSettings): string {
-  const { desired = '', key, kind, namespace, phase, starting, visibility, wave } = own;
+  const { desired = '', key, kind, namespace, phase, starting, observability, wave } = own;
   const isCanary = fleet.summary(namespace, desired).canaries.some((canary) => canary.key === key);
   if (isCanary || phase !== 'ended' || starting !== undefined) return key;
-  return [rolloutScope === 'fleet' ? '' : namespace, desired, wave, kind, visibility].join(' ');
+  return [rolloutScope === 'fleet' ? '' : namespace, desired, wave, kind, observability].join(' ');
 }

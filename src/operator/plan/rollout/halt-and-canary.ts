@@ -47,12 +47,12 @@ function planOwnHaltWrite(
     // If the clock has jumped backwards, make sure that the new halt does not appear to have ended already.
     const sinceMs = Math.max(now, haltEndedMs + 1);
     const broken = { namespace: deployment.namespace, cluster: deployment.name };
-    return { type: 'MarkBroken', sha256, halt: { ...broken, error: describeFailureCause(cluster), sinceMs } };
+    return { type: 'RecordHalt', sha256, halt: { ...broken, error: describeFailureCause(cluster), sinceMs } };
   }
   const endedMs = halt && findHaltEnd(cluster, record, halt, state);
   return endedMs === undefined
     ? planHaltCleanup(cluster, sha256, state)
-    : { type: 'MarkBroken', sha256, endedMs };
+    : { type: 'RecordHalt', sha256, endedMs };
 }
 
 function isRevisionAtFault(
@@ -63,7 +63,7 @@ function isRevisionAtFault(
   const { flux, nodes, phase } = cluster.rollout;
   if (phase !== 'failed') return false;
   // Another cluster has run the revision successfully since this failure.
-  if (record.state === 'failed' && record.sinceMs + SECOND_MS <= haltEndedMs) return false;
+  if (record.phase === 'failed' && record.sinceMs + SECOND_MS <= haltEndedMs) return false;
   // The previous rollout was still in progress when this one started, but the node that fails to start has the new revision.
   const hasBrokenNewNode = hasSuperseded(record) && cluster.controlPlane.nodes?.waitsFor?.state === 'new';
   if (record.stateBefore !== 'healthy' && !hasBrokenNewNode) return false;
@@ -94,8 +94,8 @@ function findHaltEnd(
   const storedMs = cluster.configMap?.changes[0]?.sinceMs ?? 0;
   const hasSucceeded =
     phase === 'applied'
-      ? isPromoted && (!isFinished(record.state) || storedMs > sinceMs)
-      : isVerified && !isFinished(record.state);
+      ? isPromoted && (!isFinished(record.phase) || storedMs > sinceMs)
+      : isVerified && !isFinished(record.phase);
   return hasSucceeded && isForced(cluster, record) ? Math.max(cluster.now, sinceMs) : undefined;
 }
 
@@ -105,8 +105,8 @@ function planHaltCleanup(cluster: Assessment, sha256: string, state: RevisionSta
   if (halt === undefined) return undefined;
   const { haltEndedMs = -Infinity } = state;
   if (halt.sinceMs === undefined)
-    return { type: 'MarkBroken', sha256, halt: { ...halt, sinceMs: Math.max(cluster.now, haltEndedMs + 1) } };
-  return halt.sinceMs <= haltEndedMs ? { type: 'MarkBroken', sha256, endedMs: haltEndedMs } : undefined;
+    return { type: 'RecordHalt', sha256, halt: { ...halt, sinceMs: Math.max(cluster.now, haltEndedMs + 1) } };
+  return halt.sinceMs <= haltEndedMs ? { type: 'RecordHalt', sha256, endedMs: haltEndedMs } : undefined;
 }
 
 /** Copies a halt from another namespace, without its message. The copy survives a downgrade or the deletion of that namespace. */
@@ -122,7 +122,7 @@ function planHaltCopy(cluster: Assessment, halt: Halt | undefined): Action | und
     error: 'see "status -A"',
     sinceMs: halt.sinceMs,
   };
-  return { type: 'MarkBroken', sha256, yaml, halt: copy };
+  return { type: 'RecordHalt', sha256, yaml, halt: copy };
 }
 
 /** Marks the cluster as the canary before its Helm values are updated. The annotation remains even if the cluster is deleted. */

@@ -42,7 +42,7 @@ const TRANSITIONS: readonly (readonly [
 
 function choosePhase(input: PhaseInput): Phase {
   const phase = TRANSITIONS.find(([statement]) => statement(input))?.[1] ?? 'rolling';
-  return phase === 'recorded' ? input.record.state : phase;
+  return phase === 'recorded' ? input.record.phase : phase;
 }
 
 function apiServerFailedDuringSoak({ facts, nodes }: PhaseInput): boolean {
@@ -59,7 +59,7 @@ function chartIgnoresValues(input: PhaseInput): boolean {
 }
 
 function finishedRolloutWasRolledBack({ flux, record, spec }: PhaseInput): boolean {
-  return isFinished(record.state) && !record.isDisplaced && flux === 'rolledBack' && spec === 'other';
+  return isFinished(record.phase) && !record.isDisplaced && flux === 'rolledBack' && spec === 'other';
 }
 
 /** A finished rollout is only reopened if it was never verified and the provider reports that the nodes run a different policy. */
@@ -70,7 +70,7 @@ function finishedRolloutStillHolds({
   record,
   spec,
 }: PhaseInput): boolean {
-  if (!isFinished(record.state)) return false;
+  if (!isFinished(record.phase)) return false;
   if (record.isDisplaced || record.isVerified || !controlPlane.reportsPolicy) return true;
   // Nodes also become outdated during a Kubernetes upgrade or any other change to the cluster.
   if (controlPlane.isUpgrading || (nodes === 'obstructed' && spec !== 'other')) return true;
@@ -83,7 +83,7 @@ function installationIsFailing(input: PhaseInput): boolean {
 }
 
 function policyIsStillNotConsumed({ record, spec }: PhaseInput): boolean {
-  return record.state === 'notConsumed' && spec !== 'revision';
+  return record.phase === 'notConsumed' && spec !== 'revision';
 }
 
 /** A Flux rollback counts as a failure, because Flux would also roll back on the next cluster. */
@@ -94,14 +94,14 @@ function rolloutHasFailed({ flux, isPastDeadline, nodes }: PhaseInput): boolean 
 function onlyFluxCanConfirm({ facts, flux, nodes, record }: PhaseInput): boolean {
   if (nodes !== 'unknown' || flux !== 'settled') return false;
   const { configMap, controlPlane, target } = facts;
-  if (record.state !== 'failed' || controlPlane.isObservable || configMap?.release === undefined) return true;
+  if (record.phase !== 'failed' || controlPlane.isObservable || configMap?.release === undefined) return true;
   // The Cluster may have been deleted after the failure. Ignore Flux's first attempt, because its success predates the failure.
   return (target?.flux.deployed?.version ?? 0) > configMap.release.version + 1;
 }
 
 /** The rollout does not restart when a MachineHealthCheck replaces the broken Machine. */
 function failedRolloutIsNotRetried(input: PhaseInput): boolean {
-  return input.record.state === 'failed' && !isFluxRetrying(input);
+  return input.record.phase === 'failed' && !isFluxRetrying(input);
 }
 
 /** Reports whether Flux has reapplied a revision that was rolled back but not halted. If so, the deadline restarts. */
@@ -118,7 +118,7 @@ function isFluxRetrying(input: PhaseInput): boolean {
 
 function stuckRolloutHasNotStarted({ nodes, record, spec }: PhaseInput): boolean {
   const hasStarted = nodes === 'changing' && spec !== 'other' && record.stateBefore !== 'new';
-  return record.state === 'stuck' && !hasStarted;
+  return record.phase === 'stuck' && !hasStarted;
 }
 
 function deadlineHasPassed({ isPastDeadline }: PhaseInput): boolean {
@@ -165,25 +165,25 @@ export function evaluateRollout(facts: ClusterFacts, settings: PlanSettings): Ro
   // Use a separate deadline for an unrelated problem, so that the nodes still have their full time to start.
   const timeLeftMs = nodes === 'obstructed' ? settings.rollDeadlineMs - obstructedMs : deadlineMs - rolloutMs;
   const isPastDeadline = elapsed !== undefined && timeLeftMs <= 0;
-  const state = choosePhase({ spec, nodes, flux, facts, record, isPastDeadline });
+  const phase = choosePhase({ spec, nodes, flux, facts, record, isPastDeadline });
   const changes = [
-    { hash: record.hash, state, sinceMs: state === record.state ? record.sinceMs : now },
+    { hash: record.hash, phase, sinceMs: phase === record.phase ? record.sinceMs : now },
     ...record.earlier,
   ];
   // Once another writer's values have taken effect, they are treated as the latest rollout.
   const isReplaced = record.isDisplaced && areOtherValuesInEffect(facts);
-  if (isReplaced) changes.unshift({ hash: facts.valuesHash, state: 'applied', sinceMs: now });
-  const isVerified = !isReplaced && state === 'done' && (record.isVerified || allNodesRunRevision(signals));
+  if (isReplaced) changes.unshift({ hash: facts.valuesHash, phase: 'applied', sinceMs: now });
+  const isVerified = !isReplaced && phase === 'done' && (record.isVerified || allNodesRunRevision(signals));
   const isUnread =
     controlPlane.isReadable && (controlPlaneStatus === undefined || controlPlaneStatus.isUnanswered === true);
   const rollout = {
     spec,
     nodes,
     flux,
-    phase: isReplaced ? 'applied' : state,
+    phase: isReplaced ? 'applied' : phase,
     changes,
     isVerified,
-    isRecordOutdated: isReplaced || state !== record.state || isVerified !== record.isVerified,
+    isRecordOutdated: isReplaced || phase !== record.phase || isVerified !== record.isVerified,
     isInconclusive: isUnread || (spec === 'other' && flux === 'settling'),
     deadlineMs,
   };

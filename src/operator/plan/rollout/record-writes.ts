@@ -10,19 +10,19 @@ export function startRecord(cluster: Assessment, hash: string): RecordUpdate {
   const stateBefore = assessCurrentHealth(cluster, hash);
   if (record?.hash !== hash || !record.isDisplaced || phase === 'failed' || stateBefore === 'new')
     return {
-      ...withReleaseSnapshot(cluster, [{ hash, state: 'rolling', sinceMs: now }, ...changes]),
+      ...withReleaseSnapshot(cluster, [{ hash, phase: 'rolling', sinceMs: now }, ...changes]),
       stateBefore,
     };
   // Resume the earlier rollout, because another writer had removed this revision. The provider must confirm `done` again. A revision that
   // has already rolled out on this cluster is not blamed for later failures.
   const entry = {
     hash,
-    state: record.state === 'done' ? 'done' : 'rolling',
+    phase: record.phase === 'done' ? 'done' : 'rolling',
     sinceMs: record.sinceMs,
   } as const;
   return {
     ...withReleaseSnapshot(cluster, [entry, ...record.earlier]),
-    stateBefore: isFinished(record.state)
+    stateBefore: isFinished(record.phase)
       ? 'unhealthy'
       : record.stateBefore === 'healthy'
         ? 'healthy'
@@ -66,13 +66,13 @@ export function withReleaseSnapshot({ target }: Assessment, changes: readonly Ro
 export function continueRecord(cluster: Assessment): RecordUpdate {
   const { configMap, isInstalled, record } = cluster;
   const { changes, isVerified, nodes, phase } = cluster.rollout;
-  const isUnfinished = record?.state === 'rolling' && (phase === 'rolling' || phase === 'failed');
+  const isUnfinished = record?.phase === 'rolling' && (phase === 'rolling' || phase === 'failed');
   if (configMap !== undefined || !isUnfinished) return { changes, isVerified };
-  const { earlier, hash, sinceMs, state } = record;
+  const { earlier, hash, sinceMs } = record;
   // During a Kubernetes upgrade, a node that this revision broke also looks outdated.
   const wasBroken = nodes === 'blocked' && !cluster.controlPlane.isUpgrading;
   return {
-    changes: [{ hash, state, sinceMs }, ...earlier],
+    changes: [{ hash, phase: record.phase, sinceMs }, ...earlier],
     stateBefore: !isInstalled ? 'new' : wasBroken ? 'unhealthy' : 'healthy',
   };
 }

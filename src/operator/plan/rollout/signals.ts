@@ -84,7 +84,7 @@ function mayHaveBeenBroken(
   { configMap }: ClusterFacts,
   { earlier: [previous], stateBefore }: RolloutRecord,
 ): boolean {
-  if (previous !== undefined) return stateBefore === 'unhealthy' || !isFinished(previous.state);
+  if (previous !== undefined) return stateBefore === 'unhealthy' || !isFinished(previous.phase);
   // If `release` is missing, the rollout state was rebuilt after the ConfigMap was lost, so the earlier history is unknown.
   return stateBefore === 'unhealthy' || configMap?.release === undefined;
 }

@@ -8,7 +8,7 @@ import type { ClusterFacts } from '../state/facts.ts';
 
 /** Returns the end of the cluster's soak time, which may be in the past. */
 function findScheduledEnd({ policy, record }: ClusterFacts): number | undefined {
-  if (!policy?.soakMs || record === undefined || !isFinished(record.state)) return undefined;
+  if (!policy?.soakMs || record === undefined || !isFinished(record.phase)) return undefined;
   if (record.stateBefore === undefined || record.stateBefore === 'new') return undefined;
   return record.sinceMs + policy.soakMs;
 }

@@ -65,8 +65,18 @@ export class RevisionTally {
 
   /** Adds a cluster to the totals, or removes a cluster that was added earlier. */
   count(member: FleetMember, delta: 1 | -1): void {
-    const { desired, finished, holdsUntilMs, isWaiting, kind, phase, recorded, starting, visibility, wave } =
-      member;
+    const {
+      desired,
+      finished,
+      holdsUntilMs,
+      isWaiting,
+      kind,
+      phase,
+      recorded,
+      starting,
+      observability,
+      wave,
+    } = member;
     const hash = this.#hash;
     const toggle = (members: Set<FleetMember>) =>
       delta === 1 ? members.add(member) : members.delete(member);
@@ -84,9 +94,9 @@ export class RevisionTally {
     }
     if (desired !== hash) return;
     if (isWaiting && (phase === 'rolling' || phase === 'failed')) toggle(this.#unfinished);
-    if (isWaiting || isInProgress) this.#pending.change(kind, visibility, delta);
+    if (isWaiting || isInProgress) this.#pending.change(kind, observability, delta);
     if (isWaiting || phase === 'rolling' || holdsUntilMs !== undefined)
-      this.#waves.change(wave, recorded === hash || member.isDeferred ? -1 : visibility, delta);
+      this.#waves.change(wave, recorded === hash || member.isDeferred ? -1 : observability, delta);
   }
 
   /** The summary shares its cluster sets with this object, so it is only valid until the next call to `count`. */

@@ -28,7 +28,7 @@ export interface ControlPlaneState {
   isHosted: boolean;
   /** True if the operator can read the audit flags of this control-plane kind. */
   isReadable: boolean;
-  visibility: Observability;
+  observability: Observability;
   /** True if the operator can observe at least the health of the nodes. */
   isObservable: boolean;
   /** True if the provider reports which policy its nodes run. */
@@ -53,7 +53,7 @@ export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlP
   const { capiCluster, controlPlaneStatus } = observed;
   const object = controlPlaneStatus?.controlPlane;
   const label = `${capiCluster?.controlPlane?.kind ?? ''} "${capiCluster?.controlPlane?.name ?? ''}"`;
-  const visibility = getObservability(observed);
+  const observability = getObservability(observed);
   const nodes = getReportedNodes(observed);
   const { newNodes = 'unready', waitsFor } = nodes ?? {};
   const mayHaveFailedNode = newNodes === 'unready' || (waitsFor?.state === 'leftover' && !waitsFor.hasNoHost);
@@ -78,9 +78,9 @@ export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlP
     isManaged: isManaged(observed),
     isHosted: isHosted(observed),
     isReadable: isReadableKind(observed),
-    visibility,
-    isObservable: visibility > OBSERVABILITY.flux,
-    reportsPolicy: visibility === OBSERVABILITY.policy,
+    observability,
+    isObservable: observability > OBSERVABILITY.flux,
+    reportsPolicy: observability === OBSERVABILITY.policy,
     nodes,
     mayHaveFailedNode,
     isApiServerLost,

@@ -59,11 +59,11 @@ export interface ClusterFacts extends Required<Observed> {
   lostRevision: string | undefined;
   /** The sha256 of the delivered revision if another writer has removed or replaced it in the values. */
   replaced: string | undefined;
-  reverted: RevertedRevision | undefined;
+  overwritten: OverwrittenRevision | undefined;
 }
 
 /** A revision that must be written to the Helm values again, because its reference was removed or overwritten. */
-export interface RevertedRevision {
+export interface OverwrittenRevision {
   sha256: string;
   /** The revert count, including the current revert. */
   reverts: RevertCount;
@@ -79,7 +79,11 @@ export function deriveFacts(observed: Observed): ClusterFacts {
   const ownership = configMap && delivery.determineOwnership(configMap, observed);
   const otherManagers = delivery.listOtherManagers(target);
   const lostRevision = findLostRevision(observed, ownership, controlPlane);
-  const { replaced, reverted } = detectRevert(observed, { deployed, isValuesWritePending, lostRevision });
+  const { replaced, overwritten } = detectOverwrite(observed, {
+    deployed,
+    isValuesWritePending,
+    lostRevision,
+  });
   // The observed fields are listed rather than spread, which gives every result the same shape and is several times faster.
   return {
     now: observed.now,
@@ -123,7 +127,7 @@ export function deriveFacts(observed: Observed): ClusterFacts {
     hashAtRisk: findHashAtRisk(observed),
     lostRevision,
     replaced,
-    reverted,
+    overwritten,
   };
 }
 
@@ -131,10 +135,10 @@ export function deriveFacts(observed: Observed): ClusterFacts {
  * Detects that another writer has replaced the delivered revision in the values. The revision is read from the ConfigMap's annotations,
  * because that writer may have changed the data too. The annotations are only trusted if the rest of the metadata is intact.
  */
-function detectRevert(
+function detectOverwrite(
   observed: Observed,
   facts: Pick<ClusterFacts, 'deployed' | 'isValuesWritePending' | 'lostRevision'>,
-): Pick<ClusterFacts, 'replaced' | 'reverted'> {
+): Pick<ClusterFacts, 'replaced' | 'overwritten'> {
   const { configMap, target, isValuesWriteUnfinished } = observed;
   const { annotatedSha256, refusedBy, reverts } = configMap ?? {};
   const absent = annotatedSha256?.slice(0, 8) === facts.deployed?.hash ? undefined : annotatedSha256;
@@ -142,15 +146,15 @@ function detectRevert(
   const isOwnWrite =
     refusedBy !== undefined || isValuesWriteUnfinished === true || facts.isValuesWritePending;
   const replaced = isOwnWrite ? undefined : absent;
-  if (target === undefined) return { replaced, reverted: undefined };
+  if (target === undefined) return { replaced, overwritten: undefined };
   const isCounted = reverts?.targetUid === target.uid;
   // Reapplying a revision takes two writes. If the process was killed between them, the revert has already been counted.
   const annotated = replaced ?? (facts.isValuesWritePending && isCounted ? absent : undefined);
   const isTrusted = annotated !== undefined && delivery.hasDesiredMetadata(observed, annotated);
   const sha256 = isTrusted ? annotated : facts.lostRevision;
-  if (sha256 === undefined) return { replaced, reverted: undefined };
+  if (sha256 === undefined) return { replaced, overwritten: undefined };
   const count = (isCounted ? reverts.count : 0) + (replaced === undefined ? 0 : 1);
-  return { replaced, reverted: { sha256, reverts: { targetUid: target.uid, count } } };
+  return { replaced, overwritten: { sha256, reverts: { targetUid: target.uid, count } } };
 }
 
 /** Reports whether the control plane already runs a revision, so that writing it to the values would not replace any node. */
@@ -159,7 +163,7 @@ export function isRunning({ controlPlane, hashAtRisk, record }: ClusterFacts, ha
   if (hashAtRisk === hash) return true;
   // The spec can also reference a failed revision that is being removed, or a revision that was reverted before Flux could act.
   const last = record && [record, ...record.earlier].find((entry) => entry.hash === hash);
-  return last === undefined || isFinished(last.state);
+  return last === undefined || isFinished(last.phase);
 }
 
 /**

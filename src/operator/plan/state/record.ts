@@ -27,20 +27,20 @@ export function readRolloutRecord(observed: Observed): RolloutRecord | undefined
   const isDisplaced = last.hash !== hash;
   // Without Cluster API, the result is derived from the HelmRelease. It is only stored if a timestamp is needed for the soak time.
   const isApplied =
-    last.state === 'rolling' &&
+    last.phase === 'rolling' &&
     !isDisplaced &&
     !policy?.soakMs &&
     isFluxOnly(observed, hash) &&
     isWriteApplied(observed);
   const isVerified =
-    last.state === 'done' && (isFromReport ? isStillVerified(observed) : configMap?.verified === last.hash);
+    last.phase === 'done' && (isFromReport ? isStillVerified(observed) : configMap?.verified === last.hash);
   // A fix has made the cluster healthy, so an outage during its soak time counts against it.
   const isHealed =
-    isVerified && configMap?.stateBefore === 'unhealthy' && !isFinished(earlier[0]?.state ?? 'done');
+    isVerified && configMap?.stateBefore === 'unhealthy' && !isFinished(earlier[0]?.phase ?? 'done');
   return {
     ...last,
     ...(isApplied && {
-      state: 'applied',
+      phase: 'applied',
       sinceMs: target?.flux.deployed?.timeMs ?? Math.min(last.sinceMs, now),
     }),
     earlier,
@@ -74,7 +74,7 @@ function readReportEntries(observed: Observed, hash: string): readonly RolloutEn
   if ((stored[0]?.hash ?? NO_POLICY) === hash) return stored;
   // Removing a field leaves no timestamp in managedFields.
   const writtenMs = findWriteTimeMs(observed) ?? 0;
-  return [{ hash, state: 'rolling', sinceMs: writtenMs > 0 ? writtenMs : observed.now }, ...stored];
+  return [{ hash, phase: 'rolling', sinceMs: writtenMs > 0 ? writtenMs : observed.now }, ...stored];
 }
 
 export function findWriteTimeMs({ target }: Observed): number | undefined {
@@ -87,7 +87,7 @@ function inferStateBefore(
   previous: RolloutEntry | undefined,
 ): RolloutRecord['stateBefore'] {
   if (!isInstalled(observed) || observed.capiCluster?.isInitializing) return 'new';
-  return previous === undefined || isFinished(previous.state) ? 'healthy' : 'unhealthy';
+  return previous === undefined || isFinished(previous.phase) ? 'healthy' : 'unhealthy';
 }
 
 /** If the operator has missed two generations, KCM may have rolled out a different policy and then switched back. */
@@ -126,8 +126,8 @@ function addMissingEntry(
   // Early builds of version 0.1.0 did not store any rollout state, so the rollout may have finished long ago.
   const isOld = configMap?.labelled && configMap.changes.length === 0 && configMap.stateBefore === undefined;
   const hasFailed = findAnnotatedRevision(observed, hash)?.halt?.cluster === deployment.name;
-  const state = hasFailed ? 'failed' : isOld && target?.settled ? 'applied' : 'rolling';
-  return [{ hash, state, sinceMs: writtenMs ?? now }, ...earlier];
+  const phase = hasFailed ? 'failed' : isOld && target?.settled ? 'applied' : 'rolling';
+  return [{ hash, phase, sinceMs: writtenMs ?? now }, ...earlier];
 }
 
 /** Returns the stored revision with this hash in the cluster's namespace, if it has a halt or a canary. */

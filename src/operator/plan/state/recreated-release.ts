@@ -23,7 +23,7 @@ export function findLostRevision(
   );
   const [last] = configMap?.changes ?? [];
   const isRecreated = configMap?.before?.uid !== target.uid;
-  const wasInUse = isRecreated && last && last.state !== 'failed' && delivered?.startsWith(last.hash);
+  const wasInUse = isRecreated && last && last.phase !== 'failed' && delivered?.startsWith(last.hash);
   return running ?? (wasInUse ? delivered : undefined);
 }
 

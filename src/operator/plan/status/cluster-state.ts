@@ -13,7 +13,7 @@ import { describeResumeRisk } from '../rollout/blocker.ts';
 import { describeRollout } from '../rollout/condition.ts';
 import { isObserver } from '../state/deployed-state.ts';
 import type { Action, Observed, Plan, PlanSettings } from '../types.ts';
-import { getRolloutProgress, NO_PROGRESS, type RolloutProgress } from './control-plane-facts.ts';
+import { getRolloutProgress, NO_PROGRESS, type RolloutProgress } from './rollout-progress.ts';
 import { withHalts } from './halts.ts';
 import { CONTROL_PLANE_UNREADABLE, findReportedCondition, isResultUnverified } from './reported-condition.ts';
 import { evaluateObservedRollout, OUTAGE_NOTE } from './rolled-out.ts';
@@ -290,7 +290,7 @@ function describeAction(action: Action): string {
       return `record the phase of hash ${action.changes[0]?.hash ?? ''}`;
     case 'MarkRefused':
       return `record that chart ${action.chart} rejects the values`;
-    case 'MarkBroken':
+    case 'RecordHalt':
       return `record the result of hash ${action.sha256.slice(0, 8)}`;
     case 'MarkCanary':
       return `record the canary of hash ${action.sha256.slice(0, 8)}`;

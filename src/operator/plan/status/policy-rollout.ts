@@ -147,7 +147,7 @@ function findBlocker(observed: Observed): ClusterProgress['blockedBy'] {
   // A rollout that has started keeps the reason RollingOut.
   if (target?.flux.suspended && !isWriteApplied(observed)) return 'HelmReleaseSuspended';
   if (capiCluster?.pausedBy === 'spec') return 'ControlPlanePaused';
-  return readRolloutRecord(observed)?.state === 'stuck' ? 'Stuck' : undefined;
+  return readRolloutRecord(observed)?.phase === 'stuck' ? 'Stuck' : undefined;
 }
 
 function readWrittenState(observed: Observed, hash: string): ClusterProgress['state'] {
@@ -155,10 +155,10 @@ function readWrittenState(observed: Observed, hash: string): ClusterProgress['st
   const record = readRolloutRecord(observed);
   if (record?.hash !== hash) return 'RollingOut';
   // The values are written before the condition, so the condition may still describe the previous revision.
-  const hasBegun = record.state !== 'rolling' || target?.attemptedGeneration === target?.generation;
+  const hasBegun = record.phase !== 'rolling' || target?.attemptedGeneration === target?.generation;
   const problem = hasBegun ? readProblem(deployment) : undefined;
   if (problem !== undefined) return problem;
-  if (!isFinished(record.state) || deployment.condition?.status === 'Unknown') return 'RollingOut';
+  if (!isFinished(record.phase) || deployment.condition?.status === 'Unknown') return 'RollingOut';
   return record.isVerified ? 'Succeeded' : 'Unconfirmed';
 }
 
@@ -170,7 +170,7 @@ function readWaitingState(observed: Observed): ClusterProgress['state'] {
   // A further edit does not repair a stuck cluster.
   const isBehindRollout =
     deployment.condition?.reason === 'RollInProgress' && capiCluster?.pausedBy === undefined;
-  if (isBehindRollout && readRolloutRecord(observed)?.state === 'stuck') return 'RolloutFailed';
+  if (isBehindRollout && readRolloutRecord(observed)?.phase === 'stuck') return 'RolloutFailed';
   const problem = readProblem(deployment);
   return problem === undefined || STALE_REASONS.has(problem) ? 'RollingOut' : problem;
 }

@@ -25,14 +25,14 @@ export const UNKNOWN_REVISION: RunningRevision = { confidence: 'unknown', hash: 
  * @param areNodesObservable whether the provider is known to report the revision of its nodes
  */
 export function findRunningRevision(
-  changes: readonly Pick<RolloutEntry, 'hash' | 'state'>[],
+  changes: readonly Pick<RolloutEntry, 'hash' | 'phase'>[],
   { isVerified, areNodesObservable }: { isVerified: boolean; areNodesObservable: boolean },
 ): RunningRevision | null {
   const [last, previous] = changes;
   if (last === undefined) return null;
-  if (isFinished(last.state))
+  if (isFinished(last.phase))
     return { ...UNKNOWN_REVISION, confidence: isVerified ? 'confirmed' : 'unconfirmed', hash: last.hash };
-  const from = previous?.state === 'done' ? previous.hash : null;
-  if (last.state === 'notConsumed' || (from === null && !areNodesObservable)) return UNKNOWN_REVISION;
+  const from = previous?.phase === 'done' ? previous.hash : null;
+  if (last.phase === 'notConsumed' || (from === null && !areNodesObservable)) return UNKNOWN_REVISION;
   return { confidence: 'changing', hash: null, from, to: last.hash };
 }

@@ -22,7 +22,9 @@ function summarizeAll(hash: string, members: FleetMember[]) {
   const isProvenIn = (isIncluded: (member: FleetMember) => boolean) =>
     members.filter(isIncluded).some(({ finished }) => {
       const seen = finished.get(hash);
-      return seen !== undefined && pending.filter(isIncluded).every(({ visibility }) => visibility <= seen);
+      return (
+        seen !== undefined && pending.filter(isIncluded).every(({ observability }) => observability <= seen)
+      );
     });
   const holding = desiring.filter(
     ({ holdsUntilMs, isWaiting, phase }) => isWaiting || phase === 'rolling' || holdsUntilMs !== undefined,
@@ -43,7 +45,7 @@ function summarizeAll(hash: string, members: FleetMember[]) {
       desiring.filter(({ isWaiting, phase }) => isWaiting && ['rolling', 'failed'].includes(phase)),
     ),
     lowestWave,
-    bestWaiting: Math.max(-1, ...next.map(({ visibility }) => visibility)),
+    bestWaiting: Math.max(-1, ...next.map(({ observability }) => observability)),
     canaries: [],
   };
 }
@@ -61,7 +63,7 @@ function play(seed: number, index: RevisionIndex, check: (members: FleetMember[]
       namespace: key.slice(0, 1),
       wave: pick([0, 0, 0, 1]),
       kind: pick(['', 'kubeadm', 'kubeadm']),
-      visibility: pick([2, ...VISIBILITIES]),
+      observability: pick([2, ...VISIBILITIES]),
       desired: pick([undefined, OLD, NEW, NEW, NEW]),
       isWaiting: random() < 0.6,
       recorded: pick(HASHES),

@@ -43,7 +43,7 @@ export function applyToModel(observed: Observed, action: Action, contents: Conte
         ? observed
         : { ...observed, configMap: { ...configMap, refusedBy: action.chart } };
     // These annotations only affect other clusters, and the model has a single cluster.
-    case 'MarkBroken':
+    case 'RecordHalt':
     case 'MarkCanary':
       return observed;
     case 'DeleteConfigMap':

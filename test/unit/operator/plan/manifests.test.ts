@@ -193,7 +193,7 @@ describe('ConfigMap request bodies', () => {
       buildReleasedPatch(configMap(content), deployment(), {
         releasedAt: '2026-11-01T12:00:00Z',
         stateBefore: 'healthy',
-        changes: [{ hash: 'none', state: 'rolling', sinceMs: NOW }],
+        changes: [{ hash: 'none', phase: 'rolling', sinceMs: NOW }],
       }),
     ).toStrictEqual({
       metadata: {
@@ -216,8 +216,8 @@ describe('ConfigMap request bodies', () => {
       buildRecordPatch(configMap(content), {
         isVerified: true,
         changes: [
-          { hash, state: 'done', sinceMs: NOW },
-          { hash: 'none', state: 'applied', sinceMs: NOW - 60_000 },
+          { hash, phase: 'done', sinceMs: NOW },
+          { hash: 'none', phase: 'applied', sinceMs: NOW - 60_000 },
         ],
       }),
     ).toStrictEqual({

@@ -23,7 +23,7 @@ const given = observed({
 });
 /** The ConfigMap has no rollout record, as in early builds of version 0.1.0, so this entry is derived from the last write to the values. */
 const record = {
-  changes: [{ hash: other.hash, state: 'applied', sinceMs: Date.parse('2026-11-01T11:50:00Z') }],
+  changes: [{ hash: other.hash, phase: 'applied', sinceMs: Date.parse('2026-11-01T11:50:00Z') }],
   isVerified: false,
 };
 const restored = { sha256: other.sha256, fromRevision: true };

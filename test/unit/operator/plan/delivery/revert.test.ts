@@ -93,7 +93,7 @@ test('a revert clears the canary annotation and keeps the reverted change in the
   expect(writes).toMatchObject([
     {
       type: 'PatchConfigMap',
-      changes: [{ hash: OLD, state: 'done' }, { hash: NEW, state: 'stuck' }, { hash: OLD }],
+      changes: [{ hash: OLD, phase: 'done' }, { hash: NEW, phase: 'stuck' }, { hash: OLD }],
     },
     { type: 'SetPolicyRef', hash: OLD },
   ]);

@@ -128,7 +128,7 @@ describe('a policy ConfigMap', () => {
       reverts: { targetUid: 'a/b', count: 12 },
       policy: 'p',
       before: { uid: 'a/b', generation: 7 },
-      changes: [{ hash: 'da099788', state: 'notConsumed', sinceMs: Date.UTC(2026, 0, 1) }],
+      changes: [{ hash: 'da099788', phase: 'notConsumed', sinceMs: Date.UTC(2026, 0, 1) }],
       owners: [
         { ...owner, raw: { ...owner, controller: true } },
         { apiVersion: '', kind: '', name: '', uid: '', raw: {} },

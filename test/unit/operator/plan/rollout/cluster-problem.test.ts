@@ -43,7 +43,7 @@ describe('a single kubeadm node whose old Machine cannot be drained', () => {
   });
 
   test('the revision is halted if the API server is down', () =>
-    expect(writes(cluster(reporting(false), { minutes: 31 }))).toContain('MarkBroken'));
+    expect(writes(cluster(reporting(false), { minutes: 31 }))).toContain('RecordHalt'));
 });
 
 test.each<[string, string, boolean]>([
@@ -54,7 +54,7 @@ test.each<[string, string, boolean]>([
   'with the previous Helm release %s, a rollback with the error "%s" halts the revision: %s',
   (release, error, isHalted) => {
     const given = cluster(healthy(), { flux: givenUp(error, true), annotations: { release } });
-    expect(writes(given).includes('MarkBroken')).toBe(isHalted);
+    expect(writes(given).includes('RecordHalt')).toBe(isHalted);
     expect(planMessage(given).includes('Fix the policy')).toBe(isHalted);
   },
 );

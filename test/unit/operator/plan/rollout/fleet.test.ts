@@ -131,7 +131,7 @@ test.each<[boolean, string, Observed, Observed]>([
   ],
   [
     true,
-    'an applied rollout, while no waiting cluster has better visibility',
+    'an applied rollout, while no waiting cluster has better observability',
     at('applied', updated(OTHER)),
     waiting(NEW, healthy(OTHER)),
   ],

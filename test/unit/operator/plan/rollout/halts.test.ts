@@ -25,7 +25,7 @@ import {
 } from './fixtures.ts';
 
 const haltWrites = (given: Observed) =>
-  buildPlan(given).actions.filter((action) => action.type === 'MarkBroken');
+  buildPlan(given).actions.filter((action) => action.type === 'RecordHalt');
 const pastDeadline = { minutes: 30 };
 const promoted = { fleet: fleet({ recorded: PROMOTED }) };
 const broke = (minute: number, namespace = 'ns', name = 'c') =>
@@ -54,8 +54,8 @@ describe('a failed rollout', () => {
     ['Flux rolls back', cluster(healthy(), { flux: FLUX.rolledBack }), 'Flux has rolled it back'],
   ])('a failed rollout halts the revision before the failure is recorded: %s', (_, given, error) =>
     expect(buildPlan(given).actions).toMatchObject([
-      { type: 'MarkBroken', halt: { namespace: 'ns', cluster: 'c', error, sinceMs: NOW } },
-      { type: 'MarkChange', changes: [{ state: 'failed' }, {}] },
+      { type: 'RecordHalt', halt: { namespace: 'ns', cluster: 'c', error, sinceMs: NOW } },
+      { type: 'MarkChange', changes: [{ phase: 'failed' }, {}] },
     ]),
   );
 
@@ -198,7 +198,7 @@ describe('a halt in another namespace', () => {
   test('lifting a halt also lifts its copies in other namespaces', () => {
     const ended = revision(NEW, { 'broke-at': formatMinute(-10) }, 'tenant');
     const { actions } = buildPlan(waiting(ended, copy));
-    expect(actions[0]).toEqual({ type: 'MarkBroken', sha256: copy.sha256, endedMs: NOW - 10 * MINUTE });
+    expect(actions[0]).toEqual({ type: 'RecordHalt', sha256: copy.sha256, endedMs: NOW - 10 * MINUTE });
     expect(actions.at(-1)).toMatchObject({ type: 'SetPolicyRef', hash: NEW });
   });
 

@@ -302,8 +302,8 @@ test('the operator records a finished rollout with one write, and then stops wri
       type: 'MarkChange',
       isVerified: true,
       changes: [
-        { hash: NEW, state: 'done', sinceMs: NOW },
-        { hash: OLD, state: 'done', sinceMs: NOW - 20 * MINUTE },
+        { hash: NEW, phase: 'done', sinceMs: NOW },
+        { hash: OLD, phase: 'done', sinceMs: NOW - 20 * MINUTE },
       ],
     },
   ]);

@@ -36,7 +36,7 @@ export function replayRke2(recording: string, name: string, replicas: number, un
   const rows = all.filter((row) => row.cluster === name);
   const [first] = rows;
   if (first === undefined) throw new Error(`${recording} has no cluster ${name}`);
-  const installation = { hash: HASHES[first.values] ?? 'none', state: 'rolling', sinceMs: NOW } as const;
+  const installation = { hash: HASHES[first.values] ?? 'none', phase: 'rolling', sinceMs: NOW } as const;
   let record: RecordUpdate = { changes: [installation], stateBefore: 'new' };
   let timers: Timers | undefined;
   let previous = first;

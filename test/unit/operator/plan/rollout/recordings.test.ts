@@ -69,7 +69,7 @@ function replay(recording: string, name: string, shape: Shape, untilSeconds: num
     if (recorded.values === OLD) continue;
     const assessment = evaluate(seconds);
     const { phase } = assessment.rollout;
-    if (written !== undefined || phase !== record.changes[0]?.state)
+    if (written !== undefined || phase !== record.changes[0]?.phase)
       result.phases.push(`${phase} ${seconds}`);
     result.messages.push({ seconds, message: describeRollout(assessment)?.message ?? '' });
     record = { ...record, ...continueRecord(assessment) };

@@ -25,7 +25,7 @@ import {
 
 function listEntries(given: Observed): string[] {
   const record = readRolloutRecord(given);
-  return record ? [record, ...record.earlier].map(({ hash, state }) => `${hash}/${state}`) : [];
+  return record ? [record, ...record.earlier].map(({ hash, phase: state }) => `${hash}/${state}`) : [];
 }
 
 const paused = atRest(withPolicy({ ...healthy(), pause: 'spec' }));
@@ -82,8 +82,8 @@ test("a new rollout records the cluster's health and Helm release as they were b
     {
       type: 'PatchConfigMap',
       changes: [
-        { hash: FIX, state: 'rolling' },
-        { hash: NEW, state: 'done' },
+        { hash: FIX, phase: 'rolling' },
+        { hash: NEW, phase: 'done' },
       ],
       stateBefore: 'healthy',
       before: { uid: 'hr-uid', generation: 2 },
@@ -102,7 +102,7 @@ test('restoring a policy reference that another writer removed reuses the existi
   expect(buildPlan(given).actions.slice(-2)).toMatchObject([
     {
       type: 'PatchConfigMap',
-      changes: [{ hash: NEW, state: 'rolling' }, { hash: OLD }],
+      changes: [{ hash: NEW, phase: 'rolling' }, { hash: OLD }],
       stateBefore: 'healthy',
       reverts: { count: 1 },
     },

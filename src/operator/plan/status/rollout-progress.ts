@@ -32,6 +32,7 @@ export interface RolloutProgress {
 /** A revision, its phase, and when it reached that phase (RFC 3339). The hash is `none` for a removal. */
 export interface PastChange {
   hash: string;
+  /** A released JSON key. */
   state: Phase;
   since: string;
 }
@@ -51,7 +52,7 @@ export const NO_PROGRESS: RolloutProgress = {
 export function getRolloutProgress(cluster: Assessment): RolloutProgress {
   const { controlPlane, deployed, deployment, target, record, rollout } = cluster;
   const state = determinePhase(cluster);
-  const changes = rollout.changes.map((entry, index) => (index === 0 ? { ...entry, state } : entry));
+  const changes = rollout.changes.map((entry, index) => (index === 0 ? { ...entry, phase: state } : entry));
   const areNodesObservable = controlPlane.reportsPolicy;
   const facts = {
     ...NO_PROGRESS,
@@ -78,7 +79,7 @@ export function getRolloutProgress(cluster: Assessment): RolloutProgress {
   };
 }
 
-export function toPastChange({ hash, state, sinceMs }: RolloutEntry): PastChange {
+export function toPastChange({ hash, phase: state, sinceMs }: RolloutEntry): PastChange {
   return { hash, state, since: new Date(sinceMs).toISOString() };
 }
 
@@ -111,9 +112,9 @@ function determinePhase(cluster: Assessment): Phase {
   const reason = findReportedCondition(cluster)?.reason;
   if (record === undefined || isVerified || reason === undefined) return phase;
   // Use the stored phase, or a user who cannot read Cluster API objects would see a successful Flux upgrade as a finished rollout.
-  return IN_PROGRESS.has(reason) && isFinished(record.state)
-    ? (readStoredEntries(cluster)[0]?.state ?? 'rolling')
-    : record.state;
+  return IN_PROGRESS.has(reason) && isFinished(record.phase)
+    ? (readStoredEntries(cluster)[0]?.phase ?? 'rolling')
+    : record.phase;
 }
 
 const IN_PROGRESS: ReadonlySet<string> = new Set<Reason>(['RollingOut', 'RollInProgress']);
