@@ -12,7 +12,7 @@ import { parseShownCommands } from '../support/shown-commands.ts';
 import { SKIPPED_EXIT_STATUS } from './checks.ts';
 
 /**
- * Follows "Remove the etcd member of a broken node" in docs/rollouts.md with a real etcd, and shows what happens without that procedure.
+ * Follows docs/runbooks/etcd-member.md with a real etcd, and shows what happens without that procedure.
  * Killing a member stands in for deleting its Machine. Needs `etcdctl` on the PATH.
  */
 
@@ -21,8 +21,7 @@ if (spawnSync('etcdctl', ['version']).status !== 0) {
   process.exit(SKIPPED_EXIT_STATUS);
 }
 
-const [, section = ''] =
-  /^### Remove the etcd member.*?\n(.*?)^## /ms.exec(readFileSync('docs/rollouts.md', 'utf8')) ?? [];
+const section = readFileSync('docs/runbooks/etcd-member.md', 'utf8');
 const [setUp = '', snapshot = '', list = '', remove = '', health = '', ...untested] = parseShownCommands(
   section,
 ).map(({ command }) => command);

@@ -27,7 +27,7 @@ export function renderLintRulesPage(): string {
     '## Former ids',
     'An id is never used again. These findings have other ids today. A comment for the old id still suppresses them. The JSON output has the old ids in `formerIds`, SARIF in `deprecatedIds`.',
     table(['In earlier releases', 'Today'], listFormerIds()),
-    `AP043, more volume than a budget, needs a log to tell: it is ${code('--budget-gb-day')} of [simulate](../tuning.md#hold-it-in-ci).`,
+    `AP043, more volume than a budget, needs a log to tell: it is ${code('--budget-gb-day')} of [simulate](../tuning.md#enforce-a-budget-in-ci).`,
     ...LINT_RULES.map(renderSection),
   );
 }

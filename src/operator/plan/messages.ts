@@ -84,7 +84,7 @@ export function describeQuorumRisk(
   return `The control plane has ${size}, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change.`;
 }
 
-/** Returns a warning if a rollout replaces the only pod of a hosted control plane. docs/rollouts.md has the measurement. */
+/** Returns a warning if a rollout replaces the only pod of a hosted control plane. docs/reference/rollout-rules.md has the measurement. */
 export function describeHostedOutage(
   observed: Pick<Observed, 'deployment' | 'target' | 'capiCluster'>,
 ): string | undefined {

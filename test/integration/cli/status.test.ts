@@ -115,8 +115,11 @@ test('docs/rollouts.md shows the beginning of the status output', () => {
   expect(WHOLE).toMatch(toOutputPattern(withoutAges(shown)));
 });
 
-test('the policy history of a single cluster matches docs/rollouts.md', async () => {
-  const shown = readShownOutput('docs/rollouts.md', 'kubectl audit-policy status -n fleet edge-7');
+test('the policy history of a single cluster matches the reference', async () => {
+  const shown = readShownOutput(
+    'docs/reference/rollout-rules.md',
+    'kubectl audit-policy status -n fleet edge-7',
+  );
   const [, end = ''] = withoutAges(shown).split('…\n');
   expect(end).toContain('on all nodes');
   const { code, out } = await status('edge-1');

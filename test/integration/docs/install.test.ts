@@ -85,7 +85,7 @@ test('adopting existing policies does not change anything until the ConfigMap is
   await api.create(auditPolicies('fleet'), policyManifest('p', METADATA_RULES));
   await api.create(clusterDeployments('fleet'), deploymentManifest('edge-1', { auditPolicy: 'p' }));
 
-  const [forecast = '', handOver = '', ...more] = readSectionCommands(PAGE, 'Take over existing policies');
+  const [forecast = '', handOver = '', ...more] = readSectionCommands('docs/runbooks/take-over.md');
   expect(more).toEqual([]);
   await eventually(async () => {
     expect((await reader.run('kubectl audit-policy status -A')).out).toContain('NameConflict');
@@ -106,7 +106,7 @@ test('the documented commands deliver a first policy', async () => {
 
 test('upgrading and uninstalling keep the policies and do not restart any control plane', async () => {
   const before = await readGeneration();
-  await reader.follow(PAGE, 'Upgrade');
+  await reader.follow('docs/upgrade.md');
   const [uninstall = '', deleteNamespace = '', release = '', clean = '', ...more] = readSectionCommands(
     PAGE,
     'Uninstall',

@@ -47,7 +47,7 @@ test("the tuning guide's commands print the documented output", () => {
   writeFileSync(join(folder.path, 'kubectl'), `#!/bin/sh\nshift\nexec node ${program} "$@"\n`, {
     mode: 0o755,
   });
-  const shown = parseShownCommands(PAGE);
+  const shown = parseShownCommands(PAGE + readFileSync('docs/reference/simulation.md', 'utf8'));
   expect(shown).toHaveLength(11);
   for (const { command, output } of shown) {
     const printed = runLine(command);

@@ -34,7 +34,7 @@ export async function applyClass(fleet: Fleet, controlPlane: object, isPatched =
   });
 }
 
-/** Follows docs/cluster-class.md: removes each operation whose field the template has, and then each empty patch. */
+/** Follows the chart's README: removes each operation whose field the template has, and then each empty patch. */
 async function selectAdditions(template: object): Promise<Additions> {
   const additions = dig(await readDocuments(ADDITIONS), 0, 'spec') as Additions;
   const isMissing = ({ path }: { path: string }): boolean =>

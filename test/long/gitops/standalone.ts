@@ -67,10 +67,10 @@ async function holdAndLift(m: Management): Promise<void> {
   await m.follow(GUIDE, 'propagation-');
   await waitUntilRunning(m, 3);
 
-  for (const part of ['propagation=Hold', 'paused=true']) await m.follow('docs/install.md', part);
+  for (const part of ['propagation=Hold', 'paused=true']) await m.follow('docs/upgrade.md', part);
   await m.follow('docs/quick-start/k0rdent.md', 'kubectl label');
   await m.pushUnrelated(ROLLOUT);
-  await m.follow('docs/install.md', 'paused-');
+  await m.follow('docs/upgrade.md', 'paused-');
 }
 
 async function annotatePlainly(m: Management): Promise<void> {

@@ -1,4 +1,4 @@
-# Add the variable and the patches to a ClusterClass with a KubeadmControlPlaneTemplate. docs/cluster-class.md has the steps.
+# Add the variable and the patches to a ClusterClass with a KubeadmControlPlaneTemplate. ../README.md has the steps.
 # They change only the Clusters that set the variable.
 spec:
   variables:

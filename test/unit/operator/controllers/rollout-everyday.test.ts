@@ -5,7 +5,7 @@ import type { Fault, Kind, SimulatedCluster, Traits } from './rollout-model/clus
 import { RolloutModel } from './rollout-model/model.ts';
 import { followAdvice } from './rollout-model/user.ts';
 
-/** Checks the five principles of docs/rollouts.md against everyday scenarios. */
+/** Checks the five principles of docs/reference/rollout-rules.md against everyday scenarios. */
 
 const HEALTHY: Traits = {
   kind: 'kubeadm',

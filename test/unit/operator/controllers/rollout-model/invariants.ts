@@ -32,7 +32,7 @@ export type Violation =
   | 'the condition of a Cluster mentions Flux'
   | 'the operator never comes to rest';
 
-/** The exceptions that docs/rollouts.md documents. */
+/** The exceptions that docs/reference/rollout-rules.md documents. */
 const EXCEPTIONS = [
   'several clusters break whose nodes nobody can see',
   'a second cluster breaks, because the records of the canary were lost',
