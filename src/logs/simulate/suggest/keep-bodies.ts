@@ -7,6 +7,7 @@ import type { Row } from '../model/row.ts';
 
 const hasBody = ({ isTruncated, sums }: Row): boolean =>
   isTruncated || sums.requestBody + sums.responseBody > 0;
+const omitFirstEvent = (rule: PolicyRule): PolicyRule => ({ ...rule, omitStages: ['RequestReceived'] });
 const listUnique = (names: readonly string[]): string[] => [...new Set(names)].sort();
 
 /**
@@ -26,21 +27,26 @@ export function inferBodyPolicy(all: readonly Row[]): AuditPolicy | undefined {
         rows.filter(({ verb }) => verbs.includes(verb)),
         LEVELS.indexOf(level),
       );
-      return resources.length > 0 ? [{ level, verbs, resources }] : [];
+      // The first event can be the only trace of a change (AP049), so it stays where the log has it.
+      const byStage = Map.groupBy(resources, (entry) =>
+        selectRows(rows, [{ level, verbs, resources: [entry] }]).some(
+          ({ stage }) => stage === 'RequestReceived',
+        ),
+      );
+      return [...byStage].map(([hasFirstEvent, entries]) => {
+        const rule = { level, verbs, resources: entries };
+        return hasFirstEvent ? rule : omitFirstEvent(rule);
+      });
     }),
   );
   if (bodyRules.length === 0) return undefined;
-  const omitFirstEvent = (rule: PolicyRule): PolicyRule => ({ ...rule, omitStages: ['RequestReceived'] });
-  // The first event can be the only trace of a change (AP049), so it stays where the log has it.
-  const hasFirstEvent = (rule: PolicyRule) =>
-    selectRows(rows, [rule]).some(({ stage }) => stage === 'RequestReceived');
   return {
     ...(rows.every(({ sums }) => sums.managedInRequest + sums.managedInResponse === 0) && {
       omitManagedFields: true,
     }),
     rules: [
       ...[credentials, ...exemptMachines(selectRows(rows, bodyRules))].map(omitFirstEvent),
-      ...bodyRules.map((rule) => (hasFirstEvent(rule) ? rule : omitFirstEvent(rule))),
+      ...bodyRules,
       omitFirstEvent({ level: 'Metadata' }),
     ],
   };
