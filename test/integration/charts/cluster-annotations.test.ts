@@ -33,6 +33,11 @@ const setControlPlane = (fields: object) => ({ spec: { topology: { controlPlane:
 const readTarget = (raw: unknown) => readCapiCluster(raw).target!;
 
 /** The API server has no Flux CRD. The tenant may do everything in its namespace that does not concern Flux. */
+async function expectPoliciesLoaded() {
+  await expect(operator.mergePatch(PATH, annotate({ a: 'b' }), DRY_RUN)).rejects.toThrow(DENIED);
+  await expect(tenant.mergePatch(PATH, annotate({ [CONTENT]: 'x' }), DRY_RUN)).rejects.toThrow(DENIED);
+}
+
 beforeAll(async () => {
   controlPlane = await startControlPlane();
   admin = await apiFromKubeconfig(controlPlane.kubeconfig);
@@ -61,10 +66,7 @@ beforeAll(async () => {
   tenantToken = await createToken(admin, 'default', 'tenant');
   tenant = admin.as(tenantToken);
   const created = await admin.create(CLUSTERS, cluster('c', { controlPlane: { replicas: 3 } }));
-  await eventually(async () => {
-    await expect(operator.mergePatch(PATH, annotate({ a: 'b' }), DRY_RUN)).rejects.toThrow(DENIED);
-    await expect(tenant.mergePatch(PATH, annotate({ [CONTENT]: 'x' }), DRY_RUN)).rejects.toThrow(DENIED);
-  });
+  await eventually(expectPoliciesLoaded);
   await operator.mergePatch(PATH, buildContentPatch(readTarget(created), 'policy'));
 });
 afterAll(async () => {

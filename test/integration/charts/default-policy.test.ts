@@ -172,13 +172,22 @@ describe.each(['standalone', 'kcm'] as const)('with the CRD set "%s"', (crds) =>
     });
 
     if (crds === 'standalone')
-      test.each([[{}], [null], [undefined]])('server-side apply can remove the only field, with the spec %j', async (emptySpec) => {
-        const applySpec = (namespace: string, spec: unknown) =>
-          readPolicyName(api.apply(clusterDeployments(namespace, 'short'), { ...cluster('short'), spec }, { fieldManager: 'flux', force: true }));
-        for (const namespace of ['unwatched', 'fleet']) await applySpec(namespace, OWN);
-        expect(await applySpec('unwatched', emptySpec)).toBeUndefined();
-        expect(await applySpec('fleet', emptySpec)).toBe('baseline');
-      });
+      test.each([[{}], [null], [undefined]])(
+        'server-side apply can remove the only field, with the spec %j',
+        async (emptySpec) => {
+          const applySpec = (namespace: string, spec: unknown) =>
+            readPolicyName(
+              api.apply(
+                clusterDeployments(namespace, 'short'),
+                { ...cluster('short'), spec },
+                { fieldManager: 'flux', force: true },
+              ),
+            );
+          for (const namespace of ['unwatched', 'fleet']) await applySpec(namespace, OWN);
+          expect(await applySpec('unwatched', emptySpec)).toBeUndefined();
+          expect(await applySpec('fleet', emptySpec)).toBe('baseline');
+        },
+      );
 
     testExemptions('default');
 

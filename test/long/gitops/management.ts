@@ -53,7 +53,8 @@ export class Management {
         .replaceAll('timeout: 5m', 'timeout: 30s');
       repository.write(file, text);
     }
-    for (const line of operatorValues) repository.edit('operator/operator.yaml', '  values:\n', `$&    ${line}\n`);
+    for (const line of operatorValues)
+      repository.edit('operator/operator.yaml', '  values:\n', `$&    ${line}\n`);
     repository.commit();
     await this.run('kubectl create namespace flux-system');
     const metadata = { name: 'flux-system', namespace: 'flux-system' };
@@ -157,7 +158,10 @@ export class Management {
  * Runs a scenario on a new management cluster. After a failure, prints the state of Flux and of the fleet.
  * @param startProviders returns a function that stops the providers
  */
-export async function withManagement(startProviders: (api: Api, controlPlane: ControlPlane) => Promise<() => unknown>, scenario: (management: Management) => Promise<void>): Promise<void> {
+export async function withManagement(
+  startProviders: (api: Api, controlPlane: ControlPlane) => Promise<() => unknown>,
+  scenario: (management: Management) => Promise<void>,
+): Promise<void> {
   const cleanups: (() => unknown)[] = [];
   const track = <T extends { stop(): unknown }>(resource: T): T => {
     cleanups.push(() => resource.stop());

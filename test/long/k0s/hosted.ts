@@ -123,6 +123,8 @@ async function removePolicy(fleet: Fleet): Promise<void> {
       assert.equal(dig(findCondition(deployment, CLUSTER_CONDITION), 'message'), undefined);
   }, MAX_SECONDS);
   await fleet.assertPodsRun(undefined);
-  assert.doesNotMatch(await fleet.node.run('kubectl get configmaps -n fleet'), /-audit-/);
+  await until(async () =>
+    assert.doesNotMatch(await fleet.node.run('kubectl get configmaps -n fleet'), /-audit-/),
+  );
   await fleet.node.run('kubectl --kubeconfig edge-1.kubeconfig get secret precious');
 }

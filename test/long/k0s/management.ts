@@ -31,8 +31,8 @@ export async function startManagement(node: Node, cleanup: AsyncDisposableStack)
   await mkdir(dir);
   const paths = { dir, kubeconfig: await createCluster(node, dir) };
   const api = cleanup.adopt(await apiFromKubeconfig(paths.kubeconfig), (client) => client.close());
-  const keep = <T extends { stop(): unknown }>(program: T): T =>
-    cleanup.adopt(program, async () => void (await program.stop()));
+  const keep = <T extends { stop(): void | Promise<void> }>(program: T): T =>
+    cleanup.adopt(program, () => program.stop());
 
   await installCrds(api);
   await installCrdFiles(api, await fetchUpstreamCrds(join(REPO_ROOT, 'test/crds-flux.lock')));
@@ -51,7 +51,7 @@ export async function startManagement(node: Node, cleanup: AsyncDisposableStack)
       namespace: 'fleet',
       kubeconfig,
       countIntervalMs: 1000,
-      settings: { rollDeadlineMs: ROLL_DEADLINE_MS },
+      settings: { rollDeadlineMs: ROLL_DEADLINE_MS, configMapRetentionMs: 10_000 },
     }),
   );
   return api;

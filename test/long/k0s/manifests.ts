@@ -65,7 +65,12 @@ function buildCluster(
   };
   return [
     { ...infrastructure, metadata, spec: { controlPlaneEndpoint: { host: NODE_ADDRESS, port: apiPort } } },
-    { apiVersion: 'k0rdent.mirantis.com/v1beta1', kind: 'ClusterDeployment', metadata: { ...metadata, annotations: { 'auditpolicy.dev/wave': wave } }, spec: {} },
+    {
+      apiVersion: 'k0rdent.mirantis.com/v1beta1',
+      kind: 'ClusterDeployment',
+      metadata: { ...metadata, annotations: { 'auditpolicy.dev/wave': wave } },
+      spec: {},
+    },
     {
       apiVersion: 'helm.toolkit.fluxcd.io/v2',
       kind: 'HelmRelease',

@@ -24,5 +24,7 @@ address add ${GATEWAY}/24 dev machines`;
 export async function connectNode(node: Node, address: string): Promise<void> {
   const link = `link add node${node.pid} up master machines type veth peer name eth0 netns ${node.pid}`;
   await execute(['ip', ...link.split(' ')]);
-  await node.run(`ip address add ${address}/24 dev eth0; ip link set eth0 up; ip route add default via ${GATEWAY}`);
+  await node.run(
+    `ip address add ${address}/24 dev eth0; ip link set eth0 up; ip route add default via ${GATEWAY}`,
+  );
 }

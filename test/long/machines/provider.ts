@@ -62,7 +62,9 @@ export class Provider {
 
   async #run(): Promise<void> {
     while (!this.#isStopped) {
-      await this.#reconcile().catch((error: unknown) => this.#record(`the provider failed: ${String(error)}`));
+      await this.#reconcile().catch((error: unknown) =>
+        this.#record(`the provider failed: ${String(error)}`),
+      );
       await sleep(1_000);
     }
   }
@@ -82,7 +84,8 @@ export class Provider {
     for (const name of names.filter((name) => !this.hosts.has(name))) {
       const machine = await this.#api.find(resourcePath('Machine', this.#namespace, name));
       const secret = dig(machine, 'spec', 'bootstrap', 'dataSecretName');
-      if (typeof secret === 'string') await this.#boot(name, await this.#api.get(secrets(this.#namespace, secret)));
+      if (typeof secret === 'string')
+        await this.#boot(name, await this.#api.get(secrets(this.#namespace, secret)));
     }
   }
 
@@ -94,8 +97,14 @@ export class Provider {
     this.bootCount += 1;
     await connectNode(node, address);
     this.#balancer.add(address);
-    await node.writeFile('/run/user-data', Buffer.from(asString(userData.data?.value, name), 'base64').toString());
-    await node.writeFile('/run/run-user-data.py', await readFile(join(import.meta.dirname, 'run-user-data.py'), 'utf8'));
+    await node.writeFile(
+      '/run/user-data',
+      Buffer.from(asString(userData.data?.value, name), 'base64').toString(),
+    );
+    await node.writeFile(
+      '/run/run-user-data.py',
+      await readFile(join(import.meta.dirname, 'run-user-data.py'), 'utf8'),
+    );
     // As on a cloud, the machine is provisioned whether or not its user data succeeds.
     await node.run('/usr/bin/python3 /run/run-user-data.py /run/user-data &>/var/log/cloud-init.log &');
     await this.#api.mergePatch(resourcePath('NodeMachine', this.#namespace, name), {

@@ -33,7 +33,11 @@ export function findParentCgroups(): Cgroup[] {
       hierarchy,
       path: join(ROOT, hierarchy.replace('name=', ''), path),
     }));
-  for (let path = join(ROOT, /^0::(.*)$/m.exec(own)?.[1] ?? ''); path.startsWith(ROOT); path = dirname(path)) {
+  for (
+    let path = join(ROOT, /^0::(.*)$/m.exec(own)?.[1] ?? '');
+    path.startsWith(ROOT);
+    path = dirname(path)
+  ) {
     const enabled = readWords(path, 'cgroup.subtree_control');
     if (V2_CONTROLLERS.every((name) => enabled.includes(name))) return [{ hierarchy: UNIFIED, path }];
   }

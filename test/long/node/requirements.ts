@@ -46,7 +46,9 @@ function findSkipReason(extraPrograms: readonly string[]): string | undefined {
   const cgroupProblem = findCgroupProblem();
   if (cgroupProblem !== undefined) return cgroupProblem;
 
-  const programs = [...KUBERNETES_PROGRAMS, ...SYSTEM_PROGRAMS, ...extraPrograms].filter((name) => !findProgram(name));
+  const programs = [...KUBERNETES_PROGRAMS, ...SYSTEM_PROGRAMS, ...extraPrograms].filter(
+    (name) => !findProgram(name),
+  );
   if (programs.length > 0) return `these programs are not on the PATH: ${programs.join(', ')}`;
 
   const { status, stderr } = spawnSync('unshare', ['--mount', '--net', '--cgroup', 'true'], {
@@ -58,9 +60,13 @@ function findSkipReason(extraPrograms: readonly string[]): string | undefined {
 function findCgroupProblem(): string | undefined {
   const cgroups = findParentCgroups().filter(({ path }) => hasAccess(path, constants.W_OK));
   if (isUnifiedHost())
-    return cgroups.length > 0 ? undefined : `no writable cgroup above this process enables the controllers ${V2_CONTROLLERS.join(', ')}`;
+    return cgroups.length > 0
+      ? undefined
+      : `no writable cgroup above this process enables the controllers ${V2_CONTROLLERS.join(', ')}`;
   const missing = V1_CONTROLLERS.filter((name) => !cgroups.some((cgroup) => hasController(cgroup, name)));
-  return missing.length > 0 ? `these cgroup controllers are missing or read-only: ${missing.join(', ')}` : undefined;
+  return missing.length > 0
+    ? `these cgroup controllers are missing or read-only: ${missing.join(', ')}`
+    : undefined;
 }
 
 function hasAccess(path: string, mode: number): boolean {

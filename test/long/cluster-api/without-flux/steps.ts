@@ -140,8 +140,10 @@ async function editClass(p: Platform): Promise<void> {
 }
 
 async function release(p: Platform): Promise<void> {
+  const warnings = p.node.operator?.log('watch interrupted') ?? [];
+  for (const { kind, err } of warnings) console.log('warning:', kind, dig(err, 'message'));
   assert.equal(
-    p.node.operator?.log('watch interrupted').length,
+    warnings.filter(({ kind }) => kind === 'helmreleases').length,
     1,
     'the missing CRD must get exactly one warning',
   );

@@ -180,7 +180,10 @@ export class SimulatedCluster {
 
   stepFlux(now: number): void {
     const { flux, plane, traits } = this;
-    if (traits.hasClass) return this.#stepTopology(now);
+    if (traits.hasClass) {
+      this.#stepTopology(now);
+      return;
+    }
     if (now === this.resumesAt) this.isSuspended = false;
     if (this.isSuspended) return;
     // Flux finishes the current attempt before it picks up newer values.

@@ -184,8 +184,10 @@ export class RolloutModel {
 
   /** Deletes a HelmRelease without uninstalling it, and applies it again from Git. */
   recreateRelease(cluster: SimulatedCluster): void {
-    if (cluster.traits.hasClass && this.api.objects.has(toTargetPath(cluster)))
-      return this.removeReference(cluster);
+    if (cluster.traits.hasClass && this.api.objects.has(toTargetPath(cluster))) {
+      this.removeReference(cluster);
+      return;
+    }
     this.api.remove(toPath(kinds.HELM_RELEASES, cluster));
     cluster.flux = { ...cluster.flux, generation: 0, state: 'settled', history: [] };
     this.#put(kinds.HELM_RELEASES, cluster, { spec: { values: {} } });
@@ -248,8 +250,10 @@ export class RolloutModel {
 
   /** Removes the policy reference, simulating another writer that replaces the values. On a Cluster, a writer can remove only the marker. */
   removeReference(cluster: SimulatedCluster): void {
-    if (cluster.traits.hasClass)
-      return this.#put(CAPI_CLUSTERS, cluster, { spec: { topology: { controlPlane: null } } });
+    if (cluster.traits.hasClass) {
+      this.#put(CAPI_CLUSTERS, cluster, { spec: { topology: { controlPlane: null } } });
+      return;
+    }
     this.#put(kinds.HELM_RELEASES, cluster, {
       metadata: { managedFields: [] },
       spec: { values: { audit: null } },
