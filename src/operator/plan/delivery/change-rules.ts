@@ -134,8 +134,10 @@ function clusterIsBroken(cluster: Assessment, change: Change): boolean {
   // The node of an earlier revision may only be booting.
   if (nodes === 'blocked' && (isLeftoverBroken(cluster) || mayTryAsFix(cluster, change))) return true;
   if (isInProgress(phase)) {
-    // The policy itself may be what prevents a new cluster from starting.
-    const hasNeverStarted = phase === 'stuck' && record?.stateBefore === 'new';
+    // The policy itself may be what prevents a new cluster from starting. An unrelated problem does not justify skipping the window.
+    const mustWait =
+      (nodes === 'obstructed' || controlPlane.pausedObject !== undefined) && isWindowClosed(cluster);
+    const hasNeverStarted = phase === 'stuck' && record?.stateBefore === 'new' && !mustWait;
     // Without Cluster API, a Flux failure is the only sign of a broken cluster.
     return hasNeverStarted || (target?.failure !== undefined && !controlPlane.isObservable);
   }
