@@ -76,7 +76,7 @@ test("the policy that is generated from a real node's log keeps its bodies", asy
   await page.setInputFiles('#open-log', 'test/corpus/logs/recorded/kubeadm-baseline.log.gz');
   await page.waitForSelector('#suggestions button');
   const [chart, text] = await Promise.all(
-    ['#chart svg', '#suggestions'].map((selector) => page.locator(selector).boundingBox()),
+    ['#chart .day', '#suggestions'].map((selector) => page.locator(selector).boundingBox()),
   );
   expect(chart!.y).toBeLessThan(text!.y);
   const rows = await page.locator('#suggestions tbody tr, .largest li').allInnerTexts();

@@ -51,7 +51,7 @@ describe('before anything is installed', () => {
     expect([...filterLines(ended, ': not installed. '), ...filterLines(ended, '► operator: ')]).toEqual([
       '✗ CRD clusterauditpolicies.k0rdent.mirantis.com: not installed. Install the operator, as "kubectl audit-policy docs install" shows',
       '✗ CRD clusterdeployments.k0rdent.mirantis.com: not installed. Install KCM. Without KCM, install the chart with crds.standaloneClusterDeployment=true',
-      "✗ CRD helmreleases.helm.toolkit.fluxcd.io: not installed. Install Flux's helm-controller",
+      expect.stringMatching(/^✗ CRD helmreleases.*helm-controller.*clusterClass.enabled/),
       '► CRD clusterauditreports.auditpolicy.dev: not installed. The operator cannot report on policies that KCM writes',
       '► operator: no Deployment or Lease "audit-policy-operator" found. Install it, or use --operator-name if it has another name',
     ]);
