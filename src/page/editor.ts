@@ -50,7 +50,11 @@ export class Editor {
       lineNumbers(),
       history(),
       yaml(),
-      autocompletion({ override: [complete], icons: false, activateOnCompletion: () => true }),
+      autocompletion({
+        override: [complete],
+        icons: false,
+        activateOnCompletion: ({ apply }) => typeof apply === 'string' && apply.endsWith(': '),
+      }),
       // Without an open completion list, Tab leaves the editor.
       keymap.of([
         ...defaultKeymap,
