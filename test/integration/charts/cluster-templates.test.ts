@@ -13,7 +13,7 @@ import { METADATA_RULES } from '../../support/fleet.ts';
 import { serveChart } from '../../support/flux-charts.ts';
 import { eventuallyRolled, startFluxWorld, type FluxWorld } from '../../support/flux-world.ts';
 import { dig } from '../../support/json.ts';
-import { capiClusters } from '../../support/kinds.ts';
+import { capiClusters, configMaps } from '../../support/kinds.ts';
 import type { KubeObject } from '../../support/kube-object.ts';
 import { startNode } from '../../support/node-layout.ts';
 import { readRolledOut } from '../../support/rolled-out.ts';
@@ -165,8 +165,10 @@ describe.each(CHARTS)('$chart', ({ chart, kind, kubernetes, audit }) => {
     const made = parseManifests(
       await runHelm(['get', 'manifest', chart, '--namespace', s.namespace], world.kubeconfig),
     );
-    expect(made.map((manifest) => manifest.kind)).toEqual(['Cluster', kind]);
+    const files = chart === 'k0smotron' ? [configMaps(s.namespace, `${chart}-audit-files`)] : [];
+    expect(made.map((manifest) => manifest.kind)).toEqual([...files.map(() => 'ConfigMap'), 'Cluster', kind]);
     const paths = [
+      ...files,
       capiClusters(s.namespace, chart),
       objectPath(version, { namespace: s.namespace, name: chart }),
     ];

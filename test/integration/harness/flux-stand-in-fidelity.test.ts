@@ -164,7 +164,7 @@ test('helm-controller keeps the failure count while retrying, and resets it when
     expect(pickComparable(release)).toMatchObject({ conditions: { Ready: 'Unknown Progressing 0' } });
     return release;
   });
-  expect(readHelmRelease(repeating)).toMatchObject({ hasFailedBefore: true, settled: false });
+  expect(readHelmRelease(repeating)).toMatchObject({ flux: { hasFailedBefore: true }, settled: false });
   await change(pair, { values: withHash('44444444') });
   await eventuallyRolled(async () => {
     expect(pickComparable(await read())).toMatchObject({

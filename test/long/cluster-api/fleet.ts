@@ -10,7 +10,7 @@ import type { Api } from '../../support/api.ts';
 import { policyManifest } from '../../support/fleet.ts';
 import { type ChartServer, serveChart } from '../../support/flux-charts.ts';
 import { asString } from '../../support/json.ts';
-import { auditPolicies, namespaces } from '../../support/kinds.ts';
+import { auditPolicies, namespaces, helmReleases } from '../../support/kinds.ts';
 import { ensureTools } from '../../tools/build.ts';
 import { type Operator, type OperatorOptions, startOperator } from './operator.ts';
 import { STEP_TIMEOUT_SECONDS, until } from './until.ts';
@@ -65,6 +65,9 @@ export class Fleet {
 
   /** Stops the fleet's processes, and pauses its Clusters so that they take no CPU from other scenarios. */
   async stop(): Promise<void> {
+    // Without their chart server, these releases would occupy all of helm-controller's workers with retries.
+    for (const { metadata } of await this.api.list(helmReleases(this.namespace)))
+      await this.api.mergePatch(helmReleases(this.namespace, metadata.name), { spec: { suspend: true } });
     const closing = this.#chartServers.map((server) => server.close());
     await Promise.all([this.kubeadm.stop(), this.#operator?.stop(), ...closing]);
     for (const { metadata } of await this.api.list(resourcePath('Cluster', this.namespace))) {
