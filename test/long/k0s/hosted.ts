@@ -17,9 +17,14 @@ import { findReleaseFile } from './programs.ts';
 
 const STEPS = [deliverFirstPolicy, editPolicy, upgradeChart, restartOldPod, revertBadEdit, removePolicy];
 
-export async function testHostedClusters(workspace: Workspace): Promise<void> {
+/** Returns the version of k0s, which is also the tag of its image. */
+export async function buildHostedImages({ dir }: Workspace): Promise<string> {
   const version = (await execute([findReleaseFile('k0s'), 'version'])).trim().replace('+', '-');
-  await buildImages('k0s', workspace.dir, `${K0S_IMAGE}:${version}`, ETCD_IMAGE);
+  await buildImages('k0s', dir, `${K0S_IMAGE}:${version}`, ETCD_IMAGE);
+  return version;
+}
+
+export async function testHostedClusters(workspace: Workspace, version: string): Promise<void> {
   await withNode(workspace, (node) => runSteps(node, version), true);
 }
 

@@ -3,8 +3,9 @@ import { CLUSTER_CONDITION } from '../../../../src/api/reasons.ts';
 import { resourcePath } from '../../../cluster-api/kinds.ts';
 import { FATAL, WAITING_MACHINE } from '../../../cluster-api/kubeadm.ts';
 import { CHART, NAMESPACE, RELEASE } from '../../../support/chart.ts';
-import { dig } from '../../../support/json.ts';
+import { dig, asString } from '../../../support/json.ts';
 import { auditPolicies, clusterDeployments } from '../../../support/kinds.ts';
+import { findCondition } from '../../gitops/management.ts';
 import { until } from '../until.ts';
 import type { Platform } from './platform.ts';
 import { patchRke2Class } from './rke2.ts';
@@ -91,30 +92,32 @@ async function editPolicy(p: Platform): Promise<void> {
   addRule(p, 'edited');
   await p.show(`${PLUGIN} diff -f policy.yaml`, 1);
   await p.run('kubectl apply -f policy.yaml');
-  await waitForCondition(p, 'edge-1', 'RollingOut');
+  const [canary, other] = await waitForCanary(p);
   for (const file of ['edge-1.yaml', 'edge-2.yaml']) p.files.edit(file, LABELS, '');
   await p.run('kubectl apply -f .');
-  assert.equal(dig(await p.getCluster('edge-1'), 'spec', 'topology', 'controlPlane', 'metadata'), undefined);
-  await waitForCondition(p, 'edge-2', 'ChangeQueued');
+  assert.equal(dig(await p.getCluster(canary), 'spec', 'topology', 'controlPlane', 'metadata'), undefined);
+  await waitForCondition(p, other, 'ChangeQueued');
   const hash = await waitForRollout(p);
-  assert.deepEqual(p.listBoots().slice(before), [`edge-1 ${hash}`, `edge-2 ${hash}`]);
+  assert.deepEqual(p.listBoots().slice(before), [`${canary} ${hash}`, `${other} ${hash}`]);
 }
 
 async function haltAndRevert(p: Platform): Promise<void> {
   const [before, good] = [p.listBoots().length, p.files.read('policy.yaml')];
-  const { generation } = (await p.getCluster('edge-2')).metadata;
+  const clusters = await p.api.list(resourcePath('Cluster', 'default'));
   addRule(p, FATAL);
   await p.run('kubectl apply -f .');
+  const [canary, other] = await waitForCanary(p);
+  const generation = clusters.find(({ metadata }) => metadata.name === other)?.metadata.generation;
   const bad = await waitForRollout(p, 'ChangeHalted');
   await p.show(`${PLUGIN} status`, 1);
   p.files.write('policy.yaml', good);
   await p.run('kubectl apply -f .');
   // A simulated Machine has no etcd member to remove.
-  await waitForCondition(p, 'edge-1', 'ConsentNeeded');
+  await waitForCondition(p, canary, 'ConsentNeeded');
   await p.show(/kubectl annotate[^"]+/.exec(await p.run(`${PLUGIN} status`, 1))?.[0] ?? 'false');
   await waitForRollout(p);
-  assert.deepEqual(p.listBoots().slice(before), [`edge-1 ${bad}`]);
-  assert.equal((await p.getCluster('edge-2')).metadata.generation, generation);
+  assert.deepEqual(p.listBoots().slice(before), [`${canary} ${bad}`]);
+  assert.equal((await p.getCluster(other)).metadata.generation, generation);
 }
 
 async function removePolicy(p: Platform): Promise<void> {
@@ -153,6 +156,19 @@ async function release(p: Platform): Promise<void> {
   await p.show(`${PLUGIN} release --all --yes`);
   await assertReleased(p, 'edge-1');
   assert.equal(p.listBoots().at(-1), 'edge-1 none');
+}
+
+/** Either cluster can go first. Returns the canary, and the other cluster. */
+function waitForCanary(p: Platform): Promise<[string, string]> {
+  return until(async () => {
+    const all = await p.api.list(clusterDeployments('default'));
+    const find = (reason: string): string =>
+      asString(
+        all.find((each) => dig(findCondition(each, CLUSTER_CONDITION), 'reason') === reason)?.metadata.name,
+        reason,
+      );
+    return [find('RollingOut'), find('ChangeQueued')];
+  });
 }
 
 function addRule({ files }: Platform, user: string): void {
