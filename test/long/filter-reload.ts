@@ -98,7 +98,7 @@ console.log(
   `${written} events, ${RELOADS} reloads: ${written - distinct} lost, ${found.length - distinct} doubled`,
 );
 
-// A broken filter stops the collector. docs/shipping.md warns about this, and gives the command that detects the fault in advance.
+// A broken filter stops the collector. docs/reference/collectors.md gives the command that detects the fault in advance.
 await writeFile(filter, 'processors: { transform/audit-policy: { log_statements: [nonsense] } }');
 const [refused] = (await once(spawn(program, ['validate', ...configs], { stdio: 'ignore' }), 'close')) as [
   number,
