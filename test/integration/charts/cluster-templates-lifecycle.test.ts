@@ -25,7 +25,7 @@ const readRecordings = async (release: string) =>
     join(REPO_ROOT, `test/fixtures/cluster-templates/${release}.yaml`),
   )) as unknown as Recording[];
 
-const RECORDINGS = (await Promise.all(['0.2.0', '0.3.0', '0.4.0'].map(readRecordings))).flat();
+const RECORDINGS = (await Promise.all(['0.2.0', '0.3.0', '0.4.0', '0.5.0'].map(readRecordings))).flat();
 const SPINNING = 'k0s-spinning-0-3-0';
 const DOCUMENTED = readDocumentedSettings();
 const POLICY = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n  - level: Metadata\n';
