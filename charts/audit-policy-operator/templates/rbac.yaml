@@ -24,6 +24,7 @@
   verbs: [patch]
 {{- end }}
 # To see whether the control plane reads the policy, and how far a rollout is. The operator keeps only audit flags, size and version.
+# It lists and watches only metadata, to notice when a control plane changes.
 - apiGroups: [controlplane.cluster.x-k8s.io]
   resources:
     - k0scontrolplanes
@@ -31,7 +32,7 @@
     - kubeadmcontrolplanes
     - rke2controlplanes
     - kamajicontrolplanes
-  verbs: [get]
+  verbs: [get, list, watch]
 {{- if regexMatch "^v?0\\.[12]\\." (toString .Values.image.tag) }}
 # Images before 0.3.0 read the Clusters of k0smotron, and their check Job fails without this permission.
 - apiGroups: [k0smotron.io]

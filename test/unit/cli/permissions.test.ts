@@ -2,11 +2,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import {
+  checkPermissions,
   CRD_PERMISSIONS,
   LEASE_PERMISSION,
   NAMESPACE_PERMISSIONS,
   type Permission,
 } from '../../../src/cli/commands/check/permissions.ts';
+import { getString } from '../../../src/api/json.ts';
+import type { KubeClient } from '../../../src/framework/kube/client.ts';
 
 interface Rule {
   apiGroups: string[];
@@ -58,3 +61,29 @@ test('the roles grant the CRD and Lease permissions that the check command verif
     .find(({ resources }) => resources.includes('customresourcedefinitions'));
   expect(named?.resourceNames).toEqual(CRD_PERMISSIONS.names);
 });
+
+/** Runs the check against an API server that denies the permissions that match, written as `verb resource`. */
+function checkWithout(denied: RegExp) {
+  const request = ({ body }: { body: unknown }) => {
+    const read = (field: string) => getString(body, 'spec', 'resourceAttributes', field) ?? '';
+    const allowed = !denied.test(`${read('verb')} ${read('resource')}`);
+    return Promise.resolve({ body: { status: { allowed } } });
+  };
+  const account = { namespace: 'audit-policy-system', name: 'audit-policy-operator' };
+  const client = { transport: { request } } as unknown as KubeClient;
+  return checkPermissions(client, { account, self: undefined, operator: account, namespaces: [] });
+}
+
+test('a role that cannot watch control planes gets a warning that lists the permissions', async () => {
+  const { message, status, unseen } = await checkWithout(/^(list|watch) .*controlplanes$/);
+  expect({ status, unseen }).toEqual({ status: 'info', unseen: undefined });
+  expect(message).toContain('list kubeadmcontrolplanes, watch kubeadmcontrolplanes');
+  expect(message).toContain('polls these control planes every three minutes');
+});
+
+test.each([/^get k0scontrolplanes$/, /^watch (k0scontrolplanes|helmreleases)$/])(
+  'a role that is missing a required permission fails the check: %s',
+  async (denied) => {
+    expect((await checkWithout(denied)).status).toBe('failed');
+  },
+);

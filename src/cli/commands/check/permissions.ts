@@ -9,9 +9,10 @@ import { WATCHED_CRDS } from '../../../operator/controllers/watched-kinds.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { OperatorLocation } from '../../fleet/operator.ts';
-import { failed, ok, reportSkipped, type Finding } from './finding.ts';
+import { failed, info, ok, reportSkipped, type Finding } from './finding.ts';
 
 const CHECK = 'rbac';
+const CONTROL_PLANES = SUPPORTED_KINDS.map((kind) => getControlPlaneVersions(kind)[0]);
 
 export interface Account {
   namespace: string;
@@ -53,13 +54,13 @@ export async function checkPermissions(client: KubeClient, options: PermissionsO
         ({ question: attributes, isAllowed }) => attributes.namespace !== namespace || !isAllowed,
       );
     const locked = options.namespaces.filter(hasNoAccess);
+    const denied = reviews
+      .filter(({ isAllowed }) => !isAllowed)
+      .map(({ question }) => question)
+      .filter(({ namespace }) => !locked.includes(namespace ?? ''));
     const missing = [
       ...locked.map((namespace) => `all permissions in namespace "${namespace}", so its clusters wait`),
-      ...reviews
-        .filter(
-          ({ question: attributes, isAllowed }) => !isAllowed && !locked.includes(attributes.namespace ?? ''),
-        )
-        .map(({ question: attributes }) => describePermission(attributes)),
+      ...denied.map(describePermission),
     ];
     if (missing.length === 0)
       return ok(CHECK, `${title}: has all ${reviews.length} permissions that the operator needs`);
@@ -68,11 +69,21 @@ export async function checkPermissions(client: KubeClient, options: PermissionsO
         CHECK,
         `${title}: has none of the permissions that the operator needs. Install the operator, or use --operator-name`,
       );
-    return failed(CHECK, `${title}: is missing ${missing.join(', ')}`);
+    const message = `${title}: is missing ${missing.join(', ')}`;
+    if (locked.length > 0 || !denied.every(isControlPlaneWatch)) return failed(CHECK, message);
+    return info(
+      CHECK,
+      `${message}. The operator polls these control planes every three minutes instead, so it notices later when a cluster stops auditing. Add the permissions to its role`,
+    );
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
     return reportSkipped(CHECK, title, error.message, 'matters');
   }
+}
+
+/** The operator works without these permissions, so a role from an earlier version does not fail the check. */
+function isControlPlaneWatch({ resource, verb }: ResourceAttributes): boolean {
+  return verb !== 'get' && CONTROL_PLANES.some(({ plural }) => plural === resource);
 }
 
 function buildAccessReviews({ namespaces, operator }: PermissionsOptions): ResourceAttributes[] {
@@ -163,7 +174,7 @@ export const NAMESPACE_PERMISSIONS: readonly Permission[] = [
   { kind: kinds.HELM_RELEASES, verbs: ['get', 'list', 'watch', 'patch'] },
   { kind: kinds.CLUSTER_AUDIT_REPORTS, verbs: ['list', 'watch', 'create', 'patch', 'delete'] },
   { kind: kinds.CAPI_CLUSTER_VERSIONS[0], verbs: ['list', 'watch'] },
-  ...SUPPORTED_KINDS.map((kind) => ({ kind: getControlPlaneVersions(kind)[0], verbs: ['get'] })),
+  ...CONTROL_PLANES.map((kind) => ({ kind, verbs: ['get', 'list', 'watch'] })),
   { kind: kinds.MACHINE_VERSIONS[0], verbs: ['list'] },
   { kind: kinds.STATEFUL_SETS, verbs: ['get'] },
   { kind: kinds.CONFIG_MAPS, verbs: ['get', 'list', 'watch', 'create', 'patch', 'delete'] },
