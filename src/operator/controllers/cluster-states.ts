@@ -2,6 +2,7 @@ import { readConditions } from '../../api/condition.ts';
 import { REASONS } from '../../api/reasons.ts';
 import { REPORT_CONDITION, REPORT_REASONS } from '../../api/report-reasons.ts';
 import { ROLLED_OUT } from '../../api/rolled-out.ts';
+import { isFinished } from '../plan/objects/changes.ts';
 import { isObserver } from '../plan/state/deployed-state.ts';
 import { isManaged } from '../plan/state/control-plane.ts';
 import type { Observed } from '../plan/types.ts';
@@ -15,7 +16,10 @@ export const CLUSTER_STATES: readonly string[] = [
   'Other',
 ];
 
-type Cluster = Pick<Observed, 'deployment' | 'kcmPresent' | 'target' | 'capiCluster' | 'report'>;
+type Cluster = Pick<
+  Observed,
+  'deployment' | 'kcmPresent' | 'target' | 'capiCluster' | 'configMap' | 'report'
+>;
 
 /** Counts the clusters in each state. Unknown reasons are counted as `Other`, which keeps the metric's label cardinality bounded. */
 export function countByState(clusters: Iterable<Cluster>): Map<string, number> {
@@ -30,12 +34,23 @@ export function countByState(clusters: Iterable<Cluster>): Map<string, number> {
 
 function readState(cluster: Cluster): string {
   const { deployment } = cluster;
+  if (isStillDownAfterFailure(cluster)) return 'RolloutFailed';
   // KCM's own condition reports Succeeded as soon as the ConfigMap is written, even if the control plane is down:
   // https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/controller/clusterdeployment_controller.go#L1074
   const reason = isObserver(cluster) ? readReportReason(cluster) : deployment.condition?.reason;
   if (reason === undefined) return deployment.auditPolicy === undefined ? 'Unassigned' : 'Pending';
   // A managed control plane must not trigger the NotConsumed alert, because changing the chart would not fix it.
   return reason === 'NotConsumed' && isManaged(cluster) ? 'Managed' : reason;
+}
+
+/**
+ * A revert or a fix starts a new rollout, which replaces the reason `RolloutFailed` even if the control plane does not recover. The
+ * critical alert must continue until the API server responds or a later rollout finishes.
+ */
+function isStillDownAfterFailure(cluster: Cluster): boolean {
+  if (cluster.capiCluster?.apiServerLost === undefined || cluster.deployment.deleting) return false;
+  const changes = (isObserver(cluster) ? cluster.report : cluster.configMap)?.changes ?? [];
+  return changes.find(({ phase }) => phase === 'failed' || isFinished(phase))?.phase === 'failed';
 }
 
 function readReportReason({ deployment, report }: Cluster): string | undefined {

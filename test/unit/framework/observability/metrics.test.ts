@@ -1,3 +1,4 @@
+import { ANNOTATION_CHANGES } from '../../../../src/api/names.ts';
 import { countByState, CLUSTER_STATES } from '../../../../src/operator/controllers/cluster-states.ts';
 import { errorFromStatus } from '../../../../src/framework/kube/errors.ts';
 import type { ExchangeInfo } from '../../../../src/framework/kube/http-transport.ts';
@@ -6,6 +7,7 @@ import { Metrics } from '../../../../src/framework/observability/metrics.ts';
 import { readClusterAuditReport } from '../../../../src/operator/plan/objects/audit-report.ts';
 import { readCapiCluster } from '../../../../src/operator/plan/objects/capi-cluster.ts';
 import { readClusterDeployment } from '../../../../src/operator/plan/objects/cluster-deployment.ts';
+import { readPolicyConfigMap } from '../../../../src/operator/plan/objects/config-map.ts';
 
 function cluster(name: string, spec: object, reason?: string) {
   const conditions =
@@ -121,6 +123,37 @@ describe('clusters by state', () => {
       });
     },
   );
+
+  describe.each([
+    ['without KCM', false],
+    ['when KCM is installed', true],
+  ])('%s', (_mode, kcmPresent) => {
+    test.each([
+      ['rolling failed done', 'False', 'RolloutFailed'],
+      ['stuck failed done', 'False', 'RolloutFailed'],
+      ['rolling stuck failed', 'False', 'RolloutFailed'],
+      ['failed done', 'False', 'RolloutFailed'],
+      ['rolling failed done', 'True', 'RollingOut'],
+      ['rolling done failed', 'False', 'RollingOut'],
+      ['rolling applied failed', 'False', 'RollingOut'],
+      ['rolling', 'False', 'RollingOut'],
+    ])('the rollouts "%s" with RemoteConnectionProbe=%s are counted as %s', (phases, status, state) => {
+      const entries = phases.split(' ').map((phase, i) => `0000000${i}/${phase}/2026-01-01T00:00:00Z`);
+      const metadata = { annotations: { [ANNOTATION_CHANGES]: entries.join(' ') } };
+      const conditions = [
+        { type: 'Agrees', status: 'True', reason: 'Succeeded' },
+        { type: 'RolledOut', status: 'Unknown', reason: 'RollingOut' },
+      ];
+      const record = kcmPresent
+        ? { report: readClusterAuditReport({ metadata, status: { conditions } }) }
+        : { configMap: readPolicyConfigMap({ metadata }) };
+      const capiCluster = readCapiCluster({
+        status: { conditions: [{ type: 'RemoteConnectionProbe', status }] },
+      });
+      const observed = { ...cluster('c', { auditPolicy: 'p' }, 'RollingOut'), kcmPresent, capiCluster };
+      expect(countByState([{ ...observed, ...record }]).get(state)).toBe(1);
+    });
+  });
 
   test('when KCM is installed, a change that a dry run is holding back is counted as DryRun', () => {
     const conditions = [
