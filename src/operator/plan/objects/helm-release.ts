@@ -65,7 +65,7 @@ function isOwnedByDeployment(raw: unknown): boolean {
   );
 }
 
-function readHistory(raw: unknown): Pick<FluxState, 'newest' | 'deployed'> {
+function readHistory(raw: unknown): Pick<FluxState, 'newest' | 'deployed' | 'isAdopted'> {
   const history = getList(raw, 'status', 'history');
   if (history.length === 0) return {};
   const readRelease = (entry: unknown): ReleaseInfo => ({
@@ -80,6 +80,7 @@ function readHistory(raw: unknown): Pick<FluxState, 'newest' | 'deployed'> {
   const timeMs = Date.parse(getString(deployed, 'lastDeployed') ?? '');
   return {
     newest: { ...newest, isAttempt },
+    ...(getString(history[0], 'chartName') === 'adopted-cluster' ? { isAdopted: true } : {}),
     ...(deployed
       ? { deployed: { ...readRelease(deployed), ...(Number.isNaN(timeMs) ? {} : { timeMs }) } }
       : {}),

@@ -66,6 +66,8 @@ export interface FluxState {
   /** The chart that Flux last tried to apply (`<chart>@<version>`), and its schema validation error for the `audit` values. */
   schemaError?: { chart: string; message: string };
   chartVersion?: string;
+  /** True if the latest Helm release is of k0rdent's `adopted-cluster` chart, whatever the name of its ClusterTemplate. */
+  isAdopted?: true;
 }
 
 /** The contents of `spec.values.audit.policyRef`, regardless of who wrote it. */

@@ -105,8 +105,8 @@ export function isManaged(observed: ControlPlaneObjects): boolean {
   return getControlPlaneKind(observed)?.runs === 'managed' || isAdopted(observed);
 }
 
-function isAdopted({ capiCluster, deployment }: ControlPlaneObjects): boolean {
-  return deployment?.isAdopted === true && capiCluster === undefined;
+function isAdopted({ capiCluster, deployment, target }: ControlPlaneObjects): boolean {
+  return (deployment?.isAdopted ?? target?.flux.isAdopted) === true && capiCluster === undefined;
 }
 
 export function isHosted(observed: ControlPlaneObjects): boolean {

@@ -40,6 +40,18 @@ function rolledOut(cluster: Observed): string {
   return `${status}/${reason}`;
 }
 
+/** Returns a cluster without Cluster API, whose HelmRelease has deployed this chart. */
+function withChart(chartName: string): Observed {
+  const status = {
+    observedGeneration: 2,
+    lastAttemptedGeneration: 2,
+    lastAttemptedConfigDigest: 'sha256:a',
+    conditions: [{ type: 'Ready', status: 'True' }],
+    history: [{ chartName, version: 2, status: 'deployed', configDigest: 'sha256:a' }],
+  };
+  return { ...observed(undefined), target: f.delivered(NEW, { metadata: KCM, status }) };
+}
+
 const removed = r.atRest(r.withPolicy(r.updated(), 'none'));
 const removal = { values: 'none', record: [`${NEW}/done`] };
 
@@ -68,6 +80,16 @@ test.each<[string, Observed, string]>([
       deployment: f.deployment({ auditPolicy: 'p', template: 'adopted-cluster-1-0-2' }),
     }),
     'False/NotConsumed',
+  ],
+  [
+    'the cluster is adopted through a template with another name',
+    withChart('adopted-cluster'),
+    'False/NotConsumed',
+  ],
+  [
+    'the name of the chart only resembles adopted-cluster',
+    withChart('adopted-cluster-plus'),
+    'Unknown/Unconfirmed',
   ],
   [
     'KCM has not written the next policy yet, after a success',
