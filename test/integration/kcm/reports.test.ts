@@ -2,7 +2,6 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { REPORT_DEBOUNCE_MS } from '../../../src/operator/controllers/enqueue.ts';
-import { CONFIG_MAP_REFRESH_MS } from '../../../src/operator/controllers/report/reconcile.ts';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
 import { apiFromKubeconfig, type Api, type KubeObject } from '../../support/api.ts';
@@ -37,6 +36,8 @@ const REPORTS_CRD = join(REPO_ROOT, 'config/crd/auditpolicy.dev_clusterauditrepo
 const METADATA = 'da099788';
 /** The speed-up factor of the operator's clock. */
 const SPEED = 2;
+/** The documented delay until an altered ConfigMap is reported: one minute, and up to 10% of jitter. */
+const MAX_REFRESH_DELAY_MS = 66_000;
 
 beforeAll(async () => {
   controlPlane = await startControlPlane();
@@ -239,12 +240,14 @@ test('the next refresh updates the report after another writer changes or delete
     await eventually(async () => expect(await reason()).toBe('Succeeded'));
     await other.stop();
     const from = await own.settledWrites();
+    await clock.pass(3 * MAX_REFRESH_DELAY_MS);
+    expect(own.writesSince(from)).toEqual([]);
     const target = configMaps(own.namespace, 'c-audit-policy');
     await api.mergePatch(target, { data: { policy: 'rules: [{level: None}]' } });
-    await clock.pass(1.1 * CONFIG_MAP_REFRESH_MS);
+    await clock.pass(MAX_REFRESH_DELAY_MS);
     await eventually(async () => expect(await reason()).toBe('ConfigMapDiffers'));
     await api.delete(target);
-    await clock.pass(1.1 * CONFIG_MAP_REFRESH_MS);
+    await clock.pass(MAX_REFRESH_DELAY_MS);
     await eventually(async () => expect(await reason()).toBe('ConfigMapNotFound'));
     expect(own.writesSince(from)).toEqual([
       'mergePatch ClusterAuditReport/c',

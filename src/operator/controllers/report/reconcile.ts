@@ -20,8 +20,15 @@ import type { CachedConfigMap, ControllerMemory } from '../cluster/memory.ts';
 import { lookUpConfigMap, observe } from '../cluster/observe.ts';
 import { RolloutTimers } from '../cluster/timers.ts';
 
-/** KCM's ConfigMap is read again after this time, even if nothing else has changed. */
-export const CONFIG_MAP_REFRESH_MS = 10 * 60_000;
+const MIN_CONFIG_MAP_REFRESH_MS = 60_000;
+const MAX_CONFIG_MAP_REFRESH_MS = 10 * 60_000;
+const CONFIG_MAP_READS_PER_SECOND = 20;
+
+/** KCM's ConfigMap is not watched, so it is read again after this time. A large fleet waits longer, to limit the API server's load. */
+export function getConfigMapRefreshMs(clusters: number): number {
+  const roundMs = (1000 * clusters) / CONFIG_MAP_READS_PER_SECOND;
+  return Math.min(Math.max(roundMs, MIN_CONFIG_MAP_REFRESH_MS), MAX_CONFIG_MAP_REFRESH_MS);
+}
 
 export interface ReportReconcilerOptions {
   client: KubeClient;
@@ -70,7 +77,7 @@ export class ReportReconciler {
     observed: Observed,
     signal: AbortSignal,
   ): Promise<CachedConfigMap | undefined> {
-    const { client, memory, random } = this.#options;
+    const { cache, client, memory, random } = this.#options;
     const cluster = memory.get(key);
     if (observed.configMap !== undefined || !needsConfigMapRead(observed)) {
       cluster.kcmConfigMap = undefined;
@@ -79,7 +86,7 @@ export class ReportReconciler {
     const refreshKey = buildRefreshKey(observed);
     const cached = cluster.kcmConfigMap;
     if (cached?.refreshKey === refreshKey && observed.now < cached.untilMs) return cached;
-    const untilMs = observed.now + CONFIG_MAP_REFRESH_MS * (1 + random() / 10);
+    const untilMs = observed.now + getConfigMapRefreshMs(cache.deployments.size) * (1 + random() / 10);
     cluster.kcmConfigMap = { refreshKey, untilMs, ...(await findConfigMap(client, observed, signal)) };
     return cluster.kcmConfigMap;
   }
