@@ -6,6 +6,7 @@ import { isException } from '../unit/operator/controllers/rollout-model/invarian
  * Simulates random histories of a fleet, and counts the violated invariants and the documented exceptions. `--seed` selects the first
  * history, and `--count` the number of histories. `--count 1` prints the whole history. `--without-everyday-events` omits the events in
  * everyday.ts, `--without-wave-events` those in wave-events.ts, and `--without-windows` those in windows.ts.
+ * `--with-drift` adds those in drift.ts to every history.
  */
 const { values } = parseArgs({
   options: {
@@ -14,6 +15,7 @@ const { values } = parseArgs({
     'without-everyday-events': { type: 'boolean' },
     'without-wave-events': { type: 'boolean' },
     'without-windows': { type: 'boolean' },
+    'with-drift': { type: 'boolean' },
   },
 });
 const [first, count] = [Number(values.seed), Number(values.count)];
@@ -21,6 +23,7 @@ const options = {
   hasEverydayEvents: !values['without-everyday-events'],
   ...(values['without-wave-events'] && { hasWaveEvents: false }),
   ...(values['without-windows'] && { hasWindows: false }),
+  ...(values['with-drift'] && { hasDrift: true }),
   trace: count === 1 ? console.log : undefined,
 };
 const found = new Map<string, number[]>();

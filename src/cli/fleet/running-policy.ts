@@ -97,7 +97,8 @@ export function determineRunningPolicy(
   const policies = hashes.filter((each) => each !== NO_POLICY);
   if (status.isApiServerDown)
     return running('unknown', 'Cluster API reports that its API server is down', policies);
-  if (last < 0 || policies.length < hashes.length)
+  const hadGap = changes.slice(0, last).some((each) => each.state === 'notConsumed');
+  if (last < 0 || hadGap || policies.length < hashes.length)
     return running('unknown', `not all nodes are known to have a policy yet (${state})`, policies);
   if (state === CONTROL_PLANE_UNREADABLE.state)
     return running(

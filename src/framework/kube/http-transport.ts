@@ -86,9 +86,15 @@ export class HttpTransport implements Transport {
   }
 
   stream(request: KubeStreamRequest): Promise<void> {
-    const { onBytes, onLine, onOpen, path, query, signal } = request;
+    const { accept, onBytes, onLine, onOpen, path, query, signal } = request;
     return this.#withCredentials((access) => {
-      const wire = this.#exchangeRequest(access, access.streams, { method: 'GET', path, query, signal });
+      const wire = this.#exchangeRequest(access, access.streams, {
+        method: 'GET',
+        path,
+        query,
+        signal,
+        accept,
+      });
       const stream = { ...wire, timeoutMs: STREAM_HEAD_TIMEOUT_MS, timeoutCovers: 'head' } as const;
       return this.#exchange(stream, { path, verb: 'watch' }, () => {
         const splitter = new LineSplitter(onLine);

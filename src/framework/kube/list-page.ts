@@ -10,6 +10,13 @@ export interface ListScope {
   readonly namespace?: string | undefined;
   readonly labelSelector?: string | undefined;
   readonly fieldSelector?: string | undefined;
+  /** If true, the API server sends only the metadata of each object. */
+  readonly isMetadataOnly?: true;
+}
+
+/** Returns the Accept header for https://kubernetes.io/docs/reference/using-api/api-concepts/#metadata-only-fetches */
+export function acceptMetadata(kind: 'PartialObjectMetadata' | 'PartialObjectMetadataList'): string {
+  return `application/json;as=${kind};g=meta.k8s.io;v=v1`;
 }
 
 export type ReadPage = (
@@ -25,17 +32,18 @@ const TIMEOUT_MS = 120_000;
 export function createPageReader(
   transport: Transport,
   resource: Resource,
-  { namespace, labelSelector, fieldSelector }: ListScope,
+  { namespace, labelSelector, fieldSelector, isMetadataOnly }: ListScope,
   { isRetried }: Pick<KubeRequest, 'isRetried'> = {},
 ): ReadPage {
   const path = collectionPath(resource, namespace);
+  const format = isMetadataOnly && { accept: acceptMetadata('PartialObjectMetadataList') };
   let maxItems = Infinity;
   return async ({ limit: requested, continueToken, signal }) => {
     if (continueToken === undefined) maxItems = requested;
     for (;;) {
       const limit = Math.min(requested, maxItems);
       const query = { labelSelector, fieldSelector, continue: continueToken, limit };
-      const limits = { maxBytes: MAX_PAGE_BYTES, timeoutMs: TIMEOUT_MS, isRetried };
+      const limits = { maxBytes: MAX_PAGE_BYTES, timeoutMs: TIMEOUT_MS, isRetried, ...format };
       try {
         const { body } = await transport.request({ method: 'GET', path, query, signal, ...limits });
         return parsePage(body);

@@ -1,6 +1,6 @@
 import { isObject, getNumber, getString, type JsonObject } from '../../api/json.ts';
 import { errorFromStatus, KubeError } from './errors.ts';
-import { createPageReader, type ListScope } from './list-page.ts';
+import { acceptMetadata, createPageReader, type ListScope } from './list-page.ts';
 import { collectionPath } from './resources.ts';
 import type { Resource } from '../../api/kinds.ts';
 import type { Transport } from './transport.ts';
@@ -9,6 +9,7 @@ import type { ListWatcher, WatchRequest } from '../runtime/list-watcher.ts';
 /** Creates the ListWatcher for one collection. Both of its methods reject with `KubeError`. */
 export function createListWatcher(transport: Transport, resource: Resource, scope: ListScope): ListWatcher {
   const path = collectionPath(resource, scope.namespace);
+  const format = scope.isMetadataOnly && { accept: acceptMetadata('PartialObjectMetadata') };
   return {
     // The reflector handles retries and back-off itself.
     list: createPageReader(transport, resource, scope, { isRetried: false }),
@@ -25,7 +26,7 @@ export function createListWatcher(transport: Transport, resource: Resource, scop
         ...(sendInitialEvents ? { sendInitialEvents, resourceVersionMatch: 'NotOlderThan' } : {}),
       };
       const onLine = (line: string): void => handleLine(line, request);
-      return transport.stream({ path, query, signal, onOpen, onBytes, onLine });
+      return transport.stream({ path, query, signal, onOpen, onBytes, onLine, ...format });
     },
   };
 }

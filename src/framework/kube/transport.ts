@@ -38,6 +38,7 @@ export interface KubeResponse {
 
 /** A long-running request such as a watch. It uses a dedicated connection and bypasses the concurrency limit. */
 export interface KubeStreamRequest {
+  readonly accept?: string | undefined;
   readonly path: string;
   readonly query?: Query | undefined;
   readonly signal: AbortSignal;

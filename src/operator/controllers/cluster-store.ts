@@ -58,7 +58,10 @@ export class ClusterStore {
   });
   readonly clusters = new Store<CapiCluster>({
     deployment: ({ deploymentKey, target }) => [deploymentKey, target?.key ?? ''].filter(Boolean),
+    controlPlane: (cluster) => (cluster.controlPlane ? [getControlPlaneKey(cluster)] : []),
   });
+  /** The control planes that a watch covers, by `getControlPlaneKey`. All others are polled. */
+  readonly controlPlanes = new Store<WatchedControlPlane>();
   readonly reports = new Store<ClusterAuditReport>();
   readonly crds = new Store<Crd>();
   /** Incremented on every initial list, which invalidates any earlier uncached reads. */
@@ -170,6 +173,18 @@ export class ClusterStore {
   takeOver(collections: Iterable<Pick<Store<never>, 'resourceVersion'>>, resourceVersion: string): void {
     for (const collection of collections) this.markInitialList(collection, resourceVersion);
   }
+}
+
+export interface WatchedControlPlane extends StoreItem {
+  /** Changes whenever the spec changes. */
+  specVersion: string;
+}
+
+export function getControlPlaneKey({
+  controlPlane,
+  namespace,
+}: Pick<CapiCluster, 'controlPlane' | 'namespace'>): string {
+  return `${namespace}/${controlPlane?.kind ?? ''}/${controlPlane?.name ?? ''}`;
 }
 
 function byNamespace({ namespace }: { namespace: string }): string[] {

@@ -155,7 +155,7 @@ export class ControllerSet {
     const intervalsMs = { short: countIntervalMs / 15, long: countIntervalMs };
     const findHalt = (namespace: string, hash: string) => limiter.findHalt(namespace, hash);
     const policies = new PolicyReconciler({ ...options, recorder, intervalsMs, findHalt });
-    const reports = new ReportReconciler({ ...common, random });
+    const reports = new ReportReconciler({ ...common, random, recorder });
     const revisions = { client, cache, limit: options.revisionHistoryLimit };
     this.#controllers = [
       controller(

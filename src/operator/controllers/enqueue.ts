@@ -38,6 +38,7 @@ export function enqueueOnChange(
   cache.clusters.follow(({ before, after }) => {
     for (const item of [before, after]) if (item?.deploymentKey) clusters.add(item.deploymentKey);
   }, until);
+  followControlPlanes(cache, (key) => clusters.add(key), until);
   cache.policies.follow(({ key, before, after }) => {
     if (isEquivalentPolicy(before, after)) return;
     for (const deployment of cache.deployments.byIndex('policy', key)) clusters.add(deployment.key);
@@ -58,6 +59,16 @@ export function enqueueOnChange(
   // The CRDs determine how each kind is written and whether KCM is present, so a CRD change affects every cluster.
   cache.crds.follow(() => {
     for (const key of cache.deployments.keys()) clusters.add(key);
+  }, until);
+}
+
+/** Calls `add` with the key of each ClusterDeployment whose control plane has a new spec, or has gained or lost its watch. */
+function followControlPlanes(cache: ClusterStore, add: (key: string) => void, until: AbortSignal): void {
+  cache.controlPlanes.follow(({ key }) => {
+    for (const { deploymentKey, target } of cache.clusters.byIndex('controlPlane', key)) {
+      const cluster = target?.key ?? deploymentKey;
+      if (cache.deployments.get(cluster)) add(cluster);
+    }
   }, until);
 }
 
@@ -112,6 +123,7 @@ export function enqueueReports(cache: ClusterStore, reports: WorkQueue, until: A
   cache.deployments.follow(({ key }) => add(key), until);
   cache.targets.follow(({ key }) => add(key), until);
   cache.reports.follow(({ key }) => add(key), until);
+  followControlPlanes(cache, add, until);
   cache.clusters.follow(({ before, after }) => {
     for (const item of [before, after]) if (item?.deploymentKey) add(item.deploymentKey);
   }, until);

@@ -14,6 +14,7 @@ import { countByState } from './cluster-states.ts';
 import { ClusterStore } from './cluster-store.ts';
 import { observe } from './cluster/observe.ts';
 import { ControllerSet, type ControllerSettings } from './controller-set.ts';
+import { watchControlPlanes } from './control-plane-watches.ts';
 import { Reflectors } from './reflectors.ts';
 
 export interface ManagerOptions extends ControllerSettings {
@@ -88,7 +89,10 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
 
   // The watches keep running during shutdown, because the controllers still need to see their own writes.
   const watches = new AbortController();
-  const watching = reflectors.run(watches.signal);
+  const watching = Promise.all([
+    reflectors.run(watches.signal),
+    watchControlPlanes(cache, options, watches.signal),
+  ]);
   const failed = new AbortController();
   const context = { cache, isCacheReady, client, clock, random, logger, ...(metrics ? { metrics } : {}) };
   const serving = runServices(options, context, watches.signal);

@@ -18,6 +18,7 @@ import {
   joinSentences,
 } from './messages.ts';
 import { planHaltWrites, releaseCanary } from './rollout/halt-and-canary.ts';
+import { withLossReported } from './rollout/lost-policy.ts';
 import { planRecordWrites } from './rollout/record-writes.ts';
 import { checkPolicyMounted } from './state/control-plane.ts';
 import {
@@ -45,7 +46,7 @@ export function planCluster(observed: Observed, settings: PlanSettings): Plan {
 
 export function planAssessedCluster(cluster: Assessment): Plan {
   if (cluster.isObserver || cluster.deployment.deleting) return NO_OP;
-  const plan = chooseActions(cluster);
+  const plan = withLossReported(cluster, chooseActions(cluster));
   const records = [
     ...planHaltWrites(cluster),
     ...planRecordWrites(cluster, plan.actions),

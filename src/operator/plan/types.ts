@@ -33,6 +33,8 @@ export interface Observed {
   capiCluster?: CapiCluster | undefined;
   /** The report, which stores the rollout state if KCM delivers the policy. */
   report?: ClusterAuditReport | undefined;
+  /** What the watch of the control plane's metadata shows. With `none`, no watch covers the control plane, so it must be polled. */
+  controlPlaneWatch?: { specVersion: string } | 'none' | undefined;
   /** Undefined if the control plane was not read. */
   controlPlaneStatus?: ControlPlaneStatus | undefined;
   /** Undefined if the rollout was not timed, in which case deadlines never expire. */

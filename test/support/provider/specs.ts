@@ -50,7 +50,8 @@ export function buildAuditSpec(kind: ControlPlaneKind, cluster: string, hash: st
       const extraVolumes = [{ name: 'audit', hostPath: '/etc/audit', mountPath: '/etc/audit' }];
       const extraArgs = Object.entries(flags).map(([name, value]) => ({ name, value }));
       const apiServer = { extraArgs, extraVolumes };
-      const files = [{ path, content: 'x' }];
+      // Only the hash is known here, so the file comes from a Secret, whose content the operator does not compare.
+      const files = [{ path, contentFrom: { secret: { name: configMap, key: 'policy' } } }];
       return hash === undefined ? {} : { kubeadmConfigSpec: { files, clusterConfiguration: { apiServer } } };
     }
     case 'RKE2ControlPlane': {

@@ -36,8 +36,8 @@ export interface ControlPlaneReaderOptions {
 }
 
 /**
- * Reads control-plane status on demand: when a HelmRelease changes state, on every reconcile during a rollout, and immediately before a
- * write. Control planes are not watched, because an idle fleet does not need them, and their specs are large and can contain passwords.
+ * Reads control-plane status on demand: when a HelmRelease or the control plane's spec changes, on every reconcile during a rollout, and
+ * immediately before a write. Only the metadata of control planes is watched, because their specs are large and can contain passwords.
  * Machines and StatefulSets are read only for clusters that are rolling out or not yet verified.
  */
 export class ControlPlaneReader {
@@ -61,7 +61,7 @@ export class ControlPlaneReader {
     isBeforeWrite: boolean,
     signal: AbortSignal,
   ): Promise<Observed> {
-    const { capiCluster, configMap, deployment, target, report } = observed;
+    const { capiCluster, configMap, controlPlaneWatch, deployment, target, report } = observed;
     const hasPolicy = (deployment.auditPolicy ?? configMap ?? target?.policyRef ?? report) !== undefined;
     if (!hasPolicy || !target || !capiCluster || !isReadableKind(observed)) return observed;
     const { failure, generation, settled, uid } = target;
@@ -73,6 +73,7 @@ export class ControlPlaneReader {
       settled,
       failure !== undefined,
       capiCluster.generation,
+      typeof controlPlaneWatch === 'object' && controlPlaneWatch.specVersion,
     ].join();
     const cached = this.#memory.find(deployment.key)?.controlPlane;
     const last =
@@ -83,7 +84,8 @@ export class ControlPlaneReader {
     // Only the current status shows whether an outage during a soak time has an unrelated cause.
     const isSuspect = Boolean(observed.policy?.soakMs) && capiCluster.apiServerLost !== undefined;
     const mustRead = isBeforeWrite || isWaiting || isSuspect;
-    if (last !== undefined && !mustRead && !target.needsPolling && canUseCachedStatus(last)) return last;
+    if (last !== undefined && !mustRead && controlPlaneWatch !== 'none' && canUseCachedStatus(last))
+      return last;
     const record = readRolloutRecord(observed);
     const isVerified = record === undefined || (record.isVerified && !record.isDisplaced);
     const withNodes = mustRead || !isVerified || (cached !== undefined && hasNodeProblem(cached.status));
@@ -102,7 +104,7 @@ export async function readRunningVersion(
   return (await new ControlPlaneFetcher(client, cluster, signal).run(false)).controlPlane?.version;
 }
 
-/** Reports whether the control plane is stable, in which case its cached status stays valid until the HelmRelease changes. */
+/** Reports whether the control plane is stable, in which case its cached status stays valid until the fingerprint changes. */
 function canUseCachedStatus(observed: Observed & { controlPlaneStatus: ControlPlaneStatus }): boolean {
   const { controlPlaneStatus: status } = observed;
   const record = readRolloutRecord(observed);

@@ -6,7 +6,7 @@ import type { CapiCluster } from '../../plan/objects/capi-cluster.ts';
 import { readPolicyConfigMap, type PolicyConfigMap } from '../../plan/objects/config-map.ts';
 import { findDeployedRef } from '../../plan/state/deployed-state.ts';
 import type { Observed } from '../../plan/types.ts';
-import type { ClusterStore } from '../cluster-store.ts';
+import { getControlPlaneKey, type ClusterStore } from '../cluster-store.ts';
 import { CLUSTER_AUDIT_POLICIES, CONFIG_MAPS } from '../../../api/kinds.ts';
 
 /** Collects a cluster's objects from the cache. Returns undefined if the ClusterDeployment does not exist. */
@@ -20,6 +20,7 @@ export function observe(cache: ClusterStore, key: string, now: number): Observed
   const capiCluster = findCapiCluster(cache, key);
   const targetProblem = findTargetProblem(cache, key, capiCluster);
   const report = cache.reports.get(key);
+  const watched = capiCluster && cache.controlPlanes.get(getControlPlaneKey(capiCluster));
   const { unreachableUntil } = cache;
   return {
     now,
@@ -32,6 +33,7 @@ export function observe(cache: ClusterStore, key: string, now: number): Observed
     ...(targetProblem ? { targetProblem } : {}),
     ...(configMap ? { configMap } : {}),
     ...(capiCluster ? { capiCluster } : {}),
+    ...(capiCluster && { controlPlaneWatch: watched ?? 'none' }),
     ...(report ? { report } : {}),
     storedRevisions: cache.listStoredRevisions(namespace),
     annotatedRevisions: cache.revisions.byIndex('annotatedInNamespace', namespace),

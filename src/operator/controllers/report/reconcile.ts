@@ -1,4 +1,7 @@
-import { CLUSTER_AUDIT_REPORTS } from '../../../api/kinds.ts';
+import { readConditions } from '../../../api/condition.ts';
+import { EVENTS } from '../../../api/events.ts';
+import { CLUSTER_AUDIT_REPORTS, CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
+import { K0RDENT_API_VERSION } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { Logger } from '../../../framework/observability/logger.ts';
@@ -14,6 +17,7 @@ import { assessCluster } from '../../plan/assess.ts';
 import type { Observed, PlanSettings } from '../../plan/types.ts';
 import type { Clock, Random } from '../../../framework/runtime/clock.ts';
 import type { ReconcileResult } from '../../../framework/runtime/controller.ts';
+import type { EventRecorder } from '../../../framework/runtime/recorder.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import type { ControlPlaneReader } from '../cluster/control-plane-reader.ts';
 import type { CachedConfigMap, ControllerMemory } from '../cluster/memory.ts';
@@ -35,6 +39,7 @@ export interface ReportReconcilerOptions {
   cache: ClusterStore;
   memory: ControllerMemory;
   controlPlanes: ControlPlaneReader;
+  recorder: EventRecorder;
   settings: PlanSettings;
   clock: Clock;
   random: Random;
@@ -91,10 +96,10 @@ export class ReportReconciler {
     return cluster.kcmConfigMap;
   }
 
-  async #execute({ deployment }: Observed, plan: ReportPlan, signal: AbortSignal): Promise<void> {
+  async #execute({ deployment, report }: Observed, plan: ReportPlan, signal: AbortSignal): Promise<void> {
     if (plan.type === 'keep') return;
     if (plan.type === 'delete') return this.#delete(plan.report, signal);
-    const { client, cache, logger } = this.#options;
+    const { client, cache, logger, recorder } = this.#options;
     const { key, namespace, name } = deployment;
     const target = { namespace, name };
     const { agrees, body, rolledOut } = plan;
@@ -104,6 +109,16 @@ export class ReportReconciler {
         : await client.mergePatch(CLUSTER_AUDIT_REPORTS, target, body, { signal });
     if (!sent) return;
     cache.reports.upsert(readClusterAuditReport(object));
+    const isNew = !readConditions(report).some(({ reason }) => reason === agrees.reason);
+    if (isNew && ['NotConsumed', 'NothingRecorded'].includes(agrees.reason)) {
+      const regarding = {
+        apiVersion: K0RDENT_API_VERSION,
+        kind: CLUSTER_DEPLOYMENTS.kind,
+        ...target,
+        uid: deployment.uid,
+      };
+      recorder.event(regarding, EVENTS.PolicyNotConsumed.type, 'PolicyNotConsumed', agrees.message);
+    }
     logger.info(
       { cluster: key, agrees: agrees.status, reason: agrees.reason, rolledOut: rolledOut.reason },
       'report written',

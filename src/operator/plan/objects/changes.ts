@@ -4,7 +4,7 @@
  * - `done`: all control-plane nodes run the revision.
  * - `applied`: Flux has applied the revision, but the nodes cannot be observed.
  * - `failed`: the revision broke the control plane, or Flux rolled it back.
- * - `notConsumed`: Flux has applied the revision, but the control plane does not read the policy.
+ * - `notConsumed`: Flux has applied the revision, but the control plane does not read the policy, or no longer does.
  * - `stuck`: the deadline has passed, but the revision is not known to have broken any node.
  */
 const PHASES = ['rolling', 'done', 'applied', 'failed', 'notConsumed', 'stuck'] as const;
@@ -49,6 +49,16 @@ export function formatRolloutEntries(changes: readonly RolloutEntry[]): string {
 
 function formatTimestamp(ms: number): string {
   return new Date(ms).toISOString().replace(/\.\d+/, '');
+}
+
+/**
+ * Reports whether the control plane lost a revision after its rollout had finished. The loss and the return each get an entry of their own.
+ * @param changes a rollout history, newest first
+ */
+export function wasLostAfterRollout(changes: readonly RolloutEntry[]): boolean {
+  const index = changes[0]?.phase === 'notConsumed' ? 0 : 1;
+  const [loss, before] = [changes[index], changes[index + 1]];
+  return loss?.phase === 'notConsumed' && loss.hash === changes[0]?.hash && before?.hash === loss.hash;
 }
 
 export function isFinished(phase: Phase): boolean {

@@ -62,7 +62,6 @@ export function readClusterTarget(
     installed: at(raw, 'spec', 'controlPlaneRef') !== undefined && !(hasNoMachines && !hash),
     maxPolicyBytes: isRke2 ? MAX_RKE2_POLICY_BYTES : MAX_KUBEADM_POLICY_BYTES,
     ...(getAnnotation(raw, ANNOTATION_REQUIRED) === 'true' && { isPolicyRequired: true }),
-    needsPolling: true,
     flux: WITHOUT_FLUX,
     cluster: { apiVersion: getString(raw, 'apiVersion') ?? '', emptyLevels: countEmptyLevels(topology) },
   };

@@ -1,7 +1,8 @@
 import { namespaced, type Resource } from '../../../api/kinds.ts';
 import { getList, getString } from '../../../api/json.ts';
 import { CONTROL_PLANE_GROUP } from '../../../api/names.ts';
-import { isInDirectory, joinMounts, mountsFile } from './mounts.ts';
+import { isInDirectory, joinMounts, findMountedFile } from './mounts.ts';
+import { findInlineFile, type PolicyFile } from './policy-file.ts';
 
 /** The provider-specific behaviour of one control-plane kind. */
 export interface ControlPlaneKind {
@@ -27,8 +28,8 @@ interface AuditLayout {
   versions: readonly [string, ...string[]];
   /** The path of the kube-apiserver flags within the spec. */
   flags: readonly string[];
-  /** Reports whether a file or volume mount in the spec provides the given path. */
-  files: (spec: unknown, path: string) => boolean;
+  /** Finds the file or volume mount in the spec that provides the given path. */
+  files: (spec: unknown, path: string) => PolicyFile | undefined;
   /** How to determine which policy the nodes are running (see nodes.ts). Unset if the provider does not expose this information. */
   nodes?: 'conditions' | 'conditionsAndMachines' | 'machines' | 'statefulSet';
 }
@@ -47,7 +48,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
     audit: {
       versions: ['v1beta2', 'v1beta1'],
       flags: ['k0sConfigSpec', 'k0s', ...K0S_FLAGS],
-      files: (spec, path) => hasFile(getList(spec, 'k0sConfigSpec', 'files'), path),
+      files: (spec, path) => findInlineFile(getList(spec, 'k0sConfigSpec', 'files'), path),
       nodes: 'machines',
     },
   },
@@ -58,7 +59,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
       versions: ['v1beta2', 'v1beta1'],
       flags: ['k0sConfig', ...K0S_FLAGS],
       files: (spec, path) =>
-        mountsFile(
+        findMountedFile(
           getList(spec, 'mounts').map((volume) => ({ directory: getString(volume, 'path') ?? '', volume })),
           path,
         ),
@@ -86,7 +87,8 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
           if (!isInDirectory(path, mountPath)) return [];
           return [`${hostPath}/${path.slice(mountPath.length)}`.replace(/\/+/g, '/')];
         });
-        return onHost.some((path) => hasFile(getList(spec, 'kubeadmConfigSpec', 'files'), path));
+        const files = getList(spec, 'kubeadmConfigSpec', 'files');
+        return onHost.flatMap((hostPath) => findInlineFile(files, hostPath, path) ?? [])[0];
       },
       nodes: 'conditions',
     },
@@ -100,7 +102,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
       versions: ['v1beta2', 'v1beta1', 'v1alpha1'],
       flags: ['serverConfig', 'kubeAPIServer', 'extraArgs'],
       // RKE2 automatically mounts every file that a flag refers to.
-      files: (spec, path) => hasFile(getList(spec, 'files'), path),
+      files: (spec, path) => findInlineFile(getList(spec, 'files'), path),
       nodes: 'conditionsAndMachines',
     },
   },
@@ -111,7 +113,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
       versions: ['v1alpha2', 'v1alpha1'],
       flags: ['apiServer', 'extraArgs'],
       files: (spec, path) =>
-        mountsFile(
+        findMountedFile(
           joinMounts(
             getList(spec, 'apiServer', 'extraVolumeMounts'),
             getList(spec, 'deployment', 'extraVolumes'),
@@ -149,8 +151,4 @@ export function getControlPlaneVersions(kind: string): readonly [Resource, ...Re
     namespaced(`${CONTROL_PLANE_GROUP}/${version}`, `${kind.toLowerCase()}s`, kind);
   const [newest, ...older] = audit.versions;
   return [resource(newest), ...older.map(resource)];
-}
-
-function hasFile(files: readonly unknown[], path: string): boolean {
-  return files.some((file) => getString(file, 'path') === path);
 }

@@ -2,9 +2,10 @@ import { at, isObject, getShortString, getList, getNumber, getString } from '../
 import { cutString } from '../../../text/escape.ts';
 import { hasPauseAnnotation } from './capi-cluster.ts';
 import { findControlPlaneKind } from './control-plane-kinds.ts';
+import type { PolicyFile } from './policy-file.ts';
 
 /** The control-plane fields that show whether the policy is in use. Nothing else is cached, because specs can contain passwords. */
-export interface ControlPlane {
+export interface ControlPlane extends PolicyFile {
   /** The value of `--audit-policy-file`. */
   policyFile?: string;
   /** True if a file or volume mount in the spec provides `policyFile`. */
@@ -35,11 +36,13 @@ export function readControlPlane(raw: unknown): ControlPlane {
   const secret =
     flag === undefined ? getString(spec, 'serverConfig', 'auditPolicySecret', 'name') : undefined;
   const policyFile = flag ?? secret;
+  const file = flag === undefined ? undefined : layout?.files(spec, flag);
   const nodes = getNumber(spec, 'replicas');
   const version = getShortString(raw, 'status', 'version');
   return {
     ...(policyFile === undefined ? {} : { policyFile: cutString(policyFile, 512) }),
-    hasPolicyFile: secret !== undefined || (flag !== undefined && layout?.files(spec, flag) === true),
+    hasPolicyFile: secret !== undefined || file !== undefined,
+    ...file,
     hasBackend: secret !== undefined || BACKEND_FLAGS.some((name) => Boolean(getFlag(name))),
     ...(nodes === undefined ? {} : { nodes }),
     ...(version === undefined ? {} : { version }),

@@ -21,7 +21,7 @@ export interface Machine {
   rke2?: AnnotatedPolicy;
 }
 
-type AnnotatedPolicy = Pick<ControlPlane, 'policyFile'>;
+type AnnotatedPolicy = Pick<ControlPlane, 'policyFile' | 'hasOtherContent'>;
 
 const K0S_CONFIG = 'k0s.controlplane.cluster.x-k8s.io/k0s-config';
 const RKE2_CONFIG = 'controlplane.cluster.x-k8s.io/rke2-server-configuration';
@@ -99,8 +99,8 @@ function readAnnotatedPolicy(
   if (text === undefined) return undefined;
   try {
     const spec = { [field]: JSON.parse(text) as unknown };
-    const { policyFile } = readControlPlane({ kind, spec });
-    return policyFile === undefined ? {} : { policyFile };
+    const { hasOtherContent, policyFile } = readControlPlane({ kind, spec });
+    return policyFile === undefined ? {} : { policyFile, ...(hasOtherContent && { hasOtherContent }) };
   } catch {
     return undefined;
   }

@@ -1,4 +1,5 @@
-import { at, getList, getString } from '../../../api/json.ts';
+import { at, getList, getShortString, getString } from '../../../api/json.ts';
+import type { PolicyFile } from './policy-file.ts';
 
 /** A volume of a hosted control plane, and the directory in which its container sees it. */
 interface Mount {
@@ -14,23 +15,30 @@ export function joinMounts(volumeMounts: readonly unknown[], volumes: readonly u
 }
 
 /**
- * Reports whether a ConfigMap or Secret provides a file at `path`. The k0smotron chart mounts its ConfigMap `<cluster>-audit-files` without
- * `items`, and names the newest file in a second mount.
+ * Finds the ConfigMap or Secret that provides a file at `path`. The k0smotron chart mounts its copy `<cluster>-audit-files` without `items`,
+ * and names the newest file in a second mount.
  */
-export function mountsFile(mounts: readonly Mount[], path: string): boolean {
-  return mounts.some(({ directory, volume }) => {
-    if (!isInDirectory(path, directory)) return false;
-    const isWhole =
+export function findMountedFile(mounts: readonly Mount[], path: string): PolicyFile | undefined {
+  return mounts.flatMap(({ directory, volume }) => {
+    if (!isInDirectory(path, directory)) return [];
+    const isCopy =
       getString(volume, 'configMap', 'name')?.endsWith('-audit-files') && listFiles(volume).length === 0;
-    const files = isWhole ? mounts.flatMap((other) => listFiles(other.volume)) : listFiles(volume);
-    return files.includes(path.slice(directory.length).replace(/^\/+/, ''));
-  });
+    const files = isCopy ? mounts.flatMap((other) => listFiles(other.volume)) : listFiles(volume);
+    const relative = path.slice(directory.length).replace(/^\/+/, '');
+    return files.find((each) => each.path === relative)?.file ?? [];
+  })[0];
 }
 
-function listFiles(volume: unknown): unknown[] {
-  return ['configMap', 'secret'].flatMap((source) =>
-    getList(volume, source, 'items').map((item) => at(item, 'path')),
-  );
+export function mountsFile(mounts: readonly Mount[], path: string): boolean {
+  return findMountedFile(mounts, path) !== undefined;
+}
+
+function listFiles(volume: unknown): { path: unknown; file: PolicyFile }[] {
+  const name = getShortString(volume, 'configMap', 'name');
+  return getList(volume, at(volume, 'configMap') ? 'configMap' : 'secret', 'items').map((item) => ({
+    path: at(item, 'path'),
+    file: name === undefined ? {} : { source: { name, key: getShortString(item, 'key') ?? '' } },
+  }));
 }
 
 export function isInDirectory(path: string, directory: string): boolean {

@@ -120,7 +120,7 @@ export function readK0sNodes(controlPlane: ControlPlane, all: readonly Machine[]
 
 /** Compares the policy in each Machine's annotation with the policy of the control plane. */
 function compareMachines(
-  { isWithoutKubelet, nodes = 1, policyFile }: ControlPlane,
+  { hasOtherContent, isWithoutKubelet, nodes = 1, policyFile }: ControlPlane,
   all: readonly Machine[],
   provider: 'k0s' | 'rke2',
   isCurrent: boolean,
@@ -128,7 +128,11 @@ function compareMachines(
   const machines = all.map((machine) => ({
     ...machine,
     ...(isWithoutKubelet && { hasNode: true, isReady: true }),
-    isUpToDate: machine[provider] !== undefined && machine[provider].policyFile === policyFile,
+    isUpToDate:
+      machine[provider] !== undefined &&
+      machine[provider].policyFile === policyFile &&
+      // RKE2's annotation has no files, so only k0s shows the content of a Machine's policy.
+      (provider !== 'k0s' || machine.k0s?.hasOtherContent === hasOtherContent),
   }));
   const running = machines.filter(({ isDeleting, isReady }) => isReady && !isDeleting);
   const updated = running.filter(({ isUpToDate }) => isUpToDate).length;

@@ -17,6 +17,8 @@ export interface TargetTerms {
   /** Why a control plane can have no policy flag, and how to give it a log. */
   unusedCause: string;
   logAdvice: string;
+  /** How to repair a control plane that has lost its policy. */
+  suggestRepair: (target: { name: string; namespace: string }) => string;
   guide: string;
   pendingReason: Reason;
   deletingReason: Reason;
@@ -32,6 +34,8 @@ export const HELM_RELEASE_TERMS: TargetTerms = {
   template: 'chart',
   unusedCause: 'The cluster chart does not use audit.policyRef.',
   logAdvice: `Set audit.logPath in the values of the cluster's chart, for example to "-".`,
+  suggestRepair: ({ name, namespace }) =>
+    `If the chart or its values were changed, revert that change. If the control plane was edited directly, make Flux correct it with "kubectl patch helmrelease -n ${namespace} ${name} --type=merge -p 'spec: {driftDetection: {mode: enabled}}'", or set that field in Git.`,
   guide: 'See "kubectl audit-policy docs control-planes".',
   pendingReason: 'HelmReleasePending',
   deletingReason: 'HelmReleaseDeleting',
@@ -48,6 +52,8 @@ export const CLUSTER_TERMS: TargetTerms = {
   unusedCause:
     'The audit patch of its ClusterClass is missing or overwritten. Run "kubectl audit-policy check".',
   logAdvice: 'Generate the audit patch of its ClusterClass again.',
+  suggestRepair: () =>
+    'Revert the edit of its ClusterClass or the move to another class, or generate the audit patch again with "kubectl audit-policy class-patch".',
   guide: 'See "kubectl audit-policy docs cluster-class".',
   pendingReason: 'TopologyPending',
   deletingReason: 'ClusterDeleting',

@@ -29,8 +29,6 @@ export interface DeliveryTarget extends ObjectMeta {
   maxPolicyBytes?: number;
   /** True if the controller stops applying any change while there is no policy. */
   isPolicyRequired?: true;
-  /** True if another object can change the control plane without an event for this one, so that the control plane must be polled. */
-  needsPolling?: true;
   /** For a Cluster, these fields have neutral values: it is never suspended and never rolls back. */
   flux: FluxState;
   /** Set for a Cluster, and used only to build requests. `emptyLevels` counts the maps that contain nothing but the request marker. */

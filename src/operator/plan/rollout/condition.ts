@@ -2,7 +2,7 @@ import type { Reason } from '../../../api/reasons.ts';
 import { count } from '../../../text/format.ts';
 import type { Assessment } from '../assess.ts';
 import { joinSentences } from '../messages.ts';
-import { isFinished, NO_POLICY } from '../objects/changes.ts';
+import { isFinished, NO_POLICY, wasLostAfterRollout } from '../objects/changes.ts';
 import { checkPolicyMounted } from '../state/control-plane.ts';
 import {
   describeOutage,
@@ -54,7 +54,7 @@ export function describeRollout(cluster: Assessment): RolloutCondition | undefin
   if (phase === 'notConsumed') {
     const what = isRemoval
       ? `${subject} has not reached the control plane.`
-      : `${subject} is delivered but not in use.`;
+      : `${subject} is ${wasLostAfterRollout(rollout.changes) ? 'no longer in use' : 'delivered but not in use'}.`;
     return { status: 'False', reason: 'NotConsumed', message: `${what} ${describeNotConsumed(cluster)}` };
   }
   // Flux can time out while the provider is still replacing nodes. The provider continues regardless.
@@ -192,5 +192,12 @@ export function describeNotConsumed(cluster: Assessment): string {
   if (hash === NO_POLICY)
     return `${controlPlane.label}: it still references the old policy file. Check the cluster ${cluster.terms.template}.`;
   const mount = checkPolicyMounted(controlPlane, hash);
-  return typeof mount === 'object' ? mount.missing : 'The control plane does not read the policy.';
+  if (typeof mount !== 'object') return 'The control plane does not read the policy.';
+  if (mount.finding === undefined || !wasLostAfterRollout(rollout.changes)) return mount.missing;
+  return joinSentences(
+    mount.finding,
+    `The control plane was changed after it had rolled out hash ${hash}.`,
+    cluster.terms.suggestRepair(cluster.deployment),
+    `The repair replaces the control-plane ${controlPlane.isHosted ? 'pods' : 'nodes'}.`,
+  );
 }

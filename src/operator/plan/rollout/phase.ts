@@ -1,4 +1,10 @@
-import { isFinished, isInProgress, type Phase, type RolloutEntry } from '../objects/changes.ts';
+import {
+  isFinished,
+  isInProgress,
+  wasLostAfterRollout,
+  type Phase,
+  type RolloutEntry,
+} from '../objects/changes.ts';
 import type { ClusterFacts } from '../state/facts.ts';
 import type { RolloutRecord } from '../state/record.ts';
 import type { PlanSettings } from '../types.ts';
@@ -20,7 +26,8 @@ interface PhaseInput extends RolloutSignals {
  * signs that the revision broke the cluster, `notConsumed` when the control plane ignores the values, and `stuck` when the deadline passes
  * without a result. A provider that stays silent never makes a rollout succeed. Once a rollout has left `rolling`, it needs a definite
  * signal to change phase again, so that neither an operator restart nor a later, unrelated problem can reopen it. An outage during
- * the soak time is such a signal.
+ * the soak time is such a signal. So is a control plane that is no longer configured with the revision, which makes the phase
+ * `notConsumed` until it is repaired.
  */
 const TRANSITIONS: readonly (readonly [
   statement: (input: PhaseInput) => boolean,
@@ -28,6 +35,7 @@ const TRANSITIONS: readonly (readonly [
 ])[] = [
   [apiServerFailedDuringSoak, 'failed'],
   [allNodesRunRevision, 'done'],
+  [controlPlaneLostRevision, 'notConsumed'],
   [chartIgnoresValues, 'notConsumed'],
   [finishedRolloutWasRolledBack, 'notConsumed'],
   [finishedRolloutStillHolds, 'recorded'],
@@ -52,6 +60,16 @@ function apiServerFailedDuringSoak({ facts, nodes }: PhaseInput): boolean {
 /** The provider's confirmation is sufficient, even if Flux is still waiting or has stopped retrying. */
 function allNodesRunRevision({ flux, nodes, spec }: RolloutSignals): boolean {
   return spec === 'revision' && nodes === 'updated' && flux !== 'rolledBack';
+}
+
+/** The state of Flux or the topology does not matter here, because a deferred upgrade keeps a topology unreconciled for days. */
+function controlPlaneLostRevision({ facts, record, spec }: PhaseInput): boolean {
+  if (spec !== 'other' || !record.isVerified || record.isDisplaced) return false;
+  // After the operator's own revert, the spec keeps the reverted revision until Flux catches up.
+  const [previous] = record.earlier;
+  const isReverting =
+    previous?.phase === 'stuck' && facts.controlPlane.object?.policyFile?.includes(previous.hash);
+  return isReverting !== true;
 }
 
 function chartIgnoresValues(input: PhaseInput): boolean {
@@ -166,10 +184,7 @@ export function evaluateRollout(facts: ClusterFacts, settings: PlanSettings): Ro
   const timeLeftMs = nodes === 'obstructed' ? settings.rollDeadlineMs - obstructedMs : deadlineMs - rolloutMs;
   const isPastDeadline = elapsed !== undefined && timeLeftMs <= 0;
   const phase = choosePhase({ spec, nodes, flux, facts, record, isPastDeadline });
-  const changes = [
-    { hash: record.hash, phase, sinceMs: phase === record.phase ? record.sinceMs : now },
-    ...record.earlier,
-  ];
+  const changes = updateHistory(record, phase, now);
   // Once another writer's values have taken effect, they are treated as the latest rollout.
   const isReplaced = record.isDisplaced && areOtherValuesInEffect(facts);
   if (isReplaced) changes.unshift({ hash: facts.valuesHash, phase: 'applied', sinceMs: now });
@@ -190,6 +205,20 @@ export function evaluateRollout(facts: ClusterFacts, settings: PlanSettings): Ro
   return Object.assign(rollout, { requeueAfterMs: chooseRequeueMs(facts, rollout, timeLeftMs, settings) });
 }
 
+/** A new phase replaces the newest entry, except that the loss of a revision and its return stay in the history. */
+function updateHistory(
+  { earlier, hash, phase, sinceMs }: RolloutRecord,
+  next: Phase,
+  now: number,
+): RolloutEntry[] {
+  const history = [{ hash, phase, sinceMs }, ...earlier];
+  if (next === phase) return history;
+  const wasLost = wasLostAfterRollout(history);
+  const isLoss = next === 'notConsumed' && (isFinished(phase) || wasLost);
+  const isReturn = phase === 'notConsumed' && wasLost;
+  return [{ hash, phase: next, sinceMs: now }, ...(isLoss || isReturn ? history : earlier)];
+}
+
 function areOtherValuesInEffect({ controlPlane, elapsed, target }: ClusterFacts): boolean {
   if (!target?.settled || elapsed === undefined || controlPlane.healthProblem !== undefined) return false;
   return !controlPlane.reportsPolicy || controlPlane.nodes?.hasOutdated !== true;
@@ -197,10 +226,10 @@ function areOtherValuesInEffect({ controlPlane, elapsed, target }: ClusterFacts)
 
 /** The poll interval is multiplied by this factor while a control plane needs user intervention. */
 const SLOW_POLL_FACTOR = 5;
-/** The factor for a target that needs polling even after its rollout has succeeded. */
+/** The factor for a control plane that no watch covers, after its rollout has succeeded. */
 const IDLE_POLL_FACTOR = 3;
 
-/** Control planes are not watched, so they are polled until their rollout succeeds. */
+/** The status of control planes is not watched, so they are polled until their rollout succeeds. */
 function chooseRequeueMs(
   facts: ClusterFacts,
   { flux, isInconclusive, isVerified, phase, spec }: Omit<Rollout, 'requeueAfterMs'>,
@@ -217,6 +246,7 @@ function chooseRequeueMs(
   const isUnconfirmed = controlPlane.reportsPolicy ? !isVerified : !isFinished(phase);
   if (controlPlane.isReadable && (isUnconfirmed || isInconclusive))
     times.push(pollIntervalMs * (phase === 'rolling' || isInconclusive ? 1 : SLOW_POLL_FACTOR));
-  if (target?.needsPolling) times.push(pollIntervalMs * IDLE_POLL_FACTOR);
+  if (controlPlane.isReadable && facts.controlPlaneWatch === 'none')
+    times.push(pollIntervalMs * IDLE_POLL_FACTOR);
   return Math.min(...times.filter((ms) => ms > 0));
 }

@@ -1,3 +1,4 @@
+import { configMapName, POLICY_KEY } from '../../../api/names.ts';
 import { quoted } from '../../../text/escape.ts';
 import { findControlPlaneKind, type ControlPlaneKind } from '../objects/control-plane-kinds.ts';
 import type { ControlPlane } from '../objects/control-plane.ts';
@@ -18,6 +19,8 @@ export interface ControlPlaneState {
   label: string;
   terms: TargetTerms;
   kind: ControlPlaneKind | undefined;
+  /** The name of the ConfigMap that holds the cluster's policy. */
+  configMapName: string | undefined;
   /** The control-plane object, if it was read. */
   object: ControlPlane | undefined;
   /** The desired number of nodes. */
@@ -72,6 +75,7 @@ export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlP
     label,
     terms,
     kind: getControlPlaneKind(observed),
+    configMapName: observed.deployment && configMapName(observed.deployment.name),
     object,
     size: getControlPlaneSize(observed),
     isAdopted: isAdopted(observed),
@@ -92,8 +96,7 @@ export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlP
     isProviderPaused: capiCluster?.pausedBy === 'spec' || object?.isPaused === true,
     healthProblem: describeHealthProblem(observed),
     readProblem: describeReadProblem(observed, label),
-    backendProblem:
-      object?.hasBackend === false ? `${label}: ${NO_BACKEND} ${terms.logAdvice} ${terms.guide}` : undefined,
+    backendProblem: object?.hasBackend === false ? describeMissingBackend(observed, label) : undefined,
   };
 }
 
@@ -151,10 +154,18 @@ export function getControlPlaneSize(observed: ControlPlaneObjects): number | und
 
 const NO_BACKEND = 'kube-apiserver has neither audit-log-path nor audit-webhook-config-file.';
 
-/** Whether the control plane reads a policy file. If it does not, `missing` explains why. */
-export type MountCheck = 'reads' | 'unknown' | { missing: string };
+function describeMissingBackend({ target }: ControlPlaneObjects, label: string): string {
+  const { guide, logAdvice, suggestRepair } = getTerms(target);
+  const repair = target
+    ? ` If it had a log before, the control plane was changed. ${suggestRepair(target)} Either fix replaces its nodes.`
+    : '';
+  return `${label}: ${NO_BACKEND} ${logAdvice} ${guide}${repair}`;
+}
 
-/** Checks that `--audit-policy-file` points to the policy with this hash, and that a file or volume mount provides it. */
+/** Whether the control plane reads a policy file. If it does not, `missing` explains why, and `finding` says so without a guess at the cause. */
+export type MountCheck = 'reads' | 'unknown' | { missing: string; finding?: string };
+
+/** Checks that `--audit-policy-file` points to the policy with this hash, and that a file or volume mount provides that policy. */
 export function checkPolicyMounted(controlPlane: ControlPlaneState, hash: string): MountCheck {
   const { guide, template, unusedCause } = controlPlane.terms;
   const missing = (what: string) => ({ missing: `${controlPlane.label}: ${what} ${guide}` });
@@ -167,14 +178,26 @@ export function checkPolicyMounted(controlPlane: ControlPlaneState, hash: string
       "its provider configures the API servers, so your policy cannot reach them. Clear spec.auditPolicy, and enable the provider's audit log.",
     );
   if (controlPlane.object === undefined || !controlPlane.isReadable) return 'unknown';
-  const { policyFile, hasPolicyFile } = controlPlane.object;
-  if (policyFile === undefined) return missing(`it has no audit-policy-file. ${unusedCause}`);
+  const { policyFile, hasPolicyFile, hasOtherContent, source } = controlPlane.object;
+  const found = (what: string, cause?: string) => ({
+    ...missing(cause === undefined ? what : `${what} ${cause}`),
+    finding: `${controlPlane.label}: ${what}`,
+  });
+  if (policyFile === undefined) return found('it has no audit-policy-file.', unusedCause);
   const flag = `audit-policy-file is ${quoted(policyFile)}`;
   if (!policyFile.includes(hash))
-    return missing(
-      `${flag}, which is not the file of hash ${hash}. Another setting overrides the ${template}.`,
+    return found(
+      `${flag}, which is not the file of hash ${hash}.`,
+      `Another setting overrides the ${template}.`,
     );
-  return hasPolicyFile ? 'reads' : missing(`${flag}, but no file or mount provides it.`);
+  if (!hasPolicyFile) return found(`${flag}, but no file or mount provides it.`);
+  if (hasOtherContent)
+    return found(`${flag}, but the content of that file is not the policy of hash ${hash}.`);
+  const { configMapName: expected = source?.name } = controlPlane;
+  if (source === undefined || (source.name === expected && source.key === POLICY_KEY)) return 'reads';
+  return found(
+    `${flag}, but that file comes from key ${quoted(source.key)} of ConfigMap ${quoted(source.name)} instead of key "${POLICY_KEY}" of "${expected ?? ''}".`,
+  );
 }
 
 function describeReadProblem(observed: ControlPlaneObjects, label: string): string | undefined {

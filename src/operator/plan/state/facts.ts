@@ -97,6 +97,7 @@ export function deriveFacts(observed: Observed): ClusterFacts {
     configMap,
     capiCluster: observed.capiCluster,
     report: observed.report,
+    controlPlaneWatch: observed.controlPlaneWatch,
     controlPlaneStatus: observed.controlPlaneStatus,
     elapsed: observed.elapsed,
     fleet: observed.fleet,

@@ -1,4 +1,4 @@
-import { isFinished, NO_POLICY, type RolloutEntry } from '../objects/changes.ts';
+import { isFinished, NO_POLICY, wasLostAfterRollout, type RolloutEntry } from '../objects/changes.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
 import type { Halt, StoredRevision } from '../objects/revision.ts';
 import type { Observed } from '../types.ts';
@@ -44,11 +44,14 @@ export function readRolloutRecord(observed: Observed): RolloutRecord | undefined
       sinceMs: target?.flux.deployed?.timeMs ?? Math.min(last.sinceMs, now),
     }),
     earlier,
-    stateBefore: isFromReport
-      ? inferStateBefore(observed, earlier[0])
-      : isHealed
-        ? 'healthy'
-        : configMap?.stateBefore,
+    // A revision that has already run on this cluster is not blamed for a failure during the repair.
+    stateBefore: wasLostAfterRollout([last, ...earlier])
+      ? 'unhealthy'
+      : isFromReport
+        ? inferStateBefore(observed, earlier[0])
+        : isHealed
+          ? 'healthy'
+          : configMap?.stateBefore,
     isVerified,
     isDisplaced,
   };

@@ -29,15 +29,23 @@ test(`${COUNT} random sequences of edits, failures and outages do not violate an
   expect(await findViolations(Array.from({ length: COUNT }, (_, index) => index + 1))).toEqual({}));
 
 test('event sequences that once exposed bugs do not violate any invariant', async () => {
-  expect(await findViolations(REGRESSION_SEEDS_WITH_ALL_EVENTS, { classShare: 0 })).toEqual({});
+  expect(await findViolations(REGRESSION_SEEDS_WITH_ALL_EVENTS, { classShare: 0, hasDrift: false })).toEqual(
+    {},
+  );
   expect(
-    await findViolations(REGRESSION_SEEDS, { hasWaveEvents: false, hasWindows: false, classShare: 0 }),
+    await findViolations(REGRESSION_SEEDS, {
+      hasWaveEvents: false,
+      hasWindows: false,
+      hasDrift: false,
+      classShare: 0,
+    }),
   ).toEqual({});
   expect(
     await findViolations(REGRESSION_SEEDS_WITHOUT_EVERYDAY_EVENTS, {
       hasEverydayEvents: false,
       hasWaveEvents: false,
       hasWindows: false,
+      hasDrift: false,
       classShare: 0,
     }),
   ).toEqual({});

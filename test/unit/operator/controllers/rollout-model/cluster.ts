@@ -119,6 +119,8 @@ export class SimulatedCluster {
   plane: Plane;
   /** The revisions that have been fully rolled out at some point. */
   readonly ran = new Set([NONE]);
+  /** Whether the control plane was edited directly, and nothing has applied the values since. */
+  hasDrifted = false;
   #starting: { node: Node; readyAt: number } | undefined;
   #atRest: Plane | undefined;
 
@@ -229,6 +231,18 @@ export class SimulatedCluster {
       this.flux = { ...this.flux, state: 'retrying', since: -Infinity, failures: 0 };
   }
 
+  editControlPlane(hash: string): void {
+    const { version } = this.plane.desired.spec;
+    this.plane = withSpec(this.plane, { ...this.#buildSpec(hash), version });
+    this.hasDrifted = true;
+  }
+
+  /** Applies the last release again, as Flux's drift correction or a repaired class does. */
+  repairControlPlane(): void {
+    const deployed = this.flux.history.find(({ isFailed }) => !isFailed);
+    if (this.hasDrifted) this.#apply(deployed?.config ?? this.flux.config);
+  }
+
   #attempt(now: number): void {
     this.flux = { ...this.flux, state: 'working', since: now };
     if (now < this.rejectsUntil) this.#fail(now, true);
@@ -271,6 +285,7 @@ export class SimulatedCluster {
     )
       this.plane = withSpec(this.plane, spec);
     this.isInstalled = true;
+    this.hasDrifted = false;
   }
 
   #buildSpec(hash: string): Json {

@@ -1,6 +1,7 @@
 import { wake } from '../../../../support/provider/model.ts';
 import { createRandom } from '../../../../support/random.ts';
 import { KINDS, NONE, type Kind, type SimulatedCluster, type Traits } from './cluster.ts';
+import { DRIFT_EVENTS } from './drift.ts';
 import { edit, EVENTS, repair, type History } from './events.ts';
 import { EVERYDAY_EVENTS } from './everyday.ts';
 import { RolloutModel } from './model.ts';
@@ -18,6 +19,8 @@ export interface HistoryOptions {
   hasWaveEvents?: boolean;
   /** Whether clusters get maintenance windows. By default, they do in every fifth history. */
   hasWindows?: boolean;
+  /** Whether control planes are edited directly. By default, they are in every seventh history. */
+  hasDrift?: boolean;
   /** The share of clusters whose target is a Cluster. By default, every third history is mixed or has no HelmRelease. */
   classShare?: number;
   /** Receives one line for each event, and for each new message of the operator. */
@@ -31,6 +34,7 @@ export async function playHistory(
     hasEverydayEvents = true,
     hasWaveEvents = seed % 4 === 0,
     hasWindows = seed % 5 === 0,
+    hasDrift = seed % 7 === 0,
     classShare = seed % 3 !== 0 ? 0 : seed % 9 === 0 ? 1 : 0.5,
     trace,
   }: HistoryOptions = {},
@@ -122,6 +126,7 @@ export async function playHistory(
       if (hasEverydayEvents && chance(0.06)) triggerEvent(EVERYDAY_EVENTS);
       if (hasWaveEvents && chance(0.04)) triggerEvent(WAVE_EVENTS);
       if (hasWindows && chance(0.05)) triggerEvent(WINDOW_EVENTS);
+      if (hasDrift && chance(0.08)) triggerEvent(DRIFT_EVENTS);
       await advanceMinute();
     }
 
@@ -160,6 +165,7 @@ export async function playHistory(
     model.unwritable.clear();
     for (const cluster of clusters()) {
       repair(play, cluster);
+      cluster.repairControlPlane();
       Object.assign(cluster, {
         isSuspended: false,
         missingUntil: 0,

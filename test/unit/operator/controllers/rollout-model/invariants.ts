@@ -1,5 +1,6 @@
 import { isUpToDate } from '../../../../support/provider/model.ts';
 import { NONE, type SimulatedCluster } from './cluster.ts';
+import { isFalseSuccess } from './drift.ts';
 import { EverydayInvariants } from './everyday-invariants.ts';
 import type { RolloutModel } from './model.ts';
 import { WaveInvariants } from './wave-invariants.ts';
@@ -25,6 +26,7 @@ export type Violation =
   | 'a cluster goes before an earlier wave that can take the revision'
   | 'a sick cluster stops a healthy cluster'
   | 'a sick cluster reports success'
+  | 'success is reported although the control plane does not have the revision'
   | 'a printed command deletes a healthy node'
   | 'a command that can break a cluster has no warning, or comes first'
   | 'a change starts outside its window'
@@ -248,6 +250,8 @@ export class Invariants {
       else this.#since.delete(key);
       return isTrue && model.now - since >= minutes;
     };
+    if (hasLasted('success', isVisible && isFalseSuccess(model, cluster), 2))
+      this.report('success is reported although the control plane does not have the revision', detail());
     // A failed cluster is polled every five minutes.
     if (
       hasLasted(

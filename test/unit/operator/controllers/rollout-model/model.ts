@@ -1,6 +1,7 @@
 import { at, getList, getString, type JsonObject } from '../../../../../src/api/json.ts';
 import * as kinds from '../../../../../src/api/kinds.ts';
 import { ClusterStore } from '../../../../../src/operator/controllers/cluster-store.ts';
+import { recordControlPlane } from '../../../../../src/operator/controllers/control-plane-watches.ts';
 import { ControllerSet } from '../../../../../src/operator/controllers/controller-set.ts';
 import { mapPlannedKinds } from '../../../../../src/operator/controllers/watched-kinds.ts';
 import { KubeClient } from '../../../../../src/framework/kube/client.ts';
@@ -9,6 +10,7 @@ import { collectionPath } from '../../../../../src/framework/kube/resources.ts';
 import { createLogger } from '../../../../../src/framework/observability/logger.ts';
 import { DEFAULT_SETTINGS } from '../../../../../src/operator/plan/defaults.ts';
 import { readClusterAuditPolicy } from '../../../../../src/operator/plan/objects/audit-policy.ts';
+import { readObjectMeta } from '../../../../../src/operator/plan/objects/object-meta.ts';
 import type { PlanSettings } from '../../../../../src/operator/plan/types.ts';
 import { sha256Hex } from '../../../../../src/policy/hash.ts';
 import { FakeClock } from '../../../../support/fake-clock.ts';
@@ -90,7 +92,9 @@ export class RolloutModel {
   readonly #random: () => number;
   readonly #settings: PlanSettings;
   #uids = 0;
-  #operator: { watch: MemoryApi['onChange']; stop: AbortController; ended: Promise<void> } | undefined;
+  #operator:
+    | { cache: ClusterStore; watch: MemoryApi['onChange']; stop: AbortController; ended: Promise<void> }
+    | undefined;
 
   constructor(random: () => number, settings: Partial<PlanSettings>, namespaces: readonly string[] = ['ns']) {
     this.#random = random;
@@ -134,6 +138,7 @@ export class RolloutModel {
     cache.crds.upsert({ key: kinds.crdName(kinds.CLUSTER_DEPLOYMENTS), resourceVersion: '1', ...facts });
     const watch = watchInto(cache);
     for (const [path, object] of this.api.objects) watch(path, object);
+    for (const cluster of this.clusters.values()) watchControlPlane(cache, cluster);
     const stop = new AbortController();
     const set = new ControllerSet({
       client: new KubeClient({ transport: this.api, fieldManager: 'audit-policy-operator' }),
@@ -149,7 +154,7 @@ export class RolloutModel {
       flushTimeoutMs: 0,
       drainTimeoutMs: 0,
     });
-    this.#operator = { watch, stop, ended: set.run(stop.signal, stop.signal) };
+    this.#operator = { cache, watch, stop, ended: set.run(stop.signal, stop.signal) };
   }
 
   async kill(): Promise<void> {
@@ -441,6 +446,7 @@ export class RolloutModel {
 
   /** Updates the watched objects of a cluster, if anything has changed. */
   publish(cluster: SimulatedCluster): void {
+    if (this.#operator) watchControlPlane(this.#operator.cache, cluster);
     const isSilent = this.now < cluster.silentUntil;
     const state = () => [cluster.flux, cluster.generation, cluster.isSuspended, cluster.plane, isSilent];
     const before = this.#published.get(cluster);
@@ -486,6 +492,11 @@ export class RolloutModel {
     cluster.generation = Number(at(target, 'metadata', 'generation'));
     if (cluster.values !== before) this.onValues(cluster, before);
   }
+}
+
+function watchControlPlane(cache: ClusterStore, { name, namespace, plane }: SimulatedCluster): void {
+  const metadata = { name, namespace, resourceVersion: '1', generation: plane.desired.generation };
+  recordControlPlane(cache, plane.kind, readObjectMeta({ metadata }));
 }
 
 /** Returns a function that feeds changed objects into the operator's cache, in place of real watches. */
