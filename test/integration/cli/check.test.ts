@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { SUPPORTED_KINDS } from '../../../src/operator/plan/objects/control-plane-kinds.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../../support/api.ts';
 import { createAuthority } from '../../support/certificates.ts';
@@ -226,6 +227,9 @@ const deploymentManifest = (name: string, image: string, args: string[] = []) =>
 });
 
 describe('permissions', () => {
+  const watches = SUPPORTED_KINDS.map((kind) => `${kind.toLowerCase()}s`)
+    .map((plural) => `list ${plural}, watch ${plural}`)
+    .join(', ');
   let operator: string;
   beforeAll(async () => {
     operator = await writeOperatorKubeconfig(api, join(folder, 'operator'));
@@ -270,11 +274,24 @@ describe('permissions', () => {
     await api.mergePatch(clusterRoles('audit-policy-operator'), { rules: dig(role, 'rules') });
     await eventually(async () =>
       expect(filterLines(await kubectl(['check']), ': is missing ')).toEqual([
-        '✗ ServiceAccount audit-policy-system/audit-policy-operator: is missing list machines, get statefulsets',
+        `✗ ServiceAccount audit-policy-system/audit-policy-operator: is missing ${watches}, list machines, get statefulsets`,
       ]),
     );
     await installRbac(api);
     await eventually(async () => expect((await kubectl(['check'])).code).toBe(0));
+  });
+
+  test('the check command only warns that the role from release 0.5.0 cannot watch control planes', async () => {
+    const [role] = await readDocuments('test/fixtures/released/program/0.5.0/role.yaml');
+    await api.mergePatch(clusterRoles('audit-policy-operator'), { rules: dig(role, 'rules') });
+    const warning = `► ServiceAccount audit-policy-system/audit-policy-operator: is missing ${watches}. The operator polls these control planes every three minutes`;
+    await eventually(async () => {
+      const ended = await kubectl(['check']);
+      expect(filterLines(ended, ': is missing ')).toEqual([expect.stringContaining(warning)]);
+      expect(ended.code).toBe(0);
+    });
+    await installRbac(api);
+    await eventually(async () => expect(filterLines(await kubectl(['check']), ': is missing ')).toEqual([]));
   });
 
   test("with -n, the check command requires the operator's permissions only in the given namespace", async () => {
