@@ -178,3 +178,15 @@ test('a tenant also sees that an API server has gone down after its rollout', as
   await planes.takeDown('cleared');
   await expectStatus('cleared', 1, { running: GOOD, desired: GOOD, state: 'ControlPlaneUnwell' });
 });
+
+test('a control plane that loses its policy is reported to both users and in an Event', async () => {
+  await planes.create('edited', KIND, 3, GOOD);
+  await s.fleet.createDeployment('edited', { auditPolicy: 'good' });
+  await expectStatus('edited', 0, { running: GOOD, desired: GOOD, state: 'InPlace' });
+  await planes.render('edited', KIND, undefined);
+  await expectStatus('edited', 1, { running: 'unknown', desired: GOOD, state: 'NotConsumed' });
+  await eventually(async () => expect((await s.events('edited')).join()).toContain('PolicyNotConsumed'));
+  await planes.render('edited', KIND, GOOD);
+  await planes.step('edited');
+  await expectStatus('edited', 0, { running: GOOD, desired: GOOD, state: 'InPlace' });
+});

@@ -1,6 +1,8 @@
 import { getControlPlaneVersions } from '../../../src/operator/plan/objects/control-plane-kinds.ts';
 import { objectPath } from '../../../src/framework/kube/resources.ts';
 import { eventually } from '../../support/eventually.ts';
+import type { ProxiedRequest } from '../../support/fault-proxy/request.ts';
+import { startFaultyScenario } from '../../support/faulty-scenario.ts';
 import { annotate, getControlPlanes, install, listHalts, METADATA } from '../../support/rollout-steps.ts';
 import { Scenario } from '../../support/scenario.ts';
 
@@ -40,6 +42,8 @@ test.each([KUBEADM, 'K0sControlPlane', 'K0smotronControlPlane', 'RKE2ControlPlan
     await planes.render(name, kind, METADATA);
     await s.waitFor(name, 'Unknown', 'RollingOut');
     await planes.step(name);
+    // The Cluster's status ends as it began, so another event must take the place of the next poll.
+    await annotate(s, name, 'wave', '1');
     await s.waitFor(name, 'True', 'Succeeded');
     expect(await listPhases(name)).toEqual(['done', 'notConsumed', 'done']);
     expect(await listHalts(s)).toEqual([]);
@@ -69,4 +73,23 @@ test('a control plane that loses its log is reported', async () => {
   const apiServer = { extraArgs: [{ name: 'audit-policy-file', value: FILE }] };
   await editSpec(KUBEADM, 'log', { kubeadmConfigSpec: { clusterConfiguration: { apiServer } } });
   await s.waitFor('log', 'False', 'NothingRecorded', 'If it had a log before');
+});
+
+test('an operator that may not watch control planes notices the loss by polling, and warns once', async () => {
+  const faulty = await startFaultyScenario('unwatched');
+  const { clock, log, proxy, scenario } = faulty;
+  try {
+    const match = { kind: 'kubeadmcontrolplanes', also: ({ name }: ProxiedRequest) => name === undefined };
+    proxy.add({ match, fault: { do: 'answer', status: 403 } });
+    await scenario.fleet.createPolicy('p');
+    await install(scenario, 'c');
+    await scenario.settledWrites();
+    await getControlPlanes(scenario).render('c', KUBEADM, undefined);
+    await clock.pass(3 * 60_000 + 1000);
+    await scenario.waitFor('c', 'False', 'NotConsumed', 'is no longer in use');
+    const warnings = log.filter((line) => /"warn".*cannot be watched/.test(JSON.stringify(line)));
+    expect(warnings).toHaveLength(1);
+  } finally {
+    await faulty.stop();
+  }
 });

@@ -114,7 +114,8 @@ export class RecordedCluster {
 
   #spec(hash: string): Json {
     const { isWithoutKubelet, kind, replicas } = this.#shape;
-    const spec = buildSpec(kind, this.#name, replicas, hash);
+    // The spec references the ConfigMap of the ClusterDeployment in fixtures.ts.
+    const spec = buildSpec(kind, 'c', replicas, hash);
     return isWithoutKubelet
       ? { ...spec, k0sConfigSpec: { ...(spec.k0sConfigSpec as Json), args: [] } }
       : spec;
