@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FATAL } from '../../cluster-api/kubeadm.ts';
+import { testAuditingOff } from './auditing-off.ts';
 import { Cluster } from './cluster.ts';
 import { applyClass } from './cluster-class.ts';
 import type { Chart, Fleet, Revision } from './fleet.ts';
@@ -69,6 +70,11 @@ export const SCENARIOS: readonly Scenario[] = [
     // A healthy Machine must start within this deadline, even while other scenarios are running.
     operator: { minuteSeconds: 20, args: ['--roll-deadline', '2m'] },
     run: testStuckDrain,
+  },
+  {
+    name: 'auditing-off',
+    what: 'a control plane that stops auditing is reported and can be repaired, with a HelmRelease and with the annotation',
+    run: testAuditingOff,
   },
 ];
 
