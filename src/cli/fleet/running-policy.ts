@@ -57,6 +57,8 @@ export function readNodeStatus(observed: Observed | undefined): NodeStatus {
   };
 }
 
+const OUTDATED_NODES = 'not all its nodes have the current spec of the control plane';
+
 /** Determines which policy revisions a cluster is running. `recorded` is the latest entry in the cluster's stored rollout history. */
 export function determineRunningPolicy(
   cluster: ClusterState,
@@ -97,9 +99,11 @@ export function determineRunningPolicy(
   const policies = hashes.filter((each) => each !== NO_POLICY);
   if (status.isApiServerDown)
     return running('unknown', 'Cluster API reports that its API server is down', policies);
-  const hadGap = changes.slice(0, last).some((each) => each.state === 'notConsumed');
-  if (last < 0 || hadGap || policies.length < hashes.length)
+  if (last < 0 || policies.length < hashes.length)
     return running('unknown', `not all nodes are known to have a policy yet (${state})`, policies);
+  // A node that started while the control plane had lost its policy may still be running.
+  if (changes.slice(0, last).some((each) => each.state === 'notConsumed'))
+    return running('unknown', OUTDATED_NODES, hashes);
   if (state === CONTROL_PLANE_UNREADABLE.state)
     return running(
       'unknown',
@@ -109,8 +113,7 @@ export function determineRunningPolicy(
   if (consumed === 'unknown' || status.nodes === 'unseen' || changes[last]?.state !== 'done')
     return running('unconfirmed', 'the policy on its nodes cannot be seen (run verify)', hashes);
   if (rolledOut !== 'yes') return running('confirmed', `its rollout has not finished (${state})`, hashes);
-  if (status.nodes === 'outdated')
-    return running('unknown', 'not all its nodes have the current spec of the control plane', hashes);
+  if (status.nodes === 'outdated') return running('unknown', OUTDATED_NODES, hashes);
   // If KCM manages the cluster, a rollout can happen while the operator is down, so the stored entry may be for an earlier rollout.
   const isRecorded = mode === 'writer' && recorded?.hash === hash && recorded.phase === 'done';
   const note =
