@@ -26,5 +26,5 @@ export function withLossReported(cluster: Assessment, plan: Plan): Plan {
         );
   const repairs = plan.events.filter((event) => event.reason === 'AuditPolicyConfigMapRepaired');
   const events = [...repairs, ...planEventOnChange(cluster, condition, 'PolicyNotConsumed')];
-  return { ...plan, condition, events };
+  return { heldBy: reason, ...plan, condition, events };
 }
