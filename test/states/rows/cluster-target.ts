@@ -61,7 +61,7 @@ export const clusterTargetRows = defineRows({ group: 'The target is a Cluster' }
     events: ['Normal AuditPolicyConfigMapCreated'],
     eventMessage:
       'Delivered policy "labelled-policy" (hash <deployed>) by ConfigMap "labelled-audit-policy" and the annotations of Cluster "labelled".',
-    requeue: 'within 3m',
+    requeue: 'at the roll deadline',
     deployed: 'desired',
   },
   {
@@ -82,7 +82,7 @@ export const clusterTargetRows = defineRows({ group: 'The target is a Cluster' }
     message:
       'ClusterAuditPolicy "too-large-for-class-policy": too large. It has … bytes, and the control plane of this cluster accepts 7680. Shorten the policy. Hash <deployed> stays deployed.',
     events: ['Warning ClusterAuditPolicyError'],
-    requeue: 'within 3m',
+    requeue: 'at the roll deadline',
   },
   {
     id: 'two-targets',
@@ -93,7 +93,7 @@ export const clusterTargetRows = defineRows({ group: 'The target is a Cluster' }
     message:
       'Cluster "two-targets": has both the label auditpolicy.dev/delivery and a HelmRelease, so neither receives changes. Remove the label, or the HelmRelease if it has not installed the cluster. Hash <deployed> stays deployed.',
     events: ['Warning AuditPolicyConfigMapError'],
-    requeue: 'within 3m',
+    requeue: 'at the roll deadline',
   },
   {
     id: 'required',
@@ -103,7 +103,7 @@ export const clusterTargetRows = defineRows({ group: 'The target is a Cluster' }
     condition: { status: 'False', reason: 'PolicyRequired' },
     message:
       'Cluster "required": hash <deployed> is still in the annotations. First remove its annotation auditpolicy.dev/required, in Git if it is set there, or the cluster could no longer scale or upgrade.',
-    requeue: 'within 3m',
+    requeue: 'at the roll deadline',
   },
   {
     id: 'cluster-deleting',
@@ -116,7 +116,7 @@ export const clusterTargetRows = defineRows({ group: 'The target is a Cluster' }
     act: (w) => w.api.delete(w.paths.cluster),
     condition: { status: 'False', reason: 'ClusterDeleting' },
     message: 'Cluster "cluster-deleting": being deleted. Hash <deployed> stays deployed.',
-    requeue: 'within 3m',
+    requeue: 'at the roll deadline',
   },
   {
     id: 'topology-pending',
