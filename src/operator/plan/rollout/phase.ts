@@ -246,7 +246,8 @@ function chooseRequeueMs(
   const isUnconfirmed = controlPlane.reportsPolicy ? !isVerified : !isFinished(phase);
   if (controlPlane.isReadable && (isUnconfirmed || isInconclusive))
     times.push(pollIntervalMs * (phase === 'rolling' || isInconclusive ? 1 : SLOW_POLL_FACTOR));
-  if (controlPlane.isReadable && facts.controlPlaneWatch === 'none')
-    times.push(pollIntervalMs * IDLE_POLL_FACTOR);
+  // The watch opens, and triggers a reconcile, as soon as a supported API version is served.
+  const canPoll = controlPlane.isReadable && facts.controlPlaneStatus?.isVersionUnknown !== true;
+  if (canPoll && facts.controlPlaneWatch === 'none') times.push(pollIntervalMs * IDLE_POLL_FACTOR);
   return Math.min(...times.filter((ms) => ms > 0));
 }
