@@ -36,7 +36,7 @@ export interface ControlPlaneReaderOptions {
 }
 
 /**
- * Reads control-plane status on demand: when a HelmRelease or the control plane's spec changes, on every reconcile during a rollout, and
+ * Reads control-plane status when a HelmRelease or the control plane's spec changes, on every reconcile during a rollout, and
  * immediately before a write. Only the metadata of control planes is watched, because their specs are large and can contain passwords.
  * Machines and StatefulSets are read only for clusters that are rolling out or not yet verified.
  */

@@ -35,7 +35,7 @@ export const HELM_RELEASE_TERMS: TargetTerms = {
   unusedCause: 'The cluster chart does not use audit.policyRef.',
   logAdvice: `Set audit.logPath in the values of the cluster's chart, for example to "-".`,
   suggestRepair: ({ name, namespace }) =>
-    `If the chart, its values or a ClusterClass changed, revert that change. If the control plane was edited directly, make Flux correct it with "kubectl patch helmrelease -n ${namespace} ${name} --type=merge -p 'spec: {driftDetection: {mode: enabled}}'", or set that field in Git.`,
+    `If the chart, its values or a ClusterClass changed, revert that change. If the control plane was edited directly, make Flux correct it with "kubectl patch helmrelease -n ${namespace} ${name} --type=merge -p 'spec: {driftDetection: {mode: enabled}}'", or set that field in Git. Flux then also undoes every other direct edit of the release.`,
   guide: 'See "kubectl audit-policy docs control-planes".',
   pendingReason: 'HelmReleasePending',
   deletingReason: 'HelmReleaseDeleting',
