@@ -1,4 +1,5 @@
 import {
+  ANNOTATION_APPROVED,
   ANNOTATION_PRE_UPDATE,
   ANNOTATION_FAILURE,
   ANNOTATION_HALTED_AT,
@@ -57,6 +58,12 @@ const FOR_USERS: readonly Row[] = [
     BOTH,
     'a hash, or `none`',
     'Starts one change now, despite the [rules of a rollout](../rollouts.md). The condition names the hash; `none` clears the policy. On a policy, this is for all clusters that reference it. The annotation has no effect on other revisions, so it can stay.',
+  ],
+  [
+    ANNOTATION_APPROVED,
+    'ClusterDeployment',
+    'a hash, or `none`',
+    'Gives consent to one revision on a [small control plane](rollout-rules.md#small-control-planes), also in advance. It skips no other rule. `kubectl audit-policy approve` sets it.',
   ],
   [
     ANNOTATION_PROPAGATION,

@@ -1,6 +1,7 @@
 import { readCondition, type Condition } from '../../../api/condition.ts';
 import { at, isObject, getShortString, getList, getNumber, getString } from '../../../api/json.ts';
 import {
+  ANNOTATION_APPROVED,
   ANNOTATION_CHANGE_NOW,
   ANNOTATION_ETCD_MEMBER_REMOVED,
   ANNOTATION_KUBERNETES_VERSION,
@@ -42,6 +43,8 @@ export interface ClusterDeployment extends ObjectMeta {
   schedule?: Schedule;
   /** The `auditpolicy.dev/change-now` annotation, which is a hash or `none`. */
   changeNow?: string;
+  /** The `auditpolicy.dev/approved` annotation, which is a hash or `none`. */
+  approved?: string;
   /** The `auditpolicy.dev/etcd-member-removed` annotation, which is the name of a Machine. */
   etcdMemberRemoved?: string;
   /** The ClusterAuditPolicyReady condition, which the operator owns. */
@@ -64,6 +67,7 @@ export function readClusterDeployment(raw: unknown): ClusterDeployment {
   const requestedAt = getAnnotation(raw, ANNOTATION_REQUESTED_AT);
   const controlPlaneNumber = getNumber(raw, 'spec', 'config', 'controlPlaneNumber');
   const changeNow = getAnnotation(raw, ANNOTATION_CHANGE_NOW)?.slice(0, 64);
+  const approved = getAnnotation(raw, ANNOTATION_APPROVED)?.slice(0, 64);
   const etcdMemberRemoved = getAnnotation(raw, ANNOTATION_ETCD_MEMBER_REMOVED);
   const window = getString(raw, 'metadata', 'annotations', ANNOTATION_WINDOW);
   const conditions = getList(raw, 'status', 'conditions');
@@ -85,6 +89,7 @@ export function readClusterDeployment(raw: unknown): ClusterDeployment {
     wave: readWave(getAnnotation(raw, ANNOTATION_WAVE)),
     ...(window === undefined ? {} : { schedule: parseSchedule(window) }),
     ...(changeNow ? { changeNow } : {}),
+    ...(approved ? { approved } : {}),
     ...(etcdMemberRemoved ? { etcdMemberRemoved } : {}),
     ...(condition ? { condition } : {}),
     conditionIndex,
