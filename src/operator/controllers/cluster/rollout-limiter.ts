@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { parseConfigMapName } from '../../../api/names.ts';
 import type { Logger } from '../../../framework/observability/logger.ts';
-import { getConcurrencyLimit } from '../../plan/delivery/change-rules.ts';
+import { getConcurrencyLimit } from '../../plan/delivery/fleet-rules.ts';
 import type { Halt, StoredRevision } from '../../plan/objects/revision.ts';
 import {
   describeIntent,

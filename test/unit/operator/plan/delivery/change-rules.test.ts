@@ -1,4 +1,4 @@
-import { getConcurrencyLimit } from '../../../../../src/operator/plan/delivery/change-rules.ts';
+import { getConcurrencyLimit } from '../../../../../src/operator/plan/delivery/fleet-rules.ts';
 import { changesValues, type Observed } from '../../../../../src/operator/plan/types.ts';
 import { makeUnreachable, type Plane } from '../../../../support/provider/model.ts';
 import { deployment, helmRelease, observed, policy } from '../fixtures.ts';

@@ -1,0 +1,121 @@
+import type { Assessment } from '../assess.ts';
+import { isFinished, isInProgress, NO_POLICY } from '../objects/changes.ts';
+import { isLeftoverBroken } from '../rollout/blocker.ts';
+import { isReplacing } from '../rollout/signals.ts';
+import { isSuspect } from '../rollout/summary.ts';
+import { getPropagation } from '../status/policy-status.ts';
+import { type Change, isForced } from './change.ts';
+import { ALL_GATES, type GateName } from './gates.ts';
+import { ignoresPolicy } from './readiness-rules.ts';
+
+interface Exemption {
+  applies: (cluster: Assessment, change: Change) => boolean;
+  obeys: readonly GateName[];
+}
+
+const SAFETY: readonly GateName[] = ['managed', 'halt', 'etcd'];
+const FLEET: readonly GateName[] = ['wave', 'canary', 'commit', 'limit'];
+
+/** The changes that obey only some gates. A change starts if any exemption applies and its gates are open, so the order does not matter. */
+export const EXEMPTIONS = {
+  forced: { applies: isForced, obeys: [] },
+  removalFromManaged: { applies: removesFromManaged, obeys: [] },
+  unaudited: { applies: clusterWouldBeUnaudited, obeys: ['managed'] },
+  notInstalled: { applies: clusterIsNotInstalled, obeys: ['managed', 'halt'] },
+  broken: { applies: clusterIsBroken, obeys: SAFETY },
+  restored: { applies: revisionWasRemoved, obeys: SAFETY },
+  earlyRevert: { applies: revertsBootingNode, obeys: SAFETY },
+  stuckInstallation: { applies: installationIsStuck, obeys: [...SAFETY, 'window'] },
+  stuckRollout: { applies: stuckClusterMayNeedFix, obeys: [...SAFETY, 'window'] },
+  earlyFix: { applies: nodeMayBeBooting, obeys: [...SAFETY, 'window', 'wave', 'commit'] },
+  unusedRemoval: { applies: removesUnusedPolicy, obeys: [...SAFETY, 'readable', 'window'] },
+  immediate: { applies: propagationIsImmediate, obeys: ALL_GATES.filter((gate) => !FLEET.includes(gate)) },
+} satisfies Record<string, Exemption>;
+
+function removesFromManaged({ controlPlane }: Assessment, { hash }: Change): boolean {
+  return controlPlane.isManaged && hash === NO_POLICY;
+}
+
+/** Reports whether the cluster is being installed, or Flux is about to roll out nodes that do not have an audit policy. */
+function clusterWouldBeUnaudited({
+  fleet,
+  hashAtRisk,
+  isInstalled,
+  record,
+  overwritten,
+}: Assessment): boolean {
+  const isNew = !isInstalled && record === undefined;
+  const hasNoFallback = overwritten === undefined && (isNew || hashAtRisk !== undefined);
+  return hasNoFallback && fleet?.desired?.isPromoted === true;
+}
+
+/** If the HelmRelease was recreated without the policy reference, the last recorded revision is not actually being installed. */
+function clusterIsNotInstalled({ isInstalled, record, rollout }: Assessment): boolean {
+  return !isInstalled && (rollout.phase !== 'rolling' || record?.isDisplaced === true);
+}
+
+/** Allows a fix to reach a broken cluster, even though the cluster is unhealthy and its rollout is unfinished. */
+function clusterIsBroken(cluster: Assessment): boolean {
+  const { controlPlane, fleet, target, rollout } = cluster;
+  const { nodes, phase } = rollout;
+  if (nodes === 'blocked' && isLeftoverBroken(cluster)) return true;
+  if (isInProgress(phase)) {
+    const isUnrelated = nodes === 'obstructed' || controlPlane.pausedObject !== undefined;
+    const hasNeverStarted = installationIsStuck(cluster) && !isUnrelated;
+    // Without Cluster API, a Flux failure is the only sign of a broken cluster.
+    return hasNeverStarted || (target?.failure !== undefined && !controlPlane.isObservable);
+  }
+  const isUnhealthy = controlPlane.healthProblem !== undefined || nodes === 'down';
+  // A failed cluster counts as broken until it is seen to be healthy again.
+  if (phase === 'failed') return isUnhealthy || nodes === 'unreported' || !controlPlane.isObservable;
+  return isUnhealthy && fleet?.recorded?.halt !== undefined;
+}
+
+function revisionWasRemoved({ record, overwritten, rollout }: Assessment, { hash }: Change): boolean {
+  const last = rollout.changes.find((entry) => entry.hash === hash);
+  const isFree = record?.hash === hash || !isInProgress(rollout.phase);
+  return (
+    overwritten?.sha256.startsWith(hash) === true && last !== undefined && last.phase !== 'failed' && isFree
+  );
+}
+
+function revertsBootingNode(cluster: Assessment, { hash }: Change): boolean {
+  const hasRun = cluster.rollout.changes.some((entry) => entry.hash === hash && isFinished(entry.phase));
+  return hasRun && nodeMayBeBooting(cluster);
+}
+
+/** The policy itself may be what prevents a new cluster from starting. */
+function installationIsStuck({ record, rollout }: Assessment): boolean {
+  return rollout.phase === 'stuck' && record?.stateBefore === 'new';
+}
+
+/** A stuck cluster is a poor canary. It only receives a possible fix after the fix is promoted, or if no other cluster can test it. */
+function stuckClusterMayNeedFix(cluster: Assessment): boolean {
+  const { controlPlane, fleet, rollout } = cluster;
+  if (rollout.phase !== 'stuck' || rollout.nodes !== 'obstructed') return false;
+  const mayNeedFix = isSuspect(fleet?.recorded) || controlPlane.mayHaveFailedNode;
+  return mayNeedFix && (fleet?.desired?.isPromoted === true || fleet?.desired?.hasCandidate === false);
+}
+
+function nodeMayBeBooting(cluster: Assessment): boolean {
+  return cluster.rollout.nodes === 'blocked' || newNodeIsNotReady(cluster);
+}
+
+/** This rule does not apply to a single-node control plane, which is never ready while its node is being replaced. */
+function newNodeIsNotReady(cluster: Assessment): boolean {
+  const { capiCluster, controlPlane, fleet, rollout } = cluster;
+  if (rollout.phase !== 'rolling' || !isReplacing(rollout) || controlPlane.size === 1) return false;
+  if (rollout.spec === 'other' || !isSuspect(fleet?.recorded)) return false;
+  const { nodes } = controlPlane;
+  return nodes
+    ? nodes.waitsFor?.state === 'new' || nodes.waitsFor?.state === 'provisioning'
+    : capiCluster?.conditions.ControlPlaneMachinesReady === false;
+}
+
+function removesUnusedPolicy(cluster: Assessment, { hash }: Change): boolean {
+  return hash === NO_POLICY && ignoresPolicy(cluster);
+}
+
+function propagationIsImmediate(_: Assessment, { policy }: Change): boolean {
+  return policy !== undefined && getPropagation(policy) === 'Immediate';
+}
