@@ -29,15 +29,20 @@ test(`${COUNT} random sequences of edits, failures and outages do not violate an
   expect(await findViolations(Array.from({ length: COUNT }, (_, index) => index + 1))).toEqual({}));
 
 test('event sequences that once exposed bugs do not violate any invariant', async () => {
-  expect(await findViolations([121, 180], { hasDrift: true })).toEqual({});
-  expect(await findViolations(REGRESSION_SEEDS_WITH_ALL_EVENTS, { classShare: 0, hasDrift: false })).toEqual(
-    {},
-  );
+  expect(await findViolations([121, 180], { hasDrift: true, hasEtcd: false })).toEqual({});
+  expect(
+    await findViolations(REGRESSION_SEEDS_WITH_ALL_EVENTS, {
+      classShare: 0,
+      hasDrift: false,
+      hasEtcd: false,
+    }),
+  ).toEqual({});
   expect(
     await findViolations(REGRESSION_SEEDS, {
       hasWaveEvents: false,
       hasWindows: false,
       hasDrift: false,
+      hasEtcd: false,
       classShare: 0,
     }),
   ).toEqual({});
@@ -47,6 +52,7 @@ test('event sequences that once exposed bugs do not violate any invariant', asyn
       hasWaveEvents: false,
       hasWindows: false,
       hasDrift: false,
+      hasEtcd: false,
       classShare: 0,
     }),
   ).toEqual({});

@@ -14,6 +14,7 @@ import {
   type ControlPlaneKind,
   type Json,
 } from '../../../../support/provider/specs.ts';
+import { EtcdMembers } from './etcd.ts';
 
 /**
  * The kinds of simulated clusters.
@@ -58,7 +59,12 @@ export interface Traits {
   hasTwoNodes?: boolean;
   /** Whether the target is a Cluster with a ClusterClass. `flux` then describes the topology controller. */
   hasClass?: boolean;
+  /** Whether etcd is simulated. Its behaviour is recorded only for a KubeadmControlPlane, so other kinds ignore this trait. */
+  hasEtcd?: boolean;
 }
+
+/** Who deleted a Machine, or what changed the spec so that the provider deleted the Machine. */
+export type DeletionCause = 'user' | 'health check' | 'values' | 'rollback' | 'direct edit';
 
 export const NONE = 'none';
 
@@ -121,6 +127,11 @@ export class SimulatedCluster {
   readonly ran = new Set([NONE]);
   /** Whether the control plane was edited directly, and nothing has applied the values since. */
   hasDrifted = false;
+  readonly etcd: EtcdMembers | undefined;
+  /** Each loss of etcd's quorum, with the revision that the provider was rolling out. A repair restores etcd from a snapshot. */
+  readonly quorumLosses: { cause: DeletionCause; hash: string }[] = [];
+  /** What last changed the policy in the control plane's spec. */
+  #specCause: DeletionCause = 'values';
   #starting: { node: Node; readyAt: number } | undefined;
   #atRest: Plane | undefined;
 
@@ -129,6 +140,8 @@ export class SimulatedCluster {
     this.name = name;
     this.traits = traits;
     this.plane = createRunningPlane(name, KINDS[traits.kind], this.#buildSpec(NONE));
+    this.etcd = traits.hasEtcd && this.plane.kind === 'KubeadmControlPlane' ? new EtcdMembers() : undefined;
+    this.etcd?.update(this.plane.nodes);
     const history = [{ version: 1, config: this.config, isFailed: false }];
     const flags = { isRejected: false, isRolledBack: false };
     this.flux = {
@@ -235,12 +248,13 @@ export class SimulatedCluster {
     const { version } = this.plane.desired.spec;
     this.plane = withSpec(this.plane, { ...this.#buildSpec(hash), version });
     this.hasDrifted = true;
+    this.#specCause = 'direct edit';
   }
 
   /** Applies the last release again, as Flux's drift correction or a repaired class does. */
   repairControlPlane(): void {
     const deployed = this.flux.history.find(({ isFailed }) => !isFailed);
-    if (this.hasDrifted) this.#apply(deployed?.config ?? this.flux.config);
+    if (this.hasDrifted) this.#apply(deployed?.config ?? this.flux.config, 'direct edit');
   }
 
   #attempt(now: number): void {
@@ -258,7 +272,7 @@ export class SimulatedCluster {
     this.flux = { ...this.flux, state, since: now, failures, isRejected, isRolledBack };
     this.#release(this.flux.config, true);
     if (!isRolledBack) return;
-    this.#apply(good.config);
+    this.#apply(good.config, 'rollback');
     this.#release(good.config, false);
   }
 
@@ -272,8 +286,9 @@ export class SimulatedCluster {
     this.flux = { ...this.flux, history: [{ version, config, isFailed }, ...new Set(retained)] };
   }
 
-  #apply(config: string): void {
+  #apply(config: string, cause: DeletionCause = 'values'): void {
     const [hash = NONE, upgrades] = config.split('/');
+    if (this.mountedHash !== hash) this.#specCause = cause;
     const spec = this.#buildSpec(this.consumesPolicy ? hash : NONE);
     spec.version = String(spec.version).replace('v1.35.', `v1.${35 + Number(upgrades)}.`);
     if (!this.isInstalled) {
@@ -328,6 +343,7 @@ export class SimulatedCluster {
         next.target === this.plane.target;
       if (hasRested && isSame('ownReport') && isSame('clusterReport')) this.#atRest = this.plane;
       else this.plane = next;
+      this.#updateEtcd(this.#specCause);
     }
     const hasAll = this.plane.nodes.every(
       ({ revision, state }) => state === 'ready' && (revision.hash ?? NONE) === this.mountedHash,
@@ -358,7 +374,22 @@ export class SimulatedCluster {
     return now < this.#starting.readyAt && !(canSee && accepted !== desired) && target === accepted;
   }
 
-  deleteNode(name: string): void {
+  deleteNode(name: string, cause: DeletionCause = 'user'): void {
     this.plane = withoutNode(this.plane, name);
+    this.#updateEtcd(cause);
+  }
+
+  /** Follows docs/runbooks/etcd-member.md. A node that is still booting cannot start without its member. */
+  removeEtcdMember(name: string): void {
+    if (this.etcd === undefined) return;
+    this.etcd.remove(name);
+    const booting = this.plane.nodes.filter((node) => node.name === name && node.state === 'starting');
+    if (booting.length > 0) this.plane = withState(this.plane, booting, 'dead');
+  }
+
+  #updateEtcd(cause: DeletionCause): void {
+    if (!this.etcd?.update(this.plane.nodes)) return;
+    this.quorumLosses.push({ cause, hash: this.plane.target.hash ?? NONE });
+    this.isApiServerDown = true;
   }
 }

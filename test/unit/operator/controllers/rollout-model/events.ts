@@ -108,7 +108,8 @@ export const EVENTS: Readonly<Record<string, Event>> = {
   'a Cluster is restored': ({ model, upTo }, cluster) => void (cluster.silentUntil = model.now + upTo(10)),
   'a health check replaces a Machine': ({ model }) => {
     for (const cluster of model.clusters.values())
-      if (cluster.deadNode && cluster.traits.kind !== 'hosted') cluster.deleteNode(cluster.deadNode.name);
+      if (cluster.deadNode && cluster.traits.kind !== 'hosted')
+        cluster.deleteNode(cluster.deadNode.name, 'health check');
   },
   'the API server fails': (_, cluster) => void (cluster.isApiServerDown = true),
   repair,
@@ -120,7 +121,13 @@ export const EVENTS: Readonly<Record<string, Event>> = {
     const wish = model.deployments.get(broken?.name ?? '');
     if (broken === undefined || wish === undefined) return;
     model.remove(broken);
-    model.add(broken.name, broken.traits, { ...wish, changeNow: '' }, broken.namespace);
+    // The simulated Machines get the same names again, unlike real Machines.
+    model.add(
+      broken.name,
+      broken.traits,
+      { ...wish, changeNow: '', etcdMemberRemoved: undefined },
+      broken.namespace,
+    );
   },
   'the ConfigMap is deleted': ({ invariants, model }, cluster) => {
     invariants.waves.forget(cluster);

@@ -2,6 +2,7 @@ import { wake } from '../../../../support/provider/model.ts';
 import { createRandom } from '../../../../support/random.ts';
 import { KINDS, NONE, type Kind, type SimulatedCluster, type Traits } from './cluster.ts';
 import { DRIFT_EVENTS } from './drift.ts';
+import { ETCD_EVENTS } from './etcd-events.ts';
 import { edit, EVENTS, repair, type History } from './events.ts';
 import { EVERYDAY_EVENTS } from './everyday.ts';
 import { RolloutModel } from './model.ts';
@@ -21,10 +22,16 @@ export interface HistoryOptions {
   hasWindows?: boolean;
   /** Whether control planes are edited directly. By default, they are in every seventh history. */
   hasDrift?: boolean;
+  /** Whether etcd is simulated, so that a cluster can lose its quorum. */
+  hasEtcd?: boolean;
+  /** Whether most clusters have one node, and the events from etcd-events.ts occur. By default, two in eleven histories are like that. */
+  hasEtcdEvents?: boolean;
   /** The share of clusters whose target is a Cluster. By default, every third history is mixed or has no HelmRelease. */
   classShare?: number;
   /** Receives one line for each event, and for each new message of the operator. */
   trace?: ((line: string) => void) | undefined;
+  /** Called in each minute in which the etcd guard holds a change. */
+  onEtcdGuard?: () => void;
 }
 
 /** Simulates one random history of a small fleet. Returns the invariant violations and documented exceptions that occurred. */
@@ -35,8 +42,11 @@ export async function playHistory(
     hasWaveEvents = seed % 4 === 0,
     hasWindows = seed % 5 === 0,
     hasDrift = seed % 7 === 0,
+    hasEtcd = true,
+    hasEtcdEvents = hasEtcd && seed % 11 < 2,
     classShare = seed % 3 !== 0 ? 0 : seed % 9 === 0 ? 1 : 0.5,
     trace,
+    onEtcdGuard,
   }: HistoryOptions = {},
 ): Promise<(Violation | Exception)[]> {
   const random = createRandom(seed);
@@ -62,6 +72,7 @@ export async function playHistory(
     await model.pass(isBlackout);
     if (shouldRun && !model.isUp) play.downUntil = model.now + upTo(60);
     invariants.check();
+    if (clusters().some((cluster) => model.findGuardedMachine(cluster))) onEtcdGuard?.();
     for (const cluster of clusters().filter(({ traits }) => traits.hasClass)) {
       const { message, reason } = model.condition(cluster);
       if (/Helm|Flux|chart/.test(reason + message) && reason !== 'ChangeHalted')
@@ -94,6 +105,7 @@ export async function playHistory(
     waits: chance(0.25),
     retries: chance(0.3),
     rollbacks: chance(0.15) ? 1 + upTo(2) : 0,
+    hasEtcd,
   });
 
   try {
@@ -108,6 +120,8 @@ export async function playHistory(
         hasTwoNodes: false,
         kind: pick(['kubeadm', 'kubeadm', 'single', 'deaf']),
       });
+    for (const own of traits.filter(() => hasEtcdEvents && chance(0.7)))
+      Object.assign(own, { kind: 'single', hasTwoNodes: false });
     const fleet = traits.map((own, id) => {
       const policy = upTo(4) === 0 ? 'q' : 'p';
       const wish = {
@@ -127,6 +141,7 @@ export async function playHistory(
       if (hasWaveEvents && chance(0.04)) triggerEvent(WAVE_EVENTS);
       if (hasWindows && chance(0.05)) triggerEvent(WINDOW_EVENTS);
       if (hasDrift && chance(0.08)) triggerEvent(DRIFT_EVENTS);
+      if (hasEtcdEvents && chance(0.2)) triggerEvent(ETCD_EVENTS);
       await advanceMinute();
     }
 
@@ -188,6 +203,10 @@ export async function playHistory(
       !(cluster.values === model.getDesiredHash(cluster.name) && cluster.runs(cluster.values));
     for (let minutes = 1; minutes < 900 && clusters().some(isMissing); minutes += 1) {
       await advanceMinute();
+      // A cluster that loses its quorum after the repair is restored from a snapshot.
+      if (minutes % 30 === 0)
+        for (const cluster of clusters().filter(({ quorumLosses }) => quorumLosses.length > 0))
+          cluster.isApiServerDown = false;
       if (minutes % 5 === 0) for (const cluster of clusters()) followAdvice(model, cluster);
       if (minutes % 100 === 0) chooseCanary(model, invariants, clusters().filter(isMissing));
     }

@@ -1,6 +1,7 @@
 import { isUpToDate } from '../../../../support/provider/model.ts';
 import { NONE, type SimulatedCluster } from './cluster.ts';
 import { isFalseSuccess } from './drift.ts';
+import { EtcdInvariants } from './etcd-invariants.ts';
 import { EverydayInvariants } from './everyday-invariants.ts';
 import type { RolloutModel } from './model.ts';
 import { WaveInvariants } from './wave-invariants.ts';
@@ -29,6 +30,9 @@ export type Violation =
   | 'success is reported although the control plane does not have the revision'
   | 'a printed command deletes a healthy node'
   | 'a command that can break a cluster has no warning, or comes first'
+  | 'a write of the operator costs a cluster its quorum'
+  | 'a printed command costs a cluster its quorum'
+  | 'the etcd guard waits for a Machine that has started or is gone'
   | 'a change starts outside its window'
   | 'a cluster sleeps through its window'
   | 'the condition of a Cluster mentions Flux'
@@ -52,6 +56,10 @@ const EXCEPTIONS = [
   'a good revision waits for a person, because the result of its canary is hidden',
   'a node looks broken, because Cluster API was down while it started',
   'a cluster without Cluster API skips its window, because its HelmRelease looks new',
+  'a cluster whose nodes nobody can see skips its window, because Flux has not finished its last change',
+  'a single node loses its quorum, because a health check deleted its Machine',
+  'a single node loses its quorum, because Flux rolled back',
+  'a single node loses its quorum, because another writer changed the policy back',
 ] as const;
 export type Exception = (typeof EXCEPTIONS)[number];
 
@@ -67,6 +75,7 @@ export class Invariants {
   readonly waves: WaveInvariants;
   readonly #model: RolloutModel;
   readonly #everyday: EverydayInvariants;
+  readonly #etcd: EtcdInvariants;
   readonly #log: (line: string) => void;
   /** The clusters that were healthy when their values changed, and whose change was not forced by a user. */
   readonly #unforced = new Map<SimulatedCluster, { hash: string; isRepeated: boolean }>();
@@ -81,6 +90,7 @@ export class Invariants {
     this.#model = model;
     this.#log = log;
     this.#everyday = new EverydayInvariants(model, (what, detail) => this.report(what, detail));
+    this.#etcd = new EtcdInvariants(model, (what, detail) => this.report(what, detail));
     this.waves = new WaveInvariants(model, (what, detail) => this.report(what, detail));
     model.onValues = (cluster, before) => this.#onValuesChange(cluster, before);
     model.onBroken = (cluster, hash) => {
@@ -111,6 +121,7 @@ export class Invariants {
     const { name, values } = cluster;
     const wish = model.deployments.get(name);
     this.#everyday.onValuesChange(cluster);
+    this.#etcd.onValuesChange(cluster);
     const isForced =
       wish?.changeNow === values ||
       (wish?.policy && model.policies.get(wish.policy)?.propagation === 'Immediate');
@@ -158,6 +169,7 @@ export class Invariants {
   /** Checks the invariants that must hold at every minute. */
   check(): void {
     this.#everyday.check(this.#model.isUp);
+    this.#etcd.check();
     this.waves.check();
     const { hotLoop } = this.#model.api;
     if (hotLoop !== undefined) this.report('the operator never comes to rest', hotLoop);
@@ -279,6 +291,10 @@ export class Invariants {
     const isWrong = node !== undefined && (node.state === 'ready' || isNew);
     if (hasLasted('advice', isVisible && isWrong, 6))
       this.report('a message advises to delete a node too early, or the wrong one', detail());
+    const guarded = model.findGuardedMachine(cluster);
+    const isUnstarted = plane.nodes.some((each) => each.name === guarded && each.state !== 'ready');
+    if (hasLasted('guard', isVisible && guarded !== undefined && !isUnstarted, 6))
+      this.report('the etcd guard waits for a Machine that has started or is gone', detail());
   }
 
   /** Counts the clusters that each revision has broken, at the end of a history. */

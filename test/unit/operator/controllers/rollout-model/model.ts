@@ -50,7 +50,8 @@ export interface DeploymentSettings {
   wave: number;
   isPaused: boolean;
   changeNow: string;
-  etcdMemberRemoved?: string;
+  approved?: string;
+  etcdMemberRemoved?: string | undefined;
   window?: string | undefined;
 }
 
@@ -80,6 +81,8 @@ export class RolloutModel {
   /** The revision whose record was lost while Cluster API reported an outage. */
   readonly lostWhileDown = new Map<SimulatedCluster, string>();
   now = 0;
+  /** Whether the conditions of a Cluster have a `lastTransitionTime`. */
+  hasConditionTimestamps = false;
   /** True while nothing but the operator writes HelmReleases. */
   isOperatorsTurn = false;
   /** The minute until which all Cluster API controllers are down. */
@@ -308,6 +311,7 @@ export class RolloutModel {
       'auditpolicy.dev/wave': String(settings.wave),
       'auditpolicy.dev/paused': String(settings.isPaused),
       'auditpolicy.dev/change-now': settings.changeNow,
+      'auditpolicy.dev/approved': settings.approved ?? null,
       'auditpolicy.dev/etcd-member-removed': settings.etcdMemberRemoved ?? null,
       'auditpolicy.dev/window': settings.window ?? null,
     };
@@ -356,6 +360,12 @@ export class RolloutModel {
       'conditions',
     );
     return { reason: getString(found, 'reason') ?? '', message: getString(found, 'message') ?? '' };
+  }
+
+  /** Returns the Machine for which the etcd guard holds a cluster's change. */
+  findGuardedMachine(cluster: SimulatedCluster): string | undefined {
+    const { message, reason } = this.condition(cluster);
+    return reason === 'ConsentNeeded' ? /^Machine "([^"]+)" has not started/.exec(message)?.[1] : undefined;
   }
 
   /** Returns an entry of a cluster's rollout record. The newest has the index 0. */
@@ -456,8 +466,21 @@ export class RolloutModel {
     this.#put(kinds.HELM_RELEASES, cluster, { spec: { suspend: cluster.isSuspended || null } });
     this.#put(kinds.HELM_RELEASES, cluster, {}, buildFluxStatus(cluster));
     const { status, ...found } = buildCapiCluster(cluster, isSilent) ?? {};
-    if (status) this.#put(CAPI_CLUSTERS, cluster, found, status);
+    if (status) this.#put(CAPI_CLUSTERS, cluster, found, this.#addTimestamps(cluster, status));
     this.#published.set(cluster, state());
+  }
+
+  #addTimestamps(cluster: SimulatedCluster, status: unknown): unknown {
+    if (!this.hasConditionTimestamps) return status;
+    const before = getList(this.api.objects.get(toPath(CAPI_CLUSTERS, cluster)), 'status', 'conditions');
+    const conditions = getList(status, 'conditions').map((condition) => {
+      const same = before.find((old) =>
+        ['type', 'status'].every((key) => at(old, key) === at(condition, key)),
+      );
+      const lastTransitionTime = at(same, 'lastTransitionTime') ?? new Date(this.clock.now()).toISOString();
+      return { ...(condition as JsonObject), lastTransitionTime };
+    });
+    return { ...(status as JsonObject), conditions };
   }
 
   /** Creates or patches an object. A status is replaced as a whole. */

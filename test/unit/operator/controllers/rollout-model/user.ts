@@ -3,10 +3,16 @@ import type { SimulatedCluster } from './cluster.ts';
 import type { PolicyName, RolloutModel } from './model.ts';
 import type { Invariants } from './invariants.ts';
 
-/** Runs every command in a cluster's condition. The user heeds the warning on `change-now`, and uses it only to give consent. */
+/** Follows every step in a cluster's condition, but heeds the warning on `change-now`. */
 export function runPrintedCommands(model: RolloutModel, cluster: SimulatedCluster): void {
   const { message, reason } = model.condition(cluster);
   const { deadNode, name, plane } = cluster;
+  const [, member] = /Machine "([^"]+)".*remove its etcd member/i.exec(message) ?? [];
+  if (member !== undefined) {
+    // The runbook starts from the broken Machine, so the user notices that a Machine has started since the message was written.
+    if (!plane.nodes.some((node) => node.name === member && node.state !== 'ready')) return;
+    cluster.removeEtcdMember(member);
+  }
   const [, advised] = /kubectl delete \w+ -n \S+ ([^"]+)"/.exec(message) ?? [];
   if (plane.nodes.some((node) => node.name === advised)) cluster.deleteNode(advised ?? '');
   else if (deadNode && message.includes('kubectl get pods')) cluster.deleteNode(deadNode.name);
@@ -15,11 +21,18 @@ export function runPrintedCommands(model: RolloutModel, cluster: SimulatedCluste
   if (message.includes('suspend: false') && !message.includes('Do not resume')) cluster.isSuspended = false;
   const [, etcdMemberRemoved] = /etcd-member-removed=(\S+)/.exec(message) ?? [];
   if (etcdMemberRemoved !== undefined) model.editDeployment(name, { etcdMemberRemoved });
-  else if (reason === 'ConsentNeeded')
-    model.editDeployment(name, { changeNow: /change-now=(\w+)/.exec(message)?.[1] ?? '' });
-  const [, hash, policy] = /audit-policy-(\w{8}).* clusterauditpolicy -n \S+ ([pq])/.exec(message) ?? [];
+  const [, approved] = /"kubectl audit-policy approve -n \S+ \S+ --hash (\w+)"/.exec(message) ?? [];
+  if (approved !== undefined) model.editDeployment(name, { approved });
+  else if (reason === 'ConsentNeeded') runPrintedChangeNow(model, cluster);
+  const [, policy, hash] = /"kubectl audit-policy undo -n \S+ ([pq]) --to (\w{8})"/.exec(message) ?? [];
   if (hash !== undefined && model.getFault(model.getDesiredHash(name)) !== 'none')
     model.revert(policy as PolicyName, hash);
+}
+
+/** Sets `change-now` if the cluster's condition offers it. */
+export function runPrintedChangeNow(model: RolloutModel, cluster: SimulatedCluster): void {
+  const [, changeNow] = /change-now=(\w+)/.exec(model.condition(cluster).message) ?? [];
+  if (changeNow !== undefined) model.editDeployment(cluster.name, { changeNow });
 }
 
 /** Follows the advice in a cluster's condition. If the operator cannot observe the nodes, the simulated user inspects them. */
@@ -34,8 +47,11 @@ export function followAdvice(model: RolloutModel, cluster: SimulatedCluster): vo
     deadNode &&
     !cluster.isBrokenBy(model.getFault(plane.target.hash ?? '')) &&
     (!cluster.isObservable || deadNode.revision.hash === plane.target.hash || isOnlyNode)
-  )
+  ) {
+    // docs/rollouts.md puts this step before the deletion.
+    cluster.removeEtcdMember(deadNode.name);
     cluster.deleteNode(deadNode.name);
+  }
   // Any spec change makes Flux retry.
   if (message.includes('raise spec.timeout')) cluster.reset();
   if (message.includes('remove annotation auditpolicy.dev/reverted')) model.forgetReverts(cluster);

@@ -13,6 +13,8 @@ interface Rollout {
   hash: string;
   generation: number;
   soakMinutes: number;
+  /** Whether the revision has completed this soak time on the cluster before, and so does not soak again. */
+  hasSoaked: boolean;
   doneAt?: number;
   downAt?: number | undefined;
 }
@@ -24,6 +26,10 @@ export class WaveInvariants {
   readonly #rollouts = new Map<SimulatedCluster, Rollout>();
   /** The last minute in which each cluster could have taken a revision. */
   readonly #ready = new Map<SimulatedCluster, number>();
+  /** For each cluster, the finished revision and the minute in which it finished. */
+  readonly #finished = new Map<SimulatedCluster, { hash: string; since: number }>();
+  /** For each cluster and revision, the longest time for which the revision has stayed finished. */
+  readonly #soakedMinutes = new Map<SimulatedCluster, Map<string, number>>();
   readonly #clockOffset: number;
   #hasClockJumped = false;
 
@@ -47,7 +53,9 @@ export class WaveInvariants {
     this.#ready.delete(cluster);
     const { generation, values: hash } = cluster;
     if (!isOrdinary || hash === NONE || wasReady < this.#model.now - 1) return;
-    this.#rollouts.set(cluster, { hash, generation, soakMinutes: this.#getSoakMinutes(cluster) });
+    const soakMinutes = this.#getSoakMinutes(cluster);
+    const hasSoaked = (this.#soakedMinutes.get(cluster)?.get(hash) ?? 0) >= soakMinutes;
+    this.#rollouts.set(cluster, { hash, generation, soakMinutes, hasSoaked });
     this.#checkOrder(cluster, hash);
   }
 
@@ -69,6 +77,7 @@ export class WaveInvariants {
         reason === 'OutsideWindow' && isWindowOpen(model, cluster) && isWindowOpen(model, cluster, -1);
       if (this.#isClockSteady && isAsleep && this.#isVisible(cluster))
         this.#report('a cluster sleeps through its window', cluster.name);
+      this.#measureSoak(cluster, state === 'done' ? hash : undefined);
       this.#checkSoak(cluster, isDone);
       this.#checkAdvice(cluster, reason, message);
     }
@@ -113,10 +122,22 @@ export class WaveInvariants {
     this.#ready.delete(cluster);
   }
 
+  #measureSoak(cluster: SimulatedCluster, hash: string | undefined): void {
+    if (hash === undefined) return void this.#finished.delete(cluster);
+    const { now } = this.#model;
+    const last = this.#finished.get(cluster);
+    const since = last?.hash === hash ? last.since : now;
+    this.#finished.set(cluster, { hash, since });
+    const soaked = this.#soakedMinutes.get(cluster) ?? new Map<string, number>();
+    // The operator runs for a whole minute before each check, and again before its next write is seen.
+    soaked.set(hash, Math.max(soaked.get(hash) ?? 0, now - since + 2));
+    this.#soakedMinutes.set(cluster, soaked);
+  }
+
   #checkSoak(cluster: SimulatedCluster, isDone: boolean): void {
     const { now } = this.#model;
     const rollout = this.#getRollout(cluster);
-    if (rollout === undefined || (!isDone && rollout.doneAt === undefined)) return;
+    if (rollout === undefined || rollout.hasSoaked || (!isDone && rollout.doneAt === undefined)) return;
     if (this.#model.isHalted(rollout.hash)) return void this.#rollouts.delete(cluster);
     rollout.doneAt ??= now;
     rollout.downAt = cluster.plane.isDown ? (rollout.downAt ?? now) : undefined;
@@ -136,10 +157,10 @@ export class WaveInvariants {
       if (model.getPolicyHash(policy) !== hash || (policy !== wish.policy && !model.hasNewReference(cluster)))
         continue;
       const detail = `${cluster.name} before ${other.name}: ${model.condition(other).message}`;
-      const { doneAt = -Infinity, hash: soaking, soakMinutes = 0 } = this.#getRollout(other) ?? {};
+      const { doneAt = -Infinity, hash: soaking, hasSoaked, soakMinutes = 0 } = this.#getRollout(other) ?? {};
       const soaksUntil =
         doneAt + soakMinutes - 1 + (other.plane.clusterReport.isReachable ? 0 : DEADLINE_MINUTES);
-      if (soaking === hash && soakMinutes > 0 && model.now < soaksUntil && policy === wish.policy)
+      if (soaking === hash && !hasSoaked && model.now < soaksUntil && policy === wish.policy)
         this.#report('a wave starts while an earlier cluster soaks or is down', detail);
       const isStopped =
         wish.isPaused ||

@@ -39,16 +39,16 @@ export function checkWindow(
   const previous = model.record(cluster, 1);
   const isUnfinished = ['rolling', 'stuck', 'failed'].includes(previous.state);
   const hasBrokenNode = plane.isDown || cluster.deadNode !== undefined;
-  // Without Cluster API, a failure of Flux is the only sign of a broken cluster.
-  const looksBroken = cluster.isObservable ? !cluster.runs(previous.hash) : flux.state !== 'settled';
   const exceptions = [
     model.deployments.get(name)?.changeNow === values,
     !cluster.isInstalled || cluster.traits.kind === 'managed',
     isRestored || cluster.mountedHash === values || (isUnfinished && cluster.ran.has(values)),
     previous.state === 'failed' || (isUnfinished && hasBrokenNode),
-    looksBroken && (model.isHalted(previous.hash) || (isUnfinished && !cluster.isObservable)),
   ];
   if (exceptions.includes(true)) return undefined;
+  // Without Cluster API, a failure of Flux is the only sign of a broken cluster.
+  if (isUnfinished && !cluster.isObservable && flux.state !== 'settled')
+    return 'a cluster whose nodes nobody can see skips its window, because Flux has not finished its last change';
   return cluster.traits.kind === 'dark' && flux.history.length === 0
     ? 'a cluster without Cluster API skips its window, because its HelmRelease looks new'
     : 'a change starts outside its window';

@@ -1,0 +1,43 @@
+import type { DeletionCause, SimulatedCluster } from './cluster.ts';
+import type { Exception, Violation } from './invariants.ts';
+import type { RolloutModel } from './model.ts';
+
+type Report = (what: Violation | Exception, detail: string) => void;
+
+const ANOTHER_WRITER = 'a single node loses its quorum, because another writer changed the policy back';
+const VERDICTS: Readonly<Record<DeletionCause, Violation | Exception>> = {
+  user: 'a printed command costs a cluster its quorum',
+  values: 'a write of the operator costs a cluster its quorum',
+  'health check': 'a single node loses its quorum, because a health check deleted its Machine',
+  rollback: 'a single node loses its quorum, because Flux rolled back',
+  'direct edit': ANOTHER_WRITER,
+};
+
+/** Checks that no write of the operator, and no command that it prints, costs a cluster its etcd quorum. */
+export class EtcdInvariants {
+  readonly #model: RolloutModel;
+  readonly #report: Report;
+  /** For each cluster and revision, whether it was the operator that last put the revision into the values. */
+  readonly #isOwnWrite = new Map<string, boolean>();
+  readonly #checkedLosses = new WeakSet<object>();
+
+  constructor(model: RolloutModel, report: Report) {
+    this.#model = model;
+    this.#report = report;
+  }
+
+  onValuesChange({ name, values }: SimulatedCluster): void {
+    // The operator may answer a loss within the same minute.
+    this.check();
+    this.#isOwnWrite.set(`${name} ${values}`, this.#model.isOperatorsTurn);
+  }
+
+  check(): void {
+    for (const { name, quorumLosses } of this.#model.clusters.values())
+      for (const loss of quorumLosses.filter((each) => !this.#checkedLosses.has(each))) {
+        this.#checkedLosses.add(loss);
+        const isForeign = loss.cause === 'values' && this.#isOwnWrite.get(`${name} ${loss.hash}`) === false;
+        this.#report(isForeign ? ANOTHER_WRITER : VERDICTS[loss.cause], `${name} at ${loss.hash}`);
+      }
+  }
+}
