@@ -17,6 +17,7 @@ const LONGEST_BREATH_MS = 30_000;
  */
 export class SkippingClock implements Clock {
   #skippedMs = 0;
+  #isPunctual = false;
   readonly #pending = new Set<Pending>();
   readonly #breath: number;
   readonly #isBusy: () => boolean;
@@ -57,6 +58,14 @@ export class SkippingClock implements Clock {
     return sleepWithClock(this, delayMs, signal);
   }
 
+  /**
+   * Makes timers fire on time between skips too. By default, timers that a skip has brought closer become overdue while the test waits for
+   * something slow, and then all fire together in the next `pass`.
+   */
+  keepTimersPunctual(): void {
+    this.#isPunctual = true;
+  }
+
   /** Advances the time by `ms` milliseconds. This takes only as much real time as the timers' work needs. */
   async pass(ms: number): Promise<void> {
     const until = this.monotonic() + ms;
@@ -65,6 +74,7 @@ export class SkippingClock implements Clock {
       const next = Math.min(until, ...[...this.#pending].map(({ dueAt }) => dueAt + TOGETHER_MS));
       this.#skippedMs += Math.max(0, next - now);
       for (const entry of this.#due()) this.#run(entry);
+      if (this.#isPunctual) this.#rescheduleTimers();
       await this.#breathe();
     }
   }
@@ -78,6 +88,16 @@ export class SkippingClock implements Clock {
     for (let quiet = 0; quiet < this.#breath && systemClock.monotonic() < isUntil;) {
       await new Promise((resolve) => setTimeout(resolve, 1));
       quiet = this.#isBusy() ? 0 : quiet + 1;
+    }
+  }
+
+  #rescheduleTimers(): void {
+    for (const entry of this.#pending) {
+      entry.timer.cancel();
+      entry.timer = systemClock.setTimeout(
+        () => this.#run(entry),
+        Math.max(0, entry.dueAt - this.monotonic()),
+      );
     }
   }
 

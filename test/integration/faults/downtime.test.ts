@@ -83,6 +83,13 @@ test('the operator sends few requests during a ten-minute API server outage, the
   proxy.add({ match: { isWrite: true }, fault: { do: 'reset', when: 'before' }, times: 3 });
   await scenario.fleet.editPolicy('p', REQUEST_RULES);
   const from = proxy.requests.length + 1;
+  const outageAt = clock.monotonic();
+  clock.keepTimersPunctual();
+  // The restart takes real time. The proxy ends the outage for all watches at the same moment, however slowly the API server starts.
+  const endOutage = proxy.add({
+    match: { also: () => clock.monotonic() > outageAt + DOWNTIME_MS },
+    fault: { do: 'reset', when: 'before' },
+  });
   const { watched } = await simulateDowntime();
 
   const seconds = DOWNTIME_MS / SECOND_MS;
@@ -93,6 +100,7 @@ test('the operator sends few requests during a ten-minute API server outage, the
 
   const back = proxy.requests.length + 1;
   const backAt = clock.monotonic();
+  endOutage();
   scenario.resumeFlux();
   await findBack(watched);
   // The maximum back-off is five minutes plus up to 10% jitter.
@@ -105,6 +113,7 @@ test('the operator sends few requests during a ten-minute API server outage, the
   // The watches reconnect at different times, not all within one second.
   const watches = proxy.findRequests({ isWatch: true }, back).filter(({ status }) => status === 200);
   const firsts = [...Map.groupBy(watches, collection).values()].map(([first]) => (first?.at ?? 0) - backAt);
+  expect(firsts).toHaveLength(watched);
   expect(Math.max(...firsts) - Math.min(...firsts)).toBeGreaterThan(2 * SECOND_MS);
   for (const [, requests] of Map.groupBy(proxy.findRequests({}, back), collection)) {
     expect(requests.length).toBeLessThan(60);
