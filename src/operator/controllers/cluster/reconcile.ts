@@ -1,5 +1,4 @@
 import { EVENTS } from '../../../api/events.ts';
-import { K0RDENT_API_VERSION } from '../../../api/names.ts';
 import { REASONS } from '../../../api/reasons.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
@@ -25,7 +24,7 @@ import type { Clock } from '../../../framework/runtime/clock.ts';
 import type { ReconcileResult } from '../../../framework/runtime/controller.ts';
 import type { EventRecorder } from '../../../framework/runtime/recorder.ts';
 import type { ClusterStore } from '../cluster-store.ts';
-import { CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
+import { buildEventReference } from '../event-reference.ts';
 import { Applier } from './apply.ts';
 import { ConditionConflict } from './condition-conflict.ts';
 import type { ControlPlaneReader } from './control-plane-reader.ts';
@@ -240,14 +239,7 @@ export class ClusterReconciler {
     signal: AbortSignal,
   ): Promise<string[]> {
     const { cache, client, clock, memory, metrics, recorder } = this.#options;
-    const { namespace, name, uid } = deployment;
-    const regarding = {
-      apiVersion: K0RDENT_API_VERSION,
-      kind: CLUSTER_DEPLOYMENTS.kind,
-      namespace,
-      name,
-      uid,
-    };
+    const regarding = buildEventReference(deployment);
     // Emit the Events before writing the status. If that write fails, the retry skips the completed actions and would not emit them.
     for (const { reason, message } of events) {
       if (reason === 'AuditPolicyConfigMapRepaired') metrics?.recordRepair();

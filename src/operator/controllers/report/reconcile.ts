@@ -1,7 +1,6 @@
 import { readConditions } from '../../../api/condition.ts';
 import { EVENTS } from '../../../api/events.ts';
-import { CLUSTER_AUDIT_REPORTS, CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
-import { K0RDENT_API_VERSION } from '../../../api/names.ts';
+import { CLUSTER_AUDIT_REPORTS } from '../../../api/kinds.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { Logger } from '../../../framework/observability/logger.ts';
@@ -23,6 +22,7 @@ import type { ControlPlaneReader } from '../cluster/control-plane-reader.ts';
 import type { CachedConfigMap, ControllerMemory } from '../cluster/memory.ts';
 import { lookUpConfigMap, observe } from '../cluster/observe.ts';
 import { RolloutTimers } from '../cluster/timers.ts';
+import { buildEventReference } from '../event-reference.ts';
 
 const MIN_CONFIG_MAP_REFRESH_MS = 60_000;
 const MAX_CONFIG_MAP_REFRESH_MS = 10 * 60_000;
@@ -111,12 +111,7 @@ export class ReportReconciler {
     cache.reports.upsert(readClusterAuditReport(object));
     const isNew = !readConditions(report).some(({ reason }) => reason === agrees.reason);
     if (isNew && ['NotConsumed', 'NothingRecorded'].includes(agrees.reason)) {
-      const regarding = {
-        apiVersion: K0RDENT_API_VERSION,
-        kind: CLUSTER_DEPLOYMENTS.kind,
-        ...target,
-        uid: deployment.uid,
-      };
+      const regarding = buildEventReference(deployment);
       recorder.event(regarding, EVENTS.PolicyNotConsumed.type, 'PolicyNotConsumed', agrees.message);
     }
     logger.info(
