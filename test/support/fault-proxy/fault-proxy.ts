@@ -190,6 +190,7 @@ export class FaultProxy {
   async #handle(message: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method = 'GET', url = '/' } = message;
     const request = readRequest(this.requests.length + 1, method, url, this.#clock.monotonic());
+    request.accept = message.headers.accept;
     this.requests.push(request);
     this.#busy.begin(request);
     response.on('close', () => this.#busy.end(request));

@@ -21,6 +21,8 @@ export interface ProxiedRequest {
   readonly isWrite: boolean;
   /** The time of arrival, in milliseconds of the proxy's monotonic clock. */
   readonly at: number;
+  /** The Accept header. */
+  accept?: string | undefined;
   /** The status of the response to the client, or undefined until there is one. */
   status?: number;
   /** The fault that the proxy applied, if any. */

@@ -24,6 +24,7 @@ import {
   statefulSetName,
 } from '../../plan/objects/nodes.ts';
 import { getDesiredHash } from '../../plan/rollout/fleet.ts';
+import type { RememberedStatus } from '../../plan/rollout/phase.ts';
 import { readRolloutRecord, getValuesHash } from '../../plan/state/record.ts';
 import type { ControlPlaneStatus, Observed } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
@@ -89,10 +90,17 @@ export class ControlPlaneReader {
     const record = readRolloutRecord(observed);
     const isVerified = record === undefined || (record.isVerified && !record.isDisplaced);
     const withNodes = mustRead || !isVerified || (cached !== undefined && hasNodeProblem(cached.status));
-    const status = await new ControlPlaneFetcher(this.#client, capiCluster, signal).run(withNodes);
+    const current = await new ControlPlaneFetcher(this.#client, capiCluster, signal).run(withNodes);
+    const status = rememberBackend(current, cached?.status);
     this.#memory.get(deployment.key).controlPlane = { fingerprint, status };
     return { ...observed, controlPlaneStatus: status };
   }
+}
+
+function rememberBackend(current: ControlPlaneStatus, last: RememberedStatus | undefined): RememberedStatus {
+  const { hasBackend, policyFile } = current.controlPlane ?? {};
+  const recordingPolicyFile = (hasBackend ? policyFile : undefined) ?? last?.recordingPolicyFile;
+  return recordingPolicyFile === undefined ? current : { ...current, recordingPolicyFile };
 }
 
 /** Reads the Kubernetes version of the oldest control-plane node; undefined if the control plane does not report it. */

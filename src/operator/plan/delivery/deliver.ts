@@ -5,6 +5,7 @@ import { buildClusterCondition, planProblemEvents, joinSentences } from '../mess
 import { isFinished, isInProgress } from '../objects/changes.ts';
 import { describeInProgress, describeRollout, type RolloutCondition } from '../rollout/condition.ts';
 import { claimCanary } from '../rollout/halt-and-canary.ts';
+import { describeLostBackend } from '../rollout/lost-policy.ts';
 import { startRecord, continueRecord } from '../rollout/record-writes.ts';
 import { checkPolicyMounted } from '../state/control-plane.ts';
 import { hasDesiredMetadata, hasExactContent } from '../state/deployed-state.ts';
@@ -50,9 +51,10 @@ function buildDeliveryCondition(cluster: DeliverableCluster): ClusterCondition |
       : buildSuccessCondition(cluster);
   const isUnchanged = !isInProgress(rollout.phase) && !rollout.isRecordOutdated;
   if (rollout.isInconclusive && isUnchanged && isDeliveryCondition(deployment.condition)) return 'keep';
-  const problem = describeRollout(cluster);
+  const lostBackend = describeLostBackend(cluster);
+  const problem = lostBackend === undefined ? describeRollout(cluster) : undefined;
   if (problem !== undefined) return toCondition(problem);
-  const backendProblem = isFinished(rollout.phase) ? controlPlane.backendProblem : undefined;
+  const backendProblem = isFinished(rollout.phase) ? controlPlane.backendProblem : lostBackend;
   if (backendProblem === undefined) return buildSuccessCondition(cluster);
   return toCondition({
     status: 'False',

@@ -7,6 +7,7 @@ import { formatMessage, quoted } from '../../../text/escape.ts';
 import type { Assessment } from '../assess.ts';
 import { describeInvalidReference, joinSentences } from '../messages.ts';
 import { describeNotConsumed } from '../rollout/condition.ts';
+import { describeLostBackend } from '../rollout/lost-policy.ts';
 import { checkPolicyMounted } from '../state/control-plane.ts';
 import { describeUnsupportedPolicy, describeTargetVersion } from '../state/version.ts';
 
@@ -126,7 +127,7 @@ function compareWithDesired(
       configMap.sha256 === undefined ? 'has no key "policy"' : `has other bytes (sha256 ${configMap.sha256})`;
     return { reason: 'ConfigMapDiffers', message: `${subject}: ${problem}. ${valuesMatch}` };
   }
-  if (cluster.rollout.phase === 'notConsumed')
+  if (cluster.rollout.phase === 'notConsumed' && describeLostBackend(cluster) === undefined)
     return { reason: 'NotConsumed', message: `${describeNotConsumed(cluster)} ${valuesMatch}` };
   // The control plane may have no audit flags at all until Flux has applied the values.
   const backendProblem =

@@ -49,10 +49,12 @@ export function planReport(observed: Observed, settings: PlanSettings, unreadabl
   const { deployment, now, report: before } = cluster;
   if (!needsReport(cluster)) return before === undefined ? KEEP : { type: 'delete', report: before };
   const { condition, isDesired } = evaluateReport(cluster, unreadable);
-  // Do not clear an existing NotConsumed reason based on an inconclusive observation.
-  const wasNotConsumed =
-    findCondition(before, REPORT_CONDITION)?.reason === ('NotConsumed' satisfies ReportReason);
-  if (wasNotConsumed && cluster.rollout.isInconclusive) return KEEP;
+  // Do not clear a reported loss of the policy or the backend based on an inconclusive observation.
+  const reason = findCondition(before, REPORT_CONDITION)?.reason;
+  const wasLost =
+    reason === ('NotConsumed' satisfies ReportReason) ||
+    (reason === ('NothingRecorded' satisfies ReportReason) && cluster.record?.phase === 'notConsumed');
+  if (wasLost && cluster.rollout.isInconclusive) return KEEP;
   const facts = buildStatusFields(cluster, isDesired);
   const toNext = (next: ConditionContent) => stampCondition(findCondition(before, next.type), next, now);
   const agrees = toNext(condition);

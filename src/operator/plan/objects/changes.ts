@@ -4,7 +4,8 @@
  * - `done`: all control-plane nodes run the revision.
  * - `applied`: Flux has applied the revision, but the nodes cannot be observed.
  * - `failed`: the revision broke the control plane, or Flux rolled it back.
- * - `notConsumed`: Flux has applied the revision, but the control plane does not read the policy, or no longer does.
+ * - `notConsumed`: Flux has applied the revision, but the control plane does not read the policy, no longer does, or has lost
+ *   its audit backend.
  * - `stuck`: the deadline has passed, but the revision is not known to have broken any node.
  */
 const PHASES = ['rolling', 'done', 'applied', 'failed', 'notConsumed', 'stuck'] as const;

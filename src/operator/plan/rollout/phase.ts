@@ -1,15 +1,24 @@
+import { readConditions } from '../../../api/condition.ts';
+import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import {
   isFinished,
   isInProgress,
+  NO_POLICY,
   wasLostAfterRollout,
   type Phase,
   type RolloutEntry,
 } from '../objects/changes.ts';
 import type { ClusterFacts } from '../state/facts.ts';
 import type { RolloutRecord } from '../state/record.ts';
-import type { PlanSettings } from '../types.ts';
+import type { ControlPlaneStatus, PlanSettings } from '../types.ts';
 import { deriveSignals, getDownLimitMs, isReplacing, type RolloutSignals } from './signals.ts';
 import { hasOutageSinceSoak } from './soak.ts';
+
+/** A control plane's status, and what this process remembers from earlier reads. */
+export interface RememberedStatus extends ControlPlaneStatus {
+  /** The last policy file that the control plane used together with an audit backend. */
+  recordingPolicyFile?: string;
+}
 
 interface PhaseInput extends RolloutSignals {
   facts: ClusterFacts;
@@ -26,14 +35,15 @@ interface PhaseInput extends RolloutSignals {
  * signs that the revision broke the cluster, `notConsumed` when the control plane ignores the values, and `stuck` when the deadline passes
  * without a result. A provider that stays silent never makes a rollout succeed. Once a rollout has left `rolling`, it needs a definite
  * signal to change phase again, so that neither an operator restart nor a later, unrelated problem can reopen it. An outage during
- * the soak time is such a signal. So is a control plane that is no longer configured with the revision, which makes the phase
- * `notConsumed` until it is repaired.
+ * the soak time is such a signal. So is a control plane that is no longer configured with the revision or has lost its audit
+ * backend, which makes the phase `notConsumed` until the control plane is repaired.
  */
 const TRANSITIONS: readonly (readonly [
   statement: (input: PhaseInput) => boolean,
   phase: Phase | 'recorded',
 ])[] = [
   [apiServerFailedDuringSoak, 'failed'],
+  [controlPlaneLostBackend, 'notConsumed'],
   [allNodesRunRevision, 'done'],
   [controlPlaneLostRevision, 'notConsumed'],
   [chartIgnoresValues, 'notConsumed'],
@@ -55,6 +65,23 @@ function choosePhase(input: PhaseInput): Phase {
 
 function apiServerFailedDuringSoak({ facts, nodes }: PhaseInput): boolean {
   return nodes === 'down' && hasOutageSinceSoak(facts);
+}
+
+/**
+ * A control plane that never had a backend finishes its rollouts as usual. The record does not show whether a backend existed, so the
+ * evidence is an earlier read or, after a restart of the operator, the last reported reason.
+ */
+function controlPlaneLostBackend({ facts, record, spec }: PhaseInput): boolean {
+  if (spec !== 'revision' || record.hash === NO_POLICY) return false;
+  if (facts.controlPlane.backendProblem === undefined) return false;
+  if (!record.isVerified && !wasLostAfterRollout([record, ...record.earlier])) return false;
+  const status: RememberedStatus | undefined = facts.controlPlaneStatus;
+  if (status?.recordingPolicyFile?.includes(record.hash)) return true;
+  const reported = facts.isObserver
+    ? readConditions(facts.report).find(({ type }) => type === ROLLED_OUT)
+    : facts.deployment.condition;
+  if (reported?.reason === 'NothingRecorded') return record.phase === 'notConsumed';
+  return reported?.reason === 'Succeeded';
 }
 
 /** The provider's confirmation is sufficient, even if Flux is still waiting or has stopped retrying. */
