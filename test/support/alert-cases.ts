@@ -52,7 +52,7 @@ export const HEALTHY: Series = {
 export const ALERTED_STATES: Record<string, { minutes: number; states: string[] }> = {
   AuditPolicyRolloutFailed: { minutes: 0, states: ['RolloutFailed', 'ChangeHalted'] },
   AuditPolicyTampering: { minutes: 5, states: ['ConfigMapDiffers', 'ConfigMapNotFound'] },
-  AuditPolicyNotConsumed: { minutes: 15, states: ['NotConsumed', 'NothingRecorded'] },
+  AuditPolicyNotConsumed: { minutes: 2, states: ['NotConsumed', 'NothingRecorded'] },
   AuditPolicyNotDelivered: {
     minutes: 30,
     states: [
@@ -246,12 +246,17 @@ export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCa
   },
   AuditPolicyNotConsumed: {
     fires: [
-      { when: 'a chart ignores the policy', series: { [clusters('NotConsumed')]: '1x20' }, minutes: 16 },
+      { when: 'a chart ignores the policy', series: { [clusters('NotConsumed')]: '1x20' }, minutes: 3 },
+      ...['NotConsumed', 'NothingRecorded'].map((state) => ({
+        when: `a cluster becomes ${state} after its rollout`,
+        series: { [clusters('Succeeded')]: '5x29 4x10', [clusters(state)]: '0x29 1x10' },
+        minutes: 32,
+      })),
     ],
     isSilent: [
       {
-        when: 'the chart is fixed quickly',
-        series: { [clusters('NotConsumed')]: '1x12 0x20' },
+        when: 'Cluster API applies a new policy late',
+        series: { [clusters('NotConsumed')]: '0x5 1x1 0x30' },
         minutes: 30,
       },
     ],

@@ -112,8 +112,9 @@
     summary: Some clusters have been in state {{ $labels.state }} for 30 minutes, and may not have their desired audit policy.
     description: Run `kubectl get clusterdeployments -A` or, beside KCM, `kubectl get clusterauditreports -A` to find the clusters. `kubectl audit-policy status -A` shows the cause and the next step.
 - alert: AuditPolicyNotConsumed
+  # Audit events are lost for good, so the alert only waits for a Cluster API controller that is slow to apply a new policy.
   expr: max(audit_policy_clusters{SELECTOR,state=~"NotConsumed|NothingRecorded"}) > 0
-  for: 15m
+  for: 2m
   labels:
     severity: warning
   annotations:
