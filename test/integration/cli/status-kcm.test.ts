@@ -1,4 +1,7 @@
 import { join } from 'node:path';
+import { CLUSTER_AUDIT_REPORTS } from '../../../src/api/kinds.ts';
+import { objectPath } from '../../../src/framework/kube/resources.ts';
+import { getControlPlaneVersions } from '../../../src/operator/plan/objects/control-plane-kinds.ts';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
 import { apiFromKubeconfig } from '../../support/api.ts';
@@ -129,6 +132,18 @@ test('changing workersNumber does not affect the age or the history that status 
   expect(await readTimes()).toEqual(before);
 });
 
+test.each([
+  ['undo', 'good', 'its spec is immutable'],
+  ['hold', 'good', 'KCM delivers this policy, and ignores a hold'],
+  ['approve', 'cleared', 'KCM delivers its policy'],
+])('%s changes nothing, and explains why', async (verb, name, message) => {
+  expect(await run(verb, name)).toEqual({
+    code: 2,
+    out: '',
+    err: expect.stringContaining(message) as unknown,
+  });
+});
+
 test('get policies does not report a policy as on hold when KCM delivers it, because Hold has no effect', async () => {
   const annotations = { 'auditpolicy.dev/propagation': 'Hold' };
   await s.api.mergePatch(auditPolicies(s.namespace, 'good'), { metadata: { annotations } });
@@ -189,4 +204,24 @@ test('a control plane that loses its policy is reported to both users and in an 
   await planes.render('edited', KIND, GOOD);
   await planes.step('edited');
   await expectStatus('edited', 0, { running: GOOD, desired: GOOD, state: 'InPlace' });
+});
+
+test('a control plane that loses its log is reported to both users, and the report keeps the gap', async () => {
+  await planes.create('silent', KIND, 3, GOOD);
+  await s.fleet.createDeployment('silent', { auditPolicy: 'good' });
+  await expectStatus('silent', 0, { running: GOOD, desired: GOOD, state: 'InPlace' });
+  const path = objectPath(getControlPlaneVersions(KIND)[0], { namespace: s.namespace, name: 'silent' });
+  const k0s = { spec: { api: { extraArgs: { 'audit-log-path': null } } } };
+  await s.api.mergePatch(path, { spec: { k0sConfigSpec: { k0s } } });
+  await planes.step('silent');
+  await expectStatus('silent', 1, { running: 'unknown', desired: GOOD, state: 'NothingRecorded' });
+  await planes.render('silent', KIND, GOOD);
+  await planes.step('silent');
+  await expectStatus('silent', 0, { running: GOOD, desired: GOOD, state: 'InPlace' });
+  const report = await s.api.get(
+    objectPath(CLUSTER_AUDIT_REPORTS, { namespace: s.namespace, name: 'silent' }),
+  );
+  expect(report.metadata.annotations?.['auditpolicy.dev/changes']).toMatch(
+    /^\w+\/done\S+ \w+\/notConsumed\S+ \w+\/done\S+$/,
+  );
 });
