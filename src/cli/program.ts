@@ -23,6 +23,10 @@ export const COMMANDS = {
   render: async () => (await import('./commands/render.ts')).addRender,
   adopt: async () => (await import('./commands/adopt.ts')).addAdopt,
   release: async () => (await import('./commands/release/release.ts')).addRelease,
+  undo: async () => (await import('./commands/steer/undo.ts')).addUndo,
+  hold: async () => (await import('./commands/steer/hold.ts')).addHold,
+  resume: async () => (await import('./commands/steer/hold.ts')).addResume,
+  approve: async () => (await import('./commands/steer/approve.ts')).addApprove,
   manager: async () => (await import('./commands/manager/manager.ts')).addManager,
   check: async () => (await import('./commands/check/check.ts')).addCheck,
   'class-patch': async () => (await import('./commands/class-patch.ts')).addClassPatch,
@@ -35,6 +39,7 @@ const HELP_GROUPS: Readonly<Record<string, readonly (keyof typeof COMMANDS)[]>> 
   'Policies:': ['validate', 'lint', 'explain', 'generate', 'test', 'diff'],
   'Logs:': ['simulate', 'filter'],
   'Fleet:': ['get', 'status', 'verify', 'render', 'adopt', 'release'],
+  'Rollouts:': ['undo', 'hold', 'resume', 'approve'],
   'Operator:': ['manager', 'check', 'class-patch'],
 };
 

@@ -59,7 +59,7 @@ export async function complete(program: Command, words: readonly string[], io: I
   }
   if (current.startsWith('-')) return formatCompletions(current, listOptions(command), NO_FILES);
   const known =
-    command.name() === 'get' || command.registeredArguments[0]?.name() === 'clusters'
+    command.name() === 'get' || findArgumentKind(command) !== undefined
       ? await listObjectNames(command, before, io)
       : ARGUMENTS.get(command.name());
   return formatCompletions(
@@ -69,12 +69,18 @@ export async function complete(program: Command, words: readonly string[], io: I
   );
 }
 
+/** Returns the kind of the objects that a command takes as arguments, such as `<policy>` or `[clusters...]`. */
+function findArgumentKind(command: Command): 'policies' | 'clusters' | undefined {
+  return KINDS[command.registeredArguments[0]?.name() ?? ''];
+}
+
 /** Lists the selected clusters or policies. Errors are ignored so that they do not garble the command line. */
 async function listObjectNames(command: Command, words: readonly string[], io: Io): Promise<Completion[]> {
   try {
     const { operands } = command.configureOutput({ writeErr: () => undefined }).parseOptions([...words]);
-    const kind = command.name() === 'get' ? KINDS[operands[1] ?? ''] : 'clusters';
+    const kind = command.name() === 'get' ? KINDS[operands[1] ?? ''] : findArgumentKind(command);
     if (kind === undefined) return [{ word: 'policies' }, { word: 'clusters' }];
+    if (operands.length > 1 && command.registeredArguments.at(-1)?.variadic !== true) return [];
     const options = command.opts<ScopeOptions>();
     const names = await withSession(options, io, (session) =>
       listAll(

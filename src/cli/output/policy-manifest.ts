@@ -1,5 +1,7 @@
 import { K0RDENT_API_VERSION } from '../../api/names.ts';
 import type { Locate } from '../../policy/decode/value.ts';
+import type { AuditPolicy } from '../../policy/types.ts';
+import { withExplicitCoreGroup } from './policy-yaml.ts';
 import { toYaml } from './yaml.ts';
 
 export interface ManifestName {
@@ -17,6 +19,11 @@ const HEADER_FIELDS: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metad
 
 export function buildPolicyManifest(metadata: ManifestName, policy: object | null): object {
   return { apiVersion: K0RDENT_API_VERSION, kind: 'ClusterAuditPolicy', metadata, spec: { policy } };
+}
+
+/** Unlike `kubectl apply`, this JSON patch also removes fields owned by other field managers. Labels and annotations are preserved. */
+export function buildPolicyPatch(policy: AuditPolicy): object[] {
+  return [{ op: 'replace', path: '/spec/policy', value: withExplicitCoreGroup(policy) }];
 }
 
 /**

@@ -30,6 +30,7 @@ describe('help', () => {
       'Policies validate',
       'Logs simulate',
       'Fleet get',
+      'Rollouts undo',
       'Operator manager',
       'Other docs',
     ]);

@@ -1,0 +1,86 @@
+import type { Command } from 'commander';
+import { CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
+import { ANNOTATION_APPROVED } from '../../../api/names.ts';
+import { describeQuorumRisk, joinSentences } from '../../../operator/plan/messages.ts';
+import { NO_POLICY } from '../../../operator/plan/objects/changes.ts';
+import { getDesiredHash } from '../../../operator/plan/rollout/fleet.ts';
+import { isObserver } from '../../../operator/plan/state/deployed-state.ts';
+import { getValuesHash } from '../../../operator/plan/state/record.ts';
+import { UsageError, type Io } from '../../io.ts';
+import { wrap } from '../../output/wrap.ts';
+import {
+  addSubject,
+  parseHash,
+  withSubject,
+  writeAnnotation,
+  type Subject,
+  type SubjectOptions,
+} from './subject.ts';
+
+interface Options extends SubjectOptions {
+  hash?: string;
+}
+
+const help = (name: string) => `
+Examples:
+  $ ${name} approve -n fleet edge-1
+  $ ${name} approve -n fleet edge-1 --hash 61d03756
+
+A k0s control plane with one node, or an even number, can lose etcd quorum in a
+rollout, so each change waits for consent. Take an etcd snapshot first.
+Sets the annotation ${ANNOTATION_APPROVED} so that Flux and Argo CD keep it.
+The approval covers one revision, and skips no canary, wave, window, hold or
+halt. To approve an edit in advance, take its hash from "diff".
+Exit code: 0 success, 2 usage error, or the revision was not approved.`;
+
+export function addApprove(program: Command, io: Io): void {
+  addSubject(
+    program.command('approve').description('Consent to one revision on a small control plane.'),
+    'cluster',
+    'approve a change of this ClusterDeployment',
+  )
+    .option(
+      '--hash <hash>',
+      'approve this revision, or "none" for a removal (default: the desired revision)',
+      (text) => (text === NO_POLICY ? text : parseHash(text)),
+    )
+    .addHelpText('after', help(io.programName))
+    .action((name: string, options: Options) =>
+      withSubject(CLUSTER_DEPLOYMENTS, name, options, io, (subject) => approve(subject, options, io)),
+    );
+}
+
+async function approve(subject: Subject, options: Options, io: Io): Promise<void> {
+  const { fleet, key, title } = subject;
+  const [cluster] = await fleet.observe([key]);
+  if (cluster === undefined) throw new UsageError(`${title}: it has just been deleted.`);
+  // Without a HelmRelease, it is not known yet who will deliver the policy.
+  if (cluster.target !== undefined && isObserver(cluster))
+    throw new UsageError(`${title}: KCM delivers its policy, and does not wait for consent.`);
+  const { approved, auditPolicy = '' } = cluster.deployment;
+  const desired = getDesiredHash(cluster);
+  const hash = options.hash ?? desired;
+  if (hash === undefined)
+    throw new UsageError(`${title}: policy "${auditPolicy}" is missing or invalid. Fix it, or use --hash.`);
+  // Approving the deployed revision by default would only overwrite an approval that was given in advance.
+  if (options.hash === undefined && hash === getValuesHash(cluster)) {
+    io.out(wrap(`${title}: no change is waiting. To approve a change in advance, use --hash.`));
+    return;
+  }
+  await writeAnnotation(subject, ANNOTATION_APPROVED, hash);
+  const risk = describeQuorumRisk(cluster);
+  const message = joinSentences(
+    `${title}: approved ${describeRevision(hash)}.`,
+    approved === undefined || approved === hash
+      ? undefined
+      : `This replaces the approval of ${describeRevision(approved)}.`,
+    hash === desired ? undefined : 'This is not the desired revision now, so the approval is for later.',
+    'The canary, waves, windows, holds and halts still apply.',
+  );
+  io.out(wrap(message));
+  io.out(wrap(risk ?? 'With one node or an even number, etcd can lose its quorum during a rollout.'));
+}
+
+function describeRevision(hash: string): string {
+  return hash === NO_POLICY ? 'the removal of the policy' : `hash ${hash}`;
+}

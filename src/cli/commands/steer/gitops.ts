@@ -1,0 +1,44 @@
+import { at, getList, getString } from '../../../api/json.ts';
+import { LABEL_FLUX_NAME, LABEL_FLUX_NAMESPACE } from '../../../api/names.ts';
+import { getAnnotation, getLabel } from '../../../operator/plan/objects/object-meta.ts';
+
+const KUSTOMIZE_GROUP = 'kustomize.toolkit.fluxcd.io';
+const FLUX_MANAGERS = ['kustomize-controller', 'helm-controller'];
+const ARGO_MANAGERS = ['argocd-controller', 'argocd-application-controller'];
+
+/** Describes the Flux or Argo CD object that applies this object from Git, and would therefore undo a change. */
+export function findGitOpsOwner(raw: unknown): string | undefined {
+  const kustomization = getLabel(raw, `${KUSTOMIZE_GROUP}/name`);
+  if (kustomization !== undefined && !isSkippedByFlux(raw))
+    return `Flux Kustomization ${getLabel(raw, `${KUSTOMIZE_GROUP}/namespace`) ?? ''}/${kustomization}`;
+  const release = getLabel(raw, LABEL_FLUX_NAME);
+  if (release !== undefined)
+    return `Flux HelmRelease ${getLabel(raw, LABEL_FLUX_NAMESPACE) ?? ''}/${release}`;
+  // Before version 3, Argo CD tracks objects by a label that Helm charts also set, so that label alone proves nothing.
+  const application =
+    getAnnotation(raw, 'argocd.argoproj.io/tracking-id')?.split(':')[0] ??
+    getLabel(raw, 'argocd.argoproj.io/instance') ??
+    (isOwnedBy(raw, ARGO_MANAGERS, 'f:spec') ? getLabel(raw, 'app.kubernetes.io/instance') : undefined);
+  return application === undefined ? undefined : `Argo CD application ${application}`;
+}
+
+/** Like `findGitOpsOwner`, but only if Git sets this annotation. */
+export function findAnnotationOwner(raw: unknown, annotation: string): string | undefined {
+  const path = ['f:metadata', 'f:annotations', `f:${annotation}`];
+  return isOwnedBy(raw, [...FLUX_MANAGERS, ...ARGO_MANAGERS], ...path) ? findGitOpsOwner(raw) : undefined;
+}
+
+/** https://fluxcd.io/flux/components/kustomize/kustomizations/#controlling-the-apply-behavior-of-resources */
+function isSkippedByFlux(raw: unknown): boolean {
+  const [mode, reconcile] = [`${KUSTOMIZE_GROUP}/ssa`, `${KUSTOMIZE_GROUP}/reconcile`].map((key) =>
+    (getAnnotation(raw, key) ?? getLabel(raw, key))?.toLowerCase(),
+  );
+  return reconcile === 'disabled' || mode === 'ignore' || mode === 'ifnotpresent';
+}
+
+function isOwnedBy(raw: unknown, managers: readonly string[], ...path: string[]): boolean {
+  return getList(raw, 'metadata', 'managedFields').some(
+    (entry) =>
+      managers.includes(getString(entry, 'manager') ?? '') && at(entry, 'fieldsV1', ...path) !== undefined,
+  );
+}

@@ -1,0 +1,99 @@
+import type { Command } from 'commander';
+import { CLUSTER_AUDIT_POLICIES } from '../../../api/kinds.ts';
+import { ANNOTATION_PROPAGATION } from '../../../api/names.ts';
+import { joinSentences } from '../../../operator/plan/messages.ts';
+import { readClusterAuditPolicy } from '../../../operator/plan/objects/audit-policy.ts';
+import { isObserver } from '../../../operator/plan/state/deployed-state.ts';
+import { getPropagation } from '../../../operator/plan/status/policy-status.ts';
+import { formatList } from '../../../text/format.ts';
+import { UsageError, type Io } from '../../io.ts';
+import { wrap } from '../../output/wrap.ts';
+import { findAnnotationOwner } from './gitops.ts';
+import {
+  addSubject,
+  formatCommand,
+  withSubject,
+  writeAnnotation,
+  type Subject,
+  type SubjectOptions,
+} from './subject.ts';
+
+const holdHelp = (name: string) => `
+Example:
+  $ ${name} hold -n fleet baseline
+
+Sets the annotation ${ANNOTATION_PROPAGATION}=Hold so that Flux and Argo CD
+keep it. Rollouts that have started continue, and so do repairs. The hold
+replaces the value Immediate, which "resume" does not restore. If Git sets the
+annotation, change it there. KCM ignores a hold.
+Exit code: 0 the policy is on hold, 2 usage error, or nothing was changed.`;
+
+const resumeHelp = (name: string) => `
+Example:
+  $ ${name} resume -n fleet baseline
+
+Removes the annotation ${ANNOTATION_PROPAGATION}, unless it is Immediate.
+If Git sets the hold, remove it there. This does not end a halt.
+Exit code: 0 the policy is not on hold, 2 usage error, or nothing was changed.`;
+
+export function addHold(program: Command, io: Io): void {
+  addSubject(
+    program.command('hold').description('Keep the edits of a policy from further clusters.'),
+    'policy',
+    'put this ClusterAuditPolicy on hold',
+  )
+    .addHelpText('after', holdHelp(io.programName))
+    .action((name: string, options: SubjectOptions) =>
+      withSubject(CLUSTER_AUDIT_POLICIES, name, options, io, (subject) => hold(subject, io)),
+    );
+}
+
+export function addResume(program: Command, io: Io): void {
+  addSubject(
+    program.command('resume').description('Lift the hold of a policy.'),
+    'policy',
+    'lift the hold of this ClusterAuditPolicy',
+  )
+    .addHelpText('after', resumeHelp(io.programName))
+    .action((name: string, options: SubjectOptions) =>
+      withSubject(CLUSTER_AUDIT_POLICIES, name, options, io, (subject) => resume(subject, io)),
+    );
+}
+
+async function hold(subject: Subject, io: Io): Promise<void> {
+  const { fleet, key, raw, title } = subject;
+  const { deployments, kcmPresent, targets } = fleet.cache;
+  const clusters = deployments.byIndex('policy', key);
+  const ofKcm = clusters.filter((cluster) => isObserver({ kcmPresent, target: targets.get(cluster.key) }));
+  if (ofKcm.length > 0 && ofKcm.length === clusters.length)
+    throw new UsageError(
+      `${title}: KCM delivers this policy, and ignores a hold. Change spec.auditPolicy of the clusters in stages, as "kubectl audit-policy docs gitops" shows.`,
+    );
+  await writeAnnotation(subject, ANNOTATION_PROPAGATION, 'Hold');
+  const owner = findAnnotationOwner(raw, ANNOTATION_PROPAGATION);
+  const message = joinSentences(
+    `${title} is on hold. No further cluster receives its edits. Rollouts that have started continue.`,
+    ofKcm.length > 0
+      ? `KCM ignores the hold on ${formatList(ofKcm.map(({ name }) => name).sort())}.`
+      : undefined,
+    owner === undefined
+      ? `To lift the hold, run ${formatCommand('resume', subject)}.`
+      : `${owner} sets the hold, so lift it in Git.`,
+    getPropagation(readClusterAuditPolicy(raw)) === 'Immediate'
+      ? `The hold has replaced ${ANNOTATION_PROPAGATION}=Immediate, so edits will then follow the canary and the waves.`
+      : undefined,
+  );
+  io.out(wrap(message));
+}
+
+async function resume(subject: Subject, io: Io): Promise<void> {
+  const { namespace, raw, title } = subject;
+  if (getPropagation(readClusterAuditPolicy(raw)) !== 'Hold') {
+    io.out(wrap(`${title} is not on hold.`));
+    return;
+  }
+  await writeAnnotation(subject, ANNOTATION_PROPAGATION, null);
+  io.out(
+    wrap(`${title} is no longer on hold. Follow it with "kubectl audit-policy status -n ${namespace}".`),
+  );
+}
