@@ -5,7 +5,6 @@ import { deploymentManifest, releaseManifest } from '../../test/support/fleet.ts
 import { createFluxStandIn, type RunningStandIn } from '../../test/support/flux-stand-in.ts';
 import { asString } from '../../test/support/json.ts';
 import { clusterDeployments, configMaps, helmReleases } from '../../test/support/kinds.ts';
-import { statefulSetName } from '../../test/support/provider/specs.ts';
 import type { Cluster } from './cluster.ts';
 import { NAMESPACE, POLICY_NAME } from './policy.ts';
 
@@ -19,10 +18,6 @@ interface Transition {
   readonly state: 'stopped' | 'ready' | 'crashed';
   /** The revision that the API server was started with. */
   readonly hash?: string | undefined;
-}
-
-export function podName({ name }: Cluster): string {
-  return `${statefulSetName(name)}-0`;
 }
 
 /**
@@ -71,13 +66,6 @@ export class Fleet {
     await this.#flux.poll();
   }
 
-  async deletePod(cluster: Cluster): Promise<void> {
-    await this.#enqueue(cluster, async () => {
-      await this.#planes.deleteNode(cluster.name, podName(cluster));
-      await this.#rollOut(cluster);
-    });
-  }
-
   async stop(): Promise<void> {
     await Promise.all(this.clusters.map((cluster) => cluster.close()));
     await this.#flux?.stop();
@@ -115,9 +103,19 @@ export class Fleet {
         steps: 1,
         isBad: () => !cluster.isRunning(),
       });
+      const [pod] = plane.nodes;
+      // With the k0smotron chart, a crashed pod restarts with the newest policy, and the StatefulSet then replaces the pod. The demo skips
+      // to the replacement. See docs/reference/cluster-charts.md#hosted-k0s.
+      if (
+        pod?.state === 'dead' &&
+        pod.revision.hash !== plane.target.hash &&
+        !this.shouldCrash(plane.target.hash)
+      ) {
+        await this.#planes.deleteNode(cluster.name, pod.name);
+        continue;
+      }
       if (isDeepStrictEqual(plane, previous)) return;
       previous = plane;
-      const [pod] = plane.nodes;
       if (pod === undefined) {
         this.history.push({ cluster: cluster.name, state: 'stopped' });
         await cluster.stop();

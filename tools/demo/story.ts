@@ -2,9 +2,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { SINGLE_NODE_DOWN_MS } from '../../src/operator/plan/defaults.ts';
 import { asString, dig } from '../../test/support/json.ts';
-import { auditPolicies, clusterDeployments } from '../../test/support/kinds.ts';
+import { auditPolicies } from '../../test/support/kinds.ts';
 import { type Cluster, SECRET } from './cluster.ts';
-import { podName } from './fleet.ts';
 import { applyPolicy } from './kubectl.ts';
 import type { Play } from './play.ts';
 import { GENERATE, NAMESPACE, POLICY_FILE, POLICY_NAME, prependRule } from './policy.ts';
@@ -27,7 +26,7 @@ export async function playStory(play: Play): Promise<void> {
   await findAuditEvent(play);
   await denyMistakes(play, policy);
   await haltBadEdit(play, policy, hash);
-  await revertBadEdit(play, policy, hash);
+  await revertBadEdit(play, hash);
 }
 
 /** Rolls out the policy, and returns its hash. */
@@ -125,21 +124,14 @@ async function haltBadEdit(play: Play, policy: string, goodHash: string): Promis
   );
 }
 
-async function revertBadEdit(play: Play, policy: string, goodHash: string): Promise<void> {
+async function revertBadEdit(play: Play, goodHash: string): Promise<void> {
   const { terminal } = play;
   const { fleet } = play.stage;
-  const [canary] = fleet.clusters;
-  await terminal.paragraph(
-    'Revert the edit. The crashed control-plane pod blocks its own update, so the operator asks you to delete it.',
-  );
-  await applyGoodPolicy(play, policy);
-  const command = `kubectl delete pod -n ${NAMESPACE} ${podName(canary)}`;
-  await play.waitUntil('the operator names the pod to delete', async () => {
-    const path = clusterDeployments(NAMESPACE, canary.name);
-    return (await play.readCondition(path, 'ClusterAuditPolicyReady')).message.includes(command);
-  });
-  terminal.command(command);
-  await fleet.deletePod(canary);
+  await terminal.paragraph('Revert the edit. The crashed control-plane pod heals at its next restart.');
+  const command = `undo -n ${NAMESPACE} ${POLICY_NAME}`;
+  terminal.command(`kubectl audit-policy ${command}`);
+  const lines = (await play.runPlugin(`${command} --kubeconfig kubeconfig`)).trimEnd().split('\n');
+  terminal.output(['…', ...lines.slice(-1)]);
   await waitForRollout(play, 'Succeeded', 'all clusters run the reverted policy');
   await play.showPolicy();
   for (const cluster of fleet.clusters) await waitForAuditEvent(play, cluster);

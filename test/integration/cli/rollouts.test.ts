@@ -194,7 +194,7 @@ describe('a halted rollout that is not blocking any cluster', () => {
         broke,
         endsBy: 'repair',
         command: null,
-        revertCommands: Array(2).fill(expect.stringContaining('kubectl patch clusterauditpolicy')) as unknown,
+        revertCommands: Array(2).fill(expect.stringContaining('kubectl audit-policy undo')) as unknown,
       },
     ]);
     const changeNow = `kubectl annotate --overwrite clusterdeployment -n ${tenant.namespace} waiting auditpolicy.dev/change-now=${hash} --field-manager=flux-client-side-apply`;
@@ -206,7 +206,7 @@ describe('a halted rollout that is not blocking any cluster', () => {
         broke: null,
         endsBy: 'changeNow',
         command: changeNow,
-        revertCommands: [expect.stringContaining(`clusterauditpolicy -n ${tenant.namespace} p`)],
+        revertCommands: [expect.stringContaining(`undo -n ${tenant.namespace} p --to`)],
       },
     ]);
     for (const args of [

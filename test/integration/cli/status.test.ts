@@ -247,7 +247,7 @@ describe('the exit code', () => {
 });
 
 const WHOLE = `Revert the edit in Git. If the policy is not in Git, run
-  "kubectl get controllerrevision -n fleet audit-policy-<sha256> -o jsonpath='{.data.policy}' | kubectl audit-policy generate -f - --patch | kubectl patch clusterauditpolicy -n fleet baseline --type=json --patch-file=/dev/stdin".
+  "kubectl audit-policy undo -n fleet baseline --to da099788".
   If the policy was not the cause, see -o wide.
 Halted: policy "baseline" (hash 61d03756) since 2026-01-01 00:00 UTC. It broke
   cluster "edge-3" (its API server has not answered since 2026-01-01 00:00 UTC).

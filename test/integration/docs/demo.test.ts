@@ -134,6 +134,7 @@ test('without Go or kubectl, the demo output matches the README, and --keep leav
     /denied the request: the policy records less/,
     /injects a failure/,
     /^shops .* False +Halted: broke shop-1; 2 clusters keep \w{8}$/,
+    /^ClusterAuditPolicy "shops" is restored to hash \w{8}\.$/,
     /^shops .* True +In place: \w{8} on 3 clusters$/,
     /^✓ All three clusters are healthy, and log new requests/,
   ]);

@@ -17,13 +17,13 @@ beforeAll(async () => {
 });
 afterAll(() => s.stop());
 
-const annotate = (command: string) =>
-  runPrintedCommand(`"${command.replace('-n fleet', `-n ${s.namespace}`)}"`, 'annotate');
+const follow = (command: string) =>
+  runPrintedCommand(`"${command.replace('-n fleet', `-n ${s.namespace}`)}"`, 'kubectl');
 
-test('the annotations in docs/rollouts.md behave as documented', async () => {
+test('the annotations and commands in docs/rollouts.md behave as documented', async () => {
   const commands = readShownCommands('docs/rollouts.md').map(({ command }) => command);
-  const [hold, lift, changeNow, ...others] = commands.filter((command) =>
-    command.startsWith('kubectl annotate '),
+  const [hold, lift, undo, changeNow, ...others] = commands.filter((command) =>
+    /^kubectl (annotate|audit-policy (hold|resume|undo)) /.test(command),
   );
   expect(others).toEqual([]);
 
@@ -43,14 +43,17 @@ test('the annotations in docs/rollouts.md behave as documented', async () => {
     'Wave 2 waits until all lower waves have run this policy for 30 min',
   );
 
-  await annotate(hold!);
+  await follow(hold!);
   await s.waitFor('edge-2', 'False', 'ChangeHeld');
   await s.waitFor('edge-4', 'False', 'ChangeHeld');
 
-  await annotate(changeNow!);
+  await follow(changeNow!);
   await s.waitFor('edge-4', 'True', 'Succeeded', REQUEST);
   expect(await s.hash('edge-2')).toBe(METADATA);
 
-  await annotate(lift!);
+  await follow(lift!);
   await s.waitFor('edge-2', 'False', 'ChangeQueued');
+
+  await follow(`${undo!} --to ${METADATA}`);
+  await s.waitFor('edge-1', 'True', 'Succeeded', METADATA);
 });

@@ -58,13 +58,13 @@ async function editPolicy(m: Management): Promise<void> {
 
 async function holdAndLift(m: Management): Promise<void> {
   const [before] = await m.readHashes();
-  assert.doesNotMatch(await m.follow(GUIDE, 'propagation=Hold'), /Warning/);
+  assert.match(await m.follow(GUIDE, 'audit-policy hold'), /is on hold/);
   addRule(m, 'held');
   await m.push(ROLLOUT);
   await m.waitForReason(kinds.clusterDeployments('fleet', 'edge-3'), 'ClusterAuditPolicyReady', 'ChangeHeld');
   await m.pushUnrelated(ROLLOUT);
   assert.deepEqual(await m.readHashes(), [before, before, before]);
-  await m.follow(GUIDE, 'propagation-');
+  assert.match(await m.follow(GUIDE, 'audit-policy resume'), /no longer on hold/);
   await waitUntilRunning(m, 3);
 
   for (const part of ['propagation=Hold', 'paused=true']) await m.follow('docs/upgrade.md', part);
@@ -78,11 +78,15 @@ async function annotatePlainly(m: Management): Promise<void> {
   const annotate = 'kubectl annotate --overwrite clusterdeployment -n fleet';
   const before = await m.readFleet();
   assert.match(await m.run(hold), /Warning: .*Flux will remove/);
-  // The documented command does not take over an annotation that already has its value.
-  assert.match(await m.follow(GUIDE, 'propagation=Hold'), /Warning: .*Flux will remove/);
   assert.match(await m.run(`${annotate} edge-3 auditpolicy.dev/wave=5`), /Warning: .*Change it in Git/);
   await m.push();
   assert.deepEqual(await m.readFleet(), before);
+
+  // `hold` also protects a hold that kubectl has already set.
+  await m.run(hold);
+  await m.follow(GUIDE, 'audit-policy hold');
+  await m.pushUnrelated();
+  assert.match(await m.follow(GUIDE, 'audit-policy resume'), /no longer on hold/);
 
   const warnings = await m.run(
     `${hold}; ${annotate} edge-1 auditpolicy.dev/wave=0 auditpolicy.dev/change-now=none`,
@@ -94,7 +98,7 @@ async function annotatePlainly(m: Management): Promise<void> {
   await m.push();
   await m.pushUnrelated();
   assert.deepEqual(await m.readFleet(), annotated);
-  await m.follow(GUIDE, 'propagation-');
+  assert.match(await m.follow(GUIDE, 'audit-policy resume'), /no longer on hold/);
 }
 
 async function revertBadEdit(m: Management): Promise<void> {
@@ -103,6 +107,9 @@ async function revertBadEdit(m: Management): Promise<void> {
   const commit = await m.push(ROLLOUT);
   assert.match(await m.waitForReason(POLICY, 'RolledOut', 'ChangeHalted'), /broke edge-3/);
   await m.waitForFlux(ROLLOUT, /status: 'Failed'/);
+  const { generation } = (await m.api.get(POLICY)).metadata;
+  await assert.rejects(m.follow(GUIDE, 'audit-policy undo'), /Flux Kustomization .* Revert the edit in Git/);
+  assert.equal((await m.api.get(POLICY)).metadata.generation, generation);
   await m.pushUnrelated(ROLLOUT);
   assert.deepEqual((await m.readHashes()).slice(0, 2), [good, good]);
   m.repository.git('revert', '--no-commit', commit);

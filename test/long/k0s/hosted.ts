@@ -114,7 +114,7 @@ async function revertBadEdit(fleet: Fleet): Promise<void> {
   await fleet.apply(renderPolicy('third', []));
   await fleet.waitForPolicy('ChangeHalted');
   const commands = (await fleet.followStatus()).join('\n');
-  assert.match(commands, /kubectl patch clusterauditpolicy/);
+  assert.match(commands, /kubectl audit-policy undo/);
   assert.doesNotMatch(commands, /delete/);
   await fleet.waitForRollout();
   assert.equal(await fleet.identify('edge-1-0', 'edge-2-0'), healthy);
