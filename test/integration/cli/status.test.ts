@@ -101,11 +101,7 @@ const status = (...args: string[]) => runOn(sharedKubeconfig(), ['status', '-n',
 test('status for the whole fleet shows the rollout progress and every cluster, and prints each message only once', async () => {
   const { code, out, err } = await status();
   expect({ code, err }).toEqual({ code: 1, err: '' });
-  expect(
-    withoutAges(out)
-      .replaceAll(s.namespace, 'fleet')
-      .replace(/[0-9a-f]{64}/, '<sha256>'),
-  ).toBe(WHOLE);
+  expect(withoutAges(out).replaceAll(s.namespace, 'fleet')).toBe(WHOLE);
   expect(out.split('\n').filter((line) => line.length > 80 && !line.startsWith('  "kubectl '))).toEqual([]);
 });
 
@@ -247,8 +243,8 @@ describe('the exit code', () => {
 });
 
 const WHOLE = `Revert the edit in Git. If the policy is not in Git, run
-  "kubectl audit-policy undo -n fleet baseline --to da099788".
-  If the policy was not the cause, see -o wide.
+  "kubectl audit-policy undo -n fleet baseline --to da099788". If the
+  policy was not the cause, see -o wide.
 Halted: policy "baseline" (hash 61d03756) since 2026-01-01 00:00 UTC. It broke
   cluster "edge-3" (its API server has not answered since 2026-01-01 00:00 UTC).
 
