@@ -11,11 +11,23 @@ const MAX_TAIL_LENGTH = 600;
  */
 export function quoteCondition(reason: string, condition: unknown): string {
   const [paragraph = ''] = (getString(condition, 'message') ?? '').slice(0, 32_768).split('\n\n', 1);
-  const message = paragraph.trim().replaceAll('\n', ' ').replace(/\.$/, '');
+  const message = dropRepeatedCauses(paragraph.trim().split('\n')).join(' ').replace(/\.$/, '');
   if (message === '') return reason;
   const isLong = message.length > MAX_HEAD_LENGTH + MAX_TAIL_LENGTH;
   const shortened = isLong
     ? `${message.slice(0, MAX_HEAD_LENGTH)} … ${message.slice(-MAX_TAIL_LENGTH)}`
     : message;
   return copyString(`${reason}: ${shortened}`);
+}
+
+/** Cluster API lists `* <condition>: <cause>` for each condition that it summarizes, even if they all have the same cause. */
+function dropRepeatedCauses(lines: readonly string[]): string[] {
+  const seen = new Set<string>();
+  return lines.filter((line) => {
+    const [, cause] = /^\s*\* [^:]+: (.+)/.exec(line) ?? [];
+    if (cause === undefined) return true;
+    const isRepeated = seen.has(cause);
+    seen.add(cause);
+    return !isRepeated;
+  });
 }

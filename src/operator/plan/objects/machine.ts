@@ -33,9 +33,12 @@ const RKE2_CONFIG = 'controlplane.cluster.x-k8s.io/rke2-server-configuration';
 const BOOTSTRAP_ERROR = /(?<!WaitingFor)bootstrap|user.?data|custom.?data/i;
 
 export function readMachine(raw: unknown): Machine {
-  const [ready, infrastructure, deleting] = ['Ready', 'InfrastructureReady', 'Deleting'].map((type) =>
-    findCapiCondition(raw, type),
-  );
+  const [ready, infrastructure, deleting, upToDate] = [
+    'Ready',
+    'InfrastructureReady',
+    'Deleting',
+    'UpToDate',
+  ].map((type) => findCapiCondition(raw, type));
   const readiness = getString(ready, 'status');
   const isDeleting = at(raw, 'metadata', 'deletionTimestamp') !== undefined;
   const hasNode = at(raw, 'status', 'nodeRef') !== undefined;
@@ -50,7 +53,12 @@ export function readMachine(raw: unknown): Machine {
     !hasData &&
     (hasNoHost ||
       (!hasNode && getString(findCapiCondition(raw, 'BootstrapConfigReady'), 'status') === 'False'));
-  const error = quoteError(isDeleting ? deleting : hasNoHost ? infrastructure : ready);
+  // A Machine that is updated in place has the current spec, and has not proven it yet, although its UpToDate condition is False.
+  // https://github.com/kubernetes-sigs/cluster-api/blob/v1.14.2/controlplane/kubeadm/reconcilers/kubeadmcontrolplane/kubeadmcontrolplane_controller.go#L1139
+  const isUpdating = getString(upToDate, 'reason') === 'Updating';
+  const error = quoteError(
+    isDeleting ? deleting : hasNoHost ? infrastructure : isUpdating ? upToDate : ready,
+  );
   const k0s = readAnnotatedPolicy(raw, K0S_CONFIG, 'K0sControlPlane', 'k0sConfigSpec');
   const rke2 = readAnnotatedPolicy(raw, RKE2_CONFIG, 'RKE2ControlPlane', 'serverConfig');
   return {
@@ -61,8 +69,8 @@ export function readMachine(raw: unknown): Machine {
     isProvisioning:
       isWaitingForData ||
       (hasNoHost && !BOOTSTRAP_ERROR.test(error ?? getString(infrastructure, 'reason') ?? '')),
-    isReady: readiness === undefined ? undefined : readiness === 'True',
-    isUpToDate: getString(findCapiCondition(raw, 'UpToDate'), 'status') !== 'False',
+    isReady: readiness === undefined ? undefined : readiness === 'True' && !isUpdating,
+    isUpToDate: getString(upToDate, 'status') !== 'False' || isUpdating,
     ...(error === undefined ? {} : { error: hasNoHost ? withInfrastructureHint(error, raw) : error }),
     ...(k0s ? { k0s } : {}),
     ...(rke2 ? { rke2 } : {}),

@@ -110,3 +110,21 @@ test('the error of a Machine without a host points to the infrastructure machine
     '0 of 2 completed; check the conditions and Events of AWSMachine edge-1-x',
   );
 });
+
+test('a cause that several conditions share is quoted once', () => {
+  const waiting = 'Waiting for a Node with spec.providerID aws:///eu-west-1a/i-0a to exist';
+  const message = `* NodeHealthy: ${waiting}\n* Control plane components: ${waiting}\n* EtcdMemberHealthy: ${waiting}\n* HealthCheckSucceeded: Timed out`;
+  const { error } = readMachine({ status: { conditions: [falseCondition('Ready', 'NotReady', message)] } });
+  expect(error).toBe(`NotReady: * NodeHealthy: ${waiting} * HealthCheckSucceeded: Timed out`);
+});
+
+test.each([
+  ['Updating', { isUpToDate: true, isReady: false, error: 'Updating: * In-place update in progress' }],
+  ['NotUpToDate', { isUpToDate: false, isReady: true }],
+])('a ready Machine whose UpToDate condition has the reason %s', (reason, expected) => {
+  const conditions = [
+    { type: 'Ready', status: 'True' },
+    falseCondition('UpToDate', reason, '* In-place update in progress'),
+  ];
+  expect(readMachine({ status: { nodeRef: { name: 'a' }, conditions } })).toMatchObject(expected);
+});
