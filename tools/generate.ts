@@ -11,6 +11,7 @@ import { renderDetectionsPage } from './generate/detections.ts';
 import { renderErrorsPage } from './generate/errors.ts';
 import { renderEventsPage } from './generate/events.ts';
 import { examplePolicies } from './generate/example-policies.ts';
+import { renderGatesPage } from './generate/gates.ts';
 import { renderMetricsPage } from './generate/metrics.ts';
 import { policySchemas } from './generate/policy-schemas.ts';
 import { renderPresetsPage } from './generate/presets.ts';
@@ -32,6 +33,7 @@ const GENERATORS: Readonly<Record<string, () => string>> = {
   'docs/reference/detections.md': renderDetectionsPage,
   'docs/reference/errors.md': renderErrorsPage,
   'docs/reference/events.md': renderEventsPage,
+  'docs/reference/gates.md': renderGatesPage,
   'docs/reference/lint-rules.md': renderLintRulesPage,
   'docs/reference/presets.md': renderPresetsPage,
   'docs/reference/metrics.md': renderMetricsPage,

@@ -57,7 +57,7 @@ const FOR_USERS: readonly Row[] = [
     ANNOTATION_CHANGE_NOW,
     BOTH,
     'a hash, or `none`',
-    'Starts one change now, despite the [rules of a rollout](../rollouts.md). The condition names the hash; `none` clears the policy. On a policy, this is for all clusters that reference it. The annotation has no effect on other revisions, so it can stay.',
+    'Starts one change now, despite every [gate](gates.md) except the etcd guard. The condition names the hash; `none` clears the policy. On a policy, this is for all clusters that reference it. Remove it afterwards, or it also forces a later return to that revision.',
   ],
   [
     ANNOTATION_APPROVED,
@@ -81,7 +81,7 @@ const FOR_USERS: readonly Row[] = [
     ANNOTATION_WINDOW,
     'ClusterDeployment',
     '`Mon-Fri 22:00-04:00 Europe/Berlin`',
-    'A change starts only inside this [window](../rollouts.md#choose-the-hours): `[DAYS] HH:MM-HH:MM [ZONE]`, or several separated by semicolons, in at most 512 characters. A whole day is `00:00-24:00`. The operator asks for consent only inside the window. Outside it, later waves also wait for a cluster that needs consent or whose writes fail. An unhealthy cluster delays them only until the roll deadline.',
+    'A change starts only inside this [window](../rollouts.md#choose-the-hours): `[DAYS] HH:MM-HH:MM [ZONE]`, or several separated by semicolons, in at most 512 characters. A whole day is `00:00-24:00`. Outside the window, later waves also wait for a cluster that needs consent or whose writes fail. An unhealthy cluster delays them only until the roll deadline.',
   ],
   [
     ANNOTATION_ETCD_MEMBER_REMOVED,

@@ -93,9 +93,10 @@ export function explainRejectedEdit(key: string): string {
 
 function mergeDeployment(before: ClusterDeployment, file: ClusterDeployment): ClusterDeployment {
   const { uid, resourceVersion, conditionCount, conditionIndex, condition, region, statusVersion } = before;
-  const { annotatedVersion, changeNow } = before;
+  const { annotatedVersion, approved, changeNow } = before;
   return {
     ...(annotatedVersion === undefined ? {} : { annotatedVersion }),
+    ...(approved === undefined ? {} : { approved }),
     ...(changeNow === undefined ? {} : { changeNow }),
     ...file,
     paused: before.paused || file.paused,

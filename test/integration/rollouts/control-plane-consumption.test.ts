@@ -114,8 +114,8 @@ describe('a single-node k0s control plane', () => {
   test('a single-node k0s control plane is changed only with explicit consent', async () => {
     await createCluster('one', 'K0sControlPlane', 1);
     await s.fleet.setReference('one', 'p');
-    await s.waitFor('one', 'False', 'ConsentNeeded', `one auditpolicy.dev/change-now=${METADATA}`);
-    const consent = { metadata: { annotations: { 'auditpolicy.dev/change-now': METADATA } } };
+    await s.waitFor('one', 'False', 'ConsentNeeded', `approve -n ${s.namespace} one --hash ${METADATA}`);
+    const consent = { metadata: { annotations: { 'auditpolicy.dev/approved': METADATA } } };
     await s.api.mergePatch(clusterDeployments(s.namespace, 'one'), consent);
     await s.waitForHash('one', METADATA);
   });

@@ -112,17 +112,14 @@ export class Fleet {
   }
 
   /**
-   * Records the output of `status`, and returns the repair commands that it suggests. The plugin's own commands only show information, and
-   * `change-now` would bypass the rules under test. The command that restores the previous revision is also omitted, because the
-   * scenarios write a new revision instead.
+   * Records the output of `status`, and returns the repair commands that it suggests. The plugin's own commands are omitted, because the
+   * scenarios write a new revision instead of running `undo`. `change-now` would bypass the rules under test.
    */
   async readAdvice(): Promise<string[]> {
     const { output } = await this.command('status');
     this.record(`$ kubectl audit-policy status\n${output}`);
     const commands = output.match(/(?<=")kubectl\s+(?!\s|audit-policy\s)[^"]+/g) ?? [];
-    return commands.filter(
-      (command) => !command.includes(ANNOTATION_CHANGE_NOW) && !command.includes('generate -f - --patch'),
-    );
+    return commands.filter((command) => !command.includes(ANNOTATION_CHANGE_NOW));
   }
 
   /** Runs each command from `readAdvice` in a shell. */

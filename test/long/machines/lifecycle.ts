@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ANNOTATION_CHANGE_NOW, FLUX_SAFE_FLAG } from '../../../src/api/names.ts';
 import { CLUSTER_CONDITION } from '../../../src/api/reasons.ts';
 import { FATAL } from '../../cluster-api/kubeadm.ts';
 import { dig } from '../../support/json.ts';
@@ -12,6 +14,8 @@ import { MAX_ROLLOUT_SECONDS, type Site } from './site.ts';
 
 const QUICK_START = 'docs/quick-start/cluster-api.md';
 const KUBECTL = 'kubectl --kubeconfig edge-1.kubeconfig';
+/** How long to wait for a deletion that must not happen. */
+const PROVIDER_REACTION_MS = 20_000;
 
 /** Takes a cluster from its first commit to the removal of its policy. */
 export async function testLifecycle(site: Site, replicas: number): Promise<void> {
@@ -99,9 +103,10 @@ async function breakAndRecover(site: Site, replicas: number, good: string): Prom
   site.record(status);
   assert.doesNotMatch(status, /API\s+server/, 'status reports an outage, but the old nodes still answer');
   await measureOutage(site, async () => {
-    site.record('  revert the commit');
-    repository.git('revert', '--no-edit', commit);
-    if (replicas === 1) await followAdvice(site);
+    const fix = replicas === 1 ? await commitFix(site) : undefined;
+    site.record('  revert');
+    repository.git('revert', '--no-edit', ...(fix === undefined ? [] : [fix]), commit);
+    if (replicas === 1) await followAdvice(site, good);
     assert.equal(await site.waitForPolicy('Succeeded', bad), good);
   });
   await site.assertNodesRun(good, replicas);
@@ -111,9 +116,36 @@ async function breakAndRecover(site: Site, replicas: number, good: string): Prom
   assert.deepEqual(await readSecondCluster(), untouched);
 }
 
-/** Waits until `status` asks for the removal of an etcd member, and does what it says. */
-async function followAdvice(site: Site): Promise<void> {
+/** Commits a fix, and checks that the provider keeps the broken Machine. Returns the commit's ID. */
+async function commitFix(site: Site): Promise<string> {
+  site.record('  commit a fix');
+  const { repository } = site.management;
+  const machines = await listKeptMachines(site);
+  repository.edit(`policies/${site.namespace}/all.yaml`, FATAL, 'harmless');
+  const commit = repository.commit();
+  await until(
+    async () => assert.match(String(dig(await readCondition(site), 'message')), /has an earlier revision/),
+    MAX_ROLLOUT_SECONDS,
+  );
+  await sleep(PROVIDER_REACTION_MS);
+  assert.deepEqual(await listKeptMachines(site), machines);
+  await assertSecretExists(site);
+  return commit;
+}
+
+async function listKeptMachines(site: Site): Promise<string[]> {
+  const machines = await site.listMachines();
+  return machines.filter(({ metadata }) => !metadata.deletionTimestamp).map(({ metadata }) => metadata.name);
+}
+
+/** Waits until `status` asks for the removal of an etcd member, checks that change-now does not skip that step, and does what it says. */
+async function followAdvice(site: Site, hash: string): Promise<void> {
   await until(async () => assert.equal(dig(await readCondition(site), 'reason'), 'ConsentNeeded'));
+  const annotate = `kubectl annotate clusterdeployment -n fleet edge-1 ${FLUX_SAFE_FLAG} ${ANNOTATION_CHANGE_NOW}`;
+  await site.run(`${annotate}=${hash}`);
+  await sleep(PROVIDER_REACTION_MS);
+  assert.equal((await listKeptMachines(site)).length, 2);
+  await site.run(`${annotate}-`);
   const advice = await site.readStatus();
   site.record(advice);
   assert.match(advice, /remove\s+its\s+etcd\s+member/);

@@ -203,7 +203,7 @@ export const concurrencyRows = defineRows({ group }, [
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'ChangeHeld' },
     message:
-      'ClusterAuditPolicy "held-policy": the edit (hash <hash>) is held back. Annotation auditpolicy.dev/propagation is Hold. Remove it to release the edit. Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "held-policy": the edit (hash <hash>) is held back. Annotation auditpolicy.dev/propagation is Hold. To release the edit, remove it in Git, or run "kubectl audit-policy resume -n <namespace> held-policy". Hash <deployed> stays deployed.',
   },
   {
     id: 'held-unreadable',

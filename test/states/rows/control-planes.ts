@@ -270,7 +270,7 @@ export const controlPlaneRows = defineRows({ group }, [
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'ConsentNeeded' },
     message:
-      'The control plane has 1 node, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change. ClusterAuditPolicy "consent-needed-policy" (hash <hash>) is waiting for your consent. To change this cluster now, which can break it, run "kubectl annotate --overwrite clusterdeployment -n <namespace> consent-needed auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply".',
+      'The control plane has 1 node, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change. ClusterAuditPolicy "consent-needed-policy" (hash <hash>) is waiting for your consent. To give it, run "kubectl audit-policy approve -n <namespace> consent-needed --hash <hash>".',
     events: ['Warning SingleControlPlane'],
     deployed: 'nothing',
   },

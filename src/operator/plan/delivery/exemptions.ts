@@ -3,33 +3,36 @@ import { isFinished, isInProgress, NO_POLICY } from '../objects/changes.ts';
 import { isLeftoverBroken } from '../rollout/blocker.ts';
 import { isReplacing } from '../rollout/signals.ts';
 import { isSuspect } from '../rollout/summary.ts';
+import { isBrokenBy } from '../state/record.ts';
 import { getPropagation } from '../status/policy-status.ts';
 import { type Change, isForced } from './change.ts';
-import { ALL_GATES, type GateName } from './gates.ts';
+import type { GateName } from './gates.ts';
 import { ignoresPolicy } from './readiness-rules.ts';
 
 interface Exemption {
   applies: (cluster: Assessment, change: Change) => boolean;
-  obeys: readonly GateName[];
+  /** Nothing skips the etcd guard. */
+  obeys: readonly ['etcd', ...GateName[]];
 }
 
-const SAFETY: readonly GateName[] = ['managed', 'halt', 'etcd'];
-const FLEET: readonly GateName[] = ['wave', 'canary', 'commit', 'limit'];
+const SAFETY = ['etcd', 'managed', 'halt'] as const;
+const READINESS = ['busy', 'readable', 'consumed', 'health', 'consent', 'paused', 'target'] as const;
 
 /** The changes that obey only some gates. A change starts if any exemption applies and its gates are open, so the order does not matter. */
 export const EXEMPTIONS = {
-  forced: { applies: isForced, obeys: [] },
-  removalFromManaged: { applies: removesFromManaged, obeys: [] },
-  unaudited: { applies: clusterWouldBeUnaudited, obeys: ['managed'] },
-  notInstalled: { applies: clusterIsNotInstalled, obeys: ['managed', 'halt'] },
+  forced: { applies: isForced, obeys: ['etcd'] },
+  removalFromManaged: { applies: removesFromManaged, obeys: ['etcd'] },
+  unaudited: { applies: clusterWouldBeUnaudited, obeys: ['etcd', 'managed'] },
+  notInstalled: { applies: clusterIsNotInstalled, obeys: SAFETY },
   broken: { applies: clusterIsBroken, obeys: SAFETY },
+  lastRevision: { applies: returnsToLastRevision, obeys: ['etcd', 'managed'] },
   restored: { applies: revisionWasRemoved, obeys: SAFETY },
   earlyRevert: { applies: revertsBootingNode, obeys: SAFETY },
   stuckInstallation: { applies: installationIsStuck, obeys: [...SAFETY, 'window'] },
   stuckRollout: { applies: stuckClusterMayNeedFix, obeys: [...SAFETY, 'window'] },
   earlyFix: { applies: nodeMayBeBooting, obeys: [...SAFETY, 'window', 'wave', 'commit'] },
   unusedRemoval: { applies: removesUnusedPolicy, obeys: [...SAFETY, 'readable', 'window'] },
-  immediate: { applies: propagationIsImmediate, obeys: ALL_GATES.filter((gate) => !FLEET.includes(gate)) },
+  immediate: { applies: propagationIsImmediate, obeys: [...SAFETY, ...READINESS, 'window'] },
 } satisfies Record<string, Exemption>;
 
 function removesFromManaged({ controlPlane }: Assessment, { hash }: Change): boolean {
@@ -56,7 +59,7 @@ function clusterIsNotInstalled({ isInstalled, record, rollout }: Assessment): bo
 
 /** Allows a fix to reach a broken cluster, even though the cluster is unhealthy and its rollout is unfinished. */
 function clusterIsBroken(cluster: Assessment): boolean {
-  const { controlPlane, fleet, target, rollout } = cluster;
+  const { controlPlane, target, rollout } = cluster;
   const { nodes, phase } = rollout;
   if (nodes === 'blocked' && isLeftoverBroken(cluster)) return true;
   if (isInProgress(phase)) {
@@ -68,7 +71,23 @@ function clusterIsBroken(cluster: Assessment): boolean {
   const isUnhealthy = controlPlane.healthProblem !== undefined || nodes === 'down';
   // A failed cluster counts as broken until it is seen to be healthy again.
   if (phase === 'failed') return isUnhealthy || nodes === 'unreported' || !controlPlane.isObservable;
-  return isUnhealthy && fleet?.recorded?.halt !== undefined;
+  return isUnhealthy && failedWithHalt(cluster);
+}
+
+/** A halt explains a finished cluster's problem only if the halt names that cluster, or the API server went down at about that time. */
+function failedWithHalt(cluster: Assessment): boolean {
+  const { capiCluster, controlPlane, elapsed, fleet, now, settings } = cluster;
+  const { halt } = fleet?.recorded ?? {};
+  if (halt === undefined) return false;
+  const downSinceMs = capiCluster?.apiServerLost?.sinceMs ?? now - (elapsed?.apiServerLostMs ?? 0);
+  const isSameIncident = downSinceMs <= (halt.sinceMs ?? now) + settings.rollDeadlineMs;
+  return isBrokenBy(cluster, halt) || (controlPlane.isApiServerDown && isSameIncident);
+}
+
+/** The revision worked on this cluster, whatever it did to another cluster. */
+function returnsToLastRevision(cluster: Assessment, { hash }: Change): boolean {
+  const last = cluster.rollout.changes.find((entry) => isFinished(entry.phase));
+  return last?.hash === hash && clusterIsBroken(cluster);
 }
 
 function revisionWasRemoved({ record, overwritten, rollout }: Assessment, { hash }: Change): boolean {

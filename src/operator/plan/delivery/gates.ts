@@ -2,6 +2,7 @@ import type { Assessment } from '../assess.ts';
 import type { FailedCheck } from '../types.ts';
 import { waitingForWindow } from '../window/rule.ts';
 import type { Change } from './change.ts';
+import { revertWouldBreakEtcd } from './etcd-guard.ts';
 import {
   commitMayBeIncomplete,
   concurrencyLimitReached,
@@ -16,16 +17,15 @@ import {
   pausedOrPending,
   policyIsNotConsumed,
   quorumRiskNeedsConsent,
-  revertWouldBreakEtcd,
   rolloutIsInProgress,
   targetIsNotReady,
 } from './readiness-rules.ts';
 
 /** Everything that can make a change wait (ADR 7). A closed gate returns its reason. The order only decides which reason is reported. */
 export const GATES = {
+  etcd: revertWouldBreakEtcd, // The provider would delete one of two etcd members.
   managed: controlPlaneIsManaged, // A managed control plane ignores the values.
   halt: revisionIsHalted, // The revision is known to break clusters.
-  etcd: revertWouldBreakEtcd, // The provider would delete one of two etcd members.
   busy: rolloutIsInProgress, // Two overlapping changes would be impossible to tell apart.
   readable: controlPlaneUnreadable, // The health of the control plane is unknown.
   consumed: policyIsNotConsumed, // The new nodes would not read the policy.

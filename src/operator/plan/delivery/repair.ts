@@ -10,6 +10,7 @@ import { hasOwnHash, hasExactContent } from '../state/deployed-state.ts';
 import { isRunning, type OverwrittenRevision } from '../state/facts.ts';
 import { findAnnotatedRevision } from '../state/record.ts';
 import type { Action, ConfigMapContent, ConfigMapWrite, PlannedEvent } from '../types.ts';
+import { revertWouldBreakEtcd } from './etcd-guard.ts';
 
 /** The actions needed to restore the revision that the Helm values reference. */
 export interface RepairPlan {
@@ -116,6 +117,7 @@ function reapply(
   if (!isHarmless && (!mayRoll || target.flux.suspended)) return [];
   const isRecreated = isHarmless && target.attemptedGeneration === 0;
   if (hasFailed(cluster, hash) && !isRecreated && !isRunning(cluster, hash)) return [];
+  if (!isHarmless && revertWouldBreakEtcd(cluster, { hash }) !== undefined) return [];
   const write = { ...startRecord(cluster, hash), reverts };
   const values: Action = { type: 'SetPolicyRef', target, hash, overLeftBehind: false };
   const content = findContent(hash, cluster);

@@ -25,7 +25,8 @@ export function findMountedFile(mounts: readonly Mount[], path: string): PolicyF
       getString(volume, 'configMap', 'name')?.endsWith('-audit-files') && listFiles(volume).length === 0;
     const files = isCopy ? mounts.flatMap((other) => listFiles(other.volume)) : listFiles(volume);
     const relative = path.slice(directory.length).replace(/^\/+/, '');
-    return files.find((each) => each.path === relative)?.file ?? [];
+    const { file } = files.find((each) => each.path === relative) ?? {};
+    return file === undefined ? [] : { ...file, ...(isCopy && { healsPods: true as const }) };
   })[0];
 }
 

@@ -24,6 +24,14 @@ export interface NodeSummary {
   /** The readiness of the nodes that have booted with the current spec. The value is `unready` if any of them is not ready. */
   newNodes: 'none' | 'ready' | 'unready';
   waitsFor?: PendingNode | undefined;
+  joining?: JoiningMachine | undefined;
+}
+
+/** A Machine without a Node beside a Machine that has one. Whatever its spec, it may already be a member of etcd. */
+export interface JoiningMachine {
+  name: string;
+  createdMs: number | undefined;
+  hasNoHost: boolean;
 }
 
 export interface PendingNode {
@@ -38,8 +46,6 @@ export interface PendingNode {
   state: 'new' | 'provisioning' | 'old' | 'leftover';
   /** True for a leftover node that is still waiting for a host, and therefore has not failed. */
   hasNoHost?: true;
-  /** True for a new Machine that has registered its Node. */
-  hasNode?: true;
   error?: string;
   /** Set if the StatefulSet's replica counts do not identify a single pod. The pending pod is one of `name` through `lastName`. */
   lastName?: string;
@@ -137,7 +143,7 @@ function compareMachines(
   const running = machines.filter(({ isDeleting, isReady }) => isReady && !isDeleting);
   const updated = running.filter(({ isUpToDate }) => isUpToDate).length;
   const hasOnePolicy = new Set(machines.map((machine) => machine[provider]?.policyFile)).size === 1;
-  const { newNodes, waitsFor } = summarizeMachines(machines, isCurrent);
+  const { joining, newNodes, waitsFor } = summarizeMachines(machines, isCurrent);
   // Without a kubelet, the only sign that a new Machine has started is the deletion of an old Machine.
   const isUnproven = isWithoutKubelet && newNodes === 'ready' && waitsFor === undefined;
   return {
@@ -146,6 +152,7 @@ function compareMachines(
     updated,
     newNodes: isUnproven ? 'unready' : newNodes,
     waitsFor,
+    joining,
   };
 }
 
@@ -153,7 +160,7 @@ function compareMachines(
 function summarizeMachines(
   machines: readonly Machine[],
   isCurrent: boolean,
-): Pick<NodeSummary, 'newNodes' | 'waitsFor'> {
+): Pick<NodeSummary, 'joining' | 'newNodes' | 'waitsFor'> {
   // A Machine that is deleted before it has a Node may have failed, for example if a MachineHealthCheck is replacing it.
   const booted = machines.filter(({ isProvisioning, isUpToDate }) => isUpToDate && !isProvisioning);
   const hasStarted = ({ hasNode, isDeleting, isReady }: Machine) =>
@@ -161,7 +168,15 @@ function summarizeMachines(
   return {
     newNodes: booted.length === 0 ? 'none' : booted.every(hasStarted) ? 'ready' : 'unready',
     waitsFor: findPendingMachine(machines, isCurrent),
+    joining: findJoiningMachine(machines),
   };
+}
+
+function findJoiningMachine(machines: readonly Machine[]): JoiningMachine | undefined {
+  const machine = machines.find(({ hasNode, isDeleting }) => !hasNode && !isDeleting);
+  if (machine === undefined || !machines.some(({ hasNode }) => hasNode)) return undefined;
+  const { createdMs, isProvisioning, name } = machine;
+  return { name, createdMs: Number.isNaN(createdMs) ? undefined : createdMs, hasNoHost: isProvisioning };
 }
 
 function findPendingMachine(machines: readonly Machine[], isCurrent: boolean): PendingNode | undefined {
@@ -175,13 +190,13 @@ function findPendingMachine(machines: readonly Machine[], isCurrent: boolean): P
     unready[0] ??
     machines.find(({ isDeleting }) => isDeleting);
   if (machine === undefined) return undefined;
-  const { createdMs, error, hasNode, isDeleting, isProvisioning, isUpToDate, name } = machine;
+  const { createdMs, error, isDeleting, isProvisioning, isUpToDate, name } = machine;
   const node = { kind: 'Machine', name, ...(error === undefined ? {} : { error }) } as const;
   const created = Number.isNaN(createdMs) ? {} : { createdMs };
   if (leftover) return { ...node, ...created, state: 'leftover', ...(isProvisioning && { hasNoHost: true }) };
   if (!isProvisioning && (isDeleting || !isUpToDate)) return { ...node, state: 'old' };
   const state = isProvisioning ? 'provisioning' : 'new';
-  return { ...node, ...created, state, ...(hasNode && { hasNode }) };
+  return { ...node, ...created, state };
 }
 
 /**

@@ -8,6 +8,8 @@ export interface PolicyFile {
   /** True if the content is inline, and is not the policy whose hash is in the path. */
   hasOtherContent?: true;
   source?: { name: string; key: string };
+  /** True if the pods mount a folder of recent policies, so that a broken pod reads a fix at its next restart. */
+  healsPods?: true;
 }
 
 /**

@@ -119,6 +119,8 @@ export function describePendingNode(
     return cluster.controlPlaneStatus?.missingPermission && controlPlane.readProblem;
   const { createdMs = elapsed?.waitingSinceMs, error, kind, lastName, name, state } = waitsFor;
   const node = `${kind} "${name}"`;
+  if (podHealsItself(cluster))
+    return `The provider is waiting for a pod. A pod that a policy broke heals at its first restart after a fix or revert. Watch it with "kubectl get pods -n ${deployment.namespace}".`;
   // The replica counts do not show which pod is unready, so ask the user to find it. Deleting an unready pod is harmless.
   if (lastName !== undefined)
     return joinSentences(
@@ -138,10 +140,18 @@ export function describePendingNode(
     return `The provider ${waiting}. It has an earlier revision and may still be starting. Watch it with "kubectl get ${kind.toLowerCase()}s -n ${deployment.namespace}".`;
   const command = `kubectl delete ${kind.toLowerCase()} -n ${deployment.namespace} ${name}`;
   const action =
-    kind === 'Machine' && needsEtcdMemberRemoval(cluster)
+    kind === 'Machine' && needsEtcdMemberRemoval(cluster) && deployment.etcdMemberRemoved !== name
       ? `${REMOVE_ETCD_MEMBER} Then delete it`
       : 'Delete it';
   return `${node} has an earlier revision and has not started, and the provider is waiting for it. ${action} with "${command}".`;
+}
+
+/** An old pod may predate the chart's folder, and so may a pod that has not healed by its deadline. */
+function podHealsItself({ controlPlane, elapsed, settings }: Assessment): boolean {
+  const isOverdue = (elapsed?.leftoverMs ?? 0) >= settings.rollDeadlineMs;
+  return (
+    controlPlane.object?.healsPods === true && controlPlane.nodes?.waitsFor?.state !== 'old' && !isOverdue
+  );
 }
 
 /** A node of an earlier revision is known to be broken once that rollout has failed, or the node has had its own deadline. */

@@ -1,10 +1,4 @@
-import {
-  ANNOTATION_CHANGE_NOW,
-  ANNOTATION_REQUESTED_AT,
-  FLUX_SAFE_FLAG,
-  POLICY_KEY,
-  revisionName,
-} from '../../../api/names.ts';
+import { ANNOTATION_CHANGE_NOW, ANNOTATION_REQUESTED_AT, FLUX_SAFE_FLAG } from '../../../api/names.ts';
 import type { Assessment } from '../assess.ts';
 import { isInProgress } from '../objects/changes.ts';
 import type { DeliveryTarget } from '../objects/target.ts';
@@ -30,14 +24,12 @@ export function findRollbackCommand(cluster: Assessment): string | undefined {
   return sha256 && formatRollbackCommand(policy, sha256);
 }
 
-/** Returns a command that copies a stored revision back into a ClusterAuditPolicy. */
 export function formatRollbackCommand({ name, namespace }: ObjectMeta, sha256: string): string {
-  const steps = [
-    `kubectl get controllerrevision -n ${namespace} ${revisionName(sha256)} -o jsonpath='{.data.${POLICY_KEY}}'`,
-    'kubectl audit-policy generate -f - --patch',
-    `kubectl patch clusterauditpolicy -n ${namespace} ${name} --type=json --patch-file=/dev/stdin`,
-  ];
-  return `"${steps.join(' | ')}"`;
+  return `"kubectl audit-policy undo -n ${namespace} ${name} --to ${sha256.slice(0, 8)}"`;
+}
+
+export function formatApproveCommand({ name, namespace }: ObjectMeta, hash: string): string {
+  return `"kubectl audit-policy approve -n ${namespace} ${name} --hash ${hash}"`;
 }
 
 export function formatResumeCommand({ name, namespace }: ObjectMeta): string {

@@ -1,16 +1,26 @@
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import type { ClusterFacts } from '../state/facts.ts';
+import type { RolloutRecord } from '../state/record.ts';
 
 /**
  * A soak time starts when a cluster's rollout finishes. An outage that begins during that time fails the rollout, even if it reaches its
  * time limit only afterwards. A cluster that is unhealthy after its soak time delays later waves until it recovers or has had its deadline.
+ * A revision soaks only once on each cluster, so that a revert does not wait again.
  */
 
 /** Returns the end of the cluster's soak time, which may be in the past. */
 function findScheduledEnd({ policy, record }: ClusterFacts): number | undefined {
   if (!policy?.soakMs || record === undefined || !isFinished(record.phase)) return undefined;
   if (record.stateBefore === undefined || record.stateBefore === 'new') return undefined;
-  return record.sinceMs + policy.soakMs;
+  return hasSoakedBefore(record, policy.soakMs) ? undefined : record.sinceMs + policy.soakMs;
+}
+
+/** Reports whether the cluster has already run this revision for the soak time. A revision ran until the next entry in the history. */
+function hasSoakedBefore(record: RolloutRecord, soakMs: number): boolean {
+  return record.earlier.some(({ hash, phase, sinceMs }, index) => {
+    const next = record.earlier[index - 1] ?? record;
+    return hash === record.hash && isFinished(phase) && next.sinceMs - sinceMs >= soakMs;
+  });
 }
 
 /** Returns the time at which the cluster's soak time ends, or undefined if no soak time is running. */

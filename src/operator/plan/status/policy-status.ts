@@ -150,8 +150,8 @@ export function getPropagation({ propagation }: ClusterAuditPolicy): Propagation
 }
 
 /** Explains which annotation is blocking a policy edit and how to unblock it. */
-export function describeHold({ propagation = '' }: ClusterAuditPolicy): string {
+export function describeHold({ name, namespace, propagation = '' }: ClusterAuditPolicy): string {
   return propagation === 'Hold'
-    ? `Annotation ${ANNOTATION_PROPAGATION} is Hold. Remove it to release the edit.`
+    ? `Annotation ${ANNOTATION_PROPAGATION} is Hold. To release the edit, remove it in Git, or run "kubectl audit-policy resume -n ${namespace} ${name}".`
     : `Annotation ${ANNOTATION_PROPAGATION} is ${JSON.stringify(propagation.slice(0, 40))}, which counts as Hold. Write Immediate or Hold, or remove it.`;
 }

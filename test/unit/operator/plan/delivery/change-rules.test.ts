@@ -1,7 +1,7 @@
 import { getConcurrencyLimit } from '../../../../../src/operator/plan/delivery/fleet-rules.ts';
 import { changesValues, type Observed } from '../../../../../src/operator/plan/types.ts';
 import { makeUnreachable, type Plane } from '../../../../support/provider/model.ts';
-import { deployment, helmRelease, observed, policy } from '../fixtures.ts';
+import { deployment, helmRelease, NOW, observed, policy } from '../fixtures.ts';
 import {
   FIX,
   FLUX,
@@ -24,6 +24,7 @@ import {
   healthy,
   withPolicy,
   buildPlan,
+  planMessage,
   planReason,
   updated,
   type Parts,
@@ -42,6 +43,10 @@ const idle = (parts: Parts) => edit('done', updated(), parts);
 const full = fleet({ changing: 10, gate: 'canary' });
 const halted = (key: string) => fleet({ desired: haltedBy(key) });
 const forced = (hash: string) => deployment(undefined, {}, { 'auditpolicy.dev/change-now': hash });
+const approved = (hash: string, spec?: Record<string, string>) =>
+  deployment(spec, {}, { 'auditpolicy.dev/approved': hash });
+const small = (parts: Parts) => edit('done', atRest(withPolicy(healthy(K0S, 1))), parts);
+const oldHalt = { ...PROMOTED, halt: { ...haltedBy('ns/a').halt, sinceMs: NOW - 86_400_000 } };
 const immediate = policy([{ level: 'RequestResponse' }], { 'auditpolicy.dev/propagation': 'Immediate' });
 const restored = helmRelease({ status: {} });
 const previouslyFailed = { record: [`${NEW}/done`, `${FIX}/failed`] };
@@ -174,11 +179,25 @@ const RULES: Record<string, Row[]> = {
       edit('done', makeUnreachable(updated()), { fleet: fleet({ recorded: haltedBy('ns/a') }) }),
     ],
     [
+      'ControlPlaneUnwell',
+      'the API server went down a day after its revision was halted',
+      edit('done', makeUnreachable(updated()), { fleet: fleet({ recorded: oldHalt }) }),
+    ],
+    [
       'RollInProgress',
       'a permission is missing',
       idle({ controlPlaneStatus: { missingPermission: 'get x' } }),
     ],
-    ['ConsentNeeded', 'k0s with one node', edit('done', atRest(withPolicy(healthy(K0S, 1))))],
+    ['ConsentNeeded', 'k0s with one node', small({})],
+    ['starts', 'the revision is approved', small({ deployment: approved(FIX) })],
+    ['starts', 'the removal is approved', small({ deployment: approved('none', {}), desired: 'none' })],
+    ['ConsentNeeded', 'another revision is approved', small({ deployment: approved(NEW) })],
+    ['ChangeQueued', 'an approval skips no canary', small({ deployment: approved(FIX), fleet: full })],
+    [
+      'ChangeHalted',
+      'an approval skips no halt',
+      small({ deployment: approved(FIX), fleet: halted('ns/a') }),
+    ],
   ],
   'paused or untried': [
     ...(['spec', 'cluster-annotation', 'control-plane-annotation'] as const).map((pause): Row => [
@@ -210,6 +229,12 @@ describe.each(Object.entries(RULES))('change rules: %s', (_, rows) => {
   test.each(rows)('%s: %s', (outcome, _situation, given) =>
     expect(buildPlan(given).actions.some(changesValues) ? 'starts' : planReason(given)).toBe(outcome),
   );
+});
+
+test('a cluster that waits for its turn offers consent in advance, until it has that consent', () => {
+  const command = `"kubectl audit-policy approve -n ns c --hash ${FIX}"`;
+  expect(planMessage(small({ fleet: full }))).toContain(command);
+  expect(planMessage(small({ fleet: full, deployment: approved(FIX) }))).not.toContain('approve');
 });
 
 test.each([

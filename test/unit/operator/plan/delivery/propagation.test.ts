@@ -142,7 +142,7 @@ test('switching to a policy with identical rules updates the ConfigMap without a
 test.each([
   [
     'Hold',
-    'ClusterAuditPolicy "p": the edit (hash 61d03756) is held back. Annotation auditpolicy.dev/propagation is Hold. Remove it to release the edit.',
+    'ClusterAuditPolicy "p": the edit (hash 61d03756) is held back. Annotation auditpolicy.dev/propagation is Hold. To release the edit, remove it in Git, or run "kubectl audit-policy resume -n ns p".',
   ],
   [
     'hold',

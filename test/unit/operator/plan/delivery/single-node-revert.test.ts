@@ -1,9 +1,13 @@
+import { stepUntilStable } from '../../../../support/provider/model.ts';
 import * as f from '../fixtures.ts';
 import {
   broken,
   buildCapiCluster,
   buildPlan,
   cluster,
+  FIX,
+  fixed,
+  healthy,
   HOSTED,
   K0S,
   KUBEADM,
@@ -12,6 +16,7 @@ import {
   planMessage,
   planReason,
   RKE2,
+  withPolicy,
 } from '../rollout/fixtures.ts';
 
 const revert = { record: [`${NEW}/failed`, `${OLD}/done`], desired: OLD };
@@ -42,6 +47,45 @@ test('removing a first policy that broke the node is also a revert', () =>
 
 test('nobody is told to remove the member of a node that may be booting', () =>
   expect(planReason(cluster(broken(KUBEADM, 1), { desired: OLD }))).toBe('RollInProgress'));
+
+const forced = {
+  deployment: f.deployment(undefined, {}, { 'auditpolicy.dev/change-now': OLD }),
+  desired: OLD,
+};
+
+test.each([
+  ['after the deadline', 'ConsentNeeded', broken(KUBEADM, 1), revert],
+  ['after a fix', 'ConsentNeeded', fixed(KUBEADM, 1), { record: [`${FIX}/rolling`, ...revert.record] }],
+  ['while the Machine may be booting', 'RollInProgress', broken(KUBEADM, 1), {}],
+  ['before the Machine exists', 'RollInProgress', withPolicy(healthy(KUBEADM, 1)), {}],
+  [
+    'while the Machines cannot be read',
+    'ControlPlaneUnwell',
+    broken(KUBEADM, 1),
+    { ...revert, controlPlaneStatus: { isUnanswered: true as const } },
+  ],
+])('a forced revert waits %s, and change-now is not suggested', (_, reason, plane, parts) => {
+  const given = cluster(plane, { ...parts, ...forced });
+  expect(planReason(given)).toBe(reason);
+  expect(planMessage(given)).toContain('etcd can lose its quorum');
+  expect(planMessage(given)).not.toContain('change-now');
+});
+
+test('a fix does not wait, unless the history does not show what the old node runs', () => {
+  expect(isWritten(broken(KUBEADM, 1), { ...revert, desired: FIX })).toBe(true);
+  expect(isWritten(broken(KUBEADM, 1), { record: [`${NEW}/failed`], desired: FIX })).toBe(false);
+});
+
+test('a lost reference is not restored while a Machine without the policy may be joining etcd', () => {
+  const lost = (replicas: number) => {
+    const removed = withPolicy(healthy(KUBEADM, replicas), 'none');
+    const plane = stepUntilStable(removed, (hash) => hash === undefined).at(-1);
+    return cluster(plane, { record: [`${OLD}/done`], values: 'none', desired: OLD });
+  };
+  const writes = (replicas: number) => buildPlan(lost(replicas)).actions.map(({ type }) => type);
+  expect(writes(3)).toContain('SetPolicyRef');
+  expect(writes(1)).not.toContain('SetPolicyRef');
+});
 
 test.each([
   [KUBEADM, 3],

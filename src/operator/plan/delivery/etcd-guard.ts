@@ -1,0 +1,84 @@
+import { ANNOTATION_ETCD_MEMBER_REMOVED } from '../../../api/names.ts';
+import type { Assessment } from '../assess.ts';
+import { joinSentences } from '../messages.ts';
+import { isFinished, isInProgress, NO_POLICY } from '../objects/changes.ts';
+import type { JoiningMachine } from '../objects/nodes.ts';
+import { REMOVE_ETCD_MEMBER } from '../rollout/blocker.ts';
+import { formatAnnotateCommand } from '../rollout/commands.ts';
+import type { FailedCheck } from '../types.ts';
+import { type Change, describeChange } from './change.ts';
+
+/**
+ * A revert makes the new Machine the only outdated one, so the provider deletes it immediately. If that Machine has no Node, its etcd member
+ * stays, and a control plane with one node loses its quorum for good (ADR 14). The revert therefore waits until the Machine has started, or
+ * a user confirms the removal of its member. See reconcilePreTerminateHook in
+ * https://github.com/kubernetes-sigs/cluster-api/tree/v1.14.2/controlplane/kubeadm/reconcilers/kubeadmcontrolplane
+ */
+export function revertWouldBreakEtcd(cluster: Assessment, change: Change): FailedCheck | undefined {
+  const { controlPlane, deployment, settings } = cluster;
+  if (controlPlane.size !== 1 || controlPlane.isHosted || !mayBeRevert(cluster, change)) return undefined;
+  const machine = controlPlane.nodes?.joining;
+  if (machine === undefined) return machinesAreHidden(cluster, change) ?? machineIsExpected(cluster, change);
+  const { name } = machine;
+  if (deployment.etcdMemberRemoved === name) return undefined;
+  // Until its deadline, the Machine may join etcd at any moment, even after a user has looked for its member.
+  if (!hasMissedDeadline(cluster, machine))
+    return waitForMachines(
+      cluster,
+      `Machine "${name}" has not started yet, and etcd can lose its quorum if the provider deletes it. ${describeChange(change)} waits until it has started or missed its deadline.`,
+    );
+  return {
+    reason: 'ConsentNeeded',
+    message: joinSentences(
+      `Machine "${name}" has not started, and the change can make the provider delete it.`,
+      REMOVE_ETCD_MEMBER,
+      `Then run ${formatAnnotateCommand(deployment, ANNOTATION_ETCD_MEMBER_REMOVED, name)}.`,
+    ),
+    event: 'SingleControlPlane',
+    heldBy: 'ControlPlaneUnwell',
+    requeueAfterMs: settings.pollIntervalMs,
+  };
+}
+
+/** A new revision outdates both Machines, and the provider then deletes neither. The old node may run any revision in the history, or none. */
+function mayBeRevert({ rollout: { changes } }: Assessment, { hash }: Change): boolean {
+  const isHistoryKnown = changes.some(({ phase }) => isFinished(phase));
+  return !isHistoryKnown || hash === NO_POLICY || changes.some((entry) => entry.hash === hash);
+}
+
+/** The time that a Machine spends waiting for a host does not count. */
+function hasMissedDeadline(cluster: Assessment, { createdMs, hasNoHost }: JoiningMachine): boolean {
+  const { elapsed, now, rollout, settings } = cluster;
+  if (hasNoHost) return false;
+  if (rollout.changes.some(({ phase, sinceMs }) => phase === 'failed' && sinceMs >= (createdMs ?? 0)))
+    return true;
+  const waitedMs = rollout.phase === 'rolling' ? (elapsed?.leftoverMs ?? 0) : now - (createdMs ?? 0);
+  return waitedMs >= settings.rollDeadlineMs;
+}
+
+/** The Cluster's replica count shows a second Machine even if the Machines themselves cannot be read. */
+function machinesAreHidden(cluster: Assessment, change: Change): FailedCheck | undefined {
+  const { capiCluster, controlPlane, controlPlaneStatus } = cluster;
+  const isHidden = controlPlaneStatus?.isUnanswered ?? controlPlaneStatus?.missingPermission;
+  if (!isHidden || (capiCluster?.nodes.present ?? 1) <= 1) return undefined;
+  const why = `${describeChange(change)} waits until the Machines can be read, because etcd can lose its quorum if the provider deletes one.`;
+  return waitForMachines(cluster, joinSentences(why, controlPlane.readProblem));
+}
+
+/** Flux can apply a second change minutes after the first, by which time the provider has booted a Machine. */
+function machineIsExpected(cluster: Assessment, change: Change): FailedCheck | undefined {
+  const { controlPlane, record, rollout, target } = cluster;
+  if (rollout.phase !== 'rolling' || record?.stateBefore === 'new' || record?.isDisplaced) return undefined;
+  if (controlPlane.nodes?.newNodes !== 'none' && rollout.spec !== 'other') return undefined;
+  if (controlPlane.isProviderPaused || target?.failure !== undefined || target?.flux.suspended)
+    return undefined;
+  return waitForMachines(
+    cluster,
+    `${describeChange(change)} waits until the next Machine has started, because etcd can lose its quorum if the provider deletes that Machine.`,
+  );
+}
+
+function waitForMachines({ rollout, settings }: Assessment, message: string): FailedCheck {
+  const reason = isInProgress(rollout.phase) ? 'RollInProgress' : 'ControlPlaneUnwell';
+  return { reason, message, requeueAfterMs: settings.pollIntervalMs };
+}
