@@ -21,6 +21,7 @@ import {
   ANNOTATION_REVERTED,
   ANNOTATION_SHA256,
   ANNOTATION_SOAK,
+  ANNOTATION_SOAKED,
   ANNOTATION_VERIFIED,
   ANNOTATION_VERIFIED_HELM_RELEASE,
   ANNOTATION_WAVE,
@@ -196,6 +197,12 @@ const BY_THE_OPERATOR: readonly Row[] = [
     'ConfigMap, ClusterAuditReport',
     '`<hash>/<state>/<RFC 3339>`…',
     'The last 20 changes of the cluster, the newest first, and since when each has its state ([ADR 7](../adr/0007-bounded-change.md)).',
+  ],
+  [
+    ANNOTATION_SOAKED,
+    'ConfigMap',
+    'hashes, separated by spaces',
+    'The earlier revisions that completed their soak time on this cluster.',
   ],
   [
     ANNOTATION_VERIFIED,

@@ -12,6 +12,7 @@ import {
   ANNOTATION_RELEASED_AT,
   ANNOTATION_REVERTED,
   ANNOTATION_SHA256,
+  ANNOTATION_SOAKED,
   ANNOTATION_VERIFIED,
   ANNOTATION_WAS_HEALTHY,
   FIELD_MANAGER,
@@ -165,7 +166,7 @@ function toNullEntries(keys: readonly string[]): Record<string, null> {
 
 /** Formats the rollout state as annotations. A finished rollout is also written in the legacy format for version 0.1.0. */
 function formatRecord(record: RecordUpdate): Record<string, string> {
-  const { before, changes, isVerified, release, stateBefore } = record;
+  const { before, changes, isVerified, release, soaked, stateBefore } = record;
   const [last] = changes;
   if (last === undefined) return {};
   return {
@@ -174,6 +175,7 @@ function formatRecord(record: RecordUpdate): Record<string, string> {
       [ANNOTATION_LAST_ROLLOUT]: `${last.hash}/${new Date(last.sinceMs).toISOString()}`,
     }),
     ...(isVerified && { [ANNOTATION_VERIFIED]: last.hash }),
+    ...(soaked && { [ANNOTATION_SOAKED]: soaked.join(' ') }),
     ...(stateBefore && { [ANNOTATION_WAS_HEALTHY]: HEALTH_VALUES[stateBefore] }),
     ...(before && { [ANNOTATION_PRE_UPDATE]: `${before.uid}/${before.generation}` }),
     ...(before &&

@@ -59,6 +59,8 @@ export type OptionalInput = 'cluster' | 'controlPlane' | 'report' | 'revisions';
 
 /** The result of the last attempt to read a cluster's control plane. */
 export interface ControlPlaneStatus {
+  /** The last policy file that this process saw the control plane use together with an audit backend. */
+  recordingPolicyFile?: string;
   /** Undefined if the object does not exist or cannot be read. */
   controlPlane?: ControlPlane;
   /** Undefined if the nodes were not read. */
@@ -185,6 +187,8 @@ export interface RecordUpdate {
   changes: readonly RolloutEntry[];
   /** True if the provider has confirmed the most recent rollout. */
   isVerified?: boolean;
+  /** The revisions that have completed their soak time. If unset, the stored list stays. */
+  soaked?: readonly string[];
   stateBefore?: NonNullable<PolicyConfigMap['stateBefore']>;
   /** A snapshot of the HelmRelease and its Helm release. Only set if the values are about to be written. */
   before?: HelmReleaseVersion;

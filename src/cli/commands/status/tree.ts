@@ -84,7 +84,7 @@ const PHASE_LABELS: Readonly<Record<Phase, string>> = {
   done: 'on all nodes',
   applied: 'applied by',
   failed: 'broke the control plane',
-  notConsumed: 'not read by the control plane',
+  notConsumed: 'not read, or nothing recorded',
   stuck: 'not finished by its deadline',
 };
 

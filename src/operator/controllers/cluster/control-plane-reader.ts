@@ -24,7 +24,6 @@ import {
   statefulSetName,
 } from '../../plan/objects/nodes.ts';
 import { getDesiredHash } from '../../plan/rollout/fleet.ts';
-import type { RememberedStatus } from '../../plan/rollout/phase.ts';
 import { readRolloutRecord, getValuesHash } from '../../plan/state/record.ts';
 import type { ControlPlaneStatus, Observed } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
@@ -97,7 +96,10 @@ export class ControlPlaneReader {
   }
 }
 
-function rememberBackend(current: ControlPlaneStatus, last: RememberedStatus | undefined): RememberedStatus {
+function rememberBackend(
+  current: ControlPlaneStatus,
+  last: ControlPlaneStatus | undefined,
+): ControlPlaneStatus {
   const { hasBackend, policyFile } = current.controlPlane ?? {};
   const recordingPolicyFile = (hasBackend ? policyFile : undefined) ?? last?.recordingPolicyFile;
   return recordingPolicyFile === undefined ? current : { ...current, recordingPolicyFile };

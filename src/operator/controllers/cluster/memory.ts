@@ -3,8 +3,7 @@ import type { Timer } from '../../../framework/runtime/clock.ts';
 import type { PolicyConfigMap, RevertCount } from '../../plan/objects/config-map.ts';
 import type { Timers } from '../../plan/rollout/elapsed.ts';
 import type { LastPlan } from '../../plan/rollout/fleet.ts';
-import type { RememberedStatus } from '../../plan/rollout/phase.ts';
-import type { Gate } from '../../plan/types.ts';
+import type { ControlPlaneStatus, Gate } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import type { FailureStreak } from './failure-streak.ts';
 
@@ -20,7 +19,7 @@ export class ClusterMemory {
   /** The policy reference and `ClusterStore.listEpoch` when the cluster was last read from the API server (stale-cache-guard.ts). */
   confirmed: { policy: string; listEpoch: number } | undefined;
   /** The last control-plane status, and a fingerprint of the cluster's objects when it was read (control-plane-reader.ts). */
-  controlPlane: { fingerprint: string; status: RememberedStatus } | undefined;
+  controlPlane: { fingerprint: string; status: ControlPlaneStatus } | undefined;
   /** The timers of a rollout that the operator started (timers.ts). */
   timers: Timers | undefined;
   /** The timers of a rollout that KCM started and that the report controller is tracking. */

@@ -56,11 +56,14 @@ function hasMissedDeadline(cluster: Assessment, { createdMs, hasNoHost }: Joinin
   return waitedMs >= settings.rollDeadlineMs;
 }
 
-/** The Cluster's replica count shows a second Machine even if the Machines themselves cannot be read. */
+/** The Cluster's replica count shows a second Machine that cannot be read. After a move or a restore, even that count is missing. */
 function machinesAreHidden(cluster: Assessment, change: Change): FailedCheck | undefined {
-  const { capiCluster, controlPlane, controlPlaneStatus } = cluster;
-  const isHidden = controlPlaneStatus?.isUnanswered ?? controlPlaneStatus?.missingPermission;
-  if (!isHidden || (capiCluster?.nodes.present ?? 1) <= 1) return undefined;
+  const { capiCluster, controlPlane, controlPlaneStatus, record } = cluster;
+  const { isUnanswered, missingPermission, nodes } = controlPlaneStatus ?? {};
+  const isUnreadable =
+    (isUnanswered ?? missingPermission) !== undefined && (capiCluster?.nodes.present ?? 1) > 1;
+  const isUnreported = nodes === 'silent' && record !== undefined && record.stateBefore !== 'new';
+  if (!isUnreadable && !isUnreported) return undefined;
   const why = `${describeChange(change)} waits until the Machines can be read, because etcd can lose its quorum if the provider deletes one.`;
   return waitForMachines(cluster, joinSentences(why, controlPlane.readProblem));
 }

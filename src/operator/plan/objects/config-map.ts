@@ -11,6 +11,7 @@ import {
   ANNOTATION_RELEASED_AT,
   ANNOTATION_REVERTED,
   ANNOTATION_SHA256,
+  ANNOTATION_SOAKED,
   ANNOTATION_VERIFIED,
   ANNOTATION_WAS_HEALTHY,
   FIELD_MANAGER,
@@ -74,6 +75,8 @@ export interface PolicyConfigMap extends ObjectMeta {
   changes: readonly RolloutEntry[];
   /** The hash of the revision that the provider has confirmed is running on all nodes. */
   verified?: string;
+  /** The hashes of the earlier revisions that completed their soak time. */
+  soaked?: readonly string[];
   /** The last Helm release before the values were updated. Unset if an older operator version made the update. */
   release?: ReleaseInfo;
   /** The chart whose values schema rejects the policy reference, as `<chart>@<version>`. */
@@ -156,7 +159,8 @@ export function readHelmReleaseVersion(text: string | undefined): HelmReleaseVer
 function readVerification(
   raw: unknown,
   before: HelmReleaseVersion | undefined,
-): Pick<PolicyConfigMap, 'release' | 'verified'> {
+): Pick<PolicyConfigMap, 'release' | 'soaked' | 'verified'> {
+  const soaked = getAnnotation(raw, ANNOTATION_SOAKED)?.split(' ');
   const verified = getAnnotation(raw, ANNOTATION_VERIFIED);
   const [, generation, version, digest = '', failing] =
     /^(\d{1,15})(?:\/(\d{1,15})\/(.*?)(\/failing)?)?$/.exec(getAnnotation(raw, ANNOTATION_RELEASE) ?? '') ??
@@ -164,6 +168,7 @@ function readVerification(
   if (generation !== undefined && Number(generation) !== (before?.generation ?? 0)) return {};
   return {
     ...(verified ? { verified } : {}),
+    ...(soaked ? { soaked } : {}),
     ...(version === undefined
       ? {}
       : { release: { version: Number(version), digest, ...(failing && { wasFailing: true as const }) } }),

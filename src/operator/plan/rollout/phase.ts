@@ -10,15 +10,9 @@ import {
 } from '../objects/changes.ts';
 import type { ClusterFacts } from '../state/facts.ts';
 import type { RolloutRecord } from '../state/record.ts';
-import type { ControlPlaneStatus, PlanSettings } from '../types.ts';
+import type { PlanSettings } from '../types.ts';
 import { deriveSignals, getDownLimitMs, isReplacing, type RolloutSignals } from './signals.ts';
 import { hasOutageSinceSoak } from './soak.ts';
-
-/** A control plane's status, and what this process remembers from earlier reads. */
-export interface RememberedStatus extends ControlPlaneStatus {
-  /** The last policy file that the control plane used together with an audit backend. */
-  recordingPolicyFile?: string;
-}
 
 interface PhaseInput extends RolloutSignals {
   facts: ClusterFacts;
@@ -75,8 +69,7 @@ function controlPlaneLostBackend({ facts, record, spec }: PhaseInput): boolean {
   if (spec !== 'revision' || record.hash === NO_POLICY) return false;
   if (facts.controlPlane.backendProblem === undefined) return false;
   if (!record.isVerified && !wasLostAfterRollout([record, ...record.earlier])) return false;
-  const status: RememberedStatus | undefined = facts.controlPlaneStatus;
-  if (status?.recordingPolicyFile?.includes(record.hash)) return true;
+  if (facts.controlPlaneStatus?.recordingPolicyFile?.includes(record.hash)) return true;
   const reported = facts.isObserver
     ? readConditions(facts.report).find(({ type }) => type === ROLLED_OUT)
     : facts.deployment.condition;

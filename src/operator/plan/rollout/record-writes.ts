@@ -2,16 +2,19 @@ import type { Assessment } from '../assess.ts';
 import { isFinished, type RolloutEntry } from '../objects/changes.ts';
 import { isRunning } from '../state/facts.ts';
 import type { Action, RecordUpdate } from '../types.ts';
+import { listSoakedRevisions } from './soak.ts';
 
 /** Builds the initial rollout state for an upcoming Helm values update. */
 export function startRecord(cluster: Assessment, hash: string): RecordUpdate {
   const { now, record, rollout } = cluster;
   const { changes, phase } = rollout;
   const stateBefore = assessCurrentHealth(cluster, hash);
+  const soaked = listSoakedRevisions(cluster);
   if (record?.hash !== hash || !record.isDisplaced || phase === 'failed' || stateBefore === 'new')
     return {
       ...withReleaseSnapshot(cluster, [{ hash, phase: 'rolling', sinceMs: now }, ...changes]),
       stateBefore,
+      ...(soaked && { soaked }),
     };
   // Resume the earlier rollout, because another writer had removed this revision. The provider must confirm `done` again. A revision that
   // has already rolled out on this cluster is not blamed for later failures.

@@ -1,6 +1,5 @@
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import type { ClusterFacts } from '../state/facts.ts';
-import type { RolloutRecord } from '../state/record.ts';
 
 /**
  * A soak time starts when a cluster's rollout finishes. An outage that begins during that time fails the rollout, even if it reaches its
@@ -9,18 +8,21 @@ import type { RolloutRecord } from '../state/record.ts';
  */
 
 /** Returns the end of the cluster's soak time, which may be in the past. */
-function findScheduledEnd({ policy, record }: ClusterFacts): number | undefined {
+function findScheduledEnd({ configMap, policy, record }: ClusterFacts): number | undefined {
   if (!policy?.soakMs || record === undefined || !isFinished(record.phase)) return undefined;
   if (record.stateBefore === undefined || record.stateBefore === 'new') return undefined;
-  return hasSoakedBefore(record, policy.soakMs) ? undefined : record.sinceMs + policy.soakMs;
+  return configMap?.soaked?.includes(record.hash) ? undefined : record.sinceMs + policy.soakMs;
 }
 
-/** Reports whether the cluster has already run this revision for the soak time. A revision ran until the next entry in the history. */
-function hasSoakedBefore(record: RolloutRecord, soakMs: number): boolean {
-  return record.earlier.some(({ hash, phase, sinceMs }, index) => {
-    const next = record.earlier[index - 1] ?? record;
-    return hash === record.hash && isFinished(phase) && next.sinceMs - sinceMs >= soakMs;
-  });
+/**
+ * Returns the revisions in the history that have completed their soak time, to be stored when the next rollout starts. The history does not
+ * show this later, because it keeps only the time at which each rollout ended.
+ */
+export function listSoakedRevisions({ configMap, now, policy, record }: ClusterFacts): string[] | undefined {
+  if (!policy?.soakMs || record === undefined || !isFinished(record.phase)) return undefined;
+  if (record.hash === NO_POLICY || now < record.sinceMs + policy.soakMs) return undefined;
+  const earlier = record.earlier.map(({ hash }) => hash).filter((hash) => configMap?.soaked?.includes(hash));
+  return [...new Set([record.hash, ...earlier])];
 }
 
 /** Returns the time at which the cluster's soak time ends, or undefined if no soak time is running. */

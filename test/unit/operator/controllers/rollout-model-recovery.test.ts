@@ -79,12 +79,10 @@ describe('with a soak time of one hour', () => {
       expect(await measureRevert(scenario, 10)).toBeGreaterThanOrEqual(59),
     ));
 
-  // Known bug: the history stores only when the next rollout ended, so the duration of that rollout counts as soak time.
-  test.failing('a revert soaks again if the earlier soak time ended during the next rollout', () =>
+  test('a revert soaks again if the earlier soak time ended during the next rollout', () =>
     Scenario.play({ dev: {}, prod: { wave: 1 } }, async (scenario) =>
       expect(await measureRevert(scenario, 55)).toBeGreaterThanOrEqual(59),
-    ),
-  );
+    ));
 
   test.each([
     ['during the soak time halts the revision', 50, true],

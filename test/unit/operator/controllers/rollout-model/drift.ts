@@ -18,7 +18,11 @@ export const DRIFT_EVENTS: Readonly<Record<string, Event>> = {
   'the control plane is repaired': (_, cluster) => cluster.repairControlPlane(),
 };
 
-/** Whether the operator claims success for a control plane that is not configured with the revision. */
+/** Whether the operator claims success for a control plane that is not configured with the revision. Until its installation, a cluster has no control plane. */
 export function isFalseSuccess(model: RolloutModel, cluster: SimulatedCluster): boolean {
-  return model.condition(cluster).reason === 'Succeeded' && cluster.mountedHash !== cluster.values;
+  return (
+    cluster.isInstalled &&
+    model.condition(cluster).reason === 'Succeeded' &&
+    cluster.mountedHash !== cluster.values
+  );
 }
