@@ -62,8 +62,8 @@ function machinesAreHidden(cluster: Assessment, change: Change): FailedCheck | u
   const { isUnanswered, missingPermission, nodes } = controlPlaneStatus ?? {};
   const isUnreadable =
     (isUnanswered ?? missingPermission) !== undefined && (capiCluster?.nodes.present ?? 1) > 1;
-  const isUnreported = nodes === 'silent' && record !== undefined && record.stateBefore !== 'new';
-  if (!isUnreadable && !isUnreported) return undefined;
+  const hasChanged = record ? record.stateBefore !== 'new' : controlPlane.object?.policyFile !== undefined;
+  if (!isUnreadable && !(nodes === 'silent' && hasChanged)) return undefined;
   const why = `${describeChange(change)} waits until the Machines can be read, because etcd can lose its quorum if the provider deletes one.`;
   return waitForMachines(cluster, joinSentences(why, controlPlane.readProblem));
 }
