@@ -132,7 +132,8 @@ describe('cluster states', () => {
   test.each(alerted)('state $state raises $alertname', async ({ state, alertname, minutes }) => {
     const series = { [clusters(state)]: '1x200' };
     const firing = 'count by (alertname) (ALERTS{alertstate="firing"})';
-    expect(await runPromtool({ series, minutes }, firing, [{ alertname }], '5m')).toBe('SUCCESS');
+    const interval = minutes % 5 === 0 ? '5m' : '1m';
+    expect(await runPromtool({ series, minutes }, firing, [{ alertname }], interval)).toBe('SUCCESS');
   });
 
   test('no alert fires within three hours for a non-alerting state, or for a state that no cluster is in', async () => {

@@ -25,7 +25,7 @@ afterAll(() => s.stop());
 const readHistory = async () => (await s.configMap('c'))?.metadata.annotations?.['auditpolicy.dev/changes'];
 
 test.each(['0.5.0', '0.4.0', '0.3.0', '0.2.0', '0.1.0'])(
-  'release %s lists a history with a gap, keeps that history, and starts no rollout',
+  'release %s reads a history with a gap, keeps that history, and starts no rollout',
   async (version) => {
     const history = await readHistory();
     const { generation } = (await s.fleet.release('c')).metadata;
@@ -43,8 +43,10 @@ test.each(['0.5.0', '0.4.0', '0.3.0', '0.2.0', '0.1.0'])(
       const args = ['status', 'c', '-n', s.namespace, '-o', 'json', '--kubeconfig', sharedKubeconfig()];
       const status = new Program(program, args);
       expect(await status.ended).toMatchObject({ code: 0 });
-      const [cluster] = asArray(dig(JSON.parse(status.out), 'items'), 'items');
-      expect(asArray(dig(cluster, 'changes'), 'changes').map((change) => dig(change, 'state'))).toEqual(GAP);
+      const [cluster] = asArray(dig(JSON.parse(status.out), 'clusters'), 'clusters');
+      const states = asArray(dig(cluster, 'changes') ?? [], 'changes').map((change) => dig(change, 'state'));
+      // The plugin has listed the history since 0.2.0.
+      expect(states).toEqual(version === '0.1.0' ? [] : GAP);
     } finally {
       await operator.stop();
       program.remove();
