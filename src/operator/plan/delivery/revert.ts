@@ -60,7 +60,11 @@ function isRevertSafe(cluster: Assessment, { earlier, isDisplaced, stateBefore }
   if (ownership !== 'ours' || !isSoleManager || isDisplaced || stateBefore === 'new') return false;
   // Without `release`, the rollout history may have been lost, so an empty history does not prove that the cluster had no policy.
   const [previous] = earlier;
-  const isPreviousGood = previous ? isFinished(previous.phase) : configMap?.release !== undefined;
+  // Restoring a lost reference writes `release` again, although the nodes may have run the revision all along.
+  const isReapplied = configMap?.reverts !== undefined && rollout.spec === 'revision';
+  const isPreviousGood = previous
+    ? isFinished(previous.phase)
+    : configMap?.release !== undefined && !isReapplied;
   // If the write restored the policy that the nodes already run, a revert would take that policy away from them.
   const mayBeRestored =
     stateBefore === 'unhealthy' &&
