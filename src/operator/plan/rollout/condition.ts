@@ -51,7 +51,9 @@ export function describeRollout(cluster: Assessment): RolloutCondition | undefin
       `${subject}: the rollout has failed (${describeFailureCause(cluster)}).`,
       ...suggestRecovery(cluster),
     );
-  if (phase === 'notConsumed') {
+  // The chart is not to blame for a removal that Flux has failed to apply.
+  const isRemovalFailing = isRemoval && target.failure !== undefined && rollout.flux !== 'rolledBack';
+  if (phase === 'notConsumed' && !isRemovalFailing) {
     const what = isRemoval
       ? `${subject} has not reached the control plane.`
       : `${subject} is ${wasLostAfterRollout(rollout.changes) ? 'no longer in use' : 'delivered but not in use'}.`;

@@ -29,7 +29,7 @@ test(`${COUNT} random sequences of edits, failures and outages do not violate an
   expect(await findViolations(Array.from({ length: COUNT }, (_, index) => index + 1))).toEqual({}));
 
 test('event sequences that once exposed bugs do not violate any invariant', async () => {
-  expect(await findViolations([67, 70, 120, 127, 160, 429], { hasEtcdEvents: true })).toEqual({});
+  expect(await findViolations([67, 70, 120, 127, 160, 429, 924], { hasEtcdEvents: true })).toEqual({});
   expect(await findViolations([121, 180], { hasDrift: true, hasEtcd: false })).toEqual({});
   expect(
     await findViolations(REGRESSION_SEEDS_WITH_ALL_EVENTS, {
