@@ -22,6 +22,8 @@ import {
   updated,
 } from '../plan/rollout/fixtures.ts';
 
+const RECORDING = { recordingPolicyFile: `/etc/audit/policy-${NEW}.yaml` };
+
 /** Serves a control plane's objects, and fails every request whose path contains a key of `errors`. */
 function serve(plane: Plane, errors: Record<string, KubeErrorCode> = {}) {
   const requested: string[] = [];
@@ -58,7 +60,7 @@ test.each([
 ] as const)('during a rollout, every reconcile reads the %s and its %s', async (kind, nodes) => {
   const { requested, read } = serve(broken(kind));
   await read();
-  expect(await read()).toEqual(buildControlPlaneStatus(broken(kind)));
+  expect(await read()).toEqual({ ...buildControlPlaneStatus(broken(kind)), ...RECORDING });
   const once = [`${kind.toLowerCase()}s`, nodes];
   expect(requested).toEqual([...once, ...once]);
 });
@@ -113,7 +115,7 @@ test.each<[string, Record<string, KubeErrorCode>, object]>([
   [
     'only v1beta1 is served',
     { 'controlplane.cluster.x-k8s.io/v1beta2': 'NotFound' },
-    buildControlPlaneStatus(updated(K0S)),
+    { ...buildControlPlaneStatus(updated(K0S)), ...RECORDING },
   ],
   [
     'no known version is served',
