@@ -164,11 +164,11 @@ describe('without KCM', () => {
     const path = auditPolicies(s.namespace, 'shops');
     const jsonpath = '{.status.conditions[?(@.reason=="ChangeHalted")].message}';
     const { out: message } = await kubectl('get', 'clusterdeployment/shop-2', `-o=jsonpath=${jsonpath}`);
-    expect(message).toMatch(new RegExp(`^Revert the edit in Git.* audit-policy-${GOOD}`));
+    expect(message).toMatch(new RegExp(`^Revert the edit in Git.* undo .* --to ${GOOD}`));
     // `kubectl apply` would leave this field of another manager in place. It does not change the hash.
     const metadata = { annotations: { team: 'shops' } };
     await s.api.mergePatch(path, { metadata, spec: { policy: { omitStages: [] } } });
-    await runPrintedCommand(message, 'controllerrevision', controlPlane.kubeconfig);
+    await runPrintedCommand(message, 'undo', controlPlane.kubeconfig);
     const restored = await s.api.get(path);
     expect(restored).toMatchObject({ metadata });
     expect(restored).toHaveProperty('spec', { policy: { rules: METADATA_RULES } });
