@@ -94,14 +94,19 @@ export class ControlPlanes {
   }
 
   /** Renders the chart with other values, so that the control plane gets the file with this hash. */
-  async render(cluster: string, kind: ControlPlaneKind, hash: string | undefined): Promise<KubeObject> {
+  async render(
+    cluster: string,
+    kind: ControlPlaneKind,
+    hash: string | undefined,
+    { hasLog = true } = {},
+  ): Promise<KubeObject> {
     const [version] = getControlPlaneVersions(kind);
     const path = objectPath(version, { namespace: this.#namespace, name: cluster });
     const found = await this.#api.get(path);
     return this.#api.replace(path, {
       ...found,
       // Without a policy, the audit spec of a KubeadmControlPlane is empty and would not replace the previous one.
-      spec: { ...found.spec, kubeadmConfigSpec: undefined, ...buildAuditSpec(kind, cluster, hash) },
+      spec: { ...found.spec, kubeadmConfigSpec: undefined, ...buildAuditSpec(kind, cluster, hash, hasLog) },
     });
   }
 

@@ -1,5 +1,3 @@
-import { objectPath } from '../../../src/framework/kube/resources.ts';
-import { getControlPlaneVersions } from '../../../src/operator/plan/objects/control-plane-kinds.ts';
 import type { ControlPlaneKind } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { crds, roleBindings } from '../../support/kinds.ts';
@@ -18,14 +16,6 @@ const group = 'The control plane';
 const K0S = 'K0sControlPlane';
 /** The operator records the end of the rollout, removes the canary annotation, and reports the result. */
 const ENDED = ['patch ConfigMap', 'patch ControllerRevision', 'status'] as const;
-
-/** Simulates a chart that configures no audit log. */
-async function renderWithoutLog(w: World): Promise<void> {
-  const [version] = getControlPlaneVersions(K0S);
-  const api = { extraArgs: { 'audit-log-path': null } };
-  await w.planes.render(w.name, K0S, await w.policyHash());
-  await w.api.mergePatch(objectPath(version, w), { spec: { k0sConfigSpec: { k0s: { spec: { api } } } } });
-}
 
 /** Installs KamajiControlPlane with one served version. No other row needs that kind. */
 async function serveKamaji({ api }: World, version: string): Promise<void> {
@@ -105,7 +95,7 @@ export const controlPlaneRows = defineRows({ group }, [
     given: 'The chart makes the control plane read the policy, but sets neither a log path nor a webhook.',
     arrange: async (w) => {
       await setUpDelivering(w);
-      await renderWithoutLog(w);
+      await w.planes.render(w.name, K0S, await w.policyHash(), { hasLog: false });
       await w.planes.step(w.name, { steps: 2 });
       await w.s.flux.settle(w.namespace, w.name);
     },

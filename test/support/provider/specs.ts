@@ -19,10 +19,15 @@ export type ControlPlaneKind =
  * Returns the parts of a spec that a chart creates from `audit.policyRef` (docs/control-planes.md). Without a hash,
  * there are none.
  */
-export function buildAuditSpec(kind: ControlPlaneKind, cluster: string, hash: string | undefined): Json {
+export function buildAuditSpec(
+  kind: ControlPlaneKind,
+  cluster: string,
+  hash: string | undefined,
+  hasLog = true,
+): Json {
   const configMap = `${cluster}-audit-policy`;
   const path = `/etc/audit/policy-${hash ?? ''}.yaml`;
-  const flags = { 'audit-policy-file': path, 'audit-log-path': '-' };
+  const flags = { 'audit-policy-file': path, ...(hasLog && { 'audit-log-path': '-' }) };
   const flag = hash === undefined ? {} : flags;
   const k0s = (extraArgs: Json) => ({
     apiVersion: 'k0s.k0sproject.io/v1beta1',
