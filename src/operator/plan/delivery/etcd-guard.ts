@@ -21,6 +21,11 @@ export function revertWouldBreakEtcd(cluster: Assessment, change: Change): Faile
   if (machine === undefined) return machinesAreHidden(cluster, change) ?? machineIsExpected(cluster, change);
   const { name } = machine;
   if (deployment.etcdMemberRemoved === name) return undefined;
+  if (machine.hasNoHost)
+    return waitForMachines(
+      cluster,
+      `Machine "${name}" has no host yet. ${describeChange(change)} waits without a deadline, because etcd can lose its quorum if that Machine boots and the provider then deletes it. Fix the cause that its conditions name.`,
+    );
   // Until its deadline, the Machine may join etcd at any moment, even after a user has looked for its member.
   if (!hasMissedDeadline(cluster, machine))
     return waitForMachines(
@@ -47,9 +52,8 @@ function mayBeRevert({ rollout: { changes } }: Assessment, { hash }: Change): bo
 }
 
 /** The time that a Machine spends waiting for a host does not count. */
-function hasMissedDeadline(cluster: Assessment, { createdMs, hasNoHost }: JoiningMachine): boolean {
+function hasMissedDeadline(cluster: Assessment, { createdMs }: JoiningMachine): boolean {
   const { elapsed, now, rollout, settings } = cluster;
-  if (hasNoHost) return false;
   if (rollout.changes.some(({ phase, sinceMs }) => phase === 'failed' && sinceMs >= (createdMs ?? 0)))
     return true;
   const waitedMs = rollout.phase === 'rolling' ? (elapsed?.leftoverMs ?? 0) : now - (createdMs ?? 0);
@@ -68,11 +72,16 @@ function machinesAreHidden(cluster: Assessment, change: Change): FailedCheck | u
   return waitForMachines(cluster, joinSentences(why, controlPlane.readProblem));
 }
 
-/** Flux can apply a second change minutes after the first, by which time the provider has booted a Machine. */
+/** Flux can apply a second change minutes after the first, by which time the provider has booted a Machine. The first change may be another writer's. */
 function machineIsExpected(cluster: Assessment, change: Change): FailedCheck | undefined {
   const { controlPlane, record, rollout, target } = cluster;
-  if (rollout.phase !== 'rolling' || record?.stateBefore === 'new' || record?.isDisplaced) return undefined;
-  if (controlPlane.nodes?.newNodes !== 'none' && rollout.spec !== 'other') return undefined;
+  const { hasOutdated, newNodes } = controlPlane.nodes ?? {};
+  const isExpected = record?.isDisplaced
+    ? hasOutdated === true && newNodes === 'none'
+    : rollout.phase === 'rolling' &&
+      record?.stateBefore !== 'new' &&
+      (newNodes === 'none' || rollout.spec === 'other');
+  if (!isExpected) return undefined;
   if (controlPlane.isProviderPaused || target?.failure !== undefined || target?.flux.suspended)
     return undefined;
   return waitForMachines(

@@ -68,6 +68,8 @@ function clusterIsBroken(cluster: Assessment): boolean {
     // Without Cluster API, a Flux failure is the only sign of a broken cluster.
     return hasNeverStarted || (target?.failure !== undefined && !controlPlane.isObservable);
   }
+  // A paused Cluster keeps its last conditions, even after its nodes have recovered.
+  if (cluster.capiCluster?.pausedBy !== undefined && controlPlane.nodes?.isSteady) return false;
   const isUnhealthy = controlPlane.healthProblem !== undefined || nodes === 'down';
   // A failed cluster counts as broken until it is seen to be healthy again.
   if (phase === 'failed') return isUnhealthy || nodes === 'unreported' || !controlPlane.isObservable;

@@ -19,6 +19,8 @@ export function hasUnrelatedProblem(
   // https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/core/reconcilers/machine/machine_controller.go#L231
   if (controlPlane.isProviderPaused && !controlPlane.isHosted) return true;
   if (controlPlane.mayHaveFailedNode) return false;
+  // A paused Cluster keeps its last conditions, so the outage that it reports may have ended.
+  if (facts.capiCluster?.pausedBy !== undefined) return true;
   return controlPlane.nodes?.newNodes === 'none' || !controlPlane.isApiServerLost;
 }
 

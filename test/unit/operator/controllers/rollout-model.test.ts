@@ -30,6 +30,7 @@ test(`${COUNT} random sequences of edits, failures and outages do not violate an
 
 test('event sequences that once exposed bugs do not violate any invariant', async () => {
   expect(await findViolations([67, 70, 120, 127, 160, 429, 924], { hasEtcdEvents: true })).toEqual({});
+  expect(await findViolations([1508, 1606, 1674, 1970, 4808])).toEqual({});
   expect(await findViolations([121, 180], { hasDrift: true, hasEtcd: false })).toEqual({});
   expect(
     await findViolations(REGRESSION_SEEDS_WITH_ALL_EVENTS, {

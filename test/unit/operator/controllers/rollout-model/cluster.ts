@@ -64,7 +64,7 @@ export interface Traits {
 }
 
 /** Who deleted a Machine, or what changed the spec so that the provider deleted the Machine. */
-export type DeletionCause = 'user' | 'health check' | 'values' | 'rollback' | 'direct edit';
+export type DeletionCause = 'user' | 'health check' | 'values' | 'late values' | 'rollback' | 'direct edit';
 
 export const NONE = 'none';
 
@@ -132,6 +132,8 @@ export class SimulatedCluster {
   readonly quorumLosses: { cause: DeletionCause; hash: string }[] = [];
   /** What last changed the policy in the control plane's spec. */
   #specCause: DeletionCause = 'values';
+  /** The values that still waited for Flux when a health check replaced a Machine. */
+  #overtaken: string | undefined;
   #starting: { node: Node; readyAt: number } | undefined;
   #atRest: Plane | undefined;
 
@@ -288,7 +290,9 @@ export class SimulatedCluster {
 
   #apply(config: string, cause: DeletionCause = 'values'): void {
     const [hash = NONE, upgrades] = config.split('/');
-    if (this.mountedHash !== hash) this.#specCause = cause;
+    if (this.mountedHash !== hash)
+      this.#specCause = cause === 'values' && this.#overtaken === hash ? 'late values' : cause;
+    this.#overtaken = undefined;
     const spec = this.#buildSpec(this.consumesPolicy ? hash : NONE);
     spec.version = String(spec.version).replace('v1.35.', `v1.${35 + Number(upgrades)}.`);
     if (!this.isInstalled) {
@@ -376,6 +380,7 @@ export class SimulatedCluster {
 
   deleteNode(name: string, cause: DeletionCause = 'user'): void {
     this.plane = withoutNode(this.plane, name);
+    if (cause === 'health check' && this.values !== this.mountedHash) this.#overtaken = this.values;
     this.#updateEtcd(cause);
   }
 

@@ -9,6 +9,8 @@ const VERDICTS: Readonly<Record<DeletionCause, Violation | Exception>> = {
   user: 'a printed command costs a cluster its quorum',
   values: 'a write of the operator costs a cluster its quorum',
   'health check': 'a single node loses its quorum, because a health check deleted its Machine',
+  'late values':
+    'a single node loses its quorum, because its Machine was replaced before Flux applied the confirmed revert',
   rollback: 'a single node loses its quorum, because Flux rolled back',
   'direct edit': ANOTHER_WRITER,
 };

@@ -58,8 +58,8 @@ const removeReference: Event = ({ model }, cluster) => model.removeReference(clu
 const remove: Event = ({ model }, cluster) => (model.clusters.size > 4 ? model.remove(cluster) : undefined);
 
 export function loseRecords({ model, invariants }: History): void {
-  const halted = model.halts().map(({ hash }) => hash);
-  for (const hash of new Set([model.getPolicyHash('p'), model.getPolicyHash('q'), ...halted]))
+  const written = [...model.clusters.values()].map(({ values }) => values);
+  for (const hash of new Set([...written, ...invariants.listHarmfulRevisions()]))
     invariants.allowException(hash, LOST);
 }
 

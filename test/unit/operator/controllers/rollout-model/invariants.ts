@@ -58,6 +58,7 @@ const EXCEPTIONS = [
   'a cluster without Cluster API skips its window, because its HelmRelease looks new',
   'a cluster whose nodes nobody can see skips its window, because Flux has not finished its last change',
   'a single node loses its quorum, because a health check deleted its Machine',
+  'a single node loses its quorum, because its Machine was replaced before Flux applied the confirmed revert',
   'a single node loses its quorum, because Flux rolled back',
   'a single node loses its quorum, because another writer changed the policy back',
 ] as const;
@@ -110,6 +111,11 @@ export class Invariants {
     this.#exceptions.set(hash, [...(this.#exceptions.get(hash) ?? []), why]);
   }
 
+  /** Returns the revisions that have broken a cluster. */
+  listHarmfulRevisions(): string[] {
+    return [...this.#victims.keys()];
+  }
+
   /** Stops counting a cluster as broken once a user has made it tolerate its revision. */
   onRepair(cluster: SimulatedCluster): void {
     for (const [hash, victims] of this.#victims)
@@ -129,7 +135,8 @@ export class Invariants {
       cluster.isInstalled &&
       cluster.runs(cluster.mountedHash) &&
       (cluster.mountedHash === before || before === NONE);
-    const isOrdinary = !isForced && isHealthy && values === model.getDesiredHash(name);
+    const isOrdinary =
+      model.isOperatorsTurn && !isForced && isHealthy && values === model.getDesiredHash(name);
     this.#log(
       `${name} (${cluster.traits.kind}, ${cluster.namespace}, wave ${wish?.wave ?? 0}): ${before} -> ${values} (${model.getFault(values)})${isOrdinary ? '' : ', free'}`,
     );
