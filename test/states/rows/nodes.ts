@@ -153,7 +153,7 @@ export const nodeRows = defineRows({ group }, [
     act: (w) => w.advanceMinutes(2),
     condition: { status: 'Unknown', reason: 'RollingOut' },
     message:
-      'Policy "provider-idle-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. K0sControlPlane "provider-idle" references it, but its provider has not started the rollout. Check that the provider is running.',
+      'Policy "provider-idle-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. K0sControlPlane "provider-idle" references it, but its provider has not started the rollout. Check that the provider is running. To rule out a lost etcd quorum, run "kubectl audit-policy verify -n <namespace> provider-idle".',
     requeue: 'after 1m',
   },
   {

@@ -236,10 +236,15 @@ function act(plane: Plane, isBad: IsBad): Plane {
   const starting = nodes.find(({ state }) => state === 'starting');
   if (starting !== undefined)
     return withState(plane, [starting], isBad(starting.revision.hash) ? 'dead' : 'ready');
-  if (nodes.some(({ state }) => state === 'deleting'))
-    return plane.cannotDrain === true
-      ? plane
-      : { ...plane, nodes: nodes.filter(({ state }) => state !== 'deleting') };
+  const active = nodes.filter(({ state }) => state !== 'deleting');
+  if (active.length < nodes.length) {
+    // k0smotron counts a deleting Machine as surplus, so it goes on to the next old Machine. It always keeps one Machine.
+    const isShrinking =
+      isK0s(plane) && nodes.length > plane.replicas && active.length > 1 && active.every(isReady);
+    const old = active.find((node) => !isUpToDate(plane, node));
+    if (isShrinking && old) return withState(plane, [old], 'deleting');
+    return plane.cannotDrain === true ? plane : { ...plane, nodes: active };
+  }
   return isHosted(plane) ? rollPods(plane) : rollMachines(plane);
 }
 
@@ -264,12 +269,10 @@ function rollMachines(plane: Plane): Plane {
   // kubeadm requires only the remaining Machines to be healthy. After an exact revert, the dead Machine is the only outdated one.
   const mustBeReady = isK0s(plane) ? nodes : nodes.filter((node) => node !== oldest);
   if (oldest === undefined || !mustBeReady.every(isReady)) return plane;
-  // k0smotron 2.1.0 deleted all old Machines at once in 3 of 4 recorded rollouts. It always keeps one Machine.
-  const all = outdated.length === nodes.length ? outdated.slice(0, -1) : outdated;
   // A Machine without a Node is not drained.
   if (plane.cannotDrain === true && oldest.state !== 'ready' && oldest.state !== 'failing')
     return withoutNode(plane, oldest.name);
-  return withState(plane, isK0s(plane) ? [oldest, ...all] : [oldest], 'deleting');
+  return withState(plane, [oldest], 'deleting');
 }
 
 function completeRollout(plane: Plane): Plane {

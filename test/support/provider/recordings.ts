@@ -26,6 +26,17 @@ export function readK0smotronTimeline(name: string): Line[] {
     });
 }
 
+/** Returns each change of the `machines` or the etcd `members` of a real k0s cluster. */
+export function readK0sMachinesTimeline(name: string, source: 'machines' | 'members'): string[][] {
+  return readLines(`k0s-machines/${name}.tsv`)
+    .map((line) => line.split('\t'))
+    .flatMap(([, found, list = '']) => (found === source ? [list.split(' ')] : []));
+}
+
+export function readStaleK0sStatuses(): { kind: string; status: Record<string, unknown> }[] {
+  return readLines('k0s-machines/stale-cluster.jsonl').map((line) => JSON.parse(line) as never);
+}
+
 /** Returns the lines of a timeline. Lines about a manual action have `#` as their cluster. */
 export function readClusterApiTimeline(name: string): Line[] {
   return readLines(`cluster-api/${name}.txt`).flatMap((line) => {

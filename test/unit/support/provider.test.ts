@@ -22,6 +22,7 @@ import {
   readClusterApiResult,
   readClusterApiTimeline,
   readK0smotronTimeline,
+  readK0sMachinesTimeline,
   extractValues,
   type Line,
 } from '../../support/provider/recordings.ts';
@@ -280,6 +281,18 @@ describe('K0sControlPlane', () => {
         .join(' '),
     );
     expect(dropRepeats(hashes)).toEqual(['one one one', 'one one one two', 'two', 'two two', 'two two two']);
+  });
+
+  test('the old Machines leave one after another, without waiting for a deletion to finish', () => {
+    const countReady = (states: string[]) => String(states.filter((state) => state === 'ready').length);
+    const recorded = readK0sMachinesTimeline('slow-deletion', 'machines').map((machines) =>
+      countReady(machines.map((machine) => machine.split(':')[1] ?? '')),
+    );
+    const played = trace(edit(start(KIND), 'two')).map(({ nodes }) =>
+      countReady(nodes.map(({ state }) => state)),
+    );
+    expect(dropRepeats(recorded)).toEqual(['3', '2', '1', '2', '3']);
+    expect(findUnmatched(dropRepeats(recorded), played)).toEqual([]);
   });
 
   test('a failed Machine has the status Unknown, and a corrected policy waits until that Machine is deleted', () => {

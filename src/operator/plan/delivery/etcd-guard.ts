@@ -11,7 +11,7 @@ import { type Change, describeChange } from './change.ts';
 /**
  * A revert makes the new Machine the only outdated one, so the provider deletes it immediately. If that Machine has no Node, its etcd member
  * stays, and a control plane with one node loses its quorum for good (ADR 14). The revert therefore waits until the Machine has started, or
- * a user confirms the removal of its member. See reconcilePreTerminateHook in
+ * a user confirms the removal of its member. k0smotron keeps the Machine, but its member must go just the same. See reconcilePreTerminateHook in
  * https://github.com/kubernetes-sigs/cluster-api/tree/v1.14.2/controlplane/kubeadm/reconcilers/kubeadmcontrolplane
  */
 export function revertWouldBreakEtcd(cluster: Assessment, change: Change): FailedCheck | undefined {
@@ -24,18 +24,18 @@ export function revertWouldBreakEtcd(cluster: Assessment, change: Change): Faile
   if (machine.hasNoHost)
     return waitForMachines(
       cluster,
-      `Machine "${name}" has no host yet. ${describeChange(change)} waits without a deadline, because etcd can lose its quorum if that Machine boots and the provider then deletes it. Fix the cause that its conditions name.`,
+      `Machine "${name}" has no host yet. ${describeChange(change)} waits without a deadline, because etcd can lose its quorum if that Machine boots and is then deleted. Fix the cause that its conditions name.`,
     );
   // Until its deadline, the Machine may join etcd at any moment, even after a user has looked for its member.
   if (!hasMissedDeadline(cluster, machine))
     return waitForMachines(
       cluster,
-      `Machine "${name}" has not started yet, and etcd can lose its quorum if the provider deletes it. ${describeChange(change)} waits until it has started or missed its deadline.`,
+      `Machine "${name}" has not started yet, and etcd can lose its quorum if it is deleted. ${describeChange(change)} waits until it has started or missed its deadline.`,
     );
   return {
     reason: 'ConsentNeeded',
     message: joinSentences(
-      `Machine "${name}" has not started, and the change can make the provider delete it.`,
+      `Machine "${name}" has not started, but may have joined etcd.`,
       REMOVE_ETCD_MEMBER,
       `Then run ${formatAnnotateCommand(deployment, ANNOTATION_ETCD_MEMBER_REMOVED, name)}.`,
     ),

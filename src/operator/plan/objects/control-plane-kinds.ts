@@ -45,6 +45,9 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
   K0sControlPlane: {
     runs: 'machines',
     canLoseEtcd: true,
+    // k0smotron removes only members that have an EtcdMember object, which k0s creates after its API server has started.
+    // https://github.com/k0sproject/k0smotron/issues/991
+    leavesEtcdMember: true,
     audit: {
       versions: ['v1beta2', 'v1beta1'],
       flags: ['k0sConfigSpec', 'k0s', ...K0S_FLAGS],

@@ -25,6 +25,11 @@ export interface NodeSummary {
   newNodes: 'none' | 'ready' | 'unready';
   waitsFor?: PendingNode | undefined;
   joining?: JoiningMachine | undefined;
+  /**
+   * True if every k0s Machine is ready and up to date. k0smotron's status does not change when its last old Machine is gone, so the
+   * Cluster's conditions describe that Machine until the next resync (test/fixtures/recordings/k0s-machines/stale-cluster.jsonl).
+   */
+  areMachinesSettled?: true;
 }
 
 /** A Machine without a Node beside a Machine that has one. Whatever its spec, it may already be a member of etcd. */
@@ -121,7 +126,9 @@ export function readK0sNodes(controlPlane: ControlPlane, all: readonly Machine[]
   if (all.every(({ isReady }) => isReady === undefined)) return 'silent';
   // Older versions of k0smotron do not annotate Machines.
   if (all.every(({ k0s }) => k0s === undefined)) return 'unknown';
-  return compareMachines(controlPlane, all, 'k0s', true);
+  const nodes = compareMachines(controlPlane, all, 'k0s', true);
+  const isSettled = nodes.isSteady && !controlPlane.isUpgrading && all.every(({ isUpToDate }) => isUpToDate);
+  return isSettled ? { ...nodes, areMachinesSettled: true } : nodes;
 }
 
 /** Compares the policy in each Machine's annotation with the policy of the control plane. */

@@ -89,7 +89,13 @@ export function describeUnknownNodes({ controlPlane, controlPlaneStatus }: Asses
 
 export function describeIdleProvider(cluster: Assessment): string {
   const idle = `${cluster.controlPlane.label} references it, but its provider has not started the rollout. Check that the provider is running.`;
-  return joinSentences(idle, suggestWakeUp(cluster));
+  return joinSentences(idle, suggestWakeUp(cluster), suggestVerify(cluster));
+}
+
+/** Cluster API's connection probe succeeds without etcd, so the management cluster cannot see a lost quorum. */
+export function suggestVerify({ controlPlane, deployment }: Assessment): string | undefined {
+  if (controlPlane.kind?.runs !== 'machines') return undefined;
+  return `To rule out a lost etcd quorum, run "kubectl audit-policy verify -n ${deployment.namespace} ${deployment.name}".`;
 }
 
 /**

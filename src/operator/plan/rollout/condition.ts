@@ -12,6 +12,7 @@ import {
   describeUnknownNodes,
   describeIdleProvider,
   describePendingNode,
+  suggestVerify,
 } from './blocker.ts';
 import { formatRetryCommand } from './commands.ts';
 import { isSuspect } from './summary.ts';
@@ -45,6 +46,7 @@ export function describeRollout(cluster: Assessment): RolloutCondition | undefin
         : `${subject}: the rollout is stuck because of an unrelated problem in the cluster.`,
       describeBlocker(cluster),
       'The rollout continues when that problem is fixed.',
+      suggestVerify(cluster),
     );
   if (phase === 'failed')
     return toFailure(

@@ -218,18 +218,20 @@ export function describeHealthProblem(observed: ControlPlaneObjects): string | u
   if (capiCluster === undefined) return undefined;
   const name = `Cluster "${capiCluster.name}"`;
   const canBeReady = controlPlaneStatus?.controlPlane?.isWithoutKubelet !== true;
+  const { areMachinesSettled, isSteady } = getReportedNodes(observed) ?? {};
+  const { desired, present = desired, ready = desired } = capiCluster.nodes;
+  // The Machines of a finished rollout are not polled, so the Cluster's count must agree with them.
+  const isStale = areMachinesSettled === true && (ready ?? 0) >= (desired ?? 0);
+  const isIgnored = (type: string) =>
+    isStale ? type.startsWith('ControlPlaneMachines') : !canBeReady && type === 'ControlPlaneMachinesReady';
   const [failed] =
-    Object.entries(capiCluster.conditions).find(
-      ([type, isTrue]) => !isTrue && (canBeReady || type !== 'ControlPlaneMachinesReady'),
-    ) ?? [];
+    Object.entries(capiCluster.conditions).find(([type, isTrue]) => !isTrue && !isIgnored(type)) ?? [];
   if (failed !== undefined) return `${name}: ${failed} is False.`;
   // The provider's own status is more recent than the replica counts that are mirrored to the Cluster.
-  const { isSteady } = getReportedNodes(observed) ?? {};
   if (isSteady !== undefined)
     return isSteady
       ? undefined
       : `${name}: not all control-plane ${isHosted(observed) ? 'pods' : 'Machines'} are new and ready.`;
-  const { desired, present = desired, ready = desired } = capiCluster.nodes;
   if (desired === undefined || (present === desired && (ready === desired || !canBeReady))) return undefined;
   return `${name}: ${ready ?? 0} of ${desired} control-plane nodes are ready, and ${present ?? 0} exist.`;
 }

@@ -1,3 +1,6 @@
+import type { Node } from '../../../support/provider/model.ts';
+import { readK0sMachinesTimeline } from '../../../support/provider/recordings.ts';
+import { EtcdMembers } from './rollout-model/etcd.ts';
 import { Scenario } from './rollout-model/scenario.ts';
 import { runPrintedChangeNow, runPrintedCommands } from './rollout-model/user.ts';
 
@@ -140,3 +143,49 @@ test('the model stops a single node whose broken Machine is deleted before its e
       expect(solo.plane.isDown).toBe(true);
     }),
   ).rejects.toThrow('a printed command costs a cluster its quorum'));
+
+describe('k0s on three machines', () => {
+  const recoverAndEdit = (recover: (scenario: Scenario) => void) =>
+    Scenario.play({ solo: { traits: { kind: 'k0s' } } }, async (scenario) => {
+      await breakMachine(scenario, 'the rollout has failed');
+      scenario.edit('A');
+      await scenario.passUntil(() => scenario.condition('solo').message.includes('kubectl delete machine'));
+      recover(scenario);
+      await scenario.passUntil(() => scenario.hasArrived('solo'));
+      scenario.edit('C');
+      await scenario.pass(20);
+      expect(scenario.written('solo')).toBe('C');
+    });
+
+  test('keeps its quorum through the printed recovery and the next edit', () =>
+    recoverAndEdit((scenario) => runPrintedCommands(scenario.model, scenario.cluster('solo'))));
+
+  test('loses its quorum at the next edit if the broken Machine is simply deleted', () =>
+    expect(
+      recoverAndEdit((scenario) =>
+        scenario.cluster('solo').deleteNode(scenario.cluster('solo').deadNode?.name ?? ''),
+      ),
+    ).rejects.toThrow('a printed command costs a cluster its quorum'));
+
+  test.each([
+    ['slow-deletion', undefined],
+    ['dead-member', '5ktvp:deleting 69szj:ready 7n522:deleting xjm7r:deleting'],
+  ])('has the same members and quorum in the model as in the recording %s', (name, lostAt) => {
+    const etcd = new EtcdMembers('k0s');
+    const played = new Set<string>();
+    const lost = readK0sMachinesTimeline(name, 'machines').find((machines) => {
+      const nodes = machines.map((machine) => machine.replace('unready', 'starting').split(':'));
+      const cause = etcd.update(
+        nodes.map(([name, state]) => ({ name, state }) as Node),
+        'user',
+      );
+      played.add(etcd.names.toSorted().join());
+      return cause !== undefined;
+    });
+    const voting = readK0sMachinesTimeline(name, 'members')
+      .map(String)
+      .filter((line) => !line.includes('learner'));
+    expect([...played]).toEqual(expect.arrayContaining(voting));
+    expect(lost?.join(' ')).toBe(lostAt);
+  });
+});

@@ -59,7 +59,7 @@ export interface Traits {
   hasTwoNodes?: boolean;
   /** Whether the target is a Cluster with a ClusterClass. `flux` then describes the topology controller. */
   hasClass?: boolean;
-  /** Whether etcd is simulated. Its behaviour is recorded only for a KubeadmControlPlane, so other kinds ignore this trait. */
+  /** Whether etcd is simulated. Its behaviour is recorded only for kubeadm and k0s on machines, so other kinds ignore this trait. */
   hasEtcd?: boolean;
 }
 
@@ -67,6 +67,10 @@ export interface Traits {
 export type DeletionCause = 'user' | 'health check' | 'values' | 'late values' | 'rollback' | 'direct edit';
 
 export const NONE = 'none';
+const ETCD_PROVIDERS: Partial<Record<ControlPlaneKind, 'kubeadm' | 'k0s'>> = {
+  KubeadmControlPlane: 'kubeadm',
+  K0sControlPlane: 'k0s',
+};
 
 export interface Release {
   version: number;
@@ -127,7 +131,7 @@ export class SimulatedCluster {
   readonly ran = new Set([NONE]);
   /** Whether the control plane was edited directly, and nothing has applied the values since. */
   hasDrifted = false;
-  readonly etcd: EtcdMembers | undefined;
+  readonly etcd: EtcdMembers<DeletionCause> | undefined;
   /** Each loss of etcd's quorum, with the revision that the provider was rolling out. A repair restores etcd from a snapshot. */
   readonly quorumLosses: { cause: DeletionCause; hash: string }[] = [];
   /** What last changed the policy in the control plane's spec. */
@@ -142,8 +146,9 @@ export class SimulatedCluster {
     this.name = name;
     this.traits = traits;
     this.plane = createRunningPlane(name, KINDS[traits.kind], this.#buildSpec(NONE));
-    this.etcd = traits.hasEtcd && this.plane.kind === 'KubeadmControlPlane' ? new EtcdMembers() : undefined;
-    this.etcd?.update(this.plane.nodes);
+    const provider = ETCD_PROVIDERS[this.plane.kind];
+    this.etcd = traits.hasEtcd && provider ? new EtcdMembers(provider) : undefined;
+    this.etcd?.update(this.plane.nodes, 'values');
     const history = [{ version: 1, config: this.config, isFailed: false }];
     const flags = { isRejected: false, isRolledBack: false };
     this.flux = {
@@ -392,8 +397,9 @@ export class SimulatedCluster {
     if (booting.length > 0) this.plane = withState(this.plane, booting, 'dead');
   }
 
-  #updateEtcd(cause: DeletionCause): void {
-    if (!this.etcd?.update(this.plane.nodes)) return;
+  #updateEtcd(deletedBy: DeletionCause): void {
+    const cause = this.etcd?.update(this.plane.nodes, deletedBy);
+    if (cause === undefined) return;
     this.quorumLosses.push({ cause, hash: this.plane.target.hash ?? NONE });
     this.isApiServerDown = true;
   }

@@ -8,7 +8,7 @@ const ANOTHER_WRITER = 'a single node loses its quorum, because another writer c
 const VERDICTS: Readonly<Record<DeletionCause, Violation | Exception>> = {
   user: 'a printed command costs a cluster its quorum',
   values: 'a write of the operator costs a cluster its quorum',
-  'health check': 'a single node loses its quorum, because a health check deleted its Machine',
+  'health check': 'a cluster loses its quorum, because a health check deleted its Machine',
   'late values':
     'a single node loses its quorum, because its Machine was replaced before Flux applied the confirmed revert',
   rollback: 'a single node loses its quorum, because Flux rolled back',
@@ -35,11 +35,14 @@ export class EtcdInvariants {
   }
 
   check(): void {
-    for (const { name, quorumLosses } of this.#model.clusters.values())
+    for (const { etcd, name, quorumLosses } of this.#model.clusters.values()) {
+      for (const [member, cause] of etcd?.dead ?? [])
+        if (cause === 'user') this.#report('a printed command leaves a dead etcd member', member);
       for (const loss of quorumLosses.filter((each) => !this.#checkedLosses.has(each))) {
         this.#checkedLosses.add(loss);
         const isForeign = loss.cause === 'values' && this.#isOwnWrite.get(`${name} ${loss.hash}`) === false;
         this.#report(isForeign ? ANOTHER_WRITER : VERDICTS[loss.cause], `${name} at ${loss.hash}`);
       }
+    }
   }
 }

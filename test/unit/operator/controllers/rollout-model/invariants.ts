@@ -32,6 +32,7 @@ export type Violation =
   | 'a command that can break a cluster has no warning, or comes first'
   | 'a write of the operator costs a cluster its quorum'
   | 'a printed command costs a cluster its quorum'
+  | 'a printed command leaves a dead etcd member'
   | 'the etcd guard waits for a Machine that has started or is gone'
   | 'a change starts outside its window'
   | 'a cluster sleeps through its window'
@@ -57,7 +58,7 @@ const EXCEPTIONS = [
   'a node looks broken, because Cluster API was down while it started',
   'a cluster without Cluster API skips its window, because its HelmRelease looks new',
   'a cluster whose nodes nobody can see skips its window, because Flux has not finished its last change',
-  'a single node loses its quorum, because a health check deleted its Machine',
+  'a cluster loses its quorum, because a health check deleted its Machine',
   'a single node loses its quorum, because its Machine was replaced before Flux applied the confirmed revert',
   'a single node loses its quorum, because Flux rolled back',
   'a single node loses its quorum, because another writer changed the policy back',

@@ -106,3 +106,18 @@ test('the condition reports no outage while the old node answers', () => {
   expect(message).toContain('has failed (its ControlPlaneAvailable');
   expect(message).not.toContain('API server');
 });
+
+test('a revert that waits for a Machine without a host promises no deadline', () => {
+  const plane = stepUntilStable({ ...withPolicy(healthy(KUBEADM, 1)), hasNoQuota: true }).at(-1);
+  expect(planMessage(cluster(plane, { desired: OLD }))).toMatch(
+    /^Machine "c-m1" has no host yet\. .* without a deadline/,
+  );
+});
+
+test('after the confirmation, k0s is told to delete the Machine, and not to remove its member again', () => {
+  const plane = stepUntilStable(withPolicy(broken(K0S, 1), OLD)).at(-1);
+  const message = planMessage(
+    cluster(plane, { ...confirm('c-m1'), record: [`${OLD}/rolling`, ...revert.record] }),
+  );
+  expect(message).toContain('waiting for it. Delete it with "kubectl delete machine -n ns c-m1"');
+});

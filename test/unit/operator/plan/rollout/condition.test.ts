@@ -63,7 +63,7 @@ test.each<[string, Observed, string]>([
   [
     'the provider is idle',
     cluster(withPolicy(healthy())),
-    `${ROLLING} KubeadmControlPlane "c" references it, but its provider has not started the rollout. Check that the provider is running.`,
+    `${ROLLING} KubeadmControlPlane "c" references it, but its provider has not started the rollout. Check that the provider is running. To rule out a lost etcd quorum, run "kubectl audit-policy verify -n ns c".`,
   ],
   [
     'suspended',
@@ -198,6 +198,7 @@ describe('the advice for a Machine that has not started', () => {
     [RKE2, 1],
     [KUBEADM, 1],
     [K0S, 1],
+    [K0S, 3],
   ] as const)(
     'the message suggests removing the etcd member first for a %s with %i replicas',
     (kind, replicas) =>
@@ -209,7 +210,6 @@ describe('the advice for a Machine that has not started', () => {
 
   test.each([
     [KUBEADM, 3],
-    [K0S, 3],
     [HOSTED, 1],
   ] as const)('the message suggests simply deleting the node for a %s with %i replicas', (kind, replicas) =>
     expect(planAdvice(kind, replicas)).toMatch(/waiting for it\. Delete it with "kubectl delete [^"]+"\.$/),
