@@ -144,3 +144,8 @@ export function parseGoDuration(text: string): number | undefined {
   if (parts.length === 0 || parts.map(([part]) => part).join('') !== text) return undefined;
   return parts.reduce((sum, [, number, unit]) => sum + Number(number) * (UNITS[unit ?? ''] ?? 0), 0);
 }
+
+/** Parses a Go duration that may begin with days of 24 hours, such as `1d` or `2d12h`. */
+export function parseLongDuration(text: string): number | undefined {
+  return parseGoDuration(text.replace(/^(\d+(?:\.\d+)?)d/, (_, days: string) => `${Number(days) * 24}h`));
+}

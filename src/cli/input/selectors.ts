@@ -3,7 +3,7 @@ import { isRfc3339 } from '../../policy/go-time.ts';
 import { ALL_VERBS, RESOURCE_VERBS } from '../../policy/kubernetes-api.ts';
 import { inferSubresource, inferVerbs } from '../../policy/suggest-verbs.ts';
 import type { Selectors } from '../../logs/search/selectors.ts';
-import { parseGoDuration } from '../../text/format.ts';
+import { parseLongDuration } from '../../text/format.ts';
 import { UsageError } from '../io.ts';
 import { collect, parseNamespaces } from './options.ts';
 
@@ -76,7 +76,7 @@ const TIMESTAMP = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(:\d\d)?(\.\d+)?)?(?:Z| U
 
 /** Returns the first and last millisecond of the given day, minute or second. A duration such as `1h` means that long ago. */
 function parseTime(text: string): { firstMs: number; lastMs: number } {
-  const agoMs = parseGoDuration(text.replace(/^(\d+)d/, (_, days: string) => `${Number(days) * 24}h`));
+  const agoMs = parseLongDuration(text);
   if (agoMs !== undefined) return { firstMs: Date.now() - agoMs, lastMs: Date.now() - agoMs };
   const [, date = '', minute, second, fraction, zone = 'Z'] = TIMESTAMP.exec(text) ?? [];
   const timestamp = `${date}T${minute ?? '00:00'}${second ?? ':00'}${fraction ?? ''}${zone}`;

@@ -1,4 +1,4 @@
-import { isObjectName } from '../../api/names.ts';
+import { ANNOTATION_WINDOW, isObjectName } from '../../api/names.ts';
 import { quoted } from '../../text/escape.ts';
 import type { ClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
 import type { CapiCluster } from '../plan/objects/capi-cluster.ts';
@@ -11,6 +11,7 @@ import {
   joinSentences,
   describeInvalidWave,
 } from '../plan/messages.ts';
+import { MISSING_ZONE_WARNING } from '../plan/window/parse.ts';
 import { describeInvalidWindow } from '../plan/window/rule.ts';
 import { formatErrors } from '../../policy/problem.ts';
 import { type TargetVersion, describeUnsupportedPolicy } from '../plan/state/version.ts';
@@ -50,11 +51,15 @@ export function admitDeployment(request: RequestSummary, facts: DeploymentInput)
   const misspelled =
     deployment.misspelled === before.misspelled ? undefined : describeMisspelledField(deployment);
   const badWave = deployment.wave === before.wave ? undefined : describeInvalidWave(deployment);
+  const missingZone =
+    deployment.schedule?.hasMissingZone && newDelays.includes(ANNOTATION_WINDOW)
+      ? `annotation ${ANNOTATION_WINDOW} ${MISSING_ZONE_WARNING}.`
+      : undefined;
   const warnings = [
     ...(misspelled === undefined ? [] : [misspelled]),
     ...(facts.isKcmManaged
       ? warnAboutIgnoredDelays(`ClusterDeployment "${deployment.name}"`, newDelays)
-      : prefixWithCluster(deployment, badWave)),
+      : [badWave, missingZone].flatMap((warning) => prefixWithCluster(deployment, warning))),
     ...request.fluxWarnings,
   ];
   if (auditPolicy === undefined || !isPolicyChange(request)) return allow(warnings);

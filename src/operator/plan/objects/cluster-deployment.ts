@@ -101,7 +101,7 @@ export function readClusterDeployment(raw: unknown): ClusterDeployment {
 export const LAST_WAVE = 1_000_000;
 
 /** Parses a wave number. Negative values are allowed, as in Argo CD sync waves. */
-function readWave(text = '0'): number {
+export function readWave(text = '0'): number {
   return /^-?\d{1,6}$/.test(text) ? Number(text) : LAST_WAVE;
 }
 

@@ -5,6 +5,8 @@ import { isTimeZone, MINUTES_PER_DAY, type MaintenanceWindow } from './schedule.
 export interface Schedule {
   windows: readonly MaintenanceWindow[];
   problem?: string;
+  /** True if a window without a time zone, which uses UTC, stands beside a window in another zone. */
+  hasMissingZone?: true;
 }
 
 const MAX_LENGTH = 512;
@@ -14,17 +16,20 @@ const WINDOW = /^(\D*)(\d\d?:\d\d)-(\d\d?:\d\d)(?: (\S+))?$/;
 /** Parses windows of the form `[DAYS] HH:MM-HH:MM [ZONE]`, separated by semicolons. */
 export function parseSchedule(text: string): Schedule {
   if (text.length > MAX_LENGTH) return { windows: [], problem: `it is longer than ${MAX_LENGTH} characters` };
-  const parsed = text
+  const parts = text
     .replace(/\s+/g, ' ')
     .replace(/ ?[\p{Dash_Punctuation}\u2212] ?/gu, '-')
     .split(';')
     .map((part) => part.trim())
-    .filter((part) => part !== '')
-    .map(parseWindow);
+    .filter((part) => part !== '');
+  const parsed = parts.map(parseWindow);
   const problem = parsed.length === 0 ? 'it is empty' : parsed.find((part) => typeof part === 'string');
-  return problem === undefined
-    ? { windows: parsed.filter((part) => typeof part !== 'string') }
-    : { windows: [], problem };
+  if (problem !== undefined) return { windows: [], problem };
+  const windows = parsed.filter((part) => typeof part !== 'string');
+  const hasMissingZone =
+    parts.some((part) => WINDOW.exec(part)?.[4] === undefined) &&
+    windows.some(({ timeZone }) => timeZone !== 'UTC');
+  return { windows, ...(hasMissingZone && { hasMissingZone }) };
 }
 
 /** @returns the window, or what is wrong with the text */
@@ -58,3 +63,6 @@ function parseTime(text: string): number | undefined {
   const total = hours * 60 + minutes;
   return minutes < 60 && total <= MINUTES_PER_DAY ? total : undefined;
 }
+
+export const MISSING_ZONE_WARNING =
+  'has a time zone for only some windows, so the others use UTC. Add a zone to each window';

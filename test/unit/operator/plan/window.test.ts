@@ -77,7 +77,8 @@ test('every way of typing a list of windows gives the same windows', () => {
         const times = [start, start + minutes].map(formatTime).join(style.dash);
         return [names[style.letterCase](), times, timeZone.replace('UTC', '')].join(style.space);
       });
-      expect(parseSchedule(texts.join(';'))).toEqual({ windows });
+      const isMixed = new Set(windows.map(({ timeZone }) => timeZone === 'UTC')).size === 2;
+      expect(parseSchedule(texts.join(';'))).toEqual({ windows, hasMissingZone: isMixed || undefined });
     }),
   );
 });

@@ -83,6 +83,20 @@ test('an invalid window is denied with an example, but does not block other upda
   expect(admitDeployment(summarizeRequest(update(object, object)), FACTS).allowed).toBe(true);
 });
 
+test.each([
+  ['Mon 02:00-04:00; Sat 22:00-04:00 Europe/Berlin', 1],
+  ['Mon 02:00-04:00 UTC; Sat 22:00-04:00 Europe/Berlin', 0],
+  ['Mon 02:00-04:00; Sat 22:00-04:00', 0],
+])('the windows %s are admitted with %i warnings about a missing time zone', (window, count) => {
+  const object = deploymentObject({}, { annotations: { 'auditpolicy.dev/window': window } });
+  const { allowed, warnings = [] } = admitDeployment(summarizeRequest(create(object)), FACTS);
+  expect([allowed, warnings.filter((text) => text.includes('the others use UTC')).length]).toEqual([
+    true,
+    count,
+  ]);
+  expect(admitDeployment(summarizeRequest(update(object, object)), FACTS).warnings ?? []).toEqual([]);
+});
+
 test('warnings include the cluster name, because one command can apply many clusters', () => {
   const object = deploymentObject(ONE_NODE, { annotations: { 'auditpolicy.dev/wave': 'first' } });
   expect(admitDeployment(summarizeRequest(create(object)), { ...FACTS, policy: GOOD }).warnings).toEqual([

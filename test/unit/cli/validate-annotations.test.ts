@@ -1,0 +1,79 @@
+import * as names from '../../../src/api/names.ts';
+import { run, TestFolder } from './run.ts';
+
+const folder = new TestFolder();
+afterAll(() => folder.remove());
+
+const [CLUSTER, POLICY] = ['ClusterDeployment', 'ClusterAuditPolicy'];
+const buildManifest = (kind: string, annotation: string) => `apiVersion: k0rdent.mirantis.com/v1beta1
+kind: ${kind}
+metadata:
+  name: edge
+  annotations:
+    auditpolicy.dev/${annotation}
+spec: ${kind === POLICY ? '{ policy: { rules: [{ level: Metadata }] } }' : '{ auditPolicy: baseline }'}
+`;
+const validate = (text: string, ...flags: string[]) =>
+  run(['validate', folder.write('object.yaml', text), ...flags]);
+
+test.each([
+  [POLICY, 'soak: one day', 'is not a duration'],
+  [POLICY, 'soak: 30', 'is not a duration'],
+  [POLICY, 'propagation: hold', 'is not "Hold" or "Immediate"'],
+  [POLICY, 'paused: "yes"', 'is not "true" or "false"'],
+  [CLUSTER, 'window: weekends', 'does not have the form'],
+  [CLUSTER, 'wave: first', 'is not a whole number'],
+  [CLUSTER, 'approved: "true"', 'is not a hash'],
+  [CLUSTER, 'kubernetes-version: latest', 'is not a version'],
+  [CLUSTER, 'windows: 02:00-04:00', 'Rename it to "auditpolicy.dev/window"'],
+])('a %s with %s fails', async (kind, annotation, problem) => {
+  const { code, out } = await validate(buildManifest(kind, annotation));
+  expect(code).toBe(1);
+  expect(out).toMatch(/object\.yaml:6:5: error: annotation "[^]*; 1 invalid annotation\n$/);
+  expect(out).toContain(problem);
+});
+
+test.each([
+  [CLUSTER, 'soak: 1h', 'Move it to the ClusterAuditPolicy'],
+  [CLUSTER, 'wave: 1', 'Write "1", with the quotes'],
+  [CLUSTER, 'window: Mon 02:00-04:00; Sat 02:00-04:00 Asia/Tokyo', 'the others use UTC'],
+])('a %s with %s passes with a warning', async (kind, annotation, warning) =>
+  expect(await validate(buildManifest(kind, annotation))).toMatchObject({
+    code: 0,
+    out: expect.stringContaining(warning) as string,
+  }),
+);
+
+const ALL_NAMES = Object.values(names).flatMap(
+  (name) => (typeof name === 'string' && /^auditpolicy\.dev\/(.+)/.exec(name)?.[1]) || [],
+);
+
+test('no annotation of the operator is mistaken for a misspelling', async () => {
+  expect(ALL_NAMES).toContain('etcd-member-removed');
+  const { out } = await validate(
+    ALL_NAMES.map((name) => buildManifest(CLUSTER, `${name}: null`)).join('---\n'),
+  );
+  expect(out).toMatch(/ 0 invalid\n$/);
+});
+
+test.each([
+  [POLICY, 'soak: 1d12h'],
+  [CLUSTER, 'wave: "-1"'],
+  [CLUSTER, 'window: ${WINDOW}'],
+  [CLUSTER, 'change-now: none'],
+])('a %s with %s passes silently', async (kind, annotation) => {
+  const { code, out } = await validate(buildManifest(kind, annotation));
+  expect([code, out.includes('annotation')]).toEqual([0, false]);
+});
+
+test('JSON lists the problem apart from the valid policy, also for a file from Windows', async () => {
+  const { out } = await validate(
+    `\ufeff${buildManifest(POLICY, 'soak: 1w').replaceAll('\n', '\r\n')}`,
+    '-o',
+    'json',
+  );
+  expect(JSON.parse(out)).toMatchObject({
+    policies: [{ ok: true }],
+    annotationProblems: [{ code: 'InvalidAnnotation', severity: 'error', position: { line: 6 } }],
+  });
+});
