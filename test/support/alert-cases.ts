@@ -31,6 +31,7 @@ const CONFLICTS = 'audit_policy_conflicts_total{pod="a"}';
 const ERRORS = 'audit_policy_reconcile_total{pod="a",controller="reports",result="error"}';
 const QUEUE = 'audit_policy_workqueue_depth{pod="a",queue="clusters"}';
 const UNREADABLE = 'audit_policy_unreadable_namespaces{name="team"}';
+const WAIT = 'audit_policy_longest_wait_seconds{}';
 const MINIMUM = 'audit_policy_minimum_problems{}';
 const EXPIRY = 'audit_policy_webhook_certificate_expiry_timestamp_seconds{}';
 const LOST = 'apiserver_audit_error_total{pod="a",instance="node-1"}';
@@ -103,6 +104,22 @@ const ERROR_EVERY_FIVE_MINUTES = Array.from({ length: 10 }, (_, index) => `${ind
 
 /** In a `fires` case, only that alert fires. In an `isSilent` case, no alert fires. */
 export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCase[] }> = {
+  AuditPolicyClusterBehind: {
+    fires: [
+      {
+        when: 'a cluster has waited for 15 days',
+        series: { [WAIT]: `${15 * DAY_SECONDS}+60x10` },
+        minutes: 10,
+      },
+    ],
+    isSilent: [
+      {
+        when: 'it has waited for two weekly windows',
+        series: { [WAIT]: `${14 * DAY_SECONDS}+60x10` },
+        minutes: 10,
+      },
+    ],
+  },
   AuditPolicyOperatorDown: {
     fires: [{ when: 'no replica is up', series: OPERATOR_GONE, minutes: 25 }],
     isSilent: [

@@ -97,6 +97,14 @@
   annotations:
     summary: A change of an audit policy has made no progress for two hours.
     description: Run `kubectl get clusterdeployments -A` or, beside KCM, `kubectl get clusterauditreports -A` to find the clusters. `kubectl audit-policy status -A` shows what they wait for, such as a Machine, a paused cluster or Flux.
+- alert: AuditPolicyClusterBehind
+  # The template replaces the number of days by metrics.prometheusRule.maxWaitDays.
+  expr: max(audit_policy_longest_wait_seconds{SELECTOR}) > 15 * 86400
+  labels:
+    severity: warning
+  annotations:
+    summary: A cluster has waited too long for its audit policy.
+    description: Run `kubectl audit-policy status -A` to see what it waits for. Only the newest revision is delivered, so frequent edits can keep a later wave from ever reaching its window. Edit less often, or widen the windows.
 - alert: AuditPolicyNotDelivered
   expr: |
     max by (state) (

@@ -13,6 +13,7 @@ export interface MetricSources {
   unreadableNamespaces(): readonly string[];
   /** Returns the number of clusters in each state. The set of states is fixed. */
   clusters(): ReadonlyMap<string, number>;
+  longestWaitSeconds(): number;
   isLeading(): boolean;
 }
 
@@ -167,6 +168,12 @@ export class Metrics {
       'state',
       (sources) => [...sources.clusters()],
     );
+    const wait: Gauge = new Gauge({
+      name: 'audit_policy_longest_wait_seconds',
+      help: 'How long the longest-waiting cluster has been behind its policy, across edits and restarts. The time starts when its condition becomes False. Clusters that KCM delivers to, managed control planes and dry runs do not count.',
+      registers: [this.#registry],
+      collect: () => wait.set(this.#sources?.longestWaitSeconds() ?? 0),
+    });
     const minimum: Gauge = new Gauge({
       name: 'audit_policy_minimum_problems',
       help: 'Keys of the ConfigMap audit-policy-minimum that the webhook ignores, because they are unreadable, too large or unknown.',

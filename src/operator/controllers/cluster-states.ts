@@ -3,6 +3,8 @@ import { REASONS } from '../../api/reasons.ts';
 import { REPORT_CONDITION, REPORT_REASONS } from '../../api/report-reasons.ts';
 import { ROLLED_OUT } from '../../api/rolled-out.ts';
 import { isFinished } from '../plan/objects/changes.ts';
+import { getDesiredHash } from '../plan/rollout/fleet.ts';
+import { getValuesHash } from '../plan/state/record.ts';
 import { isObserver } from '../plan/state/deployed-state.ts';
 import { isManaged } from '../plan/state/control-plane.ts';
 import type { Observed } from '../plan/types.ts';
@@ -30,6 +32,20 @@ export function countByState(clusters: Iterable<Cluster>): Map<string, number> {
     counts.set(state, (counts.get(state) ?? 0) + 1);
   }
   return counts;
+}
+
+/**
+ * Returns for how many seconds the longest-waiting cluster has been behind its policy. Its condition stays False from the first change that
+ * waits until a delivery, so the transition time survives further edits and restarts.
+ */
+export function measureLongestWait(clusters: readonly Observed[]): number {
+  return clusters.reduce((longest, cluster) => {
+    const { condition, deleting, dryRun } = cluster.deployment;
+    if (condition?.status !== 'False' || deleting || dryRun || isObserver(cluster) || isManaged(cluster))
+      return longest;
+    const seconds = (cluster.now - Date.parse(condition.lastTransitionTime)) / 1000;
+    return seconds > longest && getDesiredHash(cluster) !== getValuesHash(cluster) ? seconds : longest;
+  }, 0);
 }
 
 function readState(cluster: Cluster): string {

@@ -10,7 +10,7 @@ import {
   type LeaderElectorOptions,
   type Leadership,
 } from '../../framework/runtime/leader-election.ts';
-import { countByState } from './cluster-states.ts';
+import { countByState, measureLongestWait } from './cluster-states.ts';
 import { ClusterStore } from './cluster-store.ts';
 import { observe } from './cluster/observe.ts';
 import { ControllerSet, type ControllerSettings } from './controller-set.ts';
@@ -71,12 +71,13 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
   const isCacheReady = (namespace: string): boolean => reflectors.isSynced(namespace);
   readiness?.add('cache', () => reflectors.isReady);
   let controllers: ControllerSet | undefined;
+  const observeAll = () => cache.deployments.keys().flatMap((key) => observe(cache, key, clock.now()) ?? []);
   metrics?.setSources({
     queueDepths: () => controllers?.queueDepths() ?? {},
     watchAges: () => reflectors.watchAges(),
     unreadableNamespaces: () => reflectors.unreadableNamespaces(),
-    clusters: () =>
-      countByState(cache.deployments.keys().flatMap((key) => observe(cache, key, clock.now()) ?? [])),
+    clusters: () => countByState(observeAll()),
+    longestWaitSeconds: () => measureLongestWait(observeAll()),
     isLeading: () => controllers !== undefined,
   });
   const work = async (writer: KubeClient, stop: AbortSignal, leadership?: Leadership): Promise<void> => {

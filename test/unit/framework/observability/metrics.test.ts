@@ -42,6 +42,7 @@ async function scrape(clusters: number): Promise<string[]> {
     unreadableNamespaces: () => [],
     watchAges: () => new Map([['configmaps', 1500]]),
     clusters: () => countByState(deployments),
+    longestWaitSeconds: () => 90,
     isLeading: () => true,
   });
   metrics.recordCertificateExpiry(new Date('2027-01-01T00:00:00Z'));
