@@ -1,4 +1,4 @@
-# Runs the cluster charts and the operator under the real Cluster API every week. That takes too long for every commit.
+# Runs the cluster charts and the operator under the real Cluster API every week, and the model of histories. Both take too long for every commit.
 name: cluster-api
 
 on:
@@ -39,3 +39,17 @@ jobs:
         with:
           name: logs
           path: /tmp/audit-policy-cluster-api-*/*.log
+  rollout-model:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version-file: .nvmrc
+      - run: npm ci --no-progress
+      - run: npm run test:long -- --only rollout-model --seed 1

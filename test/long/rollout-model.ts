@@ -1,46 +1,43 @@
 import { parseArgs } from 'node:util';
+import { FOUR_WEEKS } from '../unit/operator/controllers/rollout-model/calendar.ts';
+import { playEventList, shrinkEventList } from '../unit/operator/controllers/rollout-model/event-list.ts';
+import { CEILINGS, isExcuse } from '../unit/operator/controllers/rollout-model/excuses.ts';
 import { playHistory } from '../unit/operator/controllers/rollout-model/history.ts';
-import { isException } from '../unit/operator/controllers/rollout-model/invariants.ts';
 
 /**
- * Simulates random histories of a fleet, and counts the violated invariants and the documented exceptions. `--seed` selects the first
- * history, and `--count` the number of histories. `--count 1` prints the whole history. `--without-everyday-events` omits the events in
- * everyday.ts, `--without-wave-events` those in wave-events.ts, and `--without-windows` those in windows.ts.
- * Some histories have the events in drift.ts or etcd-events.ts. `--with-drift` and `--with-etcd-events` add them to every history.
+ * Simulates random histories of a fleet. Fails if an invariant is violated, or an excuse exceeds its ceiling. `--seed` selects the first
+ * history, and `--count` the number of histories. `--count 1` prints the history. If it fails, it is first reduced to the events that
+ * matter, and also printed as an event list for rollout-model/regressions.ts.
  */
 const { values } = parseArgs({
-  options: {
-    seed: { type: 'string', default: '1' },
-    count: { type: 'string', default: '20000' },
-    'without-everyday-events': { type: 'boolean' },
-    'without-wave-events': { type: 'boolean' },
-    'without-windows': { type: 'boolean' },
-    'with-drift': { type: 'boolean' },
-    'with-etcd-events': { type: 'boolean' },
-  },
+  options: { seed: { type: 'string', default: '1' }, count: { type: 'string', default: '5000' } },
 });
 const [first, count] = [Number(values.seed), Number(values.count)];
-const options = {
-  hasEverydayEvents: !values['without-everyday-events'],
-  ...(values['without-wave-events'] && { hasWaveEvents: false }),
-  ...(values['without-windows'] && { hasWindows: false }),
-  ...(values['with-drift'] && { hasDrift: true }),
-  ...(values['with-etcd-events'] && { hasEtcdEvents: true }),
-  trace: count === 1 ? console.log : undefined,
-};
-const found = new Map<string, number[]>();
+const seedsByFinding = new Map<string, number[]>(
+  Object.keys(count > 1 ? CEILINGS : {}).map((excuse) => [excuse, []]),
+);
 const guarded = new Set<number>();
-for (let seed = first; seed < first + count; seed += 1)
-  for (const what of await playHistory(seed, { ...options, onEtcdGuard: () => guarded.add(seed) }))
-    found.set(what, [...(found.get(what) ?? []), seed]);
+let calendars = 0;
+for (let seed = first; seed < first + count; seed += 1) {
+  const { found, list } = await playHistory(seed, { onEtcdGuard: () => guarded.add(seed) });
+  if (list.minutes === FOUR_WEEKS) calendars += 1;
+  for (const what of found) seedsByFinding.set(what, [...(seedsByFinding.get(what) ?? []), seed]);
+  const violation = found.find((what) => !isExcuse(what));
+  if (violation !== undefined) console.log(`seed ${seed}: ${violation}`);
+  if (count > 1) continue;
+  const shortest = violation === undefined ? list : await shrinkEventList(list, violation);
+  await playEventList(shortest, { trace: console.log });
+  console.log(JSON.stringify(shortest));
+}
 
 console.log(
-  `${count} histories from seed ${first}. The etcd guard held a change in ${guarded.size} of them.`,
+  `${count} histories from seed ${first}, ${calendars} of them over four weeks. The etcd guard held a change in ${guarded.size}.`,
 );
-for (const [what, seeds] of [...found].sort()) {
-  const verdict = isException(what) ? 'exception' : 'BROKEN';
+for (const [what, seeds] of [...seedsByFinding].sort()) {
+  const ceiling = isExcuse(what) ? Math.ceil(CEILINGS[what] * Math.max(1, count / 1000)) : 0;
+  if (seeds.length > ceiling) process.exitCode = 1;
+  const verdict = seeds.length > ceiling ? 'BROKEN' : 'excused';
   console.log(
-    `${String(seeds.length).padStart(6)}  ${verdict}: ${what} (seeds ${seeds.slice(0, 8).join(', ')})`,
+    `${String(seeds.length).padStart(6)} of ${ceiling} allowed, ${verdict}: ${what} (seeds ${seeds.slice(0, 4).join(', ')})`,
   );
 }
-if (![...found.keys()].every(isException)) process.exitCode = 1;

@@ -19,7 +19,7 @@ const REQUEUES: Record<Requeue, (outcome: ReconcileOutcome, stage: Stage) => boo
     requeueAfterMs <= rollDeadlineMs && requeueAfterMs > rollDeadlineMs * 0.9,
   'when the retention has passed': ({ requeueAfterMs = 0 }) => isJustBelow(requeueAfterMs, 60 * MINUTE),
   'when the window opens': ({ requeueAfterMs = 0 }) =>
-    requeueAfterMs > 110 * MINUTE && requeueAfterMs <= 120 * MINUTE,
+    requeueAfterMs > 40 * MINUTE && requeueAfterMs <= 50 * MINUTE,
   'with back-off': ({ outcome }) => outcome === 'failed',
 };
 

@@ -42,6 +42,11 @@ export class FakeClock implements Clock {
     return sleepWithClock(this, delayMs, signal);
   }
 
+  /** Moves both clocks without running any timer. The next `advance` runs the overdue timers once. */
+  skip(byMs: number): void {
+    this.#moveTo(this.#monotonic + byMs);
+  }
+
   /** Moves only the wall clock, as an administrator may do. */
   jump(byMs: number): void {
     this.#now += byMs;

@@ -82,7 +82,7 @@ const FOR_USERS: readonly Row[] = [
     ANNOTATION_WINDOW,
     'ClusterDeployment',
     '`Mon-Fri 22:00-04:00 Europe/Berlin`',
-    'A change starts only inside this [window](../rollouts.md#choose-the-hours): `[DAYS] HH:MM-HH:MM [ZONE]`, or several separated by semicolons, in at most 512 characters. A whole day is `00:00-24:00`. Outside the window, later waves also wait for a cluster that needs consent or whose writes fail. An unhealthy cluster delays them only until the roll deadline.',
+    'A change starts only inside this [window](../rollouts.md#choose-the-hours): `[DAYS] HH:MM-HH:MM [ZONE]`, or several separated by semicolons, in at most 512 characters. A whole day is `00:00-24:00`.',
   ],
   [
     ANNOTATION_ETCD_MEMBER_REMOVED,
@@ -93,8 +93,8 @@ const FOR_USERS: readonly Row[] = [
   [
     ANNOTATION_SOAK,
     'ClusterAuditPolicy',
-    '`30m`, `1h30m`',
-    'The clusters of a wave run a new revision for this time before the next wave starts. Default: 0, also for an invalid value.',
+    '`30m`, `1h30m`, `1d`',
+    'The clusters of a wave run a new revision for this time before the next wave starts. Default: 0. An invalid value holds later waves.',
   ],
   [
     ANNOTATION_KUBERNETES_VERSION,

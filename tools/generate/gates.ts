@@ -14,6 +14,9 @@ const GATE_TEXTS: Record<GateName, string> = {
   paused: 'the cluster is paused in Cluster API, or its current values have not been attempted',
   target: 'the HelmRelease or the topology is not ready, and the revision is not promoted',
   window: "the cluster's [maintenance window](../rollouts.md#choose-the-hours) is closed",
+  outage:
+    'a lower wave runs the revision, every cluster that runs it is down, and this cluster has not run it before',
+  typo: 'a lower wave has an [invalid window or soak time](rollout-rules.md#waves-and-soak-times)',
   wave: 'a [lower wave](rollout-rules.md#waves-and-soak-times) is unfinished or soaking',
   canary: 'another cluster is the canary',
   commit: 'the same commit may still change a lower wave',
@@ -25,6 +28,8 @@ const EXEMPTION_TEXTS: Record<keyof typeof EXEMPTIONS, string> = {
   removalFromManaged: 'It removes the policy from a managed control plane',
   unaudited: 'It is promoted, and the cluster is new or about to lose its policy',
   notInstalled: 'The cluster is not installed yet',
+  missedPolicy: 'The cluster is [new or rebuilt](rollout-rules.md#maintenance-windows), and has no policy',
+  missedPromoted: 'The same, and the revision is promoted',
   broken: 'An earlier revision broke the cluster',
   lastRevision: 'It returns a broken cluster to the last revision that the cluster ran',
   restored: 'It restores a revision that another writer removed',
@@ -51,7 +56,7 @@ export function renderGatesPage(): string {
     'src/operator/plan/delivery/exemptions.ts',
     'Use these tables to find out why a change waits, and what can skip that wait. A change is a first policy, an edit, another reference or a removal. Restoring the revision that the control plane is configured with is not a change, and never waits.',
     '## What makes a change wait',
-    'The condition reports the first closed gate.',
+    'The condition reports the first closed gate. A closed window does not hide an outage, a typo, or a canary that is stuck or deleted.',
     table(
       ['Gate', 'A change waits while'],
       ALL_GATES.map((gate) => [gate, GATE_TEXTS[gate]]),

@@ -90,7 +90,7 @@ function forecastEffect(
 /** The plan for a delayed change may keep the existing condition, so plan again without that condition to find the cause of the delay. */
 function planWithReason(cluster: Assessment): Plan {
   const plan = planAssessedCluster(cluster);
-  if (plan.heldBy === undefined) return plan;
+  if (!plan.keepsReport) return plan;
   const deployment = { ...cluster.deployment };
   delete deployment.condition;
   return planCluster({ ...cluster, deployment }, cluster.settings);

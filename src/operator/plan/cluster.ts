@@ -96,7 +96,8 @@ function planPaused(cluster: Assessment): Plan {
   const object = deployment.paused
     ? `ClusterDeployment "${deployment.name}"`
     : `ClusterAuditPolicy "${policy?.name ?? ''}"`;
-  return planReportOnly(cluster, 'Paused', `${object}: paused by annotation auditpolicy.dev/paused.`);
+  const plan = planReportOnly(cluster, 'Paused', `${object}: paused by annotation auditpolicy.dev/paused.`);
+  return { ...plan, closedGates: { pause: 'release' } };
 }
 
 /** Reports the deployed and desired hashes without making any changes. */
@@ -190,16 +191,16 @@ function planRejectedValues(cluster: DeliverableCluster, { chart, message }: Sch
 
 /** Reports a failed check in the condition, without making any other changes. */
 function planStop(cluster: Assessment, failed: FailedCheck): Plan {
-  const { event, heldBy, keepsReport, message, reason, requeueAfterMs } = failed;
+  const { closedGates, event, keepsReport, message, reason, requeueAfterMs } = failed;
   const { deployed } = cluster;
   const retained = deployed && `Hash ${deployed.hash} stays deployed.`;
   const condition = buildClusterCondition(cluster, 'False', reason, joinSentences(message, retained));
   return {
     actions: [],
     ...(keepsReport && cluster.deployment.condition !== undefined
-      ? { condition: 'keep', heldBy: reason }
+      ? { condition: 'keep', keepsReport }
       : { condition }),
-    ...(heldBy && { heldBy }),
+    ...(closedGates && { closedGates }),
     events: event && !keepsReport ? planEventOnChange(cluster, condition, event) : [],
     ...(requeueAfterMs === undefined ? {} : { requeueAfterMs }),
   };

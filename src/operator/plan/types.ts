@@ -12,6 +12,8 @@ import type { ControlPlane } from './objects/control-plane.ts';
 import type { DeliveryTarget, PolicyRef, ReleaseInfo } from './objects/target.ts';
 import type { NodeReport } from './objects/nodes.ts';
 import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
+import type { ClosedGates, Typo, WaitsFor } from './rollout/waits.ts';
+import type { WaveBlocker } from './rollout/wave-hold.ts';
 
 /** The objects and timings that the planner receives for one cluster. All other state is derived from them in state/facts.ts. */
 export interface Observed {
@@ -98,6 +100,10 @@ export interface FleetState {
   /** The number of other clusters that are currently rolling out a change. */
   changing: number;
   gate?: Gate | undefined;
+  /** What the earlier wave or the canary is waiting for. */
+  blocker?: WaveBlocker | undefined;
+  /** Set if an earlier wave has a typo that this cluster's owners have made. */
+  typo?: Typo | undefined;
   /** How much longer to wait for the rest of a commit, which may give the revision to an earlier wave. Only set if the gate is open. */
   commitWaitMs?: number | undefined;
   /** The state of the revision that the cluster should run. `recorded` describes the revision of its most recent rollout. */
@@ -107,12 +113,13 @@ export interface FleetState {
 
 /**
  * What a cluster must wait for before it gets the desired revision.
+ * - `outage`: the recovery of any cluster that runs the revision
  * - `wave`: clusters in an earlier wave
  * - `canary`: the canary that has to test the revision
  * - `stuckCanary`: a canary that has missed its deadline without a result
  * - `lostCanary`: a user to choose a replacement for a deleted canary
  */
-export type Gate = 'wave' | 'canary' | 'stuckCanary' | 'lostCanary';
+export type Gate = 'outage' | 'wave' | 'canary' | 'stuckCanary' | 'lostCanary';
 
 /** The fleet-wide state of a policy revision. */
 export interface RevisionState {
@@ -212,10 +219,14 @@ export interface FailedCheck {
   event?: EventReason;
   /** If set, the existing condition is kept, because it is more informative or the new observation is inconclusive. */
   keepsReport?: true;
-  /** Set if the other clusters should treat this wait as they treat a different reason. */
-  heldBy?: Reason;
+  /** If unset, the problem needs manual action, and delays no other cluster. */
+  closedGates?: ClosedGates;
   /** The requeue delay. It is needed if the problem can clear without producing a watch event. */
   requeueAfterMs?: number;
+}
+
+export interface ClosedGate extends FailedCheck {
+  waitsFor: WaitsFor;
 }
 
 /** The writes, the condition and the Events for one cluster. */
@@ -223,8 +234,9 @@ export interface Plan {
   actions: readonly Action[];
   /** `keep` leaves the existing condition unchanged. `remove` is used when the cluster does not reference a policy. */
   condition: ClusterCondition | 'keep' | 'remove';
-  /** Why the change is blocked. This is only needed if the plan's condition does not say so. */
-  heldBy?: Reason;
+  /** True if a change is blocked, but the plan keeps the existing condition instead of saying why. */
+  keepsReport?: true;
+  closedGates?: ClosedGates;
   /** True if the rollout record could not be written, so that other clusters do not see this cluster's progress. */
   isRecordRejected?: true;
   /** The Events are emitted after the actions have run. */

@@ -170,10 +170,10 @@ export const concurrencyRows = defineRows({ group }, [
   },
   {
     id: 'outside-window',
-    given: "Someone edits the policy two hours before the cluster's maintenance window.",
+    given: "Someone edits the policy 50 minutes before the cluster's maintenance window.",
     arrange: async (w) => {
       await w.deliver();
-      await w.annotateDeployment(buildWindow(Date.now() + 7_200_000));
+      await w.annotateDeployment(buildWindow(Date.now() + 3_000_000));
     },
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'OutsideWindow' },

@@ -99,7 +99,7 @@ export const waveRows = defineRows({ group }, [
     act: (w) => w.annotateDeployment(RELEASED),
     condition: { status: 'False', reason: 'ChangeQueued' },
     message:
-      'ClusterAuditPolicy "wave-policy" (hash <hash>) is waiting for its turn. Wave 1 waits until all lower waves are done. Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "wave-policy" (hash <hash>) is waiting for its turn. Wave 1 waits until all lower waves are done. A lower wave is rolling out. Hash <deployed> stays deployed.',
   },
   {
     id: 'wave-comes',
@@ -112,14 +112,10 @@ export const waveRows = defineRows({ group }, [
     id: 'wave-soaks',
     given: 'The earlier wave finishes, and the policy is annotated with `auditpolicy.dev/soak: 30m`.',
     arrange: (w) => setUpSecondWave(w, { 'auditpolicy.dev/soak': '30m' }),
-    act: async (w) => {
-      await settleFirst(w);
-      await w.touch();
-    },
-    writes: [],
+    act: settleFirst,
     condition: { status: 'False', reason: 'ChangeQueued' },
     message:
-      'ClusterAuditPolicy "wave-soaks-policy" (hash <hash>) is waiting for its turn. Wave 1 waits until all lower waves have run this policy for 30 min. Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "wave-soaks-policy" (hash <hash>) is waiting for its turn. Wave 1 waits until all lower waves have run this policy for 30 min. A lower wave is soaking until <time>. Hash <deployed> stays deployed.',
   },
   {
     id: 'halted',

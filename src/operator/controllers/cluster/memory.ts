@@ -2,8 +2,8 @@ import type { Condition } from '../../../api/condition.ts';
 import type { Timer } from '../../../framework/runtime/clock.ts';
 import type { PolicyConfigMap, RevertCount } from '../../plan/objects/config-map.ts';
 import type { Timers } from '../../plan/rollout/elapsed.ts';
-import type { LastPlan } from '../../plan/rollout/fleet.ts';
-import type { ControlPlaneStatus, Gate } from '../../plan/types.ts';
+import type { LastPlan } from '../../plan/rollout/waits.ts';
+import type { ControlPlaneStatus, FleetState } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import type { FailureStreak } from './failure-streak.ts';
 
@@ -41,7 +41,7 @@ export class ClusterMemory {
   failures: FailureStreak | undefined;
   /** Fires when this cluster stops blocking other clusters, for example at the end of its soak time. */
   holdTimer: Timer | undefined;
-  /** Set while the cluster is being reconciled, is waiting for a rollout slot, or has reserved a slot. */
+  /** Set while the cluster is being reconciled, or has reserved a slot. */
   slot: SlotState | undefined;
 }
 
@@ -65,10 +65,7 @@ export interface WrittenCondition {
 /** A cluster's current state in the `RolloutLimiter` state machine. */
 export interface SlotState {
   /** The inputs of the current plan, saved because the policy may be edited before the reconcile ends. */
-  planning?: { desired: string | undefined; gate: Gate | undefined; isWaitingForCommit: boolean } | undefined;
-  /** The cluster's group in `WaitingClusters`, and the rollout gate that its condition currently reports. */
-  waiting?: { group: string; reportedGate: Gate | undefined } | undefined;
-  isWoken?: boolean;
+  planning?: Pick<FleetState, 'gate' | 'blocker' | 'commitWaitMs'> & { desired: string | undefined };
   /** The revision for which the cluster has reserved a slot. */
   startingHash?: string | undefined;
   isSlotRetained?: boolean;
@@ -96,7 +93,7 @@ export class ControllerMemory {
     return cluster;
   }
 
-  /** Drops the state of a deleted cluster. `turn` is kept until the final reconcile, which passes the rollout slot to the next cluster. */
+  /** Drops the state of a deleted cluster. `slot` is kept until the final reconcile, which passes the rollout slot to the next cluster. */
   forgetIfDeleted(key: string): void {
     if (this.#cache.deployments.get(key) !== undefined) return;
     const { holdTimer, slot } = this.find(key) ?? {};

@@ -1,5 +1,4 @@
 import { EVENTS } from '../../../api/events.ts';
-import { REASONS } from '../../../api/reasons.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { Logger } from '../../../framework/observability/logger.ts';
@@ -18,7 +17,7 @@ import {
 import type { ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
 import { repairInPlace } from '../../plan/delivery/repair.ts';
 import { NO_POLICY } from '../../plan/objects/changes.ts';
-import type { LastPlan } from '../../plan/rollout/fleet.ts';
+import { getDecisiveWait, isQueued } from '../../plan/rollout/waits.ts';
 import { changesValues, type Observed, type Plan, type PlanSettings } from '../../plan/types.ts';
 import type { Clock } from '../../../framework/runtime/clock.ts';
 import type { ReconcileResult } from '../../../framework/runtime/controller.ts';
@@ -105,7 +104,7 @@ export class ClusterReconciler {
         await this.#reportLastingFailure(key, (observed) => planServerError(observed, error.message), signal);
       throw error;
     } finally {
-      limiter.finishReconcile(key, outcome && getWaitReason(outcome));
+      limiter.finishReconcile(key, outcome && (outcome.closedGates ?? {}));
       memory.forgetIfDeleted(key);
     }
   }
@@ -260,7 +259,7 @@ export class ClusterReconciler {
     return {
       ...(delays.length === 0 ? {} : { requeueAfterMs: Math.min(...delays) }),
       // Keep the error back-off while waiting for a slot. Otherwise clusters whose writes fail would trade the slot in a hot loop.
-      keepsFailures: getWaitReason(plan) === 'turn',
+      keepsFailures: isQueued(getDecisiveWait(plan.closedGates)),
     };
   }
 
@@ -313,10 +312,6 @@ export class ClusterReconciler {
 
 function classifyOutcome(plan: Plan | undefined): Attempt {
   if (plan?.isRecordRejected) return 'failed';
-  return plan && ['turn', 'window'].includes(getWaitReason(plan)) ? 'inconclusive' : 'succeeded';
-}
-
-function getWaitReason({ condition, heldBy }: Plan): LastPlan['waitsFor'] {
-  const reason = heldBy ?? (typeof condition === 'string' ? undefined : condition.reason);
-  return reason === undefined ? 'nothing' : REASONS[reason].waitsFor;
+  const wait = getDecisiveWait(plan?.closedGates);
+  return isQueued(wait) || wait === 'window' ? 'inconclusive' : 'succeeded';
 }

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { listMemberRevisions, type FleetMember } from '../../plan/rollout/fleet.ts';
 import type { FleetIndex } from '../../plan/rollout/gate.ts';
 import { RevisionTally, type RevisionSummary } from '../../plan/rollout/summary.ts';
+import type { Typo } from '../../plan/rollout/waits.ts';
 import type { PlanSettings } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
@@ -11,7 +12,7 @@ export class RevisionIndex implements FleetIndex {
   readonly #settings: PlanSettings;
   readonly #members = new Map<string, FleetMember>();
   readonly #byRevision = new Map<string, { tally: RevisionTally; summary?: RevisionSummary | undefined }>();
-  /** The number of clusters in each wave: of those that have a revision, and, under the hash "", of all. */
+  /** The number of clusters in each wave: of those that have a revision or a typo, and, under the hash "", of all. */
   readonly #waveSizes = new Map<string, Map<number, number>>();
   /** The number of clusters that occupy one of the `--max-concurrent-changes` slots. */
   changing = 0;
@@ -57,6 +58,16 @@ export class RevisionIndex implements FleetIndex {
     return [...all].some(([other, size]) => other < wave && size > (updated?.get(other) ?? 0));
   }
 
+  /** Finds a typo in an earlier wave of the same namespace. A cluster whose own soak time is invalid shares that typo with all namespaces. */
+  findTypo({ desired = '', namespace, wave }: FleetMember, hasInvalidSoak: boolean): Typo | undefined {
+    const isInEarlierWave = (id: string) =>
+      [...(this.#waveSizes.get(this.#toScopedKey(namespace, `${desired} ${id}`))?.keys() ?? [])].some(
+        (other) => other < wave,
+      );
+    if (isInEarlierWave(hasInvalidSoak ? 'invalidSoak' : `invalidSoak ${namespace}`)) return 'invalidSoak';
+    return isInEarlierWave(`invalidWindow ${namespace}`) ? 'invalidWindow' : undefined;
+  }
+
   /** Reports whether the revision that this cluster waits for is being written to some cluster right now. */
   isBeingWritten(key: string): boolean {
     const { desired = '', namespace = '' } = this.#members.get(key) ?? {};
@@ -77,8 +88,10 @@ export class RevisionIndex implements FleetIndex {
   }
 
   #count(member: FleetMember, delta: 1 | -1): void {
-    for (const hash of ['', member.recorded]) {
-      const id = this.#toScopedKey(member.namespace, hash);
+    const { desired = '', namespace, recorded, typo } = member;
+    const typos = typo ? [`${desired} ${typo}`, `${desired} ${typo} ${namespace}`] : [];
+    for (const subject of ['', recorded, ...typos]) {
+      const id = this.#toScopedKey(namespace, subject);
       const sizes = this.#waveSizes.get(id) ?? new Map<number, number>();
       sizes.set(member.wave, (sizes.get(member.wave) ?? 0) + delta);
       if (sizes.get(member.wave) === 0) sizes.delete(member.wave);

@@ -1,12 +1,10 @@
-import type { Gate } from '../../plan/types.ts';
-import type { SlotState } from './memory.ts';
-
 /**
- * The queue of clusters that are waiting for a rollout slot. Clusters blocked by the same gate form a group, so a single check can skip a
- * wave of thousands of clusters. Each group is in FIFO order.
+ * A queue of clusters. Clusters blocked by the same gate form a group, so a single check can skip a wave of thousands of clusters. Each
+ * group is in FIFO order.
  */
 export class WaitingClusters {
-  readonly #groups = new Map<string, Set<string>>();
+  readonly #groups = new Map<string, Group>();
+  readonly #groupByCluster = new Map<string, Group>();
   readonly #findGroup: (key: string) => string;
 
   /** @param findGroup returns a cluster's group key. Clusters with the same key must be blocked by the same gate. */
@@ -15,27 +13,36 @@ export class WaitingClusters {
   }
 
   /** Adds a cluster to the queue, or moves it if its group has changed. */
-  add(key: string, slot: SlotState, reportedGate: Gate | undefined): void {
-    const group = `${reportedGate ?? ''} ${this.#findGroup(key)}`;
-    if (slot.waiting?.group === group) return;
-    this.delete(key, slot);
-    slot.waiting = { group, reportedGate };
-    this.#groups.set(group, (this.#groups.get(group) ?? new Set<string>()).add(key));
+  add(key: string, reported: string): void {
+    const id = `${reported} ${this.#findGroup(key)}`;
+    if (this.#groupByCluster.get(key)?.id === id) return;
+    this.delete(key);
+    const group = this.#groups.get(id) ?? { id, reported, keys: new Set() };
+    group.keys.add(key);
+    this.#groups.set(id, group);
+    this.#groupByCluster.set(key, group);
   }
 
-  has(key: string, slot: SlotState): boolean {
-    return this.#groups.get(slot.waiting?.group ?? '')?.has(key) === true;
+  regroup(key: string): void {
+    const group = this.#groupByCluster.get(key);
+    if (group) this.add(key, group.reported);
   }
 
-  delete(key: string, slot: SlotState): void {
-    if (!this.has(key, slot)) return;
-    const group = slot.waiting?.group ?? '';
-    slot.waiting = undefined;
-    const keys = this.#groups.get(group);
-    if (keys?.delete(key) && keys.size === 0) this.#groups.delete(group);
+  delete(key: string): void {
+    const group = this.#groupByCluster.get(key);
+    this.#groupByCluster.delete(key);
+    if (group?.keys.delete(key) && group.keys.size === 0) this.#groups.delete(group.id);
   }
 
-  listGroups(): Iterable<Iterable<string>> {
-    return this.#groups.values();
+  /** Returns all groups, or only the group of one cluster. */
+  listGroups(key?: string): Iterable<Group> {
+    return key === undefined ? this.#groups.values() : [this.#groupByCluster.get(key) ?? []].flat();
   }
+}
+
+interface Group {
+  id: string;
+  /** What the conditions of these clusters say about their gate. */
+  reported: string;
+  keys: Set<string>;
 }

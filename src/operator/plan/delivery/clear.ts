@@ -57,7 +57,7 @@ function clearValues(cluster: Assessment, target: DeliveryTarget, policyRef: Pol
   const advice = target.flux.suspended ? suggestResume(cluster, { hash: NO_POLICY }) : undefined;
   if (advice !== undefined) {
     const message = joinSentences(subject, 'The HelmRelease is suspended.', advice, quorumWarning);
-    return planWait(cluster, 'HelmReleaseSuspended', message);
+    return { ...planWait(cluster, 'HelmReleaseSuspended', message), closedGates: { suspended: 'cluster' } };
   }
   if (!isSoleManager && !areKcmLeftovers(cluster, otherManagers)) {
     const owners = otherManagers.length > 0 ? formatManagers(otherManagers) : 'another writer';
@@ -66,12 +66,12 @@ function clearValues(cluster: Assessment, target: DeliveryTarget, policyRef: Pol
   }
   const failed = evaluateChangeRules(cluster, { hash: NO_POLICY });
   if (failed !== undefined) {
-    const { heldBy, keepsReport, message, reason, requeueAfterMs } = failed;
+    const { closedGates, keepsReport, message, reason, requeueAfterMs } = failed;
     const plan = planWait(cluster, reason, joinSentences(subject, message));
     return {
       ...plan,
-      ...(keepsReport && cluster.deployment.condition ? { condition: 'keep', heldBy: reason } : {}),
-      ...(heldBy && { heldBy }),
+      ...(keepsReport && cluster.deployment.condition ? { condition: 'keep', keepsReport } : {}),
+      ...(closedGates && { closedGates }),
       ...(requeueAfterMs === undefined ? {} : { requeueAfterMs }),
     };
   }

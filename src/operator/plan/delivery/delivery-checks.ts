@@ -133,9 +133,9 @@ function runningRevisionIsUnknown(cluster: DeliverableCluster): CheckResult {
   const isRecreated = target.attemptedGeneration === 0 && target.policyRef === undefined;
   const change = toChange(cluster);
   if (!isRecreated || controlPlane.object !== undefined) return undefined;
-  return isForced(cluster, change) && !target.flux.suspended
-    ? undefined
-    : controlPlaneUnreadable(cluster, change);
+  if (isForced(cluster, change) && !target.flux.suspended) return undefined;
+  const closed = controlPlaneUnreadable(cluster, change);
+  return closed && { ...closed, closedGates: { readable: closed.waitsFor } };
 }
 
 function helmReleaseIsSuspended(cluster: DeliverableCluster): CheckResult {
@@ -144,7 +144,11 @@ function helmReleaseIsSuspended(cluster: DeliverableCluster): CheckResult {
   const problem = `HelmRelease "${target.name}": suspended.`;
   const action = suggestResume(cluster, toChange(cluster));
   if (action === undefined) return undefined;
-  return { reason: 'HelmReleaseSuspended', message: joinSentences(problem, action, quorumWarning) };
+  return {
+    reason: 'HelmReleaseSuspended',
+    message: joinSentences(problem, action, quorumWarning),
+    closedGates: { suspended: 'cluster' },
+  };
 }
 
 function propagationIsHold(cluster: DeliverableCluster): CheckResult {
@@ -152,7 +156,7 @@ function propagationIsHold(cluster: DeliverableCluster): CheckResult {
   if (!isEdit(cluster) || getPropagation(policy) !== 'Hold' || isForced(cluster, toChange(cluster)))
     return undefined;
   const message = `ClusterAuditPolicy "${policy.name}": the edit (hash ${desired.hash}) is held back. ${describeHold(policy)}`;
-  return { reason: 'ChangeHeld', message };
+  return { reason: 'ChangeHeld', message, closedGates: { hold: 'release' } };
 }
 
 function changeMustWait(cluster: DeliverableCluster): CheckResult {

@@ -5,7 +5,7 @@ import { isFinished, isInProgress, NO_POLICY } from '../objects/changes.ts';
 import type { JoiningMachine } from '../objects/nodes.ts';
 import { REMOVE_ETCD_MEMBER } from '../rollout/blocker.ts';
 import { formatAnnotateCommand } from '../rollout/commands.ts';
-import type { FailedCheck } from '../types.ts';
+import type { ClosedGate } from '../types.ts';
 import { type Change, describeChange } from './change.ts';
 
 /**
@@ -14,7 +14,7 @@ import { type Change, describeChange } from './change.ts';
  * a user confirms the removal of its member. k0smotron keeps the Machine, but its member must go just the same. See reconcilePreTerminateHook in
  * https://github.com/kubernetes-sigs/cluster-api/tree/v1.14.2/controlplane/kubeadm/reconcilers/kubeadmcontrolplane
  */
-export function revertWouldBreakEtcd(cluster: Assessment, change: Change): FailedCheck | undefined {
+export function revertWouldBreakEtcd(cluster: Assessment, change: Change): ClosedGate | undefined {
   const { controlPlane, deployment, settings } = cluster;
   if (controlPlane.size !== 1 || controlPlane.isHosted || !mayBeRevert(cluster, change)) return undefined;
   const machine = controlPlane.nodes?.joining;
@@ -40,7 +40,7 @@ export function revertWouldBreakEtcd(cluster: Assessment, change: Change): Faile
       `Then run ${formatAnnotateCommand(deployment, ANNOTATION_ETCD_MEMBER_REMOVED, name)}.`,
     ),
     event: 'SingleControlPlane',
-    heldBy: 'ControlPlaneUnwell',
+    waitsFor: 'cluster',
     requeueAfterMs: settings.pollIntervalMs,
   };
 }
@@ -61,7 +61,7 @@ function hasMissedDeadline(cluster: Assessment, { createdMs }: JoiningMachine): 
 }
 
 /** The Cluster's replica count shows a second Machine that cannot be read. After a move or a restore, even that count is missing. */
-function machinesAreHidden(cluster: Assessment, change: Change): FailedCheck | undefined {
+function machinesAreHidden(cluster: Assessment, change: Change): ClosedGate | undefined {
   const { capiCluster, controlPlane, controlPlaneStatus, record } = cluster;
   const { isUnanswered, missingPermission, nodes } = controlPlaneStatus ?? {};
   const isUnreadable =
@@ -73,7 +73,7 @@ function machinesAreHidden(cluster: Assessment, change: Change): FailedCheck | u
 }
 
 /** Flux can apply a second change minutes after the first, by which time the provider has booted a Machine. The first change may be another writer's. */
-function machineIsExpected(cluster: Assessment, change: Change): FailedCheck | undefined {
+function machineIsExpected(cluster: Assessment, change: Change): ClosedGate | undefined {
   const { controlPlane, record, rollout, target } = cluster;
   const { hasOutdated, newNodes } = controlPlane.nodes ?? {};
   const isExpected = record?.isDisplaced
@@ -90,7 +90,9 @@ function machineIsExpected(cluster: Assessment, change: Change): FailedCheck | u
   );
 }
 
-function waitForMachines({ rollout, settings }: Assessment, message: string): FailedCheck {
-  const reason = isInProgress(rollout.phase) ? 'RollInProgress' : 'ControlPlaneUnwell';
-  return { reason, message, requeueAfterMs: settings.pollIntervalMs };
+function waitForMachines({ rollout, settings }: Assessment, message: string): ClosedGate {
+  const check = { message, requeueAfterMs: settings.pollIntervalMs };
+  return isInProgress(rollout.phase)
+    ? { ...check, reason: 'RollInProgress', waitsFor: 'end' }
+    : { ...check, reason: 'ControlPlaneUnwell', waitsFor: 'cluster' };
 }

@@ -8,6 +8,7 @@ import { getPropagation } from '../status/policy-status.ts';
 import { type Change, isForced } from './change.ts';
 import type { GateName } from './gates.ts';
 import { ignoresPolicy } from './readiness-rules.ts';
+import { isUnauditedSinceCreation } from './unaudited.ts';
 
 interface Exemption {
   applies: (cluster: Assessment, change: Change) => boolean;
@@ -17,6 +18,7 @@ interface Exemption {
 
 const SAFETY = ['etcd', 'managed', 'halt'] as const;
 const READINESS = ['busy', 'readable', 'consumed', 'health', 'consent', 'paused', 'target'] as const;
+const WAVES = ['outage', 'typo', 'wave', 'commit'] as const;
 
 /** The changes that obey only some gates. A change starts if any exemption applies and its gates are open, so the order does not matter. */
 export const EXEMPTIONS = {
@@ -24,13 +26,18 @@ export const EXEMPTIONS = {
   removalFromManaged: { applies: removesFromManaged, obeys: ['etcd'] },
   unaudited: { applies: clusterWouldBeUnaudited, obeys: ['etcd', 'managed'] },
   notInstalled: { applies: clusterIsNotInstalled, obeys: SAFETY },
+  missedPolicy: {
+    applies: isUnauditedSinceCreation,
+    obeys: [...SAFETY, ...READINESS, ...WAVES, 'canary', 'limit'],
+  },
+  missedPromoted: { applies: missedPromotedPolicy, obeys: [...SAFETY, ...READINESS, 'outage', 'limit'] },
   broken: { applies: clusterIsBroken, obeys: SAFETY },
   lastRevision: { applies: returnsToLastRevision, obeys: ['etcd', 'managed'] },
   restored: { applies: revisionWasRemoved, obeys: SAFETY },
   earlyRevert: { applies: revertsBootingNode, obeys: SAFETY },
   stuckInstallation: { applies: installationIsStuck, obeys: [...SAFETY, 'window'] },
   stuckRollout: { applies: stuckClusterMayNeedFix, obeys: [...SAFETY, 'window'] },
-  earlyFix: { applies: nodeMayBeBooting, obeys: [...SAFETY, 'window', 'wave', 'commit'] },
+  earlyFix: { applies: nodeMayBeBooting, obeys: [...SAFETY, 'window', ...WAVES] },
   unusedRemoval: { applies: removesUnusedPolicy, obeys: [...SAFETY, 'readable', 'window'] },
   immediate: { applies: propagationIsImmediate, obeys: [...SAFETY, ...READINESS, 'window'] },
 } satisfies Record<string, Exemption>;
@@ -50,6 +57,11 @@ function clusterWouldBeUnaudited({
   const isNew = !isInstalled && record === undefined;
   const hasNoFallback = overwritten === undefined && (isNew || hashAtRisk !== undefined);
   return hasNoFallback && fleet?.desired?.isPromoted === true;
+}
+
+/** Waiting for a lower wave could mean waiting for that wave's windows. */
+function missedPromotedPolicy(cluster: Assessment, change: Change): boolean {
+  return cluster.fleet?.desired?.isPromoted === true && isUnauditedSinceCreation(cluster, change);
 }
 
 /** If the HelmRelease was recreated without the policy reference, the last recorded revision is not actually being installed. */

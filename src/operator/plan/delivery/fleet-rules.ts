@@ -1,17 +1,19 @@
-import { formatDuration } from '../../../text/format.ts';
+import { ANNOTATION_SOAK, ANNOTATION_WINDOW } from '../../../api/names.ts';
+import { formatDuration, formatTime } from '../../../text/format.ts';
 import type { Assessment } from '../assess.ts';
 import { joinSentences, describeInvalidWave } from '../messages.ts';
 import { OTHER_NAMESPACE, HIDDEN_CLUSTER } from '../objects/revision.ts';
 import { findRollbackCommand, formatChangeNowCommand } from '../rollout/commands.ts';
 import { suggestPolicyFix } from '../rollout/condition.ts';
+import type { WaveBlocker } from '../rollout/wave-hold.ts';
 import { isBrokenBy } from '../state/record.ts';
-import type { FailedCheck, PlanSettings } from '../types.ts';
+import type { ClosedGate, PlanSettings } from '../types.ts';
 import { type Change, describeChange, suggestChangeNow } from './change.ts';
 
 /** The gates that depend on other clusters. gates.ts names them. */
 
 /** A halted revision may only be retried on the cluster that it broke, even if that cluster has since moved to another revision. */
-export function revisionIsHalted(cluster: Assessment, change: Change): FailedCheck | undefined {
+export function revisionIsHalted(cluster: Assessment, change: Change): ClosedGate | undefined {
   const { controlPlane, deployment, fleet, rollout } = cluster;
   const { halt } = fleet?.desired ?? {};
   if (halt === undefined) return undefined;
@@ -26,6 +28,7 @@ export function revisionIsHalted(cluster: Assessment, change: Change): FailedChe
   const rollback = findRollbackCommand(cluster);
   return {
     reason: 'ChangeHalted',
+    waitsFor: 'end',
     message: joinSentences(
       rollback === undefined
         ? suggestPolicyFix(cluster)
@@ -38,32 +41,76 @@ export function revisionIsHalted(cluster: Assessment, change: Change): FailedChe
   };
 }
 
+export function revisionRunsNowhere(cluster: Assessment, change: Change): ClosedGate | undefined {
+  if (cluster.fleet?.gate !== 'outage') return undefined;
+  const why =
+    'Every cluster that runs this revision is down, and the revision may be the cause. Revert the edit, or repair one of those clusters.';
+  return queueChange(change, why, suggestChangeNow(cluster, change));
+}
+
+/** The cluster leaves the queue and polls instead, because a queued cluster would delay the later waves of all namespaces. */
+export function lowerWaveHasTypo(
+  { deployment, fleet, settings }: Assessment,
+  change: Change,
+): ClosedGate | undefined {
+  if (fleet?.typo === undefined) return undefined;
+  const what =
+    fleet.typo === 'invalidSoak'
+      ? `${ANNOTATION_SOAK} of a policy`
+      : `${ANNOTATION_WINDOW} of a ClusterDeployment`;
+  const why = `Fix the invalid annotation ${what} in namespace "${deployment.namespace}". Until then, a lower wave cannot finish.`;
+  return { ...queueChange(change, why), waitsFor: fleet.typo, requeueAfterMs: settings.pollIntervalMs };
+}
+
 /** The message does not name the blocking cluster, because that cluster may be in another namespace or may change over time. */
-export function waitingForWave({ deployment, fleet }: Assessment, change: Change): FailedCheck | undefined {
+export function waitingForWave({ deployment, fleet }: Assessment, change: Change): ClosedGate | undefined {
   if (fleet?.gate !== 'wave') return undefined;
   const soakMs = change.policy?.soakMs ?? 0;
   const done = soakMs === 0 ? 'are done' : `have run this policy for ${formatDuration(soakMs)}`;
   return queueChange(
     change,
     describeInvalidWave(deployment) ?? `Wave ${deployment.wave} waits until all lower waves ${done}.`,
+    fleet.blocker && `A lower wave ${describeWaveBlocker(fleet.blocker)}.`,
   );
 }
 
-export function waitingForCanary({ deployment, fleet }: Assessment, change: Change): FailedCheck | undefined {
+function describeWaveBlocker({ kind, untilMs = 0 }: WaveBlocker): string {
+  const time = formatTime(untilMs);
+  return {
+    rollout: 'is rolling out',
+    newCanary: 'needs a new canary, because its canary is stuck or was deleted',
+    window: `waits for a maintenance window that opens at ${time}`,
+    soak: `is soaking until ${time}`,
+    typo: `has a cluster with an invalid window or soak time, which delays this one until ${time} at most`,
+    consent: `has a cluster that needs consent, which delays this one until ${time} at most`,
+    unready: `has a cluster that is unhealthy, paused or suspended, which delays this one until ${time} at most`,
+  }[kind];
+}
+
+export function waitingForCanary({ deployment, fleet }: Assessment, change: Change): ClosedGate | undefined {
   switch (fleet?.gate) {
     case 'canary':
-      return queueChange(change, 'Another cluster gets this policy first, as the canary (--canary).');
-    case 'stuckCanary':
       return queueChange(
         change,
-        'Its canary is stuck, so the result is unknown. Find that cluster with "kubectl audit-policy status -A", and repair it.',
-        `To try the policy here instead, which can break this cluster, run ${formatChangeNowCommand(deployment, change.hash)}.`,
+        'Another cluster gets this policy first, as the canary (--canary).',
+        fleet.blocker && `This wave ${describeWaveBlocker(fleet.blocker)}.`,
       );
+    case 'stuckCanary':
+      return {
+        ...queueChange(
+          change,
+          'Its canary is stuck, so the result is unknown. Find that cluster with "kubectl audit-policy status -A", and repair it.',
+          `To try the policy here instead, which can break this cluster, run ${formatChangeNowCommand(deployment, change.hash)}.`,
+        ),
+        waitsFor: 'newCanary',
+      };
     case 'lostCanary':
       return {
         reason: 'CanaryDeleted',
+        waitsFor: 'newCanary',
         message: `${describeChange(change)} waits. Its canary was deleted before the result was known, and the policy may have broken it. If the policy was not the cause, choose a new canary. To choose this cluster, which the policy can break too, run ${formatChangeNowCommand(deployment, change.hash)}.`,
       };
+    case 'outage':
     case 'wave':
     case undefined:
       return undefined;
@@ -73,26 +120,27 @@ export function waitingForCanary({ deployment, fleet }: Assessment, change: Chan
 export function commitMayBeIncomplete(
   { deployment, fleet }: Assessment,
   change: Change,
-): FailedCheck | undefined {
+): ClosedGate | undefined {
   if (fleet?.commitWaitMs === undefined) return undefined;
   const why = `Wave ${deployment.wave} waits up to a minute, in case the same commit also changes a lower wave.`;
   return { ...queueChange(change, why), requeueAfterMs: fleet.commitWaitMs };
 }
 
-function queueChange(change: Change, ...why: string[]): FailedCheck {
+function queueChange(change: Change, ...why: (string | undefined)[]): ClosedGate {
   return {
     reason: 'ChangeQueued',
+    waitsFor: 'turn',
     message: joinSentences(`${describeChange(change)} is waiting for its turn.`, ...why),
   };
 }
 
-export function concurrencyLimitReached(cluster: Assessment, change: Change): FailedCheck | undefined {
+export function concurrencyLimitReached(cluster: Assessment, change: Change): ClosedGate | undefined {
   const { fleet, settings } = cluster;
   if (fleet === undefined) return undefined;
   const maxChanges = getConcurrencyLimit(settings, fleet.clusters);
   if (fleet.changing < maxChanges) return undefined;
   const limit = `At most ${maxChanges} ${maxChanges === 1 ? 'cluster changes' : 'clusters change'} at a time (--max-concurrent-changes).`;
-  return queueChange(change, limit, suggestChangeNow(cluster, change));
+  return { ...queueChange(change, limit, suggestChangeNow(cluster, change)), waitsFor: 'slot' };
 }
 
 /** Returns how many clusters can roll out concurrently. The default is 10 or 1% of the fleet, whichever is greater. */

@@ -1,12 +1,14 @@
 import type { Assessment } from '../assess.ts';
-import type { FailedCheck } from '../types.ts';
+import type { ClosedGate } from '../types.ts';
 import { waitingForWindow } from '../window/rule.ts';
 import type { Change } from './change.ts';
 import { revertWouldBreakEtcd } from './etcd-guard.ts';
 import {
   commitMayBeIncomplete,
   concurrencyLimitReached,
+  lowerWaveHasTypo,
   revisionIsHalted,
+  revisionRunsNowhere,
   waitingForCanary,
   waitingForWave,
 } from './fleet-rules.ts';
@@ -30,15 +32,17 @@ export const GATES = {
   readable: controlPlaneUnreadable, // The health of the control plane is unknown.
   consumed: policyIsNotConsumed, // The new nodes would not read the policy.
   health: controlPlaneIsUnhealthy, // A rollout could break the remaining nodes.
-  consent: quorumRiskNeedsConsent, // A rollout can destroy etcd.
   paused: pausedOrPending, // The rollout would be deferred to an unpredictable time.
   target: targetIsNotReady, // A Flux failure could not be attributed to the revision.
-  window: waitingForWindow, // This follows the health gates, so that a sick cluster delays later waves only until its deadline.
+  window: waitingForWindow, // The cluster's owners have chosen the hours.
+  outage: revisionRunsNowhere, // The revision may have broken the earlier waves after their soak time.
+  typo: lowerWaveHasTypo, // The intended window or soak time is unknown.
   wave: waitingForWave, // Earlier waves exist to catch problems first.
   canary: waitingForCanary, // So does the canary.
   commit: commitMayBeIncomplete, // The objects of one commit arrive in any order.
+  consent: quorumRiskNeedsConsent, // A rollout can destroy etcd. This reason fires an alert, so it is reported last but one.
   limit: concurrencyLimitReached, // A latent problem must not reach the whole fleet.
-} satisfies Record<string, (cluster: Assessment, change: Change) => FailedCheck | undefined>;
+} satisfies Record<string, (cluster: Assessment, change: Change) => ClosedGate | undefined>;
 
 export type GateName = keyof typeof GATES;
 

@@ -6,6 +6,7 @@ import { getDesiredHash } from '../rollout/fleet.ts';
 import { releaseCanary } from '../rollout/halt-and-canary.ts';
 import { withReleaseSnapshot } from '../rollout/record-writes.ts';
 import { isUntouched } from '../rollout/signals.ts';
+import { isSuspect } from '../rollout/summary.ts';
 import type { RolloutRecord } from '../state/record.ts';
 import type { Action, Plan } from '../types.ts';
 import { isForced } from './change.ts';
@@ -60,8 +61,12 @@ function isRevertSafe(cluster: Assessment, { earlier, isDisplaced, stateBefore }
   if (ownership !== 'ours' || !isSoleManager || isDisplaced || stateBefore === 'new') return false;
   // Without `release`, the rollout history may have been lost, so an empty history does not prove that the cluster had no policy.
   const [previous] = earlier;
-  // Restoring a lost reference writes `release` again, although the nodes may have run the revision all along.
-  const isReapplied = configMap?.reverts !== undefined && rollout.spec === 'revision';
+  // Writing a lost reference sets `release` again, although the nodes may have run the revision all along. A rebuild from Git leaves no
+  // trace of that loss, so a revision that is known to work is not replaced with no policy either.
+  const mayHaveRun =
+    configMap?.reverts !== undefined ||
+    (deployment.auditPolicy !== undefined && !isSuspect(cluster.fleet?.recorded));
+  const isReapplied = mayHaveRun && rollout.spec === 'revision';
   const isPreviousGood = previous
     ? isFinished(previous.phase)
     : configMap?.release !== undefined && !isReapplied;

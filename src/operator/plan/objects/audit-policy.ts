@@ -10,7 +10,7 @@ import {
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import { readPolicySpec, type PolicyContent } from '../../../policy/content.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
-import { parseGoDuration } from '../../../text/format.ts';
+import { parseLongDuration } from '../../../text/format.ts';
 import { getAnnotation, omitUndefined, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 /** A ClusterAuditPolicy. The policy is decoded, validated and rendered once when the object arrives, not once per cluster. */
@@ -62,7 +62,7 @@ export function readClusterAuditPolicy(raw: unknown, previous?: ClusterAuditPoli
     ...(propagation !== undefined ? { propagation } : {}),
     ...(requestedAt ? { requestedAt } : {}),
     ...(changeNow ? { changeNow } : {}),
-    soakMs: parseGoDuration(getAnnotation(raw, ANNOTATION_SOAK) ?? '0'),
+    soakMs: parseLongDuration(getAnnotation(raw, ANNOTATION_SOAK) ?? '0'),
     content: previous?.specSha256 === specSha256 ? previous.content : readPolicySpec(spec),
     specSha256,
     status: {

@@ -7,7 +7,6 @@ import type { DeliveryTarget } from './target.ts';
 /** A Cluster API Cluster. It is the preferred owner of the ConfigMap, because the Cluster's control plane mounts the policy. */
 export interface CapiCluster extends ObjectMeta {
   apiVersion: string;
-  createdMs?: number;
   /** The `namespace/name` of the ClusterDeployment whose Helm release created the Cluster, or "" if the Flux label is missing. */
   deploymentKey: string;
   /** Set if the Cluster has opted in to delivery by annotation. It then belongs to the ClusterDeployment with the same name. */
@@ -58,7 +57,6 @@ export function readCapiCluster(raw: unknown): CapiCluster {
   const kind = getShortString(raw, 'spec', 'controlPlaneRef', 'kind');
   const name = getShortString(raw, 'spec', 'controlPlaneRef', 'name');
   const pausedBy = at(raw, 'spec', 'paused') === true ? 'spec' : hasPauseAnnotation(raw) && 'annotation';
-  const createdMs = Date.parse(getString(raw, 'metadata', 'creationTimestamp') ?? '');
   const nodes = readNodes(raw);
   const isInitializing = getString(findCapiCondition(raw, 'ControlPlaneInitialized'), 'status') === 'False';
   const target = readClusterTarget(
@@ -69,7 +67,6 @@ export function readCapiCluster(raw: unknown): CapiCluster {
   return {
     ...meta,
     ...(target && { target }),
-    ...(Number.isNaN(createdMs) ? {} : { createdMs }),
     apiVersion: getString(raw, 'apiVersion') ?? '',
     deploymentKey: release && isSameNamespace ? `${meta.namespace}/${release}` : '',
     ...(kind && name ? { controlPlane: { kind, name } } : {}),

@@ -9,12 +9,14 @@ export interface ObjectMeta {
   resourceVersion: string;
   generation: number;
   deleting: boolean;
+  createdMs?: number;
 }
 
 /** Reads an object's metadata. For objects that come from a file, uid and resourceVersion are "". */
 export function readObjectMeta(raw: unknown): ObjectMeta {
   const name = getString(raw, 'metadata', 'name') ?? '';
   const namespace = getString(raw, 'metadata', 'namespace') ?? '';
+  const createdMs = Date.parse(getString(raw, 'metadata', 'creationTimestamp') ?? '');
   return {
     key: `${namespace}/${name}`,
     namespace,
@@ -23,6 +25,7 @@ export function readObjectMeta(raw: unknown): ObjectMeta {
     resourceVersion: getString(raw, 'metadata', 'resourceVersion') ?? '',
     generation: getNumber(raw, 'metadata', 'generation') ?? 0,
     deleting: at(raw, 'metadata', 'deletionTimestamp') !== undefined,
+    ...(Number.isNaN(createdMs) ? {} : { createdMs }),
   };
 }
 

@@ -1,4 +1,3 @@
-import type { ReasonDoc } from '../../../api/reasons.ts';
 import { DEFAULT_SETTINGS } from '../defaults.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import { checkPolicyMounted, OBSERVABILITY, type Observability } from '../state/control-plane.ts';
@@ -7,10 +6,11 @@ import { deriveFacts, type ClusterFacts } from '../state/facts.ts';
 import type { RolloutRecord } from '../state/record.ts';
 import { getPropagation } from '../status/policy-status.ts';
 import type { Observed } from '../types.ts';
-import { findRecoveryDeadline, findSoakEnd } from './soak.ts';
+import { getDecisiveWait, isQueued, type LastPlan, type WaitsFor } from './waits.ts';
+import { findGateHold, findSoakHold, type WaveHold } from './wave-hold.ts';
 
 /** The parts of an installed cluster's state that affect when other clusters can start their rollouts (ADR 7). */
-export interface FleetMember {
+export interface FleetMember extends WaveHold {
   key: string;
   /** The uid of the cluster's HelmRelease. */
   uid: string;
@@ -31,19 +31,10 @@ export interface FleetMember {
   takesSlot: boolean;
   /** The revisions that the cluster has finished rolling out, each with the level of observability that its rollout had. */
   finished: ReadonlyMap<string, Observability>;
-  /** Later waves must wait until this time (epoch milliseconds), because this cluster is busy or soaking. Infinity while it waits for its window. */
-  holdsUntilMs: number | undefined;
-  /** True if the cluster waits for consent or its window. It delays later waves, but its own wave does not wait for it to be the canary. */
-  isDeferred?: true;
+  /** Set once the most recent rollout has finished. `down` means that Cluster API reports an outage of the API server. */
+  runs?: 'up' | 'down';
   /** The hash that is currently being written to the values. */
   starting?: string;
-}
-
-export interface LastPlan {
-  desired: string | undefined;
-  waitsFor: ReasonDoc['waitsFor'];
-  /** When the cluster began this wait, plus the rollout deadline, in epoch milliseconds. */
-  deadlineMs?: number;
 }
 
 /** What the current process remembers about a cluster, besides its last plan. */
@@ -93,8 +84,8 @@ export function toFleetMember(
   const state = isOverdue && stored === 'rolling' ? 'stuck' : stored;
   const isRolling = state === 'rolling' && stateBefore !== 'new' && target.flux.schemaError === undefined;
   const isStuck = state === 'stuck' && record?.stateBefore === 'healthy' && mayBeBroken(facts, hash);
-  const planned = lastPlan !== undefined && lastPlan.desired === desired ? lastPlan.waitsFor : 'turn';
-  const waitsFor = isUnreachable ? 'nothing' : planned;
+  const plan = lastPlan?.desired === desired && !isUnreachable ? lastPlan : undefined;
+  const waitsFor = plan || isUnreachable ? getDecisiveWait(plan?.gates) : 'turn';
   const isDesired = desired === facts.valuesHash;
   return {
     key: deployment.key,
@@ -118,12 +109,9 @@ export function toFleetMember(
       (isRolling && (stateBefore === 'healthy' || hasSuperseded(record))) ||
       (isStuck && !isUnreachable && !isSick(facts)),
     finished: listFinished(record, observability),
-    holdsUntilMs:
-      (isRolling ? lostUntilMs : undefined) ??
-      (isDesired
-        ? (findSoakEnd(facts) ?? findRecoveryDeadline(facts, intentSinceMs, rollDeadlineMs))
-        : findBusyDeadline(facts, waitsFor, lastPlan)),
-    ...((waitsFor === 'consent' || waitsFor === 'window') && { isDeferred: true }),
+    ...(record && isFinished(record.phase) && { runs: controlPlane.isApiServerDown ? 'down' : 'up' }),
+    ...(isDesired ? findSoakHold(facts, intentSinceMs, rollDeadlineMs) : plan && findGateHold(facts, plan)),
+    ...(isRolling && lostUntilMs !== undefined && { holdsUntilMs: lostUntilMs }),
   };
 }
 
@@ -177,12 +165,8 @@ function canRecordResult(facts: ClusterFacts, { hash }: RolloutRecord): boolean 
   return getDesiredHash(facts) === hash || storedRevisions.some((sha256) => sha256.startsWith(hash));
 }
 
-function isTransient(
-  { deployment, policy }: ClusterFacts,
-  waitsFor: LastPlan['waitsFor'],
-  isStuck: boolean,
-): boolean {
-  if (waitsFor !== 'release') return waitsFor === 'turn' || (waitsFor === 'end' && !isStuck);
+function isTransient({ deployment, policy }: ClusterFacts, waitsFor: WaitsFor, isStuck: boolean): boolean {
+  if (waitsFor !== 'release') return isQueued(waitsFor) || (waitsFor === 'end' && !isStuck);
   // Once the pause or hold annotation is removed, the cluster counts as queued, even before its next reconcile.
   const isHeld = policy !== undefined && (policy.paused || getPropagation(policy) === 'Hold');
   return !deployment.paused && !isHeld;
@@ -200,17 +184,6 @@ function listFinished(
     finished.set(entry.hash, isConfirmed ? OBSERVABILITY.policy : unconfirmed);
   }
   return finished;
-}
-
-/** Later waves wait for a busy cluster, so that the canary comes from the earliest wave. A deadline keeps the fleet from stalling. */
-function findBusyDeadline(
-  { now }: ClusterFacts,
-  waitsFor: LastPlan['waitsFor'],
-  lastPlan?: LastPlan,
-): number | undefined {
-  if (waitsFor === 'window') return Infinity;
-  const { deadlineMs = now } = lastPlan ?? {};
-  return (waitsFor === 'cluster' || waitsFor === 'consent') && now < deadlineMs ? deadlineMs : undefined;
 }
 
 export function listMemberRevisions({ desired, finished, recorded, starting }: FleetMember): Set<string> {

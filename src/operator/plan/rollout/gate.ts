@@ -1,6 +1,6 @@
 import { NO_POLICY } from '../objects/changes.ts';
 import type { Canary } from '../objects/revision.ts';
-import type { Gate, PlanSettings } from '../types.ts';
+import type { FleetState, Gate, PlanSettings } from '../types.ts';
 import type { FleetMember } from './fleet.ts';
 import { isSuspect, getStateByKind, type RevisionSummary } from './summary.ts';
 
@@ -26,6 +26,8 @@ export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSett
   if (desired === undefined) return undefined;
   const summary = fleet.summary(namespace, desired);
   const { bestWaiting, canaries, isPromoted, lowestWave, unfinished } = summary;
+  // A return to a revision that has worked on this cluster does not depend on other clusters being up.
+  if (summary.outageWave < wave && desired !== NO_POLICY && !own.finished.has(desired)) return 'outage';
   const needsCanary =
     usesCanary(settings) && desired !== NO_POLICY && !getStateByKind(summary, kind).isPromoted;
   const activeCanary = needsCanary ? findActiveCanary(own, summary) : undefined;
@@ -46,6 +48,18 @@ export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSett
     canaries.some((canary) => willTry(fleet.getMember(canary.key))) ||
     [...unfinished].some((member) => canGoFirst(member) && needsFix(member, fleet));
   return hasBetterCanary ? 'canary' : undefined;
+}
+
+/** Returns the gate together with what the clusters ahead are waiting for. */
+export function explainGate(
+  own: FleetMember,
+  fleet: FleetIndex,
+  settings: PlanSettings,
+): Pick<FleetState, 'gate' | 'blocker'> {
+  const gate = findGate(own, fleet, settings);
+  const { blocker, inProgress } = fleet.summary(own.namespace, own.desired ?? '');
+  const isCanaryScheduled = gate === 'canary' && inProgress.size === 0 && blocker?.kind === 'window';
+  return gate === 'wave' || isCanaryScheduled ? { gate, blocker } : { gate };
 }
 
 /** Checks whether another cluster is the canary. Once any rollout succeeds, a stuck canary only blocks its own control-plane kind. */
@@ -89,5 +103,12 @@ export function findGateGroup(own: FleetMember, fleet: FleetIndex, { rolloutScop
   const { desired = '', key, kind, namespace, phase, starting, observability, wave } = own;
   const isCanary = fleet.summary(namespace, desired).canaries.some((canary) => canary.key === key);
   if (isCanary || phase !== 'ended' || starting !== undefined) return key;
-  return [rolloutScope === 'fleet' ? '' : namespace, desired, wave, kind, observability].join(' ');
+  return [
+    rolloutScope === 'fleet' ? '' : namespace,
+    desired,
+    wave,
+    kind,
+    observability,
+    own.finished.has(desired),
+  ].join(' ');
 }

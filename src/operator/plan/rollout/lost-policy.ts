@@ -23,7 +23,7 @@ export function withLossReported(cluster: Assessment, plan: Plan): Plan {
   if (reason === 'ChangeHalted') return plan;
   const repairs = plan.events.filter((event) => event.reason === 'AuditPolicyConfigMapRepaired');
   if (rollout.spec === 'unknown' && deployment.condition?.reason === 'NothingRecorded')
-    return { heldBy: reason, ...plan, condition: 'keep', events: repairs };
+    return { ...plan, condition: 'keep', keepsReport: true, events: repairs };
   const lostPolicy = describeNotConsumed(cluster);
   const lostBackend = describeLostBackend(cluster);
   const lossReason = lostBackend === undefined ? 'NotConsumed' : 'NothingRecorded';
@@ -32,5 +32,5 @@ export function withLossReported(cluster: Assessment, plan: Plan): Plan {
   const condition =
     reason === lossReason ? plan.condition : buildClusterCondition(cluster, 'False', lossReason, details);
   const events = [...repairs, ...planEventOnChange(cluster, condition, 'PolicyNotConsumed')];
-  return { heldBy: reason, ...plan, condition, events };
+  return { ...plan, condition, events };
 }

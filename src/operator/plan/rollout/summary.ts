@@ -1,6 +1,9 @@
 import { OTHER_NAMESPACE, type Canary, type StoredRevision } from '../objects/revision.ts';
 import type { PlanSettings, RevisionState } from '../types.ts';
 import type { FleetMember } from './fleet.ts';
+import { BLOCKER_KINDS, type WaveBlocker } from './wave-hold.ts';
+
+const MINUTE_MS = 60_000;
 
 /** The rollout state of one revision across all clusters that use it. */
 export interface RevisionSummary extends RevisionState {
@@ -18,6 +21,10 @@ export interface RevisionSummary extends RevisionState {
   unfinished: ReadonlySet<FleetMember>;
   /** The earliest wave in which a cluster is still rolling out, queued, busy or within its soak time. */
   lowestWave: number;
+  /** Why that wave is not done. */
+  blocker: WaveBlocker | undefined;
+  /** If every cluster that runs the revision is down, the earliest of their waves. Otherwise Infinity. */
+  outageWave: number;
   /** The highest `OBSERVABILITY` level among the earliest wave's clusters that still need the revision, or -1 if there are none. */
   bestWaiting: number;
   canaries: readonly Canary[];
@@ -55,6 +62,10 @@ export class RevisionTally {
   readonly #failed = new MaxByGroup<string>();
   /** The `OBSERVABILITY` levels of the clusters that block later waves, by wave. The level is -1 if a cluster has the revision. */
   readonly #waves = new MaxByGroup<number>();
+  /** The ends of the blockers, by wave and kind. They are rounded up to minutes, and 0 if unknown. */
+  readonly #blockers = new MaxByGroup<string>();
+  /** 1 for each cluster that runs the revision and 0 if that cluster is down, by wave. */
+  readonly #running = new MaxByGroup<number>();
   readonly #inProgress = new Map<string, Set<FleetMember>>();
   readonly #unfinished = new Set<FleetMember>();
   size = 0;
@@ -84,6 +95,7 @@ export class RevisionTally {
     const seen = finished.get(hash);
     if (seen !== undefined) this.#finished.change(kind, seen, delta);
     if (recorded === hash && phase === 'failed') this.#failed.change(kind, 0, delta);
+    if (recorded === hash && member.runs) this.#running.change(wave, Number(member.runs === 'up'), delta);
     const isInProgress =
       starting === hash || (recorded === hash && (phase === 'rolling' || phase === 'stuck'));
     if (isInProgress) {
@@ -94,9 +106,22 @@ export class RevisionTally {
     }
     if (desired !== hash) return;
     if (isWaiting && (phase === 'rolling' || phase === 'failed')) toggle(this.#unfinished);
-    if (isWaiting || isInProgress) this.#pending.change(kind, observability, delta);
-    if (isWaiting || phase === 'rolling' || holdsUntilMs !== undefined)
-      this.#waves.change(wave, recorded === hash || member.isDeferred ? -1 : observability, delta);
+    // A cluster that waits only for its window counts like a queued cluster, so that the window does not change the choice of the canary.
+    if (isWaiting || isInProgress || holdsUntilMs === Infinity)
+      this.#pending.change(kind, observability, delta);
+    if (!isWaiting && phase !== 'rolling' && holdsUntilMs === undefined) return;
+    const { kind: cause = 'rollout', untilMs = 0 } = member.blocker ?? {};
+    // A wave does not wait for consent before it chooses its canary.
+    this.#waves.change(wave, recorded === hash || cause === 'consent' ? -1 : observability, delta);
+    this.#blockers.change(`${wave} ${cause}`, Math.ceil(untilMs / MINUTE_MS) * MINUTE_MS, delta);
+  }
+
+  #findBlocker(wave: number): WaveBlocker | undefined {
+    for (const kind of BLOCKER_KINDS) {
+      const untilMs = this.#blockers.max(`${wave} ${kind}`);
+      if (untilMs >= 0) return untilMs === 0 ? { kind } : { kind, untilMs };
+    }
+    return undefined;
   }
 
   /** The summary shares its cluster sets with this object, so it is only valid until the next call to `count`. */
@@ -108,6 +133,7 @@ export class RevisionTally {
     // A successful Flux upgrade is only enough to promote a revision if no pending cluster offers better observability.
     const isProven = (finished: string[], pending: string[]) =>
       this.#finished.max(...finished) >= Math.max(0, this.#pending.max(...pending));
+    const runningWaves = this.#running.groups();
     const lowestWave = this.#waves.groups().reduce((a, b) => Math.min(a, b), Infinity);
     return {
       ...findHalt(annotated, settings),
@@ -119,6 +145,8 @@ export class RevisionTally {
       inProgress: this.#inProgress,
       unfinished: this.#unfinished,
       lowestWave,
+      blocker: this.#findBlocker(lowestWave),
+      outageWave: this.#running.max(...runningWaves) === 0 ? Math.min(...runningWaves) : Infinity,
       bestWaiting: this.#waves.max(lowestWave),
       canaries: annotated.flatMap(({ canary }) => canary ?? []),
     };

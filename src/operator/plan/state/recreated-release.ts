@@ -23,7 +23,12 @@ export function findLostRevision(
   );
   const [last] = configMap?.changes ?? [];
   const isRecreated = configMap?.before?.uid !== target.uid;
-  const wasInUse = isRecreated && last && last.phase !== 'failed' && delivered?.startsWith(last.hash);
+  // Until Flux has attempted a release, the control plane is unchanged, even if the reference was restored and lost again.
+  const wasInUse =
+    (isRecreated || target.attemptedGeneration === 0) &&
+    last &&
+    last.phase !== 'failed' &&
+    delivered?.startsWith(last.hash);
   return running ?? (wasInUse ? delivered : undefined);
 }
 

@@ -128,7 +128,7 @@ export function planReadiness(policy: ClusterAuditPolicy): ConditionContent[] {
   if (getPropagation(policy) === 'Hold') notes.push(`Edits are held back. ${describeHold(policy)}`);
   if (policy.soakMs === undefined)
     notes.push(
-      `Annotation ${ANNOTATION_SOAK} is not a duration, so the next wave starts immediately. Use a value such as 30m.`,
+      `Annotation ${ANNOTATION_SOAK} is not a duration, so later waves wait. Use a value such as 30m or 1d.`,
     );
   const { rules, hash } = accepted;
   const summary = `${rules} ${rules === 1 ? 'rule' : 'rules'}, hash ${hash}.`;

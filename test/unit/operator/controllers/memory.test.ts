@@ -24,9 +24,9 @@ test("a cluster's in-memory state is dropped only when its ClusterDeployment is 
 });
 
 test('when a cluster is deleted, only its rollout limiter state is kept, until the limiter releases that state', () => {
-  memory.get(key).slot = { isWoken: true };
+  memory.get(key).slot = { isSlotRetained: true };
   cache.deployments.remove(key);
-  expect(memory.find(key)).toMatchObject({ conflicts: 0, slot: { isWoken: true } });
+  expect(memory.find(key)).toMatchObject({ conflicts: 0, slot: { isSlotRetained: true } });
   memory.get(key).slot = undefined;
   memory.forgetIfDeleted(key);
   expect(memory.find(key)).toBeUndefined();

@@ -31,6 +31,13 @@ function summarizeAll(hash: string, members: FleetMember[]) {
   );
   const lowestWave = Math.min(...holding.map(({ wave }) => wave));
   const next = holding.filter(({ recorded, wave }) => wave === lowestWave && recorded !== hash);
+  const running = members.filter(({ recorded, runs }) => recorded === hash && runs);
+  const soakEnds = holding
+    .filter(({ wave }) => wave === lowestWave)
+    .map(({ blocker }) => blocker?.untilMs ?? NaN);
+  const blocker = soakEnds.includes(NaN)
+    ? { kind: 'rollout' }
+    : { kind: 'soak', untilMs: Math.max(...soakEnds) };
   const byKind = Map.groupBy(members.filter(isInProgress), ({ kind }) => kind);
   return {
     isPromoted: isProvenIn(() => true),
@@ -45,6 +52,10 @@ function summarizeAll(hash: string, members: FleetMember[]) {
       desiring.filter(({ isWaiting, phase }) => isWaiting && ['rolling', 'failed'].includes(phase)),
     ),
     lowestWave,
+    blocker: holding.length > 0 ? blocker : undefined,
+    outageWave: running.some(({ runs }) => runs === 'up')
+      ? Infinity
+      : Math.min(...running.map(({ wave }) => wave)),
     bestWaiting: Math.max(-1, ...next.map(({ observability }) => observability)),
     canaries: [],
   };
@@ -71,6 +82,8 @@ function play(seed: number, index: RevisionIndex, check: (members: FleetMember[]
       takesSlot: random() < 0.5,
       finished: new Map(HASHES.filter(() => random() < 0.15).map((hash) => [hash, pick(VISIBILITIES)])),
       holdsUntilMs: pick([undefined, undefined, 1]),
+      ...(random() < 0.5 && { runs: pick(['up', 'down'] as const) }),
+      ...(random() < 0.5 && { blocker: { kind: 'soak', untilMs: pick([60_000, 120_000]) } }),
       ...(random() < 0.05 && { starting: pick(HASHES) }),
     };
     if (random() < 0.25) members.delete(key);

@@ -11,7 +11,7 @@ import { readClusterDeployment } from '../../../../src/operator/plan/objects/clu
 import { readPolicyConfigMap } from '../../../../src/operator/plan/objects/config-map.ts';
 import { readHelmRelease } from '../../../../src/operator/plan/objects/helm-release.ts';
 import { readStoredRevision } from '../../../../src/operator/plan/objects/revision.ts';
-import type { LastPlan } from '../../../../src/operator/plan/rollout/fleet.ts';
+import type { WaitsFor } from '../../../../src/operator/plan/rollout/waits.ts';
 import type { FleetState, PlanSettings } from '../../../../src/operator/plan/types.ts';
 import { FakeClock } from '../../../support/fake-clock.ts';
 
@@ -60,9 +60,9 @@ function fleet(key: string): FleetState {
 }
 
 /** Reconciles a cluster whose plan writes nothing. */
-function reconcileWithoutWrites(key: string, waitsFor: LastPlan['waitsFor']): void {
+function reconcileWithoutWrites(key: string, waitsFor: WaitsFor): void {
   fleet(key);
-  slots.finishReconcile(key, waitsFor);
+  slots.finishReconcile(key, { gate: waitsFor });
 }
 
 const waitsForWave = (key: string): boolean => fleet(key).gate === 'wave';
@@ -145,8 +145,8 @@ test('a cluster occupies exactly one rollout slot while it is rolling out or has
   slots.acquireSlot('ns/b', 'da099788');
   expect(countOthersChanging('ns/c')).toBe(2);
   expect(countOthersChanging('ns/a')).toBe(1);
-  slots.finishReconcile('ns/a', 'nothing');
-  slots.finishReconcile('ns/b', 'nothing');
+  slots.finishReconcile('ns/a', {});
+  slots.finishReconcile('ns/b', {});
   expect(countOthersChanging('ns/c')).toBe(1);
 });
 
@@ -178,7 +178,7 @@ test('a rollout started by KCM does not occupy a slot', () => {
 test('KCM-managed rollouts free their slots when KCM is installed, and occupy them again when KCM is removed', () => {
   release('a', 'rolling', { 'k0rdent.mirantis.com/managed': 'true' });
   release('b', 'rolling');
-  slots.finishReconcile('ns/c', 'turn');
+  slots.finishReconcile('ns/c', { wave: 'turn' });
   setKcmPresent(true);
   expect(countOthersChanging('ns/c')).toBe(1);
   expect(woken).toEqual(['ns/c']);
@@ -189,26 +189,26 @@ test('KCM-managed rollouts free their slots when KCM is installed, and occupy th
 test('the limiter requeues one cluster per free slot, oldest first, and requeues another if a slot goes unused', () => {
   release('a', 'rolling');
   release('b', 'rolling');
-  for (const name of ['c', 'd', 'e']) slots.finishReconcile(`ns/${name}`, 'turn');
+  for (const name of ['c', 'd', 'e']) slots.finishReconcile(`ns/${name}`, { wave: 'turn' });
   expect(woken).toEqual([]);
   release('a', 'settled');
   expect(woken).toEqual(['ns/c']);
   release('b', 'settled');
   expect(woken).toEqual(['ns/c', 'ns/d']);
-  slots.finishReconcile('ns/c', 'nothing');
+  slots.finishReconcile('ns/c', {});
   expect(woken).toEqual(['ns/c', 'ns/d', 'ns/e']);
 });
 
 test('a requeued cluster that still has to wait is requeued again later', () => {
   release('a', 'rolling');
   release('b', 'rolling');
-  slots.finishReconcile('ns/c', 'turn');
+  slots.finishReconcile('ns/c', { wave: 'turn' });
   release('a', 'settled');
   release('d', 'settled');
   slots.acquireSlot('ns/d', 'da099788');
-  slots.finishReconcile('ns/c', 'turn');
+  slots.finishReconcile('ns/c', { wave: 'turn' });
   expect(woken).toEqual(['ns/c']);
-  slots.finishReconcile('ns/d', 'nothing');
+  slots.finishReconcile('ns/d', {});
   expect(woken).toEqual(['ns/c', 'ns/c']);
 });
 
@@ -229,7 +229,7 @@ describe('a new revision', () => {
     release('a', 'rolling');
     expect(waitsForCanary('a')).toBe(false);
     expect(waitsForCanary('b')).toBe(true);
-    slots.finishReconcile('ns/b', 'turn');
+    slots.finishReconcile('ns/b', { wave: 'turn' });
     expect(woken).toEqual([]);
     release('a', 'settled');
     expect(waitsForCanary('b')).toBe(false);
@@ -265,7 +265,7 @@ describe('a new revision', () => {
     release('a', 'failed');
     addRolloutRecord('a', '', 'da099788/stuck');
     release('b', 'rolling');
-    slots.finishReconcile('ns/c', 'turn');
+    slots.finishReconcile('ns/c', { wave: 'turn' });
     expect([waitsForCanary('c'), woken]).toEqual([true, []]);
     release('a', 'settled');
     addRolloutRecord('a', '', 'da099788/applied');
@@ -277,7 +277,7 @@ describe('a new revision', () => {
     release('a', 'rolling');
     release('b', 'rolling');
     release('c', 'settled', {}, '61d03756');
-    slots.finishReconcile('ns/c', 'turn');
+    slots.finishReconcile('ns/c', { wave: 'turn' });
     expect(woken).toEqual([]);
     cache.deployments.remove('ns/a');
     expect([waitsForCanary('c'), woken]).toEqual([false, ['ns/c']]);
@@ -295,9 +295,9 @@ test('if the outcome of a write is unknown, the cluster keeps its rollout slot u
   release('a', 'settled');
   slots.acquireSlot('ns/a', 'da099788');
   slots.retainSlot('ns/a');
-  slots.finishReconcile('ns/a', 'nothing');
+  slots.finishReconcile('ns/a', {});
   expect(countOthersChanging('ns/b')).toBe(1);
-  slots.finishReconcile('ns/a', 'nothing');
+  slots.finishReconcile('ns/a', {});
   expect(countOthersChanging('ns/b')).toBe(0);
 });
 
@@ -306,7 +306,7 @@ test('a cluster that moves to a later wave no longer blocks the next wave', () =
   deployment('a', '0');
   release('c', 'settled');
   deployment('c', '1');
-  slots.finishReconcile('ns/c', 'turn');
+  slots.finishReconcile('ns/c', { wave: 'turn' });
   expect(woken).toEqual([]);
   deployment('a', '2');
   expect(woken).toEqual(['ns/c']);
@@ -364,7 +364,7 @@ test('an edit made while an earlier wave is being reconciled still waits for tha
   cache.policies.upsert(
     readClusterAuditPolicy({ metadata: meta('p'), spec: { policy: { rules: [{ level: 'Request' }] } } }),
   );
-  slots.finishReconcile('ns/a', 'nothing');
+  slots.finishReconcile('ns/a', {});
   expect(waitsForWave('ns/c')).toBe(true);
 });
 

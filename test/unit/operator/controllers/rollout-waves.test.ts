@@ -102,21 +102,23 @@ describe('a soak time', () => {
     expect(model.condition(production).reason).toBe('ChangeHalted');
   });
 
-  test.each([
-    ['a failing node', () => failNode(staging)],
-    [
-      'an outage while the control plane is paused',
-      () =>
-        Object.assign(staging, {
-          isApiServerDown: true,
-          plane: { ...staging.plane, pause: 'control-plane-annotation' },
-        }),
-    ],
-  ])('%s halts nothing, and delays the next wave until the deadline', async (_, disturb) => {
+  test('a failing node halts nothing, and delays the next wave until the deadline', async () => {
     await soak();
-    disturb();
+    failNode(staging);
     await pass(48);
     expect([hasEdit(production), model.halts()]).toEqual([false, []]);
+    await within(4, () => hasEdit(production));
+  });
+
+  test('an outage while the control plane is paused halts nothing, and delays the next wave while no other cluster runs the revision', async () => {
+    await soak();
+    Object.assign(staging, {
+      isApiServerDown: true,
+      plane: { ...staging.plane, pause: 'control-plane-annotation' },
+    });
+    await pass(90);
+    expect([hasEdit(production), model.halts()]).toEqual([false, []]);
+    staging.isApiServerDown = false;
     await within(4, () => hasEdit(production));
   });
 

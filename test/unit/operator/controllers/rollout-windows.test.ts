@@ -94,7 +94,7 @@ test('a restored reference and a new cluster do not wait', async () => {
   expect(await readReasonsAt(60)).toEqual(['Succeeded', 'Succeeded']);
 });
 
-test('consent skips the window, so it is requested only inside the window', async () => {
+test('consent is requested only inside the window', async () => {
   await start([{ window }], { kind: 'k0s', hasTwoNodes: true });
   model.edit('p', { rules: 'second' });
   expect(await readReasonsAt(119)).toEqual(['OutsideWindow']);

@@ -63,6 +63,18 @@ export interface Traits {
   hasEtcd?: boolean;
 }
 
+export const DEFAULT_TRAITS: Traits = {
+  kind: 'kubeadm',
+  isFragile: false,
+  needsManualRepair: false,
+  isSusceptible: false,
+  minutes: 2,
+  waits: false,
+  retries: false,
+  rollbacks: 0,
+  hasEtcd: true,
+};
+
 /** Who deleted a Machine, or what changed the spec so that the provider deleted the Machine. */
 export type DeletionCause = 'user' | 'health check' | 'values' | 'late values' | 'rollback' | 'direct edit';
 
@@ -106,6 +118,8 @@ export class SimulatedCluster {
   generation = 1;
   /** False until Flux has created the Cluster API objects. */
   isInstalled = true;
+  /** `new` and `rebuilt` last until the cluster gets its policy. Any other target that the history has created is `recreated`. */
+  origin: 'old' | 'new' | 'rebuilt' | 'recreated' = 'old';
   #isSuspended = false;
   /** The minute at which a user resumes the HelmRelease. */
   resumesAt = 0;
@@ -193,6 +207,11 @@ export class SimulatedCluster {
   /** Whether the cluster is healthy and all of its nodes run this revision. */
   runs(hash: string): boolean {
     return this.isHealthy && this.plane.nodes.every(({ revision }) => (revision.hash ?? NONE) === hash);
+  }
+
+  onRecreated(losesValues = true): void {
+    if (losesValues && this.values !== NONE) this.origin = 'rebuilt';
+    else if (this.origin === 'old') this.origin = 'recreated';
   }
 
   isBrokenBy(fault: Fault): boolean {

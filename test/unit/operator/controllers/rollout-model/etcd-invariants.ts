@@ -1,11 +1,10 @@
 import type { DeletionCause, SimulatedCluster } from './cluster.ts';
-import type { Exception, Violation } from './invariants.ts';
+import type { Excuse } from './excuses.ts';
+import type { Report, Violation } from './invariants.ts';
 import type { RolloutModel } from './model.ts';
 
-type Report = (what: Violation | Exception, detail: string) => void;
-
 const ANOTHER_WRITER = 'a single node loses its quorum, because another writer changed the policy back';
-const VERDICTS: Readonly<Record<DeletionCause, Violation | Exception>> = {
+const VERDICTS: Readonly<Record<DeletionCause, Violation | Excuse>> = {
   user: 'a printed command costs a cluster its quorum',
   values: 'a write of the operator costs a cluster its quorum',
   'health check': 'a cluster loses its quorum, because a health check deleted its Machine',

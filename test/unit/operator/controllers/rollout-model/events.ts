@@ -13,6 +13,8 @@ export interface History {
   /** The minute until which the operator is down. `blackoutUntil` does the same for the whole management cluster. */
   downUntil: number;
   blackoutUntil: number;
+  /** How long the operator stays down after it is killed between two writes. */
+  restartMinutes: number;
 }
 
 export type Event = (play: History, cluster: SimulatedCluster) => void;
@@ -143,7 +145,12 @@ export const EVENTS: Readonly<Record<string, Event>> = {
   'another leader': (play) => void (play.downUntil = play.model.now + 2),
   'the operator is killed between two writes': (play) => {
     play.model.api.writesLeft = Math.min(play.model.api.writesLeft, 1 + play.upTo(4));
+    play.restartMinutes = play.upTo(60);
   },
   'the management cluster is down': (play) => void (play.blackoutUntil = play.model.now + play.upTo(90)),
-  'the clock jumps': ({ model, pick, upTo }) => model.clock.jump(pick([-1, 1]) * upTo(180) * 60_000),
+  'the clock jumps': ({ invariants, model, pick, upTo }) => {
+    model.clock.jump(pick([-1, 1]) * upTo(180) * 60_000);
+    invariants.waves.onClockJump();
+    invariants.waits.onClockJump();
+  },
 };

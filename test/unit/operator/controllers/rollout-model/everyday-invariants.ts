@@ -1,8 +1,6 @@
 import { NONE, type SimulatedCluster } from './cluster.ts';
 import type { RolloutModel } from './model.ts';
-import type { Violation, Exception } from './invariants.ts';
-
-type Report = (what: Violation | Exception, detail: string) => void;
+import type { Report } from './invariants.ts';
 
 /** What has happened to a cluster since a revision was written to its values. */
 interface Attempt {
@@ -86,11 +84,12 @@ export class EverydayInvariants {
     const attempt = [this.#attempts.get(cluster), this.#earlier.get(cluster)].find(
       (each) => each?.hash === hash,
     );
-    if (attempt?.hasFailed) return;
     this.#report(
-      attempt?.wasHidden || this.#model.lostWhileDown.get(cluster) === hash
-        ? 'a good revision is halted, because nobody could see which node failed'
-        : 'a good revision is halted although none of its nodes failed',
+      attempt?.hasFailed
+        ? 'a harmless revision is halted, because a node, an API server or Flux failed'
+        : attempt?.wasHidden || this.#model.lostWhileDown.get(cluster) === hash
+          ? 'a good revision is halted, because nobody could see which node failed'
+          : 'a good revision is halted although none of its nodes failed',
       `${hash} by ${cluster.name}: ${this.#model.condition(cluster).message}`,
     );
   }
@@ -107,35 +106,34 @@ export class EverydayInvariants {
     )
       return;
     const { message, reason } = model.condition(cluster);
-    // Skip clusters where a user has told the operator not to write, or keeps reverting its writes.
-    if (model.getDesiredHash(name) === NONE || reason === 'Paused' || model.countReapplies(cluster) >= 2)
-      return;
-    if (
-      model.now <= (model.unreadableUntil.get(name) ?? 0) ||
-      cluster.isBrokenBy(model.getFault(mountedHash))
-    )
-      return;
+    if (model.getDesiredHash(name) === NONE) return;
     // Removing a revision that was halted before it finished may be intentional.
-    if (
+    const isHalted =
       model.isHalted(mountedHash) &&
       cluster.flux.generation > 0 &&
-      !['done', 'applied'].includes(model.record(cluster).state)
-    )
-      return;
+      !['done', 'applied'].includes(model.record(cluster).state);
+    const excuses = [
+      ['a paused cluster loses its policy', reason === 'Paused'],
+      ['a cluster loses its policy after two overwrites', model.countReapplies(cluster) >= 2],
+      ['an unreadable cluster loses its policy', model.now <= (model.unreadableUntil.get(name) ?? 0)],
+      [
+        'a cluster loses a bad or halted revision',
+        isHalted || cluster.isBrokenBy(model.getFault(mountedHash)),
+      ],
+    ] as const;
+    const [excuse] = excuses.find(([, applies]) => applies) ?? [];
     const isReadable = cluster.traits.kind !== 'dark' && cluster.traits.kind !== 'other';
     const [isStored, isRecorded] = [
       model.hasRevisionContent(cluster, mountedHash),
       model.record(cluster).hash === mountedHash,
     ];
     const isRecreated = cluster.flux.generation === 0 && model.record(cluster).state !== 'failed';
-    // Without a readable control plane, the operator does not trust a record that names another policy.
-    const isFindable = isReadable
-      ? isStored || isRecorded
-      : isStored && isRecorded && isRecreated && !model.hasSwitchedSinceWrite(cluster);
+    const isFindable = isReadable ? isStored || isRecorded : isStored && isRecorded && isRecreated;
     this.#report(
-      isFindable
-        ? 'an audited cluster loses its policy'
-        : 'an audited cluster loses its policy, because its revision cannot be found after a rebuild',
+      excuse ??
+        (isFindable
+          ? 'an audited cluster loses its policy'
+          : 'an audited cluster loses its policy, because its revision cannot be found after a rebuild'),
       `${name} runs ${mountedHash}: ${reason} ${message}`,
     );
   }

@@ -3,7 +3,9 @@ import { NONE, type SimulatedCluster } from './cluster.ts';
 import { isFalseSuccess } from './drift.ts';
 import { EtcdInvariants } from './etcd-invariants.ts';
 import { EverydayInvariants } from './everyday-invariants.ts';
+import type { Excuse } from './excuses.ts';
 import type { RolloutModel } from './model.ts';
+import { WaitInvariants } from './wait-invariants.ts';
 import { WaveInvariants } from './wave-invariants.ts';
 import { checkWindow } from './windows.ts';
 
@@ -36,45 +38,23 @@ export type Violation =
   | 'the etcd guard waits for a Machine that has started or is gone'
   | 'a change starts outside its window'
   | 'a cluster sleeps through its window'
+  | 'a window chooses a worse canary'
+  | 'a window leaves a new or rebuilt cluster unaudited'
+  | 'a later wave follows clusters that are all down'
+  | 'a later wave starts despite a typo'
+  | 'a wait for a wave does not name its blocker, or names a past time'
   | 'the condition of a Cluster mentions Flux'
   | 'the operator never comes to rest';
 
-/** The exceptions that docs/reference/rollout-rules.md documents. */
-const EXCEPTIONS = [
-  'several clusters break whose nodes nobody can see',
-  'a second cluster breaks, because the records of the canary were lost',
-  'a second cluster breaks, because people took the revision out of the canary',
-  'a good revision waits for a person, because its canary was deleted',
-  'a good revision waits for a person, because it was halted',
-  'a removal is no longer followed, because its record was lost',
-  'a good revision waits for a person, because the record of a broken cluster was lost',
-  'a good revision waits for a person, because nobody saw what broke the cluster',
-  'a second cluster breaks, because a person has replaced a deleted canary',
-  'a good revision is halted, because nobody could see which node failed',
-  'an audited cluster loses its policy, because its revision cannot be found after a rebuild',
-  'a second cluster breaks, because a person has ended the halt on another kind',
-  'a second cluster breaks, because a sick cluster continues after its deadline',
-  'a good revision waits for a person, because the result of its canary is hidden',
-  'a node looks broken, because Cluster API was down while it started',
-  'a cluster without Cluster API skips its window, because its HelmRelease looks new',
-  'a cluster whose nodes nobody can see skips its window, because Flux has not finished its last change',
-  'a cluster loses its quorum, because a health check deleted its Machine',
-  'a single node loses its quorum, because its Machine was replaced before Flux applied the confirmed revert',
-  'a single node loses its quorum, because Flux rolled back',
-  'a single node loses its quorum, because another writer changed the policy back',
-] as const;
-export type Exception = (typeof EXCEPTIONS)[number];
-
-export function isException(found: string): found is Exception {
-  return (EXCEPTIONS as readonly string[]).includes(found);
-}
+export type Report = (what: Violation | Excuse, detail: string) => void;
 
 /** Collects the invariant violations in a history. The checks use only the simulated world, never the operator's code. */
 export class Invariants {
-  readonly found = new Set<Violation | Exception>();
+  readonly found = new Set<Violation | Excuse>();
   /** The minute at which the current operator process started. */
   upSince = 0;
   readonly waves: WaveInvariants;
+  readonly waits: WaitInvariants;
   readonly #model: RolloutModel;
   readonly #everyday: EverydayInvariants;
   readonly #etcd: EtcdInvariants;
@@ -84,7 +64,7 @@ export class Invariants {
   readonly #passedOver = new Set<string>();
   readonly #victims = new Map<string, Set<SimulatedCluster>>();
   /** For each revision, the reasons why it is allowed to break an additional cluster. */
-  readonly #exceptions = new Map<string, Exception[]>();
+  readonly #exceptions = new Map<string, Excuse[]>();
   /** For each cluster and fact, the minute since which the fact has been continuously true. */
   readonly #since = new Map<string, number>();
 
@@ -93,22 +73,24 @@ export class Invariants {
     this.#log = log;
     this.#everyday = new EverydayInvariants(model, (what, detail) => this.report(what, detail));
     this.#etcd = new EtcdInvariants(model, (what, detail) => this.report(what, detail));
-    this.waves = new WaveInvariants(model, (what, detail) => this.report(what, detail));
+    this.waits = new WaitInvariants(model, (what, detail) => this.report(what, detail));
+    this.waves = new WaveInvariants(model, this.waits, (what, detail) => this.report(what, detail));
     model.onValues = (cluster, before) => this.#onValuesChange(cluster, before);
     model.onBroken = (cluster, hash) => {
       log(`${hash} breaks ${cluster.name}`);
       if (this.#unforced.get(cluster)?.hash === hash)
         this.#victims.set(hash, (this.#victims.get(hash) ?? new Set()).add(cluster));
+      else this.report('a forced or unhealthy cluster breaks', cluster.name);
     };
   }
 
-  report(what: Violation | Exception, detail: string): void {
+  report(what: Violation | Excuse, detail: string): void {
     if (!this.found.has(what)) this.#log(`FOUND ${what}: ${detail}`);
     this.found.add(what);
   }
 
   /** Allows a revision to break one more cluster. */
-  allowException(hash: string, why: Exception): void {
+  allowException(hash: string, why: Excuse): void {
     this.#exceptions.set(hash, [...(this.#exceptions.get(hash) ?? []), why]);
   }
 
@@ -159,7 +141,7 @@ export class Invariants {
     // Restoring a reference that another writer or a recreated HelmRelease removed does not count as a new change.
     const isRepeated = model.wasReapplied(cluster) || (cluster.isInstalled && cluster.flux.generation === 0);
     this.waves.onValuesChange(cluster, isOrdinary && !isRepeated);
-    const violation = checkWindow(model, cluster, isRepeated);
+    const violation = checkWindow(model, cluster, before, isRepeated);
     if (violation) this.report(violation, name);
     const isSame = isRepeated && this.#unforced.get(cluster)?.hash === values;
     if (isOrdinary || isSame) this.#unforced.set(cluster, { hash: values, isRepeated });
@@ -178,6 +160,7 @@ export class Invariants {
   check(): void {
     this.#everyday.check(this.#model.isUp);
     this.#etcd.check();
+    this.waits.check();
     this.waves.check();
     const { hotLoop } = this.#model.api;
     if (hotLoop !== undefined) this.report('the operator never comes to rest', hotLoop);
@@ -206,6 +189,7 @@ export class Invariants {
         state === 'failed' ||
         (state === 'stuck' && hasWorkingNode)
       ) {
+        if (isReplacing && !isRepeated) this.report('a stopped rollout frees its slot', cluster.name);
         if (hash !== undefined) this.#unforced.set(cluster, { hash, isRepeated: true });
       } else if (isReplacing && !isRepeated && !this.hasLostRecord(cluster)) changing.push(cluster.name);
     }
@@ -262,6 +246,9 @@ export class Invariants {
       !model.isOutOfReach(cluster) &&
       model.now > Math.max(hiddenUntil, this.upSince) &&
       plane.pause === undefined;
+    if (model.isUp && !isVisible) this.report('a cluster is invisible, so its report is not checked', name);
+    if (!cluster.isInstalled && reason === 'Succeeded')
+      this.report('a cluster that is not installed reports success', name);
     const isSettled = isVisible && mountedHash === values && hash === values && !plane.hasMissedSpec;
     const hasLasted = (fact: string, isTrue: boolean, minutes: number): boolean => {
       const key = `${name} ${fact}`;
@@ -311,6 +298,7 @@ export class Invariants {
       const seen = [...victims].filter(({ isObservable }) => isObservable);
       const detail = `${hash}: ${[...victims].map(({ name }) => name).join()}`;
       const exceptions = this.#exceptions.get(hash) ?? [];
+      if (exceptions.length > 0) this.report('a revision may break an extra cluster', detail);
       const allowed = this.#model.getFault(hash) === 'breaks some' ? LIMIT : 1;
       if (seen.length > allowed + exceptions.length)
         this.report(
@@ -319,7 +307,8 @@ export class Invariants {
             : 'a revision that is bad for some clusters breaks more than the limit',
           detail,
         );
-      else if (seen.length > allowed) this.report(exceptions[0] ?? EXCEPTIONS[0], detail);
+      else if (seen.length > allowed)
+        for (const why of exceptions.slice(0, seen.length - allowed)) this.report(why, detail);
       else if (victims.size > allowed)
         this.report('several clusters break whose nodes nobody can see', detail);
     }

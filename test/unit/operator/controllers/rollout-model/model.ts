@@ -1,5 +1,7 @@
 import { at, getList, getString, type JsonObject } from '../../../../../src/api/json.ts';
 import * as kinds from '../../../../../src/api/kinds.ts';
+import { measureLongestWait } from '../../../../../src/operator/controllers/cluster-states.ts';
+import { observe } from '../../../../../src/operator/controllers/cluster/observe.ts';
 import { ClusterStore } from '../../../../../src/operator/controllers/cluster-store.ts';
 import { recordControlPlane } from '../../../../../src/operator/controllers/control-plane-watches.ts';
 import { ControllerSet } from '../../../../../src/operator/controllers/controller-set.ts';
@@ -132,6 +134,14 @@ export class RolloutModel {
     return this.#operator !== undefined;
   }
 
+  /** The value of the operator's metric. */
+  get longestWaitSeconds(): number {
+    const { cache = new ClusterStore() } = this.#operator ?? {};
+    return measureLongestWait(
+      cache.deployments.keys().flatMap((key) => observe(cache, key, this.clock.now()) ?? []),
+    );
+  }
+
   /** Starts the operator, with no state other than the objects in the API server. */
   start(): void {
     if (this.#operator !== undefined) return;
@@ -169,13 +179,15 @@ export class RolloutModel {
     await ended;
   }
 
-  /** Adds a running cluster without a policy. */
+  /** Adds a cluster that has long been running without a policy. */
   add(name: string, traits: Traits, settings: DeploymentSettings, namespace = 'ns'): SimulatedCluster {
     const cluster = new SimulatedCluster(namespace, name, traits);
     this.clusters.set(name, cluster);
     this.deployments.set(name, settings);
-    this.#put(kinds.HELM_RELEASES, cluster, { spec: { values: {} } });
+    const metadata = { creationTimestamp: '2025-01-01T00:00:00Z' };
+    this.#put(kinds.HELM_RELEASES, cluster, { metadata, spec: { values: {} } });
     this.publish(cluster);
+    if (traits.kind !== 'dark') this.#put(CAPI_CLUSTERS, cluster, { metadata });
     this.editDeployment(name, {});
     return cluster;
   }
@@ -184,6 +196,7 @@ export class RolloutModel {
   create(name: string, traits: Traits, settings: DeploymentSettings, namespace: string): void {
     const cluster = new SimulatedCluster(namespace, name, traits);
     cluster.isInstalled = false;
+    cluster.origin = 'new';
     this.clusters.set(name, cluster);
     this.deployments.set(name, settings);
     this.recreateRelease(cluster);
@@ -197,6 +210,7 @@ export class RolloutModel {
       return;
     }
     this.api.remove(toPath(kinds.HELM_RELEASES, cluster));
+    cluster.onRecreated();
     cluster.flux = { ...cluster.flux, generation: 0, state: 'settled', history: [] };
     this.#put(kinds.HELM_RELEASES, cluster, { spec: { values: {} } });
     this.publish(cluster);
@@ -241,6 +255,7 @@ export class RolloutModel {
       if (ours.some((collection) => path.startsWith(collection))) this.api.remove(path);
     for (const [index, cluster] of clusters.entries()) {
       cluster.flux = { ...cluster.flux, generation: 0, state: 'settled', history: [] };
+      cluster.onRecreated(from !== 'backup' && !cluster.traits.hasClass);
       const { apiVersion, metadata, spec } = releases[index] ?? {};
       // A Cluster always comes from the move or the backup, with its annotations.
       if (cluster.traits.hasClass)
@@ -307,6 +322,7 @@ export class RolloutModel {
     if (cluster === undefined || before === undefined) return;
     const settings = { ...before, ...parts };
     this.deployments.set(name, settings);
+    if (settings.policy !== before.policy && cluster.origin !== 'old') cluster.origin = 'recreated';
     const annotations = {
       'auditpolicy.dev/wave': String(settings.wave),
       'auditpolicy.dev/paused': String(settings.isPaused),
@@ -414,15 +430,6 @@ export class RolloutModel {
     return this.#annotation(cluster, 'reverted') !== undefined;
   }
 
-  /** Whether the operator has written to the current HelmRelease, and the cluster has since moved to another policy. */
-  hasSwitchedSinceWrite(cluster: SimulatedCluster): boolean {
-    const uid = getString(this.api.objects.get(toTargetPath(cluster)), 'metadata', 'uid');
-    return (
-      this.#annotation(cluster, 'helmrelease-before')?.split('/')[0] === uid &&
-      this.#annotation(cluster, 'policy') !== this.deployments.get(cluster.name)?.policy
-    );
-  }
-
   countReapplies(cluster: SimulatedCluster): number {
     return Number(this.#annotation(cluster, 'reverted')?.split('/')[1] ?? 0);
   }
@@ -494,7 +501,14 @@ export class RolloutModel {
     const path = toPath(kind, { namespace, name });
     const before = this.api.objects.get(path);
     const patched = mergePatch(
-      before ?? { metadata: { namespace, name, uid: `uid-${(this.#uids += 1)}` } },
+      before ?? {
+        metadata: {
+          namespace,
+          name,
+          uid: `uid-${(this.#uids += 1)}`,
+          creationTimestamp: new Date(this.clock.now()).toISOString(),
+        },
+      },
       patch,
     );
     const after = status === undefined ? patched : { ...patched, status };
@@ -514,6 +528,7 @@ export class RolloutModel {
       : (getString(target, 'spec', 'values', 'audit', 'policyRef', 'hash') ?? NONE);
     cluster.generation = Number(at(target, 'metadata', 'generation'));
     if (cluster.values !== before) this.onValues(cluster, before);
+    if (cluster.values !== NONE && cluster.origin !== 'old') cluster.origin = 'recreated';
   }
 }
 

@@ -1,27 +1,16 @@
 import assert from 'node:assert/strict';
 import { createRandom } from '../../../../support/random.ts';
-import type { Fault, SimulatedCluster, Traits } from './cluster.ts';
+import { DEFAULT_TRAITS, type Fault, type SimulatedCluster, type Traits } from './cluster.ts';
+import { isSkippedCheck } from './excuses.ts';
 import { Invariants, LIMIT } from './invariants.ts';
 import { RolloutModel, type DeploymentSettings } from './model.ts';
 
-const TRAITS: Traits = {
-  kind: 'kubeadm',
-  isFragile: false,
-  needsManualRepair: false,
-  isSusceptible: false,
-  minutes: 2,
-  waits: false,
-  retries: false,
-  rollbacks: 0,
-  hasEtcd: true,
-};
-
 /** The clusters of a scenario, by name. They reference policy `p` unless they say otherwise. */
-type Fleet = Record<string, Partial<DeploymentSettings> & { traits?: Partial<Traits> }>;
+type Fleet = Record<string, Partial<DeploymentSettings> & { namespace?: string; traits?: Partial<Traits> }>;
 
 /** A history whose events a test writes out. The clock starts at 00:00 UTC, and the invariants are checked every minute. */
 export class Scenario {
-  readonly model = new RolloutModel(createRandom(1), { maxConcurrentChanges: LIMIT });
+  readonly model = new RolloutModel(createRandom(1), { maxConcurrentChanges: LIMIT }, ['ns', 'other']);
   readonly #invariants = new Invariants(this.model, () => undefined);
   readonly #hashes = new Map<string, string>();
 
@@ -32,7 +21,10 @@ export class Scenario {
       await scenario.#start(fleet);
       await events(scenario);
       scenario.#invariants.countVictims();
-      assert.deepEqual([...scenario.#invariants.found], []);
+      assert.deepEqual(
+        [...scenario.#invariants.found].filter((found) => !isSkippedCheck(found)),
+        [],
+      );
     } finally {
       await scenario.model.kill();
     }
@@ -42,11 +34,12 @@ export class Scenario {
     const { model } = this;
     model.hasConditionTimestamps = true;
     this.edit('A');
-    for (const [name, { traits, ...settings }] of Object.entries(fleet))
+    for (const [name, { namespace, traits, ...settings }] of Object.entries(fleet))
       model.add(
         name,
-        { ...TRAITS, ...traits },
+        { ...DEFAULT_TRAITS, ...traits },
         { policy: 'p', wave: 0, isPaused: false, changeNow: this.hash('A'), ...settings },
+        namespace,
       );
     model.start();
     await this.passUntil(() => Object.keys(fleet).every((name) => this.hasArrived(name)));
@@ -81,7 +74,9 @@ export class Scenario {
   hasArrived(name: string): boolean {
     const [cluster, desired] = [this.cluster(name), this.model.getDesiredHash(name)];
     const { hash, state } = this.model.record(cluster);
-    return cluster.runs(desired) && hash === desired && state !== 'rolling';
+    return (
+      cluster.runs(desired) && hash === desired && (state !== 'rolling' || cluster.traits.kind === 'dark')
+    );
   }
 
   async pass(minutes: number): Promise<void> {

@@ -1,9 +1,8 @@
 import { NONE, type SimulatedCluster } from './cluster.ts';
-import type { Exception, Violation } from './invariants.ts';
+import type { Report } from './invariants.ts';
 import type { RolloutModel } from './model.ts';
-import { isWindowOpen } from './windows.ts';
-
-type Report = (what: Violation | Exception, detail: string) => void;
+import { followsOutage, followsTypo, getSoakMinutes, getWave, isVisible, listPeers } from './observations.ts';
+import type { WaitInvariants } from './wait-invariants.ts';
 
 /** The roll deadline, less the time that the operator may notice something before this class does. */
 const DEADLINE_MINUTES = 27;
@@ -19,7 +18,7 @@ interface Rollout {
   downAt?: number | undefined;
 }
 
-/** Checks that soak times watch, that waves keep their order, that sick clusters stop nobody, and that advice is harmless. */
+/** Checks that soak times watch, that waves keep their order, and that advice is harmless. */
 export class WaveInvariants {
   readonly #model: RolloutModel;
   readonly #report: Report;
@@ -30,20 +29,30 @@ export class WaveInvariants {
   readonly #finished = new Map<SimulatedCluster, { hash: string; since: number }>();
   /** For each cluster and revision, the longest time for which the revision has stayed finished. */
   readonly #soakedMinutes = new Map<SimulatedCluster, Map<string, number>>();
-  readonly #clockOffset: number;
-  #hasClockJumped = false;
+  readonly #waits: WaitInvariants;
 
-  constructor(model: RolloutModel, report: Report) {
+  constructor(model: RolloutModel, waits: WaitInvariants, report: Report) {
     this.#model = model;
+    this.#waits = waits;
     this.#report = report;
-    this.#clockOffset = model.clock.now() - model.clock.monotonic();
   }
 
-  /** Soak times and the deadlines of busy clusters follow the wall clock. */
-  get #isClockSteady(): boolean {
-    const { clock } = this.#model;
-    this.#hasClockJumped ||= Math.abs(clock.now() - clock.monotonic() - this.#clockOffset) > 1000;
-    return !this.#hasClockJumped;
+  /** Soak times and deadlines follow the wall clock, so a jump moves those that are running. Later rollouts are checked again. */
+  onClockJump(): void {
+    this.#report('a clock jump ends the current order and soak checks', '');
+    this.#rollouts.clear();
+    this.#ready.clear();
+    for (const finished of this.#finished.values()) finished.since = -Infinity;
+    for (const cluster of this.#model.clusters.values())
+      this.#measureSoak(cluster, this.#finished.get(cluster)?.hash);
+  }
+
+  /** Nothing has changed during the skipped minutes, so a ready cluster has stayed ready. */
+  onSkip(minutes: number): void {
+    const { now } = this.#model;
+    for (const [cluster, readyAt] of this.#ready)
+      if (readyAt === now - minutes) this.#ready.set(cluster, now);
+    for (const [cluster, { hash }] of this.#finished) this.#measureSoak(cluster, hash);
   }
 
   /** @param isOrdinary whether a healthy cluster has started a change that nobody forced, and that is not a fix or a restore */
@@ -52,9 +61,20 @@ export class WaveInvariants {
     this.#rollouts.delete(cluster);
     this.#ready.delete(cluster);
     const { generation, values: hash } = cluster;
-    if (!isOrdinary || hash === NONE || wasReady < this.#model.now - 1) return;
-    const soakMinutes = this.#getSoakMinutes(cluster);
+    if (!isOrdinary || hash === NONE) return;
+    this.#checkCanary(cluster, hash);
+    const wasFinished =
+      this.#finished.has(cluster) &&
+      this.#model.record(cluster, 1).state === 'done' &&
+      cluster.mountedHash !== NONE;
+    if (wasFinished && followsTypo(this.#model, cluster))
+      this.#report('a later wave starts despite a typo', cluster.name);
+    if (wasFinished && followsOutage(this.#model, cluster) && !cluster.ran.has(hash))
+      this.#report('a later wave follows clusters that are all down', cluster.name);
+    if (wasReady < this.#model.now - 1) return;
+    const soakMinutes = getSoakMinutes(this.#model, cluster);
     const hasSoaked = (this.#soakedMinutes.get(cluster)?.get(hash) ?? 0) >= soakMinutes;
+    if (hasSoaked && soakMinutes > 0) this.#report('a revision does not soak again', cluster.name);
     this.#rollouts.set(cluster, { hash, generation, soakMinutes, hasSoaked });
     this.#checkOrder(cluster, hash);
   }
@@ -65,53 +85,30 @@ export class WaveInvariants {
       const { message, reason } = model.condition(cluster);
       const { hash, state } = model.record(cluster);
       const isDone = state === 'done' && hash === cluster.values;
-      if (!isDone || !this.#isVisible(cluster) || cluster.generation !== cluster.flux.generation)
-        this.#ready.delete(cluster);
-      else if (
-        cluster.runs(hash) &&
-        cluster.flux.state === 'settled' &&
-        !/Unwell|Pending|Paused|InProgress|Consent/.test(reason)
-      )
+      const isPending = cluster.generation !== cluster.flux.generation && !cluster.isSuspended;
+      const hasDeadline =
+        cluster.isSuspended ||
+        /Unwell|Pending|Paused|InProgress|Consent|Suspended|InvalidWindow/.test(reason) ||
+        followsTypo(model, cluster) ||
+        (reason === 'OutsideWindow' && this.#waits.hasHadTrouble(cluster));
+      if (!isDone || !isVisible(this.#model, cluster) || isPending) this.#ready.delete(cluster);
+      else if (cluster.runs(hash) && cluster.flux.state === 'settled' && !hasDeadline)
         this.#ready.set(cluster, model.now);
-      const isAsleep =
-        reason === 'OutsideWindow' && isWindowOpen(model, cluster) && isWindowOpen(model, cluster, -1);
-      if (this.#isClockSteady && isAsleep && this.#isVisible(cluster))
-        this.#report('a cluster sleeps through its window', cluster.name);
       this.#measureSoak(cluster, state === 'done' ? hash : undefined);
       this.#checkSoak(cluster, isDone);
       this.#checkAdvice(cluster, reason, message);
     }
   }
 
-  #isVisible(cluster: SimulatedCluster): boolean {
-    const model = this.#model;
-    const hiddenUntil = Math.max(
-      model.unreadableUntil.get(cluster.name) ?? 0,
-      model.frozenUntil,
-      cluster.silentUntil,
-      cluster.idleUntil,
-    );
-    return (
-      model.isUp &&
-      cluster.isObservable &&
-      model.now > hiddenUntil &&
-      !model.isOutOfReach(cluster) &&
-      cluster.plane.pause === undefined
-    );
-  }
-
-  #getSoakMinutes({ name }: SimulatedCluster): number {
-    const policy = this.#model.deployments.get(name)?.policy;
-    return Number.parseInt((policy && this.#model.policies.get(policy)?.soak) ?? '') || 0;
-  }
-
   #getRollout(cluster: SimulatedCluster): Rollout | undefined {
     const rollout = this.#rollouts.get(cluster);
     const isUndisturbed =
       rollout?.generation === cluster.generation &&
-      rollout.soakMinutes === this.#getSoakMinutes(cluster) &&
-      this.#isVisible(cluster);
-    if (isUndisturbed && this.#isClockSteady) return rollout;
+      rollout.soakMinutes === getSoakMinutes(this.#model, cluster) &&
+      isVisible(this.#model, cluster);
+    if (isUndisturbed) return rollout;
+    if (rollout?.soakMinutes && this.#model.now < (rollout.doneAt ?? Infinity) + rollout.soakMinutes)
+      this.#report('a soak time is not watched to its end', cluster.name);
     this.#rollouts.delete(cluster);
     return undefined;
   }
@@ -151,7 +148,7 @@ export class WaveInvariants {
     const wave = model.deployments.get(cluster.name)?.wave ?? 0;
     for (const other of model.clusters.values()) {
       const wish = model.deployments.get(other.name);
-      if (wish === undefined || wish.wave >= wave || !this.#isClockSteady) continue;
+      if (wish === undefined || wish.wave >= wave) continue;
       const policy = model.committed.get(other.name) ?? wish.policy;
       // A cluster that already had its reference is not part of the commit.
       if (model.getPolicyHash(policy) !== hash || (policy !== wish.policy && !model.hasNewReference(cluster)))
@@ -162,19 +159,38 @@ export class WaveInvariants {
         doneAt + soakMinutes - 1 + (other.plane.clusterReport.isReachable ? 0 : DEADLINE_MINUTES);
       if (soaking === hash && !hasSoaked && model.now < soaksUntil && policy === wish.policy)
         this.#report('a wave starts while an earlier cluster soaks or is down', detail);
+      if (other.values === hash) continue;
       const isStopped =
         wish.isPaused ||
-        other.isSuspended ||
         model.policies.get(policy ?? 'p')?.propagation === 'Hold' ||
-        /Suspended|Reverted/.test(model.condition(other).reason);
-      const until = this.#ready.get(other) ?? -Infinity;
-      if (
-        other.values !== hash &&
-        !isStopped &&
-        this.#isVisible(other) &&
-        model.now < until + DEADLINE_MINUTES
-      )
+        model.condition(other).reason === 'Reverted';
+      const isReady =
+        isVisible(this.#model, other) && model.now < (this.#ready.get(other) ?? -Infinity) + DEADLINE_MINUTES;
+      if (isStopped) this.#report('an earlier wave is paused, held or overwritten', detail);
+      else if (isReady)
         this.#report('a cluster goes before an earlier wave that can take the revision', detail);
+      else this.#report('an earlier wave is invisible or past its deadline', detail);
+    }
+  }
+
+  #checkCanary(cluster: SimulatedCluster, hash: string): void {
+    const model = this.#model;
+    const isTried = [...model.clusters.values()].some(
+      (other) => other !== cluster && (other.ran.has(hash) || other.values === hash),
+    );
+    if (
+      cluster.isObservable ||
+      isTried ||
+      model.record(cluster, 1).state !== 'applied' ||
+      cluster.ran.has(hash)
+    )
+      return;
+    for (const other of listPeers(model, cluster)) {
+      const isBetter =
+        getWave(model, other) <= getWave(model, cluster) && this.#ready.get(other) === model.now - 1;
+      const isStopped = model.deployments.get(other.name)?.isPaused;
+      if (isBetter && !isStopped && model.condition(other).reason === 'OutsideWindow')
+        this.#report('a window chooses a worse canary', `${cluster.name} before ${other.name}`);
     }
   }
 
@@ -188,7 +204,7 @@ export class WaveInvariants {
       reason === 'ConsentNeeded' &&
       message.includes('change-now=') &&
       !skipsWaves &&
-      this.#isVisible(cluster)
+      isVisible(this.#model, cluster)
     )
       this.#checkOrder(cluster, model.getDesiredHash(cluster.name));
     const isSafeFirst = reason !== 'ChangeHalted' || /^(Revert|Fix) /.test(message);
@@ -196,7 +212,12 @@ export class WaveInvariants {
       this.#report('a command that can break a cluster has no warning, or comes first', detail);
     const [, advised] = /kubectl delete \w+ -n \S+ ([^"]+)"/.exec(message) ?? [];
     const node = cluster.plane.nodes.find(({ name }) => name === advised);
-    if (node === undefined || !this.#isVisible(cluster) || node.state === 'dead' || node.state === 'deleting')
+    if (
+      node === undefined ||
+      !isVisible(this.#model, cluster) ||
+      node.state === 'dead' ||
+      node.state === 'deleting'
+    )
       return;
     const { hash = NONE } = node.revision;
     if (model.getFault(hash) === 'none' && !model.isHalted(hash) && !cluster.plane.isDown)
@@ -206,62 +227,5 @@ export class WaveInvariants {
           : 'a printed command deletes a healthy node',
         detail,
       );
-  }
-
-  /** Returns the healthy clusters that still wait for other clusters, although their revision is good. */
-  listQueued(): SimulatedCluster[] {
-    const model = this.#model;
-    if (!this.#isClockSteady) return [];
-    return [...model.clusters.values()].filter((cluster) => {
-      const { message, reason } = model.condition(cluster);
-      if (reason !== 'ChangeQueued' || !this.#isVisible(cluster) || !cluster.isHealthy) return false;
-      const hash = model.getDesiredHash(cluster.name);
-      if (model.getFault(hash) !== 'none') return false;
-      const getWave = ({ name }: SimulatedCluster) => model.deployments.get(name)?.wave ?? 0;
-      const waitsForWindow = (other: SimulatedCluster) =>
-        getWave(other) < getWave(cluster) &&
-        model.getDesiredHash(other.name) === hash &&
-        model.condition(other).reason.endsWith('Window');
-      if ([...model.clusters.values()].some(waitsForWindow)) return false;
-      const needsCanary = (other: SimulatedCluster) =>
-        model.getDesiredHash(other.name) === hash && model.condition(other).reason === 'CanaryDeleted';
-      if ([...model.clusters.values()].some(needsCanary)) {
-        this.#report('a good revision waits for a person, because its canary was deleted', message);
-        return false;
-      }
-      if (
-        ![...model.clusters.values()].some(
-          (other) => model.record(other).hash === hash && this.#hidesResult(other),
-        )
-      )
-        return true;
-      this.#report('a good revision waits for a person, because the result of its canary is hidden', message);
-      return false;
-    });
-  }
-
-  /** Whether a cluster has an unfinished rollout, and the operator cannot rule out that the revision has broken a node. */
-  #hidesResult(cluster: SimulatedCluster): boolean {
-    if (!['stuck', 'rolling'].includes(this.#model.record(cluster).state)) return false;
-    return (
-      !this.#isVisible(cluster) ||
-      cluster.plane.isDown ||
-      !cluster.plane.nodes.some(({ state }) => state === 'provisioning')
-    );
-  }
-
-  /** Checks a fleet that has come to rest while some clusters are still sick. */
-  checkAtRest(): void {
-    const model = this.#model;
-    for (const cluster of this.listQueued())
-      this.#report(
-        'a sick cluster stops a healthy cluster',
-        `${cluster.name}: ${model.condition(cluster).message}`,
-      );
-    for (const cluster of model.clusters.values()) {
-      const isOutdated = ![cluster.values, NONE].includes(model.getDesiredHash(cluster.name));
-      if (model.isOutOfReach(cluster) && isOutdated && model.condition(cluster).reason === 'Succeeded')
-        this.#report('a sick cluster reports success', cluster.name);
-    }
   }
 }

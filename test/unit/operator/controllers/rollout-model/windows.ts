@@ -1,6 +1,7 @@
-import type { SimulatedCluster } from './cluster.ts';
+import { NONE, type SimulatedCluster } from './cluster.ts';
 import type { Event } from './events.ts';
-import type { Exception, Violation } from './invariants.ts';
+import type { Excuse } from './excuses.ts';
+import type { Violation } from './invariants.ts';
 import type { RolloutModel } from './model.ts';
 
 const formatClock = ({ clock }: RolloutModel, minutesFromNow: number) =>
@@ -20,32 +21,50 @@ export const WINDOW_EVENTS: Readonly<Record<string, Event>> = {
   'a window is removed': ({ model }, { name }) => model.editDeployment(name, { window: undefined }),
 };
 
-/** Evaluates the model's daily windows without the operator's code. */
-export function isWindowOpen(model: RolloutModel, { name }: SimulatedCluster, minutesFromNow = 0): boolean {
-  const [from, to] = model.deployments.get(name)?.window?.split('-') ?? [];
-  if (from === undefined || to === undefined) return from === undefined;
-  const time = formatClock(model, minutesFromNow);
-  return from < to ? from <= time && time < to : from <= time || time < to;
+/** The epoch began on a Thursday. */
+const DAYS = ['Thu', 'Fri', 'Sat', 'Sun', 'Mon', 'Tue', 'Wed'];
+export const DAY = 1440;
+
+/** Evaluates a daily or weekly window without the operator's code. Returns whether it is open, and in how many minutes that changes. */
+export function evaluateWindow(
+  model: RolloutModel,
+  { name }: SimulatedCluster,
+  minutesFromNow = 0,
+): { isOpen: boolean; changesIn: number } {
+  const window = model.deployments.get(name)?.window;
+  const [found, day, ...times] = /^(?:(\w+) )?(\d+):(\d+)-(\d+):(\d+)$/.exec(window ?? '') ?? [];
+  if (found === undefined) return { isOpen: window === undefined, changesIn: Infinity };
+  const [from = 0, to = 0] = [0, 2].map((index) => Number(times[index]) * 60 + Number(times[index + 1]));
+  const [period, length] = [day ? 7 * DAY : DAY, (to - from + DAY) % DAY];
+  const minute = Math.floor(model.clock.now() / 60_000) + minutesFromNow;
+  const since = (minute - from - DAYS.indexOf(day ?? 'Thu') * DAY) % period;
+  return { isOpen: since < length, changesIn: (since < length ? length : period) - since };
 }
 
 /** Checks that the operator writes a cluster's values outside its window only for a documented reason. */
 export function checkWindow(
   model: RolloutModel,
   cluster: SimulatedCluster,
+  before: string,
   isRestored: boolean,
-): Violation | Exception | undefined {
-  if (!model.isOperatorsTurn || isWindowOpen(model, cluster)) return undefined;
+): Violation | Excuse | undefined {
+  if (!model.isOperatorsTurn || evaluateWindow(model, cluster).isOpen) return undefined;
   const { flux, name, plane, values } = cluster;
   const previous = model.record(cluster, 1);
   const isUnfinished = ['rolling', 'stuck', 'failed'].includes(previous.state);
   const hasBrokenNode = plane.isDown || cluster.deadNode !== undefined;
-  const exceptions = [
-    model.deployments.get(name)?.changeNow === values,
-    !cluster.isInstalled || cluster.traits.kind === 'managed',
-    isRestored || cluster.mountedHash === values || (isUnfinished && cluster.ran.has(values)),
-    previous.state === 'failed' || (isUnfinished && hasBrokenNode),
-  ];
-  if (exceptions.includes(true)) return undefined;
+  if (model.deployments.get(name)?.changeNow === values) return 'a forced change skips its window';
+  if (isRestored || cluster.mountedHash === values || (isUnfinished && cluster.ran.has(values)))
+    return 'a restored revision skips its window';
+  if (previous.state === 'failed' || (isUnfinished && hasBrokenNode)) return 'a fix skips its window';
+  if (
+    !cluster.isInstalled ||
+    cluster.traits.kind === 'managed' ||
+    ['new', 'rebuilt'].includes(cluster.origin)
+  )
+    return 'a new, rebuilt or managed cluster skips its window';
+  if (before === NONE && cluster.origin === 'recreated')
+    return 'a cluster without a policy skips its window, because its target looks new';
   // Without Cluster API, a failure of Flux is the only sign of a broken cluster.
   if (isUnfinished && !cluster.isObservable && flux.state !== 'settled')
     return 'a cluster whose nodes nobody can see skips its window, because Flux has not finished its last change';

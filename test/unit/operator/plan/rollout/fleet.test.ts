@@ -106,7 +106,8 @@ describe.each(['failed', 'rolling'])(
     test('a paused cluster that needs the fix does not block other clusters', () => {
       const paused = toFleetMember(at(state, broken(), { desired: FIX }), {
         desired: FIX,
-        waitsFor: 'nothing',
+        gates: {},
+        deadlines: {},
       });
       expect(gate(second, [{ ...first, isWaiting: paused?.isWaiting ?? true }])).toBe('none');
     });

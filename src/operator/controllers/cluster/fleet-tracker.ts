@@ -1,0 +1,111 @@
+import { parseConfigMapName } from '../../../api/names.ts';
+import type { Clock } from '../../../framework/runtime/clock.ts';
+import { describeIntent, toFleetMember, type FleetMember } from '../../plan/rollout/fleet.ts';
+import type { Observed, PlanSettings } from '../../plan/types.ts';
+import type { ClusterStore } from '../cluster-store.ts';
+import { isEquivalentPolicy } from '../enqueue.ts';
+import { hasFailedFor } from './failure-streak.ts';
+import type { ClusterMemory, ControllerMemory } from './memory.ts';
+import type { RevisionIndex } from './revision-index.ts';
+import type { RolloutQueue } from './rollout-queue.ts';
+
+export interface FleetTrackerOptions {
+  cache: ClusterStore;
+  memory: ControllerMemory;
+  /** Reads a cluster's state from the cache, without making API requests. */
+  observe: (key: string) => Observed | undefined;
+  clock: Clock;
+  settings: PlanSettings;
+  /** Aborting this signal cancels the cache subscriptions. */
+  until?: AbortSignal;
+}
+
+const MIN_WAIT_MS = 1000;
+
+/** Keeps each cluster's entry in the index up to date, and tells the queue when an entry changes. */
+export class FleetTracker {
+  readonly #options: FleetTrackerOptions;
+  readonly #index: RevisionIndex;
+  readonly #queue: RolloutQueue;
+
+  constructor(options: FleetTrackerOptions, index: RevisionIndex, queue: RolloutQueue) {
+    const { cache, until } = options;
+    this.#options = options;
+    this.#index = index;
+    this.#queue = queue;
+    const update = ({ key }: { key: string }) => this.#update([key]);
+    cache.deployments.follow(update, until);
+    cache.targets.follow(update, until);
+    cache.configMaps.follow(({ key, after }) => {
+      const cluster = parseConfigMapName(key);
+      // If the ConfigMap is deleted, keep using its last known rollout state until the next reconcile restores it.
+      if (cluster !== undefined && after !== undefined) this.#update([cluster]);
+    }, until);
+    cache.clusters.follow(({ before, after }) => {
+      this.#update([before, after].flatMap((item) => (item?.deploymentKey ? [item.deploymentKey] : [])));
+    }, until);
+    cache.policies.follow(({ key, before, after }) => {
+      if (isEquivalentPolicy(before, after)) return;
+      this.#update(cache.deployments.byIndex('policy', key).map((deployment) => deployment.key));
+    }, until);
+    let kcmWasPresent = cache.kcmPresent;
+    cache.crds.follow(() => {
+      if (cache.kcmPresent === kcmWasPresent) return;
+      kcmWasPresent = cache.kcmPresent;
+      this.#update(cache.deployments.keys());
+    }, until);
+  }
+
+  /** One event can affect the whole fleet, so apply all updates first and enqueue the waiting clusters only once. */
+  #update(keys: readonly string[]): void {
+    if (keys.map((key) => this.updateMember(key)).includes(true)) this.#queue.wakeNext();
+  }
+
+  /** @returns whether the cluster's entry in the index has changed */
+  updateMember(key: string): boolean {
+    const { clock, memory, observe, settings } = this.#options;
+    const observed = observe(key);
+    // The key may belong to an unrelated HelmRelease, so do not allocate any state for it.
+    if (observed === undefined) return this.#setMember(key, undefined);
+    const cluster = memory.get(key);
+    const text = describeIntent(observed);
+    if (cluster.intent?.text !== text) {
+      cluster.intent = { text, sinceMs: clock.now() };
+      // Failures in an earlier window say nothing about the next change.
+      if (isBetweenWindows(cluster)) cluster.failures = undefined;
+    }
+    const found = toFleetMember(observed, cluster.lastPlan, {
+      intentSinceMs: cluster.intent.sinceMs,
+      isUnreachable: isUnreachable(cluster, settings.rollDeadlineMs),
+      rollDeadlineMs: settings.rollDeadlineMs,
+    });
+    const starting = cluster.slot?.startingHash;
+    const member = found && starting !== undefined ? { ...found, starting, takesSlot: true } : found;
+    if (member === undefined) cluster.lastPlan = undefined;
+    // Use a timer, because no watch event signals the end of a soak time or of a paused cluster's grace period.
+    cluster.holdTimer?.cancel();
+    cluster.holdTimer = undefined;
+    if (member?.holdsUntilMs !== undefined && member.holdsUntilMs < Infinity) {
+      const delayMs = Math.max(MIN_WAIT_MS, member.holdsUntilMs - clock.now());
+      cluster.holdTimer = clock.setTimeout(() => this.#update([key]), delayMs);
+    }
+    return this.#setMember(key, member);
+  }
+
+  #setMember(key: string, member: FleetMember | undefined): boolean {
+    const hasChanged = this.#index.set(key, member);
+    if (hasChanged) this.#queue.regroup(key);
+    return hasChanged;
+  }
+}
+
+function isBetweenWindows({ failures, lastPlan }: ClusterMemory): boolean {
+  return lastPlan?.gates.window !== undefined && failures?.failedAtMs === undefined;
+}
+
+/** A cluster whose writes have failed until the deadline does not delay later waves again when its window closes. */
+function isUnreachable(cluster: ClusterMemory, deadlineMs: number): boolean {
+  return isBetweenWindows(cluster)
+    ? (cluster.failures?.totalMs ?? 0) >= deadlineMs
+    : hasFailedFor(cluster.failures, deadlineMs);
+}

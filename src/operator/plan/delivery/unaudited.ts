@@ -1,0 +1,31 @@
+import type { Assessment } from '../assess.ts';
+import { NO_POLICY } from '../objects/changes.ts';
+import type { Change } from './change.ts';
+import { restoreReference } from './repair.ts';
+
+/** A policy that is referenced later than this after a cluster's creation is a change to a running cluster. */
+const MAX_NEW_CLUSTER_AGE_MS = 3_600_000;
+
+/**
+ * Reports whether a running cluster has no policy only because its target was applied before the operator could write one. That happens to
+ * a new cluster, and in a rebuild from Git if the earlier revision cannot be restored.
+ */
+export function isUnauditedSinceCreation(cluster: Assessment, { hash }: Change): boolean {
+  const { configMap, deployed, record, target } = cluster;
+  if (hash === NO_POLICY || deployed !== undefined) return false;
+  if (cluster.capiCluster?.isInitializing && record === undefined) return true;
+  const isFromCreation = record?.isDisplaced
+    ? configMap?.before?.uid !== target?.uid
+    : wasReferencedAtCreation(cluster);
+  return isFromCreation && restoreReference(cluster, true).length === 0;
+}
+
+function wasReferencedAtCreation({ deployment, now, target }: Assessment): boolean {
+  const { condition, createdMs = now, generation } = deployment;
+  if (target?.createdMs === undefined) return false;
+  const waitingSinceMs = condition?.status === 'False' ? Date.parse(condition.lastTransitionTime) : now;
+  // Version 0.5.0 has promised this cluster its window, and upgrading the operator must not start a rollout.
+  if (condition?.reason.endsWith('Window') && waitingSinceMs >= target.createdMs) return false;
+  const referencedMs = generation === 1 ? createdMs : waitingSinceMs;
+  return referencedMs <= target.createdMs + MAX_NEW_CLUSTER_AGE_MS;
+}

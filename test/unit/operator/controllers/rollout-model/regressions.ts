@@ -1,0 +1,284 @@
+import type { EventList } from './event-list.ts';
+
+/**
+ * Histories that violate an invariant if the behaviour in their name is removed from the operator. To add one, run
+ * `test/long/rollout-model.ts --seed N --count 1` before you fix the fault, and copy the event list that it prints.
+ */
+export const REGRESSIONS: Readonly<Record<string, EventList>> = {
+  'a closed window does not hide a deleted canary': {
+    fleet: {
+      c0: { kind: 'k0s', window: '02:00-06:00' },
+      c1: { kind: 'k0s' },
+      c2: { wave: 1 },
+      c4: { wave: 1, window: 'Sat 22:00-02:00' },
+      c5: { wave: 1, window: 'Sat 22:00-02:00' },
+    },
+    events: [
+      [23184, 'the users repair their clusters', 'c3'],
+      [37348, 'a good edit with a soak time', 'c3', 1],
+      [37706, 'delete the canary', 'c2'],
+    ],
+    minutes: 40320,
+  },
+  'a paused Cluster that reports an old outage is no canary': {
+    fleet: { c0: { isFragile: true }, c1: { kind: 'single', namespace: 'b' }, c5: { namespace: 'c' } },
+    events: [
+      [8, 'a bad edit for a single node', 'c5', 2, 1],
+      [11, 'a good edit', 'c1', 0],
+      [13, 'pause the canary in Cluster API', 'c4', 1],
+      [15, 'a shared quota is exhausted', 'c1'],
+      [57, 'a single node is reverted 2', 'c4', 0],
+      [71, 'a bad edit for a single node 2', 'c3', 1, 0],
+    ],
+    minutes: 79,
+  },
+  'a reference is not restored while a single node expects a Machine without it': {
+    fleet: { c3: {}, c4: { kind: 'single' } },
+    events: [
+      [7, 'a shared quota is exhausted', 'c4'],
+      [28, 'the providers are idle', 'c5', 9],
+      [33, 'another writer removes the reference', 'c4'],
+    ],
+    minutes: 77,
+  },
+  'a removal that Flux failed gets the advice to retry': {
+    fleet: { c2: { kind: 'single', wave: 2 }, c5: {} },
+    events: [
+      [57, 'a bad edit for a single node 2', 'c2'],
+      [58, 'the audit flags are removed', 'c4'],
+      [60, 'other values make the HelmRelease fail', 'c2', 111],
+      [62, 'the policy of a single node is removed', 'c2'],
+    ],
+    minutes: 74,
+  },
+  'a restored revision whose history was lost is not reverted': {
+    fleet: { c1: { kind: 'single' }, c2: { kind: 'single', namespace: 'c' }, c5: { namespace: 'c' } },
+    events: [
+      [10, 'a cluster is created', 'c3', 0, 1],
+      [38, 'a bad edit for a single node 2', 'c1', 1, 2],
+      [40, 'pause in Cluster API', 'c2', 2],
+      [41, 'restore from Git or a backup', 'c5', 0, 5, 3],
+      [115, 'a single node is reverted 2', 'c4', 0],
+      [125, 'change-now is cleared', 'c3'],
+      [126, 'edit 4', 'n10', 1, 0, 1],
+    ],
+    minutes: 127,
+  },
+  'the etcd guard holds while the Machines are hidden': {
+    fleet: { c0: { wave: 2 }, c1: {}, c5: { kind: 'single' } },
+    events: [
+      [16, 'a bad edit for a single node 2', 'c5', 2, 2],
+      [23, 'a single node is reverted', 'c5', 0],
+      [31, 'clusterctl moves a namespace', 'c1', 5, 4],
+    ],
+    minutes: 47,
+  },
+  'the etcd guard holds a restored reference': {
+    fleet: { c2: { kind: 'single' }, c3: {} },
+    events: [
+      [37, 'the operator is killed between two writes', 'c5', 1, 37],
+      [65, 'clusterctl moves a namespace', 'c3', 1, 3],
+      [65, 'a shared quota is exhausted', 'c1'],
+    ],
+    minutes: 71,
+  },
+  'the etcd guard holds any revision after the history is lost': {
+    fleet: { c4: {}, c5: { kind: 'single', policy: 'q' } },
+    events: [
+      [7, 'a bad edit for a single node 2', 'c1', 1, 1],
+      [47, 'restore from Git or a backup', 'c5', 0, 18, 2],
+      [54, 'a single node is reverted 2', 'c5', 0],
+    ],
+    minutes: 80,
+  },
+  'a cluster that lost its policy and its reference gets the next revision': {
+    fleet: { c2: {} },
+    events: [
+      [45, 'the audit flags are removed', 'c0'],
+      [69, 'other values make the HelmRelease fail', 'c2', 248],
+      [101, 'clusterctl moves a namespace', 'c2', 44, 2],
+      [102, 'edit 4', 'c5', 1, 0, 2],
+    ],
+    minutes: 127,
+  },
+  'a cluster that lost its policy delays later waves': {
+    fleet: { c0: { wave: 2 }, c2: {}, c3: { wave: 2 } },
+    events: [
+      [24, 'a cluster gets a window', 'c2', 56, 6],
+      [36, 'an edit fills the disks during its soak time', 'c0', 2, 9, 3, 16, 15, 17, 6],
+      [37, 'the control plane points at another policy', 'c2'],
+    ],
+    minutes: 125,
+  },
+  'a new cluster with an unrelated problem keeps its window': {
+    fleet: { c3: {}, c4: { hasClass: true }, c5: {} },
+    events: [
+      [15, 'a cluster is created', 'c4', 1, 1],
+      [15, 'all clusters get a window', 'c5', 3, 31, 21, 39, 41, 31, 71, 21, 62, 13, 11, 32, 14, 25],
+      [19, 'pause the canary in Cluster API', 'c4', 0],
+      [28, 'edit 2', 'c4', 0, 0, 1],
+    ],
+    minutes: 162,
+  },
+  "a canary's failing writes do not restart the deadline for consent": {
+    fleet: {
+      c1: { kind: 'k0s', hasTwoNodes: true },
+      c3: { wave: 2 },
+      c4: { policy: 'q' },
+      c5: { kind: 'dark', wave: 2 },
+    },
+    events: [
+      [16, 'writes fail with 500', 'c3'],
+      [48, 'a cluster is created', 'c5', 0, 2],
+      [69, 'an edit that breaks one kind', 'c3', 1],
+    ],
+    minutes: 77,
+  },
+  'a retry by Flux gets a new deadline after the ConfigMap was deleted': {
+    fleet: { c0: {}, c2: {}, c3: { rollbacks: 1, wave: 2 } },
+    events: [
+      [9, 'edit 2', 'c0', 1, 0, 2],
+      [12, 'pause in Cluster API', 'c4', 2],
+      [18, 'pause in Cluster API', 'c4'],
+      [25, 'other values make the HelmRelease fail', 'c3', 248],
+      [47, 'the ConfigMap is deleted', 'c3'],
+    ],
+    minutes: 49,
+  },
+  'a canary that loses its ConfigMap during an upgrade can still halt the revision': {
+    fleet: { c0: {}, c1: { policy: 'q' }, c5: { policy: 'q' } },
+    events: [
+      [86, 'edit 2', 'n65', 2, 1, 1],
+      [104, 'Kubernetes is upgraded', 'c1'],
+      [123, 'the ConfigMap is deleted', 'c1'],
+    ],
+    minutes: 125,
+  },
+  'a former canary stays behind earlier waves': {
+    fleet: {
+      c0: { minutes: 1, waits: true, policy: 'q', wave: 1 },
+      c1: {},
+      c3: { wave: 1 },
+      c4: { minutes: 5, namespace: 'b' },
+      c5: {},
+    },
+    events: [
+      [33, 'all clusters get a window', 'c3', 45, 17, 63, 9, 14, 34, 41, 39, 55, 18, 60, 1],
+      [44, 'edit 3', 'c2', 2, 0, 2],
+      [46, 'the operator is down for minutes', 'c2', 5],
+      [60, 'one commit moves all clusters to another policy', 'c0', 0, 43, 20, 6, 13, 36, 20],
+      [63, 'one commit moves all clusters to another policy', 'c0', 1, 46, 46, 32, 57, 13, 19],
+    ],
+    minutes: 85,
+  },
+  'a Machine that is younger than the failure is not named for deletion': {
+    fleet: { c1: { minutes: 4, waits: true, rollbacks: 2 }, c3: { wave: 2 }, c5: {} },
+    events: [
+      [23, 'another policy', 'c5', 2],
+      [36, 'edit 2', 'c3', 0, 0, 2],
+      [119, 'clusterctl moves a namespace', 'c1', 29, 2],
+    ],
+    minutes: 162,
+  },
+  'nobody waits forever for a paused cluster that lost its ConfigMap': {
+    fleet: { c3: { policy: 'q' } },
+    events: [
+      [9, 'pause', 'c3'],
+      [12, 'the management cluster is down', 'c5', 61],
+      [40, 'a cluster is created', 'c3', 2, 1],
+      [59, 'the ConfigMap is deleted', 'c3'],
+    ],
+    minutes: 107,
+  },
+  'a cluster that was busy still notices the deleted canary': {
+    fleet: { c0: {}, c2: {}, c3: { kind: 'dark' }, c4: {}, c5: {} },
+    events: [
+      [7, 'edit 5', 'c3', 1, 1, 1],
+      [24, 'delete the canary', 'c2'],
+      [28, 'restore from Git or a backup', 'c4', 1, 18, 0],
+      [29, 'a HelmRelease is recreated from Git', 'c3'],
+    ],
+    minutes: 63,
+  },
+  'a silent provider does not count as healthy': {
+    fleet: { c4: { kind: 'k0s' }, c5: { wave: 1 } },
+    events: [
+      [13, 'edit 4', 'c0', 1, 1, 1],
+      [14, 'an edit that breaks one kind', 'c3', 2],
+      [65, 'restore from Git or a backup', 'c0', 0, 3, 4],
+      [67, 'another writer removes the reference of the canary', 'c4'],
+    ],
+    minutes: 84,
+  },
+  "another writer's removal is followed from its own release": {
+    fleet: { c5: { kind: 'dark' } },
+    events: [
+      [20, 'the operator is down', 'c2', 89],
+      [38, 'another policy', 'c5', 3],
+      [41, 'a webhook refuses', 'c5', 17],
+      [42, 'another writer removes the reference', 'c5'],
+    ],
+    minutes: 59,
+  },
+  'a recreated HelmRelease waits until its control plane is read': {
+    fleet: { c2: {}, c5: {} },
+    events: [
+      [119, 'the operator is down', 'c3', 37],
+      [143, 'restore from Git or a backup', 'c2', 0, 16, 0],
+      [147, 'clusterctl moves a namespace', 'c3', 45, 2],
+      [149, 'unreadable', 'c3', 20],
+    ],
+    minutes: 156,
+  },
+  'a halted revision is not restored after other values': {
+    fleet: { c0: { kind: 'hosted' }, c1: {}, c4: { isFragile: true, policy: 'q' } },
+    events: [
+      [13, 'an edit that breaks one kind', 'c1', 0],
+      [30, 'the providers are idle', 'c1', 37],
+      [32, 'a broken cluster is created again', 'c5'],
+      [39, 'edit 2', 'c3', 2, 1, 0],
+      [43, 'an edit that breaks one kind', 'c3', 1],
+      [68, 'an older revision returns', 'c4', 0, 2],
+      [91, 'another writer removes the reference', 'c1'],
+    ],
+    minutes: 161,
+  },
+  'a retry after a harmless rollback gets its full time': {
+    fleet: { c2: {}, c4: {}, c5: { rollbacks: 2 } },
+    events: [
+      [17, 'other values make the HelmRelease fail', 'c5', 152],
+      [53, 'edit 2', 'c3', 1, 0, 1],
+    ],
+    minutes: 57,
+  },
+  'a leftover Machine without a host has not failed': {
+    fleet: { c0: { kind: 'k0s' }, c5: { wave: 2 } },
+    events: [
+      [6, 'the quota is exhausted', 'c0', 134],
+      [45, 'an edit that breaks one kind', 'c5', 0],
+      [46, 'another writer removes the reference of the canary', 'n35'],
+    ],
+    minutes: 115,
+  },
+  'values that the operator never wrote are not restored': {
+    fleet: { c0: {}, c2: {}, c3: {} },
+    events: [
+      [23, 'the operator is killed between two writes', 'c4', 3, 6],
+      [56, 'edit 5', 'c1', 0, 1, 0],
+      [63, 'suspend the canary', 'c5'],
+      [69, 'a Cluster is restored', 'c0', 9],
+      [73, 'resume all', 'c5'],
+    ],
+    minutes: 74,
+  },
+  'a recreated HelmRelease gets its reference back after the cluster has switched policies': {
+    fleet: { c3: { kind: 'dark', policy: 'q' } },
+    events: [
+      [56, 'clusterctl moves a namespace', 'n39', 44, 3],
+      [82, 'the management cluster is down', 'c0', 79],
+      [122, 'another writer removes the reference', 'n39'],
+      [128, 'one commit moves all clusters to another policy', 'c5', 0, 26, 50, 50, 22, 17, 22, 3],
+    ],
+    minutes: 143,
+  },
+};

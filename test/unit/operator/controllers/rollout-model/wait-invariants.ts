@@ -1,0 +1,190 @@
+import { NONE, type SimulatedCluster } from './cluster.ts';
+import type { Excuse } from './excuses.ts';
+import type { Report } from './invariants.ts';
+import type { RolloutModel } from './model.ts';
+import { followsOutage, followsTypo, getSoakMinutes, getWave, isVisible, listPeers } from './observations.ts';
+import { DAY, evaluateWindow } from './windows.ts';
+
+const BLOCKER = /lower wave (is rolling|is soaking|waits for|has a cluster|needs a new canary)/;
+
+/** Checks that every wait has a reason, says so, and ends. */
+export class WaitInvariants {
+  readonly #model: RolloutModel;
+  readonly #report: Report;
+  /** For each cluster and fact, since when the fact has been true, and in how many checks. */
+  readonly #streaks = new Map<string, { since: number; checks: number }>();
+  /** The revision for which each cluster has needed consent or failed its writes, and whether that lasted past the deadline. */
+  readonly #troubles = new Map<SimulatedCluster, { hash: string; isOverdue: boolean }>();
+  readonly #finishedAt = new Map<SimulatedCluster, number>();
+  /** The clusters that have waited for their window since before a clock jump. Their timers are monotonic. */
+  readonly #misled = new Set<SimulatedCluster>();
+
+  constructor(model: RolloutModel, report: Report) {
+    this.#model = model;
+    this.#report = report;
+  }
+
+  onClockJump(): void {
+    for (const cluster of this.#model.clusters.values()) this.#misled.add(cluster);
+    this.#streaks.clear();
+    this.#restartDeadlines();
+  }
+
+  /** Whether a deadline of the cluster may be running, although its condition shows only its window. */
+  hasHadTrouble(cluster: SimulatedCluster): boolean {
+    return this.#troubles.has(cluster);
+  }
+
+  check(): void {
+    const model = this.#model;
+    if (!model.isUp) this.#restartDeadlines();
+    for (const cluster of model.clusters.values()) {
+      const { message, reason } = model.condition(cluster);
+      const detail = `${cluster.name}: ${message}`;
+      const isCurrent = model.isUp && !model.isOutOfReach(cluster);
+      this.#trackTrouble(cluster, reason);
+      if (!['Succeeded', 'Paused'].includes(reason)) this.#finishedAt.set(cluster, model.now);
+      if (reason !== 'OutsideWindow') this.#misled.delete(cluster);
+      const isAsleep = reason === 'OutsideWindow' && evaluateWindow(model, cluster).isOpen;
+      if (
+        this.#hasLasted(
+          cluster,
+          'asleep',
+          isAsleep && isVisible(model, cluster) && !this.#misled.has(cluster),
+          1,
+        )
+      )
+        this.#report('a cluster sleeps through its window', detail);
+      if (this.#hasLasted(cluster, 'unaudited', isCurrent && this.#isUnauditedByWindow(cluster), 3))
+        this.#report('a window leaves a new or rebuilt cluster unaudited', detail);
+      if (this.#hasLasted(cluster, 'unexplained', isCurrent && this.#isUnexplained(message), 3))
+        this.#report('a wait for a wave does not name its blocker, or names a past time', detail);
+      if (
+        this.#hasLasted(
+          cluster,
+          'queued',
+          reason === 'ChangeQueued' && this.#isQueued(cluster, false),
+          2 * DAY,
+        )
+      )
+        this.#report('a sick cluster stops a healthy cluster', detail);
+    }
+  }
+
+  #restartDeadlines(): void {
+    for (const trouble of this.#troubles.values()) trouble.isOverdue = false;
+  }
+
+  /** A calendar skips quiet hours, so a fact must also have been seen in several checks. */
+  #hasLasted({ name }: SimulatedCluster, fact: string, isTrue: boolean, minutes: number): boolean {
+    const [key, { now }] = [`${name} ${fact}`, this.#model];
+    const { checks = 0, since = now } = this.#streaks.get(key) ?? {};
+    if (isTrue) this.#streaks.set(key, { since, checks: checks + 1 });
+    else this.#streaks.delete(key);
+    return isTrue && now - since >= minutes && checks >= Math.min(minutes, 3);
+  }
+
+  #trackTrouble(cluster: SimulatedCluster, reason: string): void {
+    const model = this.#model;
+    const hash = model.getDesiredHash(cluster.name);
+    const isAsking = model.isUp && reason === 'ConsentNeeded' && cluster.traits.hasTwoNodes === true;
+    const isFailing = model.isUp && reason === 'WriteRefused' && model.isOutOfReach(cluster);
+    const isOverdue = this.#hasLasted(cluster, `trouble ${hash}`, isAsking || isFailing, 45);
+    const trouble = this.#troubles.get(cluster);
+    const isSolved = model.deployments.get(cluster.name)?.approved === hash;
+    if (isAsking || isFailing) this.#troubles.set(cluster, { hash, isOverdue });
+    else if (trouble?.hash !== hash || cluster.values === hash) this.#troubles.delete(cluster);
+    else if (reason !== 'OutsideWindow' || isSolved) trouble.isOverdue = false;
+  }
+
+  #isUnauditedByWindow(cluster: SimulatedCluster): boolean {
+    const model = this.#model;
+    if (cluster.origin !== 'new' && cluster.origin !== 'rebuilt') return false;
+    const { message, reason } = model.condition(cluster);
+    const hash = model.getDesiredHash(cluster.name);
+    const isCanaryDone = (other: SimulatedCluster) =>
+      other.isObservable &&
+      other.plane.kind === cluster.plane.kind &&
+      other.values === hash &&
+      model.record(other).state === 'done';
+    return (
+      reason.endsWith('Window') ||
+      (message.includes('window') && listPeers(model, cluster).some(isCanaryDone))
+    );
+  }
+
+  #isUnexplained(message: string): boolean {
+    const model = this.#model;
+    if (!message.includes('waits until all lower waves')) return false;
+    const endMs = Date.parse(/\S+ \S+ UTC/.exec(message)?.[0] ?? '');
+    // The messages of waiting clusters are not updated while all slots are taken. A clock jump moves a time by up to three hours.
+    const isBusy = [...model.clusters.values()].some((other) =>
+      ['rolling', 'stuck'].includes(model.record(other).state),
+    );
+    return !BLOCKER.test(message) || (!isBusy && endMs < model.clock.now() - DAY * 60_000);
+  }
+
+  /** Returns the healthy clusters that still wait for other clusters, although their revision is good. */
+  listQueued(): SimulatedCluster[] {
+    return [...this.#model.clusters.values()].filter((cluster) => this.#isQueued(cluster, true));
+  }
+
+  #isQueued(cluster: SimulatedCluster, isAtRest: boolean): boolean {
+    const model = this.#model;
+    const { message, reason } = model.condition(cluster);
+    if (reason !== 'ChangeQueued' || !isVisible(model, cluster) || !cluster.isHealthy) return false;
+    const hash = model.getDesiredHash(cluster.name);
+    const isSoaking = (other: SimulatedCluster) =>
+      other.values === hash && model.now < (this.#finishedAt.get(other) ?? 0) + getSoakMinutes(model, other);
+    if (model.getFault(hash) !== 'none' || listPeers(model, cluster).some(isSoaking)) return false;
+    const excuse = this.#findExcuse(cluster, hash);
+    // A canary's result is also hidden during every ordinary rollout.
+    if (excuse !== undefined && (isAtRest || !excuse.includes('hidden'))) this.#report(excuse, message);
+    return excuse === undefined;
+  }
+
+  #findExcuse(cluster: SimulatedCluster, hash: string): Excuse | undefined {
+    const model = this.#model;
+    const peers = listPeers(model, cluster);
+    const earlier = peers.filter((other) => getWave(model, other) < getWave(model, cluster));
+    const hasReason = (other: SimulatedCluster, reason: string) => model.condition(other).reason === reason;
+    if (earlier.some((other) => hasReason(other, 'OutsideWindow') && !this.#troubles.get(other)?.isOverdue))
+      return 'a healthy cluster waits for the window of another cluster';
+    if (followsTypo(model, cluster)) return 'a healthy cluster waits for a typo in its namespace';
+    if (followsOutage(model, cluster))
+      return 'a healthy cluster waits, because all clusters with the revision are down';
+    if (peers.some((other) => hasReason(other, 'CanaryDeleted')))
+      return 'a good revision waits for a person, because its canary was deleted';
+    const isHidden = [...model.clusters.values()].some(
+      (other) => model.record(other).hash === hash && this.#hidesResult(other),
+    );
+    return isHidden
+      ? 'a good revision waits for a person, because the result of its canary is hidden'
+      : undefined;
+  }
+
+  /** Whether a cluster has an unfinished rollout, and the operator cannot rule out that the revision has broken a node. */
+  #hidesResult(cluster: SimulatedCluster): boolean {
+    if (!['stuck', 'rolling'].includes(this.#model.record(cluster).state)) return false;
+    return (
+      !isVisible(this.#model, cluster) ||
+      cluster.plane.isDown ||
+      !cluster.plane.nodes.some(({ state }) => state === 'provisioning')
+    );
+  }
+
+  /** Checks a fleet that has come to rest while some clusters are still sick. */
+  checkAtRest(): void {
+    const model = this.#model;
+    for (const cluster of this.listQueued())
+      this.#report(
+        'a sick cluster stops a healthy cluster',
+        `${cluster.name}: ${model.condition(cluster).message}`,
+      );
+    for (const cluster of model.clusters.values()) {
+      const isOutdated = ![cluster.values, NONE].includes(model.getDesiredHash(cluster.name));
+      if (model.isOutOfReach(cluster) && isOutdated && model.condition(cluster).reason === 'Succeeded')
+        this.#report('a sick cluster reports success', cluster.name);
+    }
+  }
+}
