@@ -112,7 +112,7 @@ export class ClusterReconciler {
   /** Takes the place of `reconcile` while the cache has not synced for the cluster's namespace. */
   async skipUnsynced(key: string, signal: AbortSignal): Promise<void> {
     const { cache, limiter, memory } = this.#options;
-    this.#countAttempt(key, 'failed');
+    this.#countAttempt(key, 'unsynced');
     limiter.finishReconcile(key, undefined);
     // Without its HelmRelease, it is unknown whether the cluster's condition belongs to KCM.
     if (!cache.kcmPresent) await this.#reportLastingFailure(key, planUnreadableNamespace, signal);

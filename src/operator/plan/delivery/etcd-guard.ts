@@ -16,7 +16,11 @@ import { type Change, describeChange } from './change.ts';
  */
 export function revertWouldBreakEtcd(cluster: Assessment, change: Change): ClosedGate | undefined {
   const { controlPlane, deployment, settings } = cluster;
-  if (controlPlane.size !== 1 || controlPlane.isHosted || !mayBeRevert(cluster, change)) return undefined;
+  // After a restore, nothing shows the size of a control plane that cannot be read.
+  const mayBeSingle =
+    controlPlane.size === 1 ||
+    (controlPlane.size === undefined && cluster.controlPlaneStatus?.isUnanswered === true);
+  if (!mayBeSingle || controlPlane.isHosted || !mayBeRevert(cluster, change)) return undefined;
   const machine = controlPlane.nodes?.joining;
   if (machine === undefined) return machinesAreHidden(cluster, change) ?? machineIsExpected(cluster, change);
   const { name } = machine;
@@ -67,7 +71,8 @@ function machinesAreHidden(cluster: Assessment, change: Change): ClosedGate | un
   const isUnreadable =
     (isUnanswered ?? missingPermission) !== undefined && (capiCluster?.nodes.present ?? 1) > 1;
   const hasChanged = record ? record.stateBefore !== 'new' : controlPlane.object?.policyFile !== undefined;
-  if (!isUnreadable && !(nodes === 'silent' && hasChanged)) return undefined;
+  const isUncounted = nodes === 'silent' || (isUnanswered && capiCluster?.nodes.present === undefined);
+  if (!isUnreadable && !(isUncounted && hasChanged)) return undefined;
   const why = `${describeChange(change)} waits until the Machines can be read, because etcd can lose its quorum if the provider deletes one.`;
   return waitForMachines(cluster, joinSentences(why, controlPlane.readProblem));
 }

@@ -76,7 +76,8 @@ export function toFleetMember(
   const desired = getDesiredHash(facts);
   const { observability } = controlPlane;
   const { hash = NO_POLICY, stateBefore = isBeingRestored(facts) ? 'healthy' : undefined } = record ?? {};
-  const stored = record === undefined || !canRecordResult(facts, record) ? 'applied' : record.phase;
+  const isUntracked = record !== undefined && !canRecordResult(facts, record);
+  const stored = record === undefined || isUntracked ? 'applied' : record.phase;
   // The operator cannot record a missed deadline if its writes fail, or if a pause keeps it from restoring the ConfigMap.
   const isRecordLost = stored === 'rolling' && facts.configMap === undefined && !isBeingRestored(facts);
   const lostUntilMs = isRecordLost ? intentSinceMs + rollDeadlineMs : undefined;
@@ -95,7 +96,8 @@ export function toFleetMember(
     kind: facts.capiCluster?.controlPlane?.kind ?? '',
     observability,
     desired,
-    isWaiting: desired !== undefined && !isDesired && isTransient(facts, waitsFor, state === 'stuck'),
+    isWaiting:
+      desired !== undefined && !isDesired && isTransient(facts, waitsFor, state === 'stuck' || isUntracked),
     recorded: hash,
     phase: isRolling
       ? 'rolling'
@@ -166,7 +168,7 @@ function canRecordResult(facts: ClusterFacts, { hash }: RolloutRecord): boolean 
 }
 
 function isTransient({ deployment, policy }: ClusterFacts, waitsFor: WaitsFor, isStuck: boolean): boolean {
-  if (waitsFor !== 'release') return isQueued(waitsFor) || (waitsFor === 'end' && !isStuck);
+  if (waitsFor !== 'release') return isQueued(waitsFor) || (waitsFor === 'end' && !mayNeverEnd);
   // Once the pause or hold annotation is removed, the cluster counts as queued, even before its next reconcile.
   const isHeld = policy !== undefined && (policy.paused || getPropagation(policy) === 'Hold');
   return !deployment.paused && !isHeld;

@@ -1,5 +1,6 @@
 import { NO_POLICY } from '../objects/changes.ts';
 import type { Canary } from '../objects/revision.ts';
+import { OBSERVABILITY } from '../state/control-plane.ts';
 import type { FleetState, Gate, PlanSettings } from '../types.ts';
 import type { FleetMember } from './fleet.ts';
 import { isSuspect, getStateByKind, type RevisionSummary } from './summary.ts';
@@ -88,10 +89,14 @@ function hasLostCanary(own: FleetMember, summary: RevisionSummary, fleet: FleetI
 }
 
 /** Reports whether the cluster's failed or ongoing rollout uses a suspect revision. Such a cluster is the first to get a fixed policy. */
-function needsFix({ kind, namespace, phase, recorded }: FleetMember, fleet: FleetIndex): boolean {
+function needsFix(
+  { kind, namespace, observability, phase, recorded }: FleetMember,
+  fleet: FleetIndex,
+): boolean {
   if ((phase !== 'failed' && phase !== 'rolling') || recorded === NO_POLICY) return false;
   const state = getStateByKind(fleet.summary(namespace, recorded), kind);
-  return phase === 'failed' ? isSuspect(state) : !state.isPromoted;
+  // Without Cluster API, a finished rollout looks unfinished for a moment when its policy gains a soak time.
+  return phase === 'failed' ? isSuspect(state) : !state.isPromoted && observability > OBSERVABILITY.flux;
 }
 
 function isSameCluster(canary: Canary, member: FleetMember | undefined): boolean {

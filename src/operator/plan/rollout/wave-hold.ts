@@ -58,7 +58,10 @@ export function findGateHold(facts: ClusterFacts, { deadlines, gates }: LastPlan
   if (wait === 'newCanary') return { blocker: { kind: wait } };
   const deadlineMs = Math.min(...Object.values(deadlines));
   if (deadlineMs < Infinity) {
-    const typo = Object.values(gates).find(isTypo);
+    const isPassedOver = Object.entries(deadlines).some(
+      ([name, ms]) => gates[name] === 'cluster' && ms <= facts.now,
+    );
+    const typo = isPassedOver ? undefined : Object.values(gates).find(isTypo);
     const kind = wait === 'cluster' ? 'unready' : typo ? 'typo' : 'consent';
     return { ...holdUntil(facts, kind, deadlineMs), ...(typo && { typo }) };
   }

@@ -46,6 +46,7 @@ const SKIPPED_CHECKS = {
   'a fix skips its window': 1000,
   'a restored revision skips its window': 1000,
   'a new, rebuilt or managed cluster skips its window': 1000,
+  'a new or rebuilt cluster may skip the waves': 1000,
   'a paused cluster loses its policy': 1000,
   'an unreadable cluster loses its policy': 1000,
   'a cluster loses its policy after two overwrites': 1000,

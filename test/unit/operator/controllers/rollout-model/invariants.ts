@@ -140,7 +140,10 @@ export class Invariants {
       );
     // Restoring a reference that another writer or a recreated HelmRelease removed does not count as a new change.
     const isRepeated = model.wasReapplied(cluster) || (cluster.isInstalled && cluster.flux.generation === 0);
-    this.waves.onValuesChange(cluster, isOrdinary && !isRepeated);
+    const isProven = [...model.clusters.values()].some((other) => other.ran.has(values));
+    const skipsWaves = isOrdinary && !isRepeated && before === NONE && cluster.origin !== 'old' && isProven;
+    if (skipsWaves) this.report('a new or rebuilt cluster may skip the waves', name);
+    this.waves.onValuesChange(cluster, isOrdinary && !isRepeated && !skipsWaves);
     const violation = checkWindow(model, cluster, before, isRepeated);
     if (violation) this.report(violation, name);
     const isSame = isRepeated && this.#unforced.get(cluster)?.hash === values;
@@ -180,6 +183,8 @@ export class Invariants {
         (node) => node.revision.hash === hash && node.state === 'ready',
       );
       const isPassedOver = this.#checkPassedOver(cluster, state);
+      // The repair of an edited control plane is not the operator's change.
+      if (hash !== undefined && cluster.hasDrifted) this.#unforced.set(cluster, { hash, isRepeated: true });
       // A rollout frees its slot when it is marked as failed or Flux gives up, even though the provider may continue later. A stuck rollout
       // also frees its slot once its revision has started on a node.
       if (

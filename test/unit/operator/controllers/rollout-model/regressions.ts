@@ -281,4 +281,63 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 143,
   },
+  'an invalid window does not cancel the deadline of a dead cluster': {
+    fleet: { c1: {} },
+    events: [
+      [6412, 'an edit with a long soak time', 'c4', 0, 1],
+      [10568, 'the first wave goes down', 'c0'],
+      [10569, 'a good edit', 'c4', 2],
+      [30930, 'a cluster with a window is created', 'c3', 1, 2],
+      [30933, 'a window has a typo', 'c1'],
+    ],
+    minutes: 40320,
+  },
+  'the etcd guard holds while the size of a restored control plane is unknown': {
+    fleet: { c5: { kind: 'single', policy: 'q' } },
+    events: [
+      [22, 'edit 2', 'c3', 2, 1, 0],
+      [23, 'the API server fails', 'c4'],
+      [27, 'a bad edit for a single node', 'c0', 3, 0],
+      [33, 'a control plane stays unreadable', 'c5'],
+      [99, 'a single node is reverted 2', 'c2', 0],
+      [100, 'restore from a backup', 'n59', 16, 3],
+    ],
+    minutes: 135,
+  },
+  'a new soak time does not make an unobservable cluster the canary': {
+    fleet: { c0: {}, c1: {}, c2: {}, c3: {}, c4: { kind: 'dark' } },
+    events: [
+      [14, 'all clusters get a window', 'c3', 62, 5, 31, 26, 78, 24, 7, 11, 21, 18, 16, 33],
+      [29, 'an edit that breaks one kind', 'c5', 2],
+    ],
+    minutes: 90,
+  },
+  'a namespace that is readable again delays later waves again': {
+    fleet: {
+      c1: {},
+      c2: { wave: 1, namespace: 'c', window: 'Sat 22:00-02:00' },
+      c5: { namespace: 'c', window: 'Sat 22:00-02:00' },
+    },
+    events: [
+      [400, 'edit', 'c1', 2, 0, 0],
+      [2721, 'a namespace is unreadable after a restart', 'c5'],
+      [16131, 'one commit moves all clusters to another policy', 'c5', 1, 41, 0, 48, 58, 50, 14, 5],
+    ],
+    minutes: 40320,
+  },
+  'nobody waits for a rollout whose end cannot be recorded': {
+    fleet: {
+      c3: {},
+      c4: { kind: 'hosted', minutes: 1, policy: 'q', wave: 2 },
+      c5: { kind: 'single', hasClass: true, policy: 'q' },
+    },
+    events: [
+      [23, 'a good edit', 'c2', 0],
+      [29, 'a bad edit for a single node 2', 'c2', 2, 2],
+      [35, 'pause the canary in Cluster API', 'c1', 2],
+      [45, 'an older revision returns', 'c4', 1, 1],
+      [59, 'restore from Git or a backup', 'c3', 0, 15, 1],
+    ],
+    minutes: 62,
+  },
 };
