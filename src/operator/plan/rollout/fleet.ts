@@ -167,7 +167,11 @@ function canRecordResult(facts: ClusterFacts, { hash }: RolloutRecord): boolean 
   return getDesiredHash(facts) === hash || storedRevisions.some((sha256) => sha256.startsWith(hash));
 }
 
-function isTransient({ deployment, policy }: ClusterFacts, waitsFor: WaitsFor, isStuck: boolean): boolean {
+function isTransient(
+  { deployment, policy }: ClusterFacts,
+  waitsFor: WaitsFor,
+  mayNeverEnd: boolean,
+): boolean {
   if (waitsFor !== 'release') return isQueued(waitsFor) || (waitsFor === 'end' && !mayNeverEnd);
   // Once the pause or hold annotation is removed, the cluster counts as queued, even before its next reconcile.
   const isHeld = policy !== undefined && (policy.paused || getPropagation(policy) === 'Hold');
