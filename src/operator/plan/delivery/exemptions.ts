@@ -85,7 +85,7 @@ function clusterIsBroken(cluster: Assessment): boolean {
   const isUnhealthy = controlPlane.healthProblem !== undefined || nodes === 'down';
   // A failed cluster counts as broken until it is seen to be healthy again.
   if (phase === 'failed') return isUnhealthy || nodes === 'unreported' || !controlPlane.isObservable;
-  return isUnhealthy && failedWithHalt(cluster);
+  return isUnhealthy && phase !== 'notConsumed' && failedWithHalt(cluster);
 }
 
 /** A halt explains a finished cluster's problem only if the halt names that cluster, or the API server went down at about that time. */

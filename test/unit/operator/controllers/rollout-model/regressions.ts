@@ -340,4 +340,12 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 62,
   },
+  'a halt does not explain the outage of a cluster that ignores its policy': {
+    fleet: { c0: { kind: 'deaf', window: 'Sat 22:00-02:00' }, c2: {} },
+    events: [
+      [6, 'the first wave goes down', 'c3'],
+      [7, 'a good edit', 'c1', 2],
+    ],
+    minutes: 40320,
+  },
 };

@@ -70,7 +70,9 @@ export function chooseCanary(
     .toSorted((a, b) => Number(b.isObservable) - Number(a.isObservable));
   for (const cluster of candidates) {
     const { message, reason } = model.condition(cluster);
-    const isUnrecorded = reason === 'ControlPlaneUnwell' && model.record(cluster).state === '';
+    // An entry whose values were never written is no record of the cluster.
+    const index = model.record(cluster).hash === cluster.values ? 0 : 1;
+    const isUnrecorded = reason === 'ControlPlaneUnwell' && model.record(cluster, index).state === '';
     const causes = [
       ['its canary was deleted', reason === 'CanaryDeleted'],
       ['it was halted', reason === 'ChangeHalted'],

@@ -56,7 +56,9 @@ export function checkWindow(
   if (model.deployments.get(name)?.changeNow === values) return 'a forced change skips its window';
   if (isRestored || cluster.mountedHash === values || (isUnfinished && cluster.ran.has(values)))
     return 'a restored revision skips its window';
-  if (previous.state === 'failed' || (isUnfinished && hasBrokenNode)) return 'a fix skips its window';
+  const fellWithHalt = plane.isDown && cluster.ran.has(previous.hash) && model.isHalted(previous.hash);
+  if (previous.state === 'failed' || fellWithHalt || (isUnfinished && hasBrokenNode))
+    return 'a fix skips its window';
   if (
     !cluster.isInstalled ||
     cluster.traits.kind === 'managed' ||
