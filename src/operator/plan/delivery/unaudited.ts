@@ -14,10 +14,12 @@ export function isUnauditedSinceCreation(cluster: Assessment, { hash }: Change):
   const { configMap, deployed, record, target } = cluster;
   if (hash === NO_POLICY || deployed !== undefined) return false;
   if (cluster.capiCluster?.isInitializing && record === undefined) return true;
-  const isFromCreation = record?.isDisplaced
-    ? configMap?.before?.uid !== target?.uid
-    : wasReferencedAtCreation(cluster);
-  return isFromCreation && restoreReference(cluster, true).length === 0;
+  const { before, releasedAt } = configMap ?? {};
+  const wasLostWithTarget =
+    configMap !== undefined && before?.uid !== target?.uid && releasedAt === undefined;
+  return (
+    (wasLostWithTarget || wasReferencedAtCreation(cluster)) && restoreReference(cluster, true).length === 0
+  );
 }
 
 function wasReferencedAtCreation({ deployment, now, target }: Assessment): boolean {

@@ -87,7 +87,7 @@ export class EverydayInvariants {
     this.#report(
       attempt?.hasFailed
         ? 'a harmless revision is halted, because a node, an API server or Flux failed'
-        : attempt?.wasHidden || this.#model.lostWhileDown.get(cluster) === hash
+        : (attempt?.wasHidden ?? !cluster.isObservable) || this.#model.lostWhileDown.get(cluster) === hash
           ? 'a good revision is halted, because nobody could see which node failed'
           : 'a good revision is halted although none of its nodes failed',
       `${hash} by ${cluster.name}: ${this.#model.condition(cluster).message}`,

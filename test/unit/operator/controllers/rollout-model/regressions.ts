@@ -348,4 +348,24 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 40320,
   },
+  'a moved cluster whose revision is gone skips its window': {
+    fleet: { c0: {}, c3: {}, c4: {} },
+    events: [
+      [16, 'pause the canary in Cluster API', 'c5', 0],
+      [23, 'all clusters get a window', 'c2', 72, 34, 53, 6, 59, 3, 22, 12, 73, 23, 19, 2],
+      [27, 'a good edit', 'c0', 0],
+      [46, 'the operator is killed between two writes', 'c2', 2, 46],
+      [55, 'clusterctl moves a namespace', 'c3', 1, 3],
+    ],
+    minutes: 72,
+  },
+  'a read error does not preserve a message with a past time': {
+    fleet: { c1: { wave: 1 }, c4: {} },
+    events: [
+      [2953, 'the first wave goes down', 'c5'],
+      [2994, 'a control plane stays unreadable', 'c1'],
+      [2998, 'a good edit', 'c3', 1],
+    ],
+    minutes: 40320,
+  },
 };

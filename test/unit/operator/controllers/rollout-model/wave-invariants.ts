@@ -104,6 +104,7 @@ export class WaveInvariants {
     const rollout = this.#rollouts.get(cluster);
     const isUndisturbed =
       rollout?.generation === cluster.generation &&
+      !cluster.hasDrifted &&
       rollout.soakMinutes === getSoakMinutes(this.#model, cluster) &&
       isVisible(this.#model, cluster);
     if (isUndisturbed) return rollout;
