@@ -143,3 +143,14 @@ describe('cluster states', () => {
     expect(await runPromtool({ series, minutes: 180 }, buildFiringQuery(180), [], '5m')).toBe('SUCCESS');
   });
 });
+
+test('maxWaitDays sets when a waiting cluster raises its alert', async () => {
+  const values = {
+    'metrics.prometheusRule.enabled': true,
+    'metrics.prometheusRule.renderMode': 'alwaysRender',
+    'metrics.prometheusRule.maxWaitDays': 40,
+  };
+  expect(JSON.stringify(findOnly(await renderChart(set(values)), 'PrometheusRule'))).toMatch(
+    /longest_wait_seconds[^>]+> 40 \* 86400/,
+  );
+});

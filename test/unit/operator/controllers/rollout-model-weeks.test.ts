@@ -1,3 +1,4 @@
+import { mergePatch } from './rollout-model/memory-api.ts';
 import { Scenario } from './rollout-model/scenario.ts';
 import { DEFAULT_TRAITS } from './rollout-model/cluster.ts';
 
@@ -6,6 +7,11 @@ const HOUR = 60;
 const TONIGHT = '03:00-04:00';
 const NEXT_WEEK = 'Wed 02:00-06:00';
 const prod = { wave: 1 };
+
+function patchObject({ model: { api } }: Scenario, pathEnd: string, patch: object): void {
+  const path = [...api.objects.keys()].find((each) => each.endsWith(pathEnd)) ?? '';
+  api.put(path, mergePatch(api.objects.get(path), patch));
+}
 
 describe('a window only delays', () => {
   test('unobservable clusters wait for the window of the only real canary', () =>
@@ -74,6 +80,20 @@ describe('a window leaves no cluster unaudited', () => {
       }),
   );
 
+  test('an upgrade does not start a first policy that already waits for its window', () =>
+    Scenario.play({ dev: {} }, async (s) => {
+      await createUnseen(s, 20);
+      await s.model.kill();
+      const lastTransitionTime = new Date(s.model.clock.now()).toISOString();
+      const conditions = [
+        { type: 'ClusterAuditPolicyReady', status: 'False', reason: 'OutsideWindow', lastTransitionTime },
+      ];
+      patchObject(s, '/ns/clusterdeployments/fresh', { status: { conditions } });
+      s.model.start();
+      await s.pass(2);
+      expect([s.written('fresh'), s.condition('fresh').reason]).toEqual(['none', 'OutsideWindow']);
+    }));
+
   test('a new cluster waits for the canary, but not for the rest of a lower wave', () =>
     Scenario.play({ canary: { window: TONIGHT }, late: { window: NEXT_WEEK } }, async (s) => {
       s.edit('B');
@@ -123,6 +143,19 @@ test('production waits while all of staging is down, and follows when one cluste
   }));
 
 describe('a typo', () => {
+  test("in another team's soak time delays a cluster only until the deadline", () =>
+    Scenario.play({ lab: { namespace: 'other' }, prod }, async (s) => {
+      s.edit('B');
+      patchObject(s, '/other/clusterauditpolicies/p', {
+        metadata: { annotations: { 'auditpolicy.dev/soak': 'one day' } },
+      });
+      await s.passUntil(() => s.hasArrived('lab'));
+      await s.pass(25);
+      expect(s.written('prod')).toBe('A');
+      await s.pass(10);
+      expect(s.written('prod')).toBe('B');
+    }));
+
   test('in a window holds its own namespace, and others only until the deadline', () =>
     Scenario.play(
       { lab: { window: 'weekends' }, prod, foreign: { namespace: 'other', wave: 2 } },

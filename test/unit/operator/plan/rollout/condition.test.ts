@@ -1,5 +1,12 @@
+import { assessCluster } from '../../../../../src/operator/plan/assess.ts';
+import { readClusterAuditReport } from '../../../../../src/operator/plan/objects/audit-report.ts';
+import {
+  buildRolledOutCondition,
+  evaluateObservedRollout,
+} from '../../../../../src/operator/plan/status/rolled-out.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import { step, stepUntilStable, withoutNode } from '../../../../support/provider/model.ts';
+import { settings } from '../fixtures.ts';
 import {
   FIX,
   FLUX,
@@ -207,6 +214,17 @@ describe('the advice for a Machine that has not started', () => {
           `Then delete it with "kubectl delete machine -n ns c-m${replicas}".`,
       ),
   );
+
+  test('the report of a k0s cluster beside KCM also puts the etcd member first', () => {
+    const metadata = { generation: 2, labels: { 'k0rdent.mirantis.com/managed': 'true' } };
+    const given = cluster(fixed(K0S), { ...fix, kcmPresent: true, helmReleaseParts: { metadata } });
+    const report = { ...readClusterAuditReport({}), changes: given.configMap?.changes ?? [] };
+    const observed = assessCluster({ ...given, report }, settings);
+    expect(observed.isObserver).toBe(true);
+    expect(evaluateObservedRollout(observed, buildRolledOutCondition('Succeeded', '')).message).toMatch(
+      /First remove its etcd member.* Then delete it/,
+    );
+  });
 
   test.each([
     [KUBEADM, 3],
