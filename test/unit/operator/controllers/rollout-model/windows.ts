@@ -52,7 +52,12 @@ export function checkWindow(
   const { flux, name, plane, values } = cluster;
   const previous = model.record(cluster, 1);
   const isUnfinished = ['rolling', 'stuck', 'failed'].includes(previous.state);
-  const hasBrokenNode = plane.isDown || cluster.deadNode !== undefined;
+  // Once a rollout has failed, its unready node counts as broken, even if that node is merely slow.
+  const earlier = model.record(cluster, 2);
+  const hasFailedNode =
+    earlier.state === 'failed' &&
+    plane.nodes.some(({ revision, state }) => revision.hash === earlier.hash && state !== 'ready');
+  const hasBrokenNode = plane.isDown || cluster.deadNode !== undefined || hasFailedNode;
   if (model.deployments.get(name)?.changeNow === values) return 'a forced change skips its window';
   if (isRestored || cluster.mountedHash === values || (isUnfinished && cluster.ran.has(values)))
     return 'a restored revision skips its window';
