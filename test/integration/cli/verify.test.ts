@@ -392,6 +392,22 @@ test('verify reports a usage error if no cluster is given, the options conflict,
   });
 });
 
+test('verify fails and names etcd if etcd stops responding, even for a user without roles', async () => {
+  const cluster = await startControlPlane({ auditPolicyFile: policyFile(METADATA), users: [AUDITOR] });
+  cleanups.push(() => cluster.stop());
+  const kubeconfig = await readFile(cluster.kubeconfig, 'utf8');
+  await storeKubeconfig('edge-1', kubeconfig);
+  await eventually(async () => expect((await verify('edge-1')).code).toBe(0));
+  await storeKubeconfig('edge-1', kubeconfig.replace(cluster.token, AUDITOR.token));
+  // Like a member without a quorum, a stopped etcd keeps its connections and answers no read.
+  process.kill(cluster.pids().etcd, 'SIGSTOP');
+  await eventually(async () => {
+    const { code, out } = await verify('edge-1');
+    expect(out).toContain('edge-1: kube-apiserver cannot read from etcd');
+    expect(code).toBe(1);
+  });
+});
+
 test('after a revert, verify accepts an API server that never had the reverted edit', async () => {
   await s.fleet.createPolicy('reverted', METADATA_RULES);
   await s.deliver('survivor', 'reverted');

@@ -136,6 +136,13 @@ test.each([
   );
 });
 
+const fail = (code: number) => (response: ServerResponse) => response.writeHead(code).end();
+
+test.each([403, 404])('verify reads the flags if a proxy answers /readyz with %i', async (code) => {
+  responses['/readyz'] = fail(code);
+  expect(await inspect()).toMatchObject({ method: 'flagz' });
+});
+
 const LONG = 'x'.repeat(2 ** 20);
 const closing = (response: ServerResponse) =>
   sendJson(response, 200, status('2026-12-17T16:59:00Z'), { connection: 'close' });
@@ -147,6 +154,8 @@ test.each<[string, Record<string, unknown>, string]>([
     { '/flagz': undefined },
     'cannot read the flags of kube-apiserver. This needs Kubernetes 1.36',
   ],
+  ['a failed readiness check other than etcd', { '/readyz': fail(500) }, 'kube-apiserver is not ready'],
+  ['a proxy without a backend', { '/readyz': fail(503) }, 'answered with status 503'],
   ['an expired Lease', { [LEASES]: { items: [lease(61)] } }, 'no running kube-apiserver found'],
   ['a malformed Lease list', { [LEASES]: { items: 'x' } }, 'no running kube-apiserver found'],
   ['a response that is not an object', { [LEASES]: [null] }, 'no running kube-apiserver found'],

@@ -23,7 +23,13 @@ test.each<[string, Partial<ApiServer>, Verdict['result'], string]>([
     'enforced',
     '',
   ],
-  ['no policy', { auditPolicyFile: '' }, 'not enforced', '--audit-policy-file is not set.'],
+  ['no policy', { auditPolicyFile: '' }, 'not enforced', '--audit-policy-file is not set. The chart'],
+  [
+    'no policy, before the first rollout has replaced it',
+    { auditPolicyFile: '', startedMs: 999 },
+    'not enforced',
+    '--audit-policy-file is not set, and the server is older than the policy. Run "status"',
+  ],
   ['no backend', { auditLogPath: '' }, 'not enforced', 'it records nothing.'],
   [
     'a different policy',

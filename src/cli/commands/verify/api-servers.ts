@@ -43,6 +43,7 @@ export async function inspectApiServers(
   const limits = { signal, timeoutMs: REQUEST_TIMEOUT_MS, maxBytes: MAX_BYTES, isRetried: false };
   const get: HttpGet = (path, more) => transport.request({ method: 'GET', path, ...more, ...limits });
   try {
+    await requireReadiness(get);
     const leases = await list(get, LEASES, 'apiserver.kubernetes.io/identity=kube-apiserver');
     const recent = leases.items.filter(
       (lease) => leases.dateMs - readTime(lease, 'spec', 'renewTime') <= MAX_LEASE_AGE_MS,
@@ -70,6 +71,29 @@ export async function inspectApiServers(
     );
   } finally {
     transport.close();
+  }
+}
+
+/** An API server keeps serving its flags after etcd has lost its quorum, and Cluster API keeps reporting the cluster as available. */
+async function requireReadiness(get: HttpGet): Promise<void> {
+  if (!(await isFailing(get, '/readyz'))) return;
+  // Every user may read /readyz, but /readyz/etcd would need another permission.
+  throw invalidResponse(
+    (await isFailing(get, '/readyz?exclude=etcd&exclude=etcd-readiness'))
+      ? 'kube-apiserver is not ready. If this lasts, run "kubectl get --raw /readyz" in that cluster to see whether etcd or another check fails'
+      : 'kube-apiserver cannot read from etcd, which may have lost its quorum. See "kubectl audit-policy docs runbooks/etcd-member"',
+  );
+}
+
+async function isFailing(get: HttpGet, path: string): Promise<boolean> {
+  try {
+    await get(path);
+    return false;
+  } catch (error) {
+    // A proxy may hide the path.
+    if (isKubeError(error, 'Forbidden', 'NotFound')) return false;
+    if (isKubeError(error) && error.status === 500) return true;
+    throw error;
   }
 }
 

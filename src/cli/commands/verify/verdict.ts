@@ -58,7 +58,9 @@ export function evaluateApiServer(
   const file = auditPolicyFile.split('/').at(-1) ?? '';
   if (file === '')
     return notEnforced(
-      '--audit-policy-file is not set. The chart or ClusterClass must pass the policy on: see "kubectl audit-policy docs control-planes".',
+      startedMs < writtenMs
+        ? '--audit-policy-file is not set, and the server is older than the policy. Run "status" to see the rollout.'
+        : '--audit-policy-file is not set. The chart or ClusterClass must pass the policy on: see "kubectl audit-policy docs control-planes".',
     );
   if (auditLogPath === '' && auditWebhookConfigFile === '')
     return notEnforced('it records nothing. Set --audit-log-path or --audit-webhook-config-file.');

@@ -36,7 +36,8 @@ Examples:
 
 Checks which audit policy each API server of a cluster is running. A policy is
 enforced if every API server uses the file policy-<hash>.yaml, has a log path or
-a webhook, and was started after the hash was written.
+a webhook, and was started after the hash was written. The result is unknown if
+/readyz fails, as it does when etcd has lost its quorum.
 
 Requires:
   - API servers that run as static pods, as with kubeadm; otherwise
