@@ -1,20 +1,21 @@
-import assert from 'node:assert/strict';
 import { Command, Option } from 'commander';
 import { ensureBundle } from '../../tools/demo/bundle.ts';
 import { prepareManagementCluster } from '../cluster-api/management-cluster.ts';
 import { isIsolated, rerunIsolated } from '../cluster-api/network-namespace.ts';
 import { followHostExample } from './k0s/host-example.ts';
 import { buildHostedImages, testHostedClusters } from './k0s/hosted.ts';
+import { testMachines } from './k0s/machines/scenario.ts';
 import { installPrograms, skipWithoutReleases } from './k0s/programs.ts';
+import { interruption } from './node/processes.ts';
 import { skipUnlessNodesCanRun } from './node/requirements.ts';
 import { runInWorkspace } from './node/workspace.ts';
 
 /**
- * Runs the real k0s on a host and under k0smotron: `node test/long/k0s.ts [--scenario NAME]...`. The scenarios run side by side.
+ * Runs the real k0s on a host, in pods and on machines: `node test/long/k0s.ts [--scenario NAME]...`.
  * The exit status is 1 when a scenario fails, and 77 when this machine cannot run the test.
  */
 
-const SCENARIOS = { host: followHostExample, hosted: testHostedClusters };
+const SCENARIOS = { host: followHostExample, hosted: testHostedClusters, machines: testMachines };
 
 const names = Object.keys(SCENARIOS) as (keyof typeof SCENARIOS)[];
 const { scenario: chosen = names } = new Command('node test/long/k0s.ts')
@@ -24,7 +25,7 @@ const { scenario: chosen = names } = new Command('node test/long/k0s.ts')
 
 if (!isIsolated()) {
   skipWithoutReleases();
-  skipUnlessNodesCanRun('dnsmasq', 'etcdctl', 'getent', 'go', 'tini', 'useradd');
+  skipUnlessNodesCanRun('cloud-init', 'dnsmasq', 'etcdctl', 'getent', 'go', 'tini', 'useradd');
   await ensureBundle();
   await prepareManagementCluster();
   rerunIsolated();
@@ -33,11 +34,13 @@ if (!isIsolated()) {
 await runInWorkspace(async (workspace) => {
   await installPrograms(workspace);
   const version = await buildHostedImages(workspace);
-  const results = await Promise.allSettled(chosen.map((name) => SCENARIOS[name](workspace, version)));
-  for (const [index, result] of results.entries())
-    console.log(`-- ${chosen[index]}:`, result.status === 'fulfilled' ? 'passed' : result.reason);
-  assert.ok(
-    results.every(({ status }) => status === 'fulfilled'),
-    'a scenario failed',
-  );
+  // Each management cluster runs k0smotron, whose webhook has a fixed port.
+  for (const group of [['machines'], ['host', 'hosted']] as const) {
+    const running = group.filter((name) => chosen.includes(name));
+    const results = await Promise.allSettled(running.map((name) => SCENARIOS[name](workspace, version)));
+    for (const [index, result] of results.entries())
+      console.log(`-- ${running[index]}:`, result.status === 'fulfilled' ? 'passed' : result.reason);
+    if (results.some(({ status }) => status === 'rejected')) process.exitCode = 1;
+    interruption.signal.throwIfAborted();
+  }
 });

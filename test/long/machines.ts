@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { inspect } from 'node:util';
 import { Command, Option } from 'commander';
 import { ensureBundle } from '../../tools/demo/bundle.ts';
 import { prepareManagementCluster } from '../cluster-api/management-cluster.ts';
@@ -14,7 +13,6 @@ import { testLifecycle } from './machines/lifecycle.ts';
 import { createBridge } from './machines/network.ts';
 import { installProviderCrds } from './machines/provider.ts';
 import { Site } from './machines/site.ts';
-import { interruption } from './node/processes.ts';
 import { skipUnlessNodesCanRun } from './node/requirements.ts';
 import { runInWorkspace } from './node/workspace.ts';
 
@@ -44,22 +42,6 @@ async function installOperator(management: Management): Promise<void> {
   await management.push('audit-rollout');
 }
 
-/** Returns whether the scenario passed. */
-async function run(site: Site, test: (site: Site) => Promise<void>): Promise<boolean> {
-  try {
-    await test(site);
-    site.record('passed');
-    return true;
-  } catch (error) {
-    if (interruption.signal.aborted) return false;
-    site.record(`FAILED: ${inspect(error)}`);
-    await site.recordLogs().catch(console.error);
-    return false;
-  } finally {
-    await site.stop();
-  }
-}
-
 const names = SCENARIOS.map(({ name }) => name);
 const { scenario: chosen = names } = new Command('node test/long/machines.ts')
   .addOption(new Option('--scenario <name...>', 'run only these scenarios').choices(names))
@@ -79,7 +61,7 @@ await runInWorkspace((workspace) =>
     await installOperator(management);
     const results = await Promise.all(
       SCENARIOS.filter(({ name }) => chosen.includes(name)).map(({ name, namespace = name, test }) =>
-        run(new Site(management, workspace, namespace), test),
+        new Site(management, workspace, namespace).runScenario(test),
       ),
     );
     assert.ok(results.every(Boolean), 'a scenario failed');

@@ -7,7 +7,7 @@ import { SKIPPED_EXIT_STATUS } from '../checks.ts';
 import type { Workspace } from '../node/workspace.ts';
 
 const VARIABLE = 'AUDIT_POLICY_TEST_K0S';
-const FILES = ['k0s', 'k0smotron', 'install.yaml'] as const;
+const FILES = ['k0s', 'etcd', 'k0smotron', 'install.yaml'] as const;
 
 /** Turns off the update checks, and the components that only workers need. */
 export const K0S_FLAG = `--disable-components=${[
@@ -39,10 +39,10 @@ export function skipWithoutReleases(): void {
 
 /** Adds the plugin and k0s to the workspace. A k0s binary that embeds no kube-apiserver or etcd uses those beside it. */
 export async function installPrograms({ dir }: Workspace): Promise<void> {
-  const { etcd, kubeApiserver } = await ensureBinaries();
+  const { kubeApiserver } = await ensureBinaries();
   for (const [name, path] of Object.entries({
     k0s: findReleaseFile('k0s'),
-    etcd,
+    etcd: findReleaseFile('etcd'),
     'kube-apiserver': kubeApiserver,
   }))
     await cp(path, join(dir, 'k0s', name), { dereference: true });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { dig } from '../../support/json.ts';
 import { readSectionCommands } from '../../support/reader.ts';
 import { until } from '../node/processes.ts';
-import type { Site } from './site.ts';
+import type { AnySite, Site } from './site.ts';
 
 const COMMANDS = readSectionCommands('docs/runbooks/etcd-member.md').filter((command) =>
   /etcdctl/i.test(command),
@@ -17,17 +17,26 @@ function follow(site: Site, part: string, variables = ''): Promise<string> {
   return oldest.node.run(`cd; ${VARIABLES} ${variables}\n${COMMANDS[0]}\n${command} 2>&1`);
 }
 
-/** Waits until the running nodes, and no others, are voting members of etcd. */
+/** Parses the output of `etcdctl member list`. */
+export function parseMembers(output: string): { name: string; isLearner: boolean }[] {
+  const rows = output
+    .trim()
+    .split('\n')
+    .map((line) => line.split(', '));
+  return rows.map(([, , name = '', , , isLearner]) => ({ name, isLearner: isLearner !== 'false' }));
+}
+
+/** Waits until the Machines, and no others, are voting members of etcd. */
 export function waitForMembers(site: Site): Promise<void> {
-  return until(async () => {
-    const rows = (await follow(site, 'member list'))
-      .trim()
-      .split('\n')
-      .map((line) => line.split(', '));
-    const members = rows.map(([, , name, , , isLearner]) => `${name} learner=${isLearner}`);
-    const nodes = [...site.provider.hosts.keys()].map((name) => `${name} learner=false`);
-    assert.deepEqual(members.sort(), nodes.sort());
-  });
+  return until(async () => assertMembersAreMachines(site, await follow(site, 'member list')));
+}
+
+export async function assertMembersAreMachines(site: AnySite, memberList: string): Promise<void> {
+  const members = parseMembers(memberList).map(({ name, isLearner }) =>
+    isLearner ? `${name} (learner)` : name,
+  );
+  const machines = (await site.listMachines()).map(({ metadata }) => metadata.name);
+  assert.deepEqual(members.sort(), machines.sort());
 }
 
 /** Follows "Remove the etcd member of a broken node". */

@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ANNOTATION_CHANGE_NOW, FLUX_SAFE_FLAG } from '../../../src/api/names.ts';
-import { CLUSTER_CONDITION } from '../../../src/api/reasons.ts';
 import { FATAL } from '../../cluster-api/kubeadm.ts';
 import { dig } from '../../support/json.ts';
-import { clusterDeployments, configMaps, helmReleases } from '../../support/kinds.ts';
-import { findCondition } from '../gitops/management.ts';
+import { configMaps, helmReleases } from '../../support/kinds.ts';
 import { until } from '../node/processes.ts';
 import { measureOutage } from './availability.ts';
 import { removeBrokenMember, waitForMembers } from './etcd.ts';
@@ -23,8 +21,9 @@ export async function testLifecycle(site: Site, replicas: number): Promise<void>
   await site.run(`${KUBECTL} create secret generic precious --from-literal=value=kept`);
   const edited = await editPolicy(site, replicas, first);
   await breakAndRecover(site, replicas, edited);
+  await editAgain(site, replicas, edited);
   await removePolicy(site, replicas);
-  assert.equal(site.provider.bootCount, 3 * replicas + 1, 'nodes were replaced without a reason');
+  assert.equal(site.provider.bootCount, 4 * replicas + 1, 'nodes were replaced without a reason');
 }
 
 async function createCluster(site: Site, replicas: number): Promise<string> {
@@ -61,6 +60,7 @@ async function createCluster(site: Site, replicas: number): Promise<string> {
   const hash = await site.waitForPolicy('Succeeded');
   await site.assertNodesRun(hash, replicas);
   assert.equal(site.provider.bootCount, replicas, 'a node was replaced');
+  await waitForMembers(site);
   await site.follow(QUICK_START, 'get secret edge-1-kubeconfig');
   await site.findRequest(QUICK_START);
   assert.equal(await readConfigMapLevel(site, 'before-edit'), 'Metadata');
@@ -78,7 +78,7 @@ async function editPolicy(site: Site, replicas: number, previous: string): Promi
   const hash = await measureOutage(site, () => site.waitForPolicy('Succeeded', previous));
   await site.assertNodesRun(hash, replicas);
   await waitForMembers(site);
-  await verify(site);
+  await site.verify();
   assert.equal(await readConfigMapLevel(site, 'after-edit'), 'Request');
   return hash;
 }
@@ -111,7 +111,7 @@ async function breakAndRecover(site: Site, replicas: number, good: string): Prom
   });
   await site.assertNodesRun(good, replicas);
   await waitForMembers(site);
-  await verify(site);
+  await site.verify();
   await assertSecretExists(site);
   assert.deepEqual(await readSecondCluster(), untouched);
 }
@@ -124,7 +124,7 @@ async function commitFix(site: Site): Promise<string> {
   repository.edit(`policies/${site.namespace}/all.yaml`, FATAL, 'harmless');
   const commit = repository.commit();
   await until(
-    async () => assert.match(String(dig(await readCondition(site), 'message')), /has an earlier revision/),
+    async () => assert.match(String(dig(await site.readCondition(), 'message')), /has an earlier revision/),
     MAX_ROLLOUT_SECONDS,
   );
   await sleep(PROVIDER_REACTION_MS);
@@ -140,7 +140,7 @@ async function listKeptMachines(site: Site): Promise<string[]> {
 
 /** Waits until `status` asks for the removal of an etcd member, checks that change-now does not skip that step, and does what it says. */
 async function followAdvice(site: Site, hash: string): Promise<void> {
-  await until(async () => assert.equal(dig(await readCondition(site), 'reason'), 'ConsentNeeded'));
+  await until(async () => assert.equal(dig(await site.readCondition(), 'reason'), 'ConsentNeeded'));
   const annotate = `kubectl annotate clusterdeployment -n fleet edge-1 ${FLUX_SAFE_FLAG} ${ANNOTATION_CHANGE_NOW}`;
   await site.run(`${annotate}=${hash}`);
   await sleep(PROVIDER_REACTION_MS);
@@ -153,16 +153,21 @@ async function followAdvice(site: Site, hash: string): Promise<void> {
   for (const command of advice.match(/(?<=")kubectl (?!audit-policy)[^"]+/g) ?? []) await site.run(command);
 }
 
-async function readCondition({ management, namespace }: Site): Promise<unknown> {
-  return findCondition(await management.api.get(clusterDeployments(namespace, 'edge-1')), CLUSTER_CONDITION);
+/** An etcd member that the recovery left behind does its damage only in the next rollout. */
+async function editAgain(site: Site, replicas: number, previous: string): Promise<void> {
+  site.record('4. commit another edit');
+  commitRule(site, { level: 'None', users: ['after-recovery'] });
+  await site.assertNodesRun(await site.waitForPolicy('Succeeded', previous), replicas);
+  await waitForMembers(site);
+  await assertSecretExists(site);
 }
 
 async function removePolicy(site: Site, replicas: number): Promise<void> {
-  site.record('4. remove the policy');
+  site.record('5. remove the policy');
   const { repository } = site.management;
   repository.edit(`clusters/${site.namespace}/all.yaml`, 'auditPolicy: baseline', '{}');
   repository.commit();
-  await until(async () => assert.equal(await readCondition(site), undefined), MAX_ROLLOUT_SECONDS);
+  await until(async () => assert.equal(await site.readCondition(), undefined), MAX_ROLLOUT_SECONDS);
   await site.assertNodesRun(undefined, replicas);
   await waitForMembers(site);
   await assertSecretExists(site);
@@ -172,11 +177,6 @@ async function removePolicy(site: Site, replicas: number): Promise<void> {
 function commitRule({ management: { repository }, namespace }: Site, rule: object): string {
   repository.edit(`policies/${namespace}/all.yaml`, '    rules:\n', `$&      - ${JSON.stringify(rule)}\n`);
   return repository.commit();
-}
-
-async function verify(site: Site): Promise<void> {
-  // The guide says to retry for a minute.
-  site.record(await until(() => site.follow('docs/rollouts.md', 'audit-policy verify'), 60));
 }
 
 /** Creates a ConfigMap, and returns the level of its audit event. */

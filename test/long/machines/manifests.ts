@@ -3,6 +3,9 @@ import { buildReference, type Kind } from '../../cluster-api/kinds.ts';
 import { FATAL, WAITING_MACHINE } from '../../cluster-api/kubeadm.ts';
 import { deploymentManifest } from '../../support/fleet.ts';
 
+/** The operator delivers no policy that kube-apiserver rejects, so the node damages a marked policy itself. */
+export const DAMAGE_POLICY = `grep -rls ${FATAL} /etc/kubernetes/audit /var/lib/k0s/audit | xargs -r sed -i s/Metadata/Misspelled/`;
+
 const nodeRegistration = {
   name: '{{ ds.meta_data.local_hostname }}',
   imagePullPolicy: 'Never',
@@ -14,8 +17,7 @@ const kubeadmConfigSpec = {
   joinConfiguration: { nodeRegistration },
   // All nodes share one disk, and unpack their images on it.
   clusterConfiguration: { etcd: { local: { extraArgs: [{ name: 'unsafe-no-fsync', value: 'true' }] } } },
-  // The operator delivers no policy that kube-apiserver rejects, so the node damages a marked policy itself.
-  preKubeadmCommands: [`grep -rls ${FATAL} /etc/kubernetes/audit | xargs -r sed -i s/Metadata/Misspelled/`],
+  preKubeadmCommands: [DAMAGE_POLICY],
 };
 
 /** Returns the manifests of edge-1, which has real nodes, and of edge-2, which is simulated and in a later wave. */
@@ -74,11 +76,11 @@ export function buildQuickStart(version: string): string {
   );
 }
 
-function formatDocuments(...objects: object[]): string {
+export function formatDocuments(...objects: object[]): string {
   return objects.map((object) => stringify(object, { aliasDuplicateObjects: false })).join('---\n');
 }
 
-function buildObject(kind: Kind, name: string, spec: object): object {
+export function buildObject(kind: Kind, name: string, spec: object): object {
   const { apiVersion } = buildReference(kind, name);
   // The in-memory provider panics on a DevCluster without annotations.
   return { apiVersion, kind, metadata: { name, annotations: { test: 'machines' } }, spec };

@@ -1,15 +1,17 @@
-import { get, type RequestOptions } from 'node:https';
+import { request, type RequestOptions } from 'node:https';
 import { parse } from 'yaml';
 import { dig } from '../../support/json.ts';
 
 const TIMEOUT_MS = 3000;
 
 /** Returns whether a request on a new connection succeeds in time. */
-export function probe(options: RequestOptions): Promise<boolean> {
+export function probe(options: RequestOptions, body?: string): Promise<boolean> {
   return new Promise((resolve) => {
-    get({ ...options, agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) }, (response) =>
-      resolve(response.resume().statusCode === 200),
-    ).on('error', () => resolve(false));
+    request({ ...options, agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) }, (response) =>
+      resolve(response.resume().statusCode! < 300),
+    )
+      .on('error', () => resolve(false))
+      .end(body);
   });
 }
 
