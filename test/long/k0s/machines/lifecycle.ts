@@ -10,7 +10,7 @@ import { execute, until } from '../../node/processes.ts';
 import { findReleaseFile } from '../programs.ts';
 import { buildCluster, buildPolicy } from './manifests.ts';
 import { countVoters, readMemberList, recordVoters } from './members.ts';
-import { recoverQuorum, removeMember } from './runbook.ts';
+import { recoverQuorum, removeMember, restartK0s } from './runbook.ts';
 import { Writer } from './writer.ts';
 
 /** Far less than the ten minutes after which Cluster API refreshes a Cluster's stale conditions. */
@@ -31,7 +31,10 @@ export async function testLifecycle(site: AnySite, replicas: number): Promise<vo
   await step('deliver a first policy', () => rollOut(site, replicas, 'first'));
   await step('edit the policy', () => rollOut(site, replicas, 'second'));
   await step('make a bad edit', () => makeBadEdit(site, replicas));
-  await step('revert, and follow status', () => revert(site, replicas, 'second'));
+  await step('revert, and follow status', async () => {
+    await revert(site, replicas, 'second');
+    await waitForRollout(site, replicas);
+  });
   if (replicas === 1) await step('lose the quorum, and recover it', () => loseQuorum(site, 'second'));
   await step('make another good edit', () => rollOut(site, replicas, 'third'));
   await step('remove the policy', () => removePolicy(site, replicas));
@@ -71,7 +74,6 @@ async function revert(site: AnySite, replicas: number, user: string): Promise<vo
   // A single node needs a confirmation before its Machine can be deleted.
   if (replicas === 1) await followAdvice(site, /kubectl annotate [^"]*etcd-member-removed=([\w-]+)[^"]*/);
   await followAdvice(site, /kubectl delete machine -n \S+ ([\w-]+)/);
-  await waitForRollout(site, replicas);
 }
 
 /** Waits until `status` prints a command for a Machine, and runs it. Removes the Machine's member first only if `status` says so. */
@@ -97,6 +99,8 @@ async function loseQuorum(site: AnySite, goodUser: string): Promise<void> {
   }, 10);
   await recoverQuorum(site);
   await revert(site, 1, goodUser);
+  await restartK0s(site);
+  await waitForRollout(site, 1);
 }
 
 async function removePolicy(site: AnySite, replicas: number): Promise<void> {

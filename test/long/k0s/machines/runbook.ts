@@ -62,3 +62,7 @@ export async function recoverQuorum(site: AnySite): Promise<void> {
   assert.deepEqual(Object.keys(await listMembers(site)), [...site.provider.hosts.keys()]);
   assert.doesNotMatch(await findOldestNode(site).run('pgrep -ax etcd'), /force-new-cluster/);
 }
+
+export async function restartK0s(site: AnySite): Promise<void> {
+  await follow(site, 'Restart after the revert');
+}
