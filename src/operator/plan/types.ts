@@ -12,8 +12,7 @@ import type { ControlPlane } from './objects/control-plane.ts';
 import type { DeliveryTarget, PolicyRef, ReleaseInfo } from './objects/target.ts';
 import type { NodeReport } from './objects/nodes.ts';
 import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
-import type { ClosedGates, Typo, WaitsFor } from './rollout/waits.ts';
-import type { WaveBlocker } from './rollout/wave-hold.ts';
+import type { ClosedGates, Typo, WaitsFor, WaveBlocker } from './rollout/waits.ts';
 
 /** The objects and timings that the planner receives for one cluster. All other state is derived from them in state/facts.ts. */
 export interface Observed {

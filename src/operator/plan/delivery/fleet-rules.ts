@@ -5,7 +5,7 @@ import { joinSentences, describeInvalidWave } from '../messages.ts';
 import { OTHER_NAMESPACE, HIDDEN_CLUSTER } from '../objects/revision.ts';
 import { findRollbackCommand, formatChangeNowCommand } from '../rollout/commands.ts';
 import { suggestPolicyFix } from '../rollout/condition.ts';
-import type { WaveBlocker } from '../rollout/wave-hold.ts';
+import type { WaveBlocker } from '../rollout/waits.ts';
 import { isBrokenBy } from '../state/record.ts';
 import type { ClosedGate, PlanSettings } from '../types.ts';
 import { type Change, describeChange, suggestChangeNow } from './change.ts';

@@ -1,7 +1,7 @@
 import { OTHER_NAMESPACE, type Canary, type StoredRevision } from '../objects/revision.ts';
 import type { PlanSettings, RevisionState } from '../types.ts';
 import type { FleetMember } from './fleet.ts';
-import { BLOCKER_KINDS, type WaveBlocker } from './wave-hold.ts';
+import { BLOCKER_KINDS, type WaveBlocker } from './waits.ts';
 
 const MINUTE_MS = 60_000;
 

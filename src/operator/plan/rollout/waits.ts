@@ -37,6 +37,23 @@ export interface LastPlan {
   deadlines: Readonly<Record<string, number>>;
 }
 
+/** Why a cluster delays later waves. If the clusters of a wave differ, the first kind here is reported, because it usually lasts longest. */
+export const BLOCKER_KINDS = [
+  'newCanary',
+  'window',
+  'rollout',
+  'soak',
+  'typo',
+  'consent',
+  'unready',
+] as const;
+
+export interface WaveBlocker {
+  kind: (typeof BLOCKER_KINDS)[number];
+  /** When the window opens, the soak time ends or the deadline passes, in epoch milliseconds. */
+  untilMs?: number;
+}
+
 export function getDecisiveWait(gates: ClosedGates = {}): WaitsFor {
   const waits = Object.values(gates);
   return PRECEDENCE.find((wait) => waits.includes(wait)) ?? 'nothing';

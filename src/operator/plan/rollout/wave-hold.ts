@@ -2,24 +2,7 @@ import { isFinished } from '../objects/changes.ts';
 import type { ClusterFacts } from '../state/facts.ts';
 import { evaluateWindows } from '../window/schedule.ts';
 import { findRecoveryDeadline, findSoakEnd } from './soak.ts';
-import { getDecisiveWait, isTypo, type LastPlan, type Typo } from './waits.ts';
-
-/** Why a cluster delays later waves. If the clusters of a wave differ, the first kind here is reported, because it usually lasts longest. */
-export const BLOCKER_KINDS = [
-  'newCanary',
-  'window',
-  'rollout',
-  'soak',
-  'typo',
-  'consent',
-  'unready',
-] as const;
-
-export interface WaveBlocker {
-  kind: (typeof BLOCKER_KINDS)[number];
-  /** When the window opens, the soak time ends or the deadline passes, in epoch milliseconds. */
-  untilMs?: number;
-}
+import { getDecisiveWait, isTypo, type LastPlan, type Typo, type WaveBlocker } from './waits.ts';
 
 /** How a cluster that is neither queued nor rolling out delays later waves. */
 export interface WaveHold {
