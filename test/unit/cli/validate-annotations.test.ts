@@ -44,9 +44,9 @@ test.each([
   }),
 );
 
-const ALL_NAMES = Object.values(names).flatMap(
-  (name) => (typeof name === 'string' && /^auditpolicy\.dev\/(.+)/.exec(name)?.[1]) || [],
-);
+const ALL_NAMES = Object.values(names)
+  .filter((name) => typeof name === 'string')
+  .flatMap((name) => /^auditpolicy\.dev\/(.+)/.exec(name)?.[1] ?? []);
 
 test('no annotation of the operator is mistaken for a misspelling', async () => {
   expect(ALL_NAMES).toContain('etcd-member-removed');

@@ -153,12 +153,14 @@ describe('k0s on three machines', () => {
       recover(scenario);
       await scenario.passUntil(() => scenario.hasArrived('solo'));
       scenario.edit('C');
+      await scenario.passUntil(() => scenario.written('solo') === 'C');
       await scenario.pass(20);
-      expect(scenario.written('solo')).toBe('C');
     });
 
   test('keeps its quorum through the printed recovery and the next edit', () =>
-    recoverAndEdit((scenario) => runPrintedCommands(scenario.model, scenario.cluster('solo'))));
+    expect(
+      recoverAndEdit((scenario) => runPrintedCommands(scenario.model, scenario.cluster('solo'))),
+    ).resolves.toBeUndefined());
 
   test('loses its quorum at the next edit if the broken Machine is simply deleted', () =>
     expect(

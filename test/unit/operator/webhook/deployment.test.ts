@@ -89,12 +89,12 @@ test.each([
   ['Mon 02:00-04:00; Sat 22:00-04:00', 0],
 ])('the windows %s are admitted with %i warnings about a missing time zone', (window, count) => {
   const object = deploymentObject({}, { annotations: { 'auditpolicy.dev/window': window } });
-  const { allowed, warnings = [] } = admitDeployment(summarizeRequest(create(object)), FACTS);
+  const { allowed, warnings } = admitDeployment(summarizeRequest(create(object)), FACTS);
   expect([allowed, warnings.filter((text) => text.includes('the others use UTC')).length]).toEqual([
     true,
     count,
   ]);
-  expect(admitDeployment(summarizeRequest(update(object, object)), FACTS).warnings ?? []).toEqual([]);
+  expect(admitDeployment(summarizeRequest(update(object, object)), FACTS).warnings).toEqual([]);
 });
 
 test('warnings include the cluster name, because one command can apply many clusters', () => {
