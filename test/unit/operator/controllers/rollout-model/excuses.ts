@@ -10,6 +10,7 @@ const EXCEPTIONS = {
   'a second cluster breaks, because people took the revision out of the canary': 1000,
   'a good revision waits for a person, because its canary was deleted': 1000,
   'a good revision waits for a person, because it was halted': 1000,
+  'a rollout frees its slot, because its record and its revision were lost': 1000,
   'a removal is no longer followed, because its record was lost': 1000,
   'a good revision waits for a person, because the record of a broken cluster was lost': 1000,
   'a good revision waits for a person, because nobody saw what broke the cluster': 1000,

@@ -196,7 +196,14 @@ export class Invariants {
       ) {
         if (isReplacing && !isRepeated) this.report('a stopped rollout frees its slot', cluster.name);
         if (hash !== undefined) this.#unforced.set(cluster, { hash, isRepeated: true });
-      } else if (isReplacing && !isRepeated && !this.hasLostRecord(cluster)) changing.push(cluster.name);
+      } else if (isReplacing && !isRepeated && !this.hasLostRecord(cluster)) {
+        if (state !== '' || this.#model.hasRevisionContent(cluster, hash)) changing.push(cluster.name);
+        else
+          this.report(
+            'a rollout frees its slot, because its record and its revision were lost',
+            cluster.name,
+          );
+      }
     }
     if (changing.length > LIMIT) this.report('more clusters change than the limit allows', changing.join());
   }

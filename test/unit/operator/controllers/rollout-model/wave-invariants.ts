@@ -181,6 +181,7 @@ export class WaveInvariants {
     );
     if (
       cluster.isObservable ||
+      !cluster.consumesPolicy ||
       isTried ||
       model.record(cluster, 1).state !== 'applied' ||
       cluster.ran.has(hash)
