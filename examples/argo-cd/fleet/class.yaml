@@ -42,9 +42,8 @@ spec:
   patches:
     - name: audit-policy-operator
       enabledIf: |
-        {{- $annotations := dig "metadata" "annotations" dict .builtin.cluster }}
-        {{- if get $annotations "auditpolicy.dev/content" }}true
-        {{- else if eq (get $annotations "auditpolicy.dev/required") "true" }}{{ fail "waiting for the audit policy" }}
+        {{- if dig "metadata" "annotations" "auditpolicy.dev/content" "" .builtin.cluster }}true
+        {{- else if eq (dig "metadata" "annotations" "auditpolicy.dev/required" "" .builtin.cluster) "true" }}{{ fail "waiting for the audit policy" }}
         {{- end }}
       definitions:
         - selector:
@@ -63,18 +62,16 @@ spec:
               path: /spec/template/spec/kubeadmConfigSpec/files/-
               valueFrom:
                 template: |
-                  {{- $policy := index .builtin.cluster.metadata.annotations "auditpolicy.dev/content" }}
-                  path: /etc/kubernetes/audit/policy-{{ sha256sum $policy | trunc 8 }}.yaml
+                  path: /etc/kubernetes/audit/policy-{{ sha256sum (index .builtin.cluster.metadata.annotations "auditpolicy.dev/content") | trunc 8 }}.yaml
                   permissions: "0600"
                   encoding: base64
-                  content: "{{ b64enc $policy }}"
+                  content: "{{ b64enc (index .builtin.cluster.metadata.annotations "auditpolicy.dev/content") }}"
             - op: add
               path: /spec/template/spec/kubeadmConfigSpec/clusterConfiguration/apiServer/extraArgs/-
               valueFrom:
                 template: |
-                  {{- $policy := index .builtin.cluster.metadata.annotations "auditpolicy.dev/content" }}
                   name: audit-policy-file
-                  value: /etc/kubernetes/audit/policy-{{ sha256sum $policy | trunc 8 }}.yaml
+                  value: /etc/kubernetes/audit/policy-{{ sha256sum (index .builtin.cluster.metadata.annotations "auditpolicy.dev/content") | trunc 8 }}.yaml
             - op: add
               path: /spec/template/spec/kubeadmConfigSpec/clusterConfiguration/apiServer/extraArgs/-
               value:

@@ -2,6 +2,7 @@ import { at, getList, getString } from '../../api/json.ts';
 import { ANNOTATION_CONTENT } from '../../api/names.ts';
 import { UsageError } from '../io.ts';
 import { LAYOUTS, type Layout } from './layouts.ts';
+import { readInnerCondition } from './templates.ts';
 
 /** A ClusterClass with its control-plane template. */
 export interface ClusterClass {
@@ -22,8 +23,8 @@ export interface Patch {
   name: string;
   /** True if the patch reads the operator's annotation. */
   isOurs: boolean;
-  /** True if the patch may be off for a Cluster that has a policy. */
-  isConditional: boolean;
+  /** The Go template that can turn the patch off for a Cluster that has a policy, or "". */
+  condition: string;
   /** True for a Runtime Extension, whose operations are unknown. */
   isExternal: boolean;
   /** The operations on the control-plane template. */
@@ -45,14 +46,10 @@ export function readTemplateReference(raw: unknown): TemplateReference {
     getString(reference, key),
   );
   const subject = `ClusterClass "${getString(raw, 'metadata', 'name') ?? ''}"`;
-  const layout = LAYOUTS.get(kind);
+  const layout = LAYOUTS.get(kind) ?? LAYOUTS.get(`${kind} ${apiVersion.split('/')[1] ?? ''}`);
   if (layout === undefined)
     throw new UsageError(
       `${subject}: the control plane "${kind}" is not supported. Use ${[...LAYOUTS.keys()].join(' or ')}.`,
-    );
-  if (layout.version !== undefined && !apiVersion.endsWith(`/${layout.version}`))
-    throw new UsageError(
-      `${subject}: references its ${kind} as ${apiVersion}. Convert the class to ${layout.version}.`,
     );
   return { apiVersion, kind, name, layout };
 }
@@ -80,8 +77,10 @@ export function readPatch(raw: unknown, { apiVersion, kind }: TemplateReference)
   return {
     name: getString(raw, 'name') ?? '',
     isOurs,
-    isConditional: enabledIf !== '' && !isOurs,
-    isExternal: at(raw, 'external') !== undefined,
+    condition: isOurs ? readInnerCondition(enabledIf) : enabledIf.trim(),
+    isExternal:
+      (at(raw, 'external', 'generatePatchesExtension') ?? at(raw, 'external', 'generateExtension')) !==
+      undefined,
     operations,
   };
 }

@@ -1,23 +1,51 @@
-import { parseDocument } from 'yaml';
 import { at, getString } from '../../api/json.ts';
 import type { Operation, Patch } from './class.ts';
+import { COMPUTED, hasComputedStructure, outline } from './templates.ts';
 
 /** Whether a field exists. With `varies`, that depends on the Cluster. */
 export type Presence = 'present' | 'absent' | 'varies';
 
-/** Stands in for the output of a Go template's action. */
-const COMPUTED = 'computed';
+/**
+ * Determines whether a field of the template exists after these patches.
+ * @param assumed a condition that is known to be true
+ */
+export function findPresence(
+  field: string,
+  template: unknown,
+  patches: readonly Patch[],
+  assumed = '',
+): Presence {
+  const known = patches.map((patch) => (patch.condition === assumed ? { ...patch, condition: '' } : patch));
+  return followPatches(
+    isEmpty(getField(template, field)) ? 'absent' : 'present',
+    known,
+    (before, { isExternal, operations }) => {
+      // A Runtime Extension may add any field. check.ts reports the empty lists that it may remove.
+      if (isExternal) return before === 'present' ? before : 'varies';
+      const last = operations.findLast(({ path }) => overlaps(path, field));
+      // An operation inside the field succeeds only if the field exists.
+      return last === undefined ? before : contains(last.path, field) ? evaluate(last, field) : 'present';
+    },
+  );
+}
 
-/** Determines whether a field of the template exists after these patches. */
-export function findPresence(field: string, template: unknown, patches: readonly Patch[]): Presence {
-  let presence: Presence = isEmpty(getField(template, field)) ? 'absent' : 'present';
-  for (const { isConditional, isExternal, operations } of patches) {
-    const last = operations.findLast(({ path }) => contains(path, field));
-    // A Runtime Extension is assumed to add fields, but not to remove them.
-    const after: Presence = last ? evaluate(last, field) : isExternal ? 'present' : presence;
-    presence = after !== presence && (isConditional || isExternal) ? 'varies' : after;
+/** Applies patches in order. Neighbours with the same condition are on or off together. */
+export function followPatches(
+  initial: Presence,
+  patches: readonly Patch[],
+  apply: (before: Presence, patch: Patch) => Presence,
+): Presence {
+  let [before, after] = [initial, initial];
+  for (const [index, patch] of patches.entries()) {
+    after = apply(after, patch);
+    if (patch.condition === patches[index + 1]?.condition) continue;
+    before = after = patch.condition === '' || after === before ? after : 'varies';
   }
-  return presence;
+  return after;
+}
+
+export function overlaps(path: string, field: string): boolean {
+  return contains(path, field) || contains(field, path);
 }
 
 export function getField(value: unknown, pointer: string): unknown {
@@ -40,17 +68,12 @@ function isEmpty(value: unknown): boolean {
 
 function evaluate({ op, path, value, valueFrom }: Operation, field: string): Presence {
   if (op === 'remove') return 'absent';
-  let current = valueFrom === undefined ? value : outline(getString(valueFrom, 'template'));
+  const template = getString(valueFrom, 'template');
+  const computed = template === undefined || hasComputedStructure(template) ? COMPUTED : outline(template);
+  let current = valueFrom === undefined ? value : computed;
   for (const key of field.slice(path.length).split('/').slice(1)) {
     if (typeof current === 'string') return 'varies';
     current = at(current, key);
   }
   return current === undefined || current === null ? 'absent' : 'present';
-}
-
-/** Returns the structure that a Go template produces, or COMPUTED if that structure depends on a variable. */
-function outline(template: string | undefined): unknown {
-  if (template === undefined || /\{\{-?\s*(?:if|range|with)\b|^ *\{\{/m.test(template)) return COMPUTED;
-  const document = parseDocument(template.replaceAll(/\{\{[^{}]*\}\}/g, COMPUTED));
-  return document.errors.length > 0 ? COMPUTED : document.toJS();
 }

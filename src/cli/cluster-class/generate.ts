@@ -1,68 +1,108 @@
 import { posix } from 'node:path';
-import { stringify } from 'yaml';
-import { ANNOTATION_CONTENT, ANNOTATION_REQUIRED, FIELD_MANAGER } from '../../api/names.ts';
-import { GUARD_ERROR } from '../../operator/plan/objects/cluster-target.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { getString } from '../../api/json.ts';
+import { FIELD_MANAGER } from '../../api/names.ts';
 import { UsageError } from '../io.ts';
+import { describeExtension, describePermanentField, findPatchProblem } from './check.ts';
 import { readPatch, type ClusterClass, type Operation, type Patch } from './class.ts';
-import { contains, findPresence, getField } from './fields.ts';
-import { formatField, listLists, SPEC, type Layout } from './layouts.ts';
+import { listCollisions } from './collisions.ts';
+import { contains, findPresence, overlaps } from './fields.ts';
+import { formatField, listLists, SPEC } from './layouts.ts';
+import { buildSettings, selectLogFlags, type LogSettings } from './settings.ts';
+import { formatEnabledIf, inlinePolicy } from './templates.ts';
 
-export interface LogSettings {
-  logPath: string;
-  logMaxAge: number;
-  logMaxBackup: number;
-  logMaxSize: number;
+export interface PlacedEntry {
+  /** The position in the resulting `spec.patches`. */
+  index: number;
+  /** The name of the class's own patch that follows, if any. */
+  before: string | undefined;
+  entry: object;
 }
 
-/** The entries for the start and the end of `spec.patches`. */
 export interface GeneratedPatches {
-  /** Only needed if the class creates a list for some Clusters. This entry creates the list for all, before the class replaces it. */
-  first: object | undefined;
-  last: object;
+  entries: PlacedEntry[];
   warnings: string[];
 }
 
-const ENABLED_IF = `{{- $annotations := dig "metadata" "annotations" dict .builtin.cluster }}
-{{- if get $annotations "${ANNOTATION_CONTENT}" }}true
-{{- else if eq (get $annotations "${ANNOTATION_REQUIRED}") "true" }}{{ fail "${GUARD_ERROR}" }}
-{{- end }}
-`;
-
 /** Generates the entries that fit a class, in place of any that were generated earlier. @throws UsageError if none can fit */
 export function generatePatches(clusterClass: ClusterClass, log: LogSettings): GeneratedPatches {
-  const { name, reference, template } = clusterClass;
+  const subject = `ClusterClass "${clusterClass.name}"`;
+  const settings = buildSettings(clusterClass, log);
+  const collisions = listCollisions(clusterClass, settings);
+  if (collisions.length > 0)
+    throw new UsageError(
+      `${subject}: already sets ${collisions.join(' and ')}. Use a copy of the class without these settings: see "kubectl audit-policy docs cluster-class".`,
+    );
+  const { entries, patches } = placeEntries(clusterClass, settings);
+  const patched = { ...clusterClass, patches };
+  const problem = findPatchProblem(patched);
+  if (problem !== undefined)
+    throw new UsageError(`${subject}: ${problem}. Move that patch before the Runtime Extensions.`);
+  return { entries, warnings: listWarnings(clusterClass, patched, log) };
+}
+
+/**
+ * The settings go last, but before any Runtime Extension, because Cluster API's library for extensions removes empty lists. A list that
+ * exists only for some Clusters is created for all: at the start, and again after each patch that removes it, under that patch's condition.
+ * https://github.com/kubernetes-sigs/cluster-api/blob/v1.14.2/exp/runtime/topologymutation/walker.go#L150
+ */
+function placeEntries(
+  clusterClass: ClusterClass,
+  settings: readonly Operation[],
+): { entries: PlacedEntry[]; patches: Patch[] } {
+  const { reference, template } = clusterClass;
   const { apiVersion, kind, layout } = reference;
   const own = clusterClass.patches.filter(({ isOurs }) => !isOurs);
-  rejectAuditFlags(clusterClass, own);
+  const inline = own.slice(
+    0,
+    own.some(({ isExternal }) => isExternal) ? own.findIndex(({ isExternal }) => isExternal) : undefined,
+  );
   const lists = listLists(layout);
   const fields = [...new Set(lists.flatMap(listWithParents))];
-  const select = (presence: string, patches: readonly Patch[]) =>
-    fields.filter((field) => findPresence(field, template, patches) === presence);
-  const create = (path: string): Operation => ({ op: 'add', path, value: lists.includes(path) ? [] : {} });
-  const buildEntry = (entryName: string, jsonPatches: Operation[]) => ({
-    name: entryName,
-    enabledIf: ENABLED_IF,
-    definitions: [{ selector: { apiVersion, kind, matchResources: { controlPlane: true } }, jsonPatches }],
-  });
+  const varying = new Set(
+    fields.filter((field) => findPresence(field, template, inline) === 'varies').flatMap(listWithParents),
+  );
+  const isList = (field: string) =>
+    lists.includes(field) && (field !== layout.flags || layout.formatFlag !== undefined);
 
-  const varying = select('varies', own);
-  const early = select('absent', []).filter((field) => varying.some((each) => contains(field, each)));
-  const first = early.length > 0 ? buildEntry(`${FIELD_MANAGER}-lists`, early.map(create)) : undefined;
-  const before = first ? [readPatch(first, reference), ...own] : own;
-  const [unknown] = select('varies', before);
+  const entries: PlacedEntry[] = [];
+  const patches: Patch[] = [];
+  const addEntry = (
+    name: string,
+    needed: Iterable<string>,
+    condition: string,
+    more: readonly Operation[] = [],
+  ) => {
+    const missing = [...needed].filter(
+      (field) => findPresence(field, template, patches, condition) === 'absent',
+    );
+    const jsonPatches = [
+      ...missing.map((path) => ({ op: 'add', path, value: isList(path) ? [] : {} })),
+      ...more,
+    ];
+    if (jsonPatches.length === 0) return;
+    const selector = { apiVersion, kind, matchResources: { controlPlane: true } };
+    const entry = { name, enabledIf: formatEnabledIf(condition), definitions: [{ selector, jsonPatches }] };
+    entries.push({ index: patches.length, before: own[patches.length - entries.length]?.name, entry });
+    patches.push(readPatch(entry, reference));
+  };
+
+  addEntry(`${FIELD_MANAGER}-lists`, varying, '');
+  for (const patch of inline) {
+    patches.push(patch);
+    addEntry(`${FIELD_MANAGER}-after-${patch.name}`, varying, patch.condition);
+  }
+  const unknown = fields.find((field) => findPresence(field, template, patches) === 'varies');
   if (unknown !== undefined) {
-    const cause = own.findLast(({ operations }) =>
-      operations.some(({ op, path }) => contains(path, unknown) && (path !== unknown || op === 'remove')),
+    const cause = inline.findLast(({ operations }) =>
+      operations.some(({ path }) => contains(path, unknown) && path !== unknown),
     );
     throw new UsageError(
-      `ClusterClass "${name}": after patch "${cause?.name ?? ''}", ${formatField(unknown)} may or may not exist, so nothing can be appended safely. Make that patch set individual fields instead of their parent.`,
+      `ClusterClass "${clusterClass.name}": after patch "${cause?.name ?? ''}", ${formatField(unknown)} may or may not exist, so nothing can be appended safely. Make that patch set individual fields instead of their parent.`,
     );
   }
-  const last = buildEntry(FIELD_MANAGER, [
-    ...select('absent', before).map(create),
-    ...buildAppends(layout, log),
-  ]);
-  return { first, last, warnings: listWarnings(clusterClass, own, log) };
+  addEntry(FIELD_MANAGER, fields, '', settings);
+  return { entries, patches: [...patches, ...own.slice(inline.length)] };
 }
 
 /** Returns the fields below the template's spec that lead to a field, outermost first. */
@@ -70,92 +110,39 @@ function listWithParents(field: string): string[] {
   return field === SPEC ? [] : [...listWithParents(posix.dirname(field)), field];
 }
 
-function rejectAuditFlags({ name, reference, template }: ClusterClass, patches: readonly Patch[]): void {
-  const secret = `${SPEC}/serverConfig/auditPolicySecret`;
-  const { flags } = reference.layout;
-  const isRelevant = ({ op, path }: Operation) =>
-    op !== 'remove' && [flags, secret].some((field) => contains(path, field) || contains(field, path));
-  const sources: [string, unknown][] = [
-    [
-      `${reference.kind} "${reference.name}"`,
-      [getField(template, flags), { auditPolicySecret: getField(template, secret) }],
-    ],
-    ...patches.map((patch): [string, unknown] => [
-      `patch "${patch.name}"`,
-      patch.operations.filter(isRelevant),
-    ]),
-  ];
-  const found = sources.flatMap(([source, value]) => {
-    const names = new Set(
-      JSON.stringify(value).match(/audit-(?:policy-file|(?:log|webhook)-[a-z-]+)|auditPolicySecret/g),
-    );
-    return names.size === 0 ? [] : `${[...names].join(', ')} in ${source}`;
+/** Lists what fills the files, flags and volumes, in order. Cluster API replaces the nodes even if only the order changes. */
+function listContributions({ patches, reference }: ClusterClass): unknown[] {
+  const lists = listLists(reference.layout);
+  return patches.flatMap(({ isExternal, isOurs, name, operations }): unknown[] => {
+    if (!isOurs)
+      return isExternal || operations.some(({ path }) => lists.some((list) => overlaps(path, list)))
+        ? [name]
+        : [];
+    return operations
+      .filter(({ path }) => lists.includes(posix.dirname(path)))
+      .map(({ path, value, valueFrom }) => [
+        path,
+        value ?? inlinePolicy(getString(valueFrom, 'template') ?? ''),
+      ]);
   });
-  if (found.length > 0)
-    throw new UsageError(
-      `ClusterClass "${name}": already sets ${found.join(' and ')}. Use a copy of the class without these settings: see "kubectl audit-policy docs cluster-class".`,
-    );
 }
 
-function buildAppends(
-  { files, flags, formatFlag, policyDir, volumes }: Layout,
-  log: LogSettings,
-): Operation[] {
-  const append = (list: string, value: unknown): Operation => ({ op: 'add', path: `${list}/-`, value });
-  // The annotation leaves a template only as a hash or in base64, so it cannot add fields, flags or Jinja.
-  const appendComputed = (list: string, value: unknown): Operation => {
-    const variable = `{{- $policy := index .builtin.cluster.metadata.annotations "${ANNOTATION_CONTENT}" }}`;
-    return {
-      op: 'add',
-      path: `${list}/-`,
-      valueFrom: { template: `${variable}\n${stringify(value, { lineWidth: 0 })}` },
-    };
-  };
-  const path = `${policyDir}/policy-{{ sha256sum $policy | trunc 8 }}.yaml`;
-  const isFile = log.logPath !== '-';
-  const rotation = isFile && { maxage: log.logMaxAge, maxbackup: log.logMaxBackup, maxsize: log.logMaxSize };
-  const logDir = posix.dirname(log.logPath);
-  const mounts = [
-    {
-      name: 'audit-policy',
-      hostPath: policyDir,
-      mountPath: policyDir,
-      readOnly: true,
-      pathType: 'Directory',
-    },
-    ...(isFile
-      ? [{ name: 'audit-log', hostPath: logDir, mountPath: logDir, pathType: 'DirectoryOrCreate' }]
-      : []),
-  ];
+function listWarnings(current: ClusterClass, patched: ClusterClass, log: LogSettings): string[] {
+  const { selinuxLogDir } = current.reference.layout;
+  const isSame =
+    findPatchProblem(current) === undefined &&
+    isDeepStrictEqual(listContributions(current), listContributions(patched));
+  const kept = selectLogFlags(current, log).flatMap(({ isSetByClass, name }) => (isSetByClass ? name : []));
   return [
-    appendComputed(files, { path, permissions: '0600', encoding: 'base64', content: '{{ b64enc $policy }}' }),
-    appendComputed(flags, formatFlag('audit-policy-file', path)),
-    ...Object.entries({ path: log.logPath, ...rotation }).map(([name, value]) =>
-      append(flags, formatFlag(`audit-log-${name}`, String(value))),
-    ),
-    ...(volumes === undefined ? [] : mounts.map((mount) => append(volumes, mount))),
-  ];
-}
-
-function listWarnings(
-  { reference, template }: ClusterClass,
-  patches: readonly Patch[],
-  { logPath }: LogSettings,
-): string[] {
-  const { permanent, selinuxLogDir } = reference.layout;
-  const warnings = patches
-    .filter(({ isExternal }) => isExternal)
-    .map(
-      ({ name }) =>
-        `patch "${name}" is a Runtime Extension, which cannot be inspected. Make sure that it sets no audit flag.`,
-    );
-  if (selinuxLogDir !== undefined && logPath !== '-' && !contains(selinuxLogDir, logPath))
-    warnings.push(
-      `under SELinux, kube-apiserver cannot write ${logPath}, and does not start. Use a file in ${selinuxLogDir}.`,
-    );
-  if (permanent !== undefined && findPresence(permanent, template, patches) !== 'present')
-    warnings.push(
-      `the template has no ${formatField(permanent)}, and Cluster API cannot remove that field again. Give the template one before you remove a cluster's policy.`,
-    );
-  return warnings;
+    !isSame &&
+      current.patches.some(({ isOurs }) => isOurs) &&
+      'this patch differs from the one in the class, so applying it replaces the control-plane nodes of all clusters with a policy, without a canary. To change one cluster at a time, patch a copy of the class, and move the clusters to it',
+    describeExtension(patched),
+    kept.length > 0 && `the class keeps its own ${kept.join(', ')}`,
+    selinuxLogDir !== undefined &&
+      log.logPath !== '-' &&
+      !contains(selinuxLogDir, log.logPath) &&
+      `under SELinux, kube-apiserver cannot write ${log.logPath}, and does not start. Use a file in ${selinuxLogDir}`,
+    describePermanentField(patched),
+  ].flatMap((warning) => (warning ? `${warning}.` : []));
 }

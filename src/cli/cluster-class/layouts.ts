@@ -1,7 +1,5 @@
 /** Where a provider's control-plane template keeps the audit settings. Fields are JSON pointers. */
 export interface Layout {
-  /** Set if the paths are valid in only one API version. */
-  version?: string;
   files: string;
   flags: string;
   /** Unset if the provider mounts the paths in the flags by itself. */
@@ -11,21 +9,27 @@ export interface Layout {
   policyDir: string;
   /** Set if kube-apiserver can write its log only below this folder under SELinux. */
   selinuxLogDir?: string;
-  formatFlag: (name: string, value: string) => unknown;
+  /** Returns the list item for a flag. Unset if the flags are a map. */
+  formatFlag?: (name: string, value: string) => unknown;
 }
 
 export const SPEC = '/spec/template/spec';
 const KUBEADM = `${SPEC}/kubeadmConfigSpec`;
 
+const KUBEADM_LAYOUT: Layout = {
+  files: `${KUBEADM}/files`,
+  flags: `${KUBEADM}/clusterConfiguration/apiServer/extraArgs`,
+  volumes: `${KUBEADM}/clusterConfiguration/apiServer/extraVolumes`,
+  permanent: `${KUBEADM}/clusterConfiguration`,
+  policyDir: '/etc/kubernetes/audit',
+};
+
+/** The key has an API version if the layout depends on it. */
 export const LAYOUTS: ReadonlyMap<string, Layout> = new Map(
   Object.entries<Layout>({
-    KubeadmControlPlaneTemplate: {
-      version: 'v1beta2',
-      files: `${KUBEADM}/files`,
-      flags: `${KUBEADM}/clusterConfiguration/apiServer/extraArgs`,
-      volumes: `${KUBEADM}/clusterConfiguration/apiServer/extraVolumes`,
-      permanent: `${KUBEADM}/clusterConfiguration`,
-      policyDir: '/etc/kubernetes/audit',
+    'KubeadmControlPlaneTemplate v1beta1': KUBEADM_LAYOUT,
+    'KubeadmControlPlaneTemplate v1beta2': {
+      ...KUBEADM_LAYOUT,
       formatFlag: (name, value) => ({ name, value }),
     },
     RKE2ControlPlaneTemplate: {

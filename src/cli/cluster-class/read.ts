@@ -30,7 +30,11 @@ export async function fetchClusterClass(
 }
 
 /** Finds a class and its control-plane template in files. The name is optional if there is only one class. @throws UsageError */
-export function findClusterClass(inputs: readonly Input[], name: string | undefined): ClusterClass {
+export function findClusterClass(
+  inputs: readonly Input[],
+  name: string | undefined,
+  namespace: string | undefined,
+): ClusterClass {
   const objects = inputs.flatMap((source) =>
     [...readObjects(source.text)].map((object) => {
       const isRelevant = source.isNamed || /ClusterClass|ControlPlaneTemplate/.test(source.text);
@@ -38,20 +42,31 @@ export function findClusterClass(inputs: readonly Input[], name: string | undefi
       return object.value;
     }),
   );
-  const findOnly = (kind: string, wanted: string | undefined): unknown => {
+  const findOnly = (kind: string, wanted: string | undefined, scope: string | undefined): unknown => {
     const found = objects.filter(
       (each) =>
-        getString(each, 'kind') === kind && [undefined, getString(each, 'metadata', 'name')].includes(wanted),
+        getString(each, 'kind') === kind &&
+        [undefined, getString(each, 'metadata', 'name')].includes(wanted) &&
+        (scope === undefined || (readNamespace(each) ?? scope) === scope),
     );
     const subject = wanted === undefined ? kind : `${kind} "${wanted}"`;
-    if (found.length === 0) throw new UsageError(`${subject}: not found in the files. Add its file with -f.`);
+    if (found.length === 0)
+      throw new UsageError(
+        `${subject}: not found in the files${scope === undefined ? '' : `, in namespace "${scope}"`}. Add its file with -f.`,
+      );
     if (found.length > 1)
       throw new UsageError(
-        `${subject}: found ${found.length} in the files. ${wanted === undefined ? 'Give the name of one' : 'Pass only one'}.`,
+        `${subject}: found ${found.length} in the files. ${wanted === undefined ? 'Give the name of one' : 'Pass only one, or select its namespace with -n'}.`,
       );
     return found[0];
   };
-  const raw = findOnly('ClusterClass', name);
+  const raw = findOnly('ClusterClass', name, namespace);
   const reference = readTemplateReference(raw);
-  return readClusterClass(raw, findOnly(reference.kind, reference.name));
+  return readClusterClass(raw, findOnly(reference.kind, reference.name, readNamespace(raw) ?? namespace));
+}
+
+/** Returns undefined if the object can be applied to any namespace, because it has none or a placeholder. */
+function readNamespace(raw: unknown): string | undefined {
+  const namespace = getString(raw, 'metadata', 'namespace');
+  return namespace?.includes('$') ? undefined : namespace;
 }

@@ -1,7 +1,8 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import type { ClusterClass } from '../cluster-class/class.ts';
-import { generatePatches, type GeneratedPatches, type LogSettings } from '../cluster-class/generate.ts';
+import { generatePatches, type GeneratedPatches } from '../cluster-class/generate.ts';
 import { fetchClusterClass, findClusterClass } from '../cluster-class/read.ts';
+import type { LogSettings } from '../cluster-class/settings.ts';
 import { addConnectionOptions, withSession, type ConnectionOptions } from '../fleet/session.ts';
 import { readInputs } from '../input/files.ts';
 import { collect, parseCount, parseNamespace, parseObjectName } from '../input/options.ts';
@@ -24,7 +25,7 @@ Reads a ClusterClass and its kubeadm or RKE2 control-plane template, and prints
 the entry for spec.patches that passes a Cluster's policy to kube-apiserver.
 Run it again whenever you change the template or the other patches.
 Exit code: 0 success, 2 usage error, unusable input, or a class that already
-sets audit flags or cannot be patched safely.`;
+sets an audit policy or cannot be patched safely.`;
 
 export function addClassPatch(program: Command, io: Io, finish: Finish): void {
   addConnectionOptions(
@@ -62,18 +63,19 @@ export function addClassPatch(program: Command, io: Io, finish: Finish): void {
         throw new UsageError('only a file can be rotated. Set --log-path.');
       const clusterClass = await read(name, options, io);
       const generated = generatePatches(clusterClass, options);
+      for (const warning of generated.warnings) io.err(`warning: ${printableLine(warning)}\n`);
       io.out(
         options.patch
           ? toYaml([buildJsonPatch(clusterClass, generated)])
           : formatEntries(clusterClass, generated),
       );
-      for (const warning of generated.warnings) io.err(`warning: ${printableLine(warning)}\n`);
       finish(EXIT.ok);
     });
 }
 
 async function read(name: string | undefined, options: Options, io: Io): Promise<ClusterClass> {
-  if (options.filename !== undefined) return findClusterClass(await readInputs(options.filename, io), name);
+  if (options.filename !== undefined)
+    return findClusterClass(await readInputs(options.filename, io), name, options.namespace);
   if (name === undefined)
     throw new UsageError('no ClusterClass given. Specify its name, or its files with -f.');
   return withSession(options, io, ({ client, namespace }) =>
@@ -81,24 +83,32 @@ async function read(name: string | undefined, options: Options, io: Io): Promise
   );
 }
 
-/** Two entries are separate documents, so that they cannot be pasted into one place by mistake. */
-function formatEntries({ patches }: ClusterClass, { first, last }: GeneratedPatches): string {
+/** Several entries are separate documents, so that they cannot be pasted into one place by mistake. */
+function formatEntries({ patches }: ClusterClass, { entries }: GeneratedPatches): string {
+  const documents = entries.map(({ before, entry, index }) => {
+    const place =
+      before === undefined
+        ? 'at the END of'
+        : index === 0
+          ? 'at the START of'
+          : `directly BEFORE "${printableLine(before)}" in`;
+    return `# Add this entry ${place} spec.patches.\n${toYaml([[entry]])}`;
+  });
   return [
     ...patches
       .filter(({ isOurs }) => isOurs)
       .map(({ name }) => `# Delete the existing entry "${printableLine(name)}".\n`),
-    first ? `# Add this entry at the START of spec.patches.\n${toYaml([[first]])}---\n` : '',
-    `# Add this entry at the END of spec.patches.\n${toYaml([[last]])}`,
+    documents.join('---\n'),
   ].join('');
 }
 
 /** The tests make the patch fail if the list has changed since, instead of deleting the wrong entries. */
-function buildJsonPatch({ patches }: ClusterClass, { first, last }: GeneratedPatches): object[] {
+function buildJsonPatch({ patches }: ClusterClass, { entries }: GeneratedPatches): object[] {
   const path = '/spec/patches';
   if (patches.length === 0)
     return [
       { op: 'test', path, value: null },
-      { op: 'add', path, value: [last] },
+      { op: 'add', path, value: entries.map(({ entry }) => entry) },
     ];
   const removals = [...patches.entries()].reverse().flatMap(([index, { isOurs, name }]) =>
     isOurs
@@ -108,11 +118,13 @@ function buildJsonPatch({ patches }: ClusterClass, { first, last }: GeneratedPat
         ]
       : [],
   );
-  return [
-    ...removals,
-    ...(first ? [{ op: 'add', path: `${path}/0`, value: first }] : []),
-    { op: 'add', path: `${path}/-`, value: last },
-  ];
+  const additions = entries.flatMap(({ before, entry, index }) => [
+    ...(before !== undefined && index > 0
+      ? [{ op: 'test', path: `${path}/${index}/name`, value: before }]
+      : []),
+    { op: 'add', path: `${path}/${before === undefined ? '-' : index}`, value: entry },
+  ]);
+  return [...removals, ...additions];
 }
 
 /** The path becomes part of the user data, and its folder is mounted over the same folder of kube-apiserver's container. */

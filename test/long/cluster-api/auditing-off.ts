@@ -110,7 +110,7 @@ async function createClassTarget(fleet: Fleet, shell: Shell): Promise<Target> {
     async turnOff() {
       const path = resourcePath('ClusterClass', namespace, CLASS);
       const before = JSON.stringify((await api.get(path)).spec?.patches);
-      const after = before.replace('{{ b64enc $policy }}', btoa(SILENT_POLICY));
+      const after = before.replace(/\{\{ b64enc [^}]+\}\}/, btoa(SILENT_POLICY));
       assert.notEqual(after, before, 'the patch of the class has no file content');
       fleet.record(`${name}: replace the file content in the class with a policy of level None`);
       await api.mergePatch(path, { spec: { patches: JSON.parse(after) as unknown } });

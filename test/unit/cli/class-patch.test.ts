@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { stringify } from 'yaml';
-import { findPatchProblem } from '../../../src/cli/cluster-class/check.ts';
+import { describeExtension, findPatchProblem } from '../../../src/cli/cluster-class/check.ts';
 import { readClusterClass } from '../../../src/cli/cluster-class/class.ts';
 import { dig } from '../../support/json.ts';
 import { parseDocuments, run } from './run.ts';
@@ -12,6 +12,7 @@ const SPEC = '/spec/template/spec/kubeadmConfigSpec';
 const SERVER = 'clusterConfiguration/apiServer';
 const FILES = [{ path: '/etc/motd' }];
 const SOMETIMES = { enabledIf: '{{ .on }}' };
+const EXTENSION = { name: 'x', external: { generatePatchesExtension: 'x' } };
 const withServer = (apiServer: object, more = {}) => ({
   kubeadmConfigSpec: { clusterConfiguration: { apiServer }, ...more },
 });
@@ -85,7 +86,28 @@ test.each([
     [patch('files', { op: 'remove' })],
     ['files extraArgs extraVolumes'],
   ],
-  ['a Runtime Extension', PLAIN, [{ name: 'x', external: {} }], ['files extraArgs extraVolumes', '']],
+  [
+    'an extension that only validates',
+    PLAIN,
+    [{ name: 'x', external: { validateTopologyExtension: 'x' } }],
+    ['files extraArgs extraVolumes'],
+  ],
+  [
+    'an empty field that a patch fills',
+    withServer({}),
+    [patch(`${SERVER}/certSANs`, { value: ['a'] })],
+    ['files extraArgs extraVolumes'],
+  ],
+  [
+    'actions inside a text block',
+    PLAIN,
+    [
+      patch(SERVER, {
+        valueFrom: { template: 'certSANs:\n- |\n  {{ if .a }}a{{ end }}\nextraArgs: [{name: v}]' },
+      }),
+    ],
+    ['files extraVolumes'],
+  ],
 ])('the patch creates only what is missing, and passes the check: %s', async (_, spec, own, created) => {
   const entries = parseDocuments((await generate(build(spec, own))).out).flat();
   expect(entries.map(listCreated)).toEqual(created);
@@ -95,7 +117,26 @@ test.each([
 });
 
 test.each([
-  [`audit-log-path in ${KUBEADM} "t"`, build(withServer({ extraArgs: [{ name: 'audit-log-path' }] }))],
+  [
+    'audit-log-path in patch "mine"',
+    build(PLAIN, [patch(`${SERVER}/extraArgs`, { value: [{ name: 'audit-log-path' }] }, SOMETIMES)]),
+  ],
+  [
+    `volume "old" at /etc/kubernetes/audit in ${KUBEADM}`,
+    build(withServer({ extraVolumes: [{ name: 'old', mountPath: '/etc/kubernetes/audit/' }] })),
+  ],
+  [
+    'volume "audit-policy" at /a in patch "mine"',
+    build(PLAIN, [
+      patch(`${SERVER}/extraVolumes`, {
+        valueFrom: { template: '{{ if .a }}\n- name: audit-policy\n  mountPath: /a\n{{ end }}' },
+      }),
+    ]),
+  ],
+  [
+    'Move that patch before the Runtime Extensions',
+    build(PLAIN, [EXTENSION, patch('files', { value: FILES })]),
+  ],
   [
     'audit-policy-file in patch "mine"',
     build(PLAIN, [patch(`${SERVER}/extraArgs/-`, { valueFrom: { template: 'name: audit-policy-file' } })]),
@@ -156,4 +197,67 @@ test('the Argo CD example has the generated patch, and renders without a HelmRel
     metadata: { annotations: { 'auditpolicy.dev/content': dig(configMap, 'data', 'policy') } },
   });
   expect(out).not.toContain('HelmRelease');
+});
+
+test('the whole patch goes before a Runtime Extension, and the result is called unknown', async () => {
+  const own = [patch('files', { value: FILES }), EXTENSION];
+  const { err, out } = await generate(build(PLAIN, own));
+  expect(out.match(/^# .*/gm)).toEqual(['# Add this entry directly BEFORE "x" in spec.patches.']);
+  expect(out).not.toMatch(/name: audit-policy$|\$/m);
+  expect(err).toContain('it is unknown whether the audit patch fits');
+  const behind = readClusterClass(...build(PLAIN, [...own, ...parseDocuments(out).flat()]));
+  expect(describeExtension(behind)).toContain('generate the patch again');
+});
+
+test('the lists that an optional patch removes are created again under its condition', async () => {
+  const spec = withServer({ extraArgs: [{ name: 'v' }] });
+  const own = patch(SERVER, { value: { certSANs: ['a'] } }, SOMETIMES);
+  const entries = parseDocuments((await generate(build(spec, [own]))).out).flat();
+  expect(entries.map(listCreated)).toEqual(['extraArgs', 'files extraVolumes']);
+  expect(check(spec, [own, ...entries])).toBeUndefined();
+  expect(check(spec, [{ ...own, enabledIf: '{{ .other }}' }, ...entries])).toContain('would overwrite');
+});
+
+test('a class keeps its own backend, and the check notices when that changes', async () => {
+  const spec = withServer({ extraArgs: [{ name: 'audit-log-path' }, { name: 'audit-webhook-config-file' }] });
+  const without = withServer({ extraArgs: [{ name: 'v' }] });
+  const { err, out } = await generate(build(spec));
+  expect(err).toContain('keeps its own audit-log-path');
+  expect(check(spec, parseDocuments(out).flat())).toBeUndefined();
+  expect(check(without, parseDocuments(out).flat())).toContain('neither the class nor');
+  expect(check(spec, parseDocuments((await generate(build(without))).out).flat())).toContain(
+    'repeats audit-log-path',
+  );
+  expect((await generate(build(spec), '--log-path=/var/log/a.log')).err).toContain(
+    'already sets audit-log-path',
+  );
+});
+
+test('the flags of a v1beta1 template are a map', async () => {
+  const objects = JSON.parse(JSON.stringify(build(PLAIN)).replaceAll('v1beta2', 'v1beta1')) as object[];
+  expect(dig(parseDocuments((await generate(objects)).out), 0, 0, 'definitions', 0, 'jsonPatches')).toEqual(
+    expect.arrayContaining([
+      { op: 'add', path: `${SPEC}/${SERVER}/extraArgs`, value: {} },
+      { op: 'add', path: `${SPEC}/${SERVER}/extraArgs/audit-log-path`, value: '-' },
+    ]),
+  );
+});
+
+test('-n selects a class and its template in files', async () => {
+  const inNamespace = (namespace: string, spec: object) =>
+    build(spec).map((object) => ({
+      ...object,
+      metadata: { name: dig(object, 'metadata', 'name'), namespace },
+    }));
+  const { out } = await generate([...inNamespace('test', {}), ...inNamespace('live', PLAIN)], '-n', 'live');
+  expect(parseDocuments(out).flat().map(listCreated)).toEqual(['files extraArgs extraVolumes']);
+});
+
+test('a patch from version 0.5.0 still fits, and generating it again warns only if nodes would be replaced', async () => {
+  const objects = parseDocuments(readFileSync('test/fixtures/class-0.5.0.yaml', 'utf8')) as object[];
+  expect(findPatchProblem(readClusterClass(objects.at(-1), objects.at(-2)))).toBeUndefined();
+  expect((await generate(objects)).err).toBe('');
+  expect((await generate(objects, '--log-path=/var/log/a.log')).err).toMatch(
+    /^warning: .* replaces the control-plane nodes/,
+  );
 });

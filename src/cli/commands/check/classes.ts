@@ -4,7 +4,7 @@ import { CAPI_GROUP, LABEL_DELIVERY } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
-import { findPatchProblem } from '../../cluster-class/check.ts';
+import { describeExtension, describePermanentField, findPatchProblem } from '../../cluster-class/check.ts';
 import { fetchClusterClass } from '../../cluster-class/read.ts';
 import { UsageError } from '../../io.ts';
 import { failed, info, ok, reportSkipped, type Finding } from './finding.ts';
@@ -72,9 +72,12 @@ async function checkClass(client: KubeClient, key: string): Promise<Finding> {
   const [namespace = '', name = ''] = key.split('/');
   const subject = `ClusterClass ${key}`;
   try {
-    const problem = findPatchProblem(await fetchClusterClass(client, namespace, name));
+    const clusterClass = await fetchClusterClass(client, namespace, name);
+    const problem = findPatchProblem(clusterClass);
+    const [unknown, warning] = [describeExtension(clusterClass), describePermanentField(clusterClass)];
+    const verdict = `${subject}: ${unknown ?? 'its audit patch fits'}${warning ? `. However, ${warning}` : ''}`;
     return problem === undefined
-      ? ok(CHECK, `${subject}: its audit patch fits`)
+      ? ((unknown ?? warning) ? info : ok)(CHECK, verdict)
       : failed(
           CHECK,
           `${subject}: ${problem}. Generate the patch with "kubectl audit-policy class-patch -n ${namespace} ${name}" and your log options`,

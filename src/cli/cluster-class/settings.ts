@@ -1,0 +1,69 @@
+import { posix } from 'node:path';
+import { stringify } from 'yaml';
+import { FIELD_MANAGER } from '../../api/names.ts';
+import type { ClusterClass, Operation } from './class.ts';
+import { alwaysSetsFlag } from './collisions.ts';
+import { inlinePolicy } from './templates.ts';
+
+export interface LogSettings {
+  logPath: string;
+  logMaxAge: number;
+  logMaxBackup: number;
+  logMaxSize: number;
+}
+
+/** Returns the log flags for these settings. A log file is the user's explicit choice, so the class's own path does not replace it. */
+export function selectLogFlags(
+  clusterClass: ClusterClass,
+  log: LogSettings,
+): { name: string; value: string; isSetByClass: boolean }[] {
+  const isFile = log.logPath !== '-';
+  const rotation = isFile && { maxage: log.logMaxAge, maxbackup: log.logMaxBackup, maxsize: log.logMaxSize };
+  return Object.entries({ path: log.logPath, ...rotation }).map(([key, value]) => {
+    const name = `audit-log-${key}`;
+    return {
+      name,
+      value: String(value),
+      isSetByClass: !(isFile && key === 'path') && alwaysSetsFlag(clusterClass, name),
+    };
+  });
+}
+
+/** Builds the operations that add the policy's file, the flags and the volumes. */
+export function buildSettings(clusterClass: ClusterClass, log: LogSettings): Operation[] {
+  const { files, flags, formatFlag, policyDir, volumes } = clusterClass.reference.layout;
+  const append = (list: string, value: unknown): Operation => ({ op: 'add', path: `${list}/-`, value });
+  const addFlag = (name: string, value: string): Operation =>
+    formatFlag ? append(flags, formatFlag(name, value)) : { op: 'add', path: `${flags}/${name}`, value };
+  // The annotation leaves a template only as a hash or in base64, so it cannot add fields, flags or Jinja.
+  const compute = ({ value, ...operation }: Operation): Operation => ({
+    ...operation,
+    valueFrom: { template: inlinePolicy(stringify(value, { lineWidth: 0 })) },
+  });
+  const path = `${policyDir}/policy-{{ sha256sum $policy | trunc 8 }}.yaml`;
+  const logDir = posix.dirname(log.logPath);
+  // Nutanix's extension has a volume "audit-policy" too. Other classes keep the released names, because a new name replaces the nodes.
+  const prefix = clusterClass.patches.some(({ isExternal }) => isExternal) ? FIELD_MANAGER : 'audit';
+  const mounts = [
+    {
+      name: `${prefix}-policy`,
+      hostPath: policyDir,
+      mountPath: policyDir,
+      readOnly: true,
+      pathType: 'Directory',
+    },
+    ...(log.logPath === '-'
+      ? []
+      : [{ name: `${prefix}-log`, hostPath: logDir, mountPath: logDir, pathType: 'DirectoryOrCreate' }]),
+  ];
+  return [
+    compute(
+      append(files, { path, permissions: '0600', encoding: 'base64', content: '{{ b64enc $policy }}' }),
+    ),
+    compute(addFlag('audit-policy-file', path)),
+    ...selectLogFlags(clusterClass, log).flatMap(({ isSetByClass, name, value }) =>
+      isSetByClass ? [] : addFlag(name, value),
+    ),
+    ...(volumes === undefined ? [] : mounts.map((mount) => append(volumes, mount))),
+  ];
+}
