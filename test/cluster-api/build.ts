@@ -31,11 +31,8 @@ export interface ManagerFiles {
  * GoMissingError if Go is needed but not installed.
  */
 export async function ensureClusterApi(log: (line: string) => void = console.error): Promise<ManagerFiles[]> {
-  const hash = createHash('sha256');
-  for (const file of ['go.mod', 'go.sum']) hash.update(await readFile(join(MODULE, file)));
-  const key = `cluster-api-${process.platform}-${process.arch}-${hash.digest('hex').slice(0, 12)}`;
   const target = await fillCache(
-    join('bin', key),
+    await findCacheFolder('cluster-api'),
     async (dir) => {
       log('compiling Cluster API, once');
       // Two packages are called "kubeadm", so one `go build` cannot write them into the same folder.
@@ -51,6 +48,25 @@ export async function ensureClusterApi(log: (line: string) => void = console.err
       webhooks: join(target, name, 'webhooks.yaml'),
     })),
   );
+}
+
+/** Returns the paths of clusterctl and of Cluster API's own test extension. */
+export async function ensureClusterApiTools(
+  log: (line: string) => void = console.error,
+): Promise<Record<'clusterctl' | 'extension', string>> {
+  const packages = ['sigs.k8s.io/cluster-api/cmd/clusterctl', 'sigs.k8s.io/cluster-api/test/extension'];
+  const dir = await fillCache(
+    await findCacheFolder('cluster-api-tools'),
+    (target) => goBuild({ packages, module: MODULE, target, flags: FLAGS, log }),
+    () => log('waiting for another process that compiles clusterctl'),
+  );
+  return { clusterctl: join(dir, 'clusterctl'), extension: join(dir, 'extension') };
+}
+
+async function findCacheFolder(name: string): Promise<string> {
+  const hash = createHash('sha256');
+  for (const file of ['go.mod', 'go.sum']) hash.update(await readFile(join(MODULE, file)));
+  return join('bin', `${name}-${process.platform}-${process.arch}-${hash.digest('hex').slice(0, 12)}`);
 }
 
 async function build(path: string, target: string, log: (line: string) => void): Promise<void> {

@@ -16,7 +16,7 @@ import { isIsolated } from './network-namespace.ts';
 /** A Cluster API manager with its webhooks, run with admin permissions. */
 export interface Manager {
   /** Starts or restarts the manager, and resolves when it is ready. */
-  start(): Promise<void>;
+  start(...extraArgs: string[]): Promise<void>;
   /** Restarts the manager so that its webhooks respond but its controllers do nothing, as when there is no leader. */
   idle(): Promise<void>;
   /** Kills the manager. Writes to its kinds then fail, because their webhooks are down. */
@@ -29,12 +29,17 @@ const CONTRACT_LABELS = { 'cluster.x-k8s.io/v1beta1': 'v1beta1', 'cluster.x-k8s.
 export async function startManagers(
   controlPlane: ControlPlane,
   api: Api,
+  except?: ManagerName,
 ): Promise<Record<ManagerName, Manager>> {
   // The managers watch each other's kinds, so all CRDs are installed first.
   const managers = {} as Record<ManagerName, Manager>;
   for (const files of await ensureClusterApi())
     managers[files.name] = await installManager(files, controlPlane, api);
-  await Promise.all(Object.values(managers).map((manager) => manager.start()));
+  await Promise.all(
+    Object.entries(managers)
+      .filter(([name]) => name !== except)
+      .map(([, manager]) => manager.start()),
+  );
   return managers;
 }
 
@@ -80,7 +85,7 @@ export async function installManager(
     const url = `http://127.0.0.1:${healthPort}/readyz`;
     await waitUntilReady(daemon, name, { url, timeoutMs: 180_000, log: logPath(dir, name) });
   };
-  return { start: () => start(), idle: () => start('--namespace=default'), stop };
+  return { start, idle: () => start('--namespace=default'), stop };
 }
 
 /** Writes a serving certificate, and returns its CA as a `caBundle`. */
@@ -99,7 +104,10 @@ async function installCrds(api: Api, files: ManagerFiles, clientConfig: object):
   for (const name of await installCrdFiles(api, files.crds)) {
     const versions = asArray((await api.get(crds(name))).spec?.versions, 'spec.versions');
     await api.mergePatch(crds(name), {
-      metadata: files.name === 'core' ? {} : { labels: CONTRACT_LABELS },
+      // clusterctl moves only the kinds that it has labelled during their installation.
+      metadata: {
+        labels: { 'clusterctl.cluster.x-k8s.io': '', ...(files.name !== 'core' && CONTRACT_LABELS) },
+      },
       spec: versions.length > 1 ? { conversion } : {},
     });
   }

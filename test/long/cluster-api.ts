@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { Command, Option } from 'commander';
 import { ensureBundle } from '../../tools/demo/bundle.ts';
+import { ensureClusterApiTools } from '../cluster-api/build.ts';
 import {
   type ManagementCluster,
   prepareManagementCluster,
@@ -12,7 +13,9 @@ import {
 import { isIsolated, rerunIsolated, findIsolationProblem } from '../cluster-api/network-namespace.ts';
 import { Fleet } from './cluster-api/fleet.ts';
 import { type Scenario, SCENARIOS } from './cluster-api/scenarios.ts';
+import { testMove } from './cluster-api/without-flux/move.ts';
 import { withPlatform } from './cluster-api/without-flux/platform.ts';
+import { testShapes } from './cluster-api/without-flux/shapes.ts';
 import { testWithoutFlux } from './cluster-api/without-flux/steps.ts';
 
 /**
@@ -65,8 +68,9 @@ async function runAll(management: ManagementCluster, scenarios: readonly Scenari
   return failed;
 }
 
-const WITHOUT_FLUX = 'without-flux';
-const names = [...SCENARIOS.map(({ name }) => name), WITHOUT_FLUX];
+/** Each of these scenarios gets a management cluster of its own. */
+const WITHOUT_FLUX = { 'without-flux': testWithoutFlux, 'class-shapes': testShapes, move: testMove };
+const names = [...SCENARIOS.map(({ name }) => name), ...Object.keys(WITHOUT_FLUX)];
 const { scenario: chosen = names } = new Command('node test/long/cluster-api.ts')
   .addOption(new Option('--scenario <name...>', 'run only these scenarios').choices(names))
   .parse()
@@ -82,6 +86,7 @@ if (!isIsolated()) {
   }
   await ensureBundle();
   await prepareManagementCluster();
+  await ensureClusterApiTools();
   rerunIsolated();
 }
 
@@ -93,11 +98,11 @@ if (scenarios.length > 0) {
   const management = await startManagementCluster(dir);
   failed.push(...(await runAll(management, scenarios).finally(() => management.stop())));
 }
-if (chosen.includes(WITHOUT_FLUX)) {
-  console.log(`\n-- ${WITHOUT_FLUX}: the lifecycle of clusters whose ClusterClass passes the policy on`);
-  await withPlatform(join(dir, WITHOUT_FLUX), testWithoutFlux).catch((error: unknown) => {
+for (const [name, test] of Object.entries(WITHOUT_FLUX).filter(([each]) => chosen.includes(each))) {
+  console.log(`\n-- ${name}`);
+  await withPlatform(join(dir, name), test).catch((error: unknown) => {
     console.log(error);
-    failed.push(WITHOUT_FLUX);
+    failed.push(name);
   });
 }
 console.log(`\n${chosen.length - failed.length} scenarios passed, ${failed.length} failed`);

@@ -91,13 +91,15 @@ spec:
         oldObject == null && object.?spec.?controlPlaneRef.hasValue() &&
         authorizer.group('auditpolicy.dev').resource('deliveries').check('restore').allowed()
     # The field manager tells "kubectl audit-policy release" from an administrator's tool that replaces the whole object.
+    # "clusterctl move" replaces all annotations of a paused Cluster just before it deletes that Cluster.
     - name: isRelease
       expression: >-
-        variables.content == '' && request.options.?fieldManager.orValue('') == 'audit-policy-operator' &&
+        variables.content == '' && (request.options.?fieldManager.orValue('') == 'audit-policy-operator' ||
+        (object.?spec.?paused.orValue(false) && object.metadata.?annotations[?'clusterctl.cluster.x-k8s.io/delete-for-move'].hasValue())) &&
         authorizer.group('auditpolicy.dev').resource('deliveries').check('release').allowed()
   validations:
     - expression: variables.content == variables.oldContent || variables.isRestore || variables.isRelease
-      message: Only audit-policy-operator may set, change or remove the annotation auditpolicy.dev/content. Leave it out of your manifest, apply that instead of replacing the Cluster, and choose the policy in the ClusterDeployment.
+      message: Only audit-policy-operator may set, change or remove the annotation auditpolicy.dev/content. Leave it out of your manifest, apply that instead of replacing the Cluster, and choose the policy in the ClusterDeployment. If an earlier apply included the annotation, first run "kubectl apply set-last-applied" with your manifest.
       reason: Forbidden
     # A client-side apply deletes the marker together with controlPlane.metadata, which is harmless.
     - expression: variables.marker == '' || variables.marker == variables.oldMarker || variables.isRestore

@@ -142,7 +142,7 @@ function describeInvalidPolicy(auditPolicy: string, problems: readonly Problem[]
 function describeMissingRelease({ deployment, targetProblem }: Assessment, hash: string): FailedCheck {
   const { auditPolicy = '', name } = deployment;
   const message = joinSentences(
-    `HelmRelease "${name}": not found. Policy "${auditPolicy}" (hash ${hash}) waits for this HelmRelease.`,
+    `HelmRelease "${name}": not found. Policy "${auditPolicy}" (hash ${hash}) waits for this HelmRelease, or a labelled Cluster of that name.`,
     targetProblem &&
       `Without Flux, Cluster "${name}" needs a ClusterClass and the label ${LABEL_DELIVERY}=annotation: see "kubectl audit-policy docs cluster-class".`,
   );

@@ -103,6 +103,14 @@ test.each([
   await expect(tenant.mergePatch(PATH, patch, { fieldManager: RELEASE })).rejects.toThrow(DENIED);
 });
 
+test('only an administrator may replace the annotations as clusterctl move does, and only on a paused Cluster', async () => {
+  const patch = annotate({ [CONTENT]: null, 'clusterctl.cluster.x-k8s.io/delete-for-move': '' });
+  const paused = { ...patch, spec: { paused: true } };
+  await expect(admin.mergePatch(PATH, patch, DRY_RUN)).rejects.toThrow(DENIED);
+  await expect(tenant.mergePatch(PATH, paused, DRY_RUN)).rejects.toThrow(DENIED);
+  expect(readTarget(await admin.mergePatch(PATH, paused, DRY_RUN)).deleting).toBe(true);
+});
+
 test('only an administrator may restore a Cluster with its policy, and the operator can then change that policy', async () => {
   const { metadata, spec } = await admin.get(PATH);
   const copy = {

@@ -279,7 +279,7 @@ ChangeHalted: Cluster "single" has no policy in its values, so it may record
 InvalidReference: ClusterDeployment "typo": spec has a field "auditpolicy",
   which is ignored. Rename it to spec.auditPolicy.
 HelmReleaseNotFound: HelmRelease "waiting": not found. Policy "baseline" (hash
-  61d03756) waits for this HelmRelease.
+  61d03756) waits for this HelmRelease, or a labelled Cluster of that name.
 Cleared: The cluster does not reference a policy. ConfigMap
   "cleared-audit-policy" will be deleted later.
 NoClusterDeployment: HelmRelease "legacy": has installed a cluster, but there is

@@ -26,6 +26,12 @@ const MAX_KUBEADM_POLICY_BYTES = 7_680;
 /** RKE2 has no limit of its own, but all annotations of a Cluster must fit into 256 KiB. */
 const MAX_RKE2_POLICY_BYTES = 131_072;
 
+/**
+ * `clusterctl move` replaces all annotations with this one, and then deletes the Cluster.
+ * https://github.com/kubernetes-sigs/cluster-api/blob/v1.14.2/cmd/clusterctl/client/cluster/mover.go#L1255
+ */
+const DELETE_FOR_MOVE = 'clusterctl.cluster.x-k8s.io/delete-for-move';
+
 const WITHOUT_FLUX: FluxState = { managedByKcm: false, suspended: false, emptyContainers: [] };
 
 /**
@@ -53,6 +59,7 @@ export function readClusterTarget(
   const isRke2 = getString(topology, 'version')?.includes('+rke2');
   return {
     ...meta,
+    deleting: meta.deleting || getAnnotation(raw, DELETE_FOR_MOVE) !== undefined,
     terms: CLUSTER_TERMS,
     ...(hash && { policyRef: { name: configMapName(meta.name), key: POLICY_KEY, hash, isComplete: true } }),
     policyRefOwners: hash ? [readOwner(raw)] : [],

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { sha256Hex } from '../../../../src/policy/hash.ts';
+import type { ManagerName } from '../../../cluster-api/build.ts';
 import { resourcePath } from '../../../cluster-api/kinds.ts';
-import { KubeadmStandIn } from '../../../cluster-api/kubeadm.ts';
-import { startManagers } from '../../../cluster-api/manager.ts';
-import { startControlPlane } from '../../../control-plane/start.ts';
+import { KubeadmStandIn, WAITING_MACHINE } from '../../../cluster-api/kubeadm.ts';
+import { type Manager, startManagers } from '../../../cluster-api/manager.ts';
+import { type ControlPlane, startControlPlane } from '../../../control-plane/start.ts';
 import { type Api, apiFromKubeconfig, type KubeObject } from '../../../support/api.ts';
 import { ChartNode } from '../../../support/chart-node.ts';
+import { CHART, NAMESPACE, RELEASE } from '../../../support/chart.ts';
 import { dig } from '../../../support/json.ts';
 import { buildProgram } from '../../../support/operator-process.ts';
 import { Reader } from '../../../support/reader.ts';
@@ -17,16 +19,26 @@ import { until } from '../until.ts';
 /** A management cluster with Cluster API and without Flux. The user's manifests are in `files`, and their objects in `default`. */
 export class Platform {
   readonly api: Api;
+  readonly controlPlane: ControlPlane;
+  readonly managers: Record<ManagerName, Manager>;
   readonly files: Repository;
   readonly kubeadm: KubeadmStandIn;
   readonly node: ChartNode;
   readonly #reader: Reader;
 
-  constructor(api: Api, reader: Reader, node: ChartNode, dir: string) {
+  constructor(
+    api: Api,
+    reader: Reader,
+    node: ChartNode,
+    controlPlane: ControlPlane,
+    managers: Platform['managers'],
+  ) {
+    this.controlPlane = controlPlane;
+    this.managers = managers;
     this.api = api;
     this.#reader = reader;
     this.node = node;
-    this.files = new Repository(join(dir, 'fleet'));
+    this.files = new Repository(join(controlPlane.dir, 'fleet'));
     this.kubeadm = new KubeadmStandIn(api, 'default');
   }
 
@@ -42,6 +54,25 @@ export class Platform {
     const out = await this.run(command, expectedCode);
     console.log(`$ ${command}\n${out}`);
     return out;
+  }
+
+  async installOperator(): Promise<void> {
+    const values = 'clusterClass.enabled=true,crds.standaloneClusterDeployment=true,manager.rollDeadline=1m';
+    assert.doesNotMatch(
+      await this.run(
+        `helm install ${RELEASE} ${CHART} -n ${NAMESPACE} --create-namespace --wait --set ${values}`,
+      ),
+      /not checked/,
+    );
+  }
+
+  /** Copies the Argo CD example, for the in-memory backend and with one node. */
+  copyExample(): void {
+    const { files } = this;
+    files.copyFromProject('examples/argo-cd/fleet');
+    files.edit('class.yaml', 'docker: {}', 'inMemory: {}');
+    files.edit('class.yaml', '{backend: {docker: {}}}', JSON.stringify(WAITING_MACHINE));
+    files.edit('edge-1.yaml', 'replicas: 3', 'replicas: 1');
   }
 
   getCluster(name: string): Promise<KubeObject> {
@@ -75,14 +106,15 @@ export class Platform {
 export async function withPlatform(
   dataDir: string,
   use: (platform: Platform) => Promise<void>,
+  stoppedManager?: ManagerName,
 ): Promise<void> {
   const controlPlane = await startControlPlane({ dataDir });
   const api = await apiFromKubeconfig(controlPlane.kubeconfig);
-  const managers = await startManagers(controlPlane, api);
+  const managers = await startManagers(controlPlane, api, stoppedManager);
   const program = buildProgram();
   const node = new ChartNode(api, program, 1_000);
   const reader = await Reader.start(controlPlane.kubeconfig);
-  const platform = new Platform(api, reader, node, controlPlane.dir);
+  const platform = new Platform(api, reader, node, controlPlane, managers);
   try {
     await use(platform);
   } finally {

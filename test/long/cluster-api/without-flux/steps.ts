@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { CLUSTER_CONDITION } from '../../../../src/api/reasons.ts';
 import { resourcePath } from '../../../cluster-api/kinds.ts';
-import { FATAL, WAITING_MACHINE } from '../../../cluster-api/kubeadm.ts';
-import { CHART, NAMESPACE, RELEASE } from '../../../support/chart.ts';
+import { FATAL } from '../../../cluster-api/kubeadm.ts';
+import { NAMESPACE, RELEASE } from '../../../support/chart.ts';
 import { dig, asString } from '../../../support/json.ts';
 import { auditPolicies, clusterDeployments } from '../../../support/kinds.ts';
 import { findCondition } from '../../gitops/management.ts';
@@ -37,16 +37,10 @@ export async function testWithoutFlux(p: Platform): Promise<void> {
 /** edge-1 is the example's cluster. edge-2 is a copy without the guard, and runs before the operator manages it. */
 async function install(p: Platform): Promise<void> {
   const { files } = p;
-  files.copyFromProject('examples/argo-cd/fleet');
-  files.edit('class.yaml', 'docker: {}', 'inMemory: {}');
-  files.edit('class.yaml', '{backend: {docker: {}}}', JSON.stringify(WAITING_MACHINE));
-  files.edit('edge-1.yaml', 'replicas: 3', `replicas: 1${LABELS}`);
+  p.copyExample();
+  files.edit('edge-1.yaml', 'replicas: 1', `$&${LABELS}`);
   files.write('edge-2.yaml', files.read('edge-1.yaml').replaceAll('edge-1', 'edge-2').replace(GUARD, ''));
-  const values = 'clusterClass.enabled=true,crds.standaloneClusterDeployment=true,manager.rollDeadline=1m';
-  assert.doesNotMatch(
-    await p.run(`helm install ${RELEASE} ${CHART} -n ${NAMESPACE} --create-namespace --wait --set ${values}`),
-    /not checked/,
-  );
+  await p.installOperator();
   await p.run('kubectl apply -f class.yaml -f policy.yaml');
   await p.run('kubectl apply -f edge-1.yaml -f edge-2.yaml -l auditpolicy.dev/delivery');
   await p.run('kubectl wait cluster/edge-2 --for=condition=ControlPlaneAvailable --timeout=10m');
@@ -171,12 +165,12 @@ function waitForCanary(p: Platform): Promise<[string, string]> {
   });
 }
 
-function addRule({ files }: Platform, user: string): void {
+export function addRule({ files }: Platform, user: string): void {
   files.edit('policy.yaml', '    rules:\n', `$&      - {level: None, users: [${user}]}\n`);
 }
 
 /** Returns the policy's hash. */
-async function waitForRollout(p: Platform, reason = 'Succeeded'): Promise<string> {
+export async function waitForRollout(p: Platform, reason = 'Succeeded'): Promise<string> {
   return String(
     (await p.waitForReason(auditPolicies('default', 'baseline'), 'RolledOut', reason)).status?.hash,
   );
