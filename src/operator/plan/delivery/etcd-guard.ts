@@ -7,6 +7,7 @@ import { REMOVE_ETCD_MEMBER } from '../rollout/blocker.ts';
 import { formatAnnotateCommand } from '../rollout/commands.ts';
 import type { ClosedGate } from '../types.ts';
 import { type Change, describeChange } from './change.ts';
+import { controlPlaneUnreadable } from './readiness-rules.ts';
 
 /**
  * A revert makes the new Machine the only outdated one, so the provider deletes it immediately. If that Machine has no Node, its etcd member
@@ -71,8 +72,9 @@ function machinesAreHidden(cluster: Assessment, change: Change): ClosedGate | un
   const isUnreadable =
     (isUnanswered ?? missingPermission) !== undefined && (capiCluster?.nodes.present ?? 1) > 1;
   const hasChanged = record ? record.stateBefore !== 'new' : controlPlane.object?.policyFile !== undefined;
-  const isUncounted = nodes === 'silent' || (isUnanswered && capiCluster?.nodes.present === undefined);
-  if (!isUnreadable && !(isUncounted && hasChanged)) return undefined;
+  if (isUnanswered && capiCluster?.nodes.present === undefined && hasChanged)
+    return controlPlaneUnreadable(cluster, change);
+  if (!isUnreadable && !(nodes === 'silent' && hasChanged)) return undefined;
   const why = `${describeChange(change)} waits until the Machines can be read, because etcd can lose its quorum if the provider deletes one.`;
   return waitForMachines(cluster, joinSentences(why, controlPlane.readProblem));
 }

@@ -31,6 +31,11 @@ export const EXEMPTIONS = {
     obeys: [...SAFETY, ...READINESS, ...WAVES, 'canary', 'limit'],
   },
   missedPromoted: { applies: missedPromotedPolicy, obeys: [...SAFETY, ...READINESS, 'outage', 'limit'] },
+  missedImmediate: {
+    applies: (cluster, change) =>
+      propagationIsImmediate(cluster, change) && isUnauditedSinceCreation(cluster, change),
+    obeys: [...SAFETY, ...READINESS],
+  },
   broken: { applies: clusterIsBroken, obeys: SAFETY },
   lastRevision: { applies: returnsToLastRevision, obeys: ['etcd', 'managed'] },
   restored: { applies: revisionWasRemoved, obeys: SAFETY },

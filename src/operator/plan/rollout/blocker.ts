@@ -182,7 +182,8 @@ export const REMOVE_ETCD_MEMBER =
  * behind. On a single-node control plane, etcd then has two members and needs both for quorum.
  * https://github.com/rancher/cluster-api-provider-rke2/blob/c8a3286ad22366f17faaab9c8fefb7eb80c52221/pkg/rke2/workload_cluster_etcd.go#L40
  */
-function needsEtcdMemberRemoval({ controlPlane }: Assessment): boolean {
+function needsEtcdMemberRemoval({ capiCluster, controlPlane }: Assessment): boolean {
   const replicas = controlPlane.object?.nodes ?? 1;
-  return replicas === 1 || controlPlane.kind?.leavesEtcdMember === true;
+  // A larger control plane also has two members while it is being installed.
+  return replicas === 1 || capiCluster?.nodes.present === 2 || controlPlane.kind?.leavesEtcdMember === true;
 }
