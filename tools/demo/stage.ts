@@ -148,7 +148,7 @@ export class Stage {
  */
 async function writeQuickProgram(dir: string): Promise<string> {
   const bundle = await readFile(join(REPO_ROOT, 'dist/audit-policy-operator.mjs'), 'utf8');
-  const quick = bundle.replace(/(?<=MINUTE_MS=\s*)6e4(?=;\s*DEFAULT_SETTINGS=)/, '1000');
+  const quick = bundle.replace(/(?<=MINUTE_MS\d*=\s*)6e4(?=;\s*DEFAULT_SETTINGS=)/, '1000');
   if (quick === bundle) throw new Error('the waiting times are not found in the bundle of the operator');
   const path = join(dir, 'audit-policy-operator.mjs');
   await writeFile(path, quick);

@@ -34,10 +34,11 @@ async function resumeCanary(desiredHash: string): Promise<void> {
 
 test('if the policy caused the failure, the fix reaches all clusters once the suggested resume command is run', async () => {
   await s.fleet.editPolicy('p', NONE_FOR_BOB);
-  // A suspended HelmRelease does not delay later waves.
-  await rollOut(s, 'next', WITHOUT_BOB);
+  // A suspended HelmRelease delays later waves until its deadline.
+  await s.waitFor('next', 'False', 'ChangeQueued', WITHOUT_BOB);
   await resumeCanary(WITHOUT_BOB);
   await rollOut(s, 'canary', WITHOUT_BOB);
+  await rollOut(s, 'next', WITHOUT_BOB);
   expect(await listHalts(s)).toHaveLength(1);
 });
 

@@ -130,5 +130,6 @@ export const clusterTargetRows = defineRows({ group: 'The target is a Cluster' }
     condition: { status: 'False', reason: 'TopologyPending' },
     message:
       'Cluster "topology-pending": Cluster API has not attempted its current topology. ClusterAuditPolicy "topology-pending-policy" (hash <hash>) waits for that attempt.',
+    requeue: 'after 1m',
   },
 ]);

@@ -238,6 +238,7 @@ export const controlPlaneRows = defineRows({ group }, [
     condition: { status: 'False', reason: 'HelmReleasePending' },
     message:
       'HelmRelease "status-lost": Flux has not attempted its current values. ClusterAuditPolicy "status-lost-policy" (hash <hash>) waits for that attempt. Hash <deployed> stays deployed.',
+    requeue: 'after 1m',
   },
   {
     id: 'no-permission',

@@ -155,6 +155,7 @@ export const helmReleaseRows = defineRows({ group }, [
     condition: { status: 'False', reason: 'HelmReleasePending' },
     events: ['Warning RolloutReverted'],
     deployed: 'previous',
+    requeue: 'after 1m',
   },
   {
     id: 'never-finished',
@@ -178,6 +179,7 @@ export const helmReleaseRows = defineRows({ group }, [
     condition: { status: 'False', reason: 'HelmReleasePending' },
     message:
       'HelmRelease "release-pending": Flux has not attempted its current values. ClusterAuditPolicy "release-pending-policy" (hash <hash>) waits for that attempt. Hash <deployed> stays deployed.',
+    requeue: 'after 1m',
   },
   {
     id: 'release-tried',

@@ -182,6 +182,7 @@ export const waveRows = defineRows({ group }, [
     condition: { status: 'False', reason: 'ChangeHalted' },
     events: ['Warning ChangeHalted'],
     deployed: 'nothing',
+    requeue: 'after 1m',
   },
   {
     id: 'halt-ends',
