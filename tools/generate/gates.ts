@@ -30,6 +30,7 @@ const EXEMPTION_TEXTS: Record<keyof typeof EXEMPTIONS, string> = {
   notInstalled: 'The cluster is not installed yet',
   missedPolicy: 'The cluster is [new or rebuilt](rollout-rules.md#maintenance-windows), and has no policy',
   missedPromoted: 'The same, and the revision is promoted',
+  missedImmediate: 'A new or rebuilt cluster has no policy yet, and the propagation is `Immediate`',
   broken: 'An earlier revision broke the cluster',
   lastRevision: 'It returns a broken cluster to the last revision that the cluster ran',
   restored: 'It restores a revision that another writer removed',

@@ -152,6 +152,7 @@ export class SimulatedCluster {
   #specCause: DeletionCause = 'values';
   /** The values that still waited for Flux when a health check replaced a Machine. */
   #overtaken: string | undefined;
+  #applied = NONE;
   #starting: { node: Node; readyAt: number } | undefined;
   #atRest: Plane | undefined;
 
@@ -314,8 +315,11 @@ export class SimulatedCluster {
 
   #apply(config: string, cause: DeletionCause = 'values'): void {
     const [hash = NONE, upgrades] = config.split('/');
-    if (this.mountedHash !== hash)
+    // Applying the same policy again merely undoes another writer's edit.
+    if (this.hasDrifted && this.#applied === hash) this.#specCause = 'direct edit';
+    else if (this.mountedHash !== hash)
       this.#specCause = cause === 'values' && this.#overtaken === hash ? 'late values' : cause;
+    this.#applied = hash;
     this.#overtaken = undefined;
     const spec = this.#buildSpec(this.consumesPolicy ? hash : NONE);
     spec.version = String(spec.version).replace('v1.35.', `v1.${35 + Number(upgrades)}.`);
