@@ -52,4 +52,4 @@ jobs:
         with:
           node-version-file: .nvmrc
       - run: npm ci --no-progress
-      - run: npm run test:long -- --only rollout-model --seed 1
+      - run: npm run test:long -- --only rollout-model --seed 1 --no-skip
