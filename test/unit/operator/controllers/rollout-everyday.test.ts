@@ -1,22 +1,19 @@
 import { withState } from '../../../support/provider/model.ts';
 import { ERRORS } from '../../../support/provider/objects.ts';
 import { createRandom } from '../../../support/random.ts';
-import type { Fault, Kind, SimulatedCluster, Traits } from './rollout-model/cluster.ts';
+import {
+  DEFAULT_TRAITS,
+  type Fault,
+  type Kind,
+  type SimulatedCluster,
+  type Traits,
+} from './rollout-model/cluster.ts';
 import { RolloutModel } from './rollout-model/model.ts';
 import { followAdvice } from './rollout-model/user.ts';
 
 /** Checks the five principles of docs/reference/rollout-rules.md against everyday scenarios. */
 
-const HEALTHY: Traits = {
-  kind: 'kubeadm',
-  isFragile: false,
-  needsManualRepair: false,
-  isSusceptible: false,
-  minutes: 2,
-  waits: false,
-  retries: false,
-  rollbacks: 0,
-};
+const HEALTHY: Traits = { ...DEFAULT_TRAITS, hasEtcd: false };
 const DEPLOYMENT = { policy: 'p', wave: 0, isPaused: false, changeNow: '' } as const;
 
 let model: RolloutModel;

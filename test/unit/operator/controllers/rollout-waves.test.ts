@@ -1,19 +1,10 @@
 import { withState } from '../../../support/provider/model.ts';
 import { createRandom } from '../../../support/random.ts';
-import type { Fault, SimulatedCluster, Traits } from './rollout-model/cluster.ts';
+import { DEFAULT_TRAITS, type Fault, type SimulatedCluster, type Traits } from './rollout-model/cluster.ts';
 import { RolloutModel } from './rollout-model/model.ts';
 import { runPrintedCommands } from './rollout-model/user.ts';
 
-const HEALTHY: Traits = {
-  kind: 'kubeadm',
-  isFragile: false,
-  needsManualRepair: false,
-  isSusceptible: false,
-  minutes: 2,
-  waits: false,
-  retries: false,
-  rollbacks: 0,
-};
+const HEALTHY: Traits = { ...DEFAULT_TRAITS, hasEtcd: false };
 const NEEDS_CONSENT = { kind: 'k0s', hasTwoNodes: true } as const;
 
 let model: RolloutModel;

@@ -1,18 +1,9 @@
 import { createRandom } from '../../../support/random.ts';
 import { sampleOrFull } from '../../../support/sample-size.ts';
-import type { Traits } from './rollout-model/cluster.ts';
+import { DEFAULT_TRAITS, type Traits } from './rollout-model/cluster.ts';
 import { RolloutModel, type DeploymentSettings } from './rollout-model/model.ts';
 
-const HEALTHY: Traits = {
-  kind: 'kubeadm',
-  isFragile: false,
-  needsManualRepair: false,
-  isSusceptible: false,
-  minutes: 2,
-  waits: false,
-  retries: false,
-  rollbacks: 0,
-};
+const HEALTHY: Traits = { ...DEFAULT_TRAITS, hasEtcd: false };
 /** The model starts at midnight, so this window is open from minute 120 to minute 122. */
 const window = '02:00-02:02';
 const SETTINGS: DeploymentSettings = { policy: 'p', wave: 0, isPaused: false, changeNow: '' };
