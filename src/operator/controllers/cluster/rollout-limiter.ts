@@ -5,6 +5,7 @@ import { describeIntent, getDesiredHash, type FleetMember } from '../../plan/rol
 import { explainGate } from '../../plan/rollout/gate.ts';
 import { getStateByKind } from '../../plan/rollout/summary.ts';
 import { advanceDeadlines, getDecisiveWait, type ClosedGates } from '../../plan/rollout/waits.ts';
+import { getObservability } from '../../plan/state/control-plane.ts';
 import { readRolloutRecord } from '../../plan/state/record.ts';
 import type { Observed, FleetState } from '../../plan/types.ts';
 import { hasFailedFor } from './failure-streak.ts';
@@ -46,8 +47,8 @@ export class RolloutLimiter {
     const member = this.#index.getMember(key);
     const desired = getDesiredHash(observed);
     const recorded = readRolloutRecord(observed)?.hash;
-    // The plan may use a policy from a live read that the watch has not delivered yet.
-    const own = member && { ...member, desired };
+    // The plan may use a policy from a live read that the watch has not delivered yet, and the first read of the control plane.
+    const own = member && { ...member, desired, observability: getObservability(observed) };
     const { blocker, gate } = own ? explainGate(own, this.#index, settings) : {};
     const commitWaitMs = member && gate === undefined ? this.#findCommitWaitMs(member, observed) : undefined;
     this.#getSlot(key).planning = { desired, gate, blocker, commitWaitMs };

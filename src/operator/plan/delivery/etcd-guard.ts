@@ -71,7 +71,8 @@ function machinesAreHidden(cluster: Assessment, change: Change): ClosedGate | un
   const { isUnanswered, missingPermission, nodes } = controlPlaneStatus ?? {};
   const isUnreadable =
     (isUnanswered ?? missingPermission) !== undefined && (capiCluster?.nodes.present ?? 1) > 1;
-  const hasChanged = record ? record.stateBefore !== 'new' : controlPlane.object?.policyFile !== undefined;
+  // A rebuild from Git removes every trace of an earlier rollout, so a missing record proves nothing.
+  const hasChanged = record ? record.stateBefore !== 'new' : cluster.isInstalled;
   if (isUnanswered && capiCluster?.nodes.present === undefined && hasChanged)
     return controlPlaneUnreadable(cluster, change);
   if (!isUnreadable && !(nodes === 'silent' && hasChanged)) return undefined;

@@ -39,6 +39,9 @@ function assessCurrentHealth(cluster: Assessment, hash: string): NonNullable<Rec
   if (!cluster.isInstalled) return 'new';
   // An update that only restores auditing on a running cluster does not need a slot, and is never reverted or blamed for a failure.
   if (isRunning(cluster, hash) || cluster.hashAtRisk !== undefined) return 'unhealthy';
+  // The same may be true if a rebuild has removed the policy from a spec that the paused provider has not applied.
+  if (cluster.record === undefined && controlPlane.isProviderPaused && controlPlane.nodes?.hasOutdated)
+    return 'unhealthy';
   const isKnown = controlPlane.isObservable
     ? cluster.controlPlaneStatus?.nodes !== 'silent'
     : isFinished(cluster.rollout.phase);

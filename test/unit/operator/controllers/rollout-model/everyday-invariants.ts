@@ -102,6 +102,7 @@ export class EverydayInvariants {
       values !== NONE ||
       mountedHash === NONE ||
       !cluster.ran.has(mountedHash) ||
+      cluster.runs(NONE) ||
       this.#cleared.has(cluster)
     )
       return;
