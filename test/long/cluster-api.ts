@@ -13,6 +13,7 @@ import {
 import { isIsolated, rerunIsolated, findIsolationProblem } from '../cluster-api/network-namespace.ts';
 import { Fleet } from './cluster-api/fleet.ts';
 import { type Scenario, SCENARIOS } from './cluster-api/scenarios.ts';
+import { testFaultyClass } from './cluster-api/without-flux/faulty-class.ts';
 import { testMove } from './cluster-api/without-flux/move.ts';
 import { withPlatform } from './cluster-api/without-flux/platform.ts';
 import { testShapes } from './cluster-api/without-flux/shapes.ts';
@@ -69,7 +70,12 @@ async function runAll(management: ManagementCluster, scenarios: readonly Scenari
 }
 
 /** Each of these scenarios gets a management cluster of its own. */
-const WITHOUT_FLUX = { 'without-flux': testWithoutFlux, 'class-shapes': testShapes, move: testMove };
+const WITHOUT_FLUX = {
+  'without-flux': testWithoutFlux,
+  'class-shapes': testShapes,
+  'faulty-class': testFaultyClass,
+  move: testMove,
+};
 const names = [...SCENARIOS.map(({ name }) => name), ...Object.keys(WITHOUT_FLUX)];
 const { scenario: chosen = names } = new Command('node test/long/cluster-api.ts')
   .addOption(new Option('--scenario <name...>', 'run only these scenarios').choices(names))

@@ -6,19 +6,22 @@ const GATE_TEXTS: Record<GateName, string> = {
   etcd: 'it could make the provider delete the new Machine of a [single node](rollout-rules.md#recovery) before that Machine has started',
   managed: 'the provider configures the API servers, so that no policy reaches them',
   halt: 'the revision is [halted](rollout-rules.md#halts), and this is not the cluster that it broke',
+  class: "the cluster's ClusterClass [could not apply](rollout-rules.md#faulty-classes) the revision",
   busy: "the cluster's previous rollout is unfinished",
   readable: 'the operator cannot read the control plane',
   consumed: 'the control plane ignores its current policy',
   health: 'the control plane is unhealthy, or is upgrading Kubernetes',
   consent: 'a [small control plane](rollout-rules.md#small-control-planes) has no consent to this revision',
   paused: 'the cluster is paused in Cluster API, or its current values have not been attempted',
-  target: 'the HelmRelease or the topology is not ready, and the revision is not promoted',
+  target:
+    'the HelmRelease or the topology is not ready, and the revision is not promoted or the topology fails',
   window: "the cluster's [maintenance window](../rollouts.md#choose-the-hours) is closed",
   outage:
     'a lower wave runs the revision, every cluster that runs it is down, and this cluster has not run it before',
   typo: 'a lower wave has an [invalid window or soak time](rollout-rules.md#waves-and-soak-times)',
   wave: 'a [lower wave](rollout-rules.md#waves-and-soak-times) is unfinished or soaking',
   canary: 'another cluster is the canary',
+  classCanary: 'another cluster is the canary of its ClusterClass',
   commit: 'the same commit may still change a lower wave',
   limit: '`--max-concurrent-changes` is reached',
 };

@@ -1,9 +1,9 @@
-import { at, getString } from '../../../api/json.ts';
 import { CAPI_CLUSTER_VERSIONS } from '../../../api/kinds.ts';
 import { CAPI_GROUP, LABEL_DELIVERY } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
+import { readClassKey } from '../../../operator/plan/objects/capi-cluster.ts';
 import { describeExtension, describePermanentField, findPatchProblem } from '../../cluster-class/check.ts';
 import { fetchClusterClass } from '../../cluster-class/read.ts';
 import { UsageError } from '../../io.ts';
@@ -48,24 +48,18 @@ async function listClassKeys(client: KubeClient, scope: object): Promise<string[
   for (const kind of CAPI_CLUSTER_VERSIONS) {
     try {
       return (
-        await listAll(client, kind, { ...scope, labelSelector: `${LABEL_DELIVERY}=annotation` }, readClassKey)
+        await listAll(
+          client,
+          kind,
+          { ...scope, labelSelector: `${LABEL_DELIVERY}=annotation` },
+          (raw) => readClassKey(raw) ?? [],
+        )
       ).flat();
     } catch (error) {
       if (!isKubeError(error, 'NotFound')) throw error;
     }
   }
   return [];
-}
-
-/** In v1beta1, the fields of `classRef` are called `class` and `classNamespace`. */
-function readClassKey(raw: unknown): string[] {
-  const topology = at(raw, 'spec', 'topology');
-  const name = getString(topology, 'classRef', 'name') ?? getString(topology, 'class');
-  const namespace =
-    getString(topology, 'classRef', 'namespace') ??
-    getString(topology, 'classNamespace') ??
-    getString(raw, 'metadata', 'namespace');
-  return name === undefined ? [] : [`${namespace ?? ''}/${name}`];
 }
 
 async function checkClass(client: KubeClient, key: string): Promise<Finding> {

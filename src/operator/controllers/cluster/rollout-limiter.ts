@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '../../../framework/observability/logger.ts';
 import type { Halt, StoredRevision } from '../../plan/objects/revision.ts';
 import { describeIntent, getDesiredHash, type FleetMember } from '../../plan/rollout/fleet.ts';
-import { explainGate } from '../../plan/rollout/gate.ts';
+import { explainGate, findClassState } from '../../plan/rollout/gate.ts';
 import { getStateByKind } from '../../plan/rollout/summary.ts';
 import { advanceDeadlines, getDecisiveWait, type ClosedGates } from '../../plan/rollout/waits.ts';
 import { getObservability } from '../../plan/state/control-plane.ts';
@@ -59,6 +59,7 @@ export class RolloutLimiter {
       gate,
       blocker,
       typo: own && this.#index.findTypo(own, observed.policy?.soakMs === undefined),
+      classState: own && findClassState(own, this.#index, settings),
       commitWaitMs,
       ...(desired === undefined ? {} : { desired: getState(desired) }),
       ...(recorded === undefined ? {} : { recorded: getState(recorded) }),

@@ -16,7 +16,7 @@ interface Exemption {
   obeys: readonly ['etcd', ...GateName[]];
 }
 
-const SAFETY = ['etcd', 'managed', 'halt'] as const;
+const SAFETY = ['etcd', 'managed', 'halt', 'class'] as const;
 const READINESS = ['busy', 'readable', 'consumed', 'health', 'consent', 'paused', 'target'] as const;
 const WAVES = ['outage', 'typo', 'wave', 'commit'] as const;
 
@@ -28,9 +28,12 @@ export const EXEMPTIONS = {
   notInstalled: { applies: clusterIsNotInstalled, obeys: SAFETY },
   missedPolicy: {
     applies: isUnauditedSinceCreation,
-    obeys: [...SAFETY, ...READINESS, ...WAVES, 'canary', 'limit'],
+    obeys: [...SAFETY, ...READINESS, ...WAVES, 'canary', 'classCanary', 'limit'],
   },
-  missedPromoted: { applies: missedPromotedPolicy, obeys: [...SAFETY, ...READINESS, 'outage', 'limit'] },
+  missedPromoted: {
+    applies: missedPromotedPolicy,
+    obeys: [...SAFETY, ...READINESS, 'outage', 'classCanary', 'limit'],
+  },
   missedImmediate: {
     applies: (cluster, change) =>
       propagationIsImmediate(cluster, change) && isUnauditedSinceCreation(cluster, change),

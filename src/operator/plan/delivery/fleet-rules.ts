@@ -117,6 +117,11 @@ export function waitingForCanary({ deployment, fleet }: Assessment, change: Chan
   }
 }
 
+export function waitingForClassCanary({ fleet }: Assessment, change: Change): ClosedGate | undefined {
+  if (fleet?.classState !== 'testing') return undefined;
+  return queueChange(change, 'Another cluster of its ClusterClass gets this policy first.');
+}
+
 export function commitMayBeIncomplete(
   { deployment, fleet }: Assessment,
   change: Change,

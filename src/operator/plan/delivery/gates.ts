@@ -3,6 +3,7 @@ import type { ClosedGate } from '../types.ts';
 import { waitingForWindow } from '../window/rule.ts';
 import type { Change } from './change.ts';
 import { revertWouldBreakEtcd } from './etcd-guard.ts';
+import { classIsFaulty } from './faulty-class.ts';
 import {
   commitMayBeIncomplete,
   concurrencyLimitReached,
@@ -10,6 +11,7 @@ import {
   revisionIsHalted,
   revisionRunsNowhere,
   waitingForCanary,
+  waitingForClassCanary,
   waitingForWave,
 } from './fleet-rules.ts';
 import {
@@ -28,6 +30,7 @@ export const GATES = {
   etcd: revertWouldBreakEtcd, // The provider would delete one of two etcd members.
   managed: controlPlaneIsManaged, // A managed control plane ignores the values.
   halt: revisionIsHalted, // The revision is known to break clusters.
+  class: classIsFaulty, // The cluster could no longer scale.
   busy: rolloutIsInProgress, // Two overlapping changes would be impossible to tell apart.
   readable: controlPlaneUnreadable, // The health of the control plane is unknown.
   consumed: policyIsNotConsumed, // The new nodes would not read the policy.
@@ -39,6 +42,7 @@ export const GATES = {
   typo: lowerWaveHasTypo, // The intended window or soak time is unknown.
   wave: waitingForWave, // Earlier waves exist to catch problems first.
   canary: waitingForCanary, // So does the canary.
+  classCanary: waitingForClassCanary, // Each class has patches of its own.
   commit: commitMayBeIncomplete, // The objects of one commit arrive in any order.
   consent: quorumRiskNeedsConsent, // A rollout can destroy etcd. This reason fires an alert, so it is reported last but one.
   limit: concurrencyLimitReached, // A latent problem must not reach the whole fleet.

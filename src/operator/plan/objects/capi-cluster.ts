@@ -11,6 +11,8 @@ export interface CapiCluster extends ObjectMeta {
   deploymentKey: string;
   /** Set if the Cluster has opted in to delivery by annotation. It then belongs to the ClusterDeployment with the same name. */
   target?: DeliveryTarget;
+  /** The `namespace/name` of its ClusterClass. */
+  classKey?: string;
   controlPlane?: { kind: string; name: string };
   /** The replica counts of the control plane, if Cluster API reports them. */
   nodes: NodeCounts;
@@ -58,6 +60,7 @@ export function readCapiCluster(raw: unknown): CapiCluster {
   const name = getShortString(raw, 'spec', 'controlPlaneRef', 'name');
   const pausedBy = at(raw, 'spec', 'paused') === true ? 'spec' : hasPauseAnnotation(raw) && 'annotation';
   const nodes = readNodes(raw);
+  const classKey = readClassKey(raw);
   const isInitializing = getString(findCapiCondition(raw, 'ControlPlaneInitialized'), 'status') === 'False';
   const target = readClusterTarget(
     raw,
@@ -67,6 +70,7 @@ export function readCapiCluster(raw: unknown): CapiCluster {
   return {
     ...meta,
     ...(target && { target }),
+    ...(classKey && { classKey }),
     apiVersion: getString(raw, 'apiVersion') ?? '',
     deploymentKey: release && isSameNamespace ? `${meta.namespace}/${release}` : '',
     ...(kind && name ? { controlPlane: { kind, name } } : {}),
@@ -76,6 +80,17 @@ export function readCapiCluster(raw: unknown): CapiCluster {
     ...(pausedBy ? { pausedBy } : {}),
     ...(isTopologyPending(raw) ? { isTopologyPending: true } : {}),
   };
+}
+
+/** In v1beta1, the fields of `classRef` are called `class` and `classNamespace`. */
+export function readClassKey(raw: unknown): string | undefined {
+  const topology = at(raw, 'spec', 'topology');
+  const name = getShortString(topology, 'classRef', 'name') ?? getShortString(topology, 'class');
+  const namespace =
+    getShortString(topology, 'classRef', 'namespace') ??
+    getShortString(topology, 'classNamespace') ??
+    getShortString(raw, 'metadata', 'namespace');
+  return name && `${namespace ?? ''}/${name}`;
 }
 
 /**

@@ -32,6 +32,10 @@ const MAX_RKE2_POLICY_BYTES = 131_072;
  */
 const DELETE_FOR_MOVE = 'clusterctl.cluster.x-k8s.io/delete-for-move';
 
+/** Errors of the network, of a webhook or extension that is down, and of a concurrent write. They say nothing about the class. */
+const TRANSIENT_ERROR =
+  /failed calling webhook|conversion webhook|http call failed|connection refused|deadline exceeded|etcdserver:|has been modified/;
+
 const WITHOUT_FLUX: FluxState = { managedByKcm: false, suspended: false, emptyContainers: [] };
 
 /**
@@ -66,6 +70,7 @@ export function readClusterTarget(
     attemptedGeneration,
     settled: getString(result, 'status') === 'True' || isGuarded,
     ...(hasFailed && { failure: quoteCondition('ReconcileFailed', result), isRetried: true }),
+    ...(hasFailed && !TRANSIENT_ERROR.test(getString(result, 'message') ?? '') && { isFrozen: true }),
     installed: at(raw, 'spec', 'controlPlaneRef') !== undefined && !(hasNoMachines && !hash),
     maxPolicyBytes: isRke2 ? MAX_RKE2_POLICY_BYTES : MAX_KUBEADM_POLICY_BYTES,
     ...(getAnnotation(raw, ANNOTATION_REQUIRED) === 'true' && { isPolicyRequired: true }),

@@ -1,11 +1,12 @@
 import { createHash } from 'node:crypto';
 import { at, dropIfLarge, isObject, getList, getString, type JsonObject } from '../../../api/json.ts';
 import {
-  ANNOTATION_PRE_UPDATE,
   ANNOTATION_CHANGES,
+  ANNOTATION_CLASS_ERROR,
   ANNOTATION_DEPLOYMENT_UID,
   ANNOTATION_LAST_ROLLOUT,
   ANNOTATION_POLICY,
+  ANNOTATION_PRE_UPDATE,
   ANNOTATION_REFUSED_BY,
   ANNOTATION_RELEASE,
   ANNOTATION_RELEASED_AT,
@@ -20,8 +21,9 @@ import {
   POLICY_KEY,
 } from '../../../api/names.ts';
 import { parseRolloutEntries, type RolloutEntry } from './changes.ts';
+import { parseClassError, type ClassError } from './class-error.ts';
 import type { ReleaseInfo } from './target.ts';
-import { getAnnotation, getLabel, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import { getAnnotation, getLabel, omitUndefined, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 export interface Owner {
   apiVersion: string;
@@ -81,6 +83,7 @@ export interface PolicyConfigMap extends ObjectMeta {
   release?: ReleaseInfo;
   /** The chart whose values schema rejects the policy reference, as `<chart>@<version>`. */
   refusedBy?: string;
+  classError?: ClassError;
   /** Empty if the list of owner references is too large to cache. */
   owners: readonly ObservedOwner[];
   /** The digest of `data.policy`, if that key exists. */
@@ -107,6 +110,7 @@ export function readPolicyConfigMap(raw: unknown): PolicyConfigMap {
   );
   const changes = parseRolloutEntries(getString(raw, 'metadata', 'annotations', ANNOTATION_CHANGES) ?? '');
   const refusedBy = getAnnotation(raw, ANNOTATION_REFUSED_BY);
+  const classError = parseClassError(getString(raw, 'metadata', 'annotations', ANNOTATION_CLASS_ERROR));
   return {
     ...readObjectMeta(raw),
     labelled: getLabel(raw, LABEL_MANAGED_BY) === FIELD_MANAGER,
@@ -120,7 +124,7 @@ export function readPolicyConfigMap(raw: unknown): PolicyConfigMap {
     ...(stateBefore ? { stateBefore } : {}),
     changes: changes.length > 0 ? changes : readLegacyDone(getAnnotation(raw, ANNOTATION_LAST_ROLLOUT)),
     ...readVerification(raw, before),
-    ...(refusedBy ? { refusedBy } : {}),
+    ...omitUndefined({ refusedBy, classError }),
     owners: (dropIfLarge(getList(raw, 'metadata', 'ownerReferences')) ?? []).filter(isObject).map(readOwner),
     ...(content !== undefined ? { sha256: createHash('sha256').update(content).digest('hex') } : {}),
     extraKeys: listKeys(at(raw, 'data'))

@@ -18,6 +18,9 @@ export interface FleetMember extends WaveHold {
   wave: number;
   /** The control-plane kind, or an empty string if the cluster does not use Cluster API. */
   kind: string;
+  /** The cluster's ClusterClass, and the hash that this class could not apply here. */
+  classKey?: string | undefined;
+  rejected?: string | undefined;
   observability: Observability;
   /** The hash that the cluster should run. Undefined while its policy is missing or invalid. */
   desired: string | undefined;
@@ -94,6 +97,8 @@ export function toFleetMember(
     namespace: deployment.namespace,
     wave: deployment.wave,
     kind: facts.capiCluster?.controlPlane?.kind ?? '',
+    classKey: facts.capiCluster?.classKey,
+    rejected: facts.configMap?.classError?.hash,
     observability,
     desired,
     isWaiting:

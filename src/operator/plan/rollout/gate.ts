@@ -3,7 +3,7 @@ import type { Canary } from '../objects/revision.ts';
 import { OBSERVABILITY } from '../state/control-plane.ts';
 import type { FleetState, Gate, PlanSettings } from '../types.ts';
 import type { FleetMember } from './fleet.ts';
-import { isSuspect, getStateByKind, type RevisionSummary } from './summary.ts';
+import { CLASS_RESULTS, getStateByKind, isSuspect, type RevisionSummary } from './summary.ts';
 
 export interface FleetIndex {
   getMember(key: string): FleetMember | undefined;
@@ -51,13 +51,27 @@ export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSett
   return hasBetterCanary ? 'canary' : undefined;
 }
 
+/** Each ClusterClass has a canary too. Different classes do not wait for each other, because a fleet can have one class per namespace. */
+export function findClassState(
+  { classKey, desired = NO_POLICY, namespace, recorded, starting }: FleetMember,
+  fleet: FleetIndex,
+  settings: PlanSettings,
+): FleetState['classState'] {
+  if (classKey === undefined || desired === NO_POLICY) return undefined;
+  const result = fleet.summary(namespace, desired).getClassResult(classKey);
+  if (result === CLASS_RESULTS.faulty) return 'faulty';
+  const isOwnTest = recorded === desired || starting === desired;
+  return result === CLASS_RESULTS.testing && usesCanary(settings) && !isOwnTest ? 'testing' : undefined;
+}
+
 /** Returns the gate together with what the clusters ahead are waiting for. */
 export function explainGate(
   own: FleetMember,
   fleet: FleetIndex,
   settings: PlanSettings,
 ): Pick<FleetState, 'gate' | 'blocker'> {
-  const gate = findGate(own, fleet, settings);
+  const isClassTested = findClassState(own, fleet, settings) === 'testing';
+  const gate = findGate(own, fleet, settings) ?? (isClassTested ? 'canary' : undefined);
   const { blocker, inProgress } = fleet.summary(own.namespace, own.desired ?? '');
   const isCanaryScheduled = gate === 'canary' && inProgress.size === 0 && blocker?.kind === 'window';
   return gate === 'wave' || isCanaryScheduled ? { gate, blocker } : { gate };
@@ -113,6 +127,7 @@ export function findGateGroup(own: FleetMember, fleet: FleetIndex, { rolloutScop
     desired,
     wave,
     kind,
+    own.classKey,
     observability,
     own.finished.has(desired),
   ].join(' ');

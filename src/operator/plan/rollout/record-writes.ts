@@ -83,19 +83,10 @@ export function continueRecord(cluster: Assessment): RecordUpdate {
   };
 }
 
-/** The actions that write the ConfigMap, and with it the rollout-state annotations. */
-const RECORD_WRITERS: ReadonlySet<Action['type']> = new Set([
-  'CreateConfigMap',
-  'PatchConfigMap',
-  'DeleteConfigMap',
-  'MarkReleased',
-  'MarkChange',
-]);
-
-/** Saves a change of rollout phase, unless another action in the plan already saves it. */
+/** Saves a change of rollout phase, unless the plan already writes the ConfigMap. That write or the next plan then saves the change. */
 export function planRecordWrites(cluster: Assessment, planned: readonly Action[]): Action[] {
   const { configMap, ownership, rollout } = cluster;
   if (configMap === undefined || ownership !== 'ours' || !rollout.isRecordOutdated) return [];
-  if (planned.some(({ type }) => RECORD_WRITERS.has(type) || type === 'MarkRefused')) return [];
+  if (planned.some((action) => action.type === 'CreateConfigMap' || 'configMap' in action)) return [];
   return [{ type: 'MarkChange', configMap, ...continueRecord(cluster) }];
 }

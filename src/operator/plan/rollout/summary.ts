@@ -28,7 +28,11 @@ export interface RevisionSummary extends RevisionState {
   /** The highest `OBSERVABILITY` level among the earliest wave's clusters that still need the revision, or -1 if there are none. */
   bestWaiting: number;
   canaries: readonly Canary[];
+  /** Returns the highest of the `CLASS_RESULTS` among the clusters of a ClusterClass, or -1. */
+  getClassResult: (classKey: string) => number;
 }
+
+export const CLASS_RESULTS = { testing: 0, faulty: 1, proven: 2 };
 
 /** Tracks the maximum value in each group. Values can be both added and removed. */
 class MaxByGroup<Group> {
@@ -66,6 +70,7 @@ export class RevisionTally {
   readonly #blockers = new MaxByGroup<string>();
   /** 1 for each cluster that runs the revision and 0 if that cluster is down, by wave. */
   readonly #running = new MaxByGroup<number>();
+  readonly #classes = new MaxByGroup<string>();
   readonly #inProgress = new Map<string, Set<FleetMember>>();
   readonly #unfinished = new Set<FleetMember>();
   size = 0;
@@ -92,6 +97,7 @@ export class RevisionTally {
     const toggle = (members: Set<FleetMember>) =>
       delta === 1 ? members.add(member) : members.delete(member);
     this.size += delta;
+    this.#countClass(member, delta);
     const seen = finished.get(hash);
     if (seen !== undefined) this.#finished.change(kind, seen, delta);
     if (recorded === hash && phase === 'failed') this.#failed.change(kind, 0, delta);
@@ -114,6 +120,15 @@ export class RevisionTally {
     // A wave does not wait for consent before it chooses its canary.
     this.#waves.change(wave, recorded === hash || cause === 'consent' ? -1 : observability, delta);
     this.#blockers.change(`${wave} ${cause}`, Math.ceil(untilMs / MINUTE_MS) * MINUTE_MS, delta);
+  }
+
+  #countClass({ classKey, finished, phase, recorded, rejected, starting }: FleetMember, delta: 1 | -1): void {
+    if (classKey === undefined) return;
+    const hash = this.#hash;
+    if (finished.has(hash)) this.#classes.change(classKey, CLASS_RESULTS.proven, delta);
+    else if (rejected === hash) this.#classes.change(classKey, CLASS_RESULTS.faulty, delta);
+    else if (starting === hash || (recorded === hash && phase === 'rolling'))
+      this.#classes.change(classKey, CLASS_RESULTS.testing, delta);
   }
 
   #findBlocker(wave: number): WaveBlocker | undefined {
@@ -149,6 +164,7 @@ export class RevisionTally {
       outageWave: this.#running.max(...runningWaves) === 0 ? Math.min(...runningWaves) : Infinity,
       bestWaiting: this.#waves.max(lowestWave),
       canaries: annotated.flatMap(({ canary }) => canary ?? []),
+      getClassResult: (classKey) => this.#classes.max(classKey),
     };
   }
 }

@@ -99,6 +99,7 @@ export function deriveFacts(observed: Observed): ClusterFacts {
     report: observed.report,
     controlPlaneWatch: observed.controlPlaneWatch,
     controlPlaneStatus: observed.controlPlaneStatus,
+    classVersion: observed.classVersion,
     elapsed: observed.elapsed,
     fleet: observed.fleet,
     isValuesWriteUnfinished: observed.isValuesWriteUnfinished,

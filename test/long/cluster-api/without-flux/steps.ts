@@ -176,7 +176,7 @@ export async function waitForRollout(p: Platform, reason = 'Succeeded'): Promise
   );
 }
 
-function waitForCondition(p: Platform, name: string, reason: string): Promise<unknown> {
+export function waitForCondition(p: Platform, name: string, reason: string): Promise<unknown> {
   return p.waitForReason(clusterDeployments('default', name), CLUSTER_CONDITION, reason);
 }
 

@@ -38,6 +38,8 @@ export function applyToModel(observed: Observed, action: Action, contents: Conte
       const verified = isVerified ? (record.changes[0]?.hash ?? '') : '';
       return { ...observed, configMap: { ...(configMap ?? found), ...record, verified } };
     }
+    case 'MarkClassError':
+      throw new Error('this model has no ClusterClass');
     case 'MarkRefused':
       return configMap === undefined
         ? observed

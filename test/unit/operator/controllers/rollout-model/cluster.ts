@@ -59,6 +59,7 @@ export interface Traits {
   hasTwoNodes?: boolean;
   /** Whether the target is a Cluster with a ClusterClass. `flux` then describes the topology controller. */
   hasClass?: boolean;
+  className?: string;
   /** Whether etcd is simulated. Its behaviour is recorded only for kubeadm and k0s on machines, so other kinds ignore this trait. */
   hasEtcd?: boolean;
 }
@@ -131,6 +132,8 @@ export class SimulatedCluster {
   missingUntil = 0;
   /** The minute until which a webhook denies every change to the control plane. */
   rejectsUntil = 0;
+  /** Whether the patches of the cluster's class fail with this policy hash. */
+  classFailsWith: (hash: string) => boolean = () => false;
   /** The minute until which the provider does nothing. */
   idleUntil = 0;
   /** The minute until which the Cluster API objects have no status, as happens after a restore. */
@@ -256,7 +259,8 @@ export class SimulatedCluster {
     if (now < this.missingUntil) return;
     const isPaused = plane.pause === 'spec' || plane.pause === 'cluster-annotation';
     const isChanged = flux.history[0]?.config !== config;
-    const isRejected = !isPaused && isChanged && now < this.rejectsUntil;
+    const isRejected =
+      !isPaused && ((isChanged && now < this.rejectsUntil) || this.classFailsWith(this.values));
     const state = isPaused ? 'working' : isRejected ? 'retrying' : 'settled';
     if (flux.generation === generation && flux.config === config && flux.state === state) return;
     this.flux = { ...flux, generation, config, state, isRejected, failures: Number(isRejected) };

@@ -223,6 +223,11 @@ export class RolloutModel {
       this.#put(CAPI_CLUSTERS, cluster, { spec: { topology: cluster.otherValues } });
   }
 
+  editClass(namespace: string, name: string): void {
+    const kind = kinds.toCapiResource({ apiVersion: 'cluster.x-k8s.io/v1beta2', kind: 'ClusterClass' });
+    this.#put(kind, { namespace, name }, { spec: { editedAt: this.now } });
+  }
+
   remove(cluster: SimulatedCluster): void {
     this.clusters.delete(cluster.name);
     for (const kind of [kinds.CLUSTER_DEPLOYMENTS, kinds.HELM_RELEASES, CAPI_CLUSTERS])

@@ -61,7 +61,10 @@ export function buildCapiCluster(cluster: SimulatedCluster, isSilent: boolean): 
 
 function buildClassCluster(cluster: SimulatedCluster, isSilent: boolean): JsonObject {
   const { flux, isInstalled, name, otherValues, plane } = cluster;
-  const message = flux.isRejected ? 'failed calling webhook' : isInstalled ? undefined : GUARD_ERROR;
+  const error = cluster.classFailsWith(flux.config.split('/')[0] ?? '')
+    ? 'doc is missing path'
+    : 'failed calling webhook';
+  const message = flux.isRejected ? error : isInstalled ? undefined : GUARD_ERROR;
   const reason = flux.state === 'working' ? 'Paused' : message ? 'ReconcileFailed' : 'ReconcileSucceeded';
   const condition = {
     type: 'TopologyReconciled',
@@ -80,7 +83,7 @@ function buildClassCluster(cluster: SimulatedCluster, isSilent: boolean): JsonOb
     spec: {
       controlPlaneRef: isInstalled ? { kind: plane.kind, name } : null,
       paused: plane.pause === 'spec',
-      topology: otherValues,
+      topology: { ...otherValues, classRef: { name: cluster.traits.className ?? 'standard' } },
     },
     status: {
       ...status,
