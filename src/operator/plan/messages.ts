@@ -3,7 +3,7 @@ import type { EventReason } from '../../api/events.ts';
 import { ANNOTATION_WAVE } from '../../api/names.ts';
 import { CLUSTER_CONDITION, type Reason } from '../../api/reasons.ts';
 import { formatMessage, quoted } from '../../text/escape.ts';
-import { LAST_WAVE } from './objects/cluster-deployment.ts';
+import { LAST_WAVE, getReferenceField } from './objects/cluster-deployment.ts';
 import type { PolicyRefOwner } from './objects/managed-fields.ts';
 import { getControlPlaneSize, isHosted, isManaged } from './state/control-plane.ts';
 import type { ClusterCondition, Observed, PlannedEvent } from './types.ts';
@@ -50,8 +50,8 @@ export function joinSentences(...parts: readonly (string | undefined)[]): string
   return parts.filter((part) => part !== undefined).join(' ');
 }
 
-export function describeInvalidReference(auditPolicy: string): string {
-  return `spec.auditPolicy is ${quoted(auditPolicy)}, which is not an object name. Reference a ClusterAuditPolicy in the same namespace.`;
+export function describeInvalidReference(deployment: Observed['deployment']): string {
+  return `${getReferenceField(deployment)} is ${quoted(deployment.auditPolicy ?? '')}, which is not an object name. Reference a ClusterAuditPolicy in the same namespace.`;
 }
 
 /** Returns a warning if a ClusterDeployment field looks like a misspelling of `spec.auditPolicy`. */

@@ -57,6 +57,7 @@ const ROLLOUT_LABELS: Readonly<Record<FluxProgress, string>> = {
 const MODE_LABELS: Readonly<Record<Mode, string>> = {
   writer: 'managed by the operator',
   observer: 'managed by KCM',
+  kcm: 'rolled out by the operator through KCM',
   impossible: 'cannot reference a policy',
 };
 

@@ -64,7 +64,9 @@ async function hold(subject: Subject, io: Io): Promise<void> {
   const { fleet, key, raw, title } = subject;
   const { deployments, kcmPresent, targets } = fleet.cache;
   const clusters = deployments.byIndex('policy', key);
-  const ofKcm = clusters.filter((cluster) => isObserver({ kcmPresent, target: targets.get(cluster.key) }));
+  const ofKcm = clusters.filter((cluster) =>
+    isObserver({ deployment: cluster, kcmPresent, target: targets.get(cluster.key) }),
+  );
   if (ofKcm.length > 0 && ofKcm.length === clusters.length)
     throw new UsageError(
       `${title}: KCM delivers this policy, and ignores a hold. Change spec.auditPolicy of the clusters in stages, as "kubectl audit-policy docs gitops" shows.`,

@@ -10,8 +10,8 @@ import {
   buildRefreshKey,
   type ReportPlan,
 } from '../../plan/kcm/audit-report.ts';
-import { isObserver } from '../../plan/state/deployed-state.ts';
-import { readClusterAuditReport, type ClusterAuditReport } from '../../plan/objects/audit-report.ts';
+import { isObserver, rollsOutThroughKcm } from '../../plan/state/deployed-state.ts';
+import type { ClusterAuditReport } from '../../plan/objects/audit-report.ts';
 import { assessCluster } from '../../plan/assess.ts';
 import type { Observed, PlanSettings } from '../../plan/types.ts';
 import type { Clock, Random } from '../../../framework/runtime/clock.ts';
@@ -23,6 +23,7 @@ import type { CachedConfigMap, ControllerMemory } from '../cluster/memory.ts';
 import { lookUpConfigMap, observe } from '../cluster/observe.ts';
 import { RolloutTimers } from '../cluster/timers.ts';
 import { buildEventReference } from '../event-reference.ts';
+import { writeReport } from './write.ts';
 
 const MIN_CONFIG_MAP_REFRESH_MS = 60_000;
 const MAX_CONFIG_MAP_REFRESH_MS = 10 * 60_000;
@@ -63,6 +64,8 @@ export class ReportReconciler {
     // The garbage collector deletes the report together with its ClusterDeployment.
     if (observed === undefined || observed.deployment.deleting) return undefined;
     if (cache.crd(CLUSTER_AUDIT_REPORTS)?.served !== true) return undefined;
+    // The cluster controller writes this report.
+    if (rollsOutThroughKcm(observed)) return undefined;
     const cached = await this.#readConfigMap(key, observed, signal);
     const found = cached?.configMap === undefined ? observed : { ...observed, configMap: cached.configMap };
     // There is no need to read the control plane if the operator delivers the policy itself, because the report is then deleted.
@@ -99,23 +102,16 @@ export class ReportReconciler {
   async #execute({ deployment, report }: Observed, plan: ReportPlan, signal: AbortSignal): Promise<void> {
     if (plan.type === 'keep') return;
     if (plan.type === 'delete') return this.#delete(plan.report, signal);
-    const { client, cache, logger, recorder } = this.#options;
-    const { key, namespace, name } = deployment;
-    const target = { namespace, name };
-    const { agrees, body, rolledOut } = plan;
-    const { sent, object } =
-      plan.type === 'create'
-        ? await client.create(CLUSTER_AUDIT_REPORTS, target, body, { signal })
-        : await client.mergePatch(CLUSTER_AUDIT_REPORTS, target, body, { signal });
-    if (!sent) return;
-    cache.reports.upsert(readClusterAuditReport(object));
+    const { logger, recorder } = this.#options;
+    const { agrees, rolledOut } = plan;
+    if (!(await writeReport(this.#options, deployment, plan, signal))) return;
     const isNew = !readConditions(report).some(({ reason }) => reason === agrees.reason);
     if (isNew && ['NotConsumed', 'NothingRecorded'].includes(agrees.reason)) {
       const regarding = buildEventReference(deployment);
       recorder.event(regarding, EVENTS.PolicyNotConsumed.type, 'PolicyNotConsumed', agrees.message);
     }
     logger.info(
-      { cluster: key, agrees: agrees.status, reason: agrees.reason, rolledOut: rolledOut.reason },
+      { cluster: deployment.key, agrees: agrees.status, reason: agrees.reason, rolledOut: rolledOut.reason },
       'report written',
     );
   }

@@ -3,9 +3,9 @@ import { formatDuration, formatTime } from '../../../text/format.ts';
 import type { Assessment } from '../assess.ts';
 import { joinSentences, describeInvalidWave } from '../messages.ts';
 import { OTHER_NAMESPACE, HIDDEN_CLUSTER } from '../objects/revision.ts';
-import { findRollbackCommand, formatChangeNowCommand } from '../rollout/commands.ts';
-import { suggestPolicyFix } from '../rollout/condition.ts';
+import { formatChangeNowCommand } from '../rollout/commands.ts';
 import type { WaveBlocker } from '../rollout/waits.ts';
+import { suggestRevert } from '../rollout/way-back.ts';
 import { isBrokenBy } from '../state/record.ts';
 import type { ClosedGate, PlanSettings } from '../types.ts';
 import { type Change, describeChange, suggestChangeNow } from './change.ts';
@@ -25,14 +25,11 @@ export function revisionIsHalted(cluster: Assessment, change: Change): ClosedGat
   // Flux may install a new cluster before the operator has seen it.
   const isNew = isUnaudited && (cluster.capiCluster?.createdMs ?? 0) > (halt.sinceMs ?? Infinity);
   if (isNew && fleet?.desired?.isPromoted) return undefined;
-  const rollback = findRollbackCommand(cluster);
   return {
     reason: 'ChangeHalted',
     waitsFor: 'end',
     message: joinSentences(
-      rollback === undefined
-        ? suggestPolicyFix(cluster)
-        : `Revert the edit in Git. If the policy is not in Git, run ${rollback}.`,
+      suggestRevert(cluster),
       `${describeChange(change)} is halted, because it broke ${isOwn ? `cluster "${halt.cluster}" (${halt.error})` : HIDDEN_CLUSTER}.`,
       isUnaudited ? 'This cluster has no audit policy, so it records nothing.' : undefined,
       `If the policy was not the cause, repair that cluster. To retry here instead, which can break this cluster too, run ${formatChangeNowCommand(deployment, change.hash)}.`,

@@ -6,7 +6,7 @@ import type { PolicyConfigMap } from '../objects/config-map.ts';
 import type { DeliveryTarget } from '../objects/target.ts';
 import { startRecord, continueRecord } from '../rollout/record-writes.ts';
 import { checkPolicyMounted } from '../state/control-plane.ts';
-import { hasOwnHash, hasExactContent } from '../state/deployed-state.ts';
+import { canDeliver, hasExactContent, hasOwnHash } from '../state/deployed-state.ts';
 import { isRunning, type OverwrittenRevision } from '../state/facts.ts';
 import { findAnnotatedRevision } from '../state/record.ts';
 import type { Action, ConfigMapContent, ConfigMapWrite, PlannedEvent } from '../types.ts';
@@ -110,6 +110,7 @@ function reapply(
 ): Action[] {
   const { configMap, controlPlane, owner } = cluster;
   const hash = sha256.slice(0, 8);
+  if (!canDeliver(cluster, hash)) return [];
   const mount = checkPolicyMounted(controlPlane, hash);
   // If the control plane cannot be read, assume that it is unchanged until Flux first attempts a release.
   const isInUse = mount === 'reads' || (mount === 'unknown' && target.attemptedGeneration === 0);

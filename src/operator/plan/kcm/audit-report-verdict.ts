@@ -64,7 +64,7 @@ function describePolicyProblem(cluster: Assessment, auditPolicy: string): Findin
   const { deployment, policy } = cluster;
   const kcmWrite = describeKcmWrite(cluster);
   if (!isObjectName(auditPolicy)) {
-    const message = `ClusterDeployment "${deployment.name}": ${describeInvalidReference(auditPolicy)} ${kcmWrite}`;
+    const message = `ClusterDeployment "${deployment.name}": ${describeInvalidReference(deployment)} ${kcmWrite}`;
     return { reason: 'InvalidReference', message };
   }
   const subject = `ClusterAuditPolicy "${auditPolicy}"`;

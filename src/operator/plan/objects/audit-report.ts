@@ -4,7 +4,7 @@ import { parseRolloutEntries, type RolloutEntry } from './changes.ts';
 import { readHelmReleaseVersion, type HelmReleaseVersion } from './config-map.ts';
 import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
-/** This leaves room for the operator's two conditions, each with a message of up to 4,096 characters, and a few other conditions. */
+/** This leaves room for the operator's three conditions, each with a message of up to 4,096 characters, and a few other conditions. */
 const MAX_STATUS_LENGTH = 16_384;
 
 /** A ClusterAuditReport. The status is only compared with the desired status, so it is kept verbatim unless it is oversized. */

@@ -41,6 +41,11 @@ export const HELM_RELEASE_TERMS: TargetTerms = {
   deletingReason: 'HelmReleaseDeleting',
 };
 
+export const KCM_TERMS: TargetTerms = {
+  ...HELM_RELEASE_TERMS,
+  field: 'spec.auditPolicy of its ClusterDeployment',
+};
+
 export const CLUSTER_TERMS: TargetTerms = {
   kind: 'Cluster',
   controller: 'Cluster API',

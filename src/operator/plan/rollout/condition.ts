@@ -16,6 +16,7 @@ import {
 } from './blocker.ts';
 import { formatRetryCommand } from './commands.ts';
 import { isSuspect } from './summary.ts';
+import { suggestPolicyFix, suggestWayBack } from './way-back.ts';
 
 /** The status condition for a rollout that is still in progress or has failed. */
 export interface RolloutCondition {
@@ -134,7 +135,7 @@ function suggestRecovery(cluster: Assessment): (string | undefined)[] {
       ? 'Repair the cluster, or reference a policy again.'
       : isRolledBack && isUnrelatedRollback(cluster)
         ? 'The cause is in this HelmRelease, not in the policy.'
-        : `${suggestPolicyFix(cluster)} This cluster gets the fix first.`;
+        : suggestWayBack(cluster);
   if (target?.flux.suspended && !cluster.isWriteApplied)
     return [describePendingNode(cluster), fix, describeSuspension(cluster)];
   if (target?.failure === undefined) return [describePendingNode(cluster), fix];
@@ -166,13 +167,6 @@ function suggestRecovery(cluster: Assessment): (string | undefined)[] {
  */
 export function isUnrelatedRollback({ configMap, fleet, target }: Assessment): boolean {
   return !isSuspect(fleet?.recorded) || (configMap?.release?.wasFailing === true && !target?.flux.isTimeout);
-}
-
-/** Suggests how to replace a bad revision. With KCM's CRD, policies are immutable and cannot simply be edited. */
-export function suggestPolicyFix({ arePoliciesImmutable }: Assessment): string {
-  return arePoliciesImmutable
-    ? 'Create a fixed policy under a new name, and reference it in spec.auditPolicy.'
-    : 'Fix the policy.';
 }
 
 function suggestFluxFix(cluster: Assessment): (string | undefined)[] {

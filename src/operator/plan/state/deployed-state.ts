@@ -7,6 +7,7 @@ import {
   configMapName,
 } from '../../../api/names.ts';
 import type { AcceptedPolicy } from '../../../policy/content.ts';
+import type { ClusterAuditPolicy } from '../objects/audit-policy.ts';
 import type { ClusterDeployment } from '../objects/cluster-deployment.ts';
 import type { ObservedOwner, Owner, PolicyConfigMap } from '../objects/config-map.ts';
 import type { DeliveryTarget, PolicyRef } from '../objects/target.ts';
@@ -15,9 +16,29 @@ import type { Observed } from '../types.ts';
 
 /** Helpers that derive the state of the ConfigMap and the Helm values. The planner reads the results from `ClusterFacts`. */
 
-/** Reports whether KCM (1.10 or newer) delivers this cluster's policy. If so, the operator only observes and does not repair drift. */
-export function isObserver({ kcmPresent, target }: Pick<Observed, 'kcmPresent' | 'target'>): boolean {
+type ModeInput = Pick<Observed, 'deployment' | 'kcmPresent' | 'target'>;
+
+function isManagedByKcm({ kcmPresent, target }: ModeInput): boolean {
   return kcmPresent && (target === undefined || target.flux.managedByKcm);
+}
+
+/** Reports whether KCM (1.10 or newer) alone delivers this cluster's policy. If so, the operator only observes and does not repair drift. */
+export function isObserver(observed: ModeInput): boolean {
+  return isManagedByKcm(observed) && observed.deployment.assignment === undefined;
+}
+
+/** Reports whether the operator sets `spec.auditPolicy`, and KCM then delivers that policy (ADR 17). */
+export function rollsOutThroughKcm(observed: ModeInput): boolean {
+  return isManagedByKcm(observed) && observed.deployment.assignment !== undefined;
+}
+
+/** Reports whether the target can receive this hash, or `none`. */
+export function canDeliver({ assignable }: Pick<Observed, 'assignable'>, hash: string): boolean {
+  return assignable === undefined || findPolicyName(assignable, hash) !== undefined;
+}
+
+export function findPolicyName(policies: readonly ClusterAuditPolicy[], hash: string): string | undefined {
+  return policies.find(({ content, deleting }) => content.accepted?.hash === hash && !deleting)?.name;
 }
 
 export function getAcceptedPolicy({ policy }: Pick<Observed, 'policy'>): AcceptedPolicy | undefined {

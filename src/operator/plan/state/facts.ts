@@ -93,6 +93,7 @@ export function deriveFacts(observed: Observed): ClusterFacts {
     arePoliciesImmutable: observed.arePoliciesImmutable,
     policy: observed.policy,
     target,
+    assignable: observed.assignable,
     targetProblem: observed.targetProblem,
     configMap,
     capiCluster: observed.capiCluster,

@@ -85,16 +85,16 @@ export function findWriteTimeMs({ target }: Observed): number | undefined {
 }
 
 /** The operator only sees KCM's update after the fact, when nodes may already be changing, so infer health from the last rollout. */
-function inferStateBefore(
+export function inferStateBefore(
   observed: Observed,
   previous: RolloutEntry | undefined,
-): RolloutRecord['stateBefore'] {
+): NonNullable<RolloutRecord['stateBefore']> {
   if (!isInstalled(observed) || observed.capiCluster?.isInitializing) return 'new';
   return previous === undefined || isFinished(previous.phase) ? 'healthy' : 'unhealthy';
 }
 
 /** If the operator has missed two generations, KCM may have rolled out a different policy and then switched back. */
-function isStillVerified({ target, report }: Observed): boolean {
+export function isStillVerified({ target, report }: Observed): boolean {
   const { generation = 0, uid } = report?.verified ?? {};
   return target !== undefined && target.uid === uid && target.generation <= generation + 1;
 }

@@ -178,11 +178,14 @@ function readWaitingState(observed: Observed): ClusterProgress['state'] {
 /** Returns the reason from the cluster's condition if the problem requires user intervention. */
 function readProblem({ condition, generation }: Observed['deployment']): Reason | undefined {
   if (condition?.status !== 'False' || condition.observedGeneration !== generation) return undefined;
-  const reason = condition.reason as Reason;
+  return needsUser(condition.reason) ? (condition.reason as Reason) : undefined;
+}
+
+export function needsUser(reason: string): boolean {
   // For a KCM-managed cluster, `get policies` passes in the report's condition, which uses a different set of reasons.
-  if (!Object.hasOwn(REASONS, reason)) return Object.hasOwn(REPORT_REASONS, reason) ? reason : undefined;
-  const { stage } = REASONS[reason];
-  return stage === 'refused' || stage === 'delivered' || reason === 'CanaryDeleted' ? reason : undefined;
+  if (!Object.hasOwn(REASONS, reason)) return Object.hasOwn(REPORT_REASONS, reason);
+  const { stage } = REASONS[reason as Reason];
+  return stage === 'refused' || stage === 'delivered' || reason === 'CanaryDeleted';
 }
 
 /** Returns phrases such as `2 clusters keep 7b2a6dbc`. Clusters without a policy are counted separately. */

@@ -39,7 +39,8 @@ export function applyToModel(observed: Observed, action: Action, contents: Conte
       return { ...observed, configMap: { ...(configMap ?? found), ...record, verified } };
     }
     case 'MarkClassError':
-      throw new Error('this model has no ClusterClass');
+    case 'AssignPolicy':
+      throw new Error('this model has only HelmReleases');
     case 'MarkRefused':
       return configMap === undefined
         ? observed

@@ -1,0 +1,75 @@
+import { assessCluster, type Assessment } from '../assess.ts';
+import { planAssessedCluster } from '../cluster.ts';
+import { buildClusterCondition } from '../messages.ts';
+import { inferStateBefore, isStillVerified } from '../state/record.ts';
+import { changesValues, type Action, type Observed, type Plan, type PlanSettings } from '../types.ts';
+import { findOwnCondition } from './view.ts';
+
+/** An adoption that leaves the ConfigMap unchanged causes no watch event. */
+const ADOPTED_REQUEUE_MS = 1000;
+
+/** Plans a cluster that rolls out through KCM (ADR 17). Only bookkeeping is added here. `planCluster` decides every rollout. */
+export function planThroughKcm(observed: Observed, settings: PlanSettings): Plan {
+  const cluster = assessCluster(observed, settings);
+  const { deployment, policy, remoteTarget } = cluster;
+  const plan = planAssessedCluster(cluster);
+  if (deployment.deleting || deployment.dryRun || deployment.paused || policy?.paused || remoteTarget)
+    return plan;
+  const isRename = policy !== undefined && !plan.actions.some(changesValues) && isOnlyNameOutdated(cluster);
+  const rename: Action[] = isRename ? [{ type: 'AssignPolicy', name: policy.name }] : [];
+  return planAdoption(cluster) ?? { ...plan, actions: [...plan.actions, ...rename] };
+}
+
+function isOnlyNameOutdated(cluster: Assessment): boolean {
+  const { assignable = [], capiCluster, deployment, desired, target } = cluster;
+  const { name, otherManagers = [], ownEntry } = deployment.assignment ?? {};
+  if (name === deployment.auditPolicy) return ownEntry !== undefined;
+  if (otherManagers.length > 0 || desired === undefined) return false;
+  // A misspelled name keeps KCM from creating the cluster.
+  const isUncreated = (target ?? capiCluster) === undefined && assignable.every((each) => each.name !== name);
+  // KCM protects the old copy of a renamed policy from deletion until the field changes.
+  return isUncreated || cluster.areValuesCurrent;
+}
+
+/**
+ * Stores and records a policy that the operator has not assigned. That is the policy of a cluster that is new or has just opted in, or a
+ * name that a user has put into the field.
+ */
+function planAdoption(cluster: Assessment): Plan | undefined {
+  const { configMap, deployment, owner, report, target } = cluster;
+  const assigned = target?.kcm?.assigned;
+  if (assigned === undefined || configMap === undefined) return undefined;
+  const { hash, sha256, yaml } = assigned;
+  const wasObserved = Boolean(report?.changes.length) && findOwnCondition(report) === undefined;
+  const isFromReport = wasObserved || configMap.changes.length === 0;
+  const history = (isFromReport ? report : configMap)?.changes ?? [];
+  // The operator records a change before it assigns the policy, and may have been interrupted in between.
+  const isInterrupted = history[1]?.hash === hash && cluster.isSoleManager;
+  if (!isFromReport && (history[0]?.hash === hash || isInterrupted)) return undefined;
+
+  const isKnown = history[0]?.hash === hash;
+  const changes = isKnown ? history : [{ hash, phase: 'rolling', sinceMs: cluster.now } as const, ...history];
+  const inferred = inferStateBefore(cluster, changes[1]);
+  const record = {
+    changes,
+    isVerified: isKnown && isStillVerified(cluster),
+    // Without a history, the policy may have run for months, so it is not blamed for the cluster's problems.
+    stateBefore: changes.length === 1 && inferred !== 'new' ? 'unhealthy' : inferred,
+  };
+  const policy = deployment.assignment?.name ?? '';
+  return {
+    actions: [
+      { type: 'KeepRevision', sha256, yaml },
+      { type: 'PatchConfigMap', configMap, content: { sha256, yaml }, owner, policy, ...record },
+    ],
+    condition: buildClusterCondition(
+      cluster,
+      'Unknown',
+      'RollingOut',
+      'Checking which policy the nodes run.',
+    ),
+    closedGates: { adoption: 'turn' },
+    events: [],
+    requeueAfterMs: ADOPTED_REQUEUE_MS,
+  };
+}
