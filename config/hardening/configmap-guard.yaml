@@ -1,6 +1,6 @@
 # Optional: only the operator and the garbage collector may write ConfigMaps with audit policies. Tenants with permissions on ConfigMaps cannot
 # change them, but cluster administrators (system:masters) can. Adapt the operator's namespace and ServiceAccount. Where KCM 1.10 or newer
-# writes these ConfigMaps, add its account.
+# writes these ConfigMaps, add its account (system:serviceaccount:kcm-system:kcm-controller-manager), also with kcmRollouts.enabled.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
