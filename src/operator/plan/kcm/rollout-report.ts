@@ -5,7 +5,7 @@ import type { PolicyConfigMap } from '../objects/config-map.ts';
 import { needsUser } from '../status/policy-rollout.ts';
 import { evaluateObservedRollout } from '../status/rolled-out.ts';
 import { evaluateReport } from './audit-report-verdict.ts';
-import { buildStatusFields, planReportWrite, type ReportPlan } from './audit-report.ts';
+import { buildStatusFields, planReportWrite, type ReportPlan, type RolloutHistory } from './audit-report.ts';
 
 /**
  * Plans the report of a cluster that rolls out through KCM. The planner's condition goes here, because any False condition on the
@@ -30,11 +30,18 @@ export function planRolloutReport(
     settings,
   );
   const facts = buildStatusFields({ ...cluster, ...written }, reason !== 'PolicyUnfit');
-  return planReportWrite(cluster, facts, [
+  return planReportWrite(cluster, facts, copyHistory(cluster), [
     evaluateReport(assigned).condition,
     toRolledOut(cluster, own),
     own,
   ]);
+}
+
+/** Tenants cannot read the record on the ConfigMap. The copy also carries the history over when the cluster opts out. */
+function copyHistory({ configMap, record, report, target }: Assessment): RolloutHistory {
+  if (!configMap?.changes.length || record === undefined || target === undefined)
+    return report ?? { changes: [], verified: undefined };
+  return { changes: [record, ...record.earlier], verified: record.isVerified ? target : undefined };
 }
 
 /** `RolledOut` promises more than delivery, and is False only if a user must act. */

@@ -167,15 +167,15 @@ export type MountCheck = 'reads' | 'unknown' | { missing: string; finding?: stri
 
 /** Checks that `--audit-policy-file` points to the policy with this hash, and that a file or volume mount provides that policy. */
 export function checkPolicyMounted(controlPlane: ControlPlaneState, hash: string): MountCheck {
-  const { guide, template, unusedCause } = controlPlane.terms;
+  const { clearAdvice, guide, template, unusedCause } = controlPlane.terms;
   const missing = (what: string) => ({ missing: `${controlPlane.label}: ${what} ${guide}` });
   if (controlPlane.isAdopted)
     return {
-      missing: `Template adopted-cluster does not manage the control plane, so no policy reaches it. Clear spec.auditPolicy, and configure the cluster's API servers directly. ${guide}`,
+      missing: `Template adopted-cluster does not manage the control plane, so no policy reaches it. ${clearAdvice}, and configure the cluster's API servers directly. ${guide}`,
     };
   if (controlPlane.isManaged)
     return missing(
-      "its provider configures the API servers, so your policy cannot reach them. Clear spec.auditPolicy, and enable the provider's audit log.",
+      `its provider configures the API servers, so your policy cannot reach them. ${clearAdvice}, and enable the provider's audit log.`,
     );
   if (controlPlane.object === undefined || !controlPlane.isReadable) return 'unknown';
   const { policyFile, hasPolicyFile, hasOtherContent, source } = controlPlane.object;

@@ -60,6 +60,8 @@ export interface Traits {
   /** Whether the target is a Cluster with a ClusterClass. `flux` then describes the topology controller. */
   hasClass?: boolean;
   className?: string;
+  /** Whether the target is `spec.auditPolicy`. `values` is then the hash of that policy, and KCM stalls until `missingUntil`. */
+  hasKcm?: boolean;
   /** Whether etcd is simulated. Its behaviour is recorded only for kubeadm and k0s on machines, so other kinds ignore this trait. */
   hasEtcd?: boolean;
 }

@@ -23,6 +23,8 @@ function chooseSubjects(seed: number) {
     hasEtcdEvents: seed % 11 < 2,
     /** The share of clusters whose target is a Cluster. */
     classShare: seed % 3 !== 0 ? 0 : seed % 9 === 0 ? 1 : 0.5,
+    /** How many of the other clusters roll out through KCM. */
+    kcmClusters: [6, 6, 3][seed % 13] ?? 0,
   };
 }
 
@@ -51,6 +53,8 @@ function generateFleet(
     const all = {
       kind,
       hasClass,
+      className: hasClass && id % 2 === 1 && 'second',
+      hasKcm: !hasClass && id < subjects.kcmClusters,
       hasTwoNodes: subjects.hasWaveEvents && kind === 'k0s' && chance(0.3),
       isFragile: chance(0.3),
       needsManualRepair: chance(0.4),

@@ -29,7 +29,11 @@ export class MemoryApi implements Transport {
   put(path: string, object: JsonObject): JsonObject {
     this.#version += 1;
     const before = this.objects.get(path);
-    const isSameSpec = before !== undefined && JSON.stringify(before.spec) === JSON.stringify(object.spec);
+    // A report has no status subresource.
+    const isSameSpec =
+      before !== undefined &&
+      !path.includes('/clusterauditreports/') &&
+      JSON.stringify(before.spec) === JSON.stringify(object.spec);
     const generation = Number(at(before, 'metadata', 'generation') ?? 0) + (isSameSpec ? 0 : 1);
     const metadata = { ...(object.metadata as object), resourceVersion: String(this.#version), generation };
     const stored = { ...object, metadata };
@@ -62,10 +66,7 @@ export class MemoryApi implements Transport {
     }
     if (this.isWriteFailing(path))
       throw new KubeError({ code: 'ServerError', message: 'failed calling webhook' });
-    if (query?.dryRun !== undefined && found !== undefined)
-      return respond(
-        path.includes('/clusters/') ? mergePatch(found, body) : this.#applyPolicyRef(found, body),
-      );
+    if (query?.dryRun !== undefined && found !== undefined) return respond(this.#apply(path, found, body));
     this.writesLeft -= 1;
     this.writes.push({ path: full, body });
     if (method === 'POST') {
@@ -93,7 +94,7 @@ export class MemoryApi implements Transport {
     }
     const isStatus = full !== path;
     return respond(
-      this.put(path, isStatus ? { ...found, status: at(body, 'status') } : this.#applyPolicyRef(found, body)),
+      this.put(path, isStatus ? { ...found, status: at(body, 'status') } : this.#apply(path, found, body)),
     );
   }
 
@@ -104,8 +105,9 @@ export class MemoryApi implements Transport {
     this.writesLeft = 0;
   }
 
-  /** Applies `policyRef`. The operator applies nothing else here, and no other manager does. */
-  #applyPolicyRef(found: JsonObject, body: unknown): JsonObject {
+  /** Only `policyRef` gets an owner, because no other manager applies anything here. */
+  #apply(path: string, found: JsonObject, body: unknown): JsonObject {
+    if (!path.includes('/helmreleases/')) return mergePatch(found, body);
     const policyRef = at(body, 'spec', 'values', 'audit', 'policyRef');
     const fieldsV1 = { 'f:spec': { 'f:values': { 'f:audit': { 'f:policyRef': { 'f:hash': {} } } } } };
     const time = new Date(this.#now()).toISOString();

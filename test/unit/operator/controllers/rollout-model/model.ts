@@ -1,15 +1,16 @@
 import { at, getList, getString, type JsonObject } from '../../../../../src/api/json.ts';
 import * as kinds from '../../../../../src/api/kinds.ts';
+import { LABEL_KCM_MANAGED } from '../../../../../src/api/names.ts';
 import { measureLongestWait } from '../../../../../src/operator/controllers/cluster-states.ts';
 import { observe } from '../../../../../src/operator/controllers/cluster/observe.ts';
 import { ClusterStore } from '../../../../../src/operator/controllers/cluster-store.ts';
 import { recordControlPlane } from '../../../../../src/operator/controllers/control-plane-watches.ts';
 import { ControllerSet } from '../../../../../src/operator/controllers/controller-set.ts';
-import { mapPlannedKinds } from '../../../../../src/operator/controllers/watched-kinds.ts';
 import { KubeClient } from '../../../../../src/framework/kube/client.ts';
 import { KubeError } from '../../../../../src/framework/kube/errors.ts';
 import { collectionPath } from '../../../../../src/framework/kube/resources.ts';
 import { createLogger } from '../../../../../src/framework/observability/logger.ts';
+import { mapObservedKinds } from '../../../../../src/operator/controllers/watched-kinds.ts';
 import { DEFAULT_SETTINGS } from '../../../../../src/operator/plan/defaults.ts';
 import { readClusterAuditPolicy } from '../../../../../src/operator/plan/objects/audit-policy.ts';
 import { readObjectMeta } from '../../../../../src/operator/plan/objects/object-meta.ts';
@@ -17,6 +18,7 @@ import type { PlanSettings } from '../../../../../src/operator/plan/types.ts';
 import { sha256Hex } from '../../../../../src/policy/hash.ts';
 import { FakeClock } from '../../../../support/fake-clock.ts';
 import { NONE, SimulatedCluster, type Fault, type Traits } from './cluster.ts';
+import { getAssignedHash, reconcileAsKcm } from './kcm.ts';
 import { MemoryApi, mergePatch } from './memory-api.ts';
 import { buildCapiCluster, buildFluxStatus, buildProviderObject } from './objects.ts';
 
@@ -35,7 +37,14 @@ function toPath(kind: kinds.Resource, object: { namespace: string; name: string 
 }
 const toConfigMapPath = (cluster: SimulatedCluster) => toPath(kinds.CONFIG_MAPS, cluster, '-audit-policy');
 const toTargetPath = (cluster: SimulatedCluster) =>
-  toPath(cluster.traits.hasClass ? CAPI_CLUSTERS : kinds.HELM_RELEASES, cluster);
+  toPath(
+    cluster.traits.hasClass
+      ? CAPI_CLUSTERS
+      : cluster.traits.hasKcm
+        ? kinds.CLUSTER_DEPLOYMENTS
+        : kinds.HELM_RELEASES,
+    cluster,
+  );
 
 export type PolicyName = 'p' | 'q';
 
@@ -82,6 +91,8 @@ export class RolloutModel {
   readonly committed = new Map<string, PolicyName>();
   /** The revision whose record was lost while Cluster API reported an outage. */
   readonly lostWhileDown = new Map<SimulatedCluster, string>();
+  /** Whether KCM is installed. Set this before the first edit. */
+  hasKcm = false;
   now = 0;
   /** Whether the conditions of a Cluster have a `lastTransitionTime`. */
   hasConditionTimestamps = false;
@@ -108,6 +119,9 @@ export class RolloutModel {
     this.api.onChange = (path, object) => {
       const cluster = this.#findByTarget(path);
       if (object && cluster) this.#readValues(cluster, object);
+      const released =
+        path.includes('/helmreleases/') && this.clusters.get(getString(object, 'metadata', 'name') ?? '');
+      if (released) released.generation = Number(at(object, 'metadata', 'generation'));
       if (object === undefined) this.#revisions.delete(path);
       else if (path.includes('/controllerrevisions/')) this.#revisions.set(path, object);
       this.#operator?.watch(path, object);
@@ -149,6 +163,8 @@ export class RolloutModel {
     const cache = new ClusterStore();
     const facts = { served: true, hasStatus: true, conditionsAreMap: true, keepsAuditPolicy: true };
     cache.crds.upsert({ key: kinds.crdName(kinds.CLUSTER_DEPLOYMENTS), resourceVersion: '1', ...facts });
+    for (const kind of this.hasKcm ? [kinds.MANAGEMENTS, kinds.CLUSTER_AUDIT_REPORTS] : [])
+      cache.crds.upsert({ key: kinds.crdName(kind), resourceVersion: '1', ...facts });
     const watch = watchInto(cache);
     for (const [path, object] of this.api.objects) watch(path, object);
     for (const cluster of this.clusters.values()) watchControlPlane(cache, cluster);
@@ -201,6 +217,7 @@ export class RolloutModel {
     this.deployments.set(name, settings);
     this.recreateRelease(cluster);
     this.editDeployment(name, {});
+    this.#admit(cluster);
   }
 
   /** Deletes a HelmRelease without uninstalling it, and applies it again from Git. */
@@ -210,10 +227,35 @@ export class RolloutModel {
       return;
     }
     this.api.remove(toPath(kinds.HELM_RELEASES, cluster));
-    cluster.onRecreated();
+    cluster.onRecreated(!cluster.traits.hasKcm);
     cluster.flux = { ...cluster.flux, generation: 0, state: 'settled', history: [] };
     this.#put(kinds.HELM_RELEASES, cluster, { spec: { values: {} } });
+    this.#stepKcm(cluster);
     this.publish(cluster);
+  }
+
+  /** The chart's mutating admission policy gives a new ClusterDeployment the annotated policy, unless the manifest has the field. */
+  #admit(cluster: SimulatedCluster, spec?: unknown): void {
+    if (!cluster.traits.hasKcm) return;
+    const auditPolicy =
+      at(spec, 'auditPolicy') ?? this.#toKcmName(this.deployments.get(cluster.name)?.policy);
+    this.#put(kinds.CLUSTER_DEPLOYMENTS, cluster, { spec: { auditPolicy } });
+    this.#stepKcm(cluster);
+  }
+
+  #stepKcm(cluster: SimulatedCluster): void {
+    if (!cluster.traits.hasKcm) return;
+    reconcileAsKcm(
+      {
+        get: (kind, object) => this.api.objects.get(toPath(kind, object)),
+        put: (...args) => this.#put(...args),
+      },
+      cluster,
+    );
+  }
+
+  #toKcmName(policy: PolicyName = 'p'): string {
+    return `${policy}-${this.getPolicyHash(policy)}`;
   }
 
   changeValues(cluster: SimulatedCluster, parts: Partial<SimulatedCluster['otherValues']>): void {
@@ -230,7 +272,12 @@ export class RolloutModel {
 
   remove(cluster: SimulatedCluster): void {
     this.clusters.delete(cluster.name);
-    for (const kind of [kinds.CLUSTER_DEPLOYMENTS, kinds.HELM_RELEASES, CAPI_CLUSTERS])
+    for (const kind of [
+      kinds.CLUSTER_DEPLOYMENTS,
+      kinds.HELM_RELEASES,
+      CAPI_CLUSTERS,
+      kinds.CLUSTER_AUDIT_REPORTS,
+    ])
       this.api.remove(toPath(kind, cluster));
     this.loseConfigMap(cluster);
   }
@@ -248,7 +295,12 @@ export class RolloutModel {
     const clusters = [...this.clusters.values()].filter((cluster) => cluster.namespace === namespace);
     const releases = clusters.map((cluster) => this.api.objects.get(toTargetPath(cluster)));
     for (const cluster of clusters)
-      for (const kind of [kinds.CLUSTER_DEPLOYMENTS, kinds.HELM_RELEASES, CAPI_CLUSTERS])
+      for (const kind of [
+        kinds.CLUSTER_DEPLOYMENTS,
+        kinds.HELM_RELEASES,
+        CAPI_CLUSTERS,
+        kinds.CLUSTER_AUDIT_REPORTS,
+      ])
         this.api.remove(toPath(kind, cluster));
     const lost = {
       backup: [],
@@ -260,7 +312,7 @@ export class RolloutModel {
       if (ours.some((collection) => path.startsWith(collection))) this.api.remove(path);
     for (const [index, cluster] of clusters.entries()) {
       cluster.flux = { ...cluster.flux, generation: 0, state: 'settled', history: [] };
-      cluster.onRecreated(from !== 'backup' && !cluster.traits.hasClass);
+      cluster.onRecreated(from !== 'backup' && !cluster.traits.hasClass && !cluster.traits.hasKcm);
       const { apiVersion, metadata, spec } = releases[index] ?? {};
       // A Cluster always comes from the move or the backup, with its annotations.
       if (cluster.traits.hasClass)
@@ -270,7 +322,12 @@ export class RolloutModel {
           spec,
         });
       const retained = { metadata: { managedFields: at(metadata, 'managedFields') }, spec };
-      this.#put(kinds.HELM_RELEASES, cluster, from === 'backup' ? retained : { spec: { values: {} } });
+      this.#put(
+        kinds.HELM_RELEASES,
+        cluster,
+        from === 'backup' && !cluster.traits.hasKcm ? retained : { spec: { values: {} } },
+      );
+      this.#admit(cluster, from === 'backup' ? spec : undefined);
       this.publish(cluster);
       this.editDeployment(cluster.name, {});
     }
@@ -314,7 +371,14 @@ export class RolloutModel {
       hashes.set(policy.rules, readClusterAuditPolicy({ spec }).content.accepted?.hash ?? '');
     if (fault !== undefined) this.#faults.set(this.getPolicyHash(name), fault);
     for (const namespace of this.#namespaces)
-      this.#put(kinds.CLUSTER_AUDIT_POLICIES, { namespace, name }, { metadata: { annotations }, spec });
+      for (const each of this.hasKcm ? [name, this.#toKcmName(name)] : [name])
+        this.#put(
+          kinds.CLUSTER_AUDIT_POLICIES,
+          { namespace, name: each },
+          { metadata: { annotations }, spec },
+        );
+    for (const cluster of this.clusters.values())
+      if (cluster.traits.hasKcm) this.editDeployment(cluster.name, {});
   }
 
   /** Copies an earlier revision back into a policy. */
@@ -326,6 +390,9 @@ export class RolloutModel {
     const [cluster, before] = [this.clusters.get(name), this.deployments.get(name)];
     if (cluster === undefined || before === undefined) return;
     const settings = { ...before, ...parts };
+    const { hasKcm } = cluster.traits;
+    // The operator takes no part in a removal beside KCM.
+    if (hasKcm) settings.policy ??= before.policy;
     this.deployments.set(name, settings);
     if (settings.policy !== before.policy && cluster.origin !== 'old') cluster.origin = 'recreated';
     const annotations = {
@@ -335,10 +402,11 @@ export class RolloutModel {
       'auditpolicy.dev/approved': settings.approved ?? null,
       'auditpolicy.dev/etcd-member-removed': settings.etcdMemberRemoved ?? null,
       'auditpolicy.dev/window': settings.window ?? null,
+      ...(hasKcm && { 'auditpolicy.dev/policy': this.#toKcmName(settings.policy) }),
     };
     this.#put(kinds.CLUSTER_DEPLOYMENTS, cluster, {
       metadata: { annotations },
-      spec: { auditPolicy: settings.policy ?? null },
+      spec: hasKcm ? {} : { auditPolicy: settings.policy ?? null },
     });
   }
 
@@ -375,11 +443,8 @@ export class RolloutModel {
   }
 
   condition(cluster: SimulatedCluster): { reason: string; message: string } {
-    const [found] = getList(
-      this.api.objects.get(toPath(kinds.CLUSTER_DEPLOYMENTS, cluster)),
-      'status',
-      'conditions',
-    );
+    const kind = cluster.traits.hasKcm ? kinds.CLUSTER_AUDIT_REPORTS : kinds.CLUSTER_DEPLOYMENTS;
+    const found = getList(this.api.objects.get(toPath(kind, cluster)), 'status', 'conditions').at(-1);
     return { reason: getString(found, 'reason') ?? '', message: getString(found, 'message') ?? '' };
   }
 
@@ -452,6 +517,7 @@ export class RolloutModel {
   async pass(isBlackout = false): Promise<void> {
     this.now += 1;
     for (const cluster of isBlackout ? [] : this.clusters.values()) {
+      if (this.now >= cluster.missingUntil) this.#stepKcm(cluster);
       cluster.stepFlux(this.now);
       const broken =
         this.now < this.frozenUntil || !cluster.isInstalled
@@ -510,6 +576,8 @@ export class RolloutModel {
         metadata: {
           namespace,
           name,
+          ...(kind === kinds.HELM_RELEASES &&
+            this.clusters.get(name)?.traits.hasKcm && { labels: { [LABEL_KCM_MANAGED]: 'true' } }),
           uid: `uid-${(this.#uids += 1)}`,
           creationTimestamp: new Date(this.clock.now()).toISOString(),
         },
@@ -531,7 +599,8 @@ export class RolloutModel {
     cluster.values = content
       ? sha256Hex(content).slice(0, 8)
       : (getString(target, 'spec', 'values', 'audit', 'policyRef', 'hash') ?? NONE);
-    cluster.generation = Number(at(target, 'metadata', 'generation'));
+    if (cluster.traits.hasKcm) cluster.values = getAssignedHash(target);
+    else cluster.generation = Number(at(target, 'metadata', 'generation'));
     if (cluster.values !== before) this.onValues(cluster, before);
     if (cluster.values !== NONE && cluster.origin !== 'old') cluster.origin = 'recreated';
   }
@@ -545,10 +614,10 @@ function watchControlPlane(cache: ClusterStore, { name, namespace, plane }: Simu
 /** Returns a function that feeds changed objects into the operator's cache, in place of real watches. */
 function watchInto(cache: ClusterStore): MemoryApi['onChange'] {
   const sinks = new Map(
-    mapPlannedKinds(cache, ([{ plural }], store, project) => [
+    mapObservedKinds(cache, ([{ plural }], store, project, selector) => [
       plural,
       (key: string, object: JsonObject | undefined) => {
-        if (object) store.upsert(project(object));
+        if (object && (!selector || at(object, 'metadata', 'labels'))) store.upsert(project(object));
         else store.remove(key);
       },
     ]),

@@ -33,6 +33,7 @@ export class Scenario {
   async #start(fleet: Fleet): Promise<void> {
     const { model } = this;
     model.hasConditionTimestamps = true;
+    model.hasKcm = Object.values(fleet).some(({ traits }) => traits?.hasKcm);
     this.edit('A');
     for (const [name, { namespace, traits, ...settings }] of Object.entries(fleet))
       model.add(

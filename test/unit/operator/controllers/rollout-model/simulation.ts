@@ -45,6 +45,7 @@ export class Simulation implements History {
     this.quietHours = minutes > DAY ? new QuietHours(this) : undefined;
     this.#observers = observers;
     this.model = new RolloutModel(createRandom(1), { maxConcurrentChanges: LIMIT }, [...namespaces]);
+    this.model.hasKcm = Object.values(fleet).some(({ hasKcm }) => hasKcm);
     this.invariants = new Invariants(this.model, (line) => this.log(line));
   }
 

@@ -24,7 +24,10 @@ export function runPrintedCommands(model: RolloutModel, cluster: SimulatedCluste
   const [, approved] = /"kubectl audit-policy approve -n \S+ \S+ --hash (\w+)"/.exec(message) ?? [];
   if (approved !== undefined) model.editDeployment(name, { approved });
   else if (reason === 'ConsentNeeded') runPrintedChangeNow(model, cluster);
-  const [, policy, hash] = /"kubectl audit-policy undo -n \S+ ([pq]) --to (\w{8})"/.exec(message) ?? [];
+  const [, policy, hash] =
+    /"kubectl audit-policy undo -n \S+ ([pq]) --to (\w{8})"/.exec(message) ??
+    /back to "([pq])-(\w{8})"/.exec(message) ??
+    [];
   if (hash !== undefined && model.getFault(model.getDesiredHash(name)) !== 'none')
     model.revert(policy as PolicyName, hash);
 }

@@ -209,7 +209,7 @@ export class WaveInvariants {
       isVisible(this.#model, cluster)
     )
       this.#checkOrder(cluster, model.getDesiredHash(cluster.name));
-    const isSafeFirst = reason !== 'ChangeHalted' || /^(Revert|Fix) /.test(message);
+    const isSafeFirst = reason !== 'ChangeHalted' || /^(Revert|Fix|Set annotation \S+ back) /.test(message);
     if (message.includes('change-now=') && !(message.includes('can break') && isSafeFirst))
       this.#report('a command that can break a cluster has no warning, or comes first', detail);
     const [, advised] = /kubectl delete \w+ -n \S+ ([^"]+)"/.exec(message) ?? [];
