@@ -1,6 +1,7 @@
+import { quoted } from '../../../text/escape.ts';
 import { assessCluster, type Assessment } from '../assess.ts';
 import { planAssessedCluster } from '../cluster.ts';
-import { buildClusterCondition } from '../messages.ts';
+import { buildClusterCondition, formatManagers } from '../messages.ts';
 import { inferStateBefore, isStillVerified } from '../state/record.ts';
 import { changesValues, type Action, type Observed, type Plan, type PlanSettings } from '../types.ts';
 import { findOwnCondition } from './view.ts';
@@ -15,6 +16,16 @@ export function planThroughKcm(observed: Observed, settings: PlanSettings): Plan
   const plan = planAssessedCluster(cluster);
   if (deployment.deleting || deployment.dryRun || deployment.paused || policy?.paused || remoteTarget)
     return plan;
+  const { name, otherManagers = [] } = deployment.assignment ?? {};
+  if (name !== deployment.auditPolicy && otherManagers.length > 0 && !cluster.target?.kcm?.assigned) {
+    const managers = formatManagers(otherManagers.map((manager) => ({ manager })));
+    const message = `ClusterDeployment "${deployment.name}": spec.auditPolicy is ${quoted(name ?? '')}, and is owned by ${managers}. Remove it from its source, such as a manifest in Git. While it references a missing policy, KCM applies no change to this cluster.`;
+    return {
+      actions: [],
+      condition: buildClusterCondition(cluster, 'False', 'FieldConflict', message),
+      events: [],
+    };
+  }
   const isRename = policy !== undefined && !plan.actions.some(changesValues) && isOnlyNameOutdated(cluster);
   const rename: Action[] = isRename ? [{ type: 'AssignPolicy', name: policy.name }] : [];
   return planAdoption(cluster) ?? { ...plan, actions: [...plan.actions, ...rename] };

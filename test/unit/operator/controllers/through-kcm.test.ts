@@ -67,6 +67,15 @@ test('a name that a user has put into the field stays, and is recorded', () =>
     expect(s.model.record(s.cluster('a'))).toEqual({ hash: s.hash('A'), state: 'done' });
   }));
 
+test('a missing policy in the field is reported, although the cluster runs its desired policy', () =>
+  Scenario.play(FLEET, async (s) => {
+    s.cluster('a').missingUntil = Infinity;
+    const managedFields = [{ manager: 'kubectl-patch', fieldsV1: { 'f:spec': { 'f:auditPolicy': {} } } }];
+    patchDeployment(s, { metadata: { managedFields }, spec: { auditPolicy: `typo-${s.hash('A')}` } });
+    await s.pass(1);
+    expect(readReport(s, 'a').slice(0, 2)).toEqual(['False PolicyNotFound', 'False FieldConflict']);
+  }));
+
 test('opting out and in again keeps the history, and changes no values', () =>
   Scenario.play(FLEET, async (s) => {
     const { generation } = s.cluster('a');
