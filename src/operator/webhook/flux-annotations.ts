@@ -13,6 +13,7 @@ const USER_ANNOTATIONS = [
   names.ANNOTATION_SOAK,
   names.ANNOTATION_KUBERNETES_VERSION,
   names.ANNOTATION_DEFAULT,
+  names.ANNOTATION_POLICY,
 ];
 const FLUX_GROUP = 'kustomize.toolkit.fluxcd.io';
 const FLUX_MANAGER = 'kustomize-controller';
@@ -37,7 +38,7 @@ export function warnAboutFlux(
     getLabel(object, `${FLUX_GROUP}/name`) !== undefined &&
     reconcile !== 'disabled' &&
     !['ignore', 'ifnotpresent'].includes(mode);
-  if (!isSynced || fieldManager === FLUX_MANAGER) return [];
+  if (!isSynced || fieldManager === FLUX_MANAGER || fieldManager === names.FIELD_MANAGER) return [];
   const subject = `${getShortString(object, 'kind') ?? ''} "${getShortString(object, 'metadata', 'name') ?? ''}"`;
   return USER_ANNOTATIONS.flatMap((name) => {
     const isChanged = getAnnotation(object, name) !== getAnnotation(oldObject, name);
@@ -45,6 +46,8 @@ export function warnAboutFlux(
       return `${subject}: Flux will restore annotation ${name} at its next sync. Change it in Git.`;
     const managers = listManagers(object, name);
     if (
+      // KCM's updates have no field manager. A user who repeats a command with one is warned again.
+      (!isChanged && fieldManager === undefined) ||
       mode === 'merge' ||
       managers.length === 0 ||
       !managers.every((manager) => manager.startsWith('kubectl'))

@@ -4,6 +4,9 @@ import { findCapiCluster } from '../controllers/cluster/observe.ts';
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS, NAMESPACES } from '../../api/kinds.ts';
 import type { KubeClient } from '../../framework/kube/client.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
+import { DEFAULT_SETTINGS } from '../plan/defaults.ts';
+import { findHalt } from '../plan/rollout/summary.ts';
+import type { PlanSettings } from '../plan/types.ts';
 import { determineTargetVersion } from '../plan/state/version.ts';
 import type { KubernetesVersion } from '../../policy/kubernetes-version.ts';
 import type { Validator } from './validator.ts';
@@ -28,6 +31,7 @@ export interface ReviewerOptions {
   client: KubeClient;
   validator: Validator;
   assumedVersion: KubernetesVersion;
+  rolloutScope?: PlanSettings['rolloutScope'] | undefined;
   /** Omit to disable linting. */
   lint?: AdmissionLint | undefined;
   /** Returns the current minimum audit requirements, if any are configured. */
@@ -62,7 +66,10 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
   };
 
   const reviewDeletion = async (request: RequestSummary): Promise<AdmissionResponse> => {
-    const references = cache.deployments.byIndex('policy', toKey(request));
+    // During a rollout through KCM, the annotation and the field reference different policies.
+    const references = [
+      ...new Set(['policy', 'assigned'].flatMap((index) => cache.deployments.byIndex(index, toKey(request)))),
+    ];
     const facts = { isSynced: isSynced(request.namespace), references };
     if (!facts.isSynced || !isInUse(facts)) return admitDeletion(request, facts);
     const isNamespaceTerminating = await readNamespaceTerminating(client, request.namespace);
@@ -75,9 +82,13 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
   const reviewAnnotations = (request: RequestSummary): AdmissionResponse => {
     if (!cache.kcmPresent || request.newDelays.length === 0) return allow(request.fluxWarnings);
     const references = cache.deployments.byIndex('policy', toKey(request));
-    // The annotations do take effect if the operator, rather than KCM, delivers the policy to every cluster that references it.
-    if (references.length > 0 && !references.some((reference) => isKcmManaged(cache, reference)))
-      return allow(request.fluxWarnings);
+    // The annotations do take effect if the operator rolls the policy out to every cluster that references it. A new policy has no
+    // references yet, so the other clusters of its namespace decide.
+    const isEffective =
+      references.length > 0
+        ? references.every((reference) => reference.assignment ?? !isKcmManaged(cache, reference))
+        : cache.targets.byIndex('namespace', request.namespace).some(({ kcm }) => kcm);
+    if (isEffective) return allow(request.fluxWarnings);
     return allow([
       ...warnAboutIgnoredDelays(`ClusterAuditPolicy "${request.name}"`, request.newDelays),
       ...request.fluxWarnings,
@@ -96,6 +107,7 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
     return admitDeployment(request, {
       isSynced: isSynced(namespace),
       isKcmManaged: isKcmManaged(cache, object),
+      isHalted: accepted !== undefined && isHalted(options, namespace, accepted.hash),
       capiCluster: findCapiCluster(cache, key),
       targetVersion: needsVersion
         ? await readClusterVersion(options, object)
@@ -113,6 +125,17 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
     ['/validate-clusterauditpolicy-annotations', { kind: policies, review: reviewAnnotations }],
     ['/validate-clusterdeployment', { kind: deployments, review: reviewDeployment }],
   ]);
+}
+
+function isHalted(
+  { cache, rolloutScope = DEFAULT_SETTINGS.rolloutScope }: ReviewerOptions,
+  namespace: string,
+  hash: string,
+): boolean {
+  const copies = cache.revisions
+    .byIndex('annotatedWithHash', hash)
+    .filter((revision) => rolloutScope === 'fleet' || revision.namespace === namespace);
+  return findHalt(copies, { rolloutScope }).halt !== undefined;
 }
 
 function toKey({ namespace, name }: RequestSummary): string {

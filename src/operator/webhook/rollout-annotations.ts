@@ -1,5 +1,6 @@
 import {
   ANNOTATION_PAUSED,
+  ANNOTATION_POLICY,
   ANNOTATION_PROPAGATION,
   ANNOTATION_SOAK,
   ANNOTATION_WAVE,
@@ -28,6 +29,6 @@ export function findNewDelays(object: unknown, oldObject: unknown): string[] {
 export function warnAboutIgnoredDelays(subject: string, annotations: readonly string[]): string[] {
   return annotations.map(
     (name) =>
-      `${subject}: annotation ${name} has no effect on clusters that KCM manages. KCM delivers each change immediately. To stage a rollout, change spec.auditPolicy of a few clusters at a time.`,
+      `${subject}: annotation ${name} has no effect on clusters that KCM manages, unless they reference their policy in annotation ${ANNOTATION_POLICY} (chart value kcmRollouts.enabled).`,
   );
 }

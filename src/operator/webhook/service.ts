@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import type { Worker } from 'node:worker_threads';
 import type { ServiceFactory } from '../controllers/manager.ts';
 import type { KubernetesVersion } from '../../policy/kubernetes-version.ts';
+import type { PlanSettings } from '../plan/types.ts';
 import { CertificateFiles } from './certificates/files.ts';
 import { SelfSignedCertificates, type SelfSignedCertificateNames } from './certificates/self-signed.ts';
 import { type CertificateSource, WebhookServer } from './server.ts';
@@ -17,6 +18,7 @@ export interface WebhookOptions {
   port: number;
   /** The Kubernetes version to assume for clusters whose version is unknown. */
   assumedVersion: KubernetesVersion;
+  rolloutScope?: PlanSettings['rolloutScope'] | undefined;
   /** Omit to disable linting. */
   lint?: AdmissionLint | undefined;
   /** The directory in which the ConfigMap of minimum audit requirements is mounted. */
@@ -35,7 +37,7 @@ export interface WebhookOptions {
 /** Creates the admission webhook service, which runs on every replica. */
 export function createWebhookService(options: WebhookOptions): ServiceFactory {
   return (context) => {
-    const { assumedVersion, certificates, lint, namespaces = [] } = options;
+    const { assumedVersion, certificates, lint, namespaces = [], rolloutScope } = options;
     const isSynced = (namespace: string): boolean =>
       context.isCacheReady(namespace) && (namespaces.length === 0 || namespaces.includes(namespace));
     const { startThread, deadlineMs } = options;
@@ -47,7 +49,15 @@ export function createWebhookService(options: WebhookOptions): ServiceFactory {
       ...options,
       ...context,
       validator,
-      reviewers: createReviewers({ ...context, validator, assumedVersion, lint, minimums, isSynced }),
+      reviewers: createReviewers({
+        ...context,
+        validator,
+        assumedVersion,
+        lint,
+        minimums,
+        isSynced,
+        rolloutScope,
+      }),
     });
     const source: CertificateSource =
       'dir' in certificates

@@ -18,6 +18,7 @@ export interface VersionRejection {
 
 export interface PolicyCluster {
   name: string;
+  /** Whether KCM delivers this policy without waiting for the operator. */
   isKcmManaged: boolean;
   targetVersion: TargetVersion;
 }

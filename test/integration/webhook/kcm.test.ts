@@ -3,9 +3,15 @@ import { getControlPlaneVersions } from '../../../src/operator/plan/objects/cont
 import type { Api, RawResponse } from '../../support/api.ts';
 import { ControlPlanes, installControlPlaneCrds } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
-import { deploymentManifest, fleet, policyManifest, type Fleet } from '../../support/fleet.ts';
+import {
+  deploymentManifest,
+  fleet,
+  policyManifest,
+  releaseManifest,
+  type Fleet,
+} from '../../support/fleet.ts';
 import { dig } from '../../support/json.ts';
-import { auditPolicies, clusterDeployments } from '../../support/kinds.ts';
+import { auditPolicies, clusterDeployments, helmReleases } from '../../support/kinds.ts';
 import { createNamespace } from '../../support/namespace.ts';
 import { waitUntilTrusted, WebhookStage, type Replica } from '../../support/webhook.ts';
 
@@ -112,4 +118,31 @@ test.each([
   const [kind] = getControlPlaneVersions('KubeadmControlPlane');
   await api.patchStatus(objectPath(kind, { namespace, name }), { version: 'v1.36.1' });
   for (const send of [reference, createPolicy]) await expectWarning(send, undefined);
+});
+
+test('adding only the policy annotation is denied on a cluster that KCM does not manage', async () => {
+  const { body } = await annotate(clusterDeployments(namespace, 'own'), 'policy', 'own');
+  expect(dig(body, 'message')).toContain('works only on clusters that KCM 1.10 or newer manages');
+});
+
+test('with the policy annotation, rollout annotations get no warning, and both policies are protected', async () => {
+  for (const name of ['current', 'desired', 'unused']) await clusters.createPolicy(name);
+  const annotations = { 'auditpolicy.dev/policy': 'desired' };
+  const soak = (name: string) => () => annotate(auditPolicies(namespace, name), 'soak', '30m');
+  await expectWarning(
+    soak('unused'),
+    'unless they reference their policy in annotation auditpolicy.dev/policy',
+  );
+  await api.create(
+    clusterDeployments(namespace),
+    deploymentManifest('staged', { auditPolicy: 'current' }, annotations),
+  );
+  await api.create(
+    helmReleases(namespace),
+    releaseManifest('staged', {}, {}, { 'k0rdent.mirantis.com/managed': 'true' }),
+  );
+  for (const name of ['desired', 'unused']) await expectWarning(soak(name), undefined);
+  await expectWarning(() => annotate(clusterDeployments(namespace, 'staged'), 'wave', '1'), undefined);
+  for (const name of ['current', 'desired'])
+    await expect(api.delete(auditPolicies(namespace, name))).rejects.toThrow('ClusterDeployments: staged');
 });

@@ -52,3 +52,10 @@ test('a value with shell syntax never becomes part of a command', () => {
     expect.stringMatching(/Set it in Git\.$/),
   ]);
 });
+
+test.each([
+  ['KCM', undefined],
+  ['the operator', 'audit-policy-operator'],
+])('an unrelated update by %s gets no warning', (_, manager) => {
+  expect(warnAboutFlux(policy([KUBECTL]), policy([KUBECTL]), manager)).toEqual([]);
+});

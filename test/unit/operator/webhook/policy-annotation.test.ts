@@ -1,0 +1,103 @@
+import { ANNOTATION_FAILURE, ANNOTATION_POLICY, revisionName } from '../../../../src/api/names.ts';
+import type { KubeClient } from '../../../../src/framework/kube/client.ts';
+import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
+import { readStoredRevision } from '../../../../src/operator/plan/objects/revision.ts';
+import { type AdmissionRequest, summarizeRequest } from '../../../../src/operator/webhook/review.ts';
+import { createReviewers, type ReviewerOptions } from '../../../../src/operator/webhook/reviewers.ts';
+import { localValidator } from '../../../../src/operator/webhook/validator.ts';
+import { create, deploymentObject, policy, update } from './requests.ts';
+
+const POLICY = policy({ rules: [{ level: 'Metadata' }] });
+const SILENT = { allowed: true, warnings: [] };
+
+function cluster(annotation?: string, auditPolicy?: string, status = {}) {
+  return deploymentObject({ auditPolicy }, { annotations: { [ANNOTATION_POLICY]: annotation } }, status);
+}
+
+async function review(
+  request: AdmissionRequest,
+  {
+    hasKcm = true,
+    haltedIn,
+    ...options
+  }: Partial<ReviewerOptions> & { hasKcm?: boolean; haltedIn?: string } = {},
+) {
+  const cache = Object.defineProperty(new ClusterStore(), 'kcmPresent', { value: hasKcm });
+  cache.policies.set(POLICY);
+  const name = revisionName(POLICY.content.accepted!.sha256);
+  const annotations = { [ANNOTATION_FAILURE]: '{"secret-cluster": "secret-error"}' };
+  if (haltedIn)
+    cache.revisions.set(readStoredRevision({ metadata: { name, namespace: haltedIn, annotations } }));
+  const reviewers = createReviewers({
+    cache,
+    client: {} as KubeClient,
+    validator: localValidator,
+    assumedVersion: { major: 1, minor: 34 },
+    isSynced: () => true,
+    ...options,
+  });
+  return await reviewers.get('/validate-clusterdeployment')!.review(summarizeRequest(request), Buffer.of());
+}
+
+describe.each([
+  ['without KCM', false, {}, 'works only on clusters that KCM 1.10 or newer manages'],
+  ['on a regional cluster', true, { region: 'eu' }, 'does not work on regional clusters'],
+])('%s', (_, hasKcm, status, message) => {
+  const change = (from?: string, to?: string) =>
+    review(update(cluster(from, 'baseline', status), cluster(to, 'baseline', status)), { hasKcm });
+
+  test.each([undefined, 'old'])('changing the annotation from %s is denied', async (from) =>
+    expect((await change(from, 'baseline')).message).toContain(`annotation ${ANNOTATION_POLICY} ${message}`),
+  );
+
+  test.each(['old', undefined])('keeping or removing the annotation (%s) is allowed', async (to) =>
+    expect(await change('old', to)).toEqual(SILENT),
+  );
+});
+
+test('the annotation is allowed until the cache shows whether KCM is installed', async () =>
+  expect(
+    await review(create(cluster('baseline', 'baseline')), { hasKcm: false, isSynced: () => false }),
+  ).toEqual(SILENT));
+
+test.each([
+  ['a new cluster', create(cluster('baseline'))],
+  ['opting in', update(cluster(undefined, 'baseline'), cluster('baseline'))],
+  ['a later update', update(cluster('baseline', 'baseline'), cluster('baseline'))],
+])('%s is denied if no admission policy has filled in the field', async (_, request) =>
+  expect((await review(request)).message).toContain('needs the chart value kcmRollouts.enabled'),
+);
+
+test.each([
+  ['opting in', cluster(undefined, 'baseline'), cluster('baseline', 'baseline')],
+  ['annotating an unaudited cluster', cluster(), cluster('baseline')],
+  ["KCM's update of a waiting cluster", cluster('missing'), cluster('missing')],
+  ["the operator's update", cluster('baseline', 'old'), cluster('baseline', 'baseline')],
+  ['opting out with the current name', cluster('baseline', 'old'), cluster(undefined, 'old')],
+])('%s gets no warning, even during a halt', async (_, before, after) =>
+  expect(await review(update(before, after), { haltedIn: 'fleet' })).toEqual(SILENT),
+);
+
+test.each([
+  ['a new cluster', create(cluster('typo', 'typo')), `or correct annotation ${ANNOTATION_POLICY}.`],
+  ['a running cluster', update(cluster('old', 'old'), cluster('typo', 'old')), 'delivered automatically'],
+  ['opting out', update(cluster('typo', 'old'), cluster(undefined, 'typo')), 'or correct spec.auditPolicy.'],
+])('the warning about a missing policy fits %s', async (_, request, part) =>
+  expect((await review(request)).warnings).toEqual([expect.stringContaining(part)]),
+);
+
+test.each([
+  ['fleet', 'namespace', true],
+  ['secret-namespace', 'fleet', true],
+  ['secret-namespace', 'namespace', false],
+] as const)(
+  'a halt in namespace %s with scope %s warns a new cluster: %s',
+  async (haltedIn, rolloutScope, isWarned) => {
+    const response = await review(create(cluster('baseline', 'baseline')), { haltedIn, rolloutScope });
+    expect(response).toEqual({
+      allowed: true,
+      warnings: isWarned ? [expect.stringContaining('"baseline" is halted')] : [],
+    });
+    expect(response.warnings.join()).not.toContain('secret');
+  },
+);
