@@ -53,8 +53,13 @@ for (const clusters of sizes) {
       process.stdout.write(formatReport(result));
       await file?.put(result);
     }
-    if (only !== 'delivery') {
-      const result = await runBench(measureEdit, options, stop.signal, createProgress(process.stderr));
+    for (const target of only === 'delivery' ? [] : (['HelmRelease', 'ClusterClass'] as const)) {
+      const result = await runBench(
+        (run) => measureEdit(run, target),
+        options,
+        stop.signal,
+        createProgress(process.stderr),
+      );
       edits.push(result);
       process.stdout.write(formatEditResults(edits));
       await file?.put(result);

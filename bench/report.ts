@@ -1,7 +1,8 @@
-import { isWrite, type RequestCount, sumRequests } from './measure/api-metrics.ts';
+import { MEMORY_LIMIT_MIB } from './edit/limits.ts';
+import { isRead, isWrite, sumRequests, type RequestCount } from './measure/api-metrics.ts';
 import { mean } from './measure/percentile.ts';
 import type { StartTimes } from './phases/start.ts';
-import type { BenchResult, ColdRun, EditResult } from './result.ts';
+import type { BenchResult, ColdRun, EditResult, Phase } from './result.ts';
 
 type Row = [label: string, floor: string, operator: string, ratio: string];
 
@@ -46,29 +47,32 @@ export function formatStartTimes(times: readonly StartTimes[]): string {
 /** Formats the edit rollouts as a table with one column per fleet size, followed by the requests of the last rollout. */
 export function formatEditResults(results: readonly EditResult[]): string {
   const row = (label: string, cell: (result: EditResult) => string) => [label, ...results.map(cell)];
-  const perCluster = (label: string, count: (result: EditResult) => number, unit = '') =>
-    row(label, (result) => formatNumber(count(result) / result.options.clusters, 2, unit));
-  const cpuPerCluster = ({ cpu, options }: EditResult): number => cpu.client / options.clusters;
+  const phaseRows = (['edit', 'idle', 'restart'] as const).flatMap((name) => {
+    const perCluster = (label: string, count: (phase: Phase) => number, unit = '') =>
+      row(`${name}: ${label} per cluster`, ({ options, phases }) =>
+        formatNumber(count(phases[name]) / options.clusters, 2, unit),
+      );
+    return [
+      perCluster('reads', ({ requests }) => sumRequests(requests.filter(isRead))),
+      perCluster('writes', ({ requests }) => sumRequests(requests.filter(isOwnWrite))),
+      perCluster('Events', ({ requests }) => sumRequests(requests.filter(isEvent))),
+      perCluster('operator CPU', ({ cpu }) => cpu.client * 1000, 'ms'),
+      row(`${name}: peak memory of ${MEMORY_LIMIT_MIB} MiB`, ({ phases }) =>
+        formatMebibytes(phases[name].memory.peakRss),
+      ),
+    ];
+  });
   const cells = [
-    row('one edit reaches the whole fleet', ({ options }) => `${options.clusters} clusters`),
+    row('one edit reaches the whole fleet', ({ options }) => `${options.clusters} ${options.target}`),
     row('elapsed time', ({ seconds }) => formatNumber(seconds, 1, 's')),
-    perCluster('operator CPU per cluster', ({ cpu }) => cpu.client * 1000, 'ms'),
-    row('- ratio to the first size', (result) =>
-      formatNumber(cpuPerCluster(result) / cpuPerCluster(results[0]!), 2),
-    ),
-    perCluster('API server CPU per cluster', ({ cpu }) => cpu.apiserver * 1000, 'ms'),
-    row('CPU of others, cores', ({ cpu, windowSeconds }) => formatNumber(cpu.others / windowSeconds, 2)),
-    perCluster('writes per cluster, no Events', ({ requests }) => sumRequests(requests.filter(isOwnWrite))),
-    perCluster('Events per cluster', ({ requests }) => sumRequests(requests.filter(isEvent))),
+    ...phaseRows,
+    row('CPU of others, cores', ({ phases: { edit } }) => formatNumber(edit.cpu.others / edit.seconds, 2)),
     row('changing at one time', ({ changing }) => `${changing.max} of ${changing.limit}`),
-    row('memory: peak', ({ memory }) => formatMebibytes(memory.after.peakRss)),
-    row("- share of the chart's limit", ({ memory }) =>
-      formatNumber((100 * memory.after.peakRss) / memory.limit, 0, '%'),
-    ),
-    row('- peak before the edit', ({ memory }) => formatMebibytes(memory.before.peakRss)),
     row('lines logged (warn and worse)', ({ logLines }) => String(logLines)),
   ];
-  const requests = results.slice(-1).flatMap((last) => formatRequests(last.requests, last.options.clusters));
+  const requests = results
+    .slice(-1)
+    .flatMap((last) => formatRequests(last.phases.edit.requests, last.options.clusters));
   return ['', ...formatTable(cells), '', ...requests, ''].join('\n');
 }
 

@@ -1,3 +1,4 @@
+import type { Target } from './edit/provider.ts';
 import type { RequestCount } from './measure/api-metrics.ts';
 import type { CpuUse } from './measure/meter.ts';
 import type { Memory } from './measure/usage.ts';
@@ -53,17 +54,22 @@ export interface BenchResult {
 /** The rollout of one edit to a whole fleet. `--json` writes it next to the delivery result of the same size. */
 export interface EditResult extends Pick<BenchResult, 'measuredAt' | 'machine'> {
   part: 'edit';
-  options: { clusters: number; heapFlags: readonly string[] };
-  /** Time from the edit until the last HelmRelease was Ready with the new hash. */
+  options: { clusters: number; target: Target; heapFlags: readonly string[] };
+  /** The sizes of Cluster API's objects, in bytes of JSON. */
+  sizes: Record<string, number>;
+  /** Time from the edit until the last node was replaced. */
   seconds: number;
-  /** Time from the edit until the operator became idle. `cpu` and `requests` cover this period. */
-  windowSeconds: number;
-  cpu: CpuUse;
-  requests: RequestCount[];
-  /** The operator's memory before and after the edit, and the chart's limit, in bytes. Peaks are measured since process start. */
-  memory: { before: Memory; after: Memory; limit: number };
-  /** The peak number of HelmReleases changing concurrently, and the operator's limit. */
+  phases: Record<'edit' | 'idle' | 'restart', Phase>;
+  /** The peak number of clusters changing concurrently, and the operator's limit. */
   changing: { max: number; limit: number };
   /** Number of lines in the operator's log, which has only warnings and errors. */
   logLines: number;
+}
+
+/** The operator's cost in one period. The peak memory is measured since the process started. */
+export interface Phase {
+  seconds: number;
+  cpu: CpuUse;
+  requests: RequestCount[];
+  memory: Memory;
 }

@@ -36,5 +36,6 @@ function mergeResults(before: readonly Result[], result: Result): Result[] {
 }
 
 function compareResults(a: Result, b: Result): number {
-  return Number('part' in a) - Number('part' in b) || a.options.clusters - b.options.clusters;
+  const getPart = (result: Result) => ('part' in result ? `edit ${result.options.target}` : '');
+  return getPart(a).localeCompare(getPart(b)) || a.options.clusters - b.options.clusters;
 }

@@ -1,43 +1,38 @@
-import type { KubeObject } from '../../test/support/api.ts';
-import { isSettled } from '../../test/support/flux-status.ts';
-import { dig } from '../../test/support/json.ts';
 import type { BenchCluster } from '../fleet/fleet.ts';
 
-/** Tracks one revision across a fleet's HelmReleases, to verify that the measured rollout followed the rules. */
+/** Tracks one revision across a fleet, to verify that the measured rollout followed the rules. */
 export class RolloutTrace {
-  readonly #hash: string;
   readonly #limit: number;
   /** The wave of each unfinished cluster. */
   readonly #waves: Map<string, number>;
   /** The number of unfinished clusters in each wave. */
   readonly #unfinished: number[] = [];
   readonly #changing = new Set<string>();
-  /** The number of HelmReleases that are Ready with the revision. */
+  /** The number of clusters whose nodes all run the revision. */
   finished = 0;
-  /** The highest number of HelmReleases that had the revision and were not Ready yet. */
+  /** The highest number of clusters that had the revision and had not finished. */
   maxChanging = 0;
   /** The first violation of the canary rule, the wave order or the concurrency limit. */
   violation: string | undefined;
 
-  constructor(clusters: readonly BenchCluster[], hash: string, limit: number) {
-    this.#hash = hash;
+  constructor(clusters: readonly BenchCluster[], limit: number) {
     this.#limit = limit;
     this.#waves = new Map(clusters.map(({ name, wave = 0 }) => [name, wave]));
     for (const wave of this.#waves.values()) this.#unfinished[wave] = (this.#unfinished[wave] ?? 0) + 1;
   }
 
-  observe(release: KubeObject): void {
-    const { name } = release.metadata;
+  finish(name: string): void {
     const wave = this.#waves.get(name);
-    if (wave === undefined || dig(release, 'spec', 'values', 'audit', 'policyRef', 'hash') !== this.#hash)
-      return;
-    if (isSettled(release)) {
-      this.#changing.delete(name);
-      this.#waves.delete(name);
-      this.#unfinished[wave] = (this.#unfinished[wave] ?? 0) - 1;
-      this.finished += 1;
-      return;
-    }
+    if (wave === undefined) return;
+    this.#changing.delete(name);
+    this.#waves.delete(name);
+    this.#unfinished[wave] = (this.#unfinished[wave] ?? 0) - 1;
+    this.finished += 1;
+  }
+
+  start(name: string): void {
+    const wave = this.#waves.get(name);
+    if (wave === undefined) return;
     this.#changing.add(name);
     this.maxChanging = Math.max(this.maxChanging, this.#changing.size);
     this.violation ??= this.#checkStart(name, wave);

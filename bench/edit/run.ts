@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { auditPolicies } from '../../test/support/kinds.ts';
+import { auditPolicies, helmReleases } from '../../test/support/kinds.ts';
 import { type Fleet, planFleet } from '../fleet/fleet.ts';
 import { buildBenchPolicies, type BenchPolicy } from '../fleet/policies.ts';
 import { seedFleet } from '../fleet/seed.ts';
@@ -13,10 +13,11 @@ import { readCpuSeconds, readMemory } from '../measure/usage.ts';
 import type { Watch } from '../measure/watch.ts';
 import { buildOperator, type Launch, type Operator, startOperator } from '../operator.ts';
 import type { Bench } from '../phases/context.ts';
-import type { EditResult } from '../result.ts';
+import type { EditResult, Phase } from '../result.ts';
 import { describeMachine } from '../run.ts';
-import { startFlux } from './flux.ts';
-import { HEAP_FLAGS, MEMORY_LIMIT_MIB } from './limits.ts';
+import { startControllers } from './controllers.ts';
+import { HEAP_FLAGS } from './limits.ts';
+import { Provider, installProviderCrds, type Target } from './provider.ts';
 import { RolloutTrace } from './rollout-trace.ts';
 
 const NAMESPACE = 'edited';
@@ -25,69 +26,106 @@ const WAVES = [2, 2, 1, 2, 2, 1, 0, 2, 1, 2];
 const MAX_STALL_MS = 300_000;
 
 /**
- * Delivers one policy to a new fleet, edits the policy, and measures the operator until every cluster has the edit.
+ * Delivers one policy to a new fleet, edits the policy, and measures the operator during the edit, while idle, and after a restart.
  * @throws Error when the rollout stalls, violates a rule or leaves a wrong state
  */
-export async function measureEdit(bench: Bench): Promise<EditResult> {
-  const { api, connection, controlPlane, options, progress, signal } = bench;
+export async function measureEdit(bench: Bench, target: Target): Promise<EditResult> {
+  const { api, controlPlane, options, progress, signal } = bench;
   const [original, edited] = buildPolicyVersions();
   const fleet = planWaves(options.clusters, original);
   // The default of --max-concurrent-changes.
   const limit = Math.max(10, Math.floor(options.clusters / 100));
-  const delivery = new RolloutTrace(fleet.clusters, original.hash, Infinity);
-  const rollout = new RolloutTrace(fleet.clusters, edited.hash, limit);
+  const delivery = new RolloutTrace(fleet.clusters, Infinity);
+  const rollout = new RolloutTrace(fleet.clusters, limit);
+  const provider = new Provider(api, NAMESPACE, target);
+  const hasReleases = target === 'HelmRelease';
 
   await buildOperator();
+  await installProviderCrds(api, target);
   let seeded = 0;
   // New clusters get their first policy without a rollout, which shortens the preparation.
-  await seedFleet(api, fleet, signal, () => progress.count('seeding clusters', ++seeded, options.clusters), {
-    isInstalled: false,
-  });
-  const flux = await startFlux(api, connection, NAMESPACE, (release) => {
-    delivery.observe(release);
-    rollout.observe(release);
-  });
-  const operator = await startOperator(controlPlane, NAMESPACE, buildLaunchOptions(bench));
+  await seedFleet(
+    api,
+    fleet,
+    signal,
+    () => progress.count('seeding clusters', ++seeded, options.clusters),
+    hasReleases ? { isInstalled: false } : { createTarget: (name) => provider.createCluster(name) },
+  );
+  const controllers = await startControllers(
+    bench,
+    hasReleases ? helmReleases(NAMESPACE) : provider.path('Cluster'),
+    provider,
+    [
+      { policy: original, trace: delivery },
+      { policy: edited, trace: rollout },
+    ],
+  );
+  const start = () => startOperator(controlPlane, NAMESPACE, buildLaunchOptions(bench, target));
+  let operator = await start();
   const toggleProfiler = () => options.cpuProf !== undefined && process.kill(operator.pid, 'SIGUSR2');
+  const measure = async (work: () => Promise<void>): Promise<Phase> => {
+    const window = await openWindow(api, controlPlane);
+    const [{ pid }, cpuBefore] = [operator, await readCpuSeconds(operator.pid)];
+    await work();
+    const cpu = await window.cpu({ pid: operator.pid });
+    return {
+      seconds: window.seconds(),
+      cpu: { ...cpu, client: cpu.client - (operator.pid === pid ? cpuBefore : 0) },
+      requests: filterOperatorRequests(await window.requests()).filter((each) => !isSentByBench(each)),
+      memory: await readMemory(operator.pid),
+    };
+  };
   try {
-    await waitForRollout(bench, 'first delivery', delivery, operator, flux);
+    await waitForRollout(bench, 'first delivery', delivery, operator, controllers);
     await waitUntilSettled(bench, fleet);
     await waitForQuietMachine(controlPlane, options.waitMinutes, signal);
-    const before = await readMemory(operator.pid);
 
     toggleProfiler();
-    const window = await openWindow(api, controlPlane);
-    const cpuBefore = await readCpuSeconds(operator.pid);
-    await api.mergePatch(auditPolicies(NAMESPACE, edited.name), { spec: { policy: edited.policy } });
-    await waitForRollout(bench, 'edit', rollout, operator, flux);
-    const seconds = window.seconds();
-    if (rollout.violation !== undefined) throw new Error(rollout.violation);
-    await waitUntilSettled(bench, fleet);
-    const cpu = await window.cpu({ pid: operator.pid });
-    const windowSeconds = window.seconds();
-    const requests = filterOperatorRequests(await window.requests()).filter((each) => !isSentByBench(each));
-    const after = await readMemory(operator.pid);
+    let seconds = 0;
+    const edit = await measure(async () => {
+      const startMs = performance.now();
+      await api.mergePatch(auditPolicies(NAMESPACE, edited.name), { spec: { policy: edited.policy } });
+      await waitForRollout(bench, 'edit', rollout, operator, controllers);
+      seconds = (performance.now() - startMs) / 1000;
+      if (rollout.violation !== undefined) throw new Error(rollout.violation);
+      await waitUntilSettled(bench, fleet);
+    });
     toggleProfiler();
+    progress.step('watching the idle operator');
+    const idle = await measure(() => sleep(options.quietSeconds * 1000, undefined, { signal }));
+    const logLines = (await operator.log()).split('\n').length - 1;
+    progress.step('restarting the operator');
+    const restart = await measure(async () => {
+      await operator.stop();
+      operator = await start();
+      await waitUntilIdle(operator, signal);
+    });
 
-    progress.step('verifying every ConfigMap, HelmRelease and condition');
-    await verifyFleet(api, planWaves(options.clusters, edited));
+    progress.step('verifying every cluster');
+    await verifyFleet(api, planWaves(options.clusters, edited), hasReleases);
     await operator.assertRunning();
     return {
       part: 'edit',
       measuredAt: new Date().toISOString(),
       machine: describeMachine(bench),
-      options: { clusters: options.clusters, heapFlags: HEAP_FLAGS },
+      options: { clusters: options.clusters, target, heapFlags: HEAP_FLAGS },
+      sizes: provider.sizes,
       seconds,
-      windowSeconds,
-      cpu: { ...cpu, client: cpu.client - cpuBefore },
-      requests,
-      memory: { before, after, limit: MEMORY_LIMIT_MIB * 2 ** 20 },
+      phases: { edit, idle, restart },
       changing: { max: rollout.maxChanging, limit },
-      logLines: (await operator.log()).split('\n').length - 1,
+      logLines,
     };
   } finally {
-    flux.close();
+    controllers.close();
     await operator.stop();
+  }
+}
+
+/** Resolves when the operator has used almost no CPU for three seconds. */
+async function waitUntilIdle({ pid }: Operator, signal: AbortSignal): Promise<void> {
+  for (let before = -Infinity; (await readCpuSeconds(pid)) - before > 0.03;) {
+    before = await readCpuSeconds(pid);
+    await sleep(3000, undefined, { signal });
   }
 }
 
@@ -109,25 +147,25 @@ function planWaves(size: number, policy: BenchPolicy): Fleet {
   return { ...fleet, clusters };
 }
 
-function buildLaunchOptions({ options: { clusters, cpuProf } }: Bench): Launch {
+function buildLaunchOptions({ options: { clusters, cpuProf } }: Bench, target: Target): Launch {
   if (cpuProf === undefined) return { nodeFlags: HEAP_FLAGS };
   return {
     nodeFlags: [...HEAP_FLAGS, '--import', new URL('profiler.ts', import.meta.url).href],
-    env: { BENCH_PROFILE: resolve(cpuProf, `edit-${clusters}.cpuprofile`) },
+    env: { BENCH_PROFILE: resolve(cpuProf, `edit-${target}-${clusters}.cpuprofile`) },
   };
 }
 
-/** Resolves when every HelmRelease is Ready with the revision of `trace`. */
+/** Resolves when all nodes run the revision of `trace`. */
 async function waitForRollout(
   { options: { clusters }, progress, signal }: Bench,
   label: string,
   trace: RolloutTrace,
   operator: Operator,
-  flux: Watch,
+  controllers: Watch,
 ): Promise<void> {
   let lastProgress = performance.now();
   for (let reported = 0; reported < clusters;) {
-    await Promise.race([sleep(100, undefined, { signal }), flux.failed]);
+    await Promise.race([sleep(100, undefined, { signal }), controllers.failed]);
     await operator.assertRunning();
     if (reported < trace.finished) lastProgress = performance.now();
     while (reported < trace.finished) progress.count(label, ++reported, clusters);

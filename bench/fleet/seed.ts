@@ -18,13 +18,17 @@ const KCM = { fieldManager: 'manager' };
  * Creates a fleet: namespace, policies, ClusterDeployments with a status, and HelmReleases that Flux has settled.
  * @param onCluster is called after each cluster
  * @param isInstalled false leaves the HelmReleases without a status
+ * @param createTarget takes the place of the HelmReleases
  */
 export async function seedFleet(
   api: Api,
   fleet: Fleet,
   signal: AbortSignal,
   onCluster: () => void,
-  { isInstalled = true } = {},
+  {
+    isInstalled = true,
+    createTarget,
+  }: { isInstalled?: boolean; createTarget?: (name: string) => Promise<void> } = {},
 ): Promise<SeedSizes> {
   const { namespace, policies, clusters } = fleet;
   await api.create(namespaces(), { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
@@ -45,6 +49,7 @@ export async function seedFleet(
       fieldManager: 'kubectl-client-side-apply',
     });
     const deployment = await api.patchStatus(clusterDeployments(namespace, cluster.name), status, KCM);
+    if (createTarget) return await createTarget(cluster.name).then(onCluster);
     const created = await api.create(helmReleases(namespace), buildHelmRelease(namespace, cluster), KCM);
     const release = isInstalled ? await settleRelease(api, created, now) : created;
     bytes.clusterDeployment += countJsonBytes(deployment);

@@ -12,17 +12,22 @@ import { buildHelmRelease } from './helm-release.ts';
  * Checks that every cluster has its policy, because the measured times would be meaningless otherwise.
  * @throws Error that lists the first incorrect clusters
  */
-export async function verifyFleet(api: Api, fleet: Fleet): Promise<void> {
+export async function verifyFleet(api: Api, fleet: Fleet, hasReleases = true): Promise<void> {
   const { namespace, clusters } = fleet;
   const deployments = await listByName(api, clusterDeployments(namespace));
   const releases = await listByName(api, helmReleases(namespace));
   const maps = await listByName(api, configMaps(namespace));
   const wrong = clusters.flatMap((cluster) =>
-    verifyCluster(namespace, cluster, {
-      configMap: maps.get(configMapName(cluster.name)),
-      release: releases.get(cluster.name),
-      deployment: deployments.get(cluster.name),
-    }),
+    verifyCluster(
+      namespace,
+      cluster,
+      {
+        configMap: maps.get(configMapName(cluster.name)),
+        release: releases.get(cluster.name),
+        deployment: deployments.get(cluster.name),
+      },
+      hasReleases,
+    ),
   );
   if (wrong.length === 0) return;
   const shown = wrong.slice(0, 5).join('\n  ');
@@ -38,10 +43,15 @@ export interface ClusterObjects {
 }
 
 /** Describes every difference between a cluster and its policy. */
-export function verifyCluster(namespace: string, cluster: BenchCluster, objects: ClusterObjects): string[] {
+export function verifyCluster(
+  namespace: string,
+  cluster: BenchCluster,
+  objects: ClusterObjects,
+  hasRelease = true,
+): string[] {
   return [
     ...verifyConfigMap(objects.configMap, cluster),
-    ...verifyRelease(objects.release, namespace, cluster),
+    ...(hasRelease ? verifyRelease(objects.release, namespace, cluster) : []),
     ...verifyConditions(objects.deployment, cluster),
   ];
 }

@@ -63,3 +63,7 @@ export function isWrite({ verb }: RequestCount): boolean {
 export function sumRequests(counts: readonly RequestCount[]): number {
   return counts.reduce((sum, { count }) => sum + count, 0);
 }
+
+export function isRead({ verb }: Pick<RequestCount, 'verb'>): boolean {
+  return verb === 'GET' || verb === 'LIST';
+}

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isWrite, type RequestCount, sumRequests } from './api-metrics.ts';
+import { isRead, isWrite, sumRequests, type RequestCount } from './api-metrics.ts';
 import type { Window } from './meter.ts';
 
 /** Kinds that the operator reads or writes. Leases are left out, because the API server renews one of its own. */
@@ -16,15 +16,18 @@ const KINDS = new Set([
   'namespaces',
 ]);
 
+/** Kinds that the operator only reads, and that the bench only writes. */
+const PROVIDER_KINDS = new Set(['machines', 'k0scontrolplanes', 'kubeadmcontrolplanes']);
+
 /**
  * Returns the requests that can only have come from the operator or the floor client. Excludes other kinds and the bench's own writes:
- * changed references, and the HelmRelease status that it writes in place of Flux.
+ * changed references, and the status that it writes in place of Flux and Cluster API.
  */
 export function filterOperatorRequests(counts: readonly RequestCount[]): RequestCount[] {
   return counts.filter(
     ({ resource, subresource, verb }) =>
-      KINDS.has(resource) &&
-      !(resource === 'helmreleases' && subresource === 'status') &&
+      (KINDS.has(resource) || (PROVIDER_KINDS.has(resource) && isRead({ verb }))) &&
+      !(['helmreleases', 'clusters'].includes(resource) && subresource === 'status') &&
       !(resource === 'clusterdeployments' && subresource === '' && verb === 'PATCH'),
   );
 }

@@ -36,16 +36,15 @@ function result(clusters: number, peakMib = 100): BenchResult {
 
 function editResult(clusters: number, seconds: number): EditResult {
   const { measuredAt, machine, operator } = result(clusters);
+  const phase = { seconds, cpu: operator.cpu, requests: [], memory: operator.memory.end };
   return {
     part: 'edit',
     measuredAt,
     machine,
-    options: { clusters, heapFlags: [] },
+    options: { clusters, target: 'HelmRelease', heapFlags: [] },
     seconds,
-    windowSeconds: seconds + 3,
-    cpu: operator.cpu,
-    requests: [],
-    memory: { before: operator.memory.converged, after: operator.memory.end, limit: 2 ** 29 },
+    sizes: {},
+    phases: { edit: phase, idle: phase, restart: phase },
     changing: { max: 10, limit: 10 },
     logLines: 0,
   };
