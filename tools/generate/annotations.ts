@@ -74,6 +74,12 @@ const FOR_USERS: readonly Row[] = [
     '`Hold` keeps an edit from the clusters that run an older revision. Set it in the same commit as the edit. `Immediate` changes all clusters simultaneously, despite waves and `--max-concurrent-changes`. Any other value counts as `Hold`.',
   ],
   [
+    ANNOTATION_POLICY,
+    'ClusterDeployment',
+    'a name',
+    'With KCM, references the policy instead of `spec.auditPolicy`, so that [changes follow the rollout rules](kcm.md#opt-in). Needs the chart value `kcmRollouts.enabled`.',
+  ],
+  [
     ANNOTATION_WAVE,
     'ClusterDeployment',
     '`"1"`',
@@ -254,7 +260,7 @@ const BY_OTHERS: readonly Row[] = [
     LABEL_KCM_MANAGED,
     'HelmRelease',
     '`"true"`',
-    'KCM made the HelmRelease. While KCM 1.10 or newer runs, the operator only observes the cluster. Removing the label does not change that.',
+    'KCM made the HelmRelease. While KCM 1.10 or newer runs, the operator never writes it. Removing the label does not change that.',
   ],
   [
     LABEL_KCM_MANAGED,

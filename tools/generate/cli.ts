@@ -22,7 +22,7 @@ const OBJECTS: Readonly<Record<string, string>> = {
   'get policies':
     '{policies: [{namespace, name, ready, hash, sha256, rules, clusters, clustersInPlace, propagation, paused, message, rolledOut: {status, reason, message}}]}',
   'get clusters':
-    '{clusters: [{namespace, name, mode: writer|observer|impossible, ok, ready: True|False|Unknown, state, message, kubernetesVersion, policy: {name, hash}, configMap: {name, hash}, helmRelease: {name, hash, rollOut: done|underWay|failed|suspended}, delivered, consumed: yes|no|unknown, rolledOut: yes|no|unknown, running: {confidence: confirmed|unconfirmed|changing|unknown, hash, from, to}, since, wave, soaksUntil, changes: [{hash, state: rolling|done|applied|failed|notConsumed|stuck, since}]}]}',
+    '{clusters: [{namespace, name, mode: writer|observer|kcm|impossible, ok, ready: True|False|Unknown, state, message, kubernetesVersion, policy: {name, hash}, configMap: {name, hash}, helmRelease: {name, hash, rollOut: done|underWay|failed|suspended}, delivered, consumed: yes|no|unknown, rolledOut: yes|no|unknown, running: {confidence: confirmed|unconfirmed|changing|unknown, hash, from, to}, since, wave, soaksUntil, changes: [{hash, state: rolling|done|applied|failed|notConsumed|stuck, since}]}]}',
   status:
     '{clusters, summary: {clusters, inPlace, others: {STATE: count}}, rollouts: [{namespace, policy, hash, clusters, done, wave, lastWave, heldUpBy: [{cluster, state}]}], halts: [{hash, since, policies: [{namespace, name}], broke: {namespace, name, error}, endsBy: repair|changeNow|removal, command, revertCommands}]}',
   'status --minimum':
@@ -32,7 +32,7 @@ const OBJECTS: Readonly<Record<string, string>> = {
   'adopt --check':
     '{clusters: [{namespace, name, outlook, willRoll, policy, inPlace, wanted, reason, message, unread: [cluster|controlPlane|revisions]}], references: [{namespace, clusters, from, to, diff, leaks}], summary: {willRoll, byOutlook: {OUTLOOK: count}}}',
   check:
-    '{ok, complete, findings: [{check, status: ok|failed|info, message, unseen: matters|aside}], modes: {writer, observer, impossible}}',
+    '{ok, complete, findings: [{check, status: ok|failed|info, message, unseen: matters|aside}], modes: {writer, observer, kcm, impossible}}',
   'diff OLD NEW':
     '{sameness: same|spelling|different, before: {title, file, hash, sha256, fingerprint, rules}, after, policy: [{field, removed, added}], rules: [{kind, before: {rule, line, text}, after, moved, fields}], requests: [{kind, before: {rule, line, level, stages, omitManagedFields}, after, witness: {text, request}}], undecided: [{before, after}]}',
   'diff -f':
@@ -84,7 +84,7 @@ export function renderCliPage(): string {
     ),
     '`running` is the revision on the control-plane nodes, and is null if the cluster never had a policy. Its `hash` is set only after a finished rollout, and is `none` after a removal. While a rollout is unfinished or has failed, `confidence` is `changing`, `to` is its revision, and `from` is the previous revision if all nodes ran that.',
     'If the policy is [delivered through a ClusterClass](../cluster-class.md), `helmRelease` is null, and the key `cluster` has the same fields.',
-    'Beside KCM, a user who may not list HelmReleases gets `status` from the ClusterDeployments and their reports. `halts` and `helmRelease.rollOut` are then null, and `--minimum` does not work.',
+    'The mode is `writer` if the operator delivers the policy, `observer` if KCM does, and `kcm` if the operator [rolls it out through KCM](kcm.md#opt-in). Beside KCM, a user who may not list HelmReleases gets `status` from the ClusterDeployments and their reports. `halts` and `helmRelease.rollOut` are then null, and `--minimum` does not work.',
     `In ${code('rollouts')}, ${code('wave')} is null only when all clusters are done. ${code('heldUpBy')} names the clusters that have failed, need manual action or are changing, in this order. It has two more states: ${code('stuck')} after the deadline, and ${code('soaks')}.`,
     `${code('halts')} has every halt in the namespaces that were read, even if no cluster waits for it. With cluster names or a selector, it has only the halts of their policies. It is null if you may not read ControllerRevisions. ${code('broke')} is null if the namespace of the broken cluster was not read, or is deleted. A halt alone does not change the exit code.`,
     table(

@@ -58,7 +58,7 @@
     description: Metric audit_policy_requests_total shows rejected and unanswered requests. Check the load of the API server.
 - alert: AuditPolicyTampering
   # increase() misses a repair before the first scrape of a new Pod, so the second term looks for a new series.
-  # Beside KCM the operator repairs nothing. The state must last there, because the cache can lag behind KCM's writes.
+  # The operator does not repair observed clusters. The state must last there, because the cache can lag behind KCM's writes.
   expr: |
     sum(increase(audit_policy_drift_repairs_total{SELECTOR}[15m])) > 0
       or sum(
@@ -71,14 +71,14 @@
     severity: warning
   annotations:
     summary: Another writer changed or deleted the ConfigMap of a delivered audit policy.
-    description: Without KCM, the operator has restored it, and `kubectl get events -A --field-selector reason=AuditPolicyConfigMapRepaired` names it. Beside KCM, it is still wrong. Run `kubectl get clusterauditreports -A` to find the cluster, and `kubectl audit-policy status -A` for the next step. The audit log of the management cluster names the writer.
+    description: Usually the operator has restored it, and `kubectl get events -A --field-selector reason=AuditPolicyConfigMapRepaired` names it. On a KCM cluster without the annotation auditpolicy.dev/policy, it is still wrong. Run `kubectl get clusterauditreports -A` to find the cluster, and `kubectl audit-policy status -A` for the next step. The audit log of the management cluster names the writer.
 - alert: AuditPolicyContested
   expr: sum(increase(audit_policy_conflicts_total{SELECTOR}[30m])) > 3
   labels:
     severity: warning
   annotations:
-    summary: Another writer changes the audit policy in HelmRelease values.
-    description: Run `kubectl audit-policy status -A` to see the writer and the next step. This happens only without KCM.
+    summary: Another writer changes the audit policy in HelmRelease values or a ClusterDeployment.
+    description: Run `kubectl audit-policy status -A` to see the writer and the next step.
 - alert: AuditPolicyRolloutFailed
   expr: max(audit_policy_clusters{SELECTOR,state=~"RolloutFailed|ChangeHalted"}) > 0
   labels:

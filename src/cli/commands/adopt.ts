@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { CLUSTER_DEPLOYMENTS } from '../../api/kinds.ts';
 import { formatInvalidPolicy } from '../../policy/problem.ts';
 import { count } from '../../text/format.ts';
-import { explainRejectedEdit, listPolicyObjects, applyOverlay } from '../fleet/overlay.ts';
+import { listPolicyObjects, applyOverlay } from '../fleet/overlay.ts';
 import { readFleet, requireKind, listSelectedKeys, CLUSTERS_HINT } from '../fleet/read-fleet.ts';
 import { forecastImpact, formatRolloutCell, type ClusterImpact } from '../fleet/forecast.ts';
 import {
@@ -129,7 +129,7 @@ async function forecast(session: Session, options: Options, io: Io): Promise<For
   if (deployments.length === 0)
     requireKind(fleet, CLUSTER_DEPLOYMENTS, `${CLUSTERS_HINT}. Or give ClusterDeployments with -f`);
   const { changed, references, rejected } = applyOverlay(fleet, listPolicyObjects(manifests), deployments);
-  for (const key of rejected) io.err(`${printableLine(explainRejectedEdit(key))}\n`);
+  for (const why of rejected.values()) io.err(`${printableLine(why)}\n`);
   const keys = await listSelectedKeys(session, CLUSTER_DEPLOYMENTS, namespace, options.selector);
   const settings = buildForecastSettings(options);
   const { isReferencePruned } = cache;

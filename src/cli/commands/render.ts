@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { configMapName, FIELD_MANAGER } from '../../api/names.ts';
+import { configMapName, FIELD_MANAGER, K0RDENT_API_VERSION } from '../../api/names.ts';
 import { isTransient } from '../../api/reasons.ts';
 import { planCluster } from '../../operator/plan/cluster.ts';
 import { getAcceptedPolicy, chooseOwner } from '../../operator/plan/state/deployed-state.ts';
@@ -48,7 +48,8 @@ Prints the ConfigMap and the server-side apply patch for the HelmRelease values
 of each ClusterDeployment that references a policy. The command works offline
 and assumes that each cluster has a HelmRelease. If the files contain a Cluster
 with the label auditpolicy.dev/delivery, it prints the merge patch for that
-Cluster instead. Notes go to standard error.
+Cluster instead. With the annotation auditpolicy.dev/policy, it prints the patch
+for the ClusterDeployment, which KCM passes on. Notes go to standard error.
 Exit code: 0 success, 1 a policy is missing or invalid (a note identifies the
 cluster), 2 usage error or unusable input.`;
 
@@ -234,6 +235,7 @@ function buildDocuments(observed: Observed, target: DeliveryTarget): object[] {
   const { policy } = observed;
   const owner = chooseOwner(observed);
   const { yaml, sha256, hash } = desired;
+  const patch = target.cluster ? buildContentPatch(target, yaml) : buildPolicyRefApply(target, hash);
   return [
     buildConfigMap(observed.deployment, {
       yaml,
@@ -242,8 +244,17 @@ function buildDocuments(observed: Observed, target: DeliveryTarget): object[] {
       changes: [],
       ...(policy === undefined ? {} : { policy: policy.name }),
     }),
-    target.cluster ? buildContentPatch(target, yaml) : buildPolicyRefApply(target, hash),
+    observed.deployment.assignment ? buildAssignment(observed.deployment) : patch,
   ];
+}
+
+function buildAssignment({ auditPolicy, name, namespace }: ClusterDeployment): object {
+  return {
+    apiVersion: K0RDENT_API_VERSION,
+    kind: 'ClusterDeployment',
+    metadata: { name, namespace },
+    spec: { auditPolicy },
+  };
 }
 
 function findPolicyProblems(

@@ -5,8 +5,11 @@ import { REPORT_CONDITION } from '../../api/report-reasons.ts';
 import { ROLLED_OUT } from '../../api/rolled-out.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
 import { listAll } from '../../framework/kube/list-all.ts';
+import { findOwnCondition } from '../../operator/plan/kcm/view.ts';
+import { isFinished } from '../../operator/plan/objects/changes.ts';
 import { readClusterAuditReport, type ClusterAuditReport } from '../../operator/plan/objects/audit-report.ts';
 import {
+  getReferenceField,
   readClusterDeployment,
   type ClusterDeployment,
 } from '../../operator/plan/objects/cluster-deployment.ts';
@@ -89,14 +92,14 @@ export function deriveReportedState(
     desired !== null && deployed === desired && readField('written', 'configMap', 'hash') === desired;
   const ready =
     verdict.state === 'RollingOut'
-      ? (deployment.condition?.status ?? 'True')
+      ? ((findOwnCondition(report) ?? deployment.condition)?.status ?? 'True')
       : verdict.ok || verdict === API_SERVER_DOWN
         ? 'True'
         : 'False';
   return {
     namespace,
     name,
-    mode: 'observer',
+    mode: deployment.assignment ? 'kcm' : 'observer',
     ...verdict,
     ready: auditPolicy === undefined ? null : ready,
     kubernetesVersion: readField('kubernetesVersion') ?? '',
@@ -111,21 +114,24 @@ export function deriveReportedState(
   };
 }
 
-function evaluate({ auditPolicy }: ClusterDeployment, report: ClusterAuditReport | undefined): StateVerdict {
+function evaluate(deployment: ClusterDeployment, report: ClusterAuditReport | undefined): StateVerdict {
   const conditions = readConditions(report);
   const [agrees, rolledOut] = [REPORT_CONDITION, ROLLED_OUT].map((type) =>
     conditions.find((condition) => condition.type === type),
   );
   if (agrees === undefined || rolledOut === undefined) {
-    const message =
-      'The operator has not reported on the current spec.auditPolicy yet. If this persists, ask an administrator to run "check".';
+    const message = `The operator has not reported on the current ${getReferenceField(deployment)} yet. If this persists, ask an administrator to run "check".`;
     return { ok: false, state: 'Pending', message };
   }
   const { message, reason } = rolledOut;
-  const isRemoval = auditPolicy === undefined;
+  const isRemoval = deployment.auditPolicy === undefined;
   if (!isRemoval && message.endsWith(API_SERVER_DOWN.message)) return API_SERVER_DOWN;
   if (reason === 'Succeeded' || reason === 'Unconfirmed') return isRemoval ? WITHOUT_POLICY : IN_PLACE;
-  if (reason !== 'RollingOut') return { ok: false, state: toState(reason), message };
+  const own = findOwnCondition(report);
+  // A pause is no problem for a cluster that already runs its policy.
+  if (reason === 'Paused' && own?.status === 'True' && isFinished(report?.changes[0]?.phase ?? 'rolling'))
+    return IN_PLACE;
+  if (own !== undefined || reason !== 'RollingOut') return { ok: false, state: toState(reason), message };
   if (agrees.status !== 'True') return { ok: false, state: agrees.reason, message };
   return { ok: false, state: isRemoval ? 'Clearing' : reason, message };
 }

@@ -170,7 +170,7 @@ export class Metrics {
     );
     const wait: Gauge = new Gauge({
       name: 'audit_policy_longest_wait_seconds',
-      help: 'How long the longest-waiting cluster has been behind its policy, across edits and restarts. The time starts when its condition becomes False. Clusters that KCM delivers to, managed control planes and dry runs do not count.',
+      help: 'How long the longest-waiting cluster has been behind its policy, across edits and restarts. The time starts when its condition becomes False. Clusters that the operator only observes, managed control planes and dry runs do not count.',
       registers: [this.#registry],
       collect: () => wait.set(this.#sources?.longestWaitSeconds() ?? 0),
     });

@@ -564,7 +564,7 @@ describe('output', () => {
     expect(json).toMatchObject({
       ok: true,
       complete: true,
-      modes: { writer: [], observer: [], impossible: [] },
+      modes: { writer: [], observer: [], kcm: [], impossible: [] },
     });
     expect(json.findings).toContainEqual({
       check: 'kcm',

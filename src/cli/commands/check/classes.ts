@@ -27,7 +27,8 @@ export async function checkClasses(
   const keys = await Promise.all(scopes.map((scope) => listClassKeys(client, scope))).catch(ignoreForbidden);
   if (keys === undefined)
     return isEnabled ? [reportSkipped(CHECK, 'ClusterClasses', 'You may not list Clusters')] : [];
-  const findings = await Promise.all([...new Set(keys.flat())].sort().map((key) => checkClass(client, key)));
+  const classes = [...new Set(keys.flat())].sort();
+  const findings = await Promise.all(classes.map((key) => checkClass(client, key)));
   if (isEnabled && findings.length === 0)
     return [info(CHECK, `ClusterClasses: no Cluster has the label ${LABEL_DELIVERY}=annotation yet`)];
   if (isEnabled === false && findings.length > 0)
@@ -37,6 +38,26 @@ export async function checkClasses(
         `Clusters have the label ${LABEL_DELIVERY}, but the operator may not patch them. Set the chart value clusterClass.enabled`,
       ),
     );
+  return isEnabled ? [...findings, ...(await checkClassAccess(client, classes, account))] : findings;
+}
+
+/** The operator delivers policies without this permission, so a role from an earlier version does not fail the check. */
+async function checkClassAccess(
+  client: KubeClient,
+  classes: readonly string[],
+  account: Account | undefined,
+): Promise<Finding[]> {
+  const findings: Finding[] = [];
+  for (const namespace of new Set(classes.map((key) => key.replace(/\/.*/, '')))) {
+    const attributes = { group: CAPI_GROUP, resource: 'clusterclasses', verb: 'get', namespace };
+    if (!(await checkAccess(client, attributes, account)))
+      findings.push(
+        info(
+          CHECK,
+          `warning: the operator may not get ClusterClasses in namespace "${namespace}", so it does not notice when a faulty class is fixed. Add the permission to its role`,
+        ),
+      );
+  }
   return findings;
 }
 

@@ -41,7 +41,7 @@ secrets or tokens would now be written to the log. Changes that have no effect
 are ignored, such as reordering a list or using level Request for a read. The
 old policy may be invalid, as long as kube-apiserver would start with it.
 With -f, compares the policies and ClusterDeployments in the files with those in
-the management cluster. If spec.auditPolicy changes, the old and new policies
+the management cluster. If a reference changes, the old and new policies
 are compared. The output lists the clusters that would start a rollout and those
 that could lose etcd quorum. The command is read-only.
 Exit code: 0 the policies are equivalent, 1 they differ, or with -f a cluster

@@ -15,10 +15,11 @@ import {
   type ComparedPolicy,
 } from './comparison.ts';
 
-/** A group of clusters in one namespace that have the same change to `spec.auditPolicy`. */
+/** A group of clusters in one namespace that have the same change to their policy reference. */
 export interface ReferenceChange {
   namespace: string;
   clusters: readonly string[];
+  field: string;
   from: ResolvedReference | undefined;
   to: ResolvedReference | undefined;
   /** Undefined unless both references resolve to a valid policy. */
@@ -30,17 +31,17 @@ export interface ReferenceChange {
 
 /** Compares the old and new policy for each changed policy reference. Each distinct pair is compared only once. */
 export function compareReferences(changes: readonly ChangedReference[]): ReferenceChange[] {
-  const groups = Map.groupBy(changes, ({ namespace, from, to }) =>
-    JSON.stringify([namespace, from?.name, to?.name]),
+  const groups = Map.groupBy(changes, ({ namespace, field, from, to }) =>
+    JSON.stringify([namespace, field, from?.name, to?.name]),
   );
   return [...groups.values()].flatMap((group) => {
     const [first] = group;
     if (first === undefined) return [];
-    const { namespace, from, to } = first;
+    const { namespace, field, from, to } = first;
     const [before, after] = [resolveComparedPolicy(namespace, from), resolveComparedPolicy(namespace, to)];
     const compared = before && after && compare(before, after);
     const requests = compared?.diff.requests ?? diffRequests(NO_RULES.policy, (after ?? NO_RULES).policy);
-    return { namespace, clusters: group.map(({ name }) => name), from, to, compared, after, requests };
+    return { namespace, clusters: group.map(({ name }) => name), field, from, to, compared, after, requests };
   });
 }
 
@@ -66,9 +67,9 @@ export function formatNames(names: readonly string[]): string {
 }
 
 export function formatReferenceChange(change: ReferenceChange): string {
-  const { namespace, clusters, from, to, compared, after, requests } = change;
+  const { namespace, clusters, field, from, to, compared, after, requests } = change;
   const lines = [
-    `spec.auditPolicy ${from?.name ?? '(none)'} → ${to?.name ?? '(none)'} in ${count(clusters.length, 'cluster')} of ${namespace}: ${formatNames(clusters)}`,
+    `${field} ${from?.name ?? '(none)'} → ${to?.name ?? '(none)'} in ${count(clusters.length, 'cluster')} of ${namespace}: ${formatNames(clusters)}`,
     ...[from, to].flatMap(explainSkippedDiff),
     ...(to === undefined ? ['no request is recorded any more'] : []),
     ...(compared === undefined && after ? formatLeaks(NO_RULES, after, requests) : []),

@@ -1,4 +1,4 @@
-import { configMapName } from '../../../api/names.ts';
+import { ANNOTATION_POLICY, configMapName } from '../../../api/names.ts';
 import type { Reason } from '../../../api/reasons.ts';
 import { Applier } from '../../../operator/controllers/cluster/apply.ts';
 import { explainFailure } from '../../../operator/controllers/cluster/execute-actions.ts';
@@ -10,7 +10,7 @@ import { assessCluster } from '../../../operator/plan/assess.ts';
 import { planCluster } from '../../../operator/plan/cluster.ts';
 import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
 import { getTerms } from '../../../operator/plan/objects/target-terms.ts';
-import { isObserver, determineOwnership } from '../../../operator/plan/state/deployed-state.ts';
+import { isManagedByKcm, determineOwnership } from '../../../operator/plan/state/deployed-state.ts';
 import { isRecordUpdate } from '../../../operator/plan/delivery/failure.ts';
 import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
 import { describeBlocker } from '../../../operator/plan/rollout/blocker.ts';
@@ -134,7 +134,7 @@ export class Releaser {
     const { fleet, signal } = this.#options;
     const { client, clock } = fleet.session;
     const { deployment } = observed;
-    if (!isObserver(observed)) {
+    if (!isManagedByKcm(observed)) {
       try {
         await writeCondition(client, fleet.cache, deployment, 'remove', clock.now(), signal);
       } catch (error) {
@@ -186,7 +186,7 @@ const WAIT_MESSAGES: Partial<Record<Reason, string>> = {
 /** Returns the next step in releasing a cluster. It runs the operator's planner as if `spec.auditPolicy` had been cleared. */
 export function planRelease(observed: Observed): ReleaseStep {
   if (observed.deployment.deleting) return { type: 'done', note: 'the ClusterDeployment is being deleted' };
-  if (isObserver(observed)) return planKcmRelease(observed);
+  if (isManagedByKcm(observed)) return planKcmRelease(observed);
   if (observed.deployment.dryRun) {
     return { type: 'left', why: 'spec.dryRun is true, so nothing is written' };
   }
@@ -237,7 +237,12 @@ export function planRelease(observed: Observed): ReleaseStep {
 }
 
 /** Only KCM can remove the policy from a KCM-managed cluster, because KCM would revert any change to the Helm values. */
-function planKcmRelease({ deployment: { auditPolicy }, target }: Observed): ReleaseStep {
+function planKcmRelease({ deployment: { assignment, auditPolicy }, target }: Observed): ReleaseStep {
+  if (assignment !== undefined)
+    return {
+      type: 'left',
+      why: `KCM delivers its policy. Remove annotation ${ANNOTATION_POLICY} first, as "Remove a policy" in "kubectl audit-policy docs kcm" shows`,
+    };
   if (auditPolicy !== undefined)
     return {
       type: 'left',

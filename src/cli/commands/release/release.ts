@@ -48,7 +48,7 @@ auditing. Stop the operator first, or it will restore the policies. The command
 does not start while an operator is running, unless the clusters are paused or
 reference no policy. After a failed rollout, no further clusters are started.
 It is safe to interrupt the command and run it again. Clusters managed by KCM
-are not changed; clear their spec.auditPolicy instead.
+are not changed; see "Remove a policy" in "${name} docs kcm".
 With the chart value defaultPolicy or requirePolicy, a cluster must opt out
 before you can clear its spec.auditPolicy. Annotate it with
 ${ANNOTATION_DEFAULT}=false.

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { CLUSTER_AUDIT_POLICIES } from '../../../api/kinds.ts';
-import { ANNOTATION_PROPAGATION } from '../../../api/names.ts';
+import { ANNOTATION_POLICY, ANNOTATION_PROPAGATION } from '../../../api/names.ts';
 import { joinSentences } from '../../../operator/plan/messages.ts';
 import { readClusterAuditPolicy } from '../../../operator/plan/objects/audit-policy.ts';
 import { isObserver } from '../../../operator/plan/state/deployed-state.ts';
@@ -25,7 +25,9 @@ Example:
 Sets the annotation ${ANNOTATION_PROPAGATION}=Hold so that Flux and Argo CD
 keep it. Rollouts that have started continue, and so do repairs. The hold
 replaces the value Immediate, which "resume" does not restore. If Git sets the
-annotation, change it there. KCM ignores a hold.
+annotation, change it there.
+With KCM, hold the new policy. Clusters with the annotation
+${ANNOTATION_POLICY} then keep their old policy, and others ignore the hold.
 Exit code: 0 the policy is on hold, 2 usage error, or nothing was changed.`;
 
 const resumeHelp = (name: string) => `
@@ -69,12 +71,15 @@ async function hold(subject: Subject, io: Io): Promise<void> {
   );
   if (ofKcm.length > 0 && ofKcm.length === clusters.length)
     throw new UsageError(
-      `${title}: KCM delivers this policy, and ignores a hold. Change spec.auditPolicy of the clusters in stages, as "kubectl audit-policy docs gitops" shows.`,
+      `${title}: KCM delivers this policy, and ignores a hold. Move the references to annotation ${ANNOTATION_POLICY}, as "kubectl audit-policy docs kcm" shows.`,
     );
   await writeAnnotation(subject, ANNOTATION_PROPAGATION, 'Hold');
   const owner = findAnnotationOwner(raw, ANNOTATION_PROPAGATION);
+  const effect = kcmPresent
+    ? `with annotation ${ANNOTATION_POLICY} switches to it from another policy`
+    : 'receives its edits';
   const message = joinSentences(
-    `${title} is on hold. No further cluster receives its edits. Rollouts that have started continue.`,
+    `${title} is on hold. No further cluster ${effect}. Rollouts that have started continue.`,
     ofKcm.length > 0
       ? `KCM ignores the hold on ${formatList(ofKcm.map(({ name }) => name).sort())}.`
       : undefined,

@@ -14,6 +14,7 @@ import { readPolicyFile } from '../../../policy/content.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
 import type { AuditPolicy } from '../../../policy/types.ts';
 import { formatList } from '../../../text/format.ts';
+import { describeReferenceFields } from '../../fleet/overlay.ts';
 import { addAssumedVersionOption, type AssumedVersionOption } from '../../input/options.ts';
 import { UsageError, type Io } from '../../io.ts';
 import { buildPolicyPatch } from '../../output/policy-manifest.ts';
@@ -101,11 +102,11 @@ async function undo(subject: Subject, options: Options, io: Io): Promise<void> {
   io.out(wrap(joinSentences(`${title} is restored to hash ${hash}.`, hold)));
 }
 
-function requireEditable({ fleet, raw, title }: Subject): void {
+function requireEditable({ fleet, key, raw, title }: Subject): void {
   const owner = findGitOpsOwner(raw);
   if (fleet.cache.crd(CLUSTER_AUDIT_POLICIES)?.isSpecImmutable === true)
     throw new UsageError(
-      `${title}: its spec is immutable. Reference the earlier policy in spec.auditPolicy of each ClusterDeployment${owner === undefined ? '' : ', in Git'}. If that policy was deleted, create it again first.`,
+      `${title}: its spec is immutable. Reference the earlier policy in ${describeReferenceFields(fleet.cache, key)} of each ClusterDeployment${owner === undefined ? '' : ', in Git'}. If that policy was deleted, create it again first.`,
     );
   if (owner !== undefined)
     throw new UsageError(

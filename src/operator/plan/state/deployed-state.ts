@@ -18,7 +18,7 @@ import type { Observed } from '../types.ts';
 
 type ModeInput = Pick<Observed, 'deployment' | 'kcmPresent' | 'target'>;
 
-function isManagedByKcm({ kcmPresent, target }: ModeInput): boolean {
+export function isManagedByKcm({ kcmPresent, target }: ModeInput): boolean {
   return kcmPresent && (target === undefined || target.flux.managedByKcm);
 }
 

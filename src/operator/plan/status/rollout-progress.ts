@@ -3,6 +3,7 @@ import type { Assessment } from '../assess.ts';
 import { isFinished, type Phase, type RolloutEntry } from '../objects/changes.ts';
 import { findSoakEnd } from '../rollout/soak.ts';
 import { checkPolicyMounted } from '../state/control-plane.ts';
+import { isManagedByKcm } from '../state/deployed-state.ts';
 import { findWriteTimeMs, readStoredEntries } from '../state/record.ts';
 import { findReportedCondition } from './reported-condition.ts';
 import { findRunningRevision, UNKNOWN_REVISION, type RunningRevision } from './running-revision.ts';
@@ -56,7 +57,7 @@ export function getRolloutProgress(cluster: Assessment): RolloutProgress {
   const areNodesObservable = controlPlane.reportsPolicy;
   const facts = {
     ...NO_PROGRESS,
-    delivered: deployment.auditPolicy === undefined ? null : cluster.isDelivered,
+    delivered: deployment.auditPolicy === undefined ? null : cluster.isDelivered && !isKcmBehind(cluster),
     running: record?.isDisplaced
       ? UNKNOWN_REVISION
       : findRunningRevision(changes, { isVerified: rollout.isVerified, areNodesObservable }),
@@ -79,6 +80,11 @@ export function getRolloutProgress(cluster: Assessment): RolloutProgress {
   };
 }
 
+/** The planner sees KCM's objects as they will be, but a user must see them as they are. */
+function isKcmBehind({ target }: Assessment): boolean {
+  return target?.kcm !== undefined && target.kcm.release.policyRef?.hash !== target.policyRef?.hash;
+}
+
 export function toPastChange({ hash, phase: state, sinceMs }: RolloutEntry): PastChange {
   return { hash, state, since: new Date(sinceMs).toISOString() };
 }
@@ -86,7 +92,7 @@ export function toPastChange({ hash, phase: state, sinceMs }: RolloutEntry): Pas
 /** KCM's field manager owns all the values, so its managedFields timestamp also changes with unrelated fields such as `workersNumber`. */
 function findSinceMs(cluster: Assessment): number {
   const [stored] = readStoredEntries(cluster);
-  if (cluster.isObserver && stored !== undefined && stored.hash === cluster.deployed?.hash)
+  if (isManagedByKcm(cluster) && stored !== undefined && stored.hash === cluster.deployed?.hash)
     return stored.sinceMs;
   return findWriteTimeMs(cluster) ?? 0;
 }
