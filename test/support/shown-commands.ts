@@ -36,3 +36,11 @@ export function toOutputPattern(output: string): RegExp {
     .replaceAll('…', '.*');
   return new RegExp(`^${escaped}$`);
 }
+
+/** Returns the first `sh` block under a heading. */
+export function readShellBlock(page: string, heading: string): string {
+  const [, section = ''] = readFileSync(page, 'utf8').split(`# ${heading}\n`);
+  const [, block] = /^```sh\n(.*?)^```/ms.exec(section) ?? [];
+  if (block === undefined) throw new Error(`${page} has no script under: ${heading}`);
+  return block;
+}

@@ -1,4 +1,4 @@
-import { CONTROLLER_REVISIONS } from '../../api/kinds.ts';
+import { CLUSTER_AUDIT_POLICIES, CONTROLLER_REVISIONS } from '../../api/kinds.ts';
 import { ANNOTATION_FAILURE, ANNOTATION_CANARY, revisionName } from '../../api/names.ts';
 import { observe } from '../../operator/controllers/cluster/observe.ts';
 import { assessCluster } from '../../operator/plan/assess.ts';
@@ -22,7 +22,7 @@ export interface HaltState {
   hash: string;
   /** Null if the halt was recorded by operator version 0.1.0, which did not store a timestamp. */
   since: string | null;
-  /** The policies whose current content matches the halted revision. */
+  /** The policies whose current content matches the halted revision. An immutable policy outlasts a revert, so it must be referenced. */
   policies: readonly NamespacedName[];
   /** The cluster that the revision broke. Null if its namespace was deleted or not read, so that only a copy of the halt was found. */
   broke: (NamespacedName & { error: string }) | null;
@@ -67,11 +67,13 @@ async function describeHalt(
 ): Promise<HaltState> {
   const { cluster, error, namespace, sinceMs } = halt;
   const hash = sha256.slice(0, 8);
+  const isImmutable = fleet.cache.crd(CLUSTER_AUDIT_POLICIES)?.isSpecImmutable === true;
   return {
     hash,
     since: sinceMs === undefined ? null : new Date(sinceMs).toISOString(),
     policies: fleet.cache.policies
       .byIndex('hash', hash)
+      .filter(({ key }) => !isImmutable || fleet.cache.deployments.byIndex('policy', key).length > 0)
       .sort((a, b) => a.key.localeCompare(b.key))
       .map((policy) => ({ namespace: policy.namespace, name: policy.name })),
     broke: cluster === OTHER_NAMESPACE ? null : { namespace, name: cluster, error },

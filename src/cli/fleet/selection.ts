@@ -32,6 +32,7 @@ export async function selectClusters(
   const observed = await fleet.observe(found.map(({ key }) => key));
   return observed
     .map((observation) => evaluateClusterState(observation, settings, cache.isReferencePruned))
+    .map((state) => withWrittenConfigMap(fleet, state))
     .map((state) => {
       const hash = state.policy?.hash;
       if (state.state !== 'ChangeHalted' || !hash) return state;
@@ -41,6 +42,15 @@ export async function selectClusters(
         message: joinSentences(state.message, describeExternalHalt(state.namespace, hash, annotated)),
       };
     });
+}
+
+/** The planner sees KCM's ConfigMap as it will be once KCM has acted. */
+function withWrittenConfigMap({ cache }: Fleet, state: ClusterState): ClusterState {
+  const { configMap, mode, namespace } = state;
+  const found = mode === 'kcm' && configMap && cache.configMaps.get(`${namespace}/${configMap.name}`);
+  return found
+    ? { ...state, configMap: { name: found.name, hash: found.sha256?.slice(0, 8) ?? null } }
+    : state;
 }
 
 /** Returns the selected targets that have a Cluster API Cluster but no ClusterDeployment. */

@@ -15,19 +15,22 @@ import {
   installControlPlaneCrds,
 } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
-import { deploymentManifest } from '../../support/fleet.ts';
+import { deploymentManifest, fleet, NONE_FOR_BOB } from '../../support/fleet.ts';
 import { type ChartServer, serveChart } from '../../support/flux-charts.ts';
 import { startHelmController } from '../../support/flux-controller.ts';
 import { createFluxStandIn } from '../../support/flux-stand-in.ts';
 import { followQuickStart, type NotRun } from '../../support/follow-quick-start.ts';
 import { type CrdSet, installCrdFiles, installCrds } from '../../support/install-crds.ts';
 import { installRbac, writeOperatorKubeconfig } from '../../support/install-rbac.ts';
+import { installKcmRollouts } from '../../support/install-rollouts-through-kcm.ts';
 import { asRecord, asString, dig } from '../../support/json.ts';
 import { startKcm } from '../../support/kcm-stand-in.ts';
 import * as kinds from '../../support/kinds.ts';
 import { type Node, startNode } from '../../support/node-layout.ts';
 import { startOperator } from '../../support/operator.ts';
 import { Reader } from '../../support/reader.ts';
+import { WITHOUT_BOB } from '../../support/rollout-steps.ts';
+import { readShellBlock } from '../../support/shown-commands.ts';
 
 /**
  * Follows the quick starts for k0rdent and Cluster API. The management cluster's API server and the operator are real,
@@ -131,6 +134,7 @@ describe('k0rdent', () => {
   afterAll(stopAll);
 
   test("after the k0rdent quick start, the user's request appears in the audit log", async () => {
+    await installKcmRollouts(api);
     const kcm = startKcm(api, { namespace: 'fleet' });
     cleanups.push(() => kcm.stop());
     const planes = new ControlPlanes(api, 'fleet');
@@ -163,6 +167,24 @@ describe('k0rdent', () => {
       },
     );
     expect(row).toContain(ADMIN_USER);
+  });
+
+  test('its last step changes the policy, and deletes the old policy after the rollout', async () => {
+    const planes = new ControlPlanes(api, 'fleet');
+    const reader = await Reader.start(management.kubeconfig);
+    cleanups.push(() => reader.stop());
+    await fleet(api, 'fleet').createPolicy('baseline-v2', NONE_FOR_BOB);
+    const script = reader.run(readShellBlock('docs/quick-start/k0rdent.md', 'Change the policy'));
+    const readRelease = () => api.get(kinds.helmReleases(...CLUSTER));
+    await eventually(async () =>
+      expect(await readRelease()).toHaveProperty('spec.values.audit.policyRef.hash', WITHOUT_BOB),
+    );
+    await planes.followValues('edge-1', KIND, await readRelease());
+    await createFluxStandIn(api).settle(...CLUSTER);
+    expect(await api.find(kinds.auditPolicies('fleet', 'baseline'))).toBeDefined();
+    await planes.setRolledOut('edge-1', KIND, true);
+    expect(await script).toMatchObject({ code: 0 });
+    expect(await api.find(kinds.auditPolicies('fleet', 'baseline'))).toBeUndefined();
   });
 });
 
