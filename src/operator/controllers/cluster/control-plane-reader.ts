@@ -36,7 +36,7 @@ export interface ControlPlaneReaderOptions {
 }
 
 /**
- * Reads control-plane status when a HelmRelease or the control plane's spec changes, on every reconcile during a rollout, and
+ * Reads control-plane status when a HelmRelease or the control plane's spec changes, once per poll interval during a rollout, and
  * immediately before a write. Only the metadata of control planes is watched, because their specs are large and can contain passwords.
  * Machines and StatefulSets are read only for clusters that are rolling out or not yet verified.
  */
@@ -55,6 +55,27 @@ export class ControlPlaneReader {
     return status ? { ...observed, controlPlaneStatus: status } : observed;
   }
 
+  /**
+   * Returns the age of the cached status if the watches show that a rollout is still under way: either the spec is still the old one, or
+   * the Cluster counts nodes that are being replaced. Such a status may only confirm that there is nothing to write.
+   */
+  findReusableAgeMs(observed: Observed): number | undefined {
+    const { capiCluster, controlPlaneWatch, deployment, now } = observed;
+    const cached = this.#memory.find(deployment.key)?.controlPlane;
+    if (cached === undefined || capiCluster === undefined || capiCluster.apiServerLost) return undefined;
+    if (typeof controlPlaneWatch !== 'object' || cached.specVersion !== controlPlaneWatch.specVersion)
+      return undefined;
+    const record = readRolloutRecord(observed);
+    if (record?.phase !== 'rolling' || record.hash !== getDesiredHash(observed)) return undefined;
+    const { controlPlane, nodes } = cached.status;
+    const { desired, present, ready, upToDate } = capiCluster.nodes;
+    const isReplacing = [present, ready, upToDate].some((count) => (count ?? desired) !== desired);
+    const hasOldSpec = !(controlPlane?.policyFile ?? NO_POLICY).includes(record.hash);
+    return typeof nodes === 'object' && (isReplacing || hasOldSpec)
+      ? Math.abs(now - cached.readMs)
+      : undefined;
+  }
+
   /** Adds the control-plane status, reading it from the API server unless the cached status is still valid. */
   async withCurrentStatus(
     observed: Observed,
@@ -66,6 +87,7 @@ export class ControlPlaneReader {
     if (!hasPolicy || !target || !capiCluster || !isReadableKind(observed)) return observed;
     const { failure, generation, settled, uid } = target;
     const { newest } = target.flux;
+    const specVersion = typeof controlPlaneWatch === 'object' ? controlPlaneWatch.specVersion : undefined;
     const fingerprint = [
       uid,
       generation,
@@ -73,7 +95,7 @@ export class ControlPlaneReader {
       settled,
       failure !== undefined,
       capiCluster.generation,
-      typeof controlPlaneWatch === 'object' && controlPlaneWatch.specVersion,
+      specVersion,
     ].join();
     const cached = this.#memory.find(deployment.key)?.controlPlane;
     const last =
@@ -91,7 +113,12 @@ export class ControlPlaneReader {
     const withNodes = mustRead || !isVerified || (cached !== undefined && hasNodeProblem(cached.status));
     const current = await new ControlPlaneFetcher(this.#client, capiCluster, signal).run(withNodes);
     const status = rememberBackend(current, cached?.status);
-    this.#memory.get(deployment.key).controlPlane = { fingerprint, status };
+    this.#memory.get(deployment.key).controlPlane = {
+      fingerprint,
+      specVersion,
+      readMs: observed.now,
+      status,
+    };
     return { ...observed, controlPlaneStatus: status };
   }
 }

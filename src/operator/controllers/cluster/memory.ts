@@ -19,7 +19,9 @@ export class ClusterMemory {
   /** The policy reference and `ClusterStore.listEpoch` when the cluster was last read from the API server (stale-cache-guard.ts). */
   confirmed: { policy: string; listEpoch: number } | undefined;
   /** The last control-plane status, and a fingerprint of the cluster's objects when it was read (control-plane-reader.ts). */
-  controlPlane: { fingerprint: string; status: ControlPlaneStatus } | undefined;
+  controlPlane:
+    | { fingerprint: string; specVersion: string | undefined; readMs: number; status: ControlPlaneStatus }
+    | undefined;
   /** The timers of a rollout that the operator started (timers.ts). */
   timers: Timers | undefined;
   /** The timers of a rollout that KCM started and that the report controller is tracking. */

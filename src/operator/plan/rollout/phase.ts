@@ -258,7 +258,7 @@ function chooseRequeueMs(
 ): number {
   const { capiCluster, controlPlane, elapsed, target } = facts;
   const { apiServerLostMs = 0, settledMs = 0 } = elapsed ?? {};
-  const times: number[] = [];
+  const times = [facts.statusExpiresInMs ?? Infinity];
   if (flux === 'settling' && (spec === 'other' || !isFinished(phase))) times.push(pollIntervalMs - settledMs);
   if (phase === 'rolling' && target) times.push(timeLeftMs);
   if ((isInProgress(phase) && capiCluster?.apiServerLost) || hasOutageSinceSoak(facts))

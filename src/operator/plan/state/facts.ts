@@ -100,6 +100,7 @@ export function deriveFacts(observed: Observed): ClusterFacts {
     report: observed.report,
     controlPlaneWatch: observed.controlPlaneWatch,
     controlPlaneStatus: observed.controlPlaneStatus,
+    statusExpiresInMs: observed.statusExpiresInMs,
     classVersion: observed.classVersion,
     elapsed: observed.elapsed,
     fleet: observed.fleet,

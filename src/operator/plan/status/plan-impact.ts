@@ -1,7 +1,7 @@
 import { isSameCondition } from '../../../api/condition.ts';
 import { isTransient, REASONS, type Reason } from '../../../api/reasons.ts';
 import type { ClusterFacts } from '../state/facts.ts';
-import { changesValues, type Plan } from '../types.ts';
+import { changesValues, type Observed, type Plan } from '../types.ts';
 
 /**
  * The effect of a plan on its cluster, in increasing order of impact.
@@ -47,7 +47,7 @@ function withRollout(facts: ClusterFacts, base: Omit<RolloutImpact, 'willRoll' |
   return { ...base, willRoll: true, ...(warning === undefined ? {} : { warning }) };
 }
 
-function isReported({ deployment }: ClusterFacts, { condition }: Plan): boolean {
+export function isReported({ deployment }: Observed, { condition }: Plan): boolean {
   const before = deployment.condition;
   if (condition === 'keep') return true;
   if (condition === 'remove') return before === undefined;
