@@ -1,34 +1,34 @@
 import { readFileSync } from 'node:fs';
-import { cp, readdir, writeFile } from 'node:fs/promises';
-import { join, relative } from 'node:path';
-import { stringify } from 'yaml';
-import { fetchUpstreamCrds } from '../../control-plane/crds.ts';
+import { join } from 'node:path';
+import { parse } from 'yaml';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
 import { apiFromKubeconfig } from '../../support/api.ts';
-import { kustomizeBuild, manifestPath, type Manifest } from '../../support/chart.ts';
 import { installControlPlaneCrds } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
-import { METADATA_RULES, NONE_FOR_BOB, REQUEST_RULES } from '../../support/fleet.ts';
+import { deploymentManifest, METADATA_RULES, NONE_FOR_BOB, REQUEST_RULES } from '../../support/fleet.ts';
 import { evaluateHealth } from '../../support/flux-health.ts';
 import { isSettled } from '../../support/flux-status.ts';
 import { installCrdFiles, installCrds } from '../../support/install-crds.ts';
 import { installRbac, writeOperatorKubeconfig } from '../../support/install-rbac.ts';
-import { asArray, asString, dig } from '../../support/json.ts';
+import { asString, dig } from '../../support/json.ts';
 import { startKcm, type RunningKcm } from '../../support/kcm-stand-in.ts';
-import { auditPolicies, auditReports, helmReleases, namespaces } from '../../support/kinds.ts';
+import {
+  auditPolicies,
+  auditReports,
+  clusterDeployments,
+  helmReleases,
+  namespaces,
+} from '../../support/kinds.ts';
 import { readDocuments } from '../../support/read-documents.ts';
 import { Reader } from '../../support/reader.ts';
 import * as steps from '../../support/rollout-steps.ts';
 import { Scenario } from '../../support/scenario.ts';
 
-/**
- * Runs examples/gitops-kcm and the snippets of docs/gitops.md. kustomize, kubectl and Flux's expression evaluator are
- * real. `syncWaves` stands in for kustomize-controller.
- */
+/** Runs the rollouts that users stage themselves, and their health checks. kubectl and Flux's expression evaluator are real. */
 
 const { METADATA: OLD, WITHOUT_BOB: GOOD, REQUEST: BAD } = steps;
-const EXAMPLE = join(REPO_ROOT, 'examples/gitops-kcm');
+const WAVE = readFileSync(join(REPO_ROOT, 'test/fixtures/wave-kustomization.yaml'), 'utf8');
 const CLUSTERS = ['edge-1', 'edge-2', 'edge-3'];
 const KIND = 'KubeadmControlPlane';
 const POLL = { pollIntervalMs: 200 };
@@ -44,7 +44,6 @@ function readSnippet(page: string, start: string): string {
 describe('alongside KCM', () => {
   let controlPlane: ControlPlane;
   let kcm: RunningKcm;
-  let repository: string;
 
   beforeAll(async () => {
     controlPlane = await startControlPlane();
@@ -53,19 +52,15 @@ describe('alongside KCM', () => {
       installCrds(api, 'kcm'),
       installControlPlaneCrds(api),
       installRbac(api),
-      installCrdFiles(api, [
-        join(REPO_ROOT, 'config/crd/auditpolicy.dev_clusterauditreports.yaml'),
-        ...(await fetchUpstreamCrds(join(REPO_ROOT, 'test/crds-flux.lock'))),
-      ]),
+      installCrdFiles(api, [join(REPO_ROOT, 'config/crd/auditpolicy.dev_clusterauditreports.yaml')]),
     ]);
-    for (const name of ['fleet', 'flux-system'])
-      await api.create(namespaces(), { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+    await api.create(namespaces(), { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'fleet' } });
     const kubeconfig = await writeOperatorKubeconfig(api, join(controlPlane.dir, 'operator'));
     s = Scenario.adopt(api, 'fleet', { kubeconfig, settings: POLL });
     kcm = startKcm(api, { namespace: 'fleet' });
     for (const name of CLUSTERS) await steps.getControlPlanes(s).create(name, KIND, 3);
-    repository = join(controlPlane.dir, 'repository');
-    await cp(EXAMPLE, repository, { recursive: true });
+    for (const [index, rules] of [METADATA_RULES, NONE_FOR_BOB, REQUEST_RULES].entries())
+      await s.fleet.createPolicy(`baseline-v${index + 1}`, rules);
   });
 
   afterAll(async () => {
@@ -108,131 +103,53 @@ describe('alongside KCM', () => {
       ),
     );
 
-  describe('the Flux example', () => {
-    let waves: Manifest[];
-
-    async function apply(objects: Manifest[]): Promise<void> {
-      const options = {
+  describe('a copy of the earlier example, with one Kustomization per wave', () => {
+    const checkHealth = async (name: string, policy: string) =>
+      evaluateHealth(dig(parse(WAVE.replaceAll('POLICY', policy)), 'spec'), await readReport(name));
+    const apply = (name: string, auditPolicy: string) =>
+      s.api.apply(clusterDeployments('fleet', name), deploymentManifest(name, { auditPolicy }), {
         fieldManager: 'kustomize-controller',
-        force: true,
-        fieldValidation: 'Strict',
-      } as const;
-      for (const object of objects) await s.api.apply(manifestPath(object), object, options);
+      });
+
+    async function rollOut(names: string[], policy: string): Promise<void> {
+      for (const name of names) await apply(name, policy);
+      await eventually(async () => {
+        await rollNodes();
+        for (const name of names) expect(await checkHealth(name, policy)).toBe('Current');
+      });
     }
 
-    const build = (folder: string) => kustomizeBuild(relative(REPO_ROOT, folder));
-    const readPath = (object: unknown) => join(repository, asString(dig(object, 'spec', 'path'), 'path'));
-
-    /** Edits only waves/policy.yaml, and reconciles the Kustomization `audit-waves`. */
-    async function push(name: string, rules: unknown): Promise<void> {
-      const [policy] = await readDocuments(join(EXAMPLE, 'waves/policy.yaml'));
-      const edited = {
-        ...policy,
-        metadata: { ...(policy?.metadata as object), name },
-        spec: { policy: { rules } },
-      };
-      await writeFile(join(repository, 'waves/policy.yaml'), stringify(edited));
-      const sync = await readDocuments(join(repository, 'flux/sync.yaml'));
-      const objects = await build(readPath(sync[0]));
-      await apply([...sync, ...objects]);
-      waves = objects.filter(({ kind }) => kind === 'Kustomization');
-    }
-
-    /** Generates a kustomization.yaml with the wave's patches, as Flux does, and applies the result. */
-    async function applyWave(wave: Manifest | undefined): Promise<void> {
-      const folder = readPath(wave);
-      const resources = (await readdir(folder)).filter((file) => file.startsWith('edge-'));
-      const patches = dig(wave, 'spec', 'patches');
-      await writeFile(join(folder, 'kustomization.yaml'), stringify({ resources, patches }));
-      await apply(await build(folder));
-    }
-
-    const checkHealth = (wave: Manifest | undefined) =>
-      Promise.all(
-        asArray(dig(wave, 'spec', 'healthChecks'), 'healthChecks').map(async (check) => {
-          const { namespace, name, ...type } = check as Record<string, string>;
-          return evaluateHealth(
-            wave?.spec,
-            await s.api.get(manifestPath({ ...type, metadata: { namespace, name } })),
-          );
-        }),
-      );
-
-    /** Applies each wave whose dependencies are ready, and waits for its health checks. Returns the ready waves. */
-    async function syncWaves(): Promise<unknown[]> {
-      const ready: unknown[] = ['audit-waves'];
-      for (const wave of waves) {
-        const dependencies = asArray(dig(wave, 'spec', 'dependsOn'), 'dependsOn');
-        if (!dependencies.every((each) => ready.includes(dig(each, 'name')))) continue;
-        await applyWave(wave);
-        const results = await eventually(async () => {
-          await rollNodes();
-          const found = await checkHealth(wave);
-          expect(found).not.toContain('InProgress');
-          return found;
-        });
-        if (!results.includes('Failed')) ready.push(dig(wave, 'metadata', 'name'));
-      }
-      return ready.slice(1);
-    }
-
-    test('the first sync delivers the policy to all clusters', async () => {
-      await push('baseline-v1', METADATA_RULES);
-      expect(await syncWaves()).toEqual(['wave-1', 'wave-2']);
-      expect(await readHashes()).toEqual([OLD, OLD, OLD]);
-    });
-
-    test('editing a policy without renaming it is rejected', async () => {
-      await expect(push('baseline-v1', NONE_FOR_BOB)).rejects.toThrow('Spec is immutable');
-    });
-
-    test('a rollout wave waits while the report still shows success for the old policy, and while the nodes are out of date', async () => {
-      await push('baseline-v2', NONE_FOR_BOB);
-      await expectReason('edge-1', 'Succeeded');
-      expect(await checkHealth(waves[0])).toEqual(['InProgress']);
-      await applyWave(waves[0]);
+    test('a wave is ready only when its nodes run the new policy', async () => {
+      await rollOut(CLUSTERS, 'baseline-v1');
+      expect(await checkHealth('edge-1', 'baseline-v2')).toBe('InProgress');
+      await apply('edge-1', 'baseline-v2');
       await expectReason('edge-1', 'RollingOut');
-      expect(await checkHealth(waves[0])).toEqual(['InProgress']);
-    });
-
-    test('a good policy reaches all clusters', async () => {
-      expect(await syncWaves()).toEqual(['wave-1', 'wave-2']);
+      expect(await checkHealth('edge-1', 'baseline-v2')).toBe('InProgress');
+      await rollOut(CLUSTERS, 'baseline-v2');
       expect(await readHashes()).toEqual([GOOD, GOOD, GOOD]);
     });
 
-    test('a bad policy reaches exactly one cluster', async () => {
-      await push('baseline-v3', REQUEST_RULES);
-      await applyWave(waves[0]);
+    test('a bad policy fails its wave until the revert', async () => {
+      await apply('edge-1', 'baseline-v3');
       await failCanary();
-      expect(await syncWaves()).toEqual([]);
-      expect(await readHashes()).toEqual([BAD, GOOD, GOOD]);
-    });
-
-    test("a revert reaches the broken cluster, and the earlier failure does not cause that cluster's wave to fail", async () => {
-      await push('baseline-v2', NONE_FOR_BOB);
-      expect(await checkHealth(waves[0])).toEqual(['InProgress']);
-      expect(await syncWaves()).toEqual(['wave-1', 'wave-2']);
+      expect(await checkHealth('edge-1', 'baseline-v3')).toBe('Failed');
+      expect(await checkHealth('edge-1', 'baseline-v2')).toBe('InProgress');
+      await rollOut(['edge-1'], 'baseline-v2');
       expect(await readHashes()).toEqual([GOOD, GOOD, GOOD]);
-    });
-
-    test('a report without a policy counts as in progress, not as an error', async () => {
-      const report = await readReport('edge-1');
-      const status = { ...report.status, policy: undefined };
-      expect(await evaluateHealth(waves[0]?.spec, { ...report, status })).toBe('InProgress');
     });
 
     test('a cluster stays in progress if the state of its nodes cannot be determined', async () => {
-      await s.fleet.createDeployment('unobserved', { auditPolicy: 'baseline-v2' });
+      await apply('unobserved', 'baseline-v2');
       await s.waitForHash('unobserved', GOOD);
       await s.flux.settle('fleet', 'unobserved');
       await expectReason('unobserved', 'Unconfirmed');
-      expect(await evaluateHealth(waves[0]?.spec, await readReport('unobserved'))).toBe('InProgress');
+      expect(await checkHealth('unobserved', 'baseline-v2')).toBe('InProgress');
     });
   });
 
   describe('the kubectl loop', () => {
-    const variables = readSnippet('docs/gitops.md', 'policy=');
-    const loop = readSnippet('docs/gitops.md', 'for cluster');
+    const variables = readSnippet('docs/reference/kcm.md', 'policy=');
+    const loop = readSnippet('docs/reference/kcm.md', 'for cluster');
 
     /** Runs a script while the provider replaces nodes, and returns its output. */
     async function run(script: string): Promise<string> {

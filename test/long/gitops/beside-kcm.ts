@@ -1,20 +1,22 @@
 import assert from 'node:assert/strict';
 import { NAMESPACE, RELEASE } from '../../support/chart.ts';
 import { installCrds } from '../../support/install-crds.ts';
+import { dig } from '../../support/json.ts';
 import { startKcm } from '../../support/kcm-stand-in.ts';
 import * as kinds from '../../support/kinds.ts';
-import type { Management } from './management.ts';
+import { findCondition, type Management, until } from './management.ts';
 import { DEADLY_USER } from './provider.ts';
 
 const README = 'examples/gitops-kcm/README.md';
-const WAVES = 'waves/waves.yaml';
+const POLICY_FILE = 'fleet/policy.yaml';
+const HOLD = '  annotations: {auditpolicy.dev/propagation: Hold}\n';
 
 /** A week of commits to examples/gitops-kcm. Each edit is also a rename, because KCM's policies are immutable. */
 export async function runBesideKcm(m: Management): Promise<void> {
   await installCrds(m.api, 'kcm');
   const kcm = startKcm(m.api, { namespace: 'fleet', intervalMs: 500 });
   try {
-    for (const step of [install, addCluster, holdAndLift, revertBadEdit, removeCluster, uninstall]) {
+    for (const step of [install, optIn, holdAndEdit, revertBadEdit, optOut, removeCluster, uninstall]) {
       console.log(step.name);
       await step(m);
       await m.pushUnrelated();
@@ -41,8 +43,10 @@ async function install(m: Management): Promise<void> {
   repository.copyFromProject('examples/gitops/flux/sync.yaml', 'flux/operator.yaml');
   repository.edit('flux/operator.yaml', /---\n.*/s, '');
   repository.edit('operator/operator.yaml', 'true # Change', 'false #');
+  repository.edit('flux/sync.yaml', '# dependsOn', 'dependsOn');
+  for (const name of ['edge-1', 'edge-2']) moveToField(m, name);
   await m.run('kubectl create namespace fleet');
-  await m.bootstrap();
+  await m.bootstrap(['manager: {rollDeadline: 30s}', 'kcmRollouts: {enabled: true}']);
   await m.apply({
     apiVersion: 'source.toolkit.fluxcd.io/v1',
     kind: 'HelmChart',
@@ -50,67 +54,125 @@ async function install(m: Management): Promise<void> {
     spec: { chart, interval: '1h', sourceRef: { kind: 'GitRepository', name: 'cluster-charts' } },
   });
   await m.push();
-  await m.waitForReason(kinds.auditReports('fleet', 'edge-3'), 'RolledOut', 'Succeeded');
+  await waitUntilRunning(m, 'baseline-v1');
 }
 
-async function addCluster(m: Management): Promise<void> {
-  const { repository } = m;
-  repository.write(
-    'clusters/wave-2/edge-4.yaml',
-    repository.read('clusters/wave-2/edge-3.yaml').replace('edge-3', 'edge-4'),
-  );
-  repository.edit(WAVES, /^(.*)edge-3\}\n/m, '$&$1edge-4}\n');
+async function optIn(m: Management): Promise<void> {
+  const before = await readGenerations(m);
+  m.repository.copyFromProject('examples/gitops-kcm/fleet', 'fleet');
   await m.push();
-  const [first, ...others] = await m.readHashes();
-  assert.deepEqual(others, [first, first, first]);
+  for (const name of ['edge-1', 'edge-2'])
+    await m.waitForReason(kinds.auditReports('fleet', name), 'ClusterAuditPolicyReady', 'Succeeded');
+  assert.deepEqual(await readGenerations(m), before);
 }
 
-async function holdAndLift(m: Management): Promise<void> {
-  const [before] = await m.readHashes();
-  await m.follow(README, 'suspend: true');
+async function holdAndEdit(m: Management): Promise<void> {
+  const before = await m.readHashes();
   editPolicy(m, 'second');
-  await m.push('wave-2');
-  await m.pushUnrelated('wave-2');
-  const [edited, ...others] = await m.readHashes();
-  assert.notEqual(edited, before);
-  assert.deepEqual(others, [before, before, before]);
-  await assert.rejects(m.follow(README, 'delete clusterauditpolicy'), /still referenced/);
-  await m.follow(README, 'suspend: null');
+  m.repository.edit(POLICY_FILE, 'metadata:\n', `$&${HOLD}`);
   await m.push();
-  assert.deepEqual(await m.readHashes(), Array(4).fill(edited));
+  await waitForReport(m, 'edge-1', 'ChangeHeld');
+  assert.deepEqual(await m.readHashes(), before);
+  await assert.rejects(m.follow(README, 'delete clusterauditpolicy'), /still referenced/);
+  m.repository.edit(POLICY_FILE, HOLD, '');
+  await m.push();
+  await waitUntilRunning(m, 'baseline-second');
+  assert.ok(!(await m.readHashes()).includes(before[0]));
+  for (const part of ['status', 'delete clusterauditpolicy']) await m.follow(README, part);
 }
 
 async function revertBadEdit(m: Management): Promise<void> {
   const good = await m.readHashes();
+  const readOthers = async () => (await readGenerations(m)).filter(({ name }) => name !== 'edge-1');
+  const others = await readOthers();
   editPolicy(m, DEADLY_USER);
-  const commit = await m.push('wave-1', 'wave-2');
-  await m.waitForFlux('wave-1', /status: 'Failed'/);
-  await m.pushUnrelated('wave-1', 'wave-2');
-  assert.deepEqual((await m.readHashes()).slice(1), good.slice(1));
+  const commit = await m.push();
+  await waitForReport(m, 'edge-1', 'RolloutFailed');
+  for (const name of ['edge-2', 'edge-3']) await waitForReport(m, name, 'ChangeHalted');
+  await m.pushUnrelated();
+  const create = `sed s/edge-3/new/ ${m.repository.dir}/fleet/edge-3.yaml | kubectl create --dry-run=server -f -`;
+  await until(async () => assert.match(await m.run(create), /Warning: .* is halted/));
   m.repository.git('revert', '--no-commit', commit);
   await m.push();
+  await waitUntilRunning(m, 'baseline-second');
   assert.deepEqual(await m.readHashes(), good);
+  assert.deepEqual(await readOthers(), others);
 }
 
-/** Removes the only cluster of the first wave, and the policy that is no longer in use. */
-async function removeCluster(m: Management): Promise<void> {
-  m.repository.git('rm', 'clusters/wave-1/edge-1.yaml');
-  m.repository.edit(WAVES, /^.*edge-1\}\n/m, '');
+/** One cluster gets the field back in Git, and another only loses the annotation. */
+async function optOut(m: Management): Promise<void> {
+  const before = await readGenerations(m);
+  moveToField(m, 'edge-2');
+  m.repository.edit('fleet/edge-1.yaml', /.*auditpolicy.dev\/policy.*\n/, '');
   await m.push();
-  for (const kind of ['clusterdeployment', 'clusterauditpolicy']) await m.follow(README, `delete ${kind}`);
+  await until(async () => {
+    for (const name of ['edge-1', 'edge-2'])
+      assert.ok(
+        !findCondition(await m.api.get(kinds.auditReports('fleet', name)), 'ClusterAuditPolicyReady'),
+      );
+  });
+  await waitUntilRunning(m, 'baseline-second');
+  assert.deepEqual(await readGenerations(m), before);
 }
 
+async function removeCluster(m: Management): Promise<void> {
+  m.repository.git('rm', 'fleet/edge-1.yaml');
+  await m.push();
+  await m.follow(README, 'delete clusterdeployment');
+}
+
+/** Without the operator, a new cluster is still audited, and clusters can still opt out. */
 async function uninstall(m: Management): Promise<void> {
-  const [before] = await m.readHashes();
-  m.repository.edit(WAVES, / {2}healthChecks:\n(?: {4}.*\n)*/g, '');
-  m.repository.git('rm', '-r', 'flux/operator.yaml', 'operator');
+  const { repository } = m;
+  const [hash] = await m.readHashes();
+  repository.edit('flux/sync.yaml', 'dependsOn', '# dependsOn');
+  repository.git('rm', '-r', 'flux/operator.yaml', 'operator');
   await m.push();
   await m.waitUntilDeleted(kinds.helmReleases(NAMESPACE, RELEASE));
   await m.waitUntilDeleted(kinds.webhookConfigurations(RELEASE));
-  assert.deepEqual(await m.readHashes(), [before, before, before]);
+  repository.write('fleet/edge-4.yaml', repository.read('fleet/edge-3.yaml').replace('edge-3', 'edge-4'));
+  await m.push();
+  await m.waitForReason(kinds.helmReleases('fleet', 'edge-4'), 'Ready', 'InstallSucceeded');
+  assert.deepEqual(await m.readHashes(), [hash, hash, hash]);
+
+  const before = await readGenerations(m);
+  for (const name of ['edge-3', 'edge-4']) moveToField(m, name);
+  await m.push();
+  await m.follow(README, 'delete mutatingadmissionpolicy');
+  assert.deepEqual(await readGenerations(m), before);
+}
+
+function moveToField({ repository }: Management, name: string): void {
+  repository.edit(`fleet/${name}.yaml`, / +auditpolicy.dev\/policy: (\S+)\n(.*)/s, '$2  auditPolicy: $1\n');
 }
 
 function editPolicy({ repository }: Management, user: string): void {
-  repository.edit('waves/policy.yaml', /baseline-\w+/, `baseline-${user}`);
-  repository.edit('waves/policy.yaml', '    rules:\n', `$&      - {level: None, users: [${user}]}\n`);
+  for (const file of repository.git('ls-files', 'fleet').split('\n'))
+    repository.edit(file, /baseline-\w+/, `baseline-${user}`);
+  repository.edit(POLICY_FILE, '    rules:\n', `$&      - {level: None, users: [${user}]}\n`);
+}
+
+/** An unchanged generation proves that a spec has not changed, not even for a moment. */
+async function readGenerations({ api }: Management) {
+  const lists = [kinds.clusterDeployments, kinds.helmReleases].map((path) => api.list(path('fleet')));
+  return (await Promise.all(lists))
+    .flat()
+    .map(({ metadata: { name, generation } }) => ({ name, generation }));
+}
+
+function waitForReport(m: Management, name: string, reason: string): Promise<string> {
+  return m.waitForReason(kinds.auditReports('fleet', name), 'RolledOut', reason);
+}
+
+async function waitUntilRunning({ api }: Management, policy: string): Promise<void> {
+  for (const { metadata } of await api.list(kinds.clusterDeployments('fleet')))
+    await until(async () => {
+      const report = await api.get(kinds.auditReports('fleet', metadata.name));
+      assert.equal(dig(report, 'status', 'policy', 'name'), policy);
+      assert.equal(
+        dig(findCondition(report, 'RolledOut'), 'reason'),
+        'Succeeded',
+        JSON.stringify(report.status),
+      );
+    });
 }

@@ -17,7 +17,7 @@ describe('the examples', () => {
       'minimum.yaml',
       'argo-cd/fleet/policy.yaml',
       'gitops/policies/baseline.yaml',
-      'gitops-kcm/waves/policy.yaml',
+      'gitops-kcm/fleet/policy.yaml',
       'hosts/*/policy-*.yaml',
     ],
     { cwd: 'examples' },

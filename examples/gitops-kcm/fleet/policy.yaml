@@ -5,9 +5,6 @@ metadata:
   namespace: fleet
   labels:
     k0rdent.mirantis.com/component: kcm # Includes the policy in KCM's ManagementBackup.
-  annotations:
-    # Later waves still use the old policy after a rename. Its deletion would be denied, and that would block all waves.
-    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   policy:
     rules:

@@ -3,7 +3,10 @@ kind: ClusterDeployment
 metadata:
   name: edge-2
   namespace: fleet
-spec: # The wave adds auditPolicy.
+  annotations:
+    auditpolicy.dev/policy: baseline-v1
+    auditpolicy.dev/wave: '2'
+spec: # The operator sets auditPolicy.
   template: my-template
   credential: my-credential
   config: {workersNumber: 1}

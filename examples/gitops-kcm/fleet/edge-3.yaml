@@ -1,9 +1,12 @@
 apiVersion: k0rdent.mirantis.com/v1beta1
 kind: ClusterDeployment
 metadata:
-  name: edge-1
+  name: edge-3
   namespace: fleet
-spec: # The wave adds auditPolicy.
+  annotations:
+    auditpolicy.dev/policy: baseline-v1
+    auditpolicy.dev/wave: '2'
+spec: # The operator sets auditPolicy.
   template: my-template
   credential: my-credential
   config: {workersNumber: 1}
