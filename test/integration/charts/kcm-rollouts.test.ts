@@ -57,6 +57,12 @@ async function assign(name: string, auditPolicy: string): Promise<void> {
   });
 }
 
+/** The API server loads admission policies in the background. */
+async function expectPoliciesLoaded(): Promise<void> {
+  expect([await probe(), await probe(deploymentManifest('probe'))]).toEqual(['v1', 'fallback']);
+  await expect(operator.mergePatch(path('observed'), {}, DRY_RUN)).rejects.toThrow('may only set a policy');
+}
+
 beforeAll(async () => {
   controlPlane = await startControlPlane();
   api = await apiFromKubeconfig(controlPlane.kubeconfig);
@@ -68,16 +74,7 @@ beforeAll(async () => {
   release = createHelmRelease(controlPlane.kubeconfig);
   await release.install(VALUES);
   operator = api.as(await createToken(api, NAMESPACE, RELEASE));
-  // The API server loads admission policies in the background.
-  await eventually(
-    async () => {
-      expect([await probe(), await probe(deploymentManifest('probe'))]).toEqual(['v1', 'fallback']);
-      await expect(operator.mergePatch(path('observed'), {}, DRY_RUN)).rejects.toThrow(
-        'may only set a policy',
-      );
-    },
-    { timeoutMs: 60_000 },
-  );
+  await eventually(expectPoliciesLoaded, { timeoutMs: 60_000 });
   await api.create(path(), annotated('managed'));
 });
 
@@ -129,6 +126,14 @@ test('the first policy of a running cluster waits for the operator', async () =>
     'auditPolicy',
   );
   await assign('unaudited', 'v1');
+});
+
+test("a user's patch wins, until clearing the field hands it back with its value", async () => {
+  await api.create(path(), annotated('patched'));
+  await api.mergePatch(path('patched'), { spec: { auditPolicy: 'urgent' } }, { fieldManager: 'user' });
+  await expect(assign('patched', 'v1')).rejects.toThrow('conflict');
+  expect(await api.mergePatch(path('patched'), CLEAR)).toHaveProperty('spec.auditPolicy', 'urgent');
+  await assign('patched', 'v1');
 });
 
 test('a user can clear the field of a terminating cluster, but the operator cannot', async () => {

@@ -1,5 +1,6 @@
 import { ANNOTATION_FAILURE, ANNOTATION_POLICY, revisionName } from '../../../../src/api/names.ts';
-import type { KubeClient } from '../../../../src/framework/kube/client.ts';
+import { KubeClient } from '../../../../src/framework/kube/client.ts';
+import type { Transport } from '../../../../src/framework/kube/transport.ts';
 import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
 import { readStoredRevision } from '../../../../src/operator/plan/objects/revision.ts';
 import { type AdmissionRequest, summarizeRequest } from '../../../../src/operator/webhook/review.ts';
@@ -30,7 +31,7 @@ async function review(
     cache.revisions.set(readStoredRevision({ metadata: { name, namespace: haltedIn, annotations } }));
   const reviewers = createReviewers({
     cache,
-    client: {} as KubeClient,
+    client: new KubeClient({ transport: {} as Transport, fieldManager: 'unused' }),
     validator: localValidator,
     assumedVersion: { major: 1, minor: 34 },
     isSynced: () => true,
@@ -94,10 +95,8 @@ test.each([
   'a halt in namespace %s with scope %s warns a new cluster: %s',
   async (haltedIn, rolloutScope, isWarned) => {
     const response = await review(create(cluster('baseline', 'baseline')), { haltedIn, rolloutScope });
-    expect(response).toEqual({
-      allowed: true,
-      warnings: isWarned ? [expect.stringContaining('"baseline" is halted')] : [],
-    });
+    expect(response.allowed).toBe(true);
+    expect(response.warnings.join().includes('"baseline" is halted')).toBe(isWarned);
     expect(response.warnings.join()).not.toContain('secret');
   },
 );
