@@ -7,7 +7,8 @@ import { eventually } from '../../support/eventually.ts';
 import { createHelmRelease } from '../../support/helm-release.ts';
 import { installCrdFiles } from '../../support/install-crds.ts';
 import { installObjects } from '../../support/install-rbac.ts';
-import { capiClusters } from '../../support/kinds.ts';
+import { asArray, dig } from '../../support/json.ts';
+import { capiClusters, clusterRoles } from '../../support/kinds.ts';
 import { createToken } from '../../support/namespace.ts';
 import { run } from '../../unit/cli/run.ts';
 
@@ -176,4 +177,15 @@ test('no alert fires for the missing Flux CRD', async () => {
   const rendered = JSON.stringify(await renderChart(set(values)));
   expect(rendered).toContain('kind=\\"clusters');
   expect(rendered).not.toContain('kind=\\"helmreleases');
+});
+
+test('check warns about a role that may not get ClusterClasses', async () => {
+  const check = async () => (await run(['check', '--kubeconfig', controlPlane.kubeconfig])).out;
+  const warning = 'may not get ClusterClasses in namespace "default"';
+  expect(await check()).not.toContain(warning);
+  const rules = asArray(dig(await admin.get(clusterRoles(RELEASE)), 'rules'), 'rules');
+  await admin.mergePatch(clusterRoles(RELEASE), {
+    rules: rules.filter((rule) => dig(rule, 'resources', 0) !== 'clusterclasses'),
+  });
+  await eventually(async () => expect(await check()).toContain(warning));
 });
