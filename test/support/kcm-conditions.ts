@@ -38,10 +38,18 @@ export function foldReady(conditions: KcmCondition[], { metadata }: KubeObject):
   return conditions;
 }
 
-/** The conditions of a Cluster that describe the health of its control plane. Outdated Machines leave KCM ready. */
-const CLUSTER_HEALTH = ['ControlPlaneAvailable', 'ControlPlaneMachinesReady', 'RemoteConnectionProbe'];
+/** The conditions of a Cluster that KCM summarizes. Outdated Machines leave KCM ready. */
+const CLUSTER_HEALTH = [
+  'InfrastructureReady',
+  'ControlPlaneInitialized',
+  'ControlPlaneAvailable',
+  'ControlPlaneMachinesReady',
+  'WorkersAvailable',
+  'WorkerMachinesReady',
+  'RemoteConnectionProbe',
+];
 
-/** Returns the content of KCM's condition `CAPIClusterSummary`. */
+/** Returns the content of KCM's condition `CAPIClusterSummary`. Unlike KCM, it does not count a missing condition as Unknown. */
 export function summarizeCluster(cluster: KubeObject): Pick<KcmCondition, 'status' | 'reason' | 'message'> {
   const all = (cluster.status?.conditions ?? []) as KcmCondition[];
   const { status, conditions } = findWorst(all.filter(({ type }) => CLUSTER_HEALTH.includes(type)));

@@ -10,8 +10,9 @@ import { auditPolicies, capiClusters, clusterDeployments, configMaps, helmReleas
 /**
  * Simulates KCM's ClusterDeployment controller as a second writer alongside the operator. It reacts to every change to its
  * ClusterDeployments, their HelmReleases and policies. It reads an object, changes its own fields, and replaces the whole object if
- * anything differs. It shares no code with src/, and omits Credentials, charts, regions and services. It notices a Cluster's health
+ * anything differs. It shares no code with src/, and omits Credentials, charts, regions, services and webhooks. It notices a Cluster's health
  * immediately, whereas KCM polls once a minute. kcm-stand-in-fidelity.test.ts compares it with recordings of the real KCM.
+ * KCM also reconciles an unready cluster every ten seconds, and ignores the deletion of a policy until its next reconcile.
  */
 export interface KcmOptions {
   namespace: string;
@@ -122,7 +123,7 @@ class Kcm {
   async #turn(name: string, cluster: KubeObject | undefined): Promise<void> {
     const { namespace, knowsAudit, k8sVersion } = this.#options;
     this.turns += 1;
-    const deployment = await this.#claim(await this.#api.get(clusterDeployments(namespace, name)));
+    let deployment = await this.#api.get(clusterDeployments(namespace, name));
     const conditions = (deployment.status?.conditions ?? []) as KcmCondition[];
     const now: KcmCondition[] = structuredClone(conditions);
     const set = (type: string, status: string, reason: string, message = '') =>
@@ -144,6 +145,7 @@ class Kcm {
     }
     // KCM handles deletion only at this point, so a missing policy also blocks deletion.
     if (deployment.metadata.deletionTimestamp !== undefined) return this.#finalize(deployment);
+    deployment = await this.#claim(deployment);
     if (policy !== undefined) set(AUDIT_CONDITION, 'True', 'Succeeded');
     set('TemplateReady', 'True', 'Succeeded');
     set('CredentialReady', 'True', 'Succeeded');
@@ -165,8 +167,7 @@ class Kcm {
 
   /** Adds KCM's finalizer and label to a ClusterDeployment. */
   async #claim(deployment: KubeObject): Promise<KubeObject> {
-    const { deletionTimestamp, finalizers = [], labels } = deployment.metadata;
-    if (deletionTimestamp !== undefined) return deployment;
+    const { finalizers = [], labels } = deployment.metadata;
     return await this.#putMetadata(deployment, {
       finalizers: [...new Set([...finalizers, FINALIZER])],
       labels: { ...labels, ...COMPONENT },
@@ -195,12 +196,17 @@ class Kcm {
     const data = { policy: this.#options.render(renderAsKcm(policy)) };
     const found = await this.#api.find(path);
     const fieldManager = KCM_MANAGER;
+    const owned = cluster && { ownerReferences: setOwner(found, cluster) };
     if (found === undefined) {
-      const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: configMapName(name) }, data };
+      const body = {
+        apiVersion: 'v1',
+        kind: 'ConfigMap',
+        metadata: { name: configMapName(name), ...owned },
+        data,
+      };
       await this.#api.create(configMaps(namespace), body, { fieldManager });
       return;
     }
-    const owned = cluster && { ownerReferences: [buildOwnerReference(cluster)] };
     const mutated = { ...found, metadata: { ...found.metadata, ...owned }, data };
     if (!isDeepStrictEqual(mutated, found)) await this.#api.replace(path, mutated, { fieldManager });
   }
@@ -243,7 +249,7 @@ class Kcm {
     const config = isRecord(spec?.config) ? spec.config : {};
     const added = {
       clusterIdentity: { apiVersion: 'v1', kind: 'Secret', name: spec?.credential, namespace },
-      clusterLabels: metadata.labels,
+      clusterLabels: config.clusterLabels ?? metadata.labels,
     };
     if (!knowsAudit) return { ...config, ...added };
     if (policy !== undefined) {
@@ -291,6 +297,15 @@ async function isDone(turn: Promise<void>): Promise<boolean> {
 
 function buildOwnerReference({ apiVersion, kind, metadata: { name, uid } }: KubeObject): object {
   return { apiVersion, kind, name, uid };
+}
+
+/** Returns an object's owners as controller-runtime's SetOwnerReference leaves them: other owners stay. */
+function setOwner(object: KubeObject | undefined, owner: KubeObject): object[] {
+  const owners: object[] = object?.metadata.ownerReferences ?? [];
+  const index = owners.findIndex(
+    (each) => dig(each, 'kind') === owner.kind && dig(each, 'name') === owner.metadata.name,
+  );
+  return owners.toSpliced(index < 0 ? owners.length : index, 1, buildOwnerReference(owner));
 }
 
 function configMapName(name: string): string {

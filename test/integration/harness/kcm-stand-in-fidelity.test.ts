@@ -175,6 +175,33 @@ test('a label removed from the HelmRelease is restored', async () => {
   );
 });
 
+test("a new ConfigMap belongs to the Cluster, and an update keeps others' owners, labels and annotations", async () => {
+  const path = configMaps(namespace, 'git-audit-policy');
+  await clusters.setReference('git', 'bad');
+  const { ownerReferences = [] } = (await eventually(() => api.get(path))).metadata;
+  expect(ownerReferences).toMatchObject([{ kind: 'Cluster' }]);
+  const other = { apiVersion: 'v1', kind: 'Secret', name: 'other', uid: 'other' };
+  const metadata = {
+    labels: { a: 'b' },
+    annotations: { c: 'd' },
+    ownerReferences: [...ownerReferences, other],
+  };
+  await api.mergePatch(path, { metadata });
+  await clusters.setReference('git', 'v2');
+  await eventually(async () =>
+    expect(await api.get(path)).toMatchObject({ metadata, data: readObject('config-map').data }),
+  );
+});
+
+test('a new cluster gets no finalizer while its policy is missing', async () => {
+  await clusters.createDeployment('new', {
+    ...readObject('cluster-deployment').spec,
+    auditPolicy: 'missing',
+  });
+  await eventually(async () => expect(listConditions(await clusters.deployment('new'))).not.toEqual([]));
+  expect((await clusters.deployment('new')).metadata.finalizers).toBeUndefined();
+});
+
 test('a missing policy blocks the deletion of a cluster until the policy exists', async () => {
   const path = clusterDeployments(namespace, 'git');
   await clusters.setReference('git', 'misspelt');
