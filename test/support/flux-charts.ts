@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import type { Api } from './api.ts';
 import { startServer } from './http-server.ts';
@@ -17,10 +17,10 @@ export interface ChartServer {
   close(): Promise<void>;
 }
 
-/** Packages the chart in a folder of the repository and serves it. */
+/** Packages the chart in a folder and serves it. A relative path starts at the repository's root. */
 export async function serveChart(folder: string): Promise<ChartServer> {
   const packages = await mkdtemp(join(tmpdir(), 'audit-policy-charts-'));
-  const printed = await runHelm(['package', join(REPO_ROOT, folder), '--destination', packages]);
+  const printed = await runHelm(['package', resolve(REPO_ROOT, folder), '--destination', packages]);
   const file = basename(printed.trim());
   const content = await readFile(join(packages, file));
   await rm(packages, { recursive: true });
@@ -38,7 +38,11 @@ export async function serveChart(folder: string): Promise<ChartServer> {
   };
   const fill: ChartServer['fill'] = async (api, namespace, name) => {
     const { metadata } = await api.get(helmCharts(namespace, name));
-    await api.patchStatus(helmCharts(namespace, name), { artifact, observedGeneration: metadata.generation });
+    await api.patchStatus(helmCharts(namespace, name), {
+      artifact,
+      url: artifact.url,
+      observedGeneration: metadata.generation,
+    });
   };
   return {
     fill,

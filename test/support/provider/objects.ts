@@ -220,6 +220,10 @@ export function buildClusterStatus(plane: Plane): ObjectStatus {
       condition('ControlPlaneInitialized', true),
       condition('RemoteConnectionProbe', report.isReachable),
       condition('Paused', report.isPaused),
+      // Without these conditions, KCM never reports a cluster as ready.
+      ...['InfrastructureReady', 'WorkersAvailable', 'WorkerMachinesReady'].map((type) =>
+        condition(type, true),
+      ),
     ],
   };
 }

@@ -1,0 +1,258 @@
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ControlPlanes } from '../../support/control-planes.ts';
+import * as kinds from '../../support/kinds.ts';
+import { runPrintedCommand } from '../../support/printed-command.ts';
+import { buildWindow } from '../../support/window.ts';
+import { DEADLY_USER } from '../gitops/provider.ts';
+import { Fleet, until } from './fleet.ts';
+import { type Column, findCondition } from './history.ts';
+import type { Management } from './management.ts';
+
+type World = Management & { fleet: Fleet; planes: ControlPlanes };
+
+const WAVES: Record<string, string> = { a: '0', b: '0', c: '1', d: '1' };
+const ALL = Object.keys(WAVES);
+
+const STEPS: Record<string, (world: World) => Promise<void>> = {
+  'opting in restarts nothing, and a new cluster starts audited, also without the operator': optIn,
+  'a new cluster with a misspelled name waits for the correction': correctName,
+  'an edit follows canary, waves and window, and a wait leaves KCM ready': edit,
+  'a rename restarts nothing, and frees the old policy': rename,
+  'a bad policy halts after one cluster, across restarts of the operator': halt,
+  'the revert changes only the broken cluster': revert,
+  'nothing changes while KCM is down, and the rollout follows': stopKcm,
+  'an altered or deleted ConfigMap is repaired': repairConfigMap,
+  'the printed command removes a broken first policy': removeFirstPolicy,
+  'opting out restarts nothing, and leaves the field to the user': optOut,
+  "the operator never wrote KCM's HelmReleases or status, and writes nothing at rest": checkWrites,
+};
+
+export async function runScenario(management: Management): Promise<void> {
+  const { api, history } = management;
+  const world = { ...management, fleet: new Fleet(api, history), planes: new ControlPlanes(api, 'fleet') };
+  for (const [title, step] of Object.entries(STEPS)) {
+    console.log(`${process.uptime().toFixed(0).padStart(4)} s  ${title}`);
+    await step(world);
+  }
+}
+
+async function optIn(w: World): Promise<void> {
+  const { fleet, history } = w;
+  await fleet.createPolicy('v1');
+  for (const name of ['a', 'b']) await fleet.apply(name, { field: 'v1' });
+  await fleet.waitForPolicy('v1', 'a', 'b');
+  await annotate(w, 'v1', ['a']);
+  await fleet.waitForReason('a', 'v1', 'Succeeded', 'ClusterAuditPolicyReady');
+  await w.whileOperatorIsDown(async () => {
+    await annotate(w, 'v1', ['b', 'c']);
+    await fleet.waitForKcm('c', 'True');
+  });
+  for (const name of ['b', 'c'])
+    await fleet.waitForReason(name, 'v1', 'Succeeded', 'ClusterAuditPolicyReady');
+  await fleet.waitForPolicy('v1', 'a', 'b', 'c');
+  for (const name of ['a', 'b', 'c']) {
+    assert.deepEqual(history.list(name, 'field'), ['v1']);
+    assert.deepEqual(history.list(name, 'generation'), [1]);
+    assert.equal(history.list(name, 'data').length, 1);
+  }
+}
+
+async function correctName(w: World): Promise<void> {
+  await annotate(w, 'misspelled', ['d']);
+  assert.match(await w.fleet.waitForKcm('d', 'False'), /misspelled/);
+  await w.fleet.waitForReason('d', 'misspelled', 'PolicyNotFound');
+  assert.deepEqual(w.history.list('d', 'values'), []);
+  assert.equal((await w.api.get(kinds.clusterDeployments('fleet', 'd'))).metadata.finalizers, undefined);
+  await annotate(w, 'v1', ['d']);
+  await w.fleet.waitForPolicy('v1', 'd');
+  assert.deepEqual(w.history.list('d', 'values'), w.history.list('a', 'values'));
+}
+
+/** An idle provider keeps a cluster's rollout open, so the order does not depend on speed. */
+async function edit(w: World): Promise<void> {
+  const { api, fleet, history, planes } = w;
+  await fleet.createPolicy('v2');
+  await fleet.waitForKcm('d', 'True');
+  await fleet.settle();
+  const readiness = history.list('d', 'ready');
+  for (const name of ['a', 'b']) await planes.setIdle(name);
+  await annotate(w, 'v2', ['a', 'b', 'c']);
+  await annotate(w, 'v2', ['d'], buildWindow(Date.now() + 12 * 3_600_000));
+  await expectAssigned(w, 'v2', ['a']);
+  await planes.setIdle('a', false);
+  await expectAssigned(w, 'v2', ['a', 'b']);
+  await planes.setIdle('b', false);
+  await fleet.waitForPolicy('v2', 'a', 'b', 'c');
+  await expectAssigned(w, 'v2', ['a', 'b', 'c']);
+  await fleet.waitForReason('d', 'v2', 'OutsideWindow');
+  assert.deepEqual(history.list('d', 'ready'), readiness);
+  await assert.rejects(api.delete(kinds.auditPolicies('fleet', 'v1')), /referenced/);
+
+  await annotate(w, 'v2', ['d'], buildWindow(Date.now()));
+  await fleet.waitForPolicy('v2', 'd');
+  await api.delete(kinds.auditPolicies('fleet', 'v1'));
+  for (const name of ALL) assert.deepEqual(history.list(name, 'generation'), [1, 2]);
+}
+
+async function rename(w: World): Promise<void> {
+  await expectUnchanged(w, ALL, ['generation', 'data'], async () => {
+    await w.fleet.createPolicy('renamed', 'v2');
+    await annotate(w, 'renamed');
+    await w.fleet.waitForPolicy('renamed', ...ALL);
+    for (const name of ALL) await w.fleet.waitForKcm(name, 'True');
+    await w.api.delete(kinds.auditPolicies('fleet', 'v2'));
+  });
+}
+
+async function halt(w: World): Promise<void> {
+  const { fleet } = w;
+  await expectUnchanged(w, ['b', 'c', 'd'], ['field', 'generation', 'data', 'ready'], async () => {
+    await fleet.createPolicy('bad', DEADLY_USER);
+    await annotate(w, 'bad');
+    await expectAssigned(w, 'bad', ['a']);
+    await w.whileOperatorIsDown(() => annotate(w, 'bad'));
+    assert.match(await fleet.waitForReason('a', 'bad', 'RolloutFailed'), /back to "renamed"/);
+    for (const name of ['b', 'c', 'd']) await fleet.waitForReason(name, 'bad', 'ChangeHalted');
+    await w.whileOperatorIsDown(() => annotate(w, 'bad'));
+    await fleet.settle();
+    await fleet.waitForReason('b', 'bad', 'ChangeHalted');
+  });
+}
+
+async function revert(w: World): Promise<void> {
+  await expectUnchanged(w, ['b', 'c', 'd'], ['field', 'generation', 'data'], async () => {
+    await annotate(w, 'renamed');
+    await w.fleet.waitForPolicy('renamed', ...ALL);
+  });
+  assert.deepEqual(w.history.list('a', 'field'), ['v1', 'v2', 'renamed', 'bad', 'renamed']);
+  assert.equal(w.history.list('a', 'data').length, 4);
+}
+
+/** While KCM's webhook is down, nobody can change a ClusterDeployment. So the annotations change first. */
+async function stopKcm(w: World): Promise<void> {
+  const { fleet, kcm, planes } = w;
+  await fleet.createPolicy('v3');
+  await expectUnchanged(w, ALL, ['field', 'generation', 'data'], async () => {
+    await w.whileOperatorIsDown(async () => {
+      await annotate(w, 'v3');
+      await kcm.kill();
+    });
+    await until(async () => {
+      const reports = await w.api.list(kinds.auditReports('fleet'));
+      assert.match(
+        JSON.stringify(reports.map((report) => findCondition(report, 'RolledOut'))),
+        /failed calling webhook/,
+      );
+    });
+  });
+  for (const name of ['a', 'b']) await planes.setIdle(name);
+  await kcm.start();
+  await until(() => assert.notDeepEqual(listAssigned(w, 'v3'), []));
+  await fleet.settle();
+  assert.match(listAssigned(w, 'v3').join(), /^[ab]$/);
+  for (const name of ['a', 'b']) await planes.setIdle(name, false);
+  await fleet.waitForPolicy('v3', ...ALL);
+}
+
+async function repairConfigMap(w: World): Promise<void> {
+  const { api, fleet } = w;
+  const path = kinds.configMaps('fleet', 'a-audit-policy');
+  const { data } = await api.get(path);
+  // Until a cluster is ready, KCM itself rewrites the ConfigMap every ten seconds.
+  await fleet.waitForKcm('a', 'True');
+  await expectUnchanged(w, ALL, ['field', 'generation'], async () => {
+    for (const damage of [
+      () => api.mergePatch(path, { data: { policy: 'altered' } }),
+      () => api.delete(path),
+    ]) {
+      await damage();
+      await until(async () => assert.deepEqual((await api.get(path)).data, data));
+      await fleet.settle();
+      await fleet.waitForPolicy('v3', 'a');
+    }
+  });
+}
+
+async function removeFirstPolicy(w: World): Promise<void> {
+  const { api, fleet, history } = w;
+  await fleet.createPolicy('bad-first', `${DEADLY_USER}-first`);
+  await fleet.apply('e', {});
+  await until(() => fleet.assertPodsRun('e', undefined));
+  await fleet.waitForKcm('e', 'True');
+  await fleet.apply('e', { annotation: 'bad-first' });
+  const message = await fleet.waitForReason('e', 'bad-first', 'RolloutFailed');
+  assert.match(message, /remove the annotation/);
+  await expectUnchanged(w, ['e'], ['field', 'generation'], () => fleet.apply('e', {}));
+  await runPrintedCommand(message, 'patch clusterdeployment', w.kubeconfig);
+  await until(() => fleet.assertPodsRun('e', undefined));
+  await fleet.waitForKcm('e', 'True');
+  assert.deepEqual(history.list('e', 'field'), [undefined, 'bad-first', undefined]);
+  assert.equal(await api.find(kinds.configMaps('fleet', 'e-audit-policy')), undefined);
+}
+
+async function optOut(w: World): Promise<void> {
+  const { api, fleet } = w;
+  await expectUnchanged(w, ['b'], ['field', 'generation', 'data'], async () => {
+    await fleet.apply('b', { field: 'v3' });
+    await until(async () => {
+      const report = await api.get(kinds.auditReports('fleet', 'b'));
+      assert.equal(findCondition(report, 'ClusterAuditPolicyReady'), undefined);
+    });
+    await fleet.waitForPolicy('v3', 'b');
+  });
+  await fleet.apply('b', { field: 'renamed' });
+  await fleet.waitForPolicy('renamed', 'b');
+}
+
+async function checkWrites(w: World): Promise<void> {
+  await w.fleet.waitForKcm('b', 'True');
+  await w.fleet.settle();
+  const writes = w.history.listOperatorWrites();
+  assert.ok(writes.some((path) => path.includes('/clusterdeployments/')));
+  const forbidden = /\/helmreleases|\/clusterdeployments\/.*(?:\/status|force=true)/;
+  assert.deepEqual(
+    writes.filter((path) => forbidden.test(path)),
+    [],
+  );
+  await annotate(w, 'v3', ['a', 'c', 'd']);
+  // Longer than the polls of the operator and of KCM.
+  await sleep(11_000);
+  assert.deepEqual(w.history.listOperatorWrites().slice(writes.length), []);
+}
+
+async function annotate({ fleet }: World, annotation: string, names = ALL, window = {}): Promise<void> {
+  for (const name of names)
+    await fleet.apply(name, {
+      annotation,
+      otherAnnotations: { 'auditpolicy.dev/wave': WAVES[name], ...window },
+    });
+}
+
+/** Returns the clusters that have ever had the policy in `spec.auditPolicy`. */
+function listAssigned({ history }: World, policy: string): string[] {
+  return ALL.filter((name) => history.list(name, 'field').includes(policy));
+}
+
+async function expectAssigned(w: World, policy: string, names: string[]): Promise<void> {
+  await until(() =>
+    assert.ok(listAssigned(w, policy).length >= names.length, `${policy} has not reached ${names.join()}`),
+  );
+  await w.fleet.settle();
+  assert.deepEqual(listAssigned(w, policy), names);
+}
+
+/** Fails if a column changes during the action, even for a moment. */
+async function expectUnchanged(
+  w: World,
+  names: string[],
+  columns: Column[],
+  action: () => Promise<void>,
+): Promise<void> {
+  const read = () =>
+    names.map((name) => columns.map((column) => [name, column, ...w.history.list(name, column)]));
+  const before = read();
+  await action();
+  await w.fleet.settle();
+  assert.deepEqual(read(), before);
+}
