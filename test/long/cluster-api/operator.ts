@@ -61,9 +61,11 @@ export async function startOperator(
 function shortenMinute({ home }: BuiltProgram, minuteMs: number): void {
   const file = join(home, 'dist/audit-policy-operator.mjs');
   let bundle = readFileSync(file, 'utf8');
+  // The bundler numbers constants that have the same name.
+  const [, minute = 'MINUTE_MS'] = /(MINUTE_MS\d*)=6e4;DEFAULT_SETTINGS=/.exec(bundle) ?? [];
   for (const [from, to] of Object.entries({
-    'MINUTE_MS=6e4;DEFAULT_SETTINGS=': `MINUTE_MS=${minuteMs};DEFAULT_SETTINGS=`,
-    'pollIntervalMs:MINUTE_MS': `pollIntervalMs:${Math.max(minuteMs, MIN_LOOK_AGAIN_MS)}`,
+    [`${minute}=6e4;DEFAULT_SETTINGS=`]: `${minute}=${minuteMs};DEFAULT_SETTINGS=`,
+    [`pollIntervalMs:${minute}`]: `pollIntervalMs:${Math.max(minuteMs, MIN_LOOK_AGAIN_MS)}`,
   })) {
     const parts = bundle.split(from);
     assert.equal(parts.length, 2, `the bundle must contain ${from} once`);

@@ -14,8 +14,10 @@ export function planThroughKcm(observed: Observed, settings: PlanSettings): Plan
   const cluster = assessCluster(observed, settings);
   const { deployment, policy, remoteTarget } = cluster;
   const plan = planAssessedCluster(cluster);
-  if (deployment.deleting || deployment.dryRun || deployment.paused || policy?.paused || remoteTarget)
-    return plan;
+  if (deployment.deleting || deployment.dryRun || remoteTarget) return plan;
+  // The record of a paused cluster is kept up to date too, because it can halt a revision.
+  const adoption = planAdoption(cluster);
+  if (adoption || deployment.paused || policy?.paused) return adoption ?? plan;
   const { name, otherManagers = [] } = deployment.assignment ?? {};
   if (name !== deployment.auditPolicy && otherManagers.length > 0 && !cluster.target?.kcm?.assigned) {
     const managers = formatManagers(otherManagers.map((manager) => ({ manager })));
@@ -28,7 +30,7 @@ export function planThroughKcm(observed: Observed, settings: PlanSettings): Plan
   }
   const isRename = policy !== undefined && !plan.actions.some(changesValues) && isOnlyNameOutdated(cluster);
   const rename: Action[] = isRename ? [{ type: 'AssignPolicy', name: policy.name }] : [];
-  return planAdoption(cluster) ?? { ...plan, actions: [...plan.actions, ...rename] };
+  return { ...plan, actions: [...plan.actions, ...rename] };
 }
 
 function isOnlyNameOutdated(cluster: Assessment): boolean {
@@ -71,7 +73,15 @@ function planAdoption(cluster: Assessment): Plan | undefined {
   return {
     actions: [
       { type: 'KeepRevision', sha256, yaml },
-      { type: 'PatchConfigMap', configMap, content: { sha256, yaml }, owner, policy, ...record },
+      // The data stays as it is. If it is wrong, the next plan repairs it and says so.
+      {
+        type: 'PatchConfigMap',
+        configMap: { ...configMap, sha256 },
+        content: { sha256, yaml },
+        owner,
+        policy,
+        ...record,
+      },
     ],
     condition: buildClusterCondition(
       cluster,

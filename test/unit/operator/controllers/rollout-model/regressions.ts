@@ -426,4 +426,15 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 164,
   },
+  'a paused KCM cluster gets a fix from a rebuild while a node is broken': {
+    fleet: { c2: {}, c3: { hasKcm: true }, c5: { kind: 'single' } },
+    events: [
+      [60, 'pause', 'c3'],
+      [72, 'an edit that breaks one kind', 'c3', 2],
+      [98, 'clusterctl moves a namespace', 'c5', 1, 2],
+      [133, 'a single node gets a fix', 'c3', 1, 2],
+      [141, 'clusterctl moves a namespace', 'c2', 39, 4],
+    ],
+    minutes: 164,
+  },
 };
