@@ -74,7 +74,9 @@ async function waitUntilStuck(cluster: Cluster, { name }: Machine, type: string)
     ),
   );
   const hint = type === 'Deleting' ? '' : `; check the conditions and Events of DevMachine ${name}`;
-  const quote = `(${reason}: ${message?.replaceAll('\n', ' ')}${hint})`;
+  // Several steps of a DevMachine wait for the VM, and that cause is quoted only once.
+  const causes = message?.replace(/\n\* (Etcd|APIServer)Provisioned: WaitingForVMProvisioned/g, '');
+  const quote = `(${reason}: ${causes?.replaceAll('\n', ' ')}${hint})`;
   assert.ok(text.includes(quote), `the condition does not quote ${quote}`);
   assert.doesNotMatch(text, /Fix the policy/);
 }
