@@ -2,6 +2,7 @@ import { quoted } from '../../../text/escape.ts';
 import { assessCluster, type Assessment } from '../assess.ts';
 import { planAssessedCluster } from '../cluster.ts';
 import { buildClusterCondition, formatManagers } from '../messages.ts';
+import { assessCurrentHealth } from '../rollout/record-writes.ts';
 import { inferStateBefore, isStillVerified } from '../state/record.ts';
 import { changesValues, type Action, type Observed, type Plan, type PlanSettings } from '../types.ts';
 import { findOwnCondition } from './view.ts';
@@ -63,11 +64,12 @@ function planAdoption(cluster: Assessment): Plan | undefined {
   const isKnown = history[0]?.hash === hash;
   const changes = isKnown ? history : [{ hash, phase: 'rolling', sinceMs: cluster.now } as const, ...history];
   const inferred = inferStateBefore(cluster, changes[1]);
+  // Without a history, the policy may have run for months. And a problem may come from another change that the operator has missed.
+  const isBlameless = changes.length === 1 || (!isKnown && assessCurrentHealth(cluster, hash) !== 'healthy');
   const record = {
     changes,
     isVerified: isKnown && isStillVerified(cluster),
-    // Without a history, the policy may have run for months, so it is not blamed for the cluster's problems.
-    stateBefore: changes.length === 1 && inferred !== 'new' ? 'unhealthy' : inferred,
+    stateBefore: isBlameless && inferred !== 'new' ? 'unhealthy' : inferred,
   };
   const policy = deployment.assignment?.name ?? '';
   return {

@@ -34,7 +34,10 @@ export function startRecord(cluster: Assessment, hash: string): RecordUpdate {
 }
 
 /** A failure is only blamed on the revision if the cluster was healthy before the write. */
-function assessCurrentHealth(cluster: Assessment, hash: string): NonNullable<RecordUpdate['stateBefore']> {
+export function assessCurrentHealth(
+  cluster: Assessment,
+  hash: string,
+): NonNullable<RecordUpdate['stateBefore']> {
   const { controlPlane } = cluster;
   if (!cluster.isInstalled) return 'new';
   // An update that only restores auditing on a running cluster does not need a slot, and is never reverted or blamed for a failure.
