@@ -114,6 +114,7 @@ function toNote(finding: Finding, edit?: Edit, sideEffect?: string): FindingNote
   const isOnButton = edit !== undefined && change.length <= MAX_BUTTON_LENGTH;
   const details = [
     rest.join(' '),
+    ...(finding.requirements ?? []).map((requirement) => `Requires ${requirement}.`),
     !(isOnButton && change === hint) && asSentence(hint),
     edit && !isOnButton && change !== hint && asSentence(`fix: ${change}`),
     sideEffect && `This fix ${sideEffect}.`,

@@ -49,6 +49,23 @@ export function resolveKind(apiVersion: string, kind: string): NamedResource {
     : { ...found, resource: pluralize(kind), version: apiVersion.slice(slash + 1) };
 }
 
+/** Resolves a resource on a kubectl command line. kubectl accepts a custom resource's kind or singular, so the plural is guessed. */
+export function guessResource(word: string, group?: string): NamedResource {
+  const found = findResource(word, group);
+  if (found.isKnown) return found;
+  const name = found.resource.toLowerCase();
+  return {
+    ...found,
+    resource: /[^s]s$/.test(name) ? name : pluralize(name),
+    group: group ?? trimVersion(found.group),
+  };
+}
+
+/** Converts kubectl's `VERSION.GROUP` to the group. */
+export function trimVersion(group: string): string {
+  return group.replace(/^v\d+(?:(?:alpha|beta)\d+)?\./, '');
+}
+
 /** Applies the English plural rules that most custom resources follow, as in gateways, policies and meshes. */
 function pluralize(kind: string): string {
   const word = kind.toLowerCase();

@@ -29,7 +29,7 @@ const RUNNABLE = /^((until )?kubectl|jq|! grep|\w+=[\w-]*\$\((date|grep)) /;
 
 /**
  * Runs the commands of a quick start in order, in an empty home folder. Expects that the last command prints the row that the page
- * shows, apart from the time, the user and the source, and that it fails for a request that is not in the log.
+ * shows, apart from the time, the user and the source, and that it says so if the request is not in the log.
  * @returns that row
  * @throws if a command fails, if it is neither runnable nor listed in `notRun`, or if an entry of `notRun` matches no command
  */
@@ -65,9 +65,9 @@ export async function followQuickStart(quickStart: QuickStart): Promise<string> 
     printed = printed.replace(/^[\d,]+ lines without an audit event skipped\.\n/m, '');
     expect(readStableCells(printed)).toEqual(readStableCells(shown.at(-1)?.output ?? ''));
     expect(await reader.run(`cd ~; name=audit-test-0; ${shown.at(-1)?.command ?? ''}`)).toMatchObject({
-      code: 1,
+      out: expect.stringContaining('None of them matches --name.') as string,
     });
-    return printed;
+    return printed.slice(printed.indexOf('\n') + 1);
   } finally {
     await reader.stop();
   }

@@ -38,6 +38,8 @@ export interface Finding {
   hint: string;
   /** Extra hint text that mentions presets or command-line flags. It is shown only by the CLI. */
   commandHint?: string;
+  /** The requirements of a minimum that the policy rule misses, if there are several. */
+  requirements?: readonly string[];
   /** An example request that demonstrates the finding. */
   witness?: Witness;
   fix?: Fix;
@@ -206,6 +208,7 @@ function toFinding(rule: LintRule, raw: RawFinding, content: PolicyContent): Fin
     ...(ruleIndex === undefined ? {} : { ruleIndex }),
     path,
     message,
+    ...(raw.requirements && { requirements: raw.requirements }),
     ...(raw.isFieldNamed && { isFieldNamed: true }),
     hint,
     ...(commandHint === undefined ? {} : { commandHint }),

@@ -7,7 +7,7 @@ import {
   parseRequest,
 } from '../../policy/request-path.ts';
 import { UnclearRequest } from './request-spec.ts';
-import { type NamedResource, findResource, resolveKind } from '../../policy/resource-name.ts';
+import { type NamedResource, findResource, guessResource, resolveKind } from '../../policy/resource-name.ts';
 
 export interface ManifestObject {
   apiVersion: string;
@@ -54,7 +54,7 @@ export function parseTargets(
     );
   const types = first.split(',').flatMap((word) => (word === 'all' ? CATEGORY_ALL : [word]));
   return types.flatMap((word) => {
-    const resource = findResource(word, group);
+    const resource = guessResource(word, group);
     return names.length === 0
       ? [{ word, resource, name: '' }]
       : names.map((name) => ({ word, resource, name }));
@@ -64,7 +64,7 @@ export function parseTargets(
 function parseTypeAndName(text: string, group?: string): Target {
   const [word = '', name = '', ...more] = text.split('/');
   if (word === '' || name === '' || more.length > 0) throw new UnclearRequest(`"${text}" is not TYPE/NAME`);
-  return { word, resource: findResource(word, group), name };
+  return { word, resource: guessResource(word, group), name };
 }
 
 function fromManifest({ apiVersion, kind, name, namespace }: ManifestObject): Target {

@@ -35,7 +35,7 @@ export function predictRequests(
   const isClientDryRun = flags.get('dry-run')?.at(-1) === 'client';
   const steps = all.filter(({ target }) => !isClientDryRun || !WRITES.includes(target.verb));
   if (steps.length === 0) throw new UnclearRequest(`kubectl ${command} sends no request with these flags`);
-  return { steps, notes: [...noteImpersonation(parsed), ...noteUnknownResources(steps, apiGroup)] };
+  return { steps, notes: [...noteImpersonation(parsed), ...noteUnknownResources(line, steps, apiGroup)] };
 }
 
 /** Checks the command before the flags, because "unknown command" is a more helpful error than "unknown flag". */
@@ -76,10 +76,21 @@ function noteImpersonation({ flags }: KubectlLine): RequestNote[] {
     : [];
 }
 
-function noteUnknownResources(steps: readonly Step[], apiGroup: string | undefined): RequestNote[] {
+function noteUnknownResources(
+  line: readonly string[],
+  steps: readonly Step[],
+  apiGroup: string | undefined,
+): RequestNote[] {
+  const words = line.flatMap((text) => text.split(/[,./?]/));
   const notes = steps.flatMap(({ target: { resource, apiGroup: group, isResourceRequest } }) =>
     isResourceRequest
-      ? noteUnknownResource(findResource(resource, group).isKnown, resource, group, apiGroup !== undefined)
+      ? noteUnknownResource(
+          findResource(resource, group).isKnown,
+          resource,
+          group,
+          apiGroup !== undefined,
+          !words.includes(resource),
+        )
       : [],
   );
   return [...new Map(notes.map((note) => [note.message, note])).values()];

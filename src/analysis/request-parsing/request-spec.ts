@@ -147,10 +147,11 @@ export function noteUnknownResource(
   word: string,
   group: string,
   isGroupGiven: boolean,
+  isPluralGuessed = false,
 ): RequestNote[] {
   if (isKnown) return [];
   const where = group === '' ? 'the core group' : `the group "${group}"`;
-  const message = `"${word}" is not a built-in resource. It is used as written, in ${where}`;
+  const message = `"${word}" is not a built-in resource. ${isPluralGuessed ? 'This plural is a guess' : 'It is used as written'}, in ${where}`;
   return [isGroupGiven || group !== '' ? { message } : { message, missing: 'apiGroup' }];
 }
 

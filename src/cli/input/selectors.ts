@@ -22,7 +22,7 @@ export function addSelectorOptions(command: Command): Command {
     .option('--verb <verbs>', 'select verbs; delete includes evictions and deletecollection', parseVerbs)
     .option('--resource <types>', 'select resources: secrets, deployments.apps, pods/exec', parseList)
     .option('-n, --namespace <names>', 'select namespaces', parseNamespaces)
-    .option('--name <names>', 'select objects by name', parseList)
+    .option('--name <names>', 'select objects by NAME or NAMESPACE/NAME, or URLs by path', parseList)
     .option(
       '--since <time>',
       'select requests since this time: 2h, 7d, 2026-12-17 or "2026-12-17 18:23:21" (UTC)',

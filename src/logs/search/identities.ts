@@ -17,11 +17,21 @@ export function listIdentities({ annotations, impersonatedUser, user }: JsonObje
 function readIdentity(user: unknown): Identity {
   const username = getString(user, 'username') ?? '';
   const { requester, who } = classifyUser(username || null);
-  const isPerson = requester === 'person';
-  const aliases = isPerson
-    ? [readSessionName(user), /^arn:.*\/([^/]+)$/.exec(username)?.[1] ?? '', readRancherLogin(user)]
-    : [who, username.replace(/^system:serviceaccount:/, '')];
+  const isPerson = requester === 'person' && !isRancherSystemAccount(user);
+  const login = requester === 'person' ? readRancherLogin(user) : '';
+  const aliases =
+    requester === 'person'
+      ? [readSessionName(user), /^arn:.*\/([^/]+)$/.exec(username)?.[1] ?? '', login]
+      : [who, username.replace(/^system:serviceaccount:/, '')];
+  if (login !== '') aliases.push(`${login} (${username})`);
   return { names: [username, ...aliases.filter((name) => name !== '' && name !== username)], isPerson };
+}
+
+/** Rancher's own accounts have the same kind of username as its users, but a principal such as `system://provisioning/…`. */
+function isRancherSystemAccount(user: unknown): boolean {
+  return getList(user, 'extra', 'principalid').some(
+    (id) => typeof id === 'string' && id.startsWith('system://'),
+  );
 }
 
 /** Rancher uses an ID such as `u-k3x9p` as the username. Returns the login name, or an empty string. */

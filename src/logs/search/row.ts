@@ -20,12 +20,15 @@ export type Row = [receivedMs: number, cells: string[]];
 const MAX_NAME_LENGTH = 400;
 
 /** Why a related request is shown. The object's type already shows a subresource. */
-const MATCH_NOTES: Readonly<Record<Match, string>> = {
+const MATCH_NOTES: Readonly<Record<Match | 'earlierSession', string>> = {
   exact: '',
   subresource: '',
   collection: ' (may include the object)',
   allNamespaces: ' (in all namespaces)',
   namespace: ' (with everything in it)',
+  definition: ' (with all its objects)',
+  open: ' (began earlier, still open at --since)',
+  earlierSession: ' (began earlier, no end recorded)',
   generated: ' (generated name)',
   unnamed: ' (generated name, not recorded)',
 };
@@ -34,7 +37,7 @@ export function formatRow(
   fields: JsonObject,
   event: RecordedEvent,
   logged: LoggedRequest,
-  match: Match,
+  match: keyof typeof MATCH_NOTES,
 ): Row {
   const { request, status, impersonatedUser, person, isDryRun } = event;
   const { receivedMs } = logged;

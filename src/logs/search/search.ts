@@ -6,10 +6,11 @@ import { SeenEvents } from '../simulate/count/duplicates.ts';
 import { computeOutcome } from '../simulate/model/outcome.ts';
 import type { RecordedEvent } from '../simulate/model/recorded-event.ts';
 import { EmptyResult } from './empty-result.ts';
-import { readRequest } from './logged-request.ts';
+import { readRequest, type LoggedRequest } from './logged-request.ts';
+import { isByCleanupController, isByPerson } from './people.ts';
 import { RequestRows } from './request-rows.ts';
 import { formatRow } from './row.ts';
-import { compileSelectors, type Selectors } from './selectors.ts';
+import { ADMIN, compileSelectors, type Selectors } from './selectors.ts';
 import { skimLine } from './skim.ts';
 import { applyDecisionToLine } from './written-event.ts';
 
@@ -33,8 +34,10 @@ export class Search {
   readonly #match: ReturnType<typeof compileSelectors>;
   readonly #decide: ReturnType<typeof compilePolicy>;
   readonly #seen = new SeenEvents();
-  /** Undefined once an event has been found. */
+  /** Undefined once an exact match has been found. */
   #emptyResult: EmptyResult | undefined;
+  #hasOutput = false;
+  #hasExcludedAdmin = false;
   #repeated = 0;
   #omitted = 0;
   #foundInARow = 0;
@@ -58,12 +61,21 @@ export class Search {
 
   /** Returns the JSON line to print, if any. For a table, adds the event to `rows` instead. */
   add(line: EventLine, event: RecordedEvent): string | undefined {
-    const { isTable, related = isTable } = this.#query;
+    const { isTable, related = isTable, selectors } = this.#query;
     const logged = readRequest(line, event);
     this.#emptyResult?.add(logged);
     const match = this.#match(logged);
     this.#foundInARow = match === undefined ? 0 : this.#foundInARow + 1;
     if (match === undefined) return undefined;
+    if (match === 'excludedAdmin') {
+      this.#hasExcludedAdmin = true;
+      return undefined;
+    }
+    if (match === 'earlierSession') {
+      if (isTable && related && this.#decide(event.request).level !== 'None')
+        this.rows.addEarlierSession(line.event, event, formatRow(line.event, event, logged, match));
+      return undefined;
+    }
     if (event.identity && this.#seen.add(event.identity) !== undefined) {
       this.#repeated++;
       return undefined;
@@ -75,11 +87,32 @@ export class Search {
       this.#omitted++;
       return undefined;
     }
-    this.#emptyResult = undefined;
-    if (isTable) this.rows.add(line.event, event, formatRow(line.event, event, logged, match));
-    else if (decision.level !== line.event.level)
+    this.#hasOutput = true;
+    // A deletecollection is selected whatever the name is, so it does not prove that the name is right.
+    const isAnyName = selectors.name !== undefined && event.request.verb === 'deletecollection';
+    const isExact = match === 'exact' && !isAnyName;
+    if (isExact || match === 'generated') this.#emptyResult = undefined;
+    if (isTable) {
+      this.rows.add(
+        line.event,
+        event,
+        formatRow(line.event, event, logged, match),
+        !isExact && this.#isRoutine(logged),
+      );
+      return undefined;
+    }
+    if (decision.level !== line.event.level)
       this.#bodyWarning ||= this.#describeMissingBodies(event, decision);
-    return isTable ? undefined : written;
+    return written;
+  }
+
+  /** Controllers repeat their lists and watches every few minutes. As related rows, the repetitions would bury the exact matches. */
+  #isRoutine(logged: LoggedRequest): boolean {
+    return (
+      this.#query.related === undefined &&
+      (['list', 'watch'].includes(logged.request.verb) || isByCleanupController(logged)) &&
+      !isByPerson(logged)
+    );
   }
 
   /** Returns what the user must know to judge whether the output is complete. The lines are not escaped. */
@@ -87,15 +120,25 @@ export class Search {
     const { isTable, related, selectors } = this.#query;
     const { name, resource, verb = ['list'] } = selectors;
     const needsResource =
-      name && !resource && verb.some((each) => ['list', 'watch', 'create'].includes(each));
+      name &&
+      !resource &&
+      (this.#emptyResult !== undefined || verb.some((each) => ['list', 'watch', 'create'].includes(each)));
     return [
       this.#repeated > 0 ? `${count(this.#repeated, 'repeated event')} skipped.` : '',
-      ...(hasOtherOutput ? [] : (this.#emptyResult?.describe().split('\n') ?? [])),
+      this.rows.folded > 0
+        ? `Add --related to include ${count(this.rows.folded, 'more row')} in which a machine repeats a request.`
+        : '',
+      this.#hasExcludedAdmin
+        ? `--exclude-user also left out ${ADMIN}, who is a person. Use --people to leave out only machines.`
+        : '',
+      ...(hasOtherOutput
+        ? []
+        : (this.#emptyResult?.describe(this.#hasOutput || !this.rows.isEmpty).split('\n') ?? [])),
       this.#omitted > 0 && related === undefined
         ? `Add --related to include ${count(this.#omitted, 'more event')} that may concern these objects, such as lists and subresources.`
         : '',
       needsResource && (related ?? isTable)
-        ? 'Add --resource to also see lists, watches and creations that do not name the object.'
+        ? 'Add --resource to also see lists, watches, creations and deletions that do not name the object.'
         : '',
       this.#bodyWarning,
     ].filter((note) => note !== '');

@@ -1,6 +1,7 @@
 import { isFailure } from '../simulate/model/failures.ts';
 import type { LoggedRequest } from './logged-request.ts';
 import { compileUsers, isByPerson, isExcluded } from './people.ts';
+import { isSession } from './sessions.ts';
 import { compileTargets, type Match, type TargetSelectors } from './targets.ts';
 
 /** The selectors of the `filter` command, named after their flags. An event must match every selector, but only one value per list. */
@@ -14,20 +15,39 @@ export interface Selectors extends TargetSelectors {
   failed?: boolean;
 }
 
+/** The default login of k3s and RKE2. Users who exclude `system:*` rarely mean this person. */
+export const ADMIN = 'system:admin';
+
+/** An event that is not selected, but still affects the output: a stage of a session before `--since`, or `ADMIN` excluded by a pattern. */
+type NearMatch = 'earlierSession' | 'excludedAdmin';
+
 /** Compiles selectors. The result reads only the fields that it needs, because a skimmed event computes them on demand. */
-export function compileSelectors(selectors: Selectors): (event: LoggedRequest) => Match | undefined {
+export function compileSelectors(
+  selectors: Selectors,
+): (event: LoggedRequest) => Match | NearMatch | undefined {
   const { user, excludeUser, since, until, people, failed } = selectors;
   const [matchesUser, matchesExcluded] = [user, excludeUser].map((texts) => texts && compileUsers(texts));
   const matchTarget = compileTargets(selectors);
+  const isAdminNamed = excludeUser?.some((text) => text.includes(ADMIN)) === true;
   return (event) => {
+    const isInRange = since === undefined || event.receivedMs >= since;
     const isSelected =
       (failed !== true || isFailure(event.status)) &&
-      (since === undefined || event.receivedMs >= since) &&
+      (isInRange || event.isLongRunning) &&
       (until === undefined || event.receivedMs <= until) &&
       (people !== true || isByPerson(event)) &&
-      (matchesUser === undefined || event.identities.some(matchesUser)) &&
-      (matchesExcluded === undefined || !isExcluded(event.identities, matchesExcluded));
-    return isSelected ? matchTarget(event) : undefined;
+      (matchesUser === undefined || event.identities.some(matchesUser));
+    if (!isSelected) return undefined;
+    if (matchesExcluded !== undefined && isExcluded(event.identities, matchesExcluded)) {
+      const isAdmin = !isAdminNamed && event.identities.some(({ names }) => names[0] === ADMIN);
+      return isAdmin && matchTarget(event) && (isInRange || event.writtenMs >= since)
+        ? 'excludedAdmin'
+        : undefined;
+    }
+    const match = matchTarget(event);
+    if (isInRange || match === undefined) return match;
+    if (event.writtenMs >= since) return 'open';
+    return isSession(event.request) ? 'earlierSession' : undefined;
   };
 }
 

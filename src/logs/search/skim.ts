@@ -1,3 +1,4 @@
+import { isLongRunning } from '../../analysis/recorded-stages.ts';
 import { toEventRequest } from '../../analysis/request-parsing/audit-event.ts';
 import type { JsonObject } from '../../api/json.ts';
 import type { RequestAttributes } from '../../policy/evaluate.ts';
@@ -7,6 +8,7 @@ import { findObjectEnd } from '../audit-log/json-text.ts';
 import { MAX_BODY_DEPTH } from '../audit-log/nesting.ts';
 import { LOGIN_ANNOTATION } from '../simulate/count/read-event.ts';
 import type { LoggedRequest } from './logged-request.ts';
+import { parseTime } from './parse-time.ts';
 import { listIdentities, type Identity } from './identities.ts';
 
 /**
@@ -89,6 +91,7 @@ class SkimmedRequest implements LoggedRequest {
   readonly #tail: RegExpExecArray;
   readonly #target: RequestAttributes;
   #request: RequestAttributes | undefined;
+  #receivedMs: number | undefined;
 
   constructor(head: RegExpExecArray, tail: RegExpExecArray, target: RequestAttributes) {
     this.#target = target;
@@ -103,6 +106,12 @@ class SkimmedRequest implements LoggedRequest {
     // As in `toEventRequest`, the name in a list or watch comes from `objectRef`.
     const isList = target.isResourceRequest && (verb === 'list' || verb === 'watch');
     return (this.#request = { ...target, verb, name: isList ? name : target.name });
+  }
+
+  get isLongRunning(): boolean {
+    // This avoids building `request` for nearly every line before `--since`.
+    const { 2: verb } = this.#head;
+    return isLongRunning(verb === 'watch' || verb === 'proxy' ? this.request : this.#target);
   }
 
   get identities(): readonly Identity[] {
@@ -122,8 +131,12 @@ class SkimmedRequest implements LoggedRequest {
   }
 
   get receivedMs(): number {
-    const receivedMs = Date.parse(this.#tail[1] ?? '');
-    return Number.isNaN(receivedMs) ? Date.parse(this.#tail[2] ?? '') : receivedMs;
+    const receivedMs = (this.#receivedMs ??= parseTime(this.#tail[1] ?? ''));
+    return Number.isNaN(receivedMs) ? this.writtenMs : receivedMs;
+  }
+
+  get writtenMs(): number {
+    return parseTime(this.#tail[2] ?? '');
   }
 }
 

@@ -1,10 +1,12 @@
-import { compileRule, type RequestAttributes } from '../../policy/evaluate.ts';
+import { compileRule, type RequestAttributes, type RequestMatcher } from '../../policy/evaluate.ts';
 import { API_RESOURCES } from '../../policy/kubernetes-api.ts';
-import { findResource, resolveKind } from '../../policy/resource-name.ts';
+import { findResource, resolveKind, trimVersion } from '../../policy/resource-name.ts';
 import { inferSubresource } from '../../policy/suggest-verbs.ts';
 import type { GroupResources } from '../../policy/types.ts';
 import { isDeletion, isEviction } from '../simulate/model/security-relevant.ts';
 import type { LoggedRequest } from './logged-request.ts';
+import { isByCleanupController } from './people.ts';
+import { listEquivalentSessions } from './sessions.ts';
 import { compileWildcards } from './wildcard.ts';
 
 export interface TargetSelectors {
@@ -16,7 +18,15 @@ export interface TargetSelectors {
 
 /** How a request concerns the selected objects. Everything but `exact` is a *related* request, which could have read or changed them. */
 export type Match =
-  'exact' | 'subresource' | 'collection' | 'allNamespaces' | 'namespace' | 'generated' | 'unnamed';
+  | 'exact'
+  | 'subresource'
+  | 'collection'
+  | 'allNamespaces'
+  | 'namespace'
+  | 'definition'
+  | 'generated'
+  | 'unnamed'
+  | 'open';
 
 type Matcher = (event: LoggedRequest) => Match | undefined;
 
@@ -32,23 +42,48 @@ const GENERATED_SUFFIX = /[bcdfghj-np-tvwxz24-9]{5}$/;
 
 /** Compiles the selectors for verbs, resources, namespaces and names. An exact match is that of an audit rule. */
 export function compileTargets(selectors: TargetSelectors): Matcher {
-  const { verb: verbs = [], resource, namespace: namespaces = [], name } = selectors;
-  if ((selectors.verb ?? resource ?? selectors.namespace ?? name) === undefined) return () => 'exact';
+  const { verb, resource, namespace, name } = selectors;
+  if ((verb ?? resource ?? namespace ?? name) === undefined) return () => 'exact';
+  if (name === undefined) return compileScope(selectors, '');
+  // The table prints NAMESPACE/NAME, or a URL that starts with a slash.
+  return [...Map.groupBy(name, (text) => /^([^/]+)\//.exec(text)?.[1] ?? '')]
+    .map(([scope, texts]) =>
+      compileScope({ ...selectors, name: texts.map((text) => text.replace(/^[^/]+\//, '')) }, scope),
+    )
+    .reduce((first, second) => (event) => {
+      const match = second(event);
+      return match === 'exact' ? match : (first(event) ?? match);
+    });
+}
+
+/** @param scope the namespace that all the names were prefixed with, or an empty string */
+function compileScope(selectors: TargetSelectors, scope: string): Matcher {
+  const { verb: verbs = [], resource, namespace: namespaces } = selectors;
   const matchesType = compileRule({ level, verbs, resources: resource?.map(resolveResource) ?? [] });
-  const matchesNamespace = compileRule({ level, namespaces });
+  const matchesScope = compileWildcards([scope]);
+  const matchesNamespace = (namespace: string) =>
+    namespaces?.includes(namespace) !== false && (scope === '' || matchesScope(namespace));
   const matchName = compileNames(selectors);
-  const deletesNamespace = compileNamespaceDeletion(selectors);
+  const deletesNamespace = compileNamespaceDeletion(selectors, matchesNamespace);
+  const deletesDefinition = compileDefinitionDeletion(selectors, matchesType);
+  const isRelatedType: RequestMatcher = (request) =>
+    request.subresource !== '' &&
+    (matchesType({ ...request, subresource: '' }) || listEquivalentSessions(request).some(matchesType));
   const matchObject: Matcher = (event) => {
     const { request } = event;
-    const isType = listActions(request).some(matchesType);
-    if (!isType && (request.subresource === '' || !matchesType({ ...request, subresource: '' })))
-      return undefined;
+    const isType = isDeletion(request) ? listDeletions(request).some(matchesType) : matchesType(request);
+    if (!isType && !isRelatedType(request)) return undefined;
     const byName = matchName(event);
     if (byName === undefined) return undefined;
-    if (matchesNamespace(request)) return isType ? byName : 'subresource';
+    if (matchesNamespace(request.namespace)) return isType ? byName : 'subresource';
     return spansNamespaces(request) ? 'allNamespaces' : undefined;
   };
-  return (event) => matchObject(event) ?? (deletesNamespace(event.request) ? 'namespace' : undefined);
+  return (event) => {
+    const match = matchObject(event);
+    if (match !== undefined || !isDeletion(event.request)) return match;
+    if (deletesNamespace(event.request)) return 'namespace';
+    return deletesDefinition(event.request) ? 'definition' : undefined;
+  };
 }
 
 function spansNamespaces({ apiGroup, namespace, resource, verb }: RequestAttributes): boolean {
@@ -60,6 +95,7 @@ function spansNamespaces({ apiGroup, namespace, resource, verb }: RequestAttribu
 function compileNames({ name: names, resource }: TargetSelectors): Matcher {
   if (names === undefined) return () => 'exact';
   const matches = compileWildcards(names);
+  const matchesUrl = compileWildcards(names.filter((name) => name.startsWith('/')));
   const mayBeGenerated = (prefix: string) =>
     names.some((name) => {
       const [start = '', rest] = name.split('*');
@@ -67,27 +103,35 @@ function compileNames({ name: names, resource }: TargetSelectors): Matcher {
         ? name.startsWith(prefix) && GENERATED_SUFFIX.test(name)
         : start.startsWith(prefix) || prefix.startsWith(start);
     });
-  return ({ generated, name, request: { isResourceRequest, verb }, status }) => {
-    if (!isResourceRequest) return undefined;
+  return (event) => {
+    const {
+      generated,
+      name,
+      request: { isResourceRequest, path, verb },
+    } = event;
+    if (!isResourceRequest) return matchesUrl(path) ? 'exact' : undefined;
     // The log does not list the objects that a deletecollection request removes.
-    if (verb === 'deletecollection') return resource === undefined ? 'collection' : 'exact';
+    if (verb === 'deletecollection') {
+      if (resource !== undefined) return 'exact';
+      return isByCleanupController(event) ? undefined : 'collection';
+    }
     if (name !== '') return matches(name) ? 'exact' : undefined;
     if (generated?.name !== undefined) return matches(generated.name) ? 'generated' : undefined;
     // Without a resource, every list in the log would match.
     if ((resource ?? generated?.prefix) === undefined) return undefined;
     if (COLLECTION_VERBS.includes(verb)) return 'collection';
     // kube-apiserver shortens the prefix to 58 characters.
-    return status === 201 && mayBeGenerated(generated?.prefix?.slice(0, 58) ?? '') ? 'unnamed' : undefined;
+    return event.status === 201 && mayBeGenerated(generated?.prefix?.slice(0, 58) ?? '')
+      ? 'unnamed'
+      : undefined;
   };
 }
 
 /** Matches the deletion of a namespace that could contain a selected object. On OpenShift, people delete the project instead. */
-function compileNamespaceDeletion({
-  name,
-  namespace,
-  resource = ['*'],
-  verb,
-}: TargetSelectors): (request: RequestAttributes) => boolean {
+function compileNamespaceDeletion(
+  { name, resource = ['*'], verb }: TargetSelectors,
+  matchesNamespace: (namespace: string) => boolean,
+): RequestMatcher {
   if (verb?.includes('delete') === false) return () => false;
   const types = resource
     .map((text) => findResource(inferSubresource(text) ?? text.toLowerCase()))
@@ -99,13 +143,27 @@ function compileNamespaceDeletion({
   return (request) =>
     request.verb === 'delete' &&
     ['namespaces.', 'projects.project.openshift.io'].includes(`${request.resource}.${request.apiGroup}`) &&
-    namespace?.includes(request.name) !== false &&
+    matchesNamespace(request.name) &&
     (isContent || isNamespace(request.name));
 }
 
-/** Returns a list that contains the request. For a deletecollection or an eviction, the equivalent `delete` request is added. */
-function listActions(request: RequestAttributes): RequestAttributes[] {
-  if (!isDeletion(request)) return [request];
+/** Matches the deletion of a selected resource's CRD. kube-apiserver then removes the objects without further requests. */
+function compileDefinitionDeletion(
+  { resource: types, verb }: TargetSelectors,
+  matchesType: RequestMatcher,
+): RequestMatcher {
+  if (types === undefined || verb?.includes('delete') === false) return () => false;
+  const hasCustomType = types.some((text) => !findResource(inferSubresource(text) ?? text).isKnown);
+  return (request) => {
+    if (request.resource !== 'customresourcedefinitions') return false;
+    if (request.verb === 'deletecollection') return hasCustomType;
+    const [resource = '', ...group] = request.name.split('.');
+    return matchesType({ ...request, resource, apiGroup: group.join('.') });
+  };
+}
+
+/** Returns a deletion, such as a deletecollection or an eviction, and the equivalent `delete` requests. */
+function listDeletions(request: RequestAttributes): RequestAttributes[] {
   const deletion = { ...request, verb: 'delete' };
   return [request, deletion, ...(isEviction(request) ? [{ ...deletion, subresource: '' }] : [])];
 }
@@ -117,7 +175,7 @@ function resolveResource(text: string): GroupResources {
   // Without discovery data, accept both the plural name and the kind of a custom resource.
   const names = isKnown || resource === '*' ? [resource] : [resource, resolveKind('', resource).resource];
   return {
-    group: word.includes('.') ? group.replace(/^v\d+(?:(?:alpha|beta)\d+)?\./, '') : '*',
+    group: word.includes('.') ? trimVersion(group) : '*',
     resources: names.map((name) => (subresource === '' ? name : `${name}/${subresource}`)),
   };
 }

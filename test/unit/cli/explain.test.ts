@@ -144,7 +144,7 @@ test("explain lists one request per object in a kubectl -f file without printing
   const { code, out, err } = await explain('--', 'kubectl', 'create', '-f', file);
   expect({ code, err }).toEqual({
     code: 0,
-    err: 'note: "widgets" is not a built-in resource. It is used as written, in the group "example.com"\n',
+    err: 'note: "widgets" is not a built-in resource. This plural is a guess, in the group "example.com"\n',
   });
   expect(out).toContain('verb=create secrets namespace=prod\n→ Metadata by rule 2');
   expect(out).toContain('verb=create widgets.example.com namespace=default\n→ None: no rule');

@@ -9,6 +9,7 @@ import { toJsonLines, urlEvent } from '../logs/simulate/events.ts';
 import { run } from './run.ts';
 
 const CASES = 'test/corpus/cases/logs';
+const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const filter = (log: string, options: string, stdin = '') =>
   run(['filter', log, ...options.replaceAll("'", '').split(' ')], { stdin });
 
@@ -69,6 +70,15 @@ test.each([
   ['delete /api/v1/namespaces/shop', '--resource ns --name other', false],
   ['delete /api/v1/namespaces/shop', '--resource nodes,pods/exec', false],
   ['delete /api/v1/namespaces/shop', '--resource secrets --verb get', false],
+  ['delete /api/v1/namespaces/blog', '--resource secrets --name shop/db', false],
+  ['deletecollection /api/v1/namespaces/shop/secrets', '--verb delete --name db', true],
+  [`delete ${CRDS}/databases.store.example`, '--resource Database.store.example', true],
+  [`delete ${CRDS}/databases.store.example`, '--resource databases.other.example', false],
+  [`patch ${CRDS}/databases.store.example`, '--resource databases', false],
+  [`deletecollection ${CRDS}`, '--resource databases', true],
+  [`deletecollection ${CRDS}`, '--resource secrets', false],
+  ['create /api/v1/namespaces/shop/pods/web/portforward', '--resource pods/portforward --verb get', true],
+  ['create /api/v1/namespaces/shop/pods/web/portforward', '--resource pods/exec', false],
   ['watch /api/v1/pods', '-n shop', true],
   ['watch /api/v1/nodes', '-n shop', false],
   ['list /api/v1/secrets?fieldSelector=metadata.name%3Dother', '--resource secrets --name db', false],
@@ -100,7 +110,7 @@ const ANSWERS: Record<string, RegExp> = {
   'Who granted permissions?': /kubernetes-admin .* create +rolebindings/,
   'What did this person do?': /jane through kubernetes-admin .* list +secrets in shop/,
   'What was denied, and why?': / 403 .*User "jane" cannot list/,
-  'What did the others change?': /^TIME.*\n(?:\S+ \S+ {2}(?!system:).*\n)+$/,
+  'What did people change?': /^TIME.*\n(?:\S+ \S+ {2}(?!system:).*\n)+$/,
 };
 const QUESTIONS = [...readFileSync('docs/search.md', 'utf8').matchAll(/^\| ([^|]+\?) +\| `(.+)`/gm)];
 

@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import { WRAPPERS } from '../../../bench/simulate/wrappers.ts';
 import { readEventLine } from '../../../src/logs/audit-log/event-line.ts';
 import { readRequest, type LoggedRequest } from '../../../src/logs/search/logged-request.ts';
+import { parseTime } from '../../../src/logs/search/parse-time.ts';
 import { Search } from '../../../src/logs/search/search.ts';
 import { skimLine } from '../../../src/logs/search/skim.ts';
 import { toRecordedEvent } from '../../../src/logs/simulate/count/read-event.ts';
@@ -82,8 +83,26 @@ test('skipping changes neither the output nor the exit code, for wrapped, split,
 });
 
 test('every recorded event has the same fields whether it is skimmed or parsed', () => {
-  const summarize = ({ identities, name, receivedMs, request, status, userAgent }: LoggedRequest) =>
-    JSON.stringify([identities, name, receivedMs, status, userAgent, { ...request, user: 0, groups: 0 }]);
+  const summarize = ({
+    identities,
+    isLongRunning,
+    name,
+    receivedMs,
+    request,
+    status,
+    userAgent,
+    writtenMs,
+  }: LoggedRequest) =>
+    JSON.stringify([
+      identities,
+      isLongRunning,
+      name,
+      receivedMs,
+      writtenMs,
+      status,
+      userAgent,
+      { ...request, user: 0, groups: 0 },
+    ]);
   const differing = [...RECORDED, ...CASES].filter((text) => {
     const skimmed = skimLine(Buffer.from(text), 0, Buffer.byteLength(text));
     const line = readEventLine(text);
@@ -100,3 +119,13 @@ test.each(['--user=jane', '--name=db', '--resource=pods/exec', '--until=2000-01-
     expect(add.mock.calls.length).toBeLessThan(RECORDED.length / 10);
   },
 );
+
+test('parseTime agrees with Date.parse', () => {
+  const recorded = RECORDED.join().match(/(?<=Timestamp":")[^"]+/g)!;
+  const unusual = ['13-01T00:00:00', '01-01T24:00:01', '01-01T23:59:60'].map(
+    (time) => `2026-${time}.999999Z`,
+  );
+  expect(
+    [...recorded, ...unusual, ''].filter((time) => !Object.is(parseTime(time), Date.parse(time))),
+  ).toEqual([]);
+});

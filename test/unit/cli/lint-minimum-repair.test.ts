@@ -73,7 +73,12 @@ test('lint reports all the requirements that a rule violates in one finding, and
   const { code, out } = await lintCase('many-requirements');
   expect(code).toBe(1);
   expect(out.match(/^.*AP056.*$/gm)).toEqual([
-    expect.stringContaining('"Who used a secret" (and 2 more), but'),
+    expect.stringContaining('Metadata for 3 kinds of requests, but'),
+  ]);
+  expect(out.match(/(?<=requires: ).*/g)).toEqual([
+    'Metadata for "Who used a secret"',
+    'Metadata for "Who opened a shell"',
+    'Metadata for "Who deleted a namespace"',
   ]);
   const repaired = await repairCase('many-requirements');
   expect(repaired.rules).toHaveLength(4);

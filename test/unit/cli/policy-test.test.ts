@@ -252,3 +252,58 @@ test('the test command exits with 2 for a folder without test files', async () =
     err: `error: ${folder.path}/c: the folder contains no *.audit-test.yaml file.\n`,
   });
 });
+
+describe('custom resources', () => {
+  const DATABASES = '{group: store.example, resources: [databases, indices, redises, clusterclasses]}';
+  const writePolicy = (entry: string) =>
+    folder.write(
+      'custom/policy.yaml',
+      `apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- {level: RequestResponse, resources: [${entry}]}\n- level: Metadata\n`,
+    );
+  const runCase = (request: string, level: string, entry: string) => {
+    writePolicy(entry);
+    return run([
+      'test',
+      folder.write('custom/test.yaml', file(`- {name: a, ${request}, expect: {level: ${level}}}\n`)),
+    ]);
+  };
+  folder.write('custom/index.yaml', 'apiVersion: store.example/v1\nkind: Index\nmetadata: {name: a}\n');
+
+  test.each([
+    ['kubectl: kubectl get databases -n shop', 'Metadata', DATABASES],
+    ['kubectl: kubectl get databases', 'RequestResponse', DATABASES],
+    ['kubectl: kubectl get db.store.example', 'Metadata', DATABASES],
+    ['kubectl: kubectl get redis.store.example', 'Metadata', DATABASES],
+    ['kubectl: kubectl create -f index.yaml', 'Metadata', DATABASES],
+    ['request: {verb: get, resource: database, apiGroup: store.example}', 'Metadata', DATABASES],
+    ['kubectl: kubectl get widgets', 'Metadata', '{group: store.example}'],
+    ['kubectl: kubectl get widgets', 'RequestResponse', '{group: ""}'],
+  ])('"%s" does not pass as %s on a guess, with %s', async (request, level, entry) => {
+    const { code, out } = await runCase(request, level, entry);
+    expect(out).toContain('depends on its plural and group');
+    expect(code).toBe(1);
+  });
+
+  test.each([
+    ['kubectl: kubectl get Database.v1.store.example', 'RequestResponse', DATABASES],
+    ['kubectl: kubectl get databases.other.example', 'Metadata', DATABASES],
+    ['kubectl: kubectl get clusters.store.example', 'Metadata', DATABASES],
+    ['kubectl: kubectl get widget', 'Metadata', DATABASES],
+    ['kubectl: kubectl get widgets', 'Metadata', '{group: apps}'],
+    ['kubectl: kubectl get db.store.example', 'RequestResponse', '{group: store.example}'],
+    ['request: {verb: get, resource: dbs, apiGroup: store.example}', 'Metadata', DATABASES],
+  ])('"%s" passes as %s, with %s', async (request, level, entry) =>
+    expect(await runCase(request, level, entry)).toMatchObject({ code: 0 }),
+  );
+
+  test('explain guesses the plural, and says so', async () => {
+    const { out, err } = await run([
+      'explain',
+      '-f',
+      writePolicy(DATABASES),
+      ...'-- kubectl get database.store.example orders -n shop'.split(' '),
+    ]);
+    expect(out).toContain('RequestResponse by rule 1');
+    expect(err).toContain('This plural is a guess');
+  });
+});

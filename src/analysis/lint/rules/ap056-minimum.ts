@@ -78,6 +78,9 @@ function describeShortfalls(
   const required = [...Map.groupBy(shortfalls, ({ requiredLevel }) => requiredLevel)].map(
     ([requiredLevel, atLevel]) => `${requiredLevel} for ${summarizeReasons(atLevel)}`,
   );
+  const requirements = [
+    ...new Set(shortfalls.map(({ requiredLevel, reason }) => `${requiredLevel} for "${reason}"`)),
+  ];
   const drops = `drops ${shortfalls.length > 1 ? 'them' : 'it'}`;
   const effect =
     level === 'None'
@@ -91,16 +94,17 @@ function describeShortfalls(
       at: index < 0 ? ['rules'] : ['rules', index],
       severity: minimum.isWarning ? 'warning' : 'error',
       message: `the minimum requires ${required.join(' and ')}, but ${cause}${formatInventedNote(request)}`,
+      ...(requirements.length > 1 && { requirements }),
       witness: { request, rule: index, level },
       ...buildAdvice(context, minimum, index, shortfalls),
     },
   ];
 }
 
-/** Quotes only one requirement, because a rule that drops much can violate a dozen. */
+/** A rule that drops much can violate a dozen requirements, so several are counted here and listed below the finding. */
 function summarizeReasons(shortfalls: readonly Shortfall[]): string {
   const [first = '', ...others] = new Set(shortfalls.map(({ reason }) => reason));
-  return others.length === 0 ? `"${first}"` : `"${first}" (and ${others.length} more)`;
+  return others.length === 0 ? `"${first}"` : `${others.length + 1} kinds of requests`;
 }
 
 function buildAdvice(

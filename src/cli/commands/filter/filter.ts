@@ -38,8 +38,10 @@ evictions, and "pods/*" matches all subresources. With --resource, --name also
 matches any deletecollection, because its objects are not logged.
 
 Related requests could have read or changed a selected object: lists and watches
-that may include it, its subresources, the deletion of its namespace, and its
-creation under a generated name.
+that may include it, its subresources, the deletion of its namespace or CRD, and
+its creation under a generated name. So could a shell or watch that was open at
+--since. "pods/exec" is related to attach and debug, as "get" or "create".
+Without --related, the table omits related rows that a controller repeats.
 
 The table has one row per request. Several files are sorted by TIME, the arrival
 time (UTC). With one file or standard input, a row is printed when the response

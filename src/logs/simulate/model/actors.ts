@@ -8,9 +8,9 @@ import { clip } from './strings.ts';
 export const OTHER = '(other)';
 export const NODE_PREFIX = 'system:node:';
 
-/** The accounts of EKS and AKS themselves. AWS reserves role names that start with AWSServiceRole. */
+/** The accounts of EKS, AKS, k3s and RKE2 themselves. AWS reserves role names that start with AWSServiceRole. */
 const PROVIDER_ACCOUNT =
-  /^(?:eks:|arn:[\w-]+:sts::\d+:assumed-role\/AWSServiceRoleFor|(?:aksService|aksProblemDetector|hcpService|nodeclient|readinessChecker)$)/;
+  /^(?:eks:|arn:[\w-]+:sts::\d+:assumed-role\/AWSServiceRoleFor|(?:aksService|aksProblemDetector|hcpService|nodeclient|readinessChecker|(?:k3s|rke2)-cloud-controller-manager)$)/;
 
 /** The account that sent a request, and any users that the account acted on behalf of. See `Activity`. */
 export interface Actor {

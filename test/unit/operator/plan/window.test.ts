@@ -122,3 +122,9 @@ test('a window agrees with the local clock until its next change, also in the we
     }),
   );
 });
+
+test('a time zone after the last window applies only to that window, and is flagged', () =>
+  expect(parseSchedule('Mon-Fri 22:00-04:00; Sat,Sun 00:00-24:00 America/Los_Angeles')).toMatchObject({
+    windows: [{ timeZone: 'UTC' }, { timeZone: 'America/Los_Angeles' }],
+    hasMissingZone: true,
+  }));
