@@ -1,11 +1,12 @@
 import { configMapName, parseConfigMapName } from '../../../api/names.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import type { WorkQueue } from '../../../framework/runtime/workqueue.ts';
+import { needsUser } from '../../plan/status/policy-rollout.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
 /**
  * Enqueues the policies whose status may be affected by a change. Computing a status iterates over all of the policy's clusters, so changes
- * to clusters are batched.
+ * to clusters are batched. A large fleet waits longer, except after a failure or a halt.
  */
 export function enqueuePolicies(
   cache: ClusterStore,
@@ -22,6 +23,9 @@ export function enqueuePolicies(
   cache.policies.follow(({ key }) => policies.add(key), until);
   cache.deployments.follow(({ key, before, after }) => {
     addForCluster(key);
+    const { reason = '', status } = after?.condition ?? {};
+    if (after?.auditPolicy && status === 'False' && reason !== before?.condition?.reason && needsUser(reason))
+      policies.addAfter(`${after.namespace}/${after.auditPolicy}`, batchMs);
     if (before?.auditPolicy === after?.auditPolicy) return;
     for (const deployment of [before, after]) {
       if (deployment?.auditPolicy === undefined) continue;
@@ -39,7 +43,7 @@ export function enqueuePolicies(
   cache.revisions.follow(({ before, after }) => {
     if ((before?.halt ?? after?.halt) === undefined) return;
     const hash = (after ?? before)?.sha256.slice(0, 8) ?? '';
-    for (const { key } of cache.policies.byIndex('hash', hash)) addLater(key);
+    for (const { key } of cache.policies.byIndex('hash', hash)) policies.addAfter(key, batchMs);
   }, until);
   cache.crds.follow(() => {
     for (const key of cache.policies.keys()) policies.add(key);
