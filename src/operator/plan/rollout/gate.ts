@@ -53,14 +53,14 @@ export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSett
 
 /** Each ClusterClass has a canary too. Different classes do not wait for each other, because a fleet can have one class per namespace. */
 export function findClassState(
-  { classKey, desired = NO_POLICY, namespace, recorded, starting }: FleetMember,
+  { classKey, desired = NO_POLICY, namespace, phase, recorded, starting }: FleetMember,
   fleet: FleetIndex,
   settings: PlanSettings,
 ): FleetState['classState'] {
   if (classKey === undefined || desired === NO_POLICY) return undefined;
   const result = fleet.summary(namespace, desired).getClassResult(classKey);
   if (result === CLASS_RESULTS.faulty) return 'faulty';
-  const isOwnTest = recorded === desired || starting === desired;
+  const isOwnTest = (recorded === desired && phase === 'rolling') || starting === desired;
   return result === CLASS_RESULTS.testing && usesCanary(settings) && !isOwnTest ? 'testing' : undefined;
 }
 
@@ -117,7 +117,7 @@ function isSameCluster(canary: Canary, member: FleetMember | undefined): boolean
   return canary.key === member?.key && canary.uid === member.uid;
 }
 
-/** Returns a grouping key. Two clusters only have the same key if `findGate` always returns the same result for both. */
+/** Returns a grouping key. Two clusters only have the same key if `explainGate` always returns the same result for both. */
 export function findGateGroup(own: FleetMember, fleet: FleetIndex, { rolloutScope }: PlanSettings): string {
   const { desired = '', key, kind, namespace, phase, starting, observability, wave } = own;
   const isCanary = fleet.summary(namespace, desired).canaries.some((canary) => canary.key === key);

@@ -2,7 +2,7 @@ import { ClusterStore } from '../../../../src/operator/controllers/cluster-store
 import { RevisionIndex } from '../../../../src/operator/controllers/cluster/revision-index.ts';
 import type { Observability } from '../../../../src/operator/plan/state/control-plane.ts';
 import type { FleetMember } from '../../../../src/operator/plan/rollout/fleet.ts';
-import { findGate, findGateGroup } from '../../../../src/operator/plan/rollout/gate.ts';
+import { explainGate, findGateGroup } from '../../../../src/operator/plan/rollout/gate.ts';
 import { createRandom } from '../../../support/random.ts';
 import { settings } from '../plan/fixtures.ts';
 import { FIX, NEW, OLD, revision } from '../plan/rollout/fixtures.ts';
@@ -38,6 +38,12 @@ function summarizeAll(hash: string, members: FleetMember[]) {
   const blocker = soakEnds.includes(NaN)
     ? { kind: 'rollout' }
     : { kind: 'soak', untilMs: Math.max(...soakEnds) };
+  const getClassResult = ({ finished, phase, recorded, rejected, starting }: FleetMember) =>
+    [
+      starting === hash || (recorded === hash && phase === 'rolling'),
+      rejected === hash,
+      finished.has(hash),
+    ].lastIndexOf(true);
   const byKind = Map.groupBy(members.filter(isInProgress), ({ kind }) => kind);
   return {
     isPromoted: isProvenIn(() => true),
@@ -58,6 +64,7 @@ function summarizeAll(hash: string, members: FleetMember[]) {
       : Math.min(...running.map(({ wave }) => wave)),
     bestWaiting: Math.max(-1, ...next.map(({ observability }) => observability)),
     canaries: [],
+    classResult: Math.max(-1, ...members.filter(({ classKey }) => classKey).map(getClassResult)),
   };
 }
 
@@ -76,6 +83,8 @@ function play(seed: number, index: RevisionIndex, check: (members: FleetMember[]
       kind: pick(['', 'kubeadm', 'kubeadm']),
       observability: pick([2, ...VISIBILITIES]),
       desired: pick([undefined, OLD, NEW, NEW, NEW]),
+      classKey: pick([undefined, 'a/class', 'a/class', 'a/class']),
+      rejected: random() < 0.1 ? pick(HASHES) : undefined,
       isWaiting: random() < 0.6,
       recorded: pick(HASHES),
       phase: pick(['rolling', 'stuck', 'failed', 'ended', 'ended', 'ended'] as const),
@@ -101,22 +110,26 @@ describe.each(['fleet', 'namespace'] as const)('with --rollout-scope=%s', (rollo
       const index = new RevisionIndex(new ClusterStore().revisions, scoped);
       play(seed, index, (members) => {
         const shared = members.filter(({ namespace }) => rolloutScope === 'fleet' || namespace === 'a');
-        for (const hash of HASHES) expect(index.summary('a', hash)).toEqual(summarizeAll(hash, shared));
+        for (const hash of HASHES) {
+          const { getClassResult, ...summary } = index.summary('a', hash);
+          expect({ ...summary, classResult: getClassResult('a/class') }).toEqual(summarizeAll(hash, shared));
+        }
         expect(index.changing).toBe(members.filter(({ takesSlot }) => takesSlot).length);
       });
     }
   });
 
-  test('findGate returns the same rollout gate for every cluster in a group', () => {
+  test('explainGate returns the same rollout gate for every cluster in a group', () => {
     const compared = [];
-    for (let seed = 1; seed <= 100; seed += 1) {
+    for (let seed = 1; seed <= 200; seed += 1) {
       const { revisions } = new ClusterStore();
       revisions.upsert(revision(NEW, { canary: 'a/c1/uid/kubeadm' }, 'a'));
       const index = new RevisionIndex(revisions, scoped);
       const gates: Set<unknown>[] = [];
       play(seed, index, (members) => {
         for (const group of Map.groupBy(members, (member) => findGateGroup(member, index, scoped)).values())
-          if (group.length > 1) gates.push(new Set(group.map((member) => findGate(member, index, scoped))));
+          if (group.length > 1)
+            gates.push(new Set(group.map((member) => explainGate(member, index, scoped).gate)));
       });
       compared.push(...gates);
     }
