@@ -117,7 +117,7 @@ jobs:
     permissions:
       contents: write # creates the release
       packages: write # pushes the image and the charts
-      id-token: write # signs them as this workflow
+      id-token: write # signs them, and authenticates to npm, as this workflow
       attestations: write
       artifact-metadata: write # records where an attested artifact is
     env:
@@ -134,13 +134,18 @@ jobs:
           username: ${{ github.actor }}
           password: ${{ secrets.GITHUB_TOKEN }}
       - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
-      - name: Check the npm token before anything is published
+      # Trusted publishing needs npm 11.5.1 or newer, which comes with Node.js 24.
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+      # This comes first, because npm checks the trusted publisher only when it publishes.
+      - name: Publish the npm package
         env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+          NPM_CONFIG_TAG: ${{ contains(env.VERSION, '-') && 'next' || 'latest' }}
         run: |
-          registry=$(npm config get registry)
-          echo "${registry#https:}:_authToken=\${NPM_TOKEN}" > ~/.npmrc
-          npm whoami
+          package=./files/audit-policy-operator-$VERSION.tgz
+          # npm accepts a version only once, so skip a package that was published by hand or by an earlier attempt.
+          if [ "$(npm view "audit-policy-operator@$VERSION" dist.shasum)  -" != "$(sha1sum < "$package")" ]; then npm publish "$package"; fi
       - name: Attest the files
         uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
         with:
@@ -178,15 +183,9 @@ jobs:
           subject-name: ${{ env.CHARTS }}/audit-policy-operator
           subject-digest: ${{ steps.charts.outputs.audit-policy-operator }}
           push-to-registry: true
-      - name: Publish the npm package and the release
+      - name: Publish the release
         env:
           GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ secrets.GITHUB_TOKEN }}
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
           IS_PRERELEASE: ${{ contains(env.VERSION, '-') }}
-          NPM_CONFIG_TAG: ${{ contains(env.VERSION, '-') && 'next' || 'latest' }}
-        run: |
-          package=./files/audit-policy-operator-$VERSION.tgz
-          # npm accepts a version only once, so skip a package that an earlier attempt has published.
-          if [ "$(npm view "audit-policy-operator@$VERSION" dist.shasum)  -" != "$(sha1sum < "$package")" ]; then npm publish "$package"; fi
-          gh release create "$GITHUB_REF_NAME" --verify-tag --title "$GITHUB_REF_NAME" --notes-file notes.md --prerelease="$IS_PRERELEASE" files/*
+        run: gh release create "$GITHUB_REF_NAME" --verify-tag --title "$GITHUB_REF_NAME" --notes-file notes.md --prerelease="$IS_PRERELEASE" files/*

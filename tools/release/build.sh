@@ -51,6 +51,8 @@ build_image() {
 
 build_packages() {
   cp -R package.json README.md LICENSE bin examples "$work"
+  # npm's trusted publishing requires the address of the repository that publishes.
+  (cd "$work" && npm pkg set repository.type=git "repository.url=git+${RELEASES%/releases}.git")
   (cd "$work" && npm pack --ignore-scripts --loglevel=error --pack-destination "$out/files")
   # These options of GNU tar produce the same bytes from the same commit.
   "$(command -v gtar || echo tar)" --sort=name --mtime=2000-01-01Z --owner=0 --group=0 --numeric-owner -C "$work" \

@@ -35,6 +35,7 @@ async function sh(command: string): Promise<string> {
   const env = {
     PATH,
     REPO_ROOT,
+    RELEASES: 'https://example.com/Owner/repo/releases',
     HOME: folder,
     KUBECONFIG: controlPlane.kubeconfig,
     npm_config_offline: 'true',
@@ -99,6 +100,12 @@ test('the checksums cover every file, and the notes describe only this version',
   expect([...checked, 'SHA256SUMS'].sort()).toEqual(globSync('*', { cwd: join(folder, 'files') }).sort());
   expect(checked).toHaveLength(6);
   expect(readFileSync(join(folder, 'notes.md'), 'utf8')).not.toMatch(/^## /m);
+});
+
+test('the npm package references the repository that publishes it', async () => {
+  expect(JSON.parse(await sh('tar -xOf files/*.tgz package/package.json'))).toMatchObject({
+    repository: { url: 'git+https://example.com/Owner/repo.git' },
+  });
 });
 
 test.each([

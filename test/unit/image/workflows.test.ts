@@ -105,6 +105,13 @@ describe('a release', () => {
     expect(findJob('release.yml', 'build').needs).toContain('executable');
   });
 
+  test('publishing needs no stored secret, and stops before the first push if npm denies the workflow', () => {
+    const job = findJob('release.yml', 'publish');
+    expect([...new Set(JSON.stringify(job).match(/secrets\.\w+/g))]).toEqual(['secrets.GITHUB_TOKEN']);
+    expect(job.permissions).toMatchObject({ 'id-token': 'write' });
+    expect(job.steps.find(({ run }) => run !== undefined)?.run).toContain('npm publish');
+  });
+
   test('jobs download only the artifacts that they name', () => {
     const downloads = jobs.flatMap(({ job }) => findSteps(job, 'actions/download-artifact'));
     expect(downloads.map((step) => step.with?.name ?? step.with?.pattern)).toEqual([
