@@ -4,6 +4,7 @@ import { ensureBundle } from '../tools/demo/bundle.ts';
 import { ensureBinaries } from './control-plane/build.ts';
 import { fetchUpstreamCrds } from './control-plane/crds.ts';
 import { REPO_ROOT } from './control-plane/paths.ts';
+import { renderSchemas } from './crds/upstream/generate.ts';
 import { ensureChromium } from './support/chromium.ts';
 import { ensureTools } from './tools/build.ts';
 import { listMissingTools } from './tools/missing.ts';
@@ -37,6 +38,7 @@ export async function prepareIntegration(): Promise<void> {
   await step('fetching the CRDs of other projects', () =>
     Promise.all(locks.map((lock) => fetchUpstreamCrds(join(REPO_ROOT, lock)))),
   );
+  await step('fetching the sources of the generated schemas', renderSchemas);
   await ensurePromtool(log);
   await ensureBinaries({ log });
   await ensureTools(log);

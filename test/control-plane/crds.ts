@@ -17,7 +17,7 @@ export interface LockedFile {
 }
 
 /**
- * Returns the paths of the CRD files listed in test/crds.lock. A file without a copy in test/crds/upstream is downloaded once, and cached
+ * Returns the paths of the CRD files listed in test/crds.lock. A file without a schema in test/crds/upstream is downloaded once, and cached
  * outside the repository. Rejects if a checksum differs, or with GoMissingError if a download is needed and Go is not installed.
  */
 export async function fetchUpstreamCrds(
@@ -40,9 +40,22 @@ export function parseLock(text: string): LockedFile[] {
   });
 }
 
-async function fetchFile({ module, version, path, sha256 }: LockedFile): Promise<string> {
-  const copy = join(REPO_ROOT, 'test/crds/upstream', basename(path));
-  if (existsSync(copy)) return await check(copy, sha256).then(() => copy);
+/** Returns where the repository keeps a CRD's generated schema, if it has one. */
+export function getSchemaPath({ path }: LockedFile): string {
+  return join(REPO_ROOT, 'test/crds/upstream', basename(path));
+}
+
+async function fetchFile(file: LockedFile): Promise<string> {
+  const schema = getSchemaPath(file);
+  if (!existsSync(schema)) return await downloadCrd(file);
+  if ((await readFile(schema, 'utf8')).includes(`sha256 ${file.sha256}\n`)) return schema;
+  throw new Error(
+    `${schema}: not generated from the locked file. Run "npx node test/crds/upstream/generate.ts".`,
+  );
+}
+
+/** Returns the path of the original CRD in the cache. */
+export async function downloadCrd({ module, version, path, sha256 }: LockedFile): Promise<string> {
   // The checksum is part of the name, so that a changed lock file never uses an old copy.
   const dir = await fillCache(join('crds', sha256), async (temporary) => {
     const source = join((await downloadModule(module, version)).dir, path);

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fetchUpstreamCrds } from '../../control-plane/crds.ts';
 import { type ControlPlane, startControlPlane } from '../../control-plane/start.ts';
+import { renderSchemas } from '../../crds/upstream/generate.ts';
 import { type Api, apiFromKubeconfig, sharedApi } from '../../support/api.ts';
 import { type CrdSet, installCrds } from '../../support/install-crds.ts';
 import { dig } from '../../support/json.ts';
@@ -296,13 +297,23 @@ test('each pinned upstream CRD is fetched, and a file with the wrong checksum is
   // The cache refuses to fetch files while this variable is set. This test exercises the fetch, and Go already has the module.
   delete process.env.JEST_WORKER_ID;
   const dir = await mkdtemp(join(tmpdir(), 'crds-lock-'));
-  // The first file has a copy in the repository, and the second is fetched.
-  for (const kind of ['machines', 'machinehealthchecks']) {
+  // The first file has a schema in the repository, and the second is fetched.
+  for (const [kind, message] of [
+    ['machines', /not generated from the locked file/],
+    ['machinehealthchecks', /has sha256 [1-9a-f][0-9a-f]{63}, but test\/crds\.lock asks for 0{64}$/],
+  ] as const) {
     const path = `config/crd/bases/cluster.x-k8s.io_${kind}.yaml`;
     await writeFile(join(dir, 'lock'), `sigs.k8s.io/cluster-api@v1.13.4 ${path} ${'0'.repeat(64)}\n`);
-    await expect(fetchUpstreamCrds(join(dir, 'lock'))).rejects.toThrow(
-      /has sha256 [1-9a-f][0-9a-f]{63}, but test\/crds\.lock asks for 0{64}$/,
-    );
+    await expect(fetchUpstreamCrds(join(dir, 'lock'))).rejects.toThrow(message);
   }
   await rm(dir, { recursive: true });
+});
+
+test('the schemas in test/crds/upstream are generated from the locked files, without descriptions', async () => {
+  const schemas = await renderSchemas();
+  expect(schemas).toHaveLength(4);
+  for (const { path, text } of schemas) {
+    expect(await readFile(path, 'utf8')).toBe(text);
+    expect(text).not.toContain('description: ');
+  }
 });
