@@ -135,7 +135,7 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
     if (this.#items.get(item.key)?.resourceVersion !== item.resourceVersion) this.#notify([this.#put(item)]);
   }
 
-  /** Stores an item regardless of its version. This is for a store that is derived from other stores. */
+  /** Stores an item regardless of its version. This is for derived stores, and for changes that have no version yet. */
   set(item: T): void {
     if (this.#items.get(item.key) !== item) this.#notify([this.#put(item)]);
   }

@@ -2,7 +2,7 @@ import { eventually } from '../../support/eventually.ts';
 import { startFaultyScenario, type FaultyScenario } from '../../support/faulty-scenario.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../../support/fleet.ts';
 import { dig } from '../../support/json.ts';
-import { configMaps } from '../../support/kinds.ts';
+import { configMaps, helmReleases } from '../../support/kinds.ts';
 import type { LogLine } from '../../support/operator-process.ts';
 
 const METADATA = 'da099788';
@@ -69,6 +69,25 @@ describe('events that never arrive', () => {
 });
 
 describe('the operator sees stale objects', () => {
+  test('a retired ConfigMap is deleted only once, even if the cluster is reconciled before the watch reports the deletion', async () => {
+    const { proxy, scenario } = faulty;
+    await scenario.restartOperator({ settings: { configMapRetentionMs: 0 } });
+    const event = ({ type }: { type: string }) => type === 'DELETED';
+    proxy.add({ match: { kind: 'configmaps', isWatch: true }, fault: { do: 'dropEvents', event } });
+    await scenario.fleet.setReference('c', null);
+    await eventually(async () => expect(await scenario.configMap('c')).toBeUndefined());
+    const { idle, outcomes } = scenario.operator;
+    await idle.waitForEmptyQueues();
+    const reconciles = outcomes.length;
+    await scenario.api.mergePatch(helmReleases(scenario.namespace, 'c'), {
+      metadata: { labels: { a: 'b' } },
+    });
+    await eventually(() => expect(outcomes.length).toBeGreaterThan(reconciles));
+    expect(scenario.writesSince(0).filter((write) => write.startsWith('delete '))).toEqual([
+      'delete ConfigMap/c-audit-policy',
+    ]);
+  });
+
   test('replaying old events on every watch has no effect', async () => {
     const { chronicle, proxy, scenario } = faulty;
     await scenario.fleet.editPolicy('p', REQUEST_RULES);
