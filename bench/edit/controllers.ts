@@ -8,8 +8,8 @@ import type { BenchPolicy } from '../fleet/policies.ts';
 import { IN_FLIGHT } from '../in-flight.ts';
 import { type Watch, watchCollection } from '../measure/watch.ts';
 import type { Bench } from '../phases/context.ts';
-import { Provider } from './provider.ts';
-import { RolloutTrace } from './rollout-trace.ts';
+import type { Provider } from './provider.ts';
+import type { RolloutTrace } from './rollout-trace.ts';
 
 /**
  * Simulates helm-controller or the topology controller for each new policy of a cluster, without delay. The tests' stand-ins list all

@@ -49,7 +49,11 @@ export async function seedFleet(
       fieldManager: 'kubectl-client-side-apply',
     });
     const deployment = await api.patchStatus(clusterDeployments(namespace, cluster.name), status, KCM);
-    if (createTarget) return await createTarget(cluster.name).then(onCluster);
+    if (createTarget) {
+      await createTarget(cluster.name);
+      onCluster();
+      return;
+    }
     const created = await api.create(helmReleases(namespace), buildHelmRelease(namespace, cluster), KCM);
     const release = isInstalled ? await settleRelease(api, created, now) : created;
     bytes.clusterDeployment += countJsonBytes(deployment);

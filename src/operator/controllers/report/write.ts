@@ -1,9 +1,9 @@
 import { CLUSTER_AUDIT_REPORTS } from '../../../api/kinds.ts';
-import { KubeClient } from '../../../framework/kube/client.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
 import type { ReportPlan } from '../../plan/kcm/audit-report.ts';
 import { readClusterAuditReport } from '../../plan/objects/audit-report.ts';
 import type { ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
-import { ClusterStore } from '../cluster-store.ts';
+import type { ClusterStore } from '../cluster-store.ts';
 
 /** Creates or patches a report, and caches the response. Returns false in a dry run. */
 export async function writeReport(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { resourcePath } from '../../../cluster-api/kinds.ts';
-import { Platform } from './platform.ts';
+import type { Platform } from './platform.ts';
 import { addRule, waitForCondition, waitForRollout } from './steps.ts';
 
 /** This patch appends to a list that does not exist, but only for a policy that mentions the user "trigger". */
