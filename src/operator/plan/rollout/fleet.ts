@@ -197,6 +197,8 @@ function listFinished(
   return finished;
 }
 
-export function listMemberRevisions({ desired, finished, recorded, starting }: FleetMember): Set<string> {
-  return new Set([desired, recorded, starting, ...finished.keys()].filter((hash) => hash !== undefined));
+export function listMemberRevisions(member: FleetMember): Set<string> {
+  const { desired, finished, recorded, rejected, starting } = member;
+  const hashes = [desired, recorded, rejected, starting, ...finished.keys()];
+  return new Set(hashes.filter((hash) => hash !== undefined));
 }
