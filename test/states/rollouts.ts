@@ -22,7 +22,7 @@ export const CANARY_UPDATED = {
     'status',
   ],
   condition: { status: 'Unknown', reason: 'RollingOut' },
-  requeue: 'after 1m',
+  requeue: 'within 1m',
 } as const;
 
 /** Creates a running cluster that does not reference a policy yet. From then on, the row simulates Flux itself. */

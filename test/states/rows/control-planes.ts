@@ -278,7 +278,7 @@ export const controlPlaneRows = defineRows({ group }, [
     writes: CANARY,
     condition: { status: 'Unknown', reason: 'RollingOut' },
     events: ['Warning SingleControlPlane'],
-    requeue: 'after 1m',
+    requeue: 'within 1m',
     deployed: 'desired',
   },
 ]);

@@ -68,7 +68,7 @@ export const nodeRows = defineRows({ group }, [
     condition: { status: 'Unknown', reason: 'RollingOut' },
     message:
       'Policy "new-node-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. The provider has been waiting for Machine "new-node-m3" since <time>.',
-    requeue: 'after 1m',
+    requeue: 'within 1m',
   },
   {
     id: 'deadline-exceeded',

@@ -23,7 +23,7 @@ import {
   readStatefulSetNodes,
   statefulSetName,
 } from '../../plan/objects/nodes.ts';
-import { getDesiredHash } from '../../plan/rollout/fleet.ts';
+import { getDesiredHash, hasSuperseded } from '../../plan/rollout/fleet.ts';
 import { readRolloutRecord, getValuesHash } from '../../plan/state/record.ts';
 import type { ControlPlaneStatus, Observed } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
@@ -57,7 +57,7 @@ export class ControlPlaneReader {
 
   /**
    * Returns the age of the cached status if the watches show that a rollout is still under way: either the spec is still the old one, or
-   * the Cluster counts nodes that are being replaced. Such a status may only confirm that there is nothing to write.
+   * both the Cluster and that status show nodes being replaced. Such a status may only confirm that there is nothing to write.
    */
   findReusableAgeMs(observed: Observed): number | undefined {
     const { capiCluster, controlPlaneWatch, deployment, now } = observed;
@@ -67,13 +67,15 @@ export class ControlPlaneReader {
       return undefined;
     const record = readRolloutRecord(observed);
     if (record?.phase !== 'rolling' || record.hash !== getDesiredHash(observed)) return undefined;
+    // During a recovery, the counts cannot tell an earlier revision's broken node from a replacement.
+    if (record.stateBefore === 'unhealthy' || hasSuperseded(record)) return undefined;
     const { controlPlane, nodes } = cached.status;
     const { desired, present, ready, upToDate } = capiCluster.nodes;
     const isReplacing = [present, ready, upToDate].some((count) => (count ?? desired) !== desired);
     const hasOldSpec = !(controlPlane?.policyFile ?? NO_POLICY).includes(record.hash);
-    return typeof nodes === 'object' && (isReplacing || hasOldSpec)
-      ? Math.abs(now - cached.readMs)
-      : undefined;
+    if (typeof nodes !== 'object') return undefined;
+    // The deadline restarts when the replacement begins, so that moment must be read without delay.
+    return (isReplacing ? !nodes.isSteady : hasOldSpec) ? Math.abs(now - cached.readMs) : undefined;
   }
 
   /** Adds the control-plane status, reading it from the API server unless the cached status is still valid. */
