@@ -32,6 +32,28 @@ test('during a rollout, the nodes are read once a minute and before a write, but
     expect([reads.count, s.condition('a').message]).toEqual([4, expect.stringContaining('paused')]);
   }));
 
+test('during a recovery, the nodes are read for every event', () =>
+  Scenario.play(FLEET, async (s) => {
+    s.edit('B', 'breaks all');
+    await s.passUntil(() => s.condition('a').reason === 'RolloutFailed');
+    s.edit('A');
+    await s.passUntil(() => s.written('a') === 'A');
+    await s.pass(2);
+    const reads = countReads(s);
+    await patchCluster(s, { status: { event: 1 } });
+    expect(reads.count).toBeGreaterThan(0);
+  }));
+
+test('the nodes are read as soon as the Cluster shows that their replacement has begun', () =>
+  Scenario.play(FLEET, async (s) => {
+    s.cluster('a').idleUntil = s.model.now + 10;
+    s.edit('B');
+    await s.pass(3);
+    const reads = countReads(s);
+    await patchCluster(s, { status: { controlPlane: { replicas: 4 } } });
+    expect(reads.count).toBeGreaterThan(0);
+  }));
+
 test('an idle cluster is not read', () =>
   Scenario.play(FLEET, async (s) => {
     await s.pass(2);
