@@ -98,7 +98,8 @@ export function toFleetMember(
     wave: deployment.wave,
     kind: facts.capiCluster?.controlPlane?.kind ?? '',
     classKey: facts.capiCluster?.classKey,
-    rejected: facts.configMap?.classError?.hash,
+    // A cluster that cannot end its record would keep the class waiting after a fix.
+    rejected: isWritable(facts) ? facts.configMap?.classError?.hash : undefined,
     observability,
     desired,
     isWaiting:
@@ -159,10 +160,14 @@ export function hasSuperseded(record: RolloutRecord | undefined): boolean {
   return record?.earlier[0]?.phase === 'rolling';
 }
 
+function isWritable({ deployment, policy }: ClusterFacts): boolean {
+  return !deployment.paused && !deployment.dryRun && policy?.paused !== true;
+}
+
 /** Reports whether the next plan will restore a deleted or unlabelled ConfigMap. The cluster keeps its rollout slot until then. */
-function isBeingRestored({ configMap, deployment, target, policy }: ClusterFacts): boolean {
-  const isWritable = !deployment.paused && !deployment.dryRun && policy?.paused !== true;
-  return configMap === undefined && isWritable && target !== undefined && appliesPolicyRef(target);
+function isBeingRestored(facts: ClusterFacts): boolean {
+  const { configMap, target } = facts;
+  return configMap === undefined && isWritable(facts) && target !== undefined && appliesPolicyRef(target);
 }
 
 /** The rollout result is stored on the ConfigMap. If the ConfigMap cannot be restored, other clusters would wait for it forever. */

@@ -66,6 +66,19 @@ test.each([1, 2, 3])('the write is taken back although the operator is killed af
   }),
 );
 
+test('a paused cluster cannot notice a fix of its class, so another cluster tries the class instead', () =>
+  Scenario.play(FLEET, async (s) => {
+    const canary = await startFaultyEdit(s);
+    await s.pass(3);
+    s.model.editDeployment(canary, { isPaused: true });
+    await s.pass(10);
+    expect(listWritten(s)).toEqual(['A', 'A', 'A']);
+    setFault(s, () => false);
+    s.model.editClass('ns', 'bad');
+    await s.passUntil(() => NAMES.every((name) => name === canary || s.hasArrived(name)));
+    expect(s.written(canary)).toBe('A');
+  }));
+
 test('the class is not blamed if the topology also fails without the revision', () =>
   Scenario.play(FLEET, async (s) => {
     const canary = await startFaultyEdit(s);
