@@ -278,10 +278,7 @@ async function followSingleCluster(node: Node, example: string, log: string): Pr
     kubeconfig: node.controlPlane.kubeconfig,
     placeholders: { LOG: log },
     notRun: [
-      {
-        command: 'scp -r ~/.local/lib/node_modules/audit-policy-operator/examples/hosts ',
-        reason: 'there is no SSH server, and package.test.ts checks that the package has this folder',
-      },
+      { command: 'scp -r examples/hosts ', reason: 'there is no SSH server' },
       simulateSsh(log, (path) => node.hostFile(path)),
     ],
   });

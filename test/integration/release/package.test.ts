@@ -69,7 +69,7 @@ test('the package has no dependencies', () => {
   expect(installed).toEqual(['audit-policy-operator']);
 });
 
-test('the package includes the examples that the single-cluster quick start copies', () => {
+test('the package includes the examples for single clusters', () => {
   const packed = join(home, 'node_modules/audit-policy-operator/examples/hosts');
   const list = (folder: string) => readdirSync(folder, { recursive: true }).sort();
   expect(list(packed)).toEqual(list('examples/hosts'));
