@@ -69,6 +69,7 @@ export async function run(
   const killedAfter: string[] = [];
   let writes = 0;
   let writesOfProcess = 0;
+  let isDown = false;
   let restarted = Promise.resolve();
   try {
     await eventually(() => isReady(operator), { timeoutMs: END_WITHIN_MS });
@@ -78,14 +79,18 @@ export async function run(
       // These writes have their own queues, so their number and order vary from run to run.
       if (kind === 'events' || kind === 'clusterauditpolicies') return undefined;
       writes += 1;
+      // The killed process may have had more writes in flight. They must not use up the kill that is meant for the next process.
+      if (isDown) return undefined;
       writesOfProcess += 1;
       if (writesOfProcess !== kills[killedAfter.length]) return undefined;
       killedAfter.push([method, kind, name ?? path, subresource].filter(Boolean).join(' '));
       const killed = operator.kill();
+      isDown = true;
       writesOfProcess = 0;
       restarted = killed.then(async () => {
         await scenario.whileDown?.(world);
         operator = start();
+        isDown = false;
       });
       await killed;
       return 'reset';
