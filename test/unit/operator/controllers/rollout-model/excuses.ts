@@ -28,6 +28,7 @@ const EXCEPTIONS = {
   'a single node loses its quorum, because Flux rolled back': 20,
   'a single node loses its quorum, because another writer changed the policy back': 11,
   'a cluster without a policy skips its window, because its target looks new': 19,
+  'a cluster that is down skips its window, because its record was lost': 1,
 };
 
 /** The cases in which a check does not apply. */

@@ -75,6 +75,9 @@ export function checkWindow(
   // Without Cluster API, a failure of Flux is the only sign of a broken cluster.
   if (isUnfinished && !cluster.isObservable && flux.state !== 'settled')
     return 'a cluster whose nodes nobody can see skips its window, because Flux has not finished its last change';
+  // Without a record, the operator counts the outage as a failed rollout, and has nowhere to store that result.
+  if (plane.isDown && before !== NONE && previous.state === '')
+    return 'a cluster that is down skips its window, because its record was lost';
   return cluster.traits.kind === 'dark' && flux.history.length === 0
     ? 'a cluster without Cluster API skips its window, because its HelmRelease looks new'
     : 'a change starts outside its window';
