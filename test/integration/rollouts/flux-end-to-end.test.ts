@@ -328,6 +328,14 @@ describe('an upgrade that the API server rejects', () => {
     const others = listRewrites(writes).filter((write) => !write.includes('ControllerRevision/'));
     expect(others).toEqual(['mergePatch ConfigMap/remedied-audit-policy']);
   });
+
+  test('the condition still reports a rollback after the HelmRelease is suspended', async () => {
+    const remediation = { retries: 0, remediateLastFailure: true };
+    await installCluster('parked', { refusedHash: REQUEST }, { upgrade: { remediation } });
+    await waitForFailure('parked', '(Flux has rolled it back). Flux says: Stalled (RetriesExceeded)');
+    await s.suspend('parked');
+    expect(await s.waitFor('parked', 'False', 'RolloutFailed', 'is suspended')).toContain('rolled it back');
+  });
 });
 
 describe('a HelmRelease that another Helm release manages', () => {

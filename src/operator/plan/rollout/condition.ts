@@ -185,7 +185,8 @@ function suggestFluxFix(cluster: Assessment): (string | undefined)[] {
 
 export function describeNotConsumed(cluster: Assessment): string {
   const { controlPlane, target, record, rollout } = cluster;
-  if (rollout.flux === 'rolledBack') return `Flux has rolled it back (${target?.failure ?? ''}).`;
+  if (rollout.flux === 'rolledBack')
+    return `Flux has rolled it back${target?.failure ? ` (${target.failure})` : ''}.`;
   const hash = record?.hash ?? NO_POLICY;
   if (hash === NO_POLICY)
     return `${controlPlane.label}: it still references the old policy file. Check the cluster ${cluster.terms.template}.`;

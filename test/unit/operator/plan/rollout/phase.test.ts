@@ -268,7 +268,7 @@ describe('when there is no Cluster API Cluster and Flux is applying a later chan
     ['applied', 'Flux has already deployed the revision', later(release(2, 'new'), before)],
     ['rolling', 'Flux has never deployed the revision', later(release(1, 'old'))],
     [
-      'rolling',
+      'failed',
       'Flux has restored the old values',
       later(release(3, 'old'), release(2, 'new', 'failed'), before),
     ],
