@@ -333,7 +333,7 @@ describe('an upgrade that the API server rejects', () => {
     const remediation = { retries: 0, remediateLastFailure: true };
     await installCluster('parked', { refusedHash: REQUEST }, { upgrade: { remediation } });
     await waitForFailure('parked', '(Flux has rolled it back). Flux says: Stalled (RetriesExceeded)');
-    await s.suspend('parked');
+    await change('parked', { suspend: true });
     expect(await s.waitFor('parked', 'False', 'RolloutFailed', 'is suspended')).toContain('rolled it back');
   });
 });

@@ -52,6 +52,7 @@ function readFluxState(raw: unknown, namespace: string, failure: string | undefi
     }),
     ...(failure ? describeFailure(raw, failure) : {}),
     ...(hasFailedBefore(raw) ? { hasFailedBefore: true } : {}),
+    ...(getString(findCondition(raw, 'Ready'), 'status') === 'Unknown' ? { isProgressing: true } : {}),
     ...readHistory(raw),
     ...(chartVersion ? { chartVersion } : {}),
   };

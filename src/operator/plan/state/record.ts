@@ -174,13 +174,13 @@ export function isWriteApplied(observed: Observed): boolean {
 /** Reports whether Flux's last attempt failed, and Flux rolled back to the release from before the operator's update. */
 export function isRolledBack(observed: Observed): boolean {
   const { attemptedGeneration = 0, failure, generation = 0, uid } = observed.target ?? {};
-  const { isRemediated, newest } = observed.target?.flux ?? {};
+  const { isProgressing, isRemediated, newest } = observed.target?.flux ?? {};
   if (newest === undefined || newest.isAttempt) return false;
   const { before, release } = readSnapshot(observed);
   if (release === undefined || before === undefined || before.uid !== uid) return isRemediated === true;
   // Any later change to the spec, such as a suspension, outdates the failure. The history shows the rollback until Flux tries again.
   const isAttemptOutdated = before.generation < attemptedGeneration && attemptedGeneration < generation;
-  if (failure === undefined && !isAttemptOutdated) return false;
+  if (failure === undefined && (isProgressing || !isAttemptOutdated)) return false;
   // If Flux was still applying earlier values when the operator made its update, it rolls back to those, so the digest differs.
   return newest.version > release.version && (newest.digest === release.digest || isRemediated === true);
 }

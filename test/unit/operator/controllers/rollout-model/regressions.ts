@@ -437,4 +437,13 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 164,
   },
+  'the rollback of earlier values is not blamed on an upgrade that is still running': {
+    fleet: { c0: { kind: 'workerless', wave: 1 }, c1: { kind: 'hosted', waits: true, rollbacks: 2 } },
+    events: [
+      [7, 'edit', 'c2', 0, 1, 0],
+      [9, 'an edit that breaks one kind', 'c5', 2],
+      [15, 'suspend', 'c1'],
+    ],
+    minutes: 68,
+  },
 };
