@@ -139,6 +139,8 @@ describe('cluster lifecycle', () => {
     await s.fleet.createDeployment('lives', { auditPolicy: 'lives' });
     await s.waitForHash('lives', METADATA);
     const { generation } = (await s.fleet.release('lives')).metadata;
+    // A reconcile that began before the delivery could otherwise find the chart, and install it with the earlier values.
+    await requestReconcile('lives', 'after-the-delivery');
     await world.charts.publish(s.api, s.namespace, 'late');
     expect(await waitForRollout('lives', METADATA)).toMatchObject({ generation });
     const first = ['get', 'values', 'lives', '--revision', '1', '--output', 'json'];
