@@ -281,3 +281,16 @@ test('after a webhook causes a rollback, a retry is suggested only for the clust
   expect(planHaltMessage('ns/c')).toContain('reconcile.fluxcd.io/resetAt=retry-1');
   expect(planHaltMessage('ns/other')).not.toContain('resetAt');
 });
+
+test.each([
+  ['quotes the error', 2, 'Flux has rolled it back (Stalled (RetriesExceeded): context deadline exceeded).'],
+  ['omits the error after a change to the HelmRelease', 3, 'Flux has rolled it back.'],
+])('if Flux rolls back a finished rollout, the message %s', (_, generation, sentence) => {
+  const given = cluster(healthy(), {
+    record: [`${NEW}/done`, `${OLD}/done`],
+    flux: FLUX.rolledBack,
+    helmReleaseParts: { metadata: { generation } },
+  });
+  expect(planReason(given)).toBe('NotConsumed');
+  expect(planMessage(given)).toContain(sentence);
+});
