@@ -25,6 +25,7 @@ spec:
   validations:
     - expression: 'false'
       message: ConfigMaps named "*-audit-policy" hold the audit policies of clusters. Only audit-policy-operator may write them.
+      reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

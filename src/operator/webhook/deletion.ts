@@ -1,11 +1,5 @@
 import type { ClusterDeployment } from '../plan/objects/cluster-deployment.ts';
-import {
-  type AdmissionResponse,
-  type RequestSummary,
-  allow,
-  summarizeNames,
-  denyAsForbidden,
-} from './review.ts';
+import { type AdmissionResponse, type RequestSummary, allow, summarizeNames, deny } from './review.ts';
 
 export interface DeletionInput {
   /** Whether the cache has synced, so that all references are known. */
@@ -42,7 +36,7 @@ export function admitDeletion(
   );
   // This is KCM's message verbatim, followed by the cluster names:
   // https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/util/validation/clusterauditpolicy.go#L52
-  return denyAsForbidden(
+  return deny(
     `cannot delete ClusterAuditPolicy ${namespace}/${name}: it is still referenced by one or more ClusterDeployments: ${names}`,
   );
 }

@@ -10,7 +10,7 @@ import {
   allow,
   isBeingDeleted,
   isSpecChange,
-  denyAsForbidden,
+  deny,
 } from './review.ts';
 
 /** The parsed ConfigMap of minimum audit requirements. This is plain data, so it can be posted to a worker thread. */
@@ -67,7 +67,7 @@ export function admitByMinimums(request: AdmissionRequest, minimums: Minimums): 
   if (first !== undefined) {
     const more = others.length > 0 ? ` (and ${count(others.length, 'more requirement')})` : '';
     return {
-      ...denyAsForbidden(`${BELOW_MINIMUM}: ${describeShortfall(first)}${more}`),
+      ...deny(`${BELOW_MINIMUM}: ${describeShortfall(first)}${more}`),
       cause: MINIMUM_CAUSE,
     };
   }

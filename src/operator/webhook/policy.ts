@@ -12,7 +12,7 @@ import {
   hasMoreValuesThan,
   isBeingDeleted,
   isSpecChange,
-  denyAsInvalid,
+  deny,
 } from './review.ts';
 import { findRejections, type VersionRejection } from './version-warnings.ts';
 
@@ -39,7 +39,7 @@ export function admitPolicy(request: AdmissionRequest, facts: PolicyInput): Poli
   const { object } = request;
   if (isBeingDeleted(object) || !isSpecChange(request)) return allow();
   const { accepted, problems } = readClusterAuditPolicy(object).content;
-  if (accepted === undefined) return denyAsInvalid(formatDenial(object.spec, problems));
+  if (accepted === undefined) return deny(formatDenial(object.spec, problems));
   const response = allow([
     ...warnAboutProblems(problems),
     ...warnAboutRuleCount(accepted),

@@ -136,12 +136,12 @@ export function allow(warnings: readonly string[] = []): AdmissionResponse {
   return { allowed: true, warnings: warnings.map(formatMessage) };
 }
 
-export function denyAsInvalid(message: string): AdmissionResponse {
-  return { ...allow(), allowed: false, message: formatMessage(message), code: 422, reason: 'Invalid' };
-}
-
-/** Denies an operation that is not currently allowed, even though the object may be valid. */
-export function denyAsForbidden(message: string): AdmissionResponse {
+/**
+ * Every denial is Forbidden. A forced apply takes the answer Invalid for an immutable field, and deletes the object to create it again.
+ * Flux does the same if the message contains "is immutable" or "immutable field":
+ * https://github.com/fluxcd/pkg/blob/ssa/v0.76.1/ssa/errors/immutable.go
+ */
+export function deny(message: string): AdmissionResponse {
   return { ...allow(), allowed: false, message: formatMessage(message), code: 403, reason: 'Forbidden' };
 }
 

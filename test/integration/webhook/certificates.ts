@@ -78,7 +78,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
       body: policyManifest('probe', [{ level: 'Metdata' }]),
       query: { dryRun: 'All' },
     });
-    return status === 422;
+    return status === 403;
   }
 
   const waitForWebhook = () => eventually(async () => expect(await isWebhookCalled()).toBe(true));

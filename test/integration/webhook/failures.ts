@@ -79,7 +79,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
       await stage.installWebhooks(stage.port, withShortTimeout);
       let replica = stage.startReplica();
       await waitUntilTrusted(stage, replica);
-      await eventually(async () => expect((await createPolicy('new', BAD_RULES)).status).toBe(422));
+      await eventually(async () => expect((await createPolicy('new', BAD_RULES)).status).toBe(403));
       await replica.stop();
       await waitUntilUnreachable(/connection refused/);
       await expectOtherWritesToSucceed('down');
@@ -170,7 +170,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
     const replica = stage.startReplica({ startThread });
     try {
       await waitUntilTrusted(stage, replica);
-      await eventually(async () => expect((await createPolicy('new', BAD_RULES)).status).toBe(422));
+      await eventually(async () => expect((await createPolicy('new', BAD_RULES)).status).toBe(403));
       await threads[0]?.terminate();
       // The webhook checks one object while sixteen wait, so one of these requests is too many. One client has only sixteen connections.
       const answers = Array.from({ length: 18 }, (_, i) =>

@@ -36,7 +36,7 @@ export function describeLintWarnings(getStage: () => WebhookStage): void {
     await waitUntilTrusted(stage, replica);
     await eventually(async () => {
       const { status } = await create('probe', [{ level: 'Metdata' }], { query: { dryRun: 'All' } });
-      expect(status).toBe(422);
+      expect(status).toBe(403);
     });
   }
 

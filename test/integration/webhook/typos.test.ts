@@ -90,7 +90,7 @@ async function arrange(setting: Setting): Promise<void> {
   if (setting.webhook === 'down') return waitForStatus(isBesideKcm ? 500 : 201);
   replica = stage.startReplica();
   await waitUntilTrusted(stage, replica);
-  return waitForStatus(422);
+  return waitForStatus(403);
 }
 
 /**

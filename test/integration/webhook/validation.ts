@@ -45,7 +45,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
   function waitForWebhook(): Promise<void> {
     return eventually(async () => {
       const { status } = await createPolicy('probe', BAD_RULES, { query: { dryRun: 'All' } });
-      expect(status).toBe(422);
+      expect(status).toBe(403);
     });
   }
 
@@ -89,7 +89,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
   describe('a policy that every supported kube-apiserver rejects', () => {
     test("creating an invalid policy is denied, and the message uses k0rdent's wording and includes a suggestion", async () => {
       const response = await createPolicy('typo', BAD_RULES);
-      expect(response.status).toBe(422);
+      expect(response.status).toBe(403);
       expect(readMessage(response)).toBe(
         `admission webhook "policies.auditpolicy.dev" denied the request: ${REFUSED}rules[0].level: Unsupported value: "Metdata": supported values: "None", "Metadata", "Request", "RequestResponse"; rules[0].level: did you mean "Metadata"?`,
       );
@@ -105,7 +105,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
 
     test('a policy with Jinja syntax is denied, and the message explains why', async () => {
       const response = await createPolicy('jinja', [{ level: 'None', users: ['team{#1'] }]);
-      expect(response.status).toBe(422);
+      expect(response.status).toBe(403);
       expect(readMessage(response)).toContain(
         `denied the request: rule 1, users[0] contains "{#", which cloud-init would run`,
       );
@@ -113,13 +113,13 @@ export function describeValidation(getStage: () => WebhookStage): void {
 
     test('an invalid update or apply is denied, and the valid policy is kept', async () => {
       await createPolicy('edited', METADATA_RULES);
-      expect((await setRules('edited', BAD_RULES)).status).toBe(422);
+      expect((await setRules('edited', BAD_RULES)).status).toBe(403);
       const applied = await stage.api.raw('PATCH', auditPolicies(namespace, 'edited'), {
         body: policyManifest('edited', BAD_RULES),
         contentType: 'application/apply-patch+yaml',
         query: { fieldManager: 'git', force: true },
       });
-      expect(applied.status).toBe(422);
+      expect(applied.status).toBe(403);
       expect(await stage.api.get(auditPolicies(namespace, 'edited'))).toMatchObject({
         spec: { policy: { rules: METADATA_RULES } },
       });
@@ -128,7 +128,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
     test('an invalid policy that predates the webhook can be labelled, fixed and deleted', async () => {
       const path = auditPolicies(namespace, 'bad-already');
       expect((await patch(path, { metadata: { labels: { a: 'b' } } })).status).toBe(200);
-      expect((await setRules('bad-already', [{ level: 'Metdt' }])).status).toBe(422);
+      expect((await setRules('bad-already', [{ level: 'Metdt' }])).status).toBe(403);
       expect((await setRules('bad-already', METADATA_RULES)).status).toBe(200);
       expect((await remove(path)).status).toBe(200);
     });
@@ -150,7 +150,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
   test('a dry run is validated like a real request, but is not persisted', async () => {
     const query = { dryRun: 'All' };
     expect((await createPolicy('dry-run', METADATA_RULES, { query })).status).toBe(201);
-    expect((await createPolicy('dry-run', BAD_RULES, { query })).status).toBe(422);
+    expect((await createPolicy('dry-run', BAD_RULES, { query })).status).toBe(403);
     expect(await stage.api.find(auditPolicies(namespace, 'dry-run'))).toBeUndefined();
   });
 
@@ -162,7 +162,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
 
   test('a policy with 40,000 rules is denied, and the message states the limit', async () => {
     const response = await createPolicy('huge', Array(40_000).fill({ level: 'None' }));
-    expect(response.status).toBe(422);
+    expect(response.status).toBe(403);
     expect(readMessage(response)).toContain('more than 20000 fields and list entries');
   });
 
@@ -171,7 +171,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
     const fields = Array.from({ length: MAX_PROBLEMS + 1 }, (_, i) => [`user-${i}`, 1]);
     const rules = [{ ...Object.fromEntries(fields), level: 'Metdata' }];
     const response = await createPolicy('mistaken', rules, { query: { dryRun: 'All' } });
-    expect(response.status).toBe(422);
+    expect(response.status).toBe(403);
     expect(readMessage(response)).toMatch(
       /rule 1: unknown field "user-0", did you mean "users"\?.*; and more\./,
     );
@@ -320,7 +320,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
       const name = size.replaceAll(' ', '-');
       expect((await createPolicy(name, rules)).status).toBe(201);
       expect((await setRules(name, edited)).status).toBe(200);
-      expect((await setRules(name, BAD_RULES)).status).toBe(422);
+      expect((await setRules(name, BAD_RULES)).status).toBe(403);
     });
   });
 

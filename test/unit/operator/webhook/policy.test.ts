@@ -19,8 +19,8 @@ describe('a policy that no supported kube-apiserver accepts', () => {
   test("an invalid policy is denied with KCM's exact message, plus a suggestion", () => {
     expect(validate(BAD)).toEqual({
       allowed: false,
-      code: 422,
-      reason: 'Invalid',
+      code: 403,
+      reason: 'Forbidden',
       message:
         'the ClusterAuditPolicy is invalid: invalid audit policy provided: rules[0].level: Unsupported value: "Metdata": supported values: "None", "Metadata", "Request", "RequestResponse"; rules[0].level: did you mean "Metadata"?',
       warnings: [],
@@ -30,7 +30,7 @@ describe('a policy that no supported kube-apiserver accepts', () => {
   test('for a policy with thousands of errors, the message shows the first error and notes that there are more', () => {
     const fields = Array.from({ length: MAX_VALUES - 100 }, (_, i) => [`user-${i}`, 1]);
     const { code, message } = validate({ rules: [{ ...Object.fromEntries(fields), level: 'Metdata' }] });
-    expect(code).toBe(422);
+    expect(code).toBe(403);
     expect(message).toMatch(/rule 1: unknown field "user-0", did you mean "users"\?.*; and more\./);
   });
 
@@ -58,7 +58,7 @@ describe('a policy that no supported kube-apiserver accepts', () => {
     ],
   ])('the webhook denies a policy with %s', (_, policy, part) => {
     const { allowed, code, message } = validate(policy);
-    expect({ allowed, code }).toEqual({ allowed: false, code: 422 });
+    expect({ allowed, code }).toEqual({ allowed: false, code: 403 });
     expect(message).toContain(part);
   });
 

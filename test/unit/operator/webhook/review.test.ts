@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { allow, readReview, denyAsForbidden, writeReview } from '../../../../src/operator/webhook/review.ts';
+import { allow, readReview, deny, writeReview } from '../../../../src/operator/webhook/review.ts';
 
 const REQUEST = {
   uid: 'u',
@@ -46,7 +46,7 @@ test('the response carries the UID of the request', () => {
     kind: 'AdmissionReview',
     response: { uid: 'u', allowed: true },
   });
-  expect(writeReview('u', denyAsForbidden('no'))).toMatchObject({
+  expect(writeReview('u', deny('no'))).toMatchObject({
     response: { uid: 'u', allowed: false, status: { code: 403, reason: 'Forbidden', message: 'no' } },
   });
   expect(writeReview('u', allow(['careful']))).toMatchObject({ response: { warnings: ['careful'] } });
