@@ -2,19 +2,6 @@ import { at, getList, getShortString, getString } from '../../api/json.ts';
 import * as names from '../../api/names.ts';
 import { getAnnotation, getLabel, readObjectMeta } from '../plan/objects/object-meta.ts';
 
-const USER_ANNOTATIONS = [
-  names.ANNOTATION_PROPAGATION,
-  names.ANNOTATION_PAUSED,
-  names.ANNOTATION_CHANGE_NOW,
-  names.ANNOTATION_APPROVED,
-  names.ANNOTATION_ETCD_MEMBER_REMOVED,
-  names.ANNOTATION_WAVE,
-  names.ANNOTATION_WINDOW,
-  names.ANNOTATION_SOAK,
-  names.ANNOTATION_KUBERNETES_VERSION,
-  names.ANNOTATION_DEFAULT,
-  names.ANNOTATION_POLICY,
-];
 const FLUX_GROUP = 'kustomize.toolkit.fluxcd.io';
 const FLUX_MANAGER = 'kustomize-controller';
 
@@ -40,7 +27,7 @@ export function warnAboutFlux(
     !['ignore', 'ifnotpresent'].includes(mode);
   if (!isSynced || fieldManager === FLUX_MANAGER || fieldManager === names.FIELD_MANAGER) return [];
   const subject = `${getShortString(object, 'kind') ?? ''} "${getShortString(object, 'metadata', 'name') ?? ''}"`;
-  return USER_ANNOTATIONS.flatMap((name) => {
+  return names.USER_ANNOTATIONS.flatMap((name) => {
     const isChanged = getAnnotation(object, name) !== getAnnotation(oldObject, name);
     if (isChanged && listManagers(oldObject, name).includes(FLUX_MANAGER))
       return `${subject}: Flux will restore annotation ${name} at its next sync. Change it in Git.`;

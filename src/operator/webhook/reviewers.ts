@@ -80,7 +80,8 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
   };
 
   const reviewAnnotations = (request: RequestSummary): AdmissionResponse => {
-    if (!cache.kcmPresent || request.newDelays.length === 0) return allow(request.fluxWarnings);
+    const warnings = [...request.unknownKeys.warnings, ...request.fluxWarnings];
+    if (!cache.kcmPresent || request.newDelays.length === 0) return allow(warnings);
     const references = cache.deployments.byIndex('policy', toKey(request));
     // The annotations do take effect if the operator rolls the policy out to every cluster that references it. A new policy has no
     // references yet, so the other clusters of its namespace decide.
@@ -88,10 +89,10 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
       references.length > 0
         ? references.every((reference) => reference.assignment ?? !isKcmManaged(cache, reference))
         : cache.targets.byIndex('namespace', request.namespace).some(({ kcm }) => kcm);
-    if (isEffective) return allow(request.fluxWarnings);
+    if (isEffective) return allow(warnings);
     return allow([
       ...warnAboutIgnoredDelays(`ClusterAuditPolicy "${request.name}"`, request.newDelays),
-      ...request.fluxWarnings,
+      ...warnings,
     ]);
   };
 
