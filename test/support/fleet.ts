@@ -36,6 +36,11 @@ export function releaseManifest(name: string, values: Json = {}, spec: Json = {}
   };
 }
 
+/** The `dependsOn` entry that makes Flux wait for a policy. */
+export function policyDependency(name: string): { name: string; readyExpr: string } {
+  return { name, readyExpr: 'has(self.spec.values.audit) && has(self.spec.values.audit.policyRef)' };
+}
+
 /** A fleet in one namespace, with methods that create and read its objects. */
 export interface Fleet {
   readonly namespace: string;

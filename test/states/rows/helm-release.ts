@@ -1,3 +1,4 @@
+import { policyDependency } from '../../support/fleet.ts';
 import { dig } from '../../support/json.ts';
 import { CREATED, UPDATED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
@@ -30,6 +31,11 @@ async function setUpFailed(w: World): Promise<void> {
   await w.s.flux.fail(w.namespace, w.name);
 }
 
+async function setUpAwaiting(w: World): Promise<void> {
+  w.pauseFlux();
+  await w.createRelease({}, { dependsOn: [policyDependency(w.name)] });
+}
+
 /** Rows about HelmReleases that are suspended, being deleted, rolling out or failed. */
 export const helmReleaseRows = defineRows({ group }, [
   {
@@ -41,6 +47,39 @@ export const helmReleaseRows = defineRows({ group }, [
     message:
       'HelmRelease "suspended-first": suspended. ClusterAuditPolicy "suspended-first-policy" (hash <hash>) waits until you resume it with "kubectl patch helmrelease -n <namespace> suspended-first --type=merge -p \'spec: {suspend: false}\'", or in Git if it is suspended there.',
     deployed: 'nothing',
+  },
+  {
+    id: 'awaits-reference',
+    given: 'Flux waits for a policy, but the cluster references none.',
+    arrange: setUpAwaiting,
+    act: (w) => w.createDeployment({ auditPolicy: null }),
+    condition: { status: 'False', reason: 'PolicyRequired' },
+    message:
+      'Reference a policy in spec.auditPolicy. Flux waits for a policy, and until then neither installs nor upgrades HelmRelease "awaits-reference". To run the cluster without auditing instead, remove the dependsOn entry for audit.policyRef, in Git if it is set there.',
+    deployed: 'nothing',
+  },
+  {
+    id: 'awaits-missing',
+    given: 'Flux waits for a policy that does not exist.',
+    arrange: setUpAwaiting,
+    act: (w) => w.createDeployment(),
+    condition: { status: 'False', reason: 'PolicyNotFound' },
+    message: '… Create it, or correct spec.auditPolicy. Flux waits for a policy, …',
+    events: ['Warning ClusterAuditPolicyError'],
+    deployed: 'nothing',
+  },
+  {
+    id: 'dependency-cleared',
+    given: 'The reference is cleared while the HelmRelease requires a policy.',
+    arrange: async (w) => {
+      await w.deliver();
+      await w.patchRelease({ spec: { dependsOn: [policyDependency(w.name)] } });
+      await w.waitUntilSettled();
+    },
+    act: (w) => w.setReference(null),
+    condition: { status: 'False', reason: 'PolicyRequired' },
+    message:
+      'HelmRelease "dependency-cleared": hash <deployed> is still in the values. First remove its dependsOn entry for audit.policyRef, in Git if it is set there, or the cluster could no longer scale or upgrade.',
   },
   {
     id: 'resumed',

@@ -1,4 +1,4 @@
-import { configMapName, ANNOTATION_REQUIRED } from '../../../api/names.ts';
+import { configMapName } from '../../../api/names.ts';
 import type { Reason } from '../../../api/reasons.ts';
 import type { Assessment } from '../assess.ts';
 import { buildClusterCondition, formatManagers, planProblemEvents, joinSentences } from '../messages.ts';
@@ -25,6 +25,8 @@ const NO_OP: Plan = { actions: [], condition: 'remove', events: [] };
 export function planClear(cluster: Assessment): Plan {
   const { configMap, deployment, target, otherManagers, ownership } = cluster;
   if (target === undefined || target.deleting || deployment.dryRun) return NO_OP;
+  // No removal starts while Flux waits, so the control plane may still need its ConfigMap.
+  if (target.isAwaitingPolicy) return NO_OP;
   const { policyRef } = target;
   if (policyRef?.name === configMapName(deployment.name)) {
     const isKnown =
@@ -46,7 +48,7 @@ function clearValues(cluster: Assessment, target: DeliveryTarget, policyRef: Pol
   const { kind, place } = target.terms;
   const subject = `${kind} "${target.name}": hash ${hash} is still in the ${place}.`;
   if (target.isPolicyRequired) {
-    const action = `First remove its annotation ${ANNOTATION_REQUIRED}, in Git if it is set there, or the cluster could no longer scale or upgrade.`;
+    const action = `First remove its ${target.terms.requirement}, in Git if it is set there, or the cluster could no longer scale or upgrade.`;
     return planWait(cluster, 'PolicyRequired', `${subject} ${action}`);
   }
   if (remoteTarget !== undefined) {

@@ -3,7 +3,12 @@ import { configMapName } from '../../../api/names.ts';
 import { REASONS, type Reason } from '../../../api/reasons.ts';
 import { buildClusterCondition, planProblemEvents, joinSentences } from '../messages.ts';
 import { isFinished, isInProgress } from '../objects/changes.ts';
-import { describeInProgress, describeRollout, type RolloutCondition } from '../rollout/condition.ts';
+import {
+  describeInProgress,
+  describeRollout,
+  reportsProgress,
+  type RolloutCondition,
+} from '../rollout/condition.ts';
 import { claimCanary } from '../rollout/halt-and-canary.ts';
 import { describeLostBackend } from '../rollout/lost-policy.ts';
 import { startRecord, continueRecord } from '../rollout/record-writes.ts';
@@ -46,7 +51,7 @@ function buildDeliveryCondition(cluster: DeliverableCluster): ClusterCondition |
       isRepeated ? message : joinSentences(message, cluster.quorumWarning),
     );
   if (!areValuesCurrent)
-    return controlPlane.isObservable
+    return reportsProgress(cluster)
       ? toCondition(describeInProgress(subject))
       : buildSuccessCondition(cluster);
   const isUnchanged = !isInProgress(rollout.phase) && !rollout.isRecordOutdated;

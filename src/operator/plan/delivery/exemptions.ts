@@ -61,7 +61,9 @@ function clusterWouldBeUnaudited({
   isInstalled,
   record,
   overwritten,
+  target,
 }: Assessment): boolean {
+  if (target?.isAwaitingPolicy) return false;
   const isNew = !isInstalled && record === undefined;
   const hasNoFallback = overwritten === undefined && (isNew || hashAtRisk !== undefined);
   return hasNoFallback && fleet?.desired?.isPromoted === true;

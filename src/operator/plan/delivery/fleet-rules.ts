@@ -31,7 +31,9 @@ export function revisionIsHalted(cluster: Assessment, change: Change): ClosedGat
     message: joinSentences(
       suggestRevert(cluster),
       `${describeChange(change)} is halted, because it broke ${isOwn ? `cluster "${halt.cluster}" (${halt.error})` : HIDDEN_CLUSTER}.`,
-      isUnaudited ? 'This cluster has no audit policy, so it records nothing.' : undefined,
+      isUnaudited && !cluster.target?.isAwaitingPolicy
+        ? 'This cluster has no audit policy, so it records nothing.'
+        : undefined,
       `If the policy was not the cause, repair that cluster. To retry here instead, which can break this cluster too, run ${formatChangeNowCommand(deployment, change.hash)}.`,
     ),
     event: 'ChangeHalted',

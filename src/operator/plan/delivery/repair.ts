@@ -112,8 +112,9 @@ function reapply(
   const hash = sha256.slice(0, 8);
   if (!canDeliver(cluster, hash)) return [];
   const mount = checkPolicyMounted(controlPlane, hash);
-  // If the control plane cannot be read, assume that it is unchanged until Flux first attempts a release.
-  const isInUse = mount === 'reads' || (mount === 'unknown' && target.attemptedGeneration === 0);
+  // If the control plane cannot be read, assume that it is unchanged until Flux attempts a release.
+  const isUnchanged = target.attemptedGeneration === 0 || target.isAwaitingPolicy === true;
+  const isInUse = mount === 'reads' || (mount === 'unknown' && isUnchanged);
   const isHarmless = target.policyRef === undefined && isInUse;
   if (!isHarmless && (!mayRoll || target.flux.suspended)) return [];
   const isRecreated = isHarmless && target.attemptedGeneration === 0;

@@ -31,8 +31,19 @@ export function readHelmRelease(raw: unknown): DeliveryTarget {
     settled: isSettled(raw, meta.generation),
     ...(failure ? { failure, ...(isRetried && { isRetried }) } : {}),
     installed: getList(raw, 'status', 'history').length > 0,
+    ...(hasPolicyDependency(raw) && {
+      isPolicyRequired: true,
+      ...(!isObject(policyRef) && { isAwaitingPolicy: true }),
+    }),
     flux: readFluxState(raw, meta.namespace, failure),
   };
+}
+
+/** Recognizes the `dependsOn` entry of ADR 18 by the path that it tests, also in CEL's optional syntax. The expression is not evaluated. */
+function hasPolicyDependency(raw: unknown): boolean {
+  return getList(raw, 'spec', 'dependsOn').some((entry) =>
+    /\bself\.\??spec\.\??values\.\??audit\.\??policyRef\b/.test(getString(entry, 'readyExpr') ?? ''),
+  );
 }
 
 function readFluxState(raw: unknown, namespace: string, failure: string | undefined): FluxState {

@@ -1,4 +1,4 @@
-import { ANNOTATION_CONTENT, ANNOTATION_POLICY } from '../../../api/names.ts';
+import { ANNOTATION_CONTENT, ANNOTATION_POLICY, ANNOTATION_REQUIRED } from '../../../api/names.ts';
 import type { Reason } from '../../../api/reasons.ts';
 
 /** The words and reasons with which messages describe a target, so that no rule has to ask which kind it has. */
@@ -17,6 +17,8 @@ export interface TargetTerms {
   /** Why a control plane can have no policy flag, and how to give it a log. */
   unusedCause: string;
   logAdvice: string;
+  /** The setting that makes the controller wait for a policy. */
+  requirement: string;
   /** How a user removes the policy. */
   clearAdvice: string;
   /** How to repair a control plane that has lost its policy. */
@@ -34,6 +36,7 @@ export const HELM_RELEASE_TERMS: TargetTerms = {
   field: 'spec.values.audit.policyRef',
   input: 'values',
   template: 'chart',
+  requirement: 'dependsOn entry for audit.policyRef',
   clearAdvice: 'Clear spec.auditPolicy',
   unusedCause: 'The cluster chart does not use audit.policyRef.',
   logAdvice: `Set audit.logPath in the values of the cluster's chart, for example to "-".`,
@@ -58,6 +61,7 @@ export const CLUSTER_TERMS: TargetTerms = {
   field: `annotation ${ANNOTATION_CONTENT}`,
   input: 'topology',
   template: 'class',
+  requirement: `annotation ${ANNOTATION_REQUIRED}`,
   clearAdvice: HELM_RELEASE_TERMS.clearAdvice,
   unusedCause:
     'The audit patch of its ClusterClass is missing or overwritten. Run "kubectl audit-policy check".',

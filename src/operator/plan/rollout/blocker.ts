@@ -69,7 +69,7 @@ export function describeUpgrade(cluster: Assessment): string {
 /** Returns a warning if resuming the HelmRelease would make Flux remove the policy or apply a halted revision. */
 export function describeResumeRisk(cluster: Assessment): string | undefined {
   const { hashAtRisk, valuesHash: hash } = cluster;
-  if (hashAtRisk !== undefined)
+  if (hashAtRisk !== undefined && !cluster.target?.isAwaitingPolicy)
     return `Do not resume it yet: Flux would remove hash ${hashAtRisk} from the control plane, which would then record nothing.`;
   const halt = cluster.fleet?.recorded?.halt ?? findAnnotatedRevision(cluster, hash)?.halt;
   if (halt === undefined || hash === NO_POLICY || cluster.isWriteApplied) return undefined;

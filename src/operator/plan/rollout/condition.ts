@@ -79,9 +79,14 @@ export function describeRollout(cluster: Assessment): RolloutCondition | undefin
     target.attemptedGeneration === target.generation && !target.settled && spec !== 'revision';
   if (isRepeating && reason === ('RolloutFailed' satisfies Reason) && target.flux.hasFailedBefore)
     return { ...toFailure(message), isRepeated: true };
-  if (!controlPlane.isObservable && (phase !== 'stuck' || !cluster.isInstalled)) return undefined;
+  if (!reportsProgress(cluster) && (phase !== 'stuck' || !cluster.isInstalled)) return undefined;
   const blocker = describeBlocker(cluster);
   return isRemoval ? toRollingOut(REMOVAL_IN_PROGRESS, blocker) : describeInProgress(subject, blocker);
+}
+
+/** If the control plane cannot be observed, a delivery counts as a success, unless the installation has been waiting for that delivery. */
+export function reportsProgress({ controlPlane, isInstalled, target }: Assessment): boolean {
+  return controlPlane.isObservable || (!isInstalled && target?.isPolicyRequired === true);
 }
 
 function toFailure(...parts: (string | undefined)[]): RolloutCondition {

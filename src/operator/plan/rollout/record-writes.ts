@@ -41,7 +41,8 @@ export function assessCurrentHealth(
   const { controlPlane } = cluster;
   if (!cluster.isInstalled) return 'new';
   // An update that only restores auditing on a running cluster does not need a slot, and is never reverted or blamed for a failure.
-  if (isRunning(cluster, hash) || cluster.hashAtRisk !== undefined) return 'unhealthy';
+  const isAtRisk = cluster.hashAtRisk !== undefined && !cluster.target?.isAwaitingPolicy;
+  if (isRunning(cluster, hash) || isAtRisk) return 'unhealthy';
   // The same may be true if a rebuild has removed the policy from a spec that the paused provider has not applied.
   if (cluster.record === undefined && controlPlane.isProviderPaused && controlPlane.nodes?.hasOutdated)
     return 'unhealthy';

@@ -53,7 +53,7 @@ export interface ClusterFacts extends Required<Observed> {
   record: RolloutRecord | undefined;
   isWriteApplied: boolean;
   isRolledBack: boolean;
-  /** The hash of the running policy. Only set if Flux is about to remove that policy because a recreated HelmRelease lacks it. */
+  /** The hash of the running policy. Only set if a recreated HelmRelease is missing that policy. Flux removes it, unless Flux waits. */
   hashAtRisk: string | undefined;
   /** The sha256 of the revision that the cluster ran before the policy reference disappeared from its Helm values. */
   lostRevision: string | undefined;

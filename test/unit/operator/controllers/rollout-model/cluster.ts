@@ -62,6 +62,8 @@ export interface Traits {
   className?: string;
   /** Whether the target is `spec.auditPolicy`. `values` is then the hash of that policy, and KCM stalls until `missingUntil`. */
   hasKcm?: boolean;
+  /** Whether the HelmRelease has the `dependsOn` entry for as long as the cluster references a policy. */
+  hasDependency?: boolean;
   /** Whether etcd is simulated. Its behaviour is recorded only for kubeadm and k0s on machines, so other kinds ignore this trait. */
   hasEtcd?: boolean;
 }
@@ -123,6 +125,8 @@ export class SimulatedCluster {
   isInstalled = true;
   /** `new` and `rebuilt` last until the cluster gets its policy. Any other target that the history has created is `recreated`. */
   origin: 'old' | 'new' | 'rebuilt' | 'recreated' = 'old';
+  /** Whether the HelmRelease has the `dependsOn` entry now. */
+  isPolicyRequired = false;
   #isSuspended = false;
   /** The minute at which a user resumes the HelmRelease. */
   resumesAt = 0;
@@ -188,6 +192,9 @@ export class SimulatedCluster {
   set isSuspended(value: boolean) {
     this.#isSuspended = value;
   }
+  get isAwaitingPolicy(): boolean {
+    return this.isPolicyRequired && this.values === NONE;
+  }
   get config(): string {
     return [this.values, this.otherValues.kubernetes, this.otherValues.changes].join('/');
   }
@@ -235,7 +242,7 @@ export class SimulatedCluster {
     if (this.isSuspended) return;
     // Flux finishes the current attempt before it picks up newer values.
     if (flux.generation !== this.generation && flux.state !== 'working') {
-      if (now < this.missingUntil) return;
+      if (now < this.missingUntil || this.isAwaitingPolicy) return;
       this.flux = {
         ...flux,
         generation: this.generation,

@@ -12,7 +12,7 @@ interface Attempt {
   wasHidden: boolean;
 }
 
-/** Checks that a good revision is never halted unless its own node failed, and that an audited cluster keeps a policy. */
+/** Checks that a good revision is never halted unless its own node failed. */
 export class EverydayInvariants {
   readonly #model: RolloutModel;
   readonly #report: Report;
@@ -20,8 +20,6 @@ export class EverydayInvariants {
   /** The previous attempt, which the operator may halt in the same minute as it replaces the revision. */
   readonly #earlier = new Map<SimulatedCluster, Attempt | undefined>();
   readonly #checkedHalts = new Set<string>();
-  /** The clusters whose values lost their reference because a user cleared it. */
-  readonly #cleared = new Set<SimulatedCluster>();
 
   constructor(model: RolloutModel, report: Report) {
     this.#model = model;
@@ -29,9 +27,7 @@ export class EverydayInvariants {
   }
 
   onValuesChange(cluster: SimulatedCluster): void {
-    const { flux, name, values } = cluster;
-    if (values === NONE && this.#model.getDesiredHash(name) === NONE) this.#cleared.add(cluster);
-    else this.#cleared.delete(cluster);
+    const { flux, values } = cluster;
     if (values === NONE || values === this.#attempts.get(cluster)?.hash) return;
     const last = this.#attempts.get(cluster);
     this.#updateAttempt(cluster);
@@ -40,12 +36,8 @@ export class EverydayInvariants {
     this.#attempts.set(cluster, { hash: values, wasReleaseHealthy, hasFailed: false, wasHidden: false });
   }
 
-  /** @param hasWorked whether the operator was running throughout the last minute */
-  check(hasWorked: boolean): void {
-    for (const cluster of this.#model.clusters.values()) {
-      this.#updateAttempt(cluster);
-      if (hasWorked && !this.#model.isOutOfReach(cluster)) this.#checkAudited(cluster);
-    }
+  check(): void {
+    for (const cluster of this.#model.clusters.values()) this.#updateAttempt(cluster);
     for (const { hash, name, since } of this.#model.halts()) {
       if (this.#checkedHalts.has(`${hash} ${since}`)) continue;
       this.#checkedHalts.add(`${hash} ${since}`);
@@ -91,51 +83,6 @@ export class EverydayInvariants {
           ? 'a good revision is halted, because nobody could see which node failed'
           : 'a good revision is halted although none of its nodes failed',
       `${hash} by ${cluster.name}: ${this.#model.condition(cluster).message}`,
-    );
-  }
-
-  /** Detects a control plane that still has its policy, but will lose it at the next Flux upgrade. */
-  #checkAudited(cluster: SimulatedCluster): void {
-    const model = this.#model;
-    const { name, mountedHash, values } = cluster;
-    if (
-      values !== NONE ||
-      mountedHash === NONE ||
-      !cluster.ran.has(mountedHash) ||
-      cluster.runs(NONE) ||
-      this.#cleared.has(cluster)
-    )
-      return;
-    const { message, reason } = model.condition(cluster);
-    if (model.getDesiredHash(name) === NONE) return;
-    // Removing a revision that was halted before it finished may be intentional.
-    const isHalted =
-      model.isHalted(mountedHash) &&
-      cluster.flux.generation > 0 &&
-      !['done', 'applied'].includes(model.record(cluster).state);
-    const excuses = [
-      ['a paused cluster loses its policy', reason === 'Paused'],
-      ['a cluster loses its policy after two overwrites', model.countReapplies(cluster) >= 2],
-      ['an unreadable cluster loses its policy', model.now <= (model.unreadableUntil.get(name) ?? 0)],
-      [
-        'a cluster loses a bad or halted revision',
-        isHalted || cluster.isBrokenBy(model.getFault(mountedHash)),
-      ],
-    ] as const;
-    const [excuse] = excuses.find(([, applies]) => applies) ?? [];
-    const isReadable = cluster.traits.kind !== 'dark' && cluster.traits.kind !== 'other';
-    const [isStored, isRecorded] = [
-      model.hasRevisionContent(cluster, mountedHash),
-      model.record(cluster).hash === mountedHash,
-    ];
-    const isRecreated = cluster.flux.generation === 0 && model.record(cluster).state !== 'failed';
-    const isFindable = isReadable ? isStored || isRecorded : isStored && isRecorded && isRecreated;
-    this.#report(
-      excuse ??
-        (isFindable
-          ? 'an audited cluster loses its policy'
-          : 'an audited cluster loses its policy, because its revision cannot be found after a rebuild'),
-      `${name} runs ${mountedHash}: ${reason} ${message}`,
     );
   }
 }

@@ -49,6 +49,7 @@ const SKIPPED_CHECKS = {
   'a restored revision skips its window': 84,
   'a new, rebuilt or managed cluster skips its window': 132,
   'a new or rebuilt cluster may skip the waves': 375,
+  'a cluster without the dependsOn entry loses its policy': 260,
   'a paused cluster loses its policy': 50,
   'an unreadable cluster loses its policy': 25,
   'a cluster loses its policy after two overwrites': 3,

@@ -25,6 +25,8 @@ function chooseSubjects(seed: number) {
     classShare: seed % 3 !== 0 ? 0 : seed % 9 === 0 ? 1 : 0.5,
     /** How many of the other clusters roll out through KCM. */
     kcmClusters: [6, 6, 3][seed % 13] ?? 0,
+    /** Whether Flux waits for the policies of the remaining clusters. */
+    hasDependency: seed % 17 < 8,
   };
 }
 
@@ -55,6 +57,7 @@ function generateFleet(
       hasClass,
       className: hasClass && id % 2 === 1 && 'second',
       hasKcm: !hasClass && id < subjects.kcmClusters,
+      hasDependency: subjects.hasDependency && !hasClass && id >= subjects.kcmClusters && kind !== 'managed',
       hasTwoNodes: subjects.hasWaveEvents && kind === 'k0s' && chance(0.3),
       isFragile: chance(0.3),
       needsManualRepair: chance(0.4),

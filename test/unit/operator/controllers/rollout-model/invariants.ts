@@ -1,4 +1,5 @@
 import { isUpToDate } from '../../../../support/provider/model.ts';
+import { AuditInvariants } from './audit-invariants.ts';
 import { NONE, type SimulatedCluster } from './cluster.ts';
 import { isFalseSuccess } from './drift.ts';
 import { EtcdInvariants } from './etcd-invariants.ts';
@@ -18,6 +19,9 @@ export type Violation =
   | 'a good revision never arrives'
   | 'a good revision is halted although none of its nodes failed'
   | 'an audited cluster loses its policy'
+  | 'a cluster loses its policy although Flux should wait'
+  | 'a lost policy is not restored within two minutes'
+  | 'the condition does not say that Flux waits'
   | 'more clusters change than the limit allows'
   | 'a healthy cluster with the right revision is called failed'
   | 'a revision is called done that never ran on all nodes'
@@ -57,6 +61,7 @@ export class Invariants {
   readonly waits: WaitInvariants;
   readonly #model: RolloutModel;
   readonly #everyday: EverydayInvariants;
+  readonly #audit: AuditInvariants;
   readonly #etcd: EtcdInvariants;
   readonly #log: (line: string) => void;
   /** The clusters that were healthy when their values changed, and whose change was not forced by a user. */
@@ -72,6 +77,7 @@ export class Invariants {
     this.#model = model;
     this.#log = log;
     this.#everyday = new EverydayInvariants(model, (what, detail) => this.report(what, detail));
+    this.#audit = new AuditInvariants(model, (what, detail) => this.report(what, detail));
     this.#etcd = new EtcdInvariants(model, (what, detail) => this.report(what, detail));
     this.waits = new WaitInvariants(model, (what, detail) => this.report(what, detail));
     this.waves = new WaveInvariants(model, this.waits, (what, detail) => this.report(what, detail));
@@ -110,6 +116,7 @@ export class Invariants {
     const { name, values } = cluster;
     const wish = model.deployments.get(name);
     this.#everyday.onValuesChange(cluster);
+    this.#audit.onValuesChange(cluster);
     this.#etcd.onValuesChange(cluster);
     const isForced =
       wish?.changeNow === values ||
@@ -161,7 +168,8 @@ export class Invariants {
 
   /** Checks the invariants that must hold at every minute. */
   check(): void {
-    this.#everyday.check(this.#model.isUp);
+    this.#everyday.check();
+    this.#audit.check();
     this.#etcd.check();
     this.waits.check();
     this.waves.check();

@@ -17,6 +17,7 @@ import { readObjectMeta } from '../../../../../src/operator/plan/objects/object-
 import type { PlanSettings } from '../../../../../src/operator/plan/types.ts';
 import { sha256Hex } from '../../../../../src/policy/hash.ts';
 import { FakeClock } from '../../../../support/fake-clock.ts';
+import { policyDependency } from '../../../../support/fleet.ts';
 import { NONE, SimulatedCluster, type Fault, type Traits } from './cluster.ts';
 import { getAssignedHash, reconcileAsKcm } from './kcm.ts';
 import { MemoryApi, mergePatch } from './memory-api.ts';
@@ -230,8 +231,16 @@ export class RolloutModel {
     cluster.onRecreated(!cluster.traits.hasKcm);
     cluster.flux = { ...cluster.flux, generation: 0, state: 'settled', history: [] };
     this.#put(kinds.HELM_RELEASES, cluster, { spec: { values: {} } });
+    this.#applyDependency(cluster);
     this.#stepKcm(cluster);
     this.publish(cluster);
+  }
+
+  #applyDependency(cluster: SimulatedCluster): void {
+    if (!cluster.traits.hasDependency) return;
+    cluster.isPolicyRequired = this.deployments.get(cluster.name)?.policy !== undefined;
+    const dependsOn = cluster.isPolicyRequired ? [policyDependency(cluster.name)] : null;
+    this.#put(kinds.HELM_RELEASES, cluster, { spec: { dependsOn } });
   }
 
   /** The chart's mutating admission policy gives a new ClusterDeployment the annotated policy, unless the manifest has the field. */
@@ -395,6 +404,7 @@ export class RolloutModel {
     if (hasKcm) settings.policy ??= before.policy;
     this.deployments.set(name, settings);
     if (settings.policy !== before.policy && cluster.origin !== 'old') cluster.origin = 'recreated';
+    this.#applyDependency(cluster);
     const annotations = {
       'auditpolicy.dev/wave': String(settings.wave),
       'auditpolicy.dev/paused': String(settings.isPaused),

@@ -446,4 +446,18 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 68,
   },
+  'an unobservable cluster whose restore has just finished does not become the canary': {
+    fleet: {
+      c1: { kind: 'other', hasDependency: true, wave: 1 },
+      c2: { wave: 1, window: 'Tue 02:00-06:00' },
+      c4: { wave: 1, window: 'Tue 02:00-06:00' },
+    },
+    events: [
+      [2071, 'a window has a typo', 'c1'],
+      [15254, 'writes fail with 500', 'c1'],
+      [30368, 'restore from Git or a backup', 'c1', 0, 15, 2],
+      [39745, 'a good edit', 'c1', 2],
+    ],
+    minutes: 40320,
+  },
 };

@@ -100,6 +100,7 @@ export class WaitInvariants {
   #isUnauditedByWindow(cluster: SimulatedCluster): boolean {
     const model = this.#model;
     if (cluster.origin !== 'new' && cluster.origin !== 'rebuilt') return false;
+    if (cluster.isAwaitingPolicy && cluster.mountedHash !== NONE) return false;
     const { message, reason } = model.condition(cluster);
     const hash = model.getDesiredHash(cluster.name);
     const isCanaryDone = (other: SimulatedCluster) =>
