@@ -63,6 +63,25 @@ test.each([
 });
 
 test.each([
+  ['argocd-controller', 'a', 'Argo CD application app'],
+  ['argocd-controller', 'b', undefined],
+  ['kubectl-client-side-apply', 'a', undefined],
+])(
+  'after a client-side apply by %s, annotation %s has the GitOps owner %s',
+  (manager, annotation, expected) => {
+    const key = 'kubectl.kubernetes.io/last-applied-configuration';
+    const annotations = {
+      'argocd.argoproj.io/tracking-id': 'app:',
+      [key]: '{"metadata":{"annotations":{"a":"b"}}}',
+    };
+    const managedFields = [
+      { manager, fieldsV1: { 'f:metadata': { 'f:annotations': { [`f:${key}`]: {} } } } },
+    ];
+    expect(findAnnotationOwner({ metadata: { annotations, managedFields } }, annotation)).toBe(expected);
+  },
+);
+
+test.each([
   ['undo', "missing required argument 'policy'"],
   ['undo p --to none', 'Must be the 8 characters of a hash'],
   ['approve c --hash 61D03756', 'Must be the 8 characters of a hash'],

@@ -29,6 +29,8 @@ interface CrdCheck {
   keepsAuditPolicy?: boolean;
   /** True for KCM's ClusterAuditPolicy CRD, whose spec is immutable. */
   isSpecImmutable?: boolean;
+  /** Whether the schema comes from this project. Undefined if that is unknown. */
+  isOurs?: boolean | undefined;
 }
 
 /** Checks that the CRDs are installed and served. With `acceptsOldKcm`, KCM older than 1.10 does not fail the check. */
@@ -68,6 +70,8 @@ export async function checkDefinitions(client: KubeClient, acceptsOldKcm = false
   }
   if (deployments.keepsAuditPolicy === false && policies.isSpecImmutable === false)
     findings.push(info('kcm-upgrade', UPGRADE_WARNING));
+  if (managements.isServed && keeps && deployments.isOurs === false && policies.isOurs)
+    findings.push(failed('kcm-crd', REPLACED_CRD));
   return {
     findings,
     hasManagements: managements.isServed,
@@ -80,6 +84,8 @@ export async function checkDefinitions(client: KubeClient, acceptsOldKcm = false
 }
 
 const UPGRADE_WARNING = `warning: KCM 1.10 has its own CRD ${kinds.crdName(kinds.CLUSTER_AUDIT_POLICIES)}, so "helm upgrade" of KCM fails with "invalid ownership metadata". Add --take-ownership to that command`;
+
+const REPLACED_CRD = `CRD ${kinds.crdName(kinds.CLUSTER_AUDIT_POLICIES)}: this project's schema has replaced KCM's, so policies can be edited, and KCM delivers an edit to all clusters without a canary. Set the chart value crds.k0rdent=never, and then apply that CRD from KCM's chart again`;
 
 interface MissingCrdOptions {
   isRequired: boolean;
@@ -121,15 +127,20 @@ async function checkDefinition(
 function evaluate(raw: unknown, kind: kinds.Resource, check: string): CrdCheck {
   const { served, keepsAuditPolicy, isSpecImmutable = false } = readCrd(raw, kind);
   const name = kinds.crdName(kind);
-  const origin = [describeSchema(raw, kind), describeOwner(raw)]
-    .filter((word) => word !== undefined)
-    .join(', ');
+  const schema = describeSchema(raw, kind);
+  const origin = [schema, describeOwner(raw)].filter((word) => word !== undefined).join(', ');
   const problem = findCrdProblem(raw, kind, served);
   const finding =
     problem === undefined
       ? ok(check, `CRD ${name}: served; ${origin}`)
       : failed(check, `CRD ${name}: ${problem}; ${origin}`);
-  return { isServed: served, keepsAuditPolicy, isSpecImmutable, finding };
+  return {
+    isServed: served,
+    keepsAuditPolicy,
+    isSpecImmutable,
+    isOurs: schema?.startsWith('this project'),
+    finding,
+  };
 }
 
 function findCrdProblem(raw: unknown, { version }: kinds.Resource, served: boolean): string | undefined {

@@ -3,6 +3,7 @@ import { LABEL_FLUX_NAME, LABEL_FLUX_NAMESPACE } from '../../../api/names.ts';
 import { getAnnotation, getLabel } from '../../../operator/plan/objects/object-meta.ts';
 
 const KUSTOMIZE_GROUP = 'kustomize.toolkit.fluxcd.io';
+const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 const FLUX_MANAGERS = ['kustomize-controller', 'helm-controller'];
 const ARGO_MANAGERS = ['argocd-controller', 'argocd-application-controller'];
 
@@ -25,7 +26,17 @@ export function findGitOpsOwner(raw: unknown): string | undefined {
 /** Like `findGitOpsOwner`, but only if Git sets this annotation. */
 export function findAnnotationOwner(raw: unknown, annotation: string): string | undefined {
   const path = ['f:metadata', 'f:annotations', `f:${annotation}`];
-  return isOwnedBy(raw, [...FLUX_MANAGERS, ...ARGO_MANAGERS], ...path) ? findGitOpsOwner(raw) : undefined;
+  const isInGit =
+    isOwnedBy(raw, [...FLUX_MANAGERS, ...ARGO_MANAGERS], ...path) || wasAppliedByArgo(raw, annotation);
+  return isInGit ? findGitOpsOwner(raw) : undefined;
+}
+
+/** A client-side apply does not become an owner of a value that is already set, but records its manifest. */
+function wasAppliedByArgo(raw: unknown, annotation: string): boolean {
+  return (
+    isOwnedBy(raw, ARGO_MANAGERS, 'f:metadata', 'f:annotations', `f:${LAST_APPLIED}`) &&
+    getString(raw, 'metadata', 'annotations', LAST_APPLIED)?.includes(`"${annotation}":`) === true
+  );
 }
 
 /** https://fluxcd.io/flux/components/kustomize/kustomizations/#controlling-the-apply-behavior-of-resources */

@@ -87,7 +87,7 @@ export async function writeAnnotation(
     // A second owner would keep the annotation after its removal from Git.
     if (getAnnotation(raw, annotation) === value) return;
     throw new UsageError(
-      `${title}: ${owner} sets annotation ${annotation}, and would restore it. ${value === null ? 'Remove it' : `Set it to ${value}`} in Git.`,
+      `${title}: ${owner} sets annotation ${annotation}, and would restore it. ${value === null ? 'Remove it in Git, and then run this command again' : `Set it to ${value} in Git`}.`,
     );
   }
   const client = createClient(subject, annotation);

@@ -110,7 +110,7 @@ function requireEditable({ fleet, key, raw, title }: Subject): void {
     );
   if (owner !== undefined)
     throw new UsageError(
-      `${title}: ${owner} manages it, and would restore the edit. Revert the edit in Git.`,
+      `${title}: ${owner} manages it, and would restore the edit. Revert the edit in Git. If that owner no longer exists, remove its tracking annotation or label from the policy first.`,
     );
   if (fleet.unreadable.includes(CONTROLLER_REVISIONS.plural))
     throw new UsageError(
