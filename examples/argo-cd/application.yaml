@@ -11,8 +11,13 @@ spec:
     path: fleet # Change: the folder with your policies and clusters.
   destination: {server: 'https://kubernetes.default.svc', namespace: fleet}
   syncPolicy:
-    automated: {prune: true, selfHeal: true}
+    # Prune manually. A policy in use cannot be deleted, and PruneLast waits for paused clusters, so either would block a revert.
+    automated: {selfHeal: true}
+    # Each retry takes the newest commit, so that a failed sync does not delay its own fix.
+    retry: {limit: -1, refresh: true, backoff: {maxDuration: 30s}}
     syncOptions:
       - CreateNamespace=true
-      # A renamed policy can be deleted only after its references have moved.
-      - PruneLast=true
+      # Otherwise a halted policy blocks commits that do not change it.
+      - ApplyOutOfSyncOnly=true
+      # A client-side apply deletes policyRef when Git drops the audit block of a HelmRelease.
+      - ServerSideApply=true

@@ -14,6 +14,11 @@ metadata:
   namespace: fleet
 spec:
   interval: 10m
+  # Flux applies no values without a policy, even if this HelmRelease is replaced or rebuilt.
+  dependsOn:
+    - name: audit-policy-operator
+      namespace: audit-policy-system
+      readyExpr: has(self.spec.values.audit) && has(self.spec.values.audit.policyRef)
   chart:
     spec:
       chart: charts/cluster-templates/k0smotron # Change: the chart of your control plane.
