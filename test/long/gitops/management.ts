@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { fetchUpstreamCrds } from '../../control-plane/crds.ts';
-import { type ControlPlane, startControlPlane } from '../../control-plane/start.ts';
+import type { ControlPlane } from '../../control-plane/start.ts';
 import { type Api, apiFromKubeconfig } from '../../support/api.ts';
 import { ChartNode } from '../../support/chart-node.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -12,6 +12,7 @@ import { asArray, dig } from '../../support/json.ts';
 import * as kinds from '../../support/kinds.ts';
 import { buildProgram } from '../../support/operator-process.ts';
 import { Reader, readSectionCommands } from '../../support/reader.ts';
+import { History, startAuditedControlPlane } from '../history.ts';
 import { startFlux } from './flux.ts';
 import { Repository, serveRepositories } from './git.ts';
 
@@ -26,12 +27,14 @@ export const findCondition = (object: unknown, type: string) =>
 /** A management cluster with Flux, the team's repository, and a repository with this project's charts. */
 export class Management {
   readonly api: Api;
+  readonly history: History;
   readonly repository: Repository;
   readonly project: Repository;
   readonly #reader: Reader;
   readonly #gitUrl: string;
 
-  constructor(api: Api, reader: Reader, gitDir: string, gitUrl: string) {
+  constructor(api: Api, history: History, reader: Reader, gitDir: string, gitUrl: string) {
+    this.history = history;
     this.api = api;
     this.#reader = reader;
     this.#gitUrl = gitUrl;
@@ -168,7 +171,7 @@ export async function withManagement(
     return resource;
   };
   try {
-    const controlPlane = track(await startControlPlane());
+    const controlPlane = track(await startAuditedControlPlane());
     const api = await apiFromKubeconfig(controlPlane.kubeconfig);
     const program = buildProgram();
     cleanups.push(
@@ -182,13 +185,15 @@ export async function withManagement(
     cleanups.push(await startFlux(controlPlane, api));
     track(new ChartNode(api, program, 1_000));
     const reader = track(await Reader.start(controlPlane.kubeconfig));
-    await scenario(new Management(api, reader, gitDir, url)).catch(async (error: unknown) => {
-      const { out } = await reader.run(
-        'kubectl get gitrepositories,helmcharts,kustomizations,helmreleases -A; kubectl audit-policy status -A',
-      );
-      console.log(out);
-      throw error;
-    });
+    await scenario(new Management(api, new History(controlPlane.logs.audit), reader, gitDir, url)).catch(
+      async (error: unknown) => {
+        const { out } = await reader.run(
+          'kubectl get gitrepositories,helmcharts,kustomizations,helmreleases -A; kubectl audit-policy status -A',
+        );
+        console.log(out);
+        throw error;
+      },
+    );
   } finally {
     for (const cleanup of cleanups.reverse()) await cleanup();
   }

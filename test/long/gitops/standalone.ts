@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict';
 import { NAMESPACE, RELEASE } from '../../support/chart.ts';
+import { eventually } from '../../support/eventually.ts';
 import { dig } from '../../support/json.ts';
 import * as kinds from '../../support/kinds.ts';
+import {
+  rebuildRelease,
+  replaceRelease,
+  waitForDependency,
+  waitUntilApplied,
+  whileOperatorIsDown,
+} from './disruptions.ts';
 import { type Management, until } from './management.ts';
 import { DEADLY_USER } from './provider.ts';
 
@@ -10,6 +18,7 @@ const POLICY_FILE = 'policies/baseline.yaml';
 const POLICY = kinds.auditPolicies('fleet', 'baseline');
 /** The Kustomization that waits for the nodes. It applies nothing. */
 const ROLLOUT = 'audit-rollout';
+const DEPENDENCY = / {2}dependsOn:.*?readyExpr.*?\n/s;
 
 /** A week of commits to examples/gitops. */
 export async function runStandalone(m: Management): Promise<void> {
@@ -20,6 +29,10 @@ export async function runStandalone(m: Management): Promise<void> {
     holdAndLift,
     annotatePlainly,
     revertBadEdit,
+    forceTypos,
+    replaceAndRebuild,
+    rebuildAfterEdit,
+    removePolicy,
     renamePolicy,
     addAndRemoveOwnPolicy,
     uninstall,
@@ -28,6 +41,8 @@ export async function runStandalone(m: Management): Promise<void> {
     console.log(step.name);
     await step(m);
     await m.pushUnrelated();
+    for (const name of ['edge-1', 'edge-2', 'edge-3'].slice(0, (await m.readHashes()).length))
+      assert.deepEqual(m.history.list(name, 'audited'), [true], `a spec of ${name} had no policy`);
   }
 }
 
@@ -39,8 +54,10 @@ async function install(m: Management): Promise<void> {
   await m.follow('examples/gitops/README.md', 'status');
 }
 
+/** `edge-2` depends on itself, as in the quick start. */
 async function addClusters(m: Management): Promise<void> {
   for (const name of ['edge-2', 'edge-3']) addCluster(m, name);
+  m.repository.edit('clusters/edge-2.yaml', /name: audit-policy-operator\n.*/, 'name: edge-2');
   // The last name goes first, so only its wave can make it the canary.
   m.repository.edit('clusters/edge-3.yaml', 'metadata:\n', "$&  annotations: {auditpolicy.dev/wave: '-1'}\n");
   await m.push();
@@ -112,9 +129,93 @@ async function revertBadEdit(m: Management): Promise<void> {
   assert.equal((await m.api.get(POLICY)).metadata.generation, generation);
   await m.pushUnrelated(ROLLOUT);
   assert.deepEqual((await m.readHashes()).slice(0, 2), [good, good]);
+
+  addCluster(m, 'new');
+  await m.push(ROLLOUT);
+  await until(async () =>
+    assert.match(await waitForCluster(m, 'new', 'ChangeHalted'), /Flux waits for a policy/),
+  );
+  await waitForDependency(m, 'new');
+  assert.deepEqual(m.history.list('new', 'audited'), []);
+
   m.repository.git('revert', '--no-commit', commit);
   await m.push();
-  assert.deepEqual(await m.readHashes(), [good, good, good]);
+  assert.deepEqual(await m.readHashes(), [good, good, good, good]);
+  assert.deepEqual(m.history.list('new', 'audited'), [true]);
+}
+
+async function forceTypos(m: Management): Promise<void> {
+  const before = await m.readFleet();
+  m.repository.edit('flux/sync.yaml', / {2}path: \.\/(policies|clusters)\n/g, '$&  force: true\n');
+  await m.push();
+  for (const [kustomization, file, from, to] of [
+    [
+      'clusters',
+      'clusters/edge-2.yaml',
+      'metadata:\n',
+      '$&  annotations: {auditpolicy.dev/window: Sat 22-04}\n',
+    ],
+    ['audit-policies', POLICY_FILE, 'level: Metadata', 'level: Metadta'],
+  ] as const) {
+    m.repository.edit(file, from, to);
+    const commit = m.repository.commit();
+    await m.waitForFlux(kustomization, /dry-run failed \(Forbidden\).*denied the request/);
+    assert.deepEqual(await m.readFleet(), before);
+    m.repository.git('revert', '--no-commit', commit);
+    await m.push();
+  }
+}
+
+async function replaceAndRebuild(m: Management): Promise<void> {
+  const names = ['edge-1', 'edge-2'];
+  const readGenerations = () =>
+    m.run('kubectl get k0smotroncontrolplanes -n fleet -o jsonpath={..metadata.generation}');
+  const before = await readGenerations();
+  for (const loseReference of [replaceRelease, rebuildRelease]) {
+    for (const name of names) await loseReference(m, name);
+    await waitUntilApplied(m, names);
+    await whileOperatorIsDown(m, async () => {
+      for (const name of names) await loseReference(m, name);
+      for (const name of names) await waitForDependency(m, name);
+    });
+    await waitUntilApplied(m, names);
+  }
+  assert.equal(await readGenerations(), before);
+  await m.push();
+}
+
+/** The running revision is gone, so the cluster keeps its spec until its turn comes. */
+async function rebuildAfterEdit(m: Management): Promise<void> {
+  await whileOperatorIsDown(m, async () => {
+    addRule(m, 'rebuilt');
+    m.repository.commit();
+    await m.waitForFlux('audit-policies', /baseline status: 'InProgress'/);
+    await m.run('kubectl delete controllerrevisions -n fleet --all');
+    await rebuildRelease(m, 'edge-1');
+    await waitForDependency(m, 'edge-1');
+  });
+  await m.push();
+  await waitUntilApplied(m, ['edge-1']);
+}
+
+async function removePolicy(m: Management): Promise<void> {
+  const { repository } = m;
+  repository.edit('clusters/new.yaml', 'auditPolicy: baseline', "auditPolicy: ''");
+  await m.push();
+  assert.match(await waitForCluster(m, 'new', 'PolicyRequired'), /First remove its dependsOn entry/);
+  await assert.rejects(
+    m.run('kubectl audit-policy release -n fleet new --yes'),
+    /First remove its dependsOn entry/,
+  );
+  assert.deepEqual(m.history.list('new', 'audited'), [true]);
+  repository.edit('clusters/new.yaml', DEPENDENCY, '');
+  await m.push();
+  await until(async () => assert.deepEqual((await m.readHashes()).at(-1), undefined));
+  await eventually(() => assert.deepEqual(m.history.list('new', 'audited'), [true, false]));
+  repository.edit('clusters/kustomization.yaml', '  - new.yaml\n', '');
+  repository.git('rm', 'clusters/new.yaml');
+  await m.push();
+  await m.waitUntilDeleted(kinds.helmReleases('fleet', 'new'));
 }
 
 async function renamePolicy(m: Management): Promise<void> {
@@ -130,19 +231,17 @@ async function renamePolicy(m: Management): Promise<void> {
 
 async function addAndRemoveOwnPolicy(m: Management): Promise<void> {
   const { api, repository } = m;
-  const scale = (replicas: number) =>
-    api.mergePatch(kinds.deployments(NAMESPACE, RELEASE), { spec: { replicas } });
-  await scale(0);
-  await until(async () => assert.ok(!(await api.get(kinds.leases(NAMESPACE, RELEASE))).spec?.holderIdentity));
   repository.write('policies/own.yaml', repository.read(POLICY_FILE).replace('name: standard', 'name: own'));
   repository.edit('policies/kustomization.yaml', /$/, '  - own.yaml\n');
   addCluster(m, 'edge-4');
   repository.edit('clusters/edge-4.yaml', 'standard', 'own');
-  const commit = repository.commit();
-  // Without the operator, the policy is not accepted, and its cluster must wait.
-  await m.waitForFlux('audit-policies', /own status: 'InProgress'/);
-  assert.equal(await api.find(kinds.helmReleases('fleet', 'edge-4')), undefined);
-  await scale(2);
+  let commit = '';
+  await whileOperatorIsDown(m, async () => {
+    commit = repository.commit();
+    // Without the operator, the policy is not accepted, and its cluster must wait.
+    await m.waitForFlux('audit-policies', /own status: 'InProgress'/);
+    assert.equal(await api.find(kinds.helmReleases('fleet', 'edge-4')), undefined);
+  });
   await m.waitForReason(kinds.auditPolicies('fleet', 'own'), 'RolledOut', 'Succeeded');
   await m.follow(GUIDE, 'change-now=');
   await m.pushUnrelated();
@@ -170,6 +269,12 @@ async function uninstall(m: Management): Promise<void> {
   addRule(m, 'undelivered');
   addCluster(m, 'edge-5');
   await m.push();
+  assert.match(await waitForDependency(m, 'edge-5'), /audit-policy-operator.* not found/);
+  const hashes = await m.readHashes();
+  for (const file of repository.git('grep', '-l', 'readyExpr', 'clusters').split('\n'))
+    repository.edit(file, DEPENDENCY, '');
+  await m.push();
+  assert.deepEqual(await m.readHashes(), hashes);
   await m.waitForReason(kinds.helmReleases('fleet', 'edge-5'), 'Ready', 'InstallSucceeded');
 }
 
@@ -191,4 +296,8 @@ async function waitUntilRunning(m: Management, clusters: number): Promise<void> 
     assert.deepEqual(await m.readHashes(), Array(clusters).fill(hash));
   });
   await m.waitForReason(POLICY, 'RolledOut', 'Succeeded');
+}
+
+function waitForCluster(m: Management, name: string, reason: string): Promise<string> {
+  return m.waitForReason(kinds.clusterDeployments('fleet', name), 'ClusterAuditPolicyReady', reason);
 }

@@ -5,7 +5,7 @@ import { dig } from '../../support/json.ts';
 import * as kinds from '../../support/kinds.ts';
 import { extractHash } from '../../support/provider/specs.ts';
 import { waitUntilQuiet } from '../../support/quiet.ts';
-import { findCondition, type History } from './history.ts';
+import { findCondition, type History } from '../history.ts';
 import { API_VERSION } from './manager.ts';
 
 export const until = <T>(check: () => Promise<T> | T) =>

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureBundle } from '../../../tools/demo/bundle.ts';
 import { ensureBinaries } from '../../control-plane/build.ts';
 import { fetchUpstreamCrds } from '../../control-plane/crds.ts';
 import { logPath } from '../../control-plane/daemon.ts';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
-import { startControlPlane } from '../../control-plane/start.ts';
 import { type Api, apiFromKubeconfig } from '../../support/api.ts';
 import { ChartNode } from '../../support/chart-node.ts';
 import { CHART, NAMESPACE, RELEASE, set } from '../../support/chart.ts';
@@ -18,7 +17,7 @@ import { buildQuickProgram } from '../../support/operator-process.ts';
 import { runHelm } from '../../support/run-helm.ts';
 import { ensureTools } from '../../tools/build.ts';
 import { startProvider } from '../gitops/provider.ts';
-import { AUDIT_POLICY, History } from './history.ts';
+import { History, startAuditedControlPlane } from '../history.ts';
 import { Kcm } from './manager.ts';
 
 /** Kinds that KCM watches or its template creates, and whose controllers do not run. */
@@ -51,9 +50,7 @@ export async function prepareManagement(): Promise<void> {
 export async function startManagement(dir: string, cleanup: AsyncDisposableStack): Promise<Management> {
   const keep = <T extends { stop(): Promise<void> }>(program: T): T =>
     cleanup.adopt(program, () => program.stop());
-  const auditPolicyFile = join(dir, 'audit-policy.json');
-  writeFileSync(auditPolicyFile, JSON.stringify(AUDIT_POLICY));
-  const controlPlane = keep(await startControlPlane({ dataDir: dir, auditPolicyFile }));
+  const controlPlane = keep(await startAuditedControlPlane({ dataDir: dir }));
   const { kubeconfig } = controlPlane;
   const api = cleanup.adopt(await apiFromKubeconfig(kubeconfig), (client) => client.close());
   await installInertCrds(api);
@@ -86,7 +83,7 @@ export async function startManagement(dir: string, cleanup: AsyncDisposableStack
   return { api, kubeconfig, history: new History(controlPlane.logs.audit), kcm, whileOperatorIsDown };
 }
 
-async function fetchCrds(): Promise<string[]> {
+export async function fetchCrds(): Promise<string[]> {
   const locks = ['crds', 'crds-flux'].map((name) => join(REPO_ROOT, `test/${name}.lock`));
   return (await Promise.all(locks.map((lock) => fetchUpstreamCrds(lock)))).flat();
 }

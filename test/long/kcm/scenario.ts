@@ -6,7 +6,7 @@ import { runPrintedCommand } from '../../support/printed-command.ts';
 import { buildWindow } from '../../support/window.ts';
 import { DEADLY_USER } from '../gitops/provider.ts';
 import { Fleet, until } from './fleet.ts';
-import { type Column, findCondition } from './history.ts';
+import { type Column, findCondition } from '../history.ts';
 import type { Management } from './management.ts';
 
 type World = Management & { fleet: Fleet; planes: ControlPlanes };

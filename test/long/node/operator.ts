@@ -82,6 +82,7 @@ async function createClusterDeployment(node: Node): Promise<void> {
   const [deployment, release] = example;
   assert.ok(deployment && release);
   deployment.deleteIn(['spec', 'auditPolicy']);
+  release.deleteIn(['spec', 'dependsOn']);
   const apiVersion = 'infrastructure.cluster.x-k8s.io/v1beta2';
   release.setIn(['spec', 'chart', 'spec', 'chart'], 'charts/cluster-templates/kubeadm');
   release.setIn(['spec', 'values'], {

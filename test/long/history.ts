@@ -1,11 +1,14 @@
-import { readFileSync } from 'node:fs';
-import { NAMESPACE, RELEASE } from '../../support/chart.ts';
-import { asArray, dig } from '../../support/json.ts';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type ControlPlane, type ControlPlaneOptions, startControlPlane } from '../control-plane/start.ts';
+import { NAMESPACE, RELEASE } from '../support/chart.ts';
+import { asArray, dig } from '../support/json.ts';
 
 const OPERATOR = `system:serviceaccount:${NAMESPACE}:${RELEASE}`;
 const WRITES = { verbs: ['create', 'update', 'patch', 'delete', 'deletecollection'] };
 
-export const AUDIT_POLICY = {
+const AUDIT_POLICY = {
   apiVersion: 'audit.k8s.io/v1',
   kind: 'Policy',
   omitStages: ['RequestReceived'],
@@ -19,6 +22,7 @@ export const AUDIT_POLICY = {
       resources: [
         { group: '', resources: ['configmaps'] },
         { group: 'auditpolicy.dev' },
+        { group: 'controlplane.cluster.x-k8s.io', resources: ['k0smotroncontrolplanes'] },
         { group: 'helm.toolkit.fluxcd.io', resources: ['helmreleases'] },
         { group: 'k0rdent.mirantis.com', resources: ['clusterdeployments', 'clusterdeployments/status'] },
       ],
@@ -26,6 +30,14 @@ export const AUDIT_POLICY = {
     { ...WRITES, level: 'Metadata', users: [OPERATOR] },
   ],
 };
+
+/** Starts a management cluster whose audit log has what `History` reads. */
+export async function startAuditedControlPlane(options: ControlPlaneOptions = {}): Promise<ControlPlane> {
+  using dir = mkdtempDisposableSync(join(tmpdir(), 'audit-policy-history-'));
+  const auditPolicyFile = join(dir.path, 'policy.json');
+  writeFileSync(auditPolicyFile, JSON.stringify(AUDIT_POLICY));
+  return await startControlPlane({ ...options, auditPolicyFile });
+}
 
 export const findCondition = (object: unknown, type: string) =>
   asArray(dig(object, 'status', 'conditions') ?? [], 'conditions').find((each) => dig(each, 'type') === type);
@@ -37,6 +49,10 @@ const COLUMNS = {
   values: ['HelmRelease', (object) => dig(object, 'spec', 'values', 'audit', 'policyRef', 'hash')],
   generation: ['HelmRelease', (object) => dig(object, 'metadata', 'generation')],
   data: ['ConfigMap', (object) => dig(object, 'data', 'policy')],
+  audited: [
+    'K0smotronControlPlane',
+    (object) => JSON.stringify(dig(object, 'spec')).includes('audit-policy-file'),
+  ],
 } satisfies Record<string, [string, (object: unknown) => unknown]>;
 
 export type Column = keyof typeof COLUMNS;
