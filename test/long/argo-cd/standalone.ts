@@ -100,6 +100,7 @@ async function holdTwice(m: Management): Promise<void> {
   for (const options of [{ syncOptions: [] }, {}]) {
     await m.run('kubectl audit-policy hold -n fleet baseline');
     fleet.repository.edit(POLICY_FILE, 'annotations: {', '$&auditpolicy.dev/propagation: Hold, ');
+    addRule(m, POLICY_FILE, 'held');
     const commit = await fleet.push();
     await fleet.sync(options);
     assert.match(await m.run(resume, 2), /Remove it in Git, and then run this command again/);
