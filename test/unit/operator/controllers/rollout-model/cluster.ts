@@ -330,7 +330,7 @@ export class SimulatedCluster {
     const [hash = NONE, upgrades] = config.split('/');
     // Applying the same policy again merely undoes another writer's edit.
     if (this.hasDrifted && this.#applied === hash) this.#specCause = 'direct edit';
-    else if (this.mountedHash !== hash)
+    else if (this.mountedHash !== hash || cause === 'rollback')
       this.#specCause = cause === 'values' && this.#overtaken === hash ? 'late values' : cause;
     this.#applied = hash;
     this.#overtaken = undefined;

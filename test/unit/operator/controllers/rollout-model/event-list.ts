@@ -5,6 +5,7 @@ import { endHistory } from './ending.ts';
 import { ETCD_EVENTS } from './etcd-events.ts';
 import { EVENTS } from './events.ts';
 import { EVERYDAY_EVENTS } from './everyday.ts';
+import { REACTION_EVENTS } from './reactions.ts';
 import { Simulation, type Fleet, type Observers } from './simulation.ts';
 import { WAVE_EVENTS } from './wave-events.ts';
 import { WINDOW_EVENTS } from './windows.ts';
@@ -17,6 +18,7 @@ const ALL_EVENTS = {
   ...DRIFT_EVENTS,
   ...ETCD_EVENTS,
   ...CALENDAR_EVENTS,
+  ...REACTION_EVENTS,
 };
 
 /** A history that does not depend on the random generator. `choices` are the results of the event's calls to `upTo` and `pick`. */

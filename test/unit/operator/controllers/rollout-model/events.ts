@@ -59,7 +59,8 @@ const suspend: Event = (_, cluster) => void (cluster.isSuspended = !cluster.isSu
 const removeReference: Event = ({ model }, cluster) => model.removeReference(cluster);
 const remove: Event = ({ model }, cluster) => (model.clusters.size > 4 ? model.remove(cluster) : undefined);
 
-export function loseRecords({ model, invariants }: History): void {
+export function loseRecords({ model, invariants }: History, namespace: string): void {
+  invariants.trials.onRecordsLost(namespace);
   const written = [...model.clusters.values()].map(({ values }) => values);
   for (const hash of new Set([...written, ...invariants.listHarmfulRevisions()]))
     invariants.allowException(hash, LOST);
@@ -71,7 +72,7 @@ function restore(from: 'backup' | 'git'): Event {
     const [missingUntil, silentUntil] = [model.now + upTo(20), model.now + upTo(5)];
     const clusters = [...model.clusters.values()].filter((cluster) => cluster.namespace === namespace);
     for (const cluster of clusters) Object.assign(cluster, { missingUntil, silentUntil });
-    if (from === 'git') loseRecords(play);
+    if (from === 'git') loseRecords(play, namespace);
     model.restore(namespace, from);
   };
 }

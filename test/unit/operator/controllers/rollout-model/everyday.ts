@@ -52,7 +52,7 @@ export const EVERYDAY_EVENTS: Readonly<Record<string, Event>> = {
     for (const cluster of model.clusters.values())
       if (cluster.namespace === namespace)
         Object.assign(cluster, { isSuspended: true, resumesAt, silentUntil });
-    loseRecords(play);
+    loseRecords(play, namespace);
     model.restore(namespace, 'move');
   },
 };

@@ -7,6 +7,7 @@ import { ETCD_EVENTS } from './etcd-events.ts';
 import type { EventList } from './event-list.ts';
 import { EVENTS } from './events.ts';
 import { EVERYDAY_EVENTS } from './everyday.ts';
+import { REACTION_EVENTS } from './reactions.ts';
 import { Simulation, type Fleet, type Observers } from './simulation.ts';
 import { WAVE_EVENTS } from './wave-events.ts';
 import { DAY, WINDOW_EVENTS } from './windows.ts';
@@ -18,6 +19,7 @@ function chooseSubjects(seed: number) {
     hasCalendar: seed % 10 === 2,
     hasWaveEvents: seed % 4 === 0,
     hasWindows: seed % 5 === 0,
+    hasReactions: seed % 19 < 6,
     hasDrift: seed % 7 === 0,
     /** Most clusters have one node. */
     hasEtcdEvents: seed % 11 < 2,
@@ -112,6 +114,8 @@ export async function playHistory(
       if (chance(0.06)) triggerEvent(EVERYDAY_EVENTS);
       if (subjects.hasWaveEvents && chance(0.04)) triggerEvent(WAVE_EVENTS);
       if (subjects.hasWindows && chance(0.05)) triggerEvent(WINDOW_EVENTS);
+      if (subjects.hasReactions && model.now === 6) triggerEvent(REACTION_EVENTS, 'both');
+      if (subjects.hasReactions && chance(0.1)) triggerEvent(REACTION_EVENTS);
       if (subjects.hasDrift && chance(0.08)) triggerEvent(DRIFT_EVENTS);
       if (subjects.hasEtcdEvents && chance(0.2)) triggerEvent(ETCD_EVENTS);
       if (subjects.hasCalendar && chance(0.1)) triggerEvent(CALENDAR_EVENTS);

@@ -6,6 +6,7 @@ import { EtcdInvariants } from './etcd-invariants.ts';
 import { EverydayInvariants } from './everyday-invariants.ts';
 import type { Excuse } from './excuses.ts';
 import type { RolloutModel } from './model.ts';
+import { TrialInvariants } from './trial-invariants.ts';
 import { WaitInvariants } from './wait-invariants.ts';
 import { WaveInvariants } from './wave-invariants.ts';
 import { checkWindow } from './windows.ts';
@@ -22,6 +23,7 @@ export type Violation =
   | 'a cluster loses its policy although Flux should wait'
   | 'a lost policy is not restored within two minutes'
   | 'the condition does not say that Flux waits'
+  | 'a revision moves on although its test was abandoned'
   | 'more clusters change than the limit allows'
   | 'a healthy cluster with the right revision is called failed'
   | 'a revision is called done that never ran on all nodes'
@@ -59,6 +61,7 @@ export class Invariants {
   upSince = 0;
   readonly waves: WaveInvariants;
   readonly waits: WaitInvariants;
+  readonly trials: TrialInvariants;
   readonly #model: RolloutModel;
   readonly #everyday: EverydayInvariants;
   readonly #audit: AuditInvariants;
@@ -66,6 +69,8 @@ export class Invariants {
   readonly #log: (line: string) => void;
   /** The clusters that were healthy when their values changed, and whose change was not forced by a user. */
   readonly #unforced = new Map<SimulatedCluster, { hash: string; isRepeated: boolean }>();
+  /** The unforced revision that each cluster had before. A node that is still booting with it can break later. */
+  readonly #left = new Map<SimulatedCluster, string | undefined>();
   readonly #passedOver = new Set<string>();
   readonly #victims = new Map<string, Set<SimulatedCluster>>();
   /** For each revision, the reasons why it is allowed to break an additional cluster. */
@@ -79,12 +84,13 @@ export class Invariants {
     this.#everyday = new EverydayInvariants(model, (what, detail) => this.report(what, detail));
     this.#audit = new AuditInvariants(model, (what, detail) => this.report(what, detail));
     this.#etcd = new EtcdInvariants(model, (what, detail) => this.report(what, detail));
+    this.trials = new TrialInvariants(model, (what, detail) => this.report(what, detail));
     this.waits = new WaitInvariants(model, (what, detail) => this.report(what, detail));
     this.waves = new WaveInvariants(model, this.waits, (what, detail) => this.report(what, detail));
     model.onValues = (cluster, before) => this.#onValuesChange(cluster, before);
     model.onBroken = (cluster, hash) => {
       log(`${hash} breaks ${cluster.name}`);
-      if (this.#unforced.get(cluster)?.hash === hash)
+      if (this.#unforced.get(cluster)?.hash === hash || this.#left.get(cluster) === hash)
         this.#victims.set(hash, (this.#victims.get(hash) ?? new Set()).add(cluster));
       else this.report('a forced or unhealthy cluster breaks', cluster.name);
     };
@@ -130,13 +136,6 @@ export class Invariants {
     this.#log(
       `${name} (${cluster.traits.kind}, ${cluster.namespace}, wave ${wish?.wave ?? 0}): ${before} -> ${values} (${model.getFault(values)})${isOrdinary ? '' : ', free'}`,
     );
-    const hasReached =
-      cluster.mountedHash === before || cluster.plane.nodes.some(({ revision }) => revision.hash === before);
-    if (hasReached && !model.isHalted(before))
-      this.allowException(
-        before,
-        'a second cluster breaks, because people took the revision out of the canary',
-      );
     const isGone = (victim: SimulatedCluster) => model.clusters.get(victim.name) !== victim;
     if (isForced && [...(this.#victims.get(values) ?? [])].some(isGone))
       this.allowException(values, 'a second cluster breaks, because a person has replaced a deleted canary');
@@ -151,8 +150,10 @@ export class Invariants {
     const skipsWaves = isOrdinary && !isRepeated && before === NONE && cluster.origin !== 'old' && isProven;
     if (skipsWaves) this.report('a new or rebuilt cluster may skip the waves', name);
     this.waves.onValuesChange(cluster, isOrdinary && !isRepeated && !skipsWaves);
+    this.trials.onValuesChange(cluster, isOrdinary && !isRepeated && !skipsWaves);
     const violation = checkWindow(model, cluster, before, isRepeated);
     if (violation) this.report(violation, name);
+    this.#left.set(cluster, this.#unforced.get(cluster)?.hash === before ? before : undefined);
     const isSame = isRepeated && this.#unforced.get(cluster)?.hash === values;
     if (isOrdinary || isSame) this.#unforced.set(cluster, { hash: values, isRepeated });
     else if (!isRepeated && values !== NONE) this.#unforced.delete(cluster);
@@ -171,6 +172,7 @@ export class Invariants {
     this.#everyday.check();
     this.#audit.check();
     this.#etcd.check();
+    this.trials.check();
     this.waits.check();
     this.waves.check();
     const { hotLoop } = this.#model.api;

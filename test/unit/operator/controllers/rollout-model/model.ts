@@ -103,6 +103,8 @@ export class RolloutModel {
   frozenUntil = 0;
   readonly #revisions = new Map<string, JsonObject>();
   readonly #referencedAt = new Map<string, number>();
+  /** The rules of each `namespace/name` that a user has undone in one namespace. The next edit ends that difference. */
+  readonly #undone = new Map<string, string>();
   readonly #faults = new Map<string, Fault>();
   readonly #published = new WeakMap<SimulatedCluster, readonly unknown[]>();
   readonly #namespaces: readonly string[];
@@ -247,7 +249,8 @@ export class RolloutModel {
   #admit(cluster: SimulatedCluster, spec?: unknown): void {
     if (!cluster.traits.hasKcm) return;
     const auditPolicy =
-      at(spec, 'auditPolicy') ?? this.#toKcmName(this.deployments.get(cluster.name)?.policy);
+      at(spec, 'auditPolicy') ??
+      this.#toKcmName(cluster.namespace, this.deployments.get(cluster.name)?.policy);
     this.#put(kinds.CLUSTER_DEPLOYMENTS, cluster, { spec: { auditPolicy } });
     this.#stepKcm(cluster);
   }
@@ -263,8 +266,8 @@ export class RolloutModel {
     );
   }
 
-  #toKcmName(policy: PolicyName = 'p'): string {
-    return `${policy}-${this.getPolicyHash(policy)}`;
+  #toKcmName(namespace: string, policy: PolicyName = 'p'): string {
+    return `${policy}-${this.getPolicyHash(policy, namespace)}`;
   }
 
   changeValues(cluster: SimulatedCluster, parts: Partial<SimulatedCluster['otherValues']>): void {
@@ -375,17 +378,23 @@ export class RolloutModel {
       'auditpolicy.dev/soak': policy.soak || null,
       'auditpolicy.dev/propagation': policy.propagation || null,
     };
-    const spec = { policy: { rules: [{ level: 'Metadata', users: [policy.rules] }] } };
+    const buildSpec = (rules: string) => ({ policy: { rules: [{ level: 'Metadata', users: [rules] }] } });
     if (!hashes.has(policy.rules))
-      hashes.set(policy.rules, readClusterAuditPolicy({ spec }).content.accepted?.hash ?? '');
+      hashes.set(
+        policy.rules,
+        readClusterAuditPolicy({ spec: buildSpec(policy.rules) }).content.accepted?.hash ?? '',
+      );
     if (fault !== undefined) this.#faults.set(this.getPolicyHash(name), fault);
-    for (const namespace of this.#namespaces)
-      for (const each of this.hasKcm ? [name, this.#toKcmName(name)] : [name])
+    for (const namespace of this.#namespaces) {
+      if (parts.rules !== undefined) this.#undone.delete(`${namespace}/${name}`);
+      const spec = buildSpec(this.#undone.get(`${namespace}/${name}`) ?? policy.rules);
+      for (const each of this.hasKcm ? [name, this.#toKcmName(namespace, name)] : [name])
         this.#put(
           kinds.CLUSTER_AUDIT_POLICIES,
           { namespace, name: each },
           { metadata: { annotations }, spec },
         );
+    }
     for (const cluster of this.clusters.values())
       if (cluster.traits.hasKcm) this.editDeployment(cluster.name, {});
   }
@@ -393,6 +402,12 @@ export class RolloutModel {
   /** Copies an earlier revision back into a policy. */
   revert(name: PolicyName, hash: string): void {
     for (const [rules, known] of hashes) if (known === hash) this.edit(name, { rules });
+  }
+
+  /** Does the same in one namespace. */
+  undo(namespace: string, name: PolicyName, hash: string): void {
+    for (const [rules, known] of hashes) if (known === hash) this.#undone.set(`${namespace}/${name}`, rules);
+    this.edit(name, {});
   }
 
   editDeployment(name: string, parts: Partial<DeploymentSettings>): void {
@@ -412,7 +427,7 @@ export class RolloutModel {
       'auditpolicy.dev/approved': settings.approved ?? null,
       'auditpolicy.dev/etcd-member-removed': settings.etcdMemberRemoved ?? null,
       'auditpolicy.dev/window': settings.window ?? null,
-      ...(hasKcm && { 'auditpolicy.dev/policy': this.#toKcmName(settings.policy) }),
+      ...(hasKcm && { 'auditpolicy.dev/policy': this.#toKcmName(cluster.namespace, settings.policy) }),
     };
     this.#put(kinds.CLUSTER_DEPLOYMENTS, cluster, {
       metadata: { annotations },
@@ -425,7 +440,8 @@ export class RolloutModel {
     this.committed.set(name, policy);
     this.clock.setTimeout(() => {
       this.committed.delete(name);
-      if (this.getDesiredHash(name) !== this.getPolicyHash(policy)) this.#referencedAt.set(name, this.now);
+      if (this.getDesiredHash(name) !== this.getPolicyHash(policy, this.clusters.get(name)?.namespace))
+        this.#referencedAt.set(name, this.now);
       this.editDeployment(name, { policy });
     }, afterSeconds * 1000);
   }
@@ -439,13 +455,15 @@ export class RolloutModel {
     return this.unwritable.has(name) || namespace === this.unsyncedNamespace;
   }
 
-  getPolicyHash(policy: PolicyName | undefined): string {
-    return policy === undefined ? NONE : (hashes.get(this.policies.get(policy)?.rules ?? '') ?? '');
+  getPolicyHash(policy: PolicyName | undefined, namespace = ''): string {
+    if (policy === undefined) return NONE;
+    const undone = this.#undone.size > 0 ? this.#undone.get(`${namespace}/${policy}`) : undefined;
+    return hashes.get(undone ?? this.policies.get(policy)?.rules ?? '') ?? '';
   }
 
   /** Returns the revision that a cluster should run. */
   getDesiredHash(name: string): string {
-    return this.getPolicyHash(this.deployments.get(name)?.policy);
+    return this.getPolicyHash(this.deployments.get(name)?.policy, this.clusters.get(name)?.namespace);
   }
 
   getFault(hash: string): Fault {

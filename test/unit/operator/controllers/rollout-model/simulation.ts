@@ -78,7 +78,7 @@ export class Simulation implements History {
     while (model.now < 6) await this.advanceMinute();
     for (const { cluster, traits, window } of added) {
       cluster.traits = traits;
-      model.editDeployment(cluster.name, { window });
+      model.editDeployment(cluster.name, { window, changeNow: '' });
     }
   }
 

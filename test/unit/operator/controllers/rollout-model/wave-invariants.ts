@@ -152,7 +152,10 @@ export class WaveInvariants {
       if (wish === undefined || wish.wave >= wave) continue;
       const policy = model.committed.get(other.name) ?? wish.policy;
       // A cluster that already had its reference is not part of the commit.
-      if (model.getPolicyHash(policy) !== hash || (policy !== wish.policy && !model.hasNewReference(cluster)))
+      if (
+        model.getPolicyHash(policy, other.namespace) !== hash ||
+        (policy !== wish.policy && !model.hasNewReference(cluster))
+      )
         continue;
       const detail = `${cluster.name} before ${other.name}: ${model.condition(other).message}`;
       const { doneAt = -Infinity, hash: soaking, hasSoaked, soakMinutes = 0 } = this.#getRollout(other) ?? {};
