@@ -48,8 +48,7 @@ const table = {
   },
   RolloutReverted: {
     type: 'Warning',
-    meaning:
-      'A revision did not reach any node of this cluster, so the values reference the previous revision again.',
+    meaning: 'The ClusterClass could not apply a revision, so the Cluster has the previous revision again.',
   },
   PolicyNotConsumed: {
     type: 'Warning',

@@ -10,6 +10,7 @@ import type { RequestAttributes } from '../policy/evaluate.ts';
 import { html, type Html } from '../logs/report/html.ts';
 import { renderOmitted, renderHtmlTable } from '../logs/report/parts.ts';
 import { renderQuestions } from '../logs/report/questions.ts';
+import { quoteShellWord } from '../text/escape.ts';
 import { findFirstEvent, isEvent } from './asked-event.ts';
 import { renderLineLink, asSentence } from './findings.ts';
 
@@ -87,10 +88,6 @@ export function renderPolicyQuestions(content: PolicyContent): string {
 
 function renderRuleLink({ locate }: PolicyContent, rule: number): Html {
   return renderLineLink(locate?.(['rules', rule], 'value')?.line ?? 1, `rule ${rule + 1}`);
-}
-
-function quoteShellWord(word: string): string {
-  return /^[\w@%+:,./-][\w@%+=:,./-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
 /** Parses the form into requests, and builds the arguments for the equivalent `explain` command. Throws `UnclearRequest`. */

@@ -1,3 +1,5 @@
+import { ANNOTATION_TRIAL } from '../../src/api/names.ts';
+import { isKubeError } from '../../src/framework/kube/errors.ts';
 import type { WriteRequest } from '../../src/framework/kube/client.ts';
 import type { ExchangeInfo } from '../../src/framework/kube/http-transport.ts';
 import { collectionPath, objectPath } from '../../src/framework/kube/resources.ts';
@@ -35,9 +37,10 @@ export class Journal {
     const answered = new Set<ExchangeInfo>();
     return this.#since(writes, this.#writesFrom)
       .filter((write) => this.#isAboutTheCluster(write))
-      .map((write) => {
+      .flatMap((write) => {
         const answer = seen.find((exchange) => !answered.has(exchange) && isResponseTo(write, exchange));
         if (answer) answered.add(answer);
+        if (isCausedByTrial(write, answer)) return [];
         return `${describeWrite(write)}${answer?.error === undefined ? '' : ' (refused)'}`;
       });
   }
@@ -72,6 +75,13 @@ export class Journal {
 
 /** Kinds that the states table shows in other columns, or that other tests cover. */
 const NOT_COUNTED = ['Event', 'ClusterAuditPolicy', 'ClusterAuditReport'];
+
+/** Another controller stores a namespace's trial, at any moment. A write that loses the race for the same revision is repeated. */
+function isCausedByTrial({ body, resource, verb }: WriteRequest, answer?: ExchangeInfo): boolean {
+  if (resource.kind !== 'ControllerRevision') return false;
+  const isTrial = verb === 'mergePatch' && JSON.stringify(body).includes(ANNOTATION_TRIAL);
+  return isTrial || isKubeError(answer?.error, 'Conflict', 'AlreadyExists');
+}
 
 const METHODS = { create: 'POST', mergePatch: 'PATCH', jsonPatch: 'PATCH', apply: 'PATCH', delete: 'DELETE' };
 

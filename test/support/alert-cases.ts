@@ -32,6 +32,7 @@ const ERRORS = 'audit_policy_reconcile_total{pod="a",controller="reports",result
 const QUEUE = 'audit_policy_workqueue_depth{pod="a",queue="clusters"}';
 const UNREADABLE = 'audit_policy_unreadable_namespaces{name="team"}';
 const WAIT = 'audit_policy_longest_wait_seconds{}';
+const AWAITING = 'audit_policy_clusters_awaiting_canary{}';
 const MINIMUM = 'audit_policy_minimum_problems{}';
 const EXPIRY = 'audit_policy_webhook_certificate_expiry_timestamp_seconds{}';
 const LOST = 'apiserver_audit_error_total{pod="a",instance="node-1"}';
@@ -63,6 +64,7 @@ export const ALERTED_STATES: Record<string, { minutes: number; states: string[] 
         'RemoteTargetUnsupported',
         'ValuesRefused',
         'CanaryDeleted',
+        'TestAbandoned',
         'ConsentNeeded',
         'InvalidWindow',
         'TargetConflict',
@@ -104,6 +106,16 @@ const ERROR_EVERY_FIVE_MINUTES = Array.from({ length: 10 }, (_, index) => `${ind
 
 /** In a `fires` case, only that alert fires. In an `isSilent` case, no alert fires. */
 export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCase[] }> = {
+  AuditPolicyCanaryBlocked: {
+    fires: [{ when: 'clusters wait for a stuck canary', series: { [AWAITING]: '2x15' }, minutes: 15 }],
+    isSilent: [
+      {
+        when: 'a revert reaches the namespaces minutes apart',
+        series: { [AWAITING]: '2x5 0x10' },
+        minutes: 15,
+      },
+    ],
+  },
   AuditPolicyClusterBehind: {
     fires: [
       {

@@ -27,6 +27,7 @@ import {
   ANNOTATION_SHA256,
   ANNOTATION_SOAK,
   ANNOTATION_SOAKED,
+  ANNOTATION_TRIAL,
   ANNOTATION_VERIFIED,
   ANNOTATION_VERIFIED_HELM_RELEASE,
   ANNOTATION_WAS_HEALTHY,
@@ -240,6 +241,12 @@ const BY_THE_OPERATOR: readonly Row[] = [
     'ControllerRevision',
     '`<namespace>/<name>/<uid>/<kind>`',
     'The cluster that gets this revision first, with the uid of its HelmRelease and the kind of its control plane. It is removed when that cluster has finished.',
+  ],
+  [
+    ANNOTATION_TRIAL,
+    'ControllerRevision',
+    '`<wave>/<waves>/<kinds>`',
+    'The first wave of this namespace that waits for the revision, and the waves and control-plane kinds whose tests have [not passed yet](rollout-rules.md#abandoned-tests). Commas separate the entries.',
   ],
   [
     ANNOTATION_FAILURE,

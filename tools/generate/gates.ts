@@ -19,6 +19,8 @@ const GATE_TEXTS: Record<GateName, string> = {
   outage:
     'a lower wave runs the revision, every cluster that runs it is down, and this cluster has not run it before',
   typo: 'a lower wave has an [invalid window or soak time](rollout-rules.md#waves-and-soak-times)',
+  abandoned:
+    'the canary or a lower wave has [abandoned its test](rollout-rules.md#abandoned-tests), and this cluster has not run the revision before',
   wave: 'a [lower wave](rollout-rules.md#waves-and-soak-times) is unfinished or soaking',
   canary: 'another cluster is the canary',
   classCanary: 'another cluster is the canary of its ClusterClass',
@@ -37,7 +39,8 @@ const EXEMPTION_TEXTS: Record<keyof typeof EXEMPTIONS, string> = {
   broken: 'An earlier revision broke the cluster',
   lastRevision: 'It returns a broken cluster to the last revision that the cluster ran',
   restored: 'It restores a revision that another writer removed',
-  earlyRevert: 'It returns to an earlier revision while a new node is not ready',
+  earlyRevert:
+    'It returns to an earlier revision while a new node is not ready, or the rollout is paused in Cluster API',
   stuckInstallation: "The cluster's installation is stuck",
   stuckRollout: 'It may fix a stuck rollout, and is promoted or has no other canary',
   earlyFix: 'It may fix a new node that is not ready',
@@ -60,7 +63,7 @@ export function renderGatesPage(): string {
     'src/operator/plan/delivery/exemptions.ts',
     'Use these tables to find out why a change waits, and what can skip that wait. A change is a first policy, an edit, another reference or a removal. Restoring the revision that the control plane is configured with is not a change, and never waits.',
     '## What makes a change wait',
-    'The condition reports the first closed gate. A closed window does not hide an outage, a typo, or a canary that is stuck or deleted.',
+    'The condition reports the first closed gate. A closed window does not hide an outage, a typo, an abandoned test, or a canary that is stuck or deleted.',
     table(
       ['Gate', 'A change waits while'],
       ALL_GATES.map((gate) => [gate, GATE_TEXTS[gate]]),

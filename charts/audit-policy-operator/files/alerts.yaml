@@ -97,6 +97,14 @@
   annotations:
     summary: A change of an audit policy has made no progress for two hours.
     description: Run `kubectl get clusterdeployments -A` or, beside KCM, `kubectl get clusterauditreports -A` to find the clusters. `kubectl audit-policy status -A` shows what they wait for, such as a Machine, a paused cluster or Flux.
+- alert: AuditPolicyCanaryBlocked
+  expr: max(audit_policy_clusters_awaiting_canary{SELECTOR}) > 0
+  for: 10m
+  labels:
+    severity: warning
+  annotations:
+    summary: A change of an audit policy waits for you, because its canary is stuck, was deleted or has left the revision.
+    description: Run `kubectl audit-policy status -A`. Repair the canary, revert the edit, or choose another canary with the printed command.
 - alert: AuditPolicyClusterBehind
   # The template replaces the number of days by metrics.prometheusRule.maxWaitDays.
   expr: max(audit_policy_longest_wait_seconds{SELECTOR}) > 15 * 86400
@@ -109,7 +117,7 @@
   expr: |
     max by (state) (
       audit_policy_clusters{SELECTOR,state=~"InvalidReference|InvalidWindow|PolicyNotFound|PolicyRefused|PolicyUnfit|HashCollision"}
-        or audit_policy_clusters{SELECTOR,state=~"HelmReleaseNotFound|RemoteTargetUnsupported|ValuesRefused|CanaryDeleted|ConsentNeeded"}
+        or audit_policy_clusters{SELECTOR,state=~"HelmReleaseNotFound|RemoteTargetUnsupported|ValuesRefused|CanaryDeleted|TestAbandoned|ConsentNeeded"}
         or audit_policy_clusters{SELECTOR,state=~"TargetConflict|PolicyRequired|NameConflict|FieldConflict|Reverted|Forbidden|WriteRefused"}
         or audit_policy_clusters{SELECTOR,state=~"NotWritten|OtherContent|LeftBehind|Pending|Other"}
     ) > 0

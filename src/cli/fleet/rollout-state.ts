@@ -43,6 +43,7 @@ export function summarizeRollout(group: readonly ClusterState[]): RolloutState |
       ...ROLLING_STATES,
       ...QUEUED_STATES,
       'CanaryDeleted',
+      'TestAbandoned',
       'InvalidWindow',
       'OutsideWindow',
       SOAKING,

@@ -14,6 +14,7 @@ export interface MetricSources {
   /** Returns the number of clusters in each state. The set of states is fixed. */
   clusters(): ReadonlyMap<string, number>;
   longestWaitSeconds(): number;
+  clustersAwaitingCanary(): number;
   isLeading(): boolean;
 }
 
@@ -173,6 +174,12 @@ export class Metrics {
       help: 'How long the longest-waiting cluster has been behind its policy, across edits and restarts. The time starts when its condition becomes False. Clusters that the operator only observes, managed control planes and dry runs do not count.',
       registers: [this.#registry],
       collect: () => wait.set(this.#sources?.longestWaitSeconds() ?? 0),
+    });
+    const awaiting: Gauge = new Gauge({
+      name: 'audit_policy_clusters_awaiting_canary',
+      help: 'Clusters that wait for a user, because their canary is stuck or deleted, or a test was abandoned. Only the leader counts them.',
+      registers: [this.#registry],
+      collect: () => awaiting.set(this.#sources?.clustersAwaitingCanary() ?? 0),
     });
     const minimum: Gauge = new Gauge({
       name: 'audit_policy_minimum_problems',

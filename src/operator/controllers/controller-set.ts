@@ -23,6 +23,7 @@ import { enqueuePolicies } from './policy/enqueue.ts';
 import { PolicyReconciler } from './policy/reconcile.ts';
 import { ReportReconciler } from './report/reconcile.ts';
 import { deleteOldRevisions } from './revisions/reconcile.ts';
+import { storeTrials } from './revisions/trials.ts';
 
 export interface ControllerSettings {
   clock: Clock;
@@ -64,6 +65,7 @@ const REPORT_WORKERS = 4;
 export class ControllerSet {
   readonly #queues: Record<'clusters' | 'policies' | 'revisions' | 'reports', WorkQueue>;
   readonly #controllers: readonly Controller[];
+  readonly #limiter: RolloutLimiter;
   readonly #recorder: EventRecorder;
   readonly #aggregators: readonly LogAggregator[];
   readonly #ended = new AbortController();
@@ -149,14 +151,16 @@ export class ControllerSet {
         return observed && controlPlanes.withCachedStatus(observed);
       },
       wake: (key) => queues.clusters.add(key),
+      storeTrials: (namespace) => queues.revisions.add(namespace),
     });
+    this.#limiter = limiter;
     const clusters = new ClusterReconciler({ ...common, recorder, limiter, metrics });
     const { countIntervalMs = 30_000 } = options;
     const intervalsMs = { short: countIntervalMs / 15, long: countIntervalMs };
     const findHalt = (namespace: string, hash: string) => limiter.findHalt(namespace, hash);
     const policies = new PolicyReconciler({ ...options, recorder, intervalsMs, findHalt });
     const reports = new ReportReconciler({ ...common, random, recorder });
-    const revisions = { client, cache, limit: options.revisionHistoryLimit };
+    const revisions = { client, cache, trials: limiter.trials, limit: options.revisionHistoryLimit };
     this.#controllers = [
       controller(
         'clusters',
@@ -166,11 +170,18 @@ export class ControllerSet {
       ),
       controller('policies', POLICY_WORKERS, (key, stop) => policies.reconcile(key, stop)),
       controller('reports', REPORT_WORKERS, (key, stop) => reports.reconcile(key, stop)),
-      controller('revisions', 1, (namespace, stop) => deleteOldRevisions(revisions, namespace, stop)),
+      controller('revisions', 1, (namespace, stop) =>
+        // Deleting old revisions can free the quota that a trial needs.
+        storeTrials(revisions, namespace, stop).finally(() => deleteOldRevisions(revisions, namespace, stop)),
+      ),
     ];
     enqueueOnChange(cache, memory, queues, until);
     enqueuePolicies(cache, queues.policies, intervalsMs.short, until);
     enqueueReports(cache, queues.reports, until);
+  }
+
+  countAwaitingCanary(): number {
+    return this.#limiter.countAwaitingCanary();
   }
 
   queueDepths(): Record<string, number> {

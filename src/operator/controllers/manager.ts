@@ -78,6 +78,7 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
     unreadableNamespaces: () => reflectors.unreadableNamespaces(),
     clusters: () => countByState(observeAll()),
     longestWaitSeconds: () => measureLongestWait(observeAll()),
+    clustersAwaitingCanary: () => controllers?.countAwaitingCanary() ?? 0,
     isLeading: () => controllers !== undefined,
   });
   const work = async (writer: KubeClient, stop: AbortSignal, leadership?: Leadership): Promise<void> => {

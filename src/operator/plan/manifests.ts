@@ -323,7 +323,7 @@ function nest(path: readonly string[], value: unknown): unknown {
 }
 
 /** Builds the ControllerRevision that stores a copy of a policy. The revision has no owner, so that it outlives the ConfigMaps. */
-export function buildRevision(namespace: string, sha256: string, yaml: string): object {
+export function buildRevision(namespace: string, sha256: string, yaml: string, annotations?: object): object {
   return {
     apiVersion: 'apps/v1',
     kind: 'ControllerRevision',
@@ -331,6 +331,7 @@ export function buildRevision(namespace: string, sha256: string, yaml: string): 
       name: revisionName(sha256),
       namespace,
       labels: { [LABEL_MANAGED_BY]: FIELD_MANAGER, [LABEL_HASH]: sha256.slice(0, 8) },
+      ...(annotations && { annotations }),
     },
     data: { [POLICY_KEY]: yaml },
     revision: 1,

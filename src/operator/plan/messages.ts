@@ -81,7 +81,12 @@ export function describeQuorumRisk(
   const nodes = getControlPlaneSize(observed);
   if (nodes === undefined || nodes < 1 || (nodes > 1 && nodes % 2 === 1)) return undefined;
   const size = nodes === 1 ? '1 node' : `${nodes} nodes, an even number`;
-  return `The control plane has ${size}, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change.`;
+  return joinSentences(
+    nodes === 1 && observed.target?.flux.hasRemediation
+      ? `Remove spec.upgrade.remediation from HelmRelease "${observed.target.name}" at its source, because a rollback can destroy etcd.`
+      : undefined,
+    `The control plane has ${size}, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change.`,
+  );
 }
 
 /** Returns a warning if a rollout replaces the only pod of a hosted control plane. docs/reference/rollout-rules.md has the measurement. */

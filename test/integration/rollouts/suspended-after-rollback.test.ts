@@ -2,7 +2,7 @@ import { eventually } from '../../support/eventually.ts';
 import { NONE_FOR_BOB, REQUEST_RULES } from '../../support/fleet.ts';
 import { helmReleases } from '../../support/kinds.ts';
 import { runPrintedCommand } from '../../support/printed-command.ts';
-import { listHalts, install, METADATA, REQUEST, rollOut, WITHOUT_BOB } from '../../support/rollout-steps.ts';
+import { listHalts, install, REQUEST, rollOut, WITHOUT_BOB } from '../../support/rollout-steps.ts';
 import { Scenario } from '../../support/scenario.ts';
 
 /** Flux has rolled an edit back on the canary, which halts the edit, and a user has suspended that HelmRelease. */
@@ -18,25 +18,30 @@ beforeEach(async () => {
   await s.waitFor('next', 'False', 'ChangeHalted', 'Flux has rolled it back');
   await s.api.mergePatch(helmReleases(s.namespace, 'canary'), { spec: { suspend: true } });
   await s.flux.settle(s.namespace, 'canary');
-  // The operator reverts the values, so that Flux does not try the halted revision again.
-  await s.waitForHash('canary', METADATA);
 });
 afterEach(() => s.stop());
 
-/** Resumes the canary with the command in its condition message, and lets Flux apply the reverted values. */
-async function resumeCanary(desiredHash: string): Promise<void> {
-  const message = await s.waitFor('canary', 'False', 'HelmReleaseSuspended', desiredHash);
+/** Resumes the canary with the command in its condition message. */
+async function resumeCanary(): Promise<void> {
+  const message = await eventually(async () => {
+    const { message = '' } = (await s.condition('canary')) ?? {};
+    expect(message).toContain('suspend: false');
+    return message;
+  });
   expect(message).not.toContain('Do not resume');
   await runPrintedCommand(message, 'suspend');
   expect((await s.fleet.release('canary')).spec?.suspend).toBe(false);
-  await s.flux.settle(s.namespace, 'canary');
 }
 
-test('if the policy caused the failure, the fix reaches all clusters once the suggested resume command is run', async () => {
+test('if the policy caused the failure, the fix reaches all clusters once the suggested commands are run', async () => {
   await s.fleet.editPolicy('p', NONE_FOR_BOB);
   // A suspended HelmRelease delays later waves until its deadline.
   await s.waitFor('next', 'False', 'ChangeQueued', WITHOUT_BOB);
-  await resumeCanary(WITHOUT_BOB);
+  const warning = await s.waitFor('canary', 'False', 'HelmReleaseSuspended', WITHOUT_BOB);
+  expect(warning).toContain(`Do not resume it yet: Flux would apply hash ${REQUEST}`);
+  await runPrintedCommand(warning, 'change-now');
+  await s.waitForHash('canary', WITHOUT_BOB);
+  await resumeCanary();
   await rollOut(s, 'canary', WITHOUT_BOB);
   await rollOut(s, 'next', WITHOUT_BOB);
   expect(await listHalts(s)).toHaveLength(1);
@@ -49,6 +54,6 @@ test('if the policy did not cause the failure, the suggested change-now command 
   await rollOut(s, 'next', REQUEST);
   await eventually(async () => expect(await listHalts(s)).toEqual([]));
 
-  await resumeCanary(REQUEST);
+  await resumeCanary();
   await rollOut(s, 'canary', REQUEST);
 });

@@ -45,7 +45,7 @@ export const SCENARIOS: readonly Scenario[] = [
   },
   {
     name: 'long-pause',
-    what: 'a bad edit moves from a canary that stays paused to another cluster, and only that cluster breaks',
+    what: 'a bad edit stays with a canary that is paused beyond its deadline, and only the canary breaks',
     operator: { minuteSeconds: 20, args: ['--roll-deadline', '1m'] },
     run: testPauseBeyondDeadline,
   },

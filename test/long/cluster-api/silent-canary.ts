@@ -47,23 +47,22 @@ export async function testSilentCanary(
   }
 }
 
-/** Keeps the canary paused beyond its deadline, so that the other cluster takes its place. */
+/** Keeps the canary paused beyond its deadline, which must not send the edit to the other cluster. */
 export async function testPauseBeyondDeadline(fleet: Fleet): Promise<void> {
   const first = await fleet.writePolicy('first');
   const pair = await install(fleet, first, 1);
   const { canary: paused, other } = pair;
 
   await editSilently(pair, PAUSED_CLUSTER, FATAL);
-  const broken = await other.waitUntilBroken();
-  await paused.waitForValues(first);
-  await paused.waitForFlux();
-  await PAUSED_CLUSTER.end(paused, fleet.management.managers);
-  await other.waitForCondition('RolloutFailed', new RegExp(`waiting for Machine "${broken.name}"`));
-  await paused.waitForCondition('ChangeHalted', new RegExp(`it broke cluster "${other.name}"`));
+  await other.waitForCondition('ChangeQueued', /Its canary is stuck/);
   await sleep(QUIET_MS);
-  await paused.waitUntilRunning(first);
+  await PAUSED_CLUSTER.end(paused, fleet.management.managers);
+  const broken = await paused.waitUntilBroken();
+  await paused.waitForCondition('RolloutFailed', new RegExp(`waiting for Machine "${broken.name}"`));
+  await other.waitForCondition('ChangeHalted', new RegExp(`it broke cluster "${paused.name}"`));
+  await other.waitUntilRunning(first);
 
-  await fixPolicy(fleet, other, paused, true);
+  await fixPolicy(fleet, paused, other, true);
   const failed = [...fleet.kubeadm.nodes].filter(([, { fault }]) => fault !== undefined);
   assert.deepEqual(Object.keys(Object.fromEntries(failed)), [broken.name], 'Machines that did not start');
 }

@@ -1,4 +1,5 @@
 import { installObjects, OPERATOR_USER } from '../../support/install-rbac.ts';
+import { asArray, dig } from '../../support/json.ts';
 import { capiClusters } from '../../support/kinds.ts';
 import { defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
@@ -48,6 +49,21 @@ async function deliver(w: World): Promise<void> {
   await w.waitUntilIdle();
   await reference(w);
   await w.waitForCondition('Unknown', 'RollingOut');
+}
+
+async function reportTopology(w: World, status: string, reason: string, message = ''): Promise<void> {
+  const cluster = await w.api.get(w.paths.cluster);
+  const type = 'TopologyReconciled';
+  const others = asArray(cluster.status?.conditions, 'conditions').filter(
+    (each) => dig(each, 'type') !== type,
+  );
+  const times = {
+    observedGeneration: cluster.metadata.generation,
+    lastTransitionTime: new Date().toISOString(),
+  };
+  await w.api.patchStatus(w.paths.cluster, {
+    conditions: [...others, { type, status, reason, message, ...times }],
+  });
 }
 
 export const clusterTargetRows = defineRows({ group: 'The target is a Cluster' }, [
@@ -117,6 +133,26 @@ export const clusterTargetRows = defineRows({ group: 'The target is a Cluster' }
     condition: { status: 'False', reason: 'ClusterDeleting' },
     message: 'Cluster "cluster-deleting": being deleted. Hash <deployed> stays deployed.',
     requeue: 'at the roll deadline',
+  },
+  {
+    id: 'faulty-class',
+    given: 'The first policy makes the topology of a running cluster fail. The operator takes it back.',
+    arrange: async (w) => {
+      await allowPatches(w);
+      await w.createPolicy();
+      await w.planes.create(w.name, KUBEADM);
+      await w.api.mergePatch(w.paths.cluster, { ...OPT_IN, metadata: { labels: OPT_IN.metadata.labels } });
+      await reportTopology(w, 'True', 'ReconcileSucceeded');
+      await reference(w);
+      await w.waitForCondition('Unknown', 'RollingOut');
+      await reportTopology(w, 'False', 'ReconcileFailed', 'doc is missing path');
+    },
+    act: (w) => w.advanceMinutes(2),
+    writes: ['patch ConfigMap', 'patch ControllerRevision', 'patch ConfigMap', 'patch Cluster', 'status'],
+    condition: { status: 'False', reason: 'ValuesRefused' },
+    events: ['Warning RolloutReverted', 'Warning AuditPolicyConfigMapError'],
+    requeue: 'after 1m',
+    deployed: 'nothing',
   },
   {
     id: 'topology-pending',

@@ -81,7 +81,7 @@ export const concurrencyRows = defineRows({ group }, [
   {
     id: 'slot-of-a-suspended-one',
     given:
-      'Someone suspends a changing cluster before Flux starts. The operator reverts the change at the rollout deadline.',
+      'Someone suspends a changing cluster before Flux starts. It keeps the new values, and frees its slot at the rollout deadline.',
     arrange: async (w) => {
       const slow = await setUpQueued(w);
       await slow.patchRelease({ spec: { suspend: true } });
@@ -90,7 +90,7 @@ export const concurrencyRows = defineRows({ group }, [
     ...UPDATED,
     verify: async (w) => {
       const slow = await w.createNeighbour('here');
-      expect(await slow.readDeployed()).toEqual(slow.firstRevision);
+      await slow.waitForDesiredHash();
     },
   },
   {

@@ -187,14 +187,11 @@ export const helmReleaseRows = defineRows({ group }, [
   {
     id: 'never-rolled',
     given:
-      'Flux has not attempted an edit by the rollout deadline (30 minutes). The operator reverts it, so that it cannot start at an arbitrary time.',
+      'Flux has not attempted an edit by the rollout deadline (30 minutes). The operator does not take it back.',
     arrange: setUpRolling,
     act: (w) => w.advanceMinutes(31),
-    writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
-    condition: { status: 'False', reason: 'HelmReleasePending' },
-    events: ['Warning RolloutReverted'],
-    deployed: 'previous',
-    requeue: 'after 1m',
+    writes: ['patch ConfigMap', 'status'],
+    condition: { status: 'Unknown', reason: 'RollingOut' },
   },
   {
     id: 'never-finished',

@@ -250,12 +250,20 @@ export const waveRows = defineRows({ group }, [
   },
   {
     id: 'canary-is-stuck',
-    given:
-      'Flux has not attempted the change on the canary by the rollout deadline. The operator reverts it, and this cluster becomes the canary.',
+    given: 'Flux has not attempted the change on the canary by the rollout deadline. It stays the canary.',
     arrange: setUpWaitingForCanary,
     act: (w) => w.createPartner().advanceMinutes(31),
-    ...FOLLOWED,
-    verify: async (w) => expect(await w.createPartner().readDeployed()).toEqual(w.firstRevision),
+    condition: { status: 'False', reason: 'ChangeQueued' },
+    message: '… Its canary is stuck, so the result is unknown. …',
+  },
+  {
+    id: 'test-abandoned',
+    given: 'The first wave drops the policy before it has finished its rollout.',
+    arrange: (w) => setUpSecondWave(w),
+    act: (w) => w.createPartner().setReference(null),
+    condition: { status: 'False', reason: 'TestAbandoned' },
+    message:
+      'Revert the edit here too, or try it again where it was tested. ClusterAuditPolicy "test-abandoned-policy" (hash <hash>) waits, because the clusters that were testing it left it or were deleted before their rollout and soak time ended. To test it here instead, which can break this cluster, run "kubectl annotate --overwrite clusterdeployment -n <namespace> test-abandoned auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply". Hash <deployed> stays deployed.',
   },
   {
     id: 'canary-deleted',

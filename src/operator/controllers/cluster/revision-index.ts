@@ -1,21 +1,27 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { Trial } from '../../plan/objects/trial.ts';
 import { listMemberRevisions, type FleetMember } from '../../plan/rollout/fleet.ts';
 import type { FleetIndex } from '../../plan/rollout/gate.ts';
 import { RevisionTally, type RevisionSummary } from '../../plan/rollout/summary.ts';
 import type { Typo } from '../../plan/rollout/waits.ts';
 import type { PlanSettings } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
+import { TrialLedger } from './trial-ledger.ts';
 
 /** Indexes the rollout records of all clusters by revision. Revision summaries are computed lazily and cached. */
 export class RevisionIndex implements FleetIndex {
   readonly #revisions: ClusterStore['revisions'];
   readonly #settings: PlanSettings;
   readonly #members = new Map<string, FleetMember>();
-  readonly #byRevision = new Map<string, { tally: RevisionTally; summary?: RevisionSummary | undefined }>();
+  readonly #byRevision = new Map<
+    string,
+    { tally: RevisionTally; summary?: RevisionSummary | undefined; tests?: object }
+  >();
   /** The number of clusters in each wave: of those that have a revision or a typo, and, under the hash "", of all. */
   readonly #waveSizes = new Map<string, Map<number, number>>();
   /** The number of clusters that occupy one of the `--max-concurrent-changes` slots. */
   changing = 0;
+  readonly trials: TrialLedger = new TrialLedger(this);
 
   constructor(revisions: ClusterStore['revisions'], settings: PlanSettings) {
     this.#revisions = revisions;
@@ -35,7 +41,18 @@ export class RevisionIndex implements FleetIndex {
     else this.#members.set(key, member);
     if (member !== undefined) this.#count(member, 1);
     if (before !== undefined) this.#count(before, -1);
+    const { namespace = '' } = member ?? before ?? {};
+    for (const hash of new Set([before?.desired, before?.recorded, member?.desired, member?.recorded]))
+      if (hash !== undefined) this.#updateTrials(namespace, hash);
     return true;
+  }
+
+  findTrial(namespace: string, hash: string): Trial | undefined {
+    return this.trials.find(namespace, hash);
+  }
+
+  #updateTrials(namespace: string, hash: string): void {
+    this.trials.update(namespace, hash, this.#byRevision.get(this.#toScopedKey(namespace, hash)) ?? {});
   }
 
   summary(namespace: string, hash: string): RevisionSummary {
@@ -80,6 +97,7 @@ export class RevisionIndex implements FleetIndex {
     const entry = this.#byRevision.get(this.#toScopedKey(namespace, hash));
     const summary = entry?.summary;
     if (entry) entry.summary = undefined;
+    this.#updateTrials(namespace, hash);
     return summary;
   }
 
@@ -100,10 +118,11 @@ export class RevisionIndex implements FleetIndex {
     }
     for (const hash of listMemberRevisions(member)) {
       const id = this.#toScopedKey(member.namespace, hash);
-      const tally = this.#byRevision.get(id)?.tally ?? new RevisionTally(hash);
-      tally.count(member, delta);
-      if (tally.size === 0) this.#byRevision.delete(id);
-      else this.#byRevision.set(id, { tally });
+      const entry = this.#byRevision.get(id) ?? { tally: new RevisionTally(hash) };
+      entry.tally.count(member, delta);
+      entry.summary = undefined;
+      if (entry.tally.size === 0) this.#byRevision.delete(id);
+      else this.#byRevision.set(id, entry);
     }
   }
 }

@@ -4,7 +4,12 @@ import type { Halt, StoredRevision } from '../../plan/objects/revision.ts';
 import { describeIntent, getDesiredHash, type FleetMember } from '../../plan/rollout/fleet.ts';
 import { explainGate, findClassState } from '../../plan/rollout/gate.ts';
 import { getStateByKind } from '../../plan/rollout/summary.ts';
-import { advanceDeadlines, getDecisiveWait, type ClosedGates } from '../../plan/rollout/waits.ts';
+import {
+  advanceDeadlines,
+  getDecisiveWait,
+  needsNewCanary,
+  type ClosedGates,
+} from '../../plan/rollout/waits.ts';
 import { getObservability } from '../../plan/state/control-plane.ts';
 import { readRolloutRecord } from '../../plan/state/record.ts';
 import type { Observed, FleetState } from '../../plan/types.ts';
@@ -13,9 +18,12 @@ import { FleetTracker, type FleetTrackerOptions } from './fleet-tracker.ts';
 import type { SlotState } from './memory.ts';
 import { RevisionIndex } from './revision-index.ts';
 import { RolloutQueue, type RolloutQueueOptions } from './rollout-queue.ts';
+import type { TrialLedger } from './trial-ledger.ts';
 
 export interface RolloutLimiterOptions extends FleetTrackerOptions, RolloutQueueOptions {
   logger: Logger;
+  /** Enqueues a namespace whose trials must be stored, or may have ended. */
+  storeTrials: (namespace: string) => void;
 }
 
 /**
@@ -36,8 +44,18 @@ export class RolloutLimiter {
     this.#options = options;
     this.#index = new RevisionIndex(cache.revisions, settings);
     this.#queue = new RolloutQueue(options, this.#index);
+    this.#followTrials();
     this.#tracker = new FleetTracker(options, this.#index, this.#queue);
     cache.revisions.follow(({ before, after }) => this.#onRevisionChange(before, after), until);
+  }
+
+  get trials(): TrialLedger {
+    return this.#index.trials;
+  }
+
+  countAwaitingCanary(): number {
+    const { cache, memory } = this.#options;
+    return cache.deployments.keys().filter((key) => needsNewCanary(memory.find(key)?.lastPlan?.gates)).length;
   }
 
   /** Summarizes the rest of the fleet for one cluster's plan. */
@@ -112,6 +130,22 @@ export class RolloutLimiter {
       );
     const hasChanged = this.#tracker.updateMember(key);
     this.#queue.wakeNext(hasChanged || wasWoken ? undefined : key);
+  }
+
+  #followTrials(): void {
+    const { cache, storeTrials, until } = this.#options;
+    this.trials.onUnawaited = storeTrials;
+    this.trials.onChange = (namespace, hash) => {
+      storeTrials(namespace);
+      for (const { content, key } of cache.policies.byIndex('namespace', namespace))
+        if (content.accepted?.hash === hash)
+          for (const deployment of cache.deployments.byIndex('policy', key))
+            this.#queue.regroup(deployment.key);
+    };
+    cache.revisions.follow(({ before, after }) => {
+      if (after?.trial) this.trials.load(after.namespace, after.sha256.slice(0, 8), after.trial);
+      else if (before?.trial) storeTrials(before.namespace);
+    }, until);
   }
 
   #getSlot(key: string): SlotState {

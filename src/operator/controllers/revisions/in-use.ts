@@ -34,14 +34,14 @@ export function listRevertTargets(cache: ClusterStore, namespace: string): strin
   return [...new Set(hashes)];
 }
 
-/** Reports whether deleting a revision would lift or reinstate a halt, or drop a canary. Any of these would affect every namespace. */
+/** Reports whether deleting a revision would lift or reinstate a halt, or drop a canary or a trial. */
 export function hasActiveAnnotation(
   cache: ClusterStore,
-  { canary, halt, haltEndedMs, sha256 }: StoredRevision,
+  { canary, halt, haltEndedMs, sha256, trial }: StoredRevision,
 ): boolean {
   const hash = sha256.slice(0, 8);
   return (
-    halt !== undefined ||
+    (halt ?? trial) !== undefined ||
     (haltEndedMs !== undefined &&
       cache.revisions.byIndex('annotatedWithHash', hash).some((copy) => copy.halt !== undefined)) ||
     (canary !== undefined && cache.policies.byIndex('hash', hash).length > 0)

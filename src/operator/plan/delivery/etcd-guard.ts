@@ -90,8 +90,7 @@ function machineIsExpected(cluster: Assessment, change: Change): ClosedGate | un
       record?.stateBefore !== 'new' &&
       (newNodes === 'none' || rollout.spec === 'other');
   if (!isExpected) return undefined;
-  if (controlPlane.isProviderPaused || target?.failure !== undefined || target?.flux.suspended)
-    return undefined;
+  if (target?.failure !== undefined || target?.flux.suspended) return undefined;
   return waitForMachines(
     cluster,
     `${describeChange(change)} waits until the next Machine has started, because etcd can lose its quorum if the provider deletes that Machine.`,

@@ -18,7 +18,7 @@ interface Exemption {
 
 const SAFETY = ['etcd', 'managed', 'halt', 'class'] as const;
 const READINESS = ['busy', 'readable', 'consumed', 'health', 'consent', 'paused', 'target'] as const;
-const WAVES = ['outage', 'typo', 'wave', 'commit'] as const;
+const WAVES = ['outage', 'typo', 'abandoned', 'wave', 'commit'] as const;
 
 /** The changes that obey only some gates. A change starts if any exemption applies and its gates are open, so the order does not matter. */
 export const EXEMPTIONS = {
@@ -124,7 +124,8 @@ function revisionWasRemoved({ record, overwritten, rollout }: Assessment, { hash
 
 function revertsBootingNode(cluster: Assessment, { hash }: Change): boolean {
   const hasRun = cluster.rollout.changes.some((entry) => entry.hash === hash && isFinished(entry.phase));
-  return hasRun && nodeMayBeBooting(cluster);
+  const wouldResume = cluster.controlPlane.isProviderPaused && isInProgress(cluster.rollout.phase);
+  return hasRun && (wouldResume || nodeMayBeBooting(cluster));
 }
 
 /** The policy itself may be what prevents a new cluster from starting. */

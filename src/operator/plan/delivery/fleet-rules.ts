@@ -77,13 +77,28 @@ function describeWaveBlocker({ kind, untilMs = 0 }: WaveBlocker): string {
   const time = formatTime(untilMs);
   return {
     rollout: 'is rolling out',
-    newCanary: 'needs a new canary, because its canary is stuck or was deleted',
+    newCanary: 'needs a new canary, because its canary is stuck, was deleted or has left the revision',
     window: `waits for a maintenance window that opens at ${time}`,
     soak: `is soaking until ${time}`,
     typo: `has a cluster with an invalid window or soak time, which delays this one until ${time} at most`,
     consent: `has a cluster that needs consent, which delays this one until ${time} at most`,
     unready: `has a cluster that is unhealthy, paused or suspended, which delays this one until ${time} at most`,
   }[kind];
+}
+
+export function testIsAbandoned({ deployment, fleet }: Assessment, change: Change): ClosedGate | undefined {
+  if (fleet?.gate === 'retest')
+    return queueChange(change, 'Another cluster repeats its abandoned test, including any soak time.');
+  if (fleet?.gate !== 'abandoned') return undefined;
+  return {
+    reason: 'TestAbandoned',
+    waitsFor: 'newCanary',
+    message: joinSentences(
+      'Revert the edit here too, or try it again where it was tested.',
+      `${describeChange(change)} waits, because the clusters that were testing it left it or were deleted before their rollout and soak time ended.`,
+      `To test it here instead, which can break this cluster, run ${formatChangeNowCommand(deployment, change.hash)}.`,
+    ),
+  };
 }
 
 export function waitingForCanary({ deployment, fleet }: Assessment, change: Change): ClosedGate | undefined {
@@ -109,6 +124,8 @@ export function waitingForCanary({ deployment, fleet }: Assessment, change: Chan
         waitsFor: 'newCanary',
         message: `${describeChange(change)} waits. Its canary was deleted before the result was known, and the policy may have broken it. If the policy was not the cause, choose a new canary. To choose this cluster, which the policy can break too, run ${formatChangeNowCommand(deployment, change.hash)}.`,
       };
+    case 'abandoned':
+    case 'retest':
     case 'outage':
     case 'wave':
     case undefined:

@@ -10,6 +10,7 @@ import {
   lowerWaveHasTypo,
   revisionIsHalted,
   revisionRunsNowhere,
+  testIsAbandoned,
   waitingForCanary,
   waitingForClassCanary,
   waitingForWave,
@@ -40,6 +41,7 @@ export const GATES = {
   window: waitingForWindow, // The cluster's owners have chosen the hours.
   outage: revisionRunsNowhere, // The revision may have broken the earlier waves after their soak time.
   typo: lowerWaveHasTypo, // The intended window or soak time is unknown.
+  abandoned: testIsAbandoned, // A user may have found a fault that the operator cannot see.
   wave: waitingForWave, // Earlier waves exist to catch problems first.
   canary: waitingForCanary, // So does the canary.
   classCanary: waitingForClassCanary, // Each class has patches of its own.

@@ -62,11 +62,18 @@ function readFluxState(raw: unknown, namespace: string, failure: string | undefi
       schemaError: failure === undefined ? undefined : readSchemaError(raw),
     }),
     ...(failure ? describeFailure(raw, failure) : {}),
+    ...(hasRemediation(at(raw, 'spec', 'upgrade')) && { hasRemediation: true }),
     ...(hasFailedBefore(raw) ? { hasFailedBefore: true } : {}),
     ...(getString(findCondition(raw, 'Ready'), 'status') === 'Unknown' ? { isProgressing: true } : {}),
     ...readHistory(raw),
     ...(chartVersion ? { chartVersion } : {}),
   };
+}
+
+/** Flux remediates before each retry, and after the last failure if asked to. The strategy RetryOnFailure ignores both settings. */
+function hasRemediation(upgrade: unknown): boolean {
+  if (getString(upgrade, 'strategy', 'name') === 'RetryOnFailure') return false;
+  return ['retries', 'remediateLastFailure'].some((field) => at(upgrade, 'remediation', field));
 }
 
 function isOwnedByDeployment(raw: unknown): boolean {

@@ -1,7 +1,13 @@
 import { isObject, getString } from '../../../api/json.ts';
-import { ANNOTATION_FAILURE, ANNOTATION_HALTED_AT, ANNOTATION_CANARY } from '../../../api/names.ts';
+import {
+  ANNOTATION_FAILURE,
+  ANNOTATION_HALTED_AT,
+  ANNOTATION_CANARY,
+  ANNOTATION_TRIAL,
+} from '../../../api/names.ts';
 import { cutString } from '../../../text/escape.ts';
 import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import { parseTrial, type Trial } from './trial.ts';
 
 /** A ControllerRevision that stores a rendered policy. Its content is read only when a ConfigMap has to be restored. */
 export interface StoredRevision extends ObjectMeta {
@@ -12,6 +18,7 @@ export interface StoredRevision extends ObjectMeta {
   /** When the last halt was lifted, in epoch milliseconds. Lifting it also lifts any earlier halts in other namespaces. */
   haltEndedMs?: number;
   canary?: Canary;
+  trial?: Trial;
 }
 
 /** Identifies the first cluster on which a revision caused a failure, which halts the revision's rollout. */
@@ -48,12 +55,14 @@ export function readStoredRevision(raw: unknown): StoredRevision {
   const atMs = Date.parse(getAnnotation(raw, ANNOTATION_HALTED_AT) ?? '');
   const halt = readHalt(raw, meta.namespace, atMs);
   const canary = readCanary(raw, meta.namespace);
+  const trial = parseTrial(getString(raw, 'metadata', 'annotations', ANNOTATION_TRIAL));
   return {
     ...meta,
     sha256: /^audit-policy-([0-9a-f]{64})$/.exec(meta.name)?.[1] ?? '',
     createdMs: Number.isNaN(created) ? 0 : created,
     ...(halt ? { halt } : atMs < MAX_END_MS ? { haltEndedMs: atMs } : {}),
     ...(canary ? { canary } : {}),
+    ...(trial ? { trial } : {}),
   };
 }
 

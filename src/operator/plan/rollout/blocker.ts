@@ -2,7 +2,7 @@ import { isObjectName } from '../../../api/names.ts';
 import { formatTime } from '../../../text/format.ts';
 import type { Assessment } from '../assess.ts';
 import { joinSentences } from '../messages.ts';
-import { NO_POLICY } from '../objects/changes.ts';
+import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import { findAnnotatedRevision } from '../state/record.ts';
 import { formatResumeCommand } from './commands.ts';
 import { isReplacing } from './signals.ts';
@@ -66,14 +66,20 @@ export function describeUpgrade(cluster: Assessment): string {
   return `${cluster.controlPlane.label}: a Kubernetes upgrade is in progress.`;
 }
 
-/** Returns a warning if resuming the HelmRelease would make Flux remove the policy or apply a halted revision. */
+/** Returns a warning if resuming the HelmRelease would make Flux remove the policy or apply a halted or withdrawn revision. */
 export function describeResumeRisk(cluster: Assessment): string | undefined {
   const { hashAtRisk, valuesHash: hash } = cluster;
   if (hashAtRisk !== undefined && !cluster.target?.isAwaitingPolicy)
     return `Do not resume it yet: Flux would remove hash ${hashAtRisk} from the control plane, which would then record nothing.`;
   const halt = cluster.fleet?.recorded?.halt ?? findAnnotatedRevision(cluster, hash)?.halt;
-  if (halt === undefined || hash === NO_POLICY || cluster.isWriteApplied) return undefined;
-  return `Do not resume it yet: Flux would apply hash ${hash}, which has broken a cluster.`;
+  if (hash === NO_POLICY || cluster.isWriteApplied) return undefined;
+  if (halt !== undefined)
+    return `Do not resume it yet: Flux would apply hash ${hash}, which has broken a cluster.`;
+  const isWithdrawn =
+    !cluster.areValuesCurrent && !isFinished(cluster.rollout.phase) && cluster.rollout.spec === 'other';
+  return isWithdrawn
+    ? `Do not resume it yet: Flux would apply hash ${hash}, which is no longer desired.`
+    : undefined;
 }
 
 export function describePause(cluster: Assessment): string | undefined {

@@ -6,6 +6,7 @@ import { deriveFacts, type ClusterFacts } from '../state/facts.ts';
 import type { RolloutRecord } from '../state/record.ts';
 import { getPropagation } from '../status/policy-status.ts';
 import type { Observed } from '../types.ts';
+import { findTestState, type TestState } from './trial.ts';
 import { getDecisiveWait, isQueued, type LastPlan, type WaitsFor } from './waits.ts';
 import { findGateHold, findSoakHold, type WaveHold } from './wave-hold.ts';
 
@@ -36,6 +37,9 @@ export interface FleetMember extends WaveHold {
   finished: ReadonlyMap<string, Observability>;
   /** Set once the most recent rollout has finished. `down` means that Cluster API reports an outage of the API server. */
   runs?: 'up' | 'down';
+  /** True if the desired revision was written to this cluster before. */
+  hasTried?: boolean;
+  test?: TestState | undefined;
   /** The hash that is currently being written to the values. */
   starting?: string;
 }
@@ -91,6 +95,9 @@ export function toFleetMember(
   const plan = lastPlan?.desired === desired && !isUnreachable ? lastPlan : undefined;
   const waitsFor = plan || isUnreachable ? getDecisiveWait(plan?.gates) : 'turn';
   const isDesired = desired === facts.valuesHash;
+  const hold = isDesired
+    ? findSoakHold(facts, intentSinceMs, rollDeadlineMs)
+    : plan && findGateHold(facts, plan);
   return {
     key: deployment.key,
     uid: target.uid,
@@ -105,20 +112,16 @@ export function toFleetMember(
     isWaiting:
       desired !== undefined && !isDesired && isTransient(facts, waitsFor, state === 'stuck' || isUntracked),
     recorded: hash,
-    phase: isRolling
-      ? 'rolling'
-      : isStuck && controlPlane.isObservable
-        ? 'stuck'
-        : state === 'failed'
-          ? state
-          : 'ended',
+    phase: isRolling ? 'rolling' : isStuck ? 'stuck' : state === 'failed' ? state : 'ended',
     // A cluster that was already broken does not take a rollout slot, or it would keep the fix from reaching other clusters.
     takesSlot:
       (isRolling && (stateBefore === 'healthy' || hasSuperseded(record))) ||
       (isStuck && !isUnreachable && !isSick(facts)),
     finished: listFinished(record, observability),
     ...(record && isFinished(record.phase) && { runs: controlPlane.isApiServerDown ? 'down' : 'up' }),
-    ...(isDesired ? findSoakHold(facts, intentSinceMs, rollDeadlineMs) : plan && findGateHold(facts, plan)),
+    hasTried: desired === hash || record?.earlier.some((entry) => entry.hash === desired) === true,
+    test: findTestState(facts, { hold, isReconciled: lastPlan !== undefined, isRolling }),
+    ...hold,
     ...(isRolling && lostUntilMs !== undefined && { holdsUntilMs: lostUntilMs }),
   };
 }

@@ -1,13 +1,16 @@
 import { NO_POLICY } from '../objects/changes.ts';
 import type { Canary } from '../objects/revision.ts';
+import { formatTrial, type Trial } from '../objects/trial.ts';
 import { OBSERVABILITY } from '../state/control-plane.ts';
 import type { FleetState, Gate, PlanSettings } from '../types.ts';
 import type { FleetMember } from './fleet.ts';
 import { CLASS_RESULTS, getStateByKind, isSuspect, type RevisionSummary } from './summary.ts';
+import { findAbandonedWaveGate, findAwaitedTrial } from './trial.ts';
 
 export interface FleetIndex {
   getMember(key: string): FleetMember | undefined;
   summary(namespace: string, hash: string): RevisionSummary;
+  findTrial(namespace: string, hash: string): Trial | undefined;
 }
 
 /** Reports whether a new revision goes to a single cluster first. `--max-concurrent-changes=0` also disables the canary. */
@@ -20,7 +23,7 @@ export function usesCanary({ canary, maxConcurrentChanges }: PlanSettings): bool
  *
  * A new revision moves through the fleet in stages. Earlier waves always go first. Within a wave, the revision is unproven until a canary
  * has rolled it out, which promotes it for that canary's control-plane kind. Only one cluster at a time tries an unproven revision. If the
- * canary gets stuck or is deleted, the other clusters wait for manual action.
+ * canary gets stuck or is deleted, or a test is abandoned (trial.ts), the other clusters wait for manual action.
  */
 export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSettings): Gate | undefined {
   const { desired, kind, namespace, observability, wave } = own;
@@ -34,11 +37,14 @@ export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSett
   const activeCanary = needsCanary ? findActiveCanary(own, summary) : undefined;
   const isCanary = canaries.some((canary) => isSameCluster(canary, own));
   // A user has to replace a deleted canary, so clusters in every wave report the problem.
-  if (needsCanary && activeCanary === undefined && !isCanary && hasLostCanary(own, summary, fleet))
-    return 'lostCanary';
+  const lostCanary =
+    needsCanary && activeCanary === undefined && !isCanary ? findLostCanary(own, summary, fleet) : undefined;
+  if (lostCanary !== undefined) return lostCanary;
   // An earlier canary and a cluster that needs a fix go first, but ahead of earlier waves only if their rollout has failed.
   const goesFirst = isCanary || needsFix(own, fleet);
   if (lowestWave < wave && !(goesFirst && own.phase === 'failed')) return 'wave';
+  const abandonedWave = findAbandonedWaveGate(own, fleet, needsCanary && activeCanary === undefined);
+  if (abandonedWave !== undefined) return abandonedWave;
   if (!needsCanary || activeCanary !== undefined || goesFirst) return activeCanary;
   // Waiting for a cluster that waits for this wave would be a deadlock.
   const canGoFirst = (member: FleetMember) => member.phase === 'failed' || member.wave <= wave;
@@ -91,15 +97,26 @@ function findActiveCanary(own: FleetMember, summary: RevisionSummary): 'canary' 
   return found;
 }
 
-/** Reports whether the canary cluster was deleted before the revision was proven to work. */
-function hasLostCanary(own: FleetMember, summary: RevisionSummary, fleet: FleetIndex): boolean {
+/** Checks whether the canary was deleted, or left the revision, before the revision was proven to work. */
+function findLostCanary(
+  own: FleetMember,
+  summary: RevisionSummary,
+  fleet: FleetIndex,
+): 'lostCanary' | 'abandoned' | undefined {
   const { bestFinished, canaries, isPromoted, pendingKinds, provenKinds } = summary;
   // The pending counts omit this cluster if it was busy until now, so its own observability and kind are checked as well.
   const isUnproven = !isPromoted || bestFinished < own.observability;
-  const isNeeded = ({ kind }: Canary) =>
+  const isNeeded = (kind: string | undefined) =>
     isUnproven ||
     (kind !== undefined && (kind === own.kind || pendingKinds.has(kind)) && !provenKinds.has(kind));
-  return canaries.some((canary) => isNeeded(canary) && !isSameCluster(canary, fleet.getMember(canary.key)));
+  const needed = canaries.filter(({ kind }) => isNeeded(kind));
+  if (needed.some((canary) => !isSameCluster(canary, fleet.getMember(canary.key)))) return 'lostCanary';
+  const awaitedKinds = findAwaitedTrial(own, fleet)?.kinds ?? [];
+  const hasLeft = ({ desired, isWaiting, kind, recorded, wave }: FleetMember) => {
+    const willRetry = isWaiting && wave <= own.wave;
+    return awaitedKinds.includes(kind) && (desired !== own.desired || (recorded !== desired && !willRetry));
+  };
+  return needed.flatMap(({ key }) => fleet.getMember(key) ?? []).some(hasLeft) ? 'abandoned' : undefined;
 }
 
 /** Reports whether the cluster's failed or ongoing rollout uses a suspect revision. Such a cluster is the first to get a fixed policy. */
@@ -130,5 +147,7 @@ export function findGateGroup(own: FleetMember, fleet: FleetIndex, { rolloutScop
     own.classKey,
     observability,
     own.finished.has(desired),
+    own.hasTried,
+    formatTrial(fleet.findTrial(namespace, desired)),
   ].join(' ');
 }

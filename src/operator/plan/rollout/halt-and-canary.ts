@@ -131,8 +131,9 @@ export function claimCanary(cluster: Assessment, sha256: string): Action[] {
   const hash = sha256.slice(0, 8);
   if (target === undefined || !usesCanary(settings) || isRunning(cluster, hash)) return [];
   if (!cluster.isInstalled || !controlPlane.isObservable) return [];
-  // A cluster that skips the queue does not become the canary, unless a user has chosen it to replace a deleted canary.
-  const isChosen = fleet?.gate === 'lostCanary' && deployment.changeNow === hash;
+  // A cluster that skips the queue does not become the canary, unless a user has chosen it to replace a lost canary.
+  const isChosen =
+    (fleet?.gate === 'lostCanary' || fleet?.gate === 'abandoned') && deployment.changeNow === hash;
   if (fleet?.desired?.isPromoted !== false || (fleet.gate !== undefined && !isChosen)) return [];
   const kind = cluster.capiCluster?.controlPlane?.kind;
   const canary = { key: deployment.key, uid: target.uid, ...(kind && { kind }) };

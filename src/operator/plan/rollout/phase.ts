@@ -85,7 +85,7 @@ function allNodesRunRevision({ flux, nodes, spec }: RolloutSignals): boolean {
 /** The state of Flux or the topology does not matter here, because a deferred upgrade keeps a topology unreconciled for days. */
 function controlPlaneLostRevision({ facts, record, spec }: PhaseInput): boolean {
   if (spec !== 'other' || !record.isVerified || record.isDisplaced) return false;
-  // After the operator's own revert, the spec keeps the reverted revision until Flux catches up.
+  // After a write that version 0.6.0 or older has taken back, the spec keeps the reverted revision until Flux catches up.
   const [previous] = record.earlier;
   const isReverting =
     previous?.phase === 'stuck' && facts.controlPlane.object?.policyFile?.includes(previous.hash);

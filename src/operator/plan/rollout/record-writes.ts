@@ -40,7 +40,7 @@ export function assessCurrentHealth(
 ): NonNullable<RecordUpdate['stateBefore']> {
   const { controlPlane } = cluster;
   if (!cluster.isInstalled) return 'new';
-  // An update that only restores auditing on a running cluster does not need a slot, and is never reverted or blamed for a failure.
+  // An update that only restores auditing on a running cluster does not need a slot, and is never blamed for a failure.
   const isAtRisk = cluster.hashAtRisk !== undefined && !cluster.target?.isAwaitingPolicy;
   if (isRunning(cluster, hash) || isAtRisk) return 'unhealthy';
   // The same may be true if a rebuild has removed the policy from a spec that the paused provider has not applied.

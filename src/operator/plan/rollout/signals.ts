@@ -112,27 +112,3 @@ export function isReplacing({ nodes }: RolloutSignals): boolean {
 export function getDownLimitMs({ size }: ControlPlaneState): number {
   return size === 1 ? SINGLE_NODE_DOWN_MS : API_SERVER_DOWN_MS;
 }
-
-/** Reports whether the revision has not reached any node, and will not reach one unless something else changes. */
-export function isUntouched(facts: ClusterFacts, { nodes, spec }: RolloutSignals): boolean {
-  if (nodes === 'unchanged')
-    return spec === 'other' || (facts.controlPlane.isProviderPaused && canApplyValues(facts));
-  if (nodes === 'obstructed') {
-    const { newNodes, waitsFor } = facts.controlPlane.nodes ?? {};
-    // A Machine that is waiting for a host already has the revision in its bootstrap data. Flux must also be able to revert the spec.
-    const hasNoMachine = newNodes === 'none' && waitsFor?.state === 'old';
-    return spec === 'other' || (hasNoMachine && facts.target?.settled === true);
-  }
-  if (nodes !== 'unknown' && nodes !== 'unreported') return false;
-  const { configMap, target } = facts;
-  const { before } = configMap ?? {};
-  const isUntried =
-    before !== undefined && before.uid === target?.uid && target.attemptedGeneration <= before.generation;
-  return (isUntried && spec !== 'revision') || (spec === 'other' && nodes === 'unknown');
-}
-
-/** Helm applies the values before it waits, so a timeout does not prevent a revert from reaching the control plane's spec. */
-function canApplyValues({ target }: ClusterFacts): boolean {
-  if (target === undefined || target.flux.suspended || target.waitsFor !== undefined) return false;
-  return target.failure === undefined || target.flux.isTimeout === true;
-}

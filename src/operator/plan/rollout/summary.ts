@@ -1,6 +1,7 @@
 import { OTHER_NAMESPACE, type Canary, type StoredRevision } from '../objects/revision.ts';
 import type { PlanSettings, RevisionState } from '../types.ts';
 import type { FleetMember } from './fleet.ts';
+import type { TestState } from './trial.ts';
 import { BLOCKER_KINDS, type WaveBlocker } from './waits.ts';
 
 const MINUTE_MS = 60_000;
@@ -30,6 +31,11 @@ export interface RevisionSummary extends RevisionState {
   canaries: readonly Canary[];
   /** Returns the highest of the `CLASS_RESULTS` among the clusters of a ClusterClass, or -1. */
   getClassResult: (classKey: string) => number;
+  /** Returns the waves that have a test in one of these states, in ascending order. */
+  listTestWaves: (...states: TestState[]) => number[];
+  /** Returns the namespaces whose clusters desire the revision and have never run it, and the waves of those clusters. */
+  listWaitingNamespaces: () => string[];
+  listWaitingWaves: (namespace: string) => number[];
 }
 
 export const CLASS_RESULTS = { testing: 0, faulty: 1, proven: 2 };
@@ -53,7 +59,11 @@ class MaxByGroup<Group> {
 
   /** Returns the highest number in these groups, or -1 if they are empty. */
   max(...groups: Group[]): number {
-    return Math.max(-1, ...groups.flatMap((group) => [...(this.#counts.get(group)?.keys() ?? [])]));
+    return Math.max(-1, ...this.values(...groups));
+  }
+
+  values(...groups: Group[]): number[] {
+    return groups.flatMap((group) => [...(this.#counts.get(group)?.keys() ?? [])]);
   }
 }
 
@@ -71,6 +81,8 @@ export class RevisionTally {
   /** 1 for each cluster that runs the revision and 0 if that cluster is down, by wave. */
   readonly #running = new MaxByGroup<number>();
   readonly #classes = new MaxByGroup<string>();
+  readonly #tests = new MaxByGroup<TestState>();
+  readonly #waiting = new MaxByGroup<string>();
   readonly #inProgress = new Map<string, Set<FleetMember>>();
   readonly #unfinished = new Set<FleetMember>();
   size = 0;
@@ -98,6 +110,7 @@ export class RevisionTally {
       delta === 1 ? members.add(member) : members.delete(member);
     this.size += delta;
     this.#countClass(member, delta);
+    this.#countTest(member, delta);
     const seen = finished.get(hash);
     if (seen !== undefined) this.#finished.change(kind, seen, delta);
     if (recorded === hash && phase === 'failed') this.#failed.change(kind, 0, delta);
@@ -129,6 +142,18 @@ export class RevisionTally {
     else if (rejected === hash) this.#classes.change(classKey, CLASS_RESULTS.faulty, delta);
     else if (starting === hash || (recorded === hash && phase === 'rolling'))
       this.#classes.change(classKey, CLASS_RESULTS.testing, delta);
+  }
+
+  #countTest(
+    { desired, finished, namespace, recorded, rejected, test, wave }: FleetMember,
+    delta: 1 | -1,
+  ): void {
+    const hash = this.#hash;
+    if (recorded === hash && test) this.#tests.change(test, wave, delta);
+    if (recorded === hash || desired !== hash) return;
+    // A faulty class delays other classes only until its deadline.
+    if (rejected === hash) this.#tests.change('inconclusive', wave, delta);
+    if (!finished.has(hash)) this.#waiting.change(namespace, wave, delta);
   }
 
   #findBlocker(wave: number): WaveBlocker | undefined {
@@ -165,6 +190,9 @@ export class RevisionTally {
       bestWaiting: this.#waves.max(lowestWave),
       canaries: annotated.flatMap(({ canary }) => canary ?? []),
       getClassResult: (classKey) => this.#classes.max(classKey),
+      listTestWaves: (...states) => this.#tests.values(...states).sort((a, b) => a - b),
+      listWaitingNamespaces: () => this.#waiting.groups(),
+      listWaitingWaves: (namespace) => this.#waiting.values(namespace),
     };
   }
 }

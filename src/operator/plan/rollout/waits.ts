@@ -64,6 +64,10 @@ export function isQueued(wait: WaitsFor): boolean {
   return wait === 'turn' || wait === 'newCanary' || wait === 'slot';
 }
 
+export function needsNewCanary(gates: ClosedGates = {}): boolean {
+  return Object.values(gates).includes('newCanary');
+}
+
 export function isTypo(wait: WaitsFor): wait is Typo {
   return wait === 'invalidWindow' || wait === 'invalidSoak';
 }

@@ -2,7 +2,14 @@ import { isFinished } from '../objects/changes.ts';
 import type { ClusterFacts } from '../state/facts.ts';
 import { evaluateWindows } from '../window/schedule.ts';
 import { findRecoveryDeadline, findSoakEnd } from './soak.ts';
-import { getDecisiveWait, isTypo, type LastPlan, type Typo, type WaveBlocker } from './waits.ts';
+import {
+  getDecisiveWait,
+  isTypo,
+  needsNewCanary,
+  type LastPlan,
+  type Typo,
+  type WaveBlocker,
+} from './waits.ts';
 
 /** How a cluster that is neither queued nor rolling out delays later waves. */
 export interface WaveHold {
@@ -49,7 +56,7 @@ export function findGateHold(facts: ClusterFacts, { deadlines, gates }: LastPlan
     return { ...holdUntil(facts, kind, deadlineMs), ...(typo && { typo }) };
   }
   if (wait !== 'window') return undefined;
-  if (gates.canary === 'newCanary') return { holdsUntilMs: Infinity, blocker: { kind: 'newCanary' } };
+  if (needsNewCanary(gates)) return { holdsUntilMs: Infinity, blocker: { kind: 'newCanary' } };
   const { isOpen, untilMs } = evaluateWindows(facts.deployment.schedule?.windows ?? [], facts.now);
   return {
     holdsUntilMs: Infinity,

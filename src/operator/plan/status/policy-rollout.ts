@@ -185,7 +185,9 @@ export function needsUser(reason: string): boolean {
   // For a KCM-managed cluster, `get policies` passes in the report's condition, which uses a different set of reasons.
   if (!Object.hasOwn(REASONS, reason)) return Object.hasOwn(REPORT_REASONS, reason);
   const { stage } = REASONS[reason as Reason];
-  return stage === 'refused' || stage === 'delivered' || reason === 'CanaryDeleted';
+  return (
+    stage === 'refused' || stage === 'delivered' || reason === 'CanaryDeleted' || reason === 'TestAbandoned'
+  );
 }
 
 /** Returns phrases such as `2 clusters keep 7b2a6dbc`. Clusters without a policy are counted separately. */

@@ -88,6 +88,8 @@ function play(seed: number, index: RevisionIndex, check: (members: FleetMember[]
       isWaiting: random() < 0.6,
       recorded: pick(HASHES),
       phase: pick(['rolling', 'stuck', 'failed', 'ended', 'ended', 'ended'] as const),
+      test: pick([undefined, 'running', 'inconclusive', 'passed'] as const),
+      hasTried: random() < 0.1,
       takesSlot: random() < 0.5,
       finished: new Map(HASHES.filter(() => random() < 0.15).map((hash) => [hash, pick(VISIBILITIES)])),
       holdsUntilMs: pick([undefined, undefined, 1]),
@@ -111,7 +113,21 @@ describe.each(['fleet', 'namespace'] as const)('with --rollout-scope=%s', (rollo
       play(seed, index, (members) => {
         const shared = members.filter(({ namespace }) => rolloutScope === 'fleet' || namespace === 'a');
         for (const hash of HASHES) {
-          const { getClassResult, ...summary } = index.summary('a', hash);
+          const { getClassResult, listTestWaves, listWaitingNamespaces, listWaitingWaves, ...summary } =
+            index.summary('a', hash);
+          const toWaves = (some: FleetMember[]) => new Set(some.map(({ wave }) => wave));
+          const waiting = shared.filter(
+            ({ desired, finished, recorded }) => desired === hash && recorded !== hash && !finished.has(hash),
+          );
+          expect(new Set(listWaitingNamespaces())).toEqual(
+            new Set(waiting.map(({ namespace }) => namespace)),
+          );
+          expect(new Set(listWaitingWaves('a'))).toEqual(
+            toWaves(waiting.filter(({ namespace }) => namespace === 'a')),
+          );
+          expect(new Set(listTestWaves('passed'))).toEqual(
+            toWaves(shared.filter(({ recorded, test }) => recorded === hash && test === 'passed')),
+          );
           expect({ ...summary, classResult: getClassResult('a/class') }).toEqual(summarizeAll(hash, shared));
         }
         expect(index.changing).toBe(members.filter(({ takesSlot }) => takesSlot).length);

@@ -113,7 +113,7 @@ describe('a revision is halted only if it caused the failure', () => {
     );
   });
 
-  test.each(problems.filter(([name]) => /drain|old node/.test(name)))(
+  test.each(problems.filter(([name]) => name.includes('drain')))(
     'after %s in the canary, another cluster becomes the canary',
     async (_, begin) => {
       const [canary] = await startThreeWaves();
@@ -123,6 +123,22 @@ describe('a revision is halted only if it caused the failure', () => {
       await pass(110);
       expect(running()).toEqual(['c1', 'c2']);
       expect(model.halts()).toEqual([]);
+    },
+  );
+
+  test.each(problems.filter(([name]) => name.includes('old node')))(
+    'a canary with %s stays the canary until it is repaired',
+    async (_, begin) => {
+      const [canary, second] = await startThreeWaves();
+      edit();
+      await until(() => changed.length > 0);
+      await begin(canary!);
+      await pass(110);
+      expect([changed, model.halts()]).toEqual([['c0'], []]);
+      expect(message(second)).toContain('Its canary is stuck');
+      repair(canary!);
+      await pass(60);
+      expect(running()).toEqual(['c0', 'c1', 'c2']);
     },
   );
 
@@ -371,17 +387,16 @@ describe('a halt is lifted only by recovery or by the change-now annotation', ()
     expect([running(), model.halts()]).toEqual([['c1', 'c2'], []]);
   });
 
-  test('if a HelmRelease is suspended after a rollback, its values are reverted so that it is safe to resume', async () => {
+  test('if a HelmRelease is suspended after a rollback, it keeps its values, and the condition warns against resuming it', async () => {
     const [canary] = await start(['kubeadm', 0, { rollbacks: 1 }], ['kubeadm', 1]);
-    const before = canary!.values;
     edit();
     await model.clock.advance(1000);
     canary!.rejectsUntil = model.now + 2;
     await until(() => model.halts().length > 0);
     canary!.isSuspended = true;
     await pass(3);
-    expect(canary!.values).toBe(before);
-    expect(message(canary)).toContain('until you resume it with "kubectl patch helmrelease');
+    expect(canary!.values).toBe(model.getPolicyHash('p'));
+    expect(message(canary)).toContain('Do not resume it yet');
     canary!.isSuspended = false;
     await pass(60);
     expect([running(), model.halts()]).toEqual([['c0', 'c1'], []]);

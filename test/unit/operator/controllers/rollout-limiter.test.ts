@@ -36,6 +36,7 @@ beforeEach(() => {
 
 function createLimiter(settings: Partial<PlanSettings> = {}): RolloutLimiter {
   return new RolloutLimiter({
+    storeTrials: () => undefined,
     cache,
     memory: new ControllerMemory(cache),
     observe: (key) => observe(cache, key, clock.now()),

@@ -49,11 +49,15 @@ describe('a canary that is paused after Flux has applied a bad revision', () => 
     return dev;
   }
 
-  test('is reverted if Flux has only timed out', () =>
+  test('stays the canary, is counted for the alert, and takes the revert of a user', () =>
     Scenario.play({ dev: {}, prod: { wave: 1 } }, async (scenario) => {
       const dev = await pauseCanary(scenario);
       await scenario.pass(60);
-      expect([dev.mountedHash, scenario.written('prod')]).toEqual([scenario.hash('A'), 'B']);
+      expect([scenario.written('dev'), scenario.written('prod')]).toEqual(['B', 'A']);
+      expect(scenario.model.clustersAwaitingCanary).toBe(1);
+      scenario.edit('A');
+      await scenario.passUntil(() => dev.mountedHash === scenario.hash('A'));
+      expect(scenario.model.clustersAwaitingCanary).toBe(0);
     }));
 
   test.each([SUSPENDED, WAITING, FAILING])('stays the canary if its HelmRelease %s', (_, obstruct) =>

@@ -40,7 +40,7 @@ test('a hold stops a new reference', () =>
   }));
 
 test.each([true, false])(
-  'a name that KCM does not pass on is taken back if the previous policy exists: %s',
+  'a name that KCM does not pass on stays in the field. The previous policy exists: %s',
   (exists) =>
     Scenario.play(FLEET, async (s) => {
       s.cluster('a').missingUntil = s.model.now + 40;
@@ -51,7 +51,7 @@ test.each([true, false])(
 
       expect(s.condition('a').message).toContain('KCM has not updated the HelmRelease');
       await s.pass(30);
-      expect(s.written('a')).toBe(exists ? 'A' : 'B');
+      expect([s.written('a'), s.written('b')]).toEqual(['B', 'A']);
       await s.passUntil(() => s.hasArrived('a') && s.hasArrived('b'));
     }),
 );

@@ -192,6 +192,10 @@ export class SimulatedCluster {
   set isSuspended(value: boolean) {
     this.#isSuspended = value;
   }
+  get upgradeSpec(): object | null {
+    const { rollbacks } = this.traits;
+    return rollbacks > 0 ? { remediation: { retries: rollbacks - 1, remediateLastFailure: true } } : null;
+  }
   get isAwaitingPolicy(): boolean {
     return this.isPolicyRequired && this.values === NONE;
   }

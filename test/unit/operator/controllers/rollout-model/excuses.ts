@@ -8,6 +8,7 @@ const EXCEPTIONS = {
   'several clusters break whose nodes nobody can see': 30,
   'a second cluster breaks, because the records of the canary were lost': 15,
   'a good revision waits for a person, because its canary was deleted': 30,
+  'a good revision waits for a person, because its test was abandoned': 100,
   'a good revision waits for a person, because it was halted': 11,
   'a rollout frees its slot, because its record and its revision were lost': 6,
   'a removal is no longer followed, because its record was lost': 14,

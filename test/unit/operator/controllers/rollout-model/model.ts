@@ -112,7 +112,13 @@ export class RolloutModel {
   readonly #settings: PlanSettings;
   #uids = 0;
   #operator:
-    | { cache: ClusterStore; watch: MemoryApi['onChange']; stop: AbortController; ended: Promise<void> }
+    | {
+        cache: ClusterStore;
+        set: ControllerSet;
+        watch: MemoryApi['onChange'];
+        stop: AbortController;
+        ended: Promise<void>;
+      }
     | undefined;
 
   constructor(random: () => number, settings: Partial<PlanSettings>, namespaces: readonly string[] = ['ns']) {
@@ -159,6 +165,10 @@ export class RolloutModel {
     );
   }
 
+  get clustersAwaitingCanary(): number | undefined {
+    return this.#operator?.set.countAwaitingCanary();
+  }
+
   /** Starts the operator, with no state other than the objects in the API server. */
   start(): void {
     if (this.#operator !== undefined) return;
@@ -186,7 +196,7 @@ export class RolloutModel {
       flushTimeoutMs: 0,
       drainTimeoutMs: 0,
     });
-    this.#operator = { cache, watch, stop, ended: set.run(stop.signal, stop.signal) };
+    this.#operator = { cache, set, watch, stop, ended: set.run(stop.signal, stop.signal) };
   }
 
   async kill(): Promise<void> {
@@ -204,7 +214,7 @@ export class RolloutModel {
     this.clusters.set(name, cluster);
     this.deployments.set(name, settings);
     const metadata = { creationTimestamp: '2025-01-01T00:00:00Z' };
-    this.#put(kinds.HELM_RELEASES, cluster, { metadata, spec: { values: {} } });
+    this.#put(kinds.HELM_RELEASES, cluster, { metadata, spec: { values: {}, upgrade: cluster.upgradeSpec } });
     this.publish(cluster);
     if (traits.kind !== 'dark') this.#put(CAPI_CLUSTERS, cluster, { metadata });
     this.editDeployment(name, {});
@@ -569,7 +579,9 @@ export class RolloutModel {
     if (state().every((part, index) => part === before?.[index])) return;
     for (const { name } of cluster.plane.nodes)
       if (!cluster.createdAt.has(name)) cluster.createdAt.set(name, new Date(this.clock.now()).toISOString());
-    this.#put(kinds.HELM_RELEASES, cluster, { spec: { suspend: cluster.isSuspended || null } });
+    this.#put(kinds.HELM_RELEASES, cluster, {
+      spec: { suspend: cluster.isSuspended || null, upgrade: cluster.upgradeSpec },
+    });
     this.#put(kinds.HELM_RELEASES, cluster, {}, buildFluxStatus(cluster));
     const { status, ...found } = buildCapiCluster(cluster, isSilent) ?? {};
     if (status) this.#put(CAPI_CLUSTERS, cluster, found, this.#addTimestamps(cluster, status));

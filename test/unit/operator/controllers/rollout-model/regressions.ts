@@ -460,4 +460,34 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 40320,
   },
+  'undoing a paused single node obeys the etcd guard': {
+    fleet: { dev: { kind: 'single', waits: true } },
+    events: [
+      [7, 'edit 2', 'dev', 0, 1, 0],
+      [8, 'pause in Cluster API', 'dev', 0],
+      [10, 'an older revision returns', 'dev', 0, 0],
+      [11, 'pause in Cluster API', 'dev'],
+    ],
+    minutes: 60,
+  },
+  'a canary whose broken Machine was deleted by a health check stays the canary': {
+    fleet: { dev: {}, prod: { wave: 1 } },
+    events: [
+      [7, 'edit 2', 'dev', 0, 1, 0],
+      [13, 'the oldest node fails', 'dev', 134],
+      [30, 'a health check replaces a Machine', 'dev'],
+    ],
+    minutes: 160,
+  },
+  'a cluster that waits for a stuck canary keeps waiting after that canary gets a fix': {
+    fleet: { c3: {}, c4: { kind: 'single' }, c5: { policy: 'q', namespace: 'c' } },
+    events: [
+      [9, 'a bad edit for a single node', 'c3', 4, 0],
+      [12, 'Kubernetes is upgraded on the canary', 'c3'],
+      [74, 'the operator is down', 'c4', 73],
+      [78, 'an older revision returns', 'c3', 1, 1],
+      [84, 'a good edit', 'c3', 2],
+    ],
+    minutes: 111,
+  },
 };

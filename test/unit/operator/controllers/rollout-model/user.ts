@@ -78,6 +78,7 @@ export function chooseCanary(
     const isUnrecorded = reason === 'ControlPlaneUnwell' && model.record(cluster, index).state === '';
     const causes = [
       ['its canary was deleted', reason === 'CanaryDeleted'],
+      ['its test was abandoned', reason === 'TestAbandoned'],
       ['it was halted', reason === 'ChangeHalted'],
       ['the record of a broken cluster was lost', isUnrecorded],
       ['nobody saw what broke the cluster', reason === 'ControlPlaneUnwell' && !cluster.isObservable],

@@ -87,7 +87,8 @@ export class WaitInvariants {
   #trackTrouble(cluster: SimulatedCluster, reason: string): void {
     const model = this.#model;
     const hash = model.getDesiredHash(cluster.name);
-    const isAsking = model.isUp && reason === 'ConsentNeeded' && cluster.traits.hasTwoNodes === true;
+    const isAsking =
+      model.isUp && reason === 'ConsentNeeded' && model.findGuardedMachine(cluster) === undefined;
     const isFailing = model.isUp && reason === 'WriteRefused' && model.isOutOfReach(cluster);
     const isOverdue = this.#hasLasted(cluster, `trouble ${hash}`, isAsking || isFailing, 45);
     const trouble = this.#troubles.get(cluster);
@@ -156,6 +157,8 @@ export class WaitInvariants {
       return 'a healthy cluster waits, because all clusters with the revision are down';
     if (peers.some((other) => hasReason(other, 'CanaryDeleted')))
       return 'a good revision waits for a person, because its canary was deleted';
+    if (peers.some((other) => hasReason(other, 'TestAbandoned')))
+      return 'a good revision waits for a person, because its test was abandoned';
     const isHidden = [...model.clusters.values()].some(
       (other) => model.record(other).hash === hash && this.#hidesResult(other),
     );

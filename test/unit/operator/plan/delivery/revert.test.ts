@@ -1,12 +1,13 @@
-import type { Observed } from '../../../../../src/operator/plan/types.ts';
+import { assessCluster } from '../../../../../src/operator/plan/assess.ts';
+import { planRevert } from '../../../../../src/operator/plan/delivery/revert.ts';
+import { changesValues, type Observed } from '../../../../../src/operator/plan/types.ts';
 import type { Plane } from '../../../../support/provider/model.ts';
-import { deployment } from '../fixtures.ts';
+import { deployment, settings } from '../fixtures.ts';
 import {
   FIX,
   FLUX,
   NEW,
   OLD,
-  PROMOTED,
   atRest,
   broken,
   cluster,
@@ -24,8 +25,14 @@ const paused = (pause: Plane['pause']) => atRest(withPolicy({ ...healthy(), paus
 const stuck = (parts: Parts = {}, plane = healthy()) =>
   cluster(plane, { flux: FLUX.untried, minutes: 30, ...parts });
 const suspended = { helmReleaseParts: { spec: { suspend: true } } };
-const isReverted = (given: Observed) =>
-  buildPlan(given).events.some(({ reason }) => reason === 'RolloutReverted');
+/** Returns the writes that follow once the cluster's class is known to fail with the revision. */
+function planWithFaultyClass(given: Observed) {
+  const classError = { hash: NEW, classKey: 'ns/class', classVersion: '1', error: '' };
+  return (
+    planRevert(assessCluster({ ...given, configMap: { ...given.configMap!, classError } }, settings))
+      ?.actions ?? []
+  );
+}
 
 test.each<[string, Observed]>([
   ['Flux never tries the values', stuck()],
@@ -53,12 +60,11 @@ test.each<[string, Observed]>([
     'a pause made Flux roll back',
     stuck({ flux: FLUX.rolledBack, minutes: 6 }, { ...healthy(), pause: 'spec' }),
   ],
-])('a revision that has not reached any node is reverted: %s', (_, given) =>
-  expect(isReverted(given)).toBe(true),
+])('a revision that has not reached any node is not taken back: %s', (_, given) =>
+  expect(buildPlan(given).actions.filter(changesValues)).toEqual([]),
 );
 
 test.each<[string, Observed]>([
-  ['the deadline has not passed', stuck({ minutes: 29 })],
   ['the revision has reached a node', stuck({ flux: FLUX.timedOut }, broken())],
   [
     'the provider ignores the pause annotation on the Cluster',
@@ -69,26 +75,19 @@ test.each<[string, Observed]>([
     stuck({ flux: FLUX.settled, controlPlaneStatus: { isUnanswered: true } }),
   ],
   ['the provider is idle', stuck({ flux: FLUX.timedOut }, withPolicy(healthy()))],
-  ['an older operator wrote the revision', stuck({ annotations: { release: '' } })],
-  ['the revision is promoted', stuck({ fleet: fleet({ recorded: PROMOTED }) })],
   [
     'the revision is forced',
     stuck({ deployment: deployment(undefined, {}, { 'auditpolicy.dev/change-now': NEW }) }),
   ],
   ['the previous revision had failed', stuck({ record: [`${NEW}/rolling`, `${OLD}/failed`] })],
   ['the cluster is being installed', stuck({ annotations: { well: 'new' } })],
-  [
-    'Flux has failed with the revision after two reverts',
-    stuck({
-      flux: FLUX.failed,
-      record: [`${NEW}/rolling`, `${OLD}/done`, `${NEW}/stuck`, `${OLD}/done`, `${NEW}/stuck`],
-    }),
-  ],
-])('a revision is not reverted: %s', (_, given) => expect(isReverted(given)).toBe(false));
+])('not even a faulty class takes a revision back if %s', (_, given) =>
+  expect(planWithFaultyClass(given)).toEqual([]),
+);
 
 test('a revert clears the canary annotation and keeps the reverted change in the rollout record', () => {
   const annotatedRevisions = [revision(NEW, { canary: 'ns/c/hr-uid' })];
-  const [canary, ...writes] = buildPlan(stuck({ annotatedRevisions })).actions;
+  const [canary, ...writes] = planWithFaultyClass(stuck({ annotatedRevisions }));
   expect(canary).toEqual({ type: 'MarkCanary', sha256: annotatedRevisions[0]?.sha256 });
   expect(writes).toMatchObject([
     {
@@ -107,10 +106,18 @@ test('an interrupted revert is completed by writing the HelmRelease values', () 
     annotations: { 'helmrelease-before': 'hr-uid/2', release: '2/1/old', sha256: revision(OLD, {}).sha256 },
   });
   expect(evaluatePhase(given)).toBe('stuck');
-  expect(buildPlan(given).actions.at(-1)).toMatchObject({ type: 'SetPolicyRef', hash: OLD });
+  expect(planWithFaultyClass(given).at(-1)).toMatchObject({ type: 'SetPolicyRef', hash: OLD });
 });
 
 test("reverting a cluster's first policy removes the policy reference", () => {
   const given = stuck({ record: [`${NEW}/rolling`] }, atRest(withPolicy(healthy(), 'none')));
-  expect(buildPlan(given).actions.map(({ type }) => type)).toEqual(['MarkReleased', 'ReleasePolicyRef']);
+  expect(planWithFaultyClass(given).map(({ type }) => type)).toEqual(['MarkReleased', 'ReleasePolicyRef']);
 });
+
+test('a suspended HelmRelease with a withdrawn revision is not to be resumed', () =>
+  expect(buildPlan(stuck({ ...suspended, desired: OLD })).condition).toHaveProperty(
+    'message',
+    expect.stringContaining(
+      `Do not resume it yet: Flux would apply hash ${NEW}, which is no longer desired.`,
+    ),
+  ));

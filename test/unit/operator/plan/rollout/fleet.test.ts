@@ -36,6 +36,7 @@ function gate(own: FleetMember, others: FleetMember[], canary?: string, options:
   const members = [own, ...others];
   const marked = canary ? [revision(own.desired ?? '', { canary }, canary.split('/')[0])] : [];
   const index = {
+    findTrial: () => undefined,
     getMember: (key: string) => members.find((each) => each.key === key),
     summary: (_: string, hash: string) => summarize(hash, members, hash === own.desired ? marked : []),
   };
