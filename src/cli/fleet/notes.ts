@@ -9,6 +9,7 @@ import { wrap } from '../output/wrap.ts';
 const SHARED_CAUSE_STATES: ReadonlySet<string> = new Set([
   ...([
     'CanaryDeleted',
+    'TestAbandoned',
     'ChangeHalted',
     'ChangeHeld',
     'ChangeQueued',
@@ -67,6 +68,8 @@ function identifyCause(cluster: ClusterState): string {
     policy,
     Boolean(getTargetState(cluster)?.hash),
     state === 'ChangeQueued' ? wave : 0,
+    // The message of a held cluster starts with that cluster's own problems, if it has any.
+    state === 'ChangeHeld' ? message.split('ClusterAuditPolicy')[0] : '',
   ]);
 }
 

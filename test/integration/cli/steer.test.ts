@@ -152,7 +152,7 @@ describe('undo', () => {
 describe('hold and resume', () => {
   test('keep an edit from the clusters, and release it', async () => {
     const first = await create('held', 'held-1');
-    await expectRun('hold held', 0, `"kubectl audit-policy resume -n ${s.namespace} held"`);
+    await expectRun('hold held', 0, `"kubectl audit-policy resume -n ${s.namespace} held --kubeconfig `);
     await edit('held', 'dropped');
     await s.waitFor('held-1', 'False', 'ChangeHeld');
     await expectRun('undo held', 0, `restored to hash ${first}. The policy is on hold`);
@@ -217,6 +217,16 @@ describe('approve', () => {
     expect(code).toBe(0);
     expect(text).toMatch(new RegExp(`approved hash ${hash}\\..*has 1 node, so etcd can lose its quorum`));
     await s.waitForHash('single', hash);
+  });
+
+  test('diff counts a cluster that would wait for consent, and does not call it rejected', async () => {
+    const hash = await create('asks', 'asks-1');
+    await new ControlPlanes(s.api, s.namespace).create('asks-1', 'K0sControlPlane', 1, hash);
+    await s.settledWrites();
+    const stdin = JSON.stringify(policyManifest('asks', [{ level: 'Request' }]));
+    const { text } = await run('diff -f -', { stdin });
+    expect(text).toContain('0 would start a rollout, 1 would wait for consent');
+    expect(text).not.toContain('rejected');
   });
 
   test('approves a revision in advance, or a removal', async () => {

@@ -1,6 +1,8 @@
 import type { Command } from 'commander';
 import { CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
-import { ANNOTATION_APPROVED } from '../../../api/names.ts';
+import { ANNOTATION_APPROVED, ANNOTATION_CHANGE_NOW } from '../../../api/names.ts';
+import { observe } from '../../../operator/controllers/cluster/observe.ts';
+import { readClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
 import { describeQuorumRisk, joinSentences } from '../../../operator/plan/messages.ts';
 import { NO_POLICY } from '../../../operator/plan/objects/changes.ts';
 import { getDesiredHash } from '../../../operator/plan/rollout/fleet.ts';
@@ -11,7 +13,7 @@ import { wrap } from '../../output/wrap.ts';
 import {
   addSubject,
   parseHash,
-  withSubject,
+  withSubjects,
   writeAnnotation,
   type Subject,
   type SubjectOptions,
@@ -27,7 +29,8 @@ Examples:
   $ ${name} approve -n fleet edge-1 --hash 61d03756
 
 A k0s control plane with one node, or an even number, can lose etcd quorum in a
-rollout, so each change waits for consent. Take an etcd snapshot first.
+rollout. So can any single node whose HelmRelease has upgrade remediation. Each
+change of such a cluster waits for consent. Take an etcd snapshot first.
 Sets the annotation ${ANNOTATION_APPROVED} so that Flux and Argo CD keep it.
 The approval covers one revision, and skips no canary, wave, window, hold or
 halt. To approve an edit in advance, take its hash from "diff".
@@ -46,24 +49,34 @@ export function addApprove(program: Command, io: Io): void {
     )
     .addHelpText('after', help(io.programName))
     .action((name: string, options: Options) =>
-      withSubject(CLUSTER_DEPLOYMENTS, name, options, io, (subject) => approve(subject, options, io)),
+      withSubjects(CLUSTER_DEPLOYMENTS, name, options, io, async (subjects) => {
+        for (const subject of subjects) await approve(subject, options, io);
+      }),
     );
 }
 
 async function approve(subject: Subject, options: Options, io: Io): Promise<void> {
-  const { fleet, key, title } = subject;
-  const [cluster] = await fleet.observe([key]);
+  const { fleet, key, raw, title } = subject;
+  fleet.cache.deployments.upsert(readClusterDeployment(raw));
+  const [cluster] = fleet.canObserve
+    ? await fleet.observe([key])
+    : [observe(fleet.cache, key, fleet.session.clock.now())];
   if (cluster === undefined) throw new UsageError(`${title}: it has just been deleted.`);
-  // Without a HelmRelease, it is not known yet who will deliver the policy.
-  if (cluster.target !== undefined && isObserver(cluster))
+  // Without a HelmRelease or a report, it is not known yet who will deliver the policy.
+  if ((cluster.target ?? cluster.report) !== undefined && isObserver(cluster))
     throw new UsageError(`${title}: KCM delivers its policy, and does not wait for consent.`);
-  const { approved, auditPolicy = '' } = cluster.deployment;
+  const { approved, auditPolicy = '', condition } = cluster.deployment;
   const desired = getDesiredHash(cluster);
   const hash = options.hash ?? desired;
   if (hash === undefined)
-    throw new UsageError(`${title}: policy "${auditPolicy}" is missing or invalid. Fix it, or use --hash.`);
+    throw new UsageError(
+      `${title}: policy "${auditPolicy}" is missing or invalid, or you cannot read it. Fix it, or use --hash.`,
+    );
   // Approving the deployed revision by default would only overwrite an approval that was given in advance.
-  if (options.hash === undefined && hash === getValuesHash(cluster)) {
+  const isDeployed = fleet.canObserve
+    ? hash === getValuesHash(cluster)
+    : condition?.status === 'True' && condition.message.includes(hash);
+  if (options.hash === undefined && isDeployed) {
     io.out(wrap(`${title}: no change is waiting. To approve a change in advance, use --hash.`));
     return;
   }
@@ -76,6 +89,9 @@ async function approve(subject: Subject, options: Options, io: Io): Promise<void
       : `This replaces the approval of ${describeRevision(approved)}.`,
     hash === desired ? undefined : 'This is not the desired revision now, so the approval is for later.',
     'The canary, waves, windows, holds and halts still apply.',
+    condition?.reason === 'ConsentNeeded' && condition.message.includes(`${ANNOTATION_CHANGE_NOW}=`)
+      ? 'But the operator is older than 0.6.0, and ignores approvals. Upgrade it, or run the change-now command in the condition of the cluster.'
+      : undefined,
   );
   io.out(wrap(message));
   io.out(wrap(risk ?? 'With one node or an even number, etcd can lose its quorum during a rollout.'));

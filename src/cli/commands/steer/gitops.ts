@@ -39,6 +39,14 @@ function wasAppliedByArgo(raw: unknown, annotation: string): boolean {
   );
 }
 
+/** Returns the field manager, such as Helm 4, whose next apply would conflict with a changed spec. */
+export function findServerSideApplier(raw: unknown): string | undefined {
+  const entry = getList(raw, 'metadata', 'managedFields').find(
+    (each) => getString(each, 'operation') === 'Apply' && at(each, 'fieldsV1', 'f:spec') !== undefined,
+  );
+  return getString(entry, 'manager');
+}
+
 /** https://fluxcd.io/flux/components/kustomize/kustomizations/#controlling-the-apply-behavior-of-resources */
 function isSkippedByFlux(raw: unknown): boolean {
   const [mode, reconcile] = [`${KUSTOMIZE_GROUP}/ssa`, `${KUSTOMIZE_GROUP}/reconcile`].map((key) =>

@@ -8,27 +8,36 @@ import { getPropagation } from '../../../operator/plan/status/policy-status.ts';
 import { formatList } from '../../../text/format.ts';
 import { UsageError, type Io } from '../../io.ts';
 import { wrap } from '../../output/wrap.ts';
+import { warnAboutCopies } from './copies.ts';
 import { findAnnotationOwner } from './gitops.ts';
 import {
   addSubject,
   formatCommand,
-  withSubject,
+  attemptEach,
+  requireAll,
+  withSubjects,
   writeAnnotation,
   type Subject,
   type SubjectOptions,
 } from './subject.ts';
 
+const LIMITS =
+  'A hold does not stop rollouts that have started, a new cluster, a first policy or change-now. Later waves of other policies do not wait for a held cluster that has not started.';
+
 const holdHelp = (name: string) => `
-Example:
+Examples:
   $ ${name} hold -n fleet baseline
+  $ ${name} hold -A baseline
 
 Sets the annotation ${ANNOTATION_PROPAGATION}=Hold so that Flux and Argo CD
 keep it. Rollouts that have started continue, and so do repairs. The hold
 replaces the value Immediate, which "resume" does not restore. If Git sets the
-annotation, change it there.
+annotation, change it there. A new cluster, a first policy, a changed reference
+and change-now still get the edit. So do the clusters of other policies with the
+same rules, which the command lists.
 With KCM, hold the new policy. Clusters with the annotation
 ${ANNOTATION_POLICY} then keep their old policy, and others ignore the hold.
-Exit code: 0 the policy is on hold, 2 usage error, or nothing was changed.`;
+Exit code: 0 the policy is on hold, 2 usage error, or a policy was not changed.`;
 
 const resumeHelp = (name: string) => `
 Example:
@@ -36,7 +45,7 @@ Example:
 
 Removes the annotation ${ANNOTATION_PROPAGATION}, unless it is Immediate.
 If Git sets the hold, remove it there. This does not end a halt.
-Exit code: 0 the policy is not on hold, 2 usage error, or nothing was changed.`;
+Exit code: 0 no hold is left, 2 usage error, or a policy was not changed.`;
 
 export function addHold(program: Command, io: Io): void {
   addSubject(
@@ -46,7 +55,12 @@ export function addHold(program: Command, io: Io): void {
   )
     .addHelpText('after', holdHelp(io.programName))
     .action((name: string, options: SubjectOptions) =>
-      withSubject(CLUSTER_AUDIT_POLICIES, name, options, io, (subject) => hold(subject, io)),
+      withSubjects(CLUSTER_AUDIT_POLICIES, name, options, io, async (subjects) => {
+        const held = await attemptEach(subjects, io, (subject) => hold(subject, options, io));
+        if (held.length > 0) io.out(wrap(LIMITS));
+        await warnAboutCopies(held, 'hold', io);
+        requireAll(subjects, held);
+      }),
     );
 }
 
@@ -58,11 +72,16 @@ export function addResume(program: Command, io: Io): void {
   )
     .addHelpText('after', resumeHelp(io.programName))
     .action((name: string, options: SubjectOptions) =>
-      withSubject(CLUSTER_AUDIT_POLICIES, name, options, io, (subject) => resume(subject, io)),
+      withSubjects(CLUSTER_AUDIT_POLICIES, name, options, io, async (subjects) =>
+        requireAll(
+          subjects,
+          await attemptEach(subjects.toReversed(), io, (subject) => resume(subject, options, io)),
+        ),
+      ),
     );
 }
 
-async function hold(subject: Subject, io: Io): Promise<void> {
+async function hold(subject: Subject, options: SubjectOptions, io: Io): Promise<Subject> {
   const { fleet, key, raw, title } = subject;
   const { deployments, kcmPresent, targets } = fleet.cache;
   const clusters = deployments.byIndex('policy', key);
@@ -76,31 +95,34 @@ async function hold(subject: Subject, io: Io): Promise<void> {
   await writeAnnotation(subject, ANNOTATION_PROPAGATION, 'Hold');
   const owner = findAnnotationOwner(raw, ANNOTATION_PROPAGATION);
   const effect = kcmPresent
-    ? `with annotation ${ANNOTATION_POLICY} switches to it from another policy`
-    : 'receives its edits';
+    ? `Clusters with annotation ${ANNOTATION_POLICY} do not switch to it from another policy.`
+    : 'Clusters that run an earlier revision of it keep that revision, but a cluster that switches to it receives the edit.';
   const message = joinSentences(
-    `${title} is on hold. No further cluster ${effect}. Rollouts that have started continue.`,
+    `${title} is on hold. ${effect}`,
     ofKcm.length > 0
       ? `KCM ignores the hold on ${formatList(ofKcm.map(({ name }) => name).sort())}.`
       : undefined,
     owner === undefined
-      ? `To lift the hold, run ${formatCommand('resume', subject)}.`
+      ? `To lift the hold, run ${formatCommand('resume', subject, options)}.`
       : `${owner} sets the hold, so lift it in Git.`,
     getPropagation(readClusterAuditPolicy(raw)) === 'Immediate'
       ? `The hold has replaced ${ANNOTATION_PROPAGATION}=Immediate, so edits will then follow the canary and the waves.`
       : undefined,
   );
   io.out(wrap(message));
+  return subject;
 }
 
-async function resume(subject: Subject, io: Io): Promise<void> {
-  const { namespace, raw, title } = subject;
+async function resume(subject: Subject, options: SubjectOptions, io: Io): Promise<void> {
+  const { raw, title } = subject;
   if (getPropagation(readClusterAuditPolicy(raw)) !== 'Hold') {
     io.out(wrap(`${title} is not on hold.`));
     return;
   }
   await writeAnnotation(subject, ANNOTATION_PROPAGATION, null);
   io.out(
-    wrap(`${title} is no longer on hold. Follow it with "kubectl audit-policy status -n ${namespace}".`),
+    wrap(
+      `${title} is no longer on hold. Follow it with ${formatCommand('status', { ...subject, name: '' }, options)}.`,
+    ),
   );
 }

@@ -28,3 +28,11 @@ export function findPreviousRevisions(
   }
   return previous;
 }
+
+/** Reports whether a cluster had the revision `older` before its last rollout of `newer`. */
+export function wasLeftFor(histories: readonly History[], older: string | undefined, newer: string): boolean {
+  return histories.some(({ entries }) => {
+    const hashes: (string | undefined)[] = entries.map(({ hash }) => hash);
+    return hashes.includes(newer) && hashes.includes(older, hashes.indexOf(newer));
+  });
+}

@@ -2,19 +2,31 @@ import { InvalidArgumentError, type Command } from 'commander';
 import type { Resource } from '../../../api/kinds.ts';
 import { K0RDENT_API_VERSION } from '../../../api/names.ts';
 import { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { listAll } from '../../../framework/kube/list-all.ts';
+import { LAST_WAVE } from '../../../operator/plan/objects/cluster-deployment.ts';
 import {
   getAnnotation,
   readObjectMeta,
   type ObjectMeta,
 } from '../../../operator/plan/objects/object-meta.ts';
-import { readFleet, type Fleet } from '../../fleet/read-fleet.ts';
-import { addConnectionOptions, withSession, type ConnectionOptions } from '../../fleet/session.ts';
+import { quoteShellWord } from '../../../text/escape.ts';
+import { forEachLimit, readFleet, type Fleet } from '../../fleet/read-fleet.ts';
+import {
+  addConnectionOptions,
+  resolveNamespace,
+  withSession,
+  type ConnectionOptions,
+  type Session,
+} from '../../fleet/session.ts';
 import { parseNamespace, parseObjectName } from '../../input/options.ts';
 import { UsageError, type Io } from '../../io.ts';
+import { wrap } from '../../output/wrap.ts';
 import { findAnnotationOwner } from './gitops.ts';
 
 export interface SubjectOptions extends ConnectionOptions {
   namespace?: string;
+  allNamespaces?: boolean;
 }
 
 /** The policy or cluster that a command changes, and the fleet of its namespace. */
@@ -27,15 +39,16 @@ export interface Subject extends ObjectMeta {
 }
 
 export function addSubject(command: Command, argument: 'policy' | 'cluster', description: string): Command {
-  return addConnectionOptions(
-    command
-      .argument(`<${argument}>`, description, parseObjectName)
-      .option(
-        '-n, --namespace <name>',
-        `find the ${argument} in this namespace (default: the namespace of the context)`,
-        parseNamespace,
-      ),
-  );
+  command
+    .argument(`<${argument}>`, description, parseObjectName)
+    .option(
+      '-n, --namespace <name>',
+      `find the ${argument} in this namespace (default: the namespace of the context)`,
+      parseNamespace,
+    );
+  if (argument === 'policy')
+    command.option('-A, --all-namespaces', 'find the policies of this name in all namespaces');
+  return addConnectionOptions(command);
 }
 
 export function parseHash(text: string): string {
@@ -44,29 +57,90 @@ export function parseHash(text: string): string {
   return text;
 }
 
-/** Reads an object and its fleet, and runs `work` on them. @throws UsageError if the object does not exist */
-export function withSubject(
+/**
+ * Reads the objects and their fleets, and runs `work` on them. Later waves come first, because stopping an earlier wave can let them start.
+ * Everything but the object itself is optional, so that whoever may edit the object can run the command.
+ * @throws UsageError if no object exists
+ */
+export function withSubjects(
   resource: Resource,
   name: string,
   options: SubjectOptions,
   io: Io,
-  work: (subject: Subject) => Promise<void>,
+  work: (subjects: readonly Subject[]) => Promise<void>,
 ): Promise<void> {
   return withSession(options, io, async (session) => {
-    const namespace = options.namespace ?? session.namespace;
-    const title = `${resource.kind} "${name}"`;
-    const raw = await session.client.find(resource, { namespace, name });
-    if (raw === undefined)
+    const namespace = resolveNamespace(options, session);
+    const objects = await findObjects(session, resource, name, namespace);
+    if (objects.length === 0)
       throw new UsageError(
-        `${title}: not found in namespace "${namespace}". Check the name, -n and --context.`,
+        `${resource.kind} "${name}": not found in ${namespace ? `namespace "${namespace}"` : 'any namespace'}. Check the name, -n and --context.`,
       );
-    const fleet = await readFleet(session, { namespace, isReadOnly: true });
-    await work({ ...readObjectMeta(raw), resource, raw, title, fleet });
+    const subjects: Subject[] = [];
+    await forEachLimit(objects.entries(), MAX_CONCURRENT_NAMESPACES, async ([index, raw]) => {
+      const meta = readObjectMeta(raw);
+      const fleet = await readFleet(session, { namespace: meta.namespace, isPartial: true });
+      subjects[index] = {
+        ...meta,
+        resource,
+        raw,
+        title: `${resource.kind} "${namespace ? name : meta.key}"`,
+        fleet,
+      };
+    });
+    await work(subjects.sort((a, b) => findFirstWave(b) - findFirstWave(a)));
   });
 }
 
-export function createClient({ fleet }: Subject, fieldManager: string): KubeClient {
-  return new KubeClient({ transport: fleet.session.client.transport, fieldManager });
+const MAX_CONCURRENT_NAMESPACES = 4;
+
+async function findObjects(
+  { client }: Session,
+  resource: Resource,
+  name: string,
+  namespace: string | undefined,
+): Promise<unknown[]> {
+  if (namespace !== undefined) return [await client.find(resource, { namespace, name })].filter(Boolean);
+  try {
+    return await listAll(client, resource, { fieldSelector: `metadata.name=${name}` }, (raw) => raw);
+  } catch (error) {
+    if (!isKubeError(error, 'Forbidden')) throw error;
+    throw new UsageError(
+      `you cannot list ${resource.plural} in all namespaces. Run the command with -n for each of yours.`,
+    );
+  }
+}
+
+function findFirstWave({ fleet, key }: Subject): number {
+  return fleet.cache.deployments
+    .byIndex('policy', key)
+    .reduce((first, { wave }) => Math.min(first, wave), LAST_WAVE);
+}
+
+/** Works on each subject, and returns the results of those that succeed. One namespace's problem must not stop the others in an incident. */
+export async function attemptEach<S extends Subject, T>(
+  subjects: readonly S[],
+  io: Io,
+  work: (subject: S) => T | Promise<T>,
+): Promise<T[]> {
+  const results: T[] = [];
+  for (const subject of subjects) {
+    try {
+      results.push(await work(subject));
+    } catch (error) {
+      if (subjects.length === 1 || !(error instanceof UsageError || isKubeError(error))) throw error;
+      io.err(wrap(`error: ${error instanceof UsageError ? '' : `${subject.title}: `}${error.message}`));
+    }
+  }
+  return results;
+}
+
+/** @throws UsageError unless `attemptEach` has succeeded for all subjects */
+export function requireAll(subjects: readonly Subject[], results: readonly unknown[]): void {
+  if (results.length < subjects.length)
+    throw new UsageError(
+      `${subjects.length - results.length} of ${subjects.length} policies could not be changed. See the errors above.`,
+    );
 }
 
 /**
@@ -90,7 +164,10 @@ export async function writeAnnotation(
       `${title}: ${owner} sets annotation ${annotation}, and would restore it. ${value === null ? 'Remove it in Git, and then run this command again' : `Set it to ${value} in Git`}.`,
     );
   }
-  const client = createClient(subject, annotation);
+  const client = new KubeClient({
+    transport: subject.fleet.session.client.transport,
+    fieldManager: annotation,
+  });
   const metadata = { name, namespace, uid, annotations: { [annotation]: value } };
   const manifest = { apiVersion: K0RDENT_API_VERSION, kind: resource.kind, metadata };
   await (value === null
@@ -98,7 +175,19 @@ export async function writeAnnotation(
     : client.apply(resource, subject, manifest, { force: true }));
 }
 
-/** Returns a quoted command of this program for the same object. */
-export function formatCommand(verb: string, { name, namespace }: ObjectMeta): string {
-  return `"kubectl audit-policy ${verb} -n ${namespace} ${name}"`;
+/** Returns a quoted command of this program for the same objects and management cluster. Credentials are never printed. */
+export function formatCommand(
+  verb: string,
+  { fleet, name, namespace }: Subject,
+  options: SubjectOptions,
+): string {
+  const { allNamespaces, cluster, context, kubeconfig, server, user } = options;
+  const flags = Object.entries({
+    kubeconfig,
+    context,
+    cluster,
+    user,
+    server: server && fleet.session.address,
+  }).map(([flag, value]) => (value === undefined ? '' : ` --${flag} ${quoteShellWord(value)}`));
+  return `"kubectl audit-policy ${verb} ${allNamespaces ? '-A' : `-n ${namespace}`}${name && ` ${name}`}${flags.join('')}"`;
 }

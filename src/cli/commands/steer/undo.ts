@@ -1,17 +1,11 @@
 import type { Command } from 'commander';
-import { getString } from '../../../api/json.ts';
 import { CLUSTER_AUDIT_POLICIES, CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
-import { LABEL_HASH, POLICY_KEY, revisionName } from '../../../api/names.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
-import { observe } from '../../../operator/controllers/cluster/observe.ts';
+import { objectPath } from '../../../framework/kube/resources.ts';
 import { joinSentences } from '../../../operator/plan/messages.ts';
 import { readClusterAuditPolicy } from '../../../operator/plan/objects/audit-policy.ts';
 import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
-import { readRolloutRecord } from '../../../operator/plan/state/record.ts';
-import { findRevisionState } from '../../../operator/plan/status/halts.ts';
 import { getPropagation } from '../../../operator/plan/status/policy-status.ts';
-import { readPolicyFile } from '../../../policy/content.ts';
-import { sha256Hex } from '../../../policy/hash.ts';
 import type { AuditPolicy } from '../../../policy/types.ts';
 import { formatList } from '../../../text/format.ts';
 import { describeReferenceFields } from '../../fleet/overlay.ts';
@@ -21,17 +15,26 @@ import { buildPolicyPatch } from '../../output/policy-manifest.ts';
 import { wrap } from '../../output/wrap.ts';
 import { diffInputs, formatFleetDiff } from '../diff/fleet.ts';
 import { confirm } from '../release/preflight.ts';
-import { findGitOpsOwner } from './gitops.ts';
-import { findPreviousRevisions, type History } from './previous.ts';
+import { getCurrentHash, warnAboutCopies } from './copies.ts';
+import { findGitOpsOwner, findServerSideApplier } from './gitops.ts';
 import {
   addSubject,
-  createClient,
+  attemptEach,
   formatCommand,
   parseHash,
-  withSubject,
+  requireAll,
+  withSubjects,
   type Subject,
   type SubjectOptions,
 } from './subject.ts';
+import {
+  choosePrevious,
+  findReference,
+  isHalted,
+  isRedo,
+  readRevision,
+  selectUndone,
+} from './undo-target.ts';
 
 interface Options extends SubjectOptions, AssumedVersionOption {
   to?: string;
@@ -46,6 +49,7 @@ const help = (name: string) => `
 Examples:
   $ ${name} undo -n fleet baseline --dry-run
   $ ${name} undo -n fleet baseline --to da099788
+  $ ${name} undo -A baseline
 
 Shows what changes, as "diff" does, and replaces spec.policy with a stored
 revision. Asks for confirmation only in a terminal. The previous revision is the
@@ -53,7 +57,11 @@ last one, other than the current one, whose rollout finished on the policy's
 clusters and that is not halted. If the clusters disagree, choose with --to.
 "status CLUSTER" lists a cluster's revisions. Nothing is changed if Flux or
 Argo CD manages the policy, if it is immutable, or if it is edited meanwhile.
-Exit code: 0 success, 2 usage error, or the revision was not restored.`;
+A second undo goes back to the undone edit, as "kubectl rollout undo" does.
+With -A, all changes are shown first, and only the policies that have the
+revision being undone are changed. If that revision is ambiguous, add -n with a
+namespace that has it.
+Exit code: 0 success, 2 usage error, or a policy was not restored.`;
 
 export function addUndo(program: Command, io: Io): void {
   addSubject(
@@ -68,38 +76,98 @@ export function addUndo(program: Command, io: Io): void {
     .option('-y, --yes', 'do not ask for confirmation')
     .addHelpText('after', help(io.programName))
     .action((name: string, options: Options) =>
-      withSubject(CLUSTER_AUDIT_POLICIES, name, options, io, (subject) => undo(subject, options, io)),
+      withSubjects(CLUSTER_AUDIT_POLICIES, name, options, io, (subjects) => undo(subjects, options, io)),
     );
 }
 
-async function undo(subject: Subject, options: Options, io: Io): Promise<void> {
-  const { fleet, name, namespace, raw, title } = subject;
+/** A policy, and the revision to restore. */
+interface Restore extends Subject {
+  hash: string;
+  content: AuditPolicy;
+}
+
+async function undo(subjects: readonly Subject[], options: Options, io: Io): Promise<void> {
+  const undone = selectUndone(subjects, options);
+  for (const { title } of subjects.filter((subject) => !undone.includes(subject)))
+    io.out(wrap(`${title} has another revision, and stays unchanged.`));
+  const previews = await attemptEach(undone, io, (subject) => preview(subject, undone, options, io));
+  const restores = previews.flat();
+  await warnAboutCopies(restores, 'undo', io);
+  if (restores.length > 0 && io.isInteractive && !options.yes && !options.dryRun)
+    await confirm(`Restore hash ${formatList([...new Set(restores.map(({ hash }) => hash))])}?`, io);
+  requireAll(restores, await attemptEach(restores, io, (each) => restore(each, options, io)));
+  requireAll(undone, previews);
+}
+
+/** Prints the changes to one policy. Returns an empty list if the policy already has the revision. */
+async function preview(
+  subject: Subject,
+  copies: readonly Subject[],
+  options: Options,
+  io: Io,
+): Promise<Restore[]> {
+  const { fleet, name, namespace, title } = subject;
   requireEditable(subject);
-  const policy = readClusterAuditPolicy(raw);
-  const current = policy.content.accepted?.hash;
-  const hash = options.to ?? choosePrevious(subject, current);
-  if (hash === current) {
+  const reference = findReference(subject, copies);
+  const hash = options.to ?? choosePrevious(reference);
+  if (hash === getCurrentHash(subject)) {
     io.out(wrap(`${title} already has hash ${hash}.`));
-    return;
+    return [];
   }
-  const { text, content } = await readRevision(subject, hash);
+  const { text, content } = await readRevision(reference, hash);
   const input = { name: 'stored revision', text, isNamed: true };
   io.out(
-    formatFleetDiff(await diffInputs(fleet.session, [input], { ...options, namespace, names: [name] }, io)),
+    formatFleetDiff(
+      await diffInputs(fleet.session, [input], { ...options, namespace, names: [name], isPartial: true }, io),
+    ),
   );
-  if (isHalted(subject, hash))
-    io.err(wrap(`warning: hash ${hash} is halted, because it broke a cluster. The halt still applies.`));
+  const planned = { ...subject, hash, content };
+  for (const warning of [...listWarnings(planned), ...(await checkAdmission(planned, options))])
+    io.err(wrap(`warning: ${warning}`));
+  return [planned];
+}
+
+function listWarnings(planned: Restore): string[] {
+  const { hash, raw } = planned;
+  const applier = findServerSideApplier(raw);
+  return [
+    isHalted(planned, hash) && `hash ${hash} is halted, because it broke a cluster. The halt still applies.`,
+    isRedo(planned, hash) &&
+      `hash ${hash} was replaced by an older revision, so this may bring back an edit that was undone. Repeating undo goes back and forth. To go further back, use --to.`,
+    applier &&
+      `"${applier}" applies this policy server-side, and will report a conflict. Revert the edit in its source too, and add --force-conflicts to its next apply or upgrade.`,
+  ].filter((warning) => typeof warning === 'string');
+}
+
+/** Returns the webhook's warnings. A user who may not edit the policy can still preview the changes. */
+async function checkAdmission(planned: Restore, { dryRun }: Options): Promise<string[]> {
+  try {
+    return await writePolicy(planned, 'All');
+  } catch (error) {
+    if (!dryRun || !isKubeError(error, 'Forbidden') || !error.message.includes('cannot patch resource'))
+      throw error;
+    return ['you cannot edit this policy, so the webhook has not checked the change.'];
+  }
+}
+
+async function restore(planned: Restore, options: Options, io: Io): Promise<void> {
+  const { hash, raw, title } = planned;
   if (options.dryRun === true) {
     io.out(wrap(`${title} would be restored to hash ${hash} (dry run).`));
     return;
   }
-  if (io.isInteractive === true && options.yes !== true) await confirm(`Restore hash ${hash}?`, io);
-  await writePolicy(subject, content);
-  const hold =
-    getPropagation(policy) === 'Hold'
-      ? `The policy is on hold. To roll out the revert, run ${formatCommand('resume', subject)}.`
-      : undefined;
-  io.out(wrap(joinSentences(`${title} is restored to hash ${hash}.`, hold)));
+  await writePolicy(planned);
+  // With -A, the command would also lift the holds of policies that were not restored.
+  const resume = formatCommand('resume', planned, { ...options, allNamespaces: false });
+  const isHeld = getPropagation(readClusterAuditPolicy(raw)) === 'Hold';
+  io.out(
+    wrap(
+      joinSentences(
+        `${title} is restored to hash ${hash}.`,
+        isHeld ? `The policy is on hold. To roll out the revert, run ${resume}.` : undefined,
+      ),
+    ),
+  );
 }
 
 function requireEditable({ fleet, key, raw, title }: Subject): void {
@@ -118,77 +186,34 @@ function requireEditable({ fleet, key, raw, title }: Subject): void {
     );
 }
 
-function choosePrevious(subject: Subject, current: string | undefined): string {
-  const { generation, title } = subject;
-  const previous = findPreviousRevisions(readHistories(subject), current, (hash) => isHalted(subject, hash));
-  const [first, second] = previous.keys();
-  if (first === undefined)
-    throw new UsageError(
-      `${title}: no previous revision. Its clusters have run no other revision, or only halted ones. Edit the policy, or choose a stored revision with --to.`,
-    );
-  const choices = formatList([...previous].map(([hash, clusters]) => `${hash} (${formatList(clusters)})`));
-  // The history does not record from which policy a revision came.
-  if (generation === 1)
-    throw new UsageError(
-      `${title}: it has not been edited since it was created. Before it, its clusters ran ${choices}. Reference their earlier policy, or choose a revision with --to.`,
-    );
-  if (second !== undefined)
-    throw new UsageError(
-      `${title}: the previous revision is ambiguous, because its clusters last ran ${choices}. Choose one with --to.`,
-    );
-  return first;
-}
-
-/** Leaves out the clusters that reference the policy but still run another policy. */
-function readHistories({ fleet: { cache, session }, key, name }: Subject): History[] {
-  return cache.deployments.byIndex('policy', key).flatMap((deployment) => {
-    const observed = observe(cache, deployment.key, session.clock.now());
-    const record = observed?.configMap?.policy === name ? readRolloutRecord(observed) : undefined;
-    return record ? [{ cluster: deployment.name, entries: [record, ...record.earlier] }] : [];
-  });
-}
-
-function isHalted({ fleet, namespace }: Subject, hash: string): boolean {
-  return (
-    findRevisionState(hash, fleet.cache.revisions.byIndex('annotatedInNamespace', namespace)).halt !==
-    undefined
-  );
-}
-
-async function readRevision(
-  { fleet, namespace, title }: Subject,
-  hash: string,
-): Promise<{ text: string; content: AuditPolicy }> {
-  const sha256 = fleet.cache.listStoredRevisions(namespace).find((stored) => stored.startsWith(hash));
-  if (sha256 === undefined)
-    throw new UsageError(
-      `${title}: hash ${hash} is not stored in namespace "${namespace}". List the stored revisions with "kubectl get controllerrevisions -n ${namespace} -l ${LABEL_HASH} -L ${LABEL_HASH}".`,
-    );
-  const name = revisionName(sha256);
-  const raw = await fleet.session.client.get(CONTROLLER_REVISIONS, { namespace, name });
-  const text = getString(raw, 'data', POLICY_KEY) ?? '';
-  const content = sha256Hex(text) === sha256 ? readPolicyFile(text).accepted?.policy : undefined;
-  if (content === undefined)
-    throw new UsageError(
-      `ControllerRevision "${name}": its content is invalid or does not match its hash. Restore the policy from your own copy.`,
-    );
-  return { text, content };
-}
-
-/** The patch tests the generation instead of the resourceVersion, because the status changes all the time during a rollout. */
-async function writePolicy(subject: Subject, content: AuditPolicy): Promise<void> {
-  const { generation, title, uid } = subject;
-  const client = createClient(subject, FIELD_MANAGER);
+/**
+ * The patch tests the generation instead of the resourceVersion, because the status changes all the time during a rollout.
+ * @returns the API server's warnings
+ */
+async function writePolicy(planned: Restore, dryRun?: 'All'): Promise<string[]> {
+  const { content, generation, title, uid } = planned;
+  const { client } = planned.fleet.session;
   try {
-    await client.jsonPatch(CLUSTER_AUDIT_POLICIES, subject, [
-      { op: 'test', path: '/metadata/uid', value: uid },
-      { op: 'test', path: '/metadata/generation', value: generation },
-      ...buildPolicyPatch(content),
-    ]);
+    const { headers } = await client.transport.request({
+      method: 'PATCH',
+      path: objectPath(CLUSTER_AUDIT_POLICIES, planned),
+      query: { fieldManager: FIELD_MANAGER, dryRun },
+      contentType: 'application/json-patch+json',
+      body: [
+        { op: 'test', path: '/metadata/uid', value: uid },
+        { op: 'test', path: '/metadata/generation', value: generation },
+        ...buildPolicyPatch(content),
+      ],
+    });
+    // Node.js joins repeated headers, and decodes them as Latin-1.
+    const warnings = Buffer.from(String(headers.warning ?? ''), 'latin1').toString();
+    return [...warnings.matchAll(/299 - "((?:[^"\\]|\\.)*)"/g)].map(([, text = '']) =>
+      text.replaceAll(/\\(.)/g, '$1'),
+    );
   } catch (error) {
     // The API server does not say that a test has failed.
     if (!isKubeError(error, 'Invalid')) throw error;
-    const latest = readObjectMeta(await client.get(CLUSTER_AUDIT_POLICIES, subject));
+    const latest = readObjectMeta(await client.get(CLUSTER_AUDIT_POLICIES, planned));
     if (latest.uid === uid && latest.generation === generation) throw error;
     throw new UsageError(`${title}: it was edited meanwhile, so nothing was changed. Run the command again.`);
   }

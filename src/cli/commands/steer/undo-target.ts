@@ -1,0 +1,135 @@
+import { getString } from '../../../api/json.ts';
+import { CONFIG_MAPS, CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
+import { LABEL_HASH, POLICY_KEY, revisionName } from '../../../api/names.ts';
+import { observe } from '../../../operator/controllers/cluster/observe.ts';
+import { readRolloutRecord } from '../../../operator/plan/state/record.ts';
+import { findRevisionState } from '../../../operator/plan/status/halts.ts';
+import { readPolicyFile } from '../../../policy/content.ts';
+import { sha256Hex } from '../../../policy/hash.ts';
+import type { AuditPolicy } from '../../../policy/types.ts';
+import { formatList } from '../../../text/format.ts';
+import { UsageError } from '../../io.ts';
+import { getCurrentHash } from './copies.ts';
+import { findPreviousRevisions, wasLeftFor, type History } from './previous.ts';
+import type { Subject } from './subject.ts';
+
+/**
+ * Returns the policies that have the revision being undone. If policies of one name differ, that is the only revision that is neither
+ * unedited nor the revision to restore. `namespace` merely breaks a tie, because a user may add -A to a command that has already run there.
+ */
+export function selectUndone(
+  subjects: readonly Subject[],
+  { namespace, to }: { namespace?: string; to?: string },
+): readonly Subject[] {
+  const groups = Map.groupBy(subjects, (subject) => getCurrentHash(subject) ?? 'an invalid edit');
+  if (groups.size === 1) return subjects;
+  const restored = to
+    ? [to]
+    : subjects.flatMap((subject) =>
+        [...listPrevious(subject).keys()].filter((hash) => !isRedo(subject, hash)),
+      );
+  const [only, other] = [...groups].filter(
+    ([hash, group]) => !restored.includes(hash) && group.some(({ generation }) => generation > 1),
+  );
+  if (only !== undefined && other === undefined) return only[1];
+  const chosen = [...groups.values()].find((group) =>
+    group.some((subject) => subject.namespace === namespace),
+  );
+  if (chosen !== undefined) return chosen;
+  const choices = [...groups].map(
+    ([hash, group]) => `${hash} (${formatList(group.map((subject) => subject.namespace))})`,
+  );
+  throw new UsageError(
+    `the policies of this name have ${formatList(choices)}. Add -n with a namespace whose revision you want to undo.`,
+  );
+}
+
+/** A copy that has no history of its own follows the other copies, if those agree. */
+export function findReference(subject: Subject, copies: readonly Subject[]): Subject {
+  if (listPrevious(subject).size > 0) return subject;
+  const known = copies.filter((copy) => listPrevious(copy).size > 0);
+  const hashes = new Set(known.flatMap((copy) => [...listPrevious(copy).keys()]));
+  return (hashes.size === 1 ? known[0] : undefined) ?? subject;
+}
+
+/** Reports whether restoring a revision would take back an earlier revert. */
+export function isRedo(subject: Subject, hash: string): boolean {
+  return wasLeftFor(readHistories(subject), getCurrentHash(subject), hash);
+}
+
+function listPrevious(subject: Subject): Map<string, string[]> {
+  return findPreviousRevisions(readHistories(subject), getCurrentHash(subject), (hash) =>
+    isHalted(subject, hash),
+  );
+}
+
+/** Without Cluster API, only the HelmRelease shows whether the latest rollout has finished. */
+function isHistoryHidden(subject: Subject): boolean {
+  const { canObserve, unreadable } = subject.fleet;
+  const current = getCurrentHash(subject);
+  const isOpen = ({ entries: [last] }: History) => last?.phase === 'rolling' && last.hash !== current;
+  return unreadable.includes(CONFIG_MAPS.plural) || (!canObserve && readHistories(subject).some(isOpen));
+}
+
+export function choosePrevious(subject: Subject): string {
+  const { generation, title } = subject;
+  if (isHistoryHidden(subject))
+    throw new UsageError(
+      `${title}: you cannot read which revision its clusters ran. Choose a stored revision with --to.`,
+    );
+  const previous = listPrevious(subject);
+  const [first, second] = previous.keys();
+  if (first === undefined)
+    throw new UsageError(
+      `${title}: no previous revision. Its clusters have run no other revision, or only halted ones. Edit the policy, or choose a stored revision with --to.`,
+    );
+  const choices = formatList([...previous].map(([hash, clusters]) => `${hash} (${formatList(clusters)})`));
+  // The history does not record from which policy a revision came.
+  if (generation === 1)
+    throw new UsageError(
+      `${title}: it has not been edited since it was created. Before it, its clusters ran ${choices}. Reference their earlier policy, or choose a revision with --to.`,
+    );
+  if (second !== undefined)
+    throw new UsageError(
+      `${title}: the previous revision is ambiguous, because its clusters last ran ${choices}. Choose one with --to.`,
+    );
+  return first;
+}
+
+/** Leaves out the clusters that reference the policy but still run another policy. */
+function readHistories({ fleet: { cache, canObserve, session }, key, name }: Subject): History[] {
+  return cache.deployments.byIndex('policy', key).flatMap((deployment) => {
+    const observed = observe(cache, deployment.key, session.clock.now());
+    if (observed?.configMap?.policy !== name) return [];
+    if (!canObserve) return [{ cluster: deployment.name, entries: observed.configMap.changes }];
+    const record = readRolloutRecord(observed);
+    return record ? [{ cluster: deployment.name, entries: [record, ...record.earlier] }] : [];
+  });
+}
+
+export function isHalted({ fleet, namespace }: Subject, hash: string): boolean {
+  return (
+    findRevisionState(hash, fleet.cache.revisions.byIndex('annotatedInNamespace', namespace)).halt !==
+    undefined
+  );
+}
+
+export async function readRevision(
+  { fleet, namespace, title }: Subject,
+  hash: string,
+): Promise<{ text: string; content: AuditPolicy }> {
+  const sha256 = fleet.cache.listStoredRevisions(namespace).find((stored) => stored.startsWith(hash));
+  if (sha256 === undefined)
+    throw new UsageError(
+      `${title}: hash ${hash} is not stored in namespace "${namespace}". List the stored revisions with "kubectl get controllerrevisions -n ${namespace} -l ${LABEL_HASH} -L ${LABEL_HASH}".`,
+    );
+  const name = revisionName(sha256);
+  const raw = await fleet.session.client.get(CONTROLLER_REVISIONS, { namespace, name });
+  const text = getString(raw, 'data', POLICY_KEY) ?? '';
+  const content = sha256Hex(text) === sha256 ? readPolicyFile(text).accepted?.policy : undefined;
+  if (content === undefined)
+    throw new UsageError(
+      `ControllerRevision "${name}": its content is invalid or does not match its hash. Restore the policy from your own copy.`,
+    );
+  return { text, content };
+}
