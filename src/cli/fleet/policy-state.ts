@@ -5,6 +5,7 @@ import type { ClusterAuditPolicy } from '../../operator/plan/objects/audit-polic
 import { isObserver } from '../../operator/plan/state/deployed-state.ts';
 import { findRevisionState } from '../../operator/plan/status/halts.ts';
 import { evaluatePolicyRollout } from '../../operator/plan/status/policy-rollout.ts';
+import { withSourceDelays } from '../../operator/controllers/policy/copies.ts';
 import { countClusters, planReadiness, getPropagation } from '../../operator/plan/status/policy-status.ts';
 import { findCurrentRolledOut } from '../../operator/plan/status/reported-condition.ts';
 import type { Observed } from '../../operator/plan/types.ts';
@@ -43,7 +44,11 @@ export async function selectPolicies(fleet: Fleet, selection: Selection): Promis
   const states: PolicyState[] = [];
   for (const policy of policies)
     states.push(
-      evaluatePolicyState(fleet, policy, await fleet.observe(findPolicyClusters(cache, policy.key))),
+      evaluatePolicyState(
+        fleet,
+        withSourceDelays(cache, policy),
+        await fleet.observe(findPolicyClusters(cache, policy.key)),
+      ),
     );
   return states;
 }

@@ -1,6 +1,7 @@
 import { K0RDENT_GROUP } from '../../api/names.ts';
 import type { ClusterStore } from '../controllers/cluster-store.ts';
 import { findCapiCluster } from '../controllers/cluster/observe.ts';
+import { listWithCopies } from '../controllers/policy/copies.ts';
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS, NAMESPACES } from '../../api/kinds.ts';
 import type { KubeClient } from '../../framework/kube/client.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
@@ -82,13 +83,19 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
   const reviewAnnotations = (request: RequestSummary): AdmissionResponse => {
     const warnings = [...request.unknownKeys.warnings, ...request.fluxWarnings];
     if (!cache.kcmPresent || request.newDelays.length === 0) return allow(warnings);
-    const references = cache.deployments.byIndex('policy', toKey(request));
+    const references = listWithCopies(cache, toKey(request)).flatMap((key) =>
+      cache.deployments.byIndex('policy', key),
+    );
+    const neighbours =
+      request.namespace === cache.kcmNamespace
+        ? cache.targets.list()
+        : cache.targets.byIndex('namespace', request.namespace);
     // The annotations do take effect if the operator rolls the policy out to every cluster that references it. A new policy has no
-    // references yet, so the other clusters of its namespace decide.
+    // references yet, so the clusters that could use it decide.
     const isEffective =
       references.length > 0
         ? references.every((reference) => reference.assignment ?? !isKcmManaged(cache, reference))
-        : cache.targets.byIndex('namespace', request.namespace).some(({ kcm }) => kcm);
+        : neighbours.some(({ kcm }) => kcm);
     if (isEffective) return allow(warnings);
     return allow([
       ...warnAboutIgnoredDelays(`ClusterAuditPolicy "${request.name}"`, request.newDelays),

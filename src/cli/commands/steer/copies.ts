@@ -1,9 +1,13 @@
 import { CLUSTER_AUDIT_POLICIES } from '../../../api/kinds.ts';
+import { LABEL_KCM_MANAGED } from '../../../api/names.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
+import { getSourceKey } from '../../../operator/controllers/policy/copies.ts';
+import { inheritDelays } from '../../../operator/plan/kcm/distribution.ts';
 import { readClusterAuditPolicy } from '../../../operator/plan/objects/audit-policy.ts';
-import { getPropagation } from '../../../operator/plan/status/policy-status.ts';
-import type { Io } from '../../io.ts';
+import { describeHold, getPropagation } from '../../../operator/plan/status/policy-status.ts';
+import { readPolicySources } from '../../fleet/policy-sources.ts';
+import { UsageError, type Io } from '../../io.ts';
 import { wrap } from '../../output/wrap.ts';
 import type { Subject } from './subject.ts';
 
@@ -31,8 +35,11 @@ export async function warnAboutCopies(
     return cache.policies.list();
   });
   const own = new Set(subjects.map(({ key }) => key));
+  const held = new Set(policies.filter((policy) => getPropagation(policy) === 'Hold').map(({ key }) => key));
   const others = policies.filter(
-    (policy) => !own.has(policy.key) && (verb === 'undo' || getPropagation(policy) !== 'Hold'),
+    (policy) =>
+      !own.has(policy.key) &&
+      (verb === 'undo' || !(held.has(policy.key) || held.has(getSourceKey(cache, policy) ?? ''))),
   );
   for (const hash of new Set(subjects.flatMap((subject) => getCurrentHash(subject) ?? []))) {
     const keys = others.filter(({ content }) => content.accepted?.hash === hash).map(({ key }) => key);
@@ -43,4 +50,35 @@ export async function warnAboutCopies(
         ),
       );
   }
+}
+
+/** Reports whether KCM has copied the policy into other namespaces. If the user cannot list those, it may have. */
+export async function mayBeDistributed({
+  fleet: { cache, session },
+  name,
+  namespace,
+}: Subject): Promise<boolean> {
+  if (!cache.kcmPresent || namespace !== cache.kcmNamespace) return false;
+  const scope = { fieldSelector: `metadata.name=${name}`, labelSelector: `${LABEL_KCM_MANAGED}=true` };
+  try {
+    return (await listAll(session.client, CLUSTER_AUDIT_POLICIES, scope, () => true)).length > 0;
+  } catch (error) {
+    if (isKubeError(error, 'Forbidden')) return true;
+    throw error;
+  }
+}
+
+/** @throws UsageError if KCM has copied the subject from a policy that is on hold */
+export async function requireResumedSource(
+  { fleet: { cache, session }, raw, title }: Subject,
+  io: Io,
+): Promise<void> {
+  const copy = readClusterAuditPolicy(raw);
+  const key = getSourceKey(cache, copy);
+  if (key === undefined) return;
+  const sources = await readPolicySources(session.client, cache.kcmNamespace);
+  if (sources === undefined)
+    io.err(wrap(`note: a hold of its source "${key}", which you cannot read, still applies.`));
+  const policy = inheritDelays(copy, cache.kcmNamespace, sources?.get(key));
+  if (policy.copiedFrom?.isHeld) throw new UsageError(`${title}: still on hold. ${describeHold(policy)}`);
 }

@@ -8,7 +8,7 @@ import { getPropagation } from '../../../operator/plan/status/policy-status.ts';
 import { formatList } from '../../../text/format.ts';
 import { UsageError, type Io } from '../../io.ts';
 import { wrap } from '../../output/wrap.ts';
-import { warnAboutCopies } from './copies.ts';
+import { mayBeDistributed, requireResumedSource, warnAboutCopies } from './copies.ts';
 import { findAnnotationOwner } from './gitops.ts';
 import {
   addSubject,
@@ -37,6 +37,7 @@ and change-now still get the edit. So do the clusters of other policies with the
 same rules, which the command lists.
 With KCM, hold the new policy. Clusters with the annotation
 ${ANNOTATION_POLICY} then keep their old policy, and others ignore the hold.
+A hold also applies to the copies that AccessManagement makes of the policy.
 Exit code: 0 the policy is on hold, 2 usage error, or a policy was not changed.`;
 
 const resumeHelp = (name: string) => `
@@ -72,12 +73,11 @@ export function addResume(program: Command, io: Io): void {
   )
     .addHelpText('after', resumeHelp(io.programName))
     .action((name: string, options: SubjectOptions) =>
-      withSubjects(CLUSTER_AUDIT_POLICIES, name, options, io, async (subjects) =>
-        requireAll(
-          subjects,
-          await attemptEach(subjects.toReversed(), io, (subject) => resume(subject, options, io)),
-        ),
-      ),
+      withSubjects(CLUSTER_AUDIT_POLICIES, name, options, io, async (subjects) => {
+        const isSource = ({ fleet, namespace }: Subject) => Number(namespace === fleet.cache.kcmNamespace);
+        const ordered = subjects.toReversed().sort((a, b) => isSource(b) - isSource(a));
+        requireAll(subjects, await attemptEach(ordered, io, (subject) => resume(subject, options, io)));
+      }),
     );
 }
 
@@ -88,7 +88,8 @@ async function hold(subject: Subject, options: SubjectOptions, io: Io): Promise<
   const ofKcm = clusters.filter((cluster) =>
     isObserver({ deployment: cluster, kcmPresent, target: targets.get(cluster.key) }),
   );
-  if (ofKcm.length > 0 && ofKcm.length === clusters.length)
+  const isSource = await mayBeDistributed(subject);
+  if (ofKcm.length > 0 && ofKcm.length === clusters.length && !isSource)
     throw new UsageError(
       `${title}: KCM delivers this policy, and ignores a hold. Move the references to annotation ${ANNOTATION_POLICY}, as "kubectl audit-policy docs kcm" shows.`,
     );
@@ -99,6 +100,9 @@ async function hold(subject: Subject, options: SubjectOptions, io: Io): Promise<
     : 'Clusters that run an earlier revision of it keep that revision, but a cluster that switches to it receives the edit.';
   const message = joinSentences(
     `${title} is on hold. ${effect}`,
+    isSource
+      ? "Since 0.7.0, the operator also applies the hold to KCM's copies in other namespaces."
+      : undefined,
     ofKcm.length > 0
       ? `KCM ignores the hold on ${formatList(ofKcm.map(({ name }) => name).sort())}.`
       : undefined,
@@ -115,11 +119,13 @@ async function hold(subject: Subject, options: SubjectOptions, io: Io): Promise<
 
 async function resume(subject: Subject, options: SubjectOptions, io: Io): Promise<void> {
   const { raw, title } = subject;
-  if (getPropagation(readClusterAuditPolicy(raw)) !== 'Hold') {
+  const isHeld = getPropagation(readClusterAuditPolicy(raw)) === 'Hold';
+  if (isHeld) await writeAnnotation(subject, ANNOTATION_PROPAGATION, null);
+  await requireResumedSource(subject, io);
+  if (!isHeld) {
     io.out(wrap(`${title} is not on hold.`));
     return;
   }
-  await writeAnnotation(subject, ANNOTATION_PROPAGATION, null);
   io.out(
     wrap(
       `${title} is no longer on hold. Follow it with ${formatCommand('status', { ...subject, name: '' }, options)}.`,

@@ -1,11 +1,13 @@
 import type { ConditionContent } from '../../../api/condition.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
+import { formatMessage } from '../../../text/escape.ts';
 import { assessCluster, type Assessment } from '../assess.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
 import { needsUser } from '../status/policy-rollout.ts';
 import { evaluateObservedRollout } from '../status/rolled-out.ts';
 import { evaluateReport } from './audit-report-verdict.ts';
 import { buildStatusFields, planReportWrite, type ReportPlan, type RolloutHistory } from './audit-report.ts';
+import { describeUnreadableSource } from './distribution.ts';
 
 /**
  * Plans the report of a cluster that rolls out through KCM. The planner's condition goes here, because any False condition on the
@@ -32,7 +34,7 @@ export function planRolloutReport(
   const facts = buildStatusFields({ ...cluster, ...written }, reason !== 'PolicyUnfit');
   return planReportWrite(cluster, facts, copyHistory(cluster), [
     evaluateReport(assigned).condition,
-    toRolledOut(cluster, own),
+    withSourceProblem(cluster, toRolledOut(cluster, own)),
     own,
   ]);
 }
@@ -49,4 +51,11 @@ function toRolledOut(cluster: Assessment, own: ConditionContent): ConditionConte
   if (own.reason === 'Succeeded') return evaluateObservedRollout(cluster, own);
   const isFailure = own.status === 'False' && (own.reason === 'ChangeHalted' || needsUser(own.reason));
   return { ...own, type: ROLLED_OUT, status: isFailure ? 'False' : 'Unknown' };
+}
+
+/** Reports the problem before a change has to wait for it. */
+function withSourceProblem({ policy }: Assessment, condition: ConditionContent): ConditionContent {
+  const problem = policy && describeUnreadableSource(policy);
+  if (problem === undefined || condition.message.includes(problem)) return condition;
+  return { ...condition, message: formatMessage(`${condition.message} ${problem}`) };
 }

@@ -6,12 +6,13 @@ import {
   ANNOTATION_PROPAGATION,
   ANNOTATION_REQUESTED_AT,
   ANNOTATION_SOAK,
+  LABEL_KCM_MANAGED,
 } from '../../../api/names.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import { readPolicySpec, type PolicyContent } from '../../../policy/content.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
 import { parseLongDuration } from '../../../text/format.ts';
-import { getAnnotation, omitUndefined, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import { getAnnotation, getLabel, omitUndefined, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 /** A ClusterAuditPolicy. The policy is decoded, validated and rendered once when the object arrives, not once per cluster. */
 export interface ClusterAuditPolicy extends ObjectMeta {
@@ -22,6 +23,10 @@ export interface ClusterAuditPolicy extends ObjectMeta {
   changeNow?: string;
   /** The `auditpolicy.dev/soak` annotation in milliseconds, or undefined if it is not a valid duration. */
   soakMs: number | undefined;
+  /** True if the policy has the label that KCM gives to its copies. */
+  isManagedByKcm?: true;
+  /** Set once a copy has inherited the delays of its source (kcm/distribution.ts). */
+  copiedFrom?: { namespace: string; isUnreadable?: true; isHeld?: boolean; isPaused?: boolean };
   content: PolicyContent;
   /** The digest of the spec from which `content` was decoded. */
   specSha256: string;
@@ -63,6 +68,7 @@ export function readClusterAuditPolicy(raw: unknown, previous?: ClusterAuditPoli
     ...(requestedAt ? { requestedAt } : {}),
     ...(changeNow ? { changeNow } : {}),
     soakMs: parseLongDuration(getAnnotation(raw, ANNOTATION_SOAK) ?? '0'),
+    ...(getLabel(raw, LABEL_KCM_MANAGED) === 'true' && { isManagedByKcm: true }),
     content: previous?.specSha256 === specSha256 ? previous.content : readPolicySpec(spec),
     specSha256,
     status: {

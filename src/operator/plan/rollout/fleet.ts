@@ -58,7 +58,13 @@ export function describeIntent(observed: Observed): string {
   const { deployment, target, policy } = observed;
   const isHeld =
     deployment.paused || deployment.dryRun || target?.flux.suspended === true || policy?.paused === true;
-  return [getDesiredHash(observed), deployment.wave, isHeld, policy?.propagation].join();
+  return [
+    getDesiredHash(observed),
+    deployment.wave,
+    isHeld,
+    policy?.propagation,
+    policy?.copiedFrom?.isUnreadable,
+  ].join();
 }
 
 /** Returns the hash that a cluster should run, or `none`. Returns undefined while the policy is missing or invalid. */
@@ -188,7 +194,7 @@ function isTransient(
   if (waitsFor !== 'release') return isQueued(waitsFor) || (waitsFor === 'end' && !mayNeverEnd);
   // Once the pause or hold annotation is removed, the cluster counts as queued, even before its next reconcile.
   const isHeld = policy !== undefined && (policy.paused || getPropagation(policy) === 'Hold');
-  return !deployment.paused && !isHeld;
+  return !deployment.paused && !isHeld && !policy?.copiedFrom?.isUnreadable;
 }
 
 function listFinished(

@@ -150,8 +150,11 @@ export function getPropagation({ propagation }: ClusterAuditPolicy): Propagation
 }
 
 /** Explains which annotation is blocking a policy edit and how to unblock it. */
-export function describeHold({ name, namespace, propagation = '' }: ClusterAuditPolicy): string {
+export function describeHold(policy: ClusterAuditPolicy): string {
+  const { name, propagation = '', copiedFrom: source } = policy;
+  const { namespace } = source?.isHeld ? source : policy;
+  const annotation = `Annotation ${ANNOTATION_PROPAGATION}${source?.isHeld ? ` of its source in namespace "${namespace}"` : ''}`;
   return propagation === 'Hold'
-    ? `Annotation ${ANNOTATION_PROPAGATION} is Hold. To release the edit, remove it in Git, or run "kubectl audit-policy resume -n ${namespace} ${name}".`
-    : `Annotation ${ANNOTATION_PROPAGATION} is ${JSON.stringify(propagation.slice(0, 40))}, which counts as Hold. Write Immediate or Hold, or remove it.`;
+    ? `${annotation} is Hold. To release the edit, remove it in Git, or run "kubectl audit-policy resume -n ${namespace} ${name}".`
+    : `${annotation} is ${JSON.stringify(propagation.slice(0, 40))}, which counts as Hold. Write Immediate or Hold, or remove it.`;
 }
