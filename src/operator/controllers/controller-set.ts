@@ -22,6 +22,7 @@ import { enqueueOnChange, enqueueReports } from './enqueue.ts';
 import { enqueuePolicies } from './policy/enqueue.ts';
 import { PolicyReconciler } from './policy/reconcile.ts';
 import { ReportReconciler } from './report/reconcile.ts';
+import { labelForBackup } from './revisions/backup-labels.ts';
 import { deleteOldRevisions } from './revisions/reconcile.ts';
 import { storeTrials } from './revisions/trials.ts';
 
@@ -172,7 +173,9 @@ export class ControllerSet {
       controller('reports', REPORT_WORKERS, (key, stop) => reports.reconcile(key, stop)),
       controller('revisions', 1, (namespace, stop) =>
         // Deleting old revisions can free the quota that a trial needs.
-        storeTrials(revisions, namespace, stop).finally(() => deleteOldRevisions(revisions, namespace, stop)),
+        storeTrials(revisions, namespace, stop)
+          .then(() => labelForBackup(revisions, namespace, stop))
+          .finally(() => deleteOldRevisions(revisions, namespace, stop)),
       ),
     ];
     enqueueOnChange(cache, memory, queues, until);

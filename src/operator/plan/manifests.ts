@@ -29,7 +29,7 @@ import type { ClusterDeployment } from './objects/cluster-deployment.ts';
 import { MARKER_PATH } from './objects/cluster-target.ts';
 import { HEALTH_VALUES, type ObservedOwner, type Owner, type PolicyConfigMap } from './objects/config-map.ts';
 import type { DeliveryTarget } from './objects/target.ts';
-import type { ObjectMeta } from './objects/object-meta.ts';
+import { KCM_BACKUP_LABELS, type ObjectMeta } from './objects/object-meta.ts';
 import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
 import { listOtherOwners, buildSecondOwner } from './state/deployed-state.ts';
 import type { ConfigMapWrite, RecordUpdate } from './types.ts';
@@ -126,7 +126,7 @@ function buildMetadata(
 ) {
   const { sha256, owner, policy, delivered } = desired;
   return {
-    labels: { [LABEL_MANAGED_BY]: FIELD_MANAGER },
+    labels: { [LABEL_MANAGED_BY]: FIELD_MANAGER, ...(deployment.assignment && KCM_BACKUP_LABELS) },
     annotations: {
       ...(deployment.uid ? { [ANNOTATION_DEPLOYMENT_UID]: deployment.uid } : {}),
       ...(policy === undefined ? {} : { [ANNOTATION_POLICY]: policy }),
@@ -323,14 +323,23 @@ function nest(path: readonly string[], value: unknown): unknown {
 }
 
 /** Builds the ControllerRevision that stores a copy of a policy. The revision has no owner, so that it outlives the ConfigMaps. */
-export function buildRevision(namespace: string, sha256: string, yaml: string, annotations?: object): object {
+export function buildRevision(
+  namespace: string,
+  sha256: string,
+  yaml: string,
+  { annotations, isBesideKcm }: { annotations?: object; isBesideKcm?: boolean } = {},
+): object {
   return {
     apiVersion: 'apps/v1',
     kind: 'ControllerRevision',
     metadata: {
       name: revisionName(sha256),
       namespace,
-      labels: { [LABEL_MANAGED_BY]: FIELD_MANAGER, [LABEL_HASH]: sha256.slice(0, 8) },
+      labels: {
+        [LABEL_MANAGED_BY]: FIELD_MANAGER,
+        [LABEL_HASH]: sha256.slice(0, 8),
+        ...(isBesideKcm && KCM_BACKUP_LABELS),
+      },
       ...(annotations && { annotations }),
     },
     data: { [POLICY_KEY]: yaml },

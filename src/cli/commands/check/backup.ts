@@ -1,6 +1,5 @@
 import { CLUSTER_AUDIT_POLICIES } from '../../../api/kinds.ts';
-import { FLUX_SAFE_FLAG } from '../../../api/names.ts';
-import { K0RDENT_GROUP } from '../../../api/names.ts';
+import { FLUX_SAFE_FLAG, LABEL_KCM_COMPONENT } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
@@ -9,8 +8,6 @@ import type { CrdChecks } from './definitions.ts';
 import { info, ok, reportSkipped, type Finding } from './finding.ts';
 
 const CHECK = 'backup';
-/** KCM's ManagementBackup selects objects by this label. KCM sets it on ClusterDeployments, but not on policies. */
-const LABEL = `${K0RDENT_GROUP}/component`;
 const MAX_NAMES = 5;
 
 /** Warns about policies that KCM's ManagementBackup would omit. An empty `namespaces` list means all namespaces. */
@@ -22,7 +19,12 @@ export async function checkBackup(
   if (!kcmPresent || !hasPolicies) return [];
   const scopes = namespaces.length === 0 ? [{}] : namespaces.map((namespace) => ({ namespace }));
   const listOmitted = (scope: object) =>
-    listAll(client, CLUSTER_AUDIT_POLICIES, { ...scope, labelSelector: `${LABEL}!=kcm` }, readObjectMeta);
+    listAll(
+      client,
+      CLUSTER_AUDIT_POLICIES,
+      { ...scope, labelSelector: `${LABEL_KCM_COMPONENT}!=kcm` },
+      readObjectMeta,
+    );
   try {
     const omitted = (await Promise.all(scopes.map(listOmitted))).flat();
     if (omitted.length === 0) return [ok(CHECK, "backup: KCM's ManagementBackup selects every policy")];
@@ -32,7 +34,7 @@ export async function checkBackup(
       namespaces.length === 0 ? ['-A'] : new Set(omitted.map(({ namespace }) => `-n ${namespace}`));
     const commands = [...flags].map(
       (flag) =>
-        `"kubectl label clusterauditpolicies --all ${flag} --overwrite ${LABEL}=kcm ${FLUX_SAFE_FLAG}"`,
+        `"kubectl label clusterauditpolicies --all ${flag} --overwrite ${LABEL_KCM_COMPONENT}=kcm ${FLUX_SAFE_FLAG}"`,
     );
     return [
       info(

@@ -65,7 +65,7 @@ async function writeTrial(
       (await client.create(
         CONTROLLER_REVISIONS,
         { namespace, name: revisionName(policy.sha256) },
-        buildRevision(namespace, policy.sha256, policy.yaml, annotations),
+        buildRevision(namespace, policy.sha256, policy.yaml, { annotations, isBesideKcm: cache.kcmPresent }),
         { signal },
       ));
   if (written?.sent) cache.revisions.upsert(readStoredRevision(written.object));

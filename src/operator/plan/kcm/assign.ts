@@ -1,10 +1,11 @@
 import { quoted } from '../../../text/escape.ts';
 import { assessCluster, type Assessment } from '../assess.ts';
 import { planAssessedCluster } from '../cluster.ts';
-import { buildClusterCondition, formatManagers } from '../messages.ts';
+import { buildClusterCondition } from '../messages.ts';
 import { assessCurrentHealth } from '../rollout/record-writes.ts';
 import { inferStateBefore, isStillVerified } from '../state/record.ts';
 import { changesValues, type Action, type Observed, type Plan, type PlanSettings } from '../types.ts';
+import { describeFieldConflict } from './field-conflict.ts';
 import { findOwnCondition } from './view.ts';
 
 /** An adoption that leaves the ConfigMap unchanged causes no watch event. */
@@ -19,10 +20,10 @@ export function planThroughKcm(observed: Observed, settings: PlanSettings): Plan
   // The record of a paused cluster is kept up to date too, because it can halt a revision.
   const adoption = planAdoption(cluster);
   if (adoption || deployment.paused || policy?.paused) return adoption ?? plan;
-  const { name, otherManagers = [] } = deployment.assignment ?? {};
-  if (name !== deployment.auditPolicy && otherManagers.length > 0 && !cluster.target?.kcm?.assigned) {
-    const managers = formatManagers(otherManagers.map((manager) => ({ manager })));
-    const message = `ClusterDeployment "${deployment.name}": spec.auditPolicy is ${quoted(name ?? '')}, and is owned by ${managers}. Remove it from its source, such as a manifest in Git. While it references a missing policy, KCM applies no change to this cluster.`;
+  const { name = '' } = deployment.assignment ?? {};
+  const conflict = describeFieldConflict(deployment);
+  if (name !== deployment.auditPolicy && conflict !== undefined && !cluster.target?.kcm?.assigned) {
+    const message = `${conflict} The field is ${quoted(name)}. While it references a missing policy, KCM applies no change to this cluster.`;
     return {
       actions: [],
       condition: buildClusterCondition(cluster, 'False', 'FieldConflict', message),

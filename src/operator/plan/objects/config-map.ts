@@ -23,7 +23,15 @@ import {
 import { parseRolloutEntries, type RolloutEntry } from './changes.ts';
 import { parseClassError, type ClassError } from './class-error.ts';
 import type { ReleaseInfo } from './target.ts';
-import { getAnnotation, getLabel, omitUndefined, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import {
+  getAnnotation,
+  getLabel,
+  omitUndefined,
+  readBackupState,
+  readObjectMeta,
+  type BackupState,
+  type ObjectMeta,
+} from './object-meta.ts';
 
 export interface Owner {
   apiVersion: string;
@@ -59,7 +67,7 @@ export const MAX_EXTRA_KEYS = 8;
  * A ConfigMap that holds a policy. Anyone with write access to ConfigMaps could put the operator's label on thousands of 1 MB objects, so
  * only a few kilobytes of each are cached, with a digest in place of the policy.
  */
-export interface PolicyConfigMap extends ObjectMeta {
+export interface PolicyConfigMap extends ObjectMeta, BackupState {
   /** True if the ConfigMap has the operator's managed-by label. The label alone does not prove ownership. */
   labelled: boolean;
   managedByKcm: boolean;
@@ -114,6 +122,7 @@ export function readPolicyConfigMap(raw: unknown): PolicyConfigMap {
   return {
     ...readObjectMeta(raw),
     labelled: getLabel(raw, LABEL_MANAGED_BY) === FIELD_MANAGER,
+    ...readBackupState(raw),
     managedByKcm: getLabel(raw, LABEL_KCM_MANAGED) === 'true',
     ...(deploymentUid ? { deploymentUid } : {}),
     ...(annotatedSha256 ? { annotatedSha256 } : {}),

@@ -1,4 +1,5 @@
 import { at, getShortString, getNumber, getString } from '../../../api/json.ts';
+import { LABEL_KCM_COMPONENT } from '../../../api/names.ts';
 
 /** The metadata that all watched objects share. `key` is `namespace/name`. */
 export interface ObjectMeta {
@@ -40,4 +41,15 @@ export function getLabel(raw: unknown, name: string): string | undefined {
 /** Drops undefined properties, so that optional fields are absent from the result. */
 export function omitUndefined<T extends object>(fields: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as object;
+}
+
+export const KCM_BACKUP_LABELS = { [LABEL_KCM_COMPONENT]: 'kcm' };
+
+export interface BackupState {
+  /** True if KCM's ManagementBackup selects the object. */
+  isBackedUp?: true;
+}
+
+export function readBackupState(raw: unknown): BackupState {
+  return getLabel(raw, LABEL_KCM_COMPONENT) === 'kcm' ? { isBackedUp: true } : {};
 }

@@ -6,11 +6,17 @@ import {
   ANNOTATION_TRIAL,
 } from '../../../api/names.ts';
 import { cutString } from '../../../text/escape.ts';
-import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import {
+  getAnnotation,
+  readBackupState,
+  readObjectMeta,
+  type BackupState,
+  type ObjectMeta,
+} from './object-meta.ts';
 import { parseTrial, type Trial } from './trial.ts';
 
 /** A ControllerRevision that stores a rendered policy. Its content is read only when a ConfigMap has to be restored. */
-export interface StoredRevision extends ObjectMeta {
+export interface StoredRevision extends ObjectMeta, BackupState {
   sha256: string;
   createdMs: number;
   /** Set if the revision has broken a cluster, which stops it from being delivered to other clusters. */
@@ -58,6 +64,7 @@ export function readStoredRevision(raw: unknown): StoredRevision {
   const trial = parseTrial(getString(raw, 'metadata', 'annotations', ANNOTATION_TRIAL));
   return {
     ...meta,
+    ...readBackupState(raw),
     sha256: /^audit-policy-([0-9a-f]{64})$/.exec(meta.name)?.[1] ?? '',
     createdMs: Number.isNaN(created) ? 0 : created,
     ...(halt ? { halt } : atMs < MAX_END_MS ? { haltEndedMs: atMs } : {}),
