@@ -1,4 +1,4 @@
-import { at, getList, getShortString } from '../../../api/json.ts';
+import { at, getList, getNumber, getShortString, getString } from '../../../api/json.ts';
 import { FIELD_MANAGER, POLICY_KEY, configMapName } from '../../../api/names.ts';
 import type { AcceptedPolicy } from '../../../policy/content.ts';
 import { KCM_TERMS } from './target-terms.ts';
@@ -25,6 +25,24 @@ export function readAssignment(raw: unknown): Assignment {
     otherManagers: owners.flatMap((manager) => (manager && manager !== FIELD_MANAGER ? manager : [])),
     ...(ownEntry >= 0 && { ownEntry }),
   };
+}
+
+/**
+ * KCM sets this condition after it has written the HelmRelease, and never on a cluster that has only been a draft. `status.observedGeneration`
+ * also advances when KCM fails before that write.
+ * https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/controller/clusterdeployment_controller.go#L565
+ */
+export function findReleaseCondition(raw: unknown): unknown {
+  return getList(raw, 'status', 'conditions').find((each) => getString(each, 'type') === 'HelmReleaseReady');
+}
+
+/** Returns the last generation of a ClusterDeployment that KCM has passed on to the HelmRelease. */
+export function readDeliveredGeneration(raw: unknown): number {
+  return (
+    getNumber(findReleaseCondition(raw), 'observedGeneration') ??
+    getNumber(raw, 'status', 'observedGeneration') ??
+    0
+  );
 }
 
 /**

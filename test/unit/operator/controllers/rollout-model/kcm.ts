@@ -25,6 +25,9 @@ export function reconcileAsKcm({ get, put }: KcmObjects, cluster: Name): void {
   const { namespace } = cluster;
   const deployment = get(kinds.CLUSTER_DEPLOYMENTS, cluster);
   const hash = getAssignedHash(deployment);
+  put(kinds.CLUSTER_DEPLOYMENTS, cluster, {
+    status: { observedGeneration: at(deployment, 'metadata', 'generation') },
+  });
   if (hash === NONE) return;
   if (!rendered.has(hash)) {
     const policy = get(kinds.CLUSTER_AUDIT_POLICIES, {
