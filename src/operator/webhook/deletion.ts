@@ -6,13 +6,15 @@ export interface DeletionInput {
   isSynced: boolean;
   /** The ClusterDeployments that reference the policy. */
   references: readonly ClusterDeployment[];
+  /** The policy whose unfinished rollout could not be reverted without this policy. */
+  successor?: string | undefined;
   /** True if the policy's namespace is being deleted. Undefined if the namespace could not be read. */
   isNamespaceTerminating?: boolean;
 }
 
-/** Reports whether the policy is referenced by any ClusterDeployment that is not itself being deleted. */
-export function isInUse({ references }: Pick<DeletionInput, 'references'>): boolean {
-  return references.some(({ deleting }) => !deleting);
+/** Reports whether the policy is needed for a revert, or referenced by a ClusterDeployment that is not itself being deleted. */
+export function isInUse({ references, successor }: Pick<DeletionInput, 'references' | 'successor'>): boolean {
+  return successor !== undefined || references.some(({ deleting }) => !deleting);
 }
 
 /**
@@ -34,6 +36,10 @@ export function admitDeletion(
   const names = summarizeNames(
     facts.references.filter(({ deleting }) => !deleting).map((reference) => reference.name),
   );
+  if (names === '')
+    return deny(
+      `ClusterAuditPolicy "${name}": needed to revert the unfinished rollout of "${facts.successor ?? ''}". Delete it when all clusters have run that policy for its soak time.`,
+    );
   // This is KCM's message verbatim, followed by the cluster names:
   // https://github.com/k0rdent/kcm/blob/8373a2411e30dec10222b47566a75da8abfcaf43/internal/util/validation/clusterauditpolicy.go#L52
   return deny(

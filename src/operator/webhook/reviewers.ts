@@ -5,6 +5,7 @@ import { listWithCopies } from '../controllers/policy/copies.ts';
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS, NAMESPACES } from '../../api/kinds.ts';
 import type { KubeClient } from '../../framework/kube/client.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
+import { type Clock, systemClock } from '../../framework/runtime/clock.ts';
 import { DEFAULT_SETTINGS } from '../plan/defaults.ts';
 import { findHalt } from '../plan/rollout/summary.ts';
 import type { PlanSettings } from '../plan/types.ts';
@@ -17,6 +18,7 @@ import { isInUse, admitDeletion } from './deletion.ts';
 import { admitDeployment, isPolicyChange } from './deployment.ts';
 import { type Minimums, UNDECIDED_WARNING } from './minimum.ts';
 import type { AdmissionLint } from './policy.ts';
+import { findUnfinishedSuccessor } from './revert-targets.ts';
 import { warnAboutIgnoredDelays } from './rollout-annotations.ts';
 import { findRejections, warnAboutVersions } from './version-warnings.ts';
 
@@ -30,6 +32,7 @@ export interface Reviewer {
 export interface ReviewerOptions {
   cache: ClusterStore;
   client: KubeClient;
+  clock?: Clock;
   validator: Validator;
   assumedVersion: KubernetesVersion;
   rolloutScope?: PlanSettings['rolloutScope'] | undefined;
@@ -46,7 +49,7 @@ const NAMESPACE_TIMEOUT_MS = 3_000;
 
 /** Creates the four webhooks, keyed by URL path. Each webhook reads its inputs from the cache and passes them to a pure function. */
 export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, Reviewer> {
-  const { cache, client, validator, assumedVersion, lint, isSynced } = options;
+  const { cache, client, clock = systemClock, validator, assumedVersion, lint, isSynced } = options;
   const validate = async (request: RequestSummary, body: Buffer): Promise<AdmissionResponse> => {
     const hasKcmSchema = cache.crd(CLUSTER_AUDIT_POLICIES)?.isSpecImmutable === true;
     const { rejections, ...response } = await validator.admitPolicy(body, { lint, hasKcmSchema });
@@ -71,7 +74,8 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
     const references = [
       ...new Set(['policy', 'assigned'].flatMap((index) => cache.deployments.byIndex(index, toKey(request)))),
     ];
-    const facts = { isSynced: isSynced(request.namespace), references };
+    const successor = findUnfinishedSuccessor(cache, toKey(request), clock.now());
+    const facts = { isSynced: isSynced(request.namespace), references, successor };
     if (!facts.isSynced || !isInUse(facts)) return admitDeletion(request, facts);
     const isNamespaceTerminating = await readNamespaceTerminating(client, request.namespace);
     return admitDeletion(request, {
