@@ -103,7 +103,7 @@ export const controlPlaneRows = defineRows({ group }, [
     writes: ENDED,
     condition: { status: 'False', reason: 'NothingRecorded' },
     message:
-      'Policy "nothing-recorded-policy" (hash <deployed>) is in use, but nothing is recorded. K0sControlPlane "nothing-recorded": kube-apiserver has neither audit-log-path nor audit-webhook-config-file. Set audit.logPath in the values of the cluster\'s chart, for example to "-". See "kubectl audit-policy docs control-planes". If it had a log before, the control plane was changed. … Either fix replaces its nodes.',
+      'Policy "nothing-recorded-policy" (hash <deployed>) is in use, but nothing is recorded. K0sControlPlane "nothing-recorded": kube-apiserver has neither audit-log-path nor audit-webhook-config-file, or logs to /dev/null. Set audit.logPath in the values of the cluster\'s chart, for example to "-". See "kubectl audit-policy docs control-planes". If it had a log before, the control plane was changed. … Either fix replaces its nodes.',
     events: ['Warning PolicyNotConsumed'],
     deployed: 'desired',
   },

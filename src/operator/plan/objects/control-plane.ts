@@ -43,7 +43,8 @@ export function readControlPlane(raw: unknown): ControlPlane {
     ...(policyFile === undefined ? {} : { policyFile: cutString(policyFile, 512) }),
     hasPolicyFile: secret !== undefined || file !== undefined,
     ...file,
-    hasBackend: secret !== undefined || BACKEND_FLAGS.some((name) => Boolean(getFlag(name))),
+    hasBackend:
+      secret !== undefined || BACKEND_FLAGS.some((name) => !['', '/dev/null'].includes(getFlag(name) ?? '')),
     ...(nodes === undefined ? {} : { nodes }),
     ...(version === undefined ? {} : { version }),
     ...(isUpgrading(getString(spec, 'version'), version) ? { isUpgrading: true } : {}),

@@ -12,7 +12,7 @@ import { copyString } from '../../../text/escape.ts';
 import { quoteCondition } from './condition-text.ts';
 import { getLabel, omitUndefined, readObjectMeta } from './object-meta.ts';
 import { readPolicyRefOwners, readValuesWriter } from './managed-fields.ts';
-import { HELM_RELEASE_TERMS } from './target-terms.ts';
+import { HELM_RELEASE_TERMS, KCM_RELEASE_TERMS } from './target-terms.ts';
 import type { DeliveryTarget, FluxState, PolicyRef, ReleaseInfo } from './target.ts';
 
 export function readHelmRelease(raw: unknown): DeliveryTarget {
@@ -21,9 +21,10 @@ export function readHelmRelease(raw: unknown): DeliveryTarget {
   const failure = readFailure(raw, meta.generation);
   const isRetried = getString(findCondition(raw, 'Reconciling'), 'reason') === 'ProgressingWithRetry';
   const waitsFor = readPendingReason(raw, meta.generation);
+  const flux = readFluxState(raw, meta.namespace, failure);
   return {
     ...meta,
-    terms: HELM_RELEASE_TERMS,
+    terms: flux.managedByKcm ? KCM_RELEASE_TERMS : HELM_RELEASE_TERMS,
     ...(isObject(policyRef) ? { policyRef: readPolicyRef(policyRef) } : {}),
     policyRefOwners: readPolicyRefOwners(raw),
     attemptedGeneration: getNumber(raw, 'status', 'lastAttemptedGeneration') ?? 0,
@@ -35,7 +36,7 @@ export function readHelmRelease(raw: unknown): DeliveryTarget {
       isPolicyRequired: true,
       ...(!isObject(policyRef) && { isAwaitingPolicy: true }),
     }),
-    flux: readFluxState(raw, meta.namespace, failure),
+    flux,
   };
 }
 

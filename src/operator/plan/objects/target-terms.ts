@@ -28,6 +28,13 @@ export interface TargetTerms {
   deletingReason: Reason;
 }
 
+const DRIFT_WARNING =
+  'Flux then also undoes every other direct edit of the release, including the replicas that an autoscaler has set.';
+
+function suggestDriftDetection({ name, namespace }: { name: string; namespace: string }): string {
+  return `If the control plane was edited directly, make Flux correct it with "kubectl patch helmrelease -n ${namespace} ${name} --type=merge -p 'spec: {driftDetection: {mode: enabled}}'"`;
+}
+
 export const HELM_RELEASE_TERMS: TargetTerms = {
   kind: 'HelmRelease',
   controller: 'Flux',
@@ -40,15 +47,24 @@ export const HELM_RELEASE_TERMS: TargetTerms = {
   clearAdvice: 'Clear spec.auditPolicy',
   unusedCause: 'The cluster chart does not use audit.policyRef.',
   logAdvice: `Set audit.logPath in the values of the cluster's chart, for example to "-".`,
-  suggestRepair: ({ name, namespace }) =>
-    `If the chart, its values or a ClusterClass changed, revert that change. If the control plane was edited directly, make Flux correct it with "kubectl patch helmrelease -n ${namespace} ${name} --type=merge -p 'spec: {driftDetection: {mode: enabled}}'", or set that field in Git. Flux then also undoes every other direct edit of the release.`,
+  suggestRepair: (target) =>
+    `If the chart, its values or a ClusterClass changed, revert that change. ${suggestDriftDetection(target)}, or set that field in Git. ${DRIFT_WARNING}`,
   guide: 'See "kubectl audit-policy docs control-planes".',
   pendingReason: 'HelmReleasePending',
   deletingReason: 'HelmReleaseDeleting',
 };
 
-export const KCM_TERMS: TargetTerms = {
+/** KCM's HelmRelease is not in Git, and KCM keeps its `driftDetection`. */
+export const KCM_RELEASE_TERMS: TargetTerms = {
   ...HELM_RELEASE_TERMS,
+  logAdvice:
+    'Set audit.logPath in spec.config of the ClusterDeployment, for example to "-". Hosted templates ignore that value, and set the flag themselves.',
+  suggestRepair: (target) =>
+    `If spec.template or spec.config changed, revert that change. ${suggestDriftDetection(target)}. ${DRIFT_WARNING}`,
+};
+
+export const KCM_TERMS: TargetTerms = {
+  ...KCM_RELEASE_TERMS,
   field: 'spec.auditPolicy of its ClusterDeployment',
   clearAdvice: `Remove annotation ${ANNOTATION_POLICY}, clear spec.auditPolicy`,
 };

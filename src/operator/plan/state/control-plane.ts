@@ -152,7 +152,8 @@ export function getControlPlaneSize(observed: ControlPlaneObjects): number | und
   );
 }
 
-const NO_BACKEND = 'kube-apiserver has neither audit-log-path nor audit-webhook-config-file.';
+const NO_BACKEND =
+  'kube-apiserver has neither audit-log-path nor audit-webhook-config-file, or logs to /dev/null.';
 
 function describeMissingBackend({ target }: ControlPlaneObjects, label: string): string {
   const { guide, logAdvice, suggestRepair } = getTerms(target);
