@@ -16,7 +16,7 @@ export function planThroughKcm(observed: Observed, settings: PlanSettings): Plan
   const cluster = assessCluster(observed, settings);
   const { deployment, policy, remoteTarget } = cluster;
   const plan = planAssessedCluster(cluster);
-  if (deployment.deleting || deployment.dryRun || remoteTarget) return plan;
+  if (deployment.deleting || remoteTarget || (deployment.dryRun && isCreated(cluster))) return plan;
   // The record of a paused cluster is kept up to date too, because it can halt a revision.
   const adoption = planAdoption(cluster);
   if (adoption || deployment.paused || policy?.paused) return adoption ?? plan;
@@ -35,13 +35,18 @@ export function planThroughKcm(observed: Observed, settings: PlanSettings): Plan
   return { ...plan, actions: [...plan.actions, ...rename] };
 }
 
+function isCreated({ capiCluster, target }: Assessment): boolean {
+  return (target ?? capiCluster) !== undefined;
+}
+
 function isOnlyNameOutdated(cluster: Assessment): boolean {
-  const { assignable = [], capiCluster, deployment, desired, target } = cluster;
+  const { assignable = [], deployment, desired } = cluster;
   const { name, otherManagers = [], ownEntry } = deployment.assignment ?? {};
   if (name === deployment.auditPolicy) return ownEntry !== undefined;
   if (otherManagers.length > 0 || desired === undefined) return false;
-  // A misspelled name keeps KCM from creating the cluster.
-  const isUncreated = (target ?? capiCluster) === undefined && assignable.every((each) => each.name !== name);
+  // A draft or a misspelled name keeps KCM from creating the cluster.
+  const isUncreated =
+    !isCreated(cluster) && (deployment.dryRun || assignable.every((each) => each.name !== name));
   // KCM protects the old copy of a renamed policy from deletion until the field changes.
   return isUncreated || cluster.areValuesCurrent;
 }
