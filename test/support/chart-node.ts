@@ -4,7 +4,14 @@ import { findFreePorts } from '../control-plane/ports.ts';
 import { type Api, ApiError, type KubeObject } from './api.ts';
 import { NAMESPACE, RELEASE } from './chart.ts';
 import { asArray, asString, dig } from './json.ts';
-import { deployments, leases, namespaces, services, webhookConfigurations } from './kinds.ts';
+import {
+  deployments,
+  leases,
+  mutatingWebhookConfigurations,
+  namespaces,
+  services,
+  webhookConfigurations,
+} from './kinds.ts';
 import { writeKubeconfig } from './kubeconfig.ts';
 import { createToken } from './namespace.ts';
 import { type BuiltProgram, Program } from './operator-process.ts';
@@ -72,7 +79,11 @@ export class ChartNode {
       this.#manager = args && deployment && (await this.#startManager(deployment, args));
     }
     if (this.#manager === undefined || deployment === undefined) return;
-    await this.#routeWebhooks(this.#manager.webhookPort);
+    for (const path of [
+      webhookConfigurations(RELEASE),
+      mutatingWebhookConfigurations(`${RELEASE}-keep-policy`),
+    ])
+      await this.#routeWebhooks(path, this.#manager.webhookPort);
     const isReady = this.#manager.process.log('ready').length > 0;
     const { generation } = deployment.metadata;
     if (isReady && dig(deployment, 'status', 'observedGeneration') !== generation)
@@ -100,8 +111,8 @@ export class ChartNode {
   }
 
   /** Points the webhook Service at loopback. Every Helm upgrade restores the chart's port. */
-  async #routeWebhooks(port: number): Promise<void> {
-    const configuration = await this.#api.find(webhookConfigurations(RELEASE));
+  async #routeWebhooks(path: string, port: number): Promise<void> {
+    const configuration = await this.#api.find(path);
     const webhooks = asArray(configuration?.webhooks ?? [], 'webhooks');
     const getServicePort = (webhook: unknown) => dig(webhook, 'clientConfig', 'service', 'port');
     if (webhooks.every((webhook) => getServicePort(webhook) === port)) return;
@@ -112,7 +123,7 @@ export class ChartNode {
       path: `/webhooks/${index}/clientConfig/service/port`,
       value: port,
     }));
-    await this.#api.jsonPatch(webhookConfigurations(RELEASE), patch);
+    await this.#api.jsonPatch(path, patch);
   }
 
   /** Reports the objects that Helm waits for: a ReplicaSet with the current template, and its Pods. */

@@ -6,7 +6,9 @@ import { clusterDeployments } from './kinds.ts';
 
 /** Adds the chart's roles and admission policies for `kcmRollouts.enabled` to config/rbac, and waits until the mutating policy works. */
 export async function installKcmRollouts(api: Api): Promise<void> {
-  const templates = ['rbac', 'kcm-rollouts'].map((name) => `--show-only=templates/${name}.yaml`);
+  const templates = ['rbac', 'kcm-rollouts', 'keep-policy'].map(
+    (name) => `--show-only=templates/${name}.yaml`,
+  );
   const args = [
     ...set({ 'kcmRollouts.enabled': true }),
     '--api-versions=k0rdent.mirantis.com/v1beta1/Management',

@@ -25,6 +25,7 @@ export const secrets = namespaced(kinds.SECRETS);
 export const deployments = namespaced(kinds.DEPLOYMENTS);
 export const controllerRevisions = namespaced(kinds.CONTROLLER_REVISIONS);
 export const leases = namespaced(kinds.LEASES);
+export const mutatingWebhookConfigurations = cluster(kinds.MUTATING_WEBHOOK_CONFIGURATIONS);
 export const webhookConfigurations = cluster(kinds.VALIDATING_WEBHOOK_CONFIGURATIONS);
 export const crds = cluster(kinds.CUSTOM_RESOURCE_DEFINITIONS);
 export const auditPolicies = namespaced(kinds.CLUSTER_AUDIT_POLICIES);

@@ -113,3 +113,8 @@ operator.
 true
 {{- end }}
 {{- end }}
+
+{{- /* "true" if a webhook fills in spec.auditPolicy, because the API server has no mutating admission policies. */}}
+{{- define "audit-policy-operator.hasMutatingWebhook" -}}
+{{- if and (.Values.kcmRollouts).enabled (semverCompare "<1.36.0-0" .Capabilities.KubeVersion.Version) }}true{{ end }}
+{{- end }}

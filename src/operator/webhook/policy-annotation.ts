@@ -1,7 +1,7 @@
 import { ANNOTATION_POLICY } from '../../api/names.ts';
 import type { ClusterDeployment } from '../plan/objects/cluster-deployment.ts';
 import type { DeliveryTarget } from '../plan/objects/target.ts';
-import type { RequestSummary } from './review.ts';
+import { type AdmissionResponse, type RequestSummary, allow } from './review.ts';
 
 export interface PolicyAnnotationInput {
   /** Whether the cache has synced. Until then, a policy or CRD missing from the cache may still exist. */
@@ -33,7 +33,7 @@ export function describeUnusableAnnotation(
   // The region of a new cluster is unknown, because KCM takes it from the Credential later.
   if (isChanged && (object.region ?? target?.flux.remoteTarget) !== undefined)
     return `${subject} does not work on regional clusters, whose nodes the operator cannot see. ${useField}`;
-  // In these cases, the chart's mutating admission policy would have filled in the field.
+  // In these cases, the chart's mutating admission policy or webhook would have filled in the field.
   const needsField = operation === 'CREATE' || getPolicyField(oldObject) !== undefined;
   if (needsField && getPolicyField(object) === undefined)
     return `${subject} needs the chart value kcmRollouts.enabled, or the cluster would have no audit policy. Enable that value first, or use spec.auditPolicy instead.`;
@@ -47,4 +47,10 @@ export function warnAboutHalt({ operation, object }: RequestSummary): string[] {
   return [
     `ClusterDeployment "${object.name}": ClusterAuditPolicy "${object.auditPolicy ?? ''}" is halted, because it failed on another cluster, but a new cluster still starts with it. Reference a working policy in annotation ${ANNOTATION_POLICY}.`,
   ];
+}
+
+/** Does the work of the chart's mutating admission policy before Kubernetes 1.36. The same match conditions select the requests. */
+export function fillInPolicyField({ operation, object, oldObject }: RequestSummary): AdmissionResponse {
+  const value = operation === 'CREATE' || oldObject.isDraft ? object.auditPolicy : getPolicyField(oldObject);
+  return { ...allow(), ...(value && { patch: [{ op: 'add', path: '/spec/auditPolicy', value }] }) };
 }

@@ -74,7 +74,7 @@ export function readReview(body: unknown): AdmissionRequest | undefined {
 
 /** Wraps the response in an AdmissionReview. */
 export function writeReview(uid: string, response: AdmissionResponse): object {
-  const { allowed, message, code, reason, cause, warnings } = response;
+  const { allowed, message, code, reason, cause, patch, warnings } = response;
   const details = cause === undefined ? {} : { details: { causes: [{ reason: cause }] } };
   return {
     apiVersion: API_VERSION,
@@ -84,6 +84,7 @@ export function writeReview(uid: string, response: AdmissionResponse): object {
       allowed,
       ...(allowed ? {} : { status: { status: 'Failure', message, code, reason, ...details } }),
       ...(warnings.length > 0 ? { warnings } : {}),
+      ...(patch && { patchType: 'JSONPatch', patch: Buffer.from(JSON.stringify(patch)).toString('base64') }),
     },
   };
 }
@@ -130,6 +131,8 @@ export interface AdmissionResponse {
   reason?: string;
   /** A machine-readable reason, returned in `details.causes`. */
   cause?: string;
+  /** The JSON patch of a mutating webhook. */
+  patch?: readonly object[];
   /** The warnings, which appear in kubectl output and in the logs of GitOps tools. */
   warnings: readonly string[];
 }

@@ -17,6 +17,7 @@ import { isKcmManaged, readClusterVersion, readPolicyClusters } from './cluster-
 import { isInUse, admitDeletion } from './deletion.ts';
 import { admitDeployment, isPolicyChange } from './deployment.ts';
 import { type Minimums, UNDECIDED_WARNING } from './minimum.ts';
+import { fillInPolicyField } from './policy-annotation.ts';
 import type { AdmissionLint } from './policy.ts';
 import { findUnfinishedSuccessor } from './revert-targets.ts';
 import { warnAboutIgnoredDelays } from './rollout-annotations.ts';
@@ -47,7 +48,7 @@ export interface ReviewerOptions {
 /** The deletion webhook times out after five seconds. */
 const NAMESPACE_TIMEOUT_MS = 3_000;
 
-/** Creates the four webhooks, keyed by URL path. Each webhook reads its inputs from the cache and passes them to a pure function. */
+/** Creates the webhooks, keyed by URL path. Each webhook reads its inputs from the cache and passes them to a pure function. */
 export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, Reviewer> {
   const { cache, client, clock = systemClock, validator, assumedVersion, lint, isSynced } = options;
   const validate = async (request: RequestSummary, body: Buffer): Promise<AdmissionResponse> => {
@@ -136,6 +137,7 @@ export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, R
     ['/validate-clusterauditpolicy-deletion', { kind: policies, review: reviewDeletion }],
     ['/validate-clusterauditpolicy-annotations', { kind: policies, review: reviewAnnotations }],
     ['/validate-clusterdeployment', { kind: deployments, review: reviewDeployment }],
+    ['/mutate-clusterdeployment', { kind: deployments, review: fillInPolicyField }],
   ]);
 }
 

@@ -3,12 +3,19 @@ import { ANNOTATION_POLICY } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { formatList } from '../../../text/format.ts';
+import { isServed } from '../../fleet/read-fleet.ts';
 import { failed, ok, reportSkipped, type Finding } from './finding.ts';
 import { checkAccess, type Account } from './permissions.ts';
 
 const CHECK = 'kcm-rollouts';
 const SUBJECT = `annotation ${ANNOTATION_POLICY}`;
 const ADVICE = 'Upgrade the release with the chart value kcmRollouts.enabled';
+const POLICY_KINDS = [kinds.MUTATING_ADMISSION_POLICY_BINDINGS, kinds.MUTATING_ADMISSION_POLICIES];
+const WEBHOOK_KINDS = [
+  kinds.MUTATING_WEBHOOK_CONFIGURATIONS,
+  kinds.VALIDATING_ADMISSION_POLICY_BINDINGS,
+  kinds.VALIDATING_ADMISSION_POLICIES,
+];
 
 /**
  * Checks what the chart value `kcmRollouts.enabled` installs. Returns no finding unless a cluster has opted in.
@@ -24,7 +31,7 @@ export async function checkKcmRollouts(
   if (clusters.length === 0) return [];
   const checks = [
     checkPermission(client, clusters, account),
-    checkMutatingPolicy(client, `${operatorName}-keep-policy`),
+    checkAdmission(client, `${operatorName}-keep-policy`),
   ];
   return Promise.all(
     checks.map((check) =>
@@ -54,12 +61,19 @@ async function checkPermission(
       );
 }
 
-async function checkMutatingPolicy(client: KubeClient, name: string): Promise<Finding> {
-  for (const resource of [kinds.MUTATING_ADMISSION_POLICY_BINDINGS, kinds.MUTATING_ADMISSION_POLICIES])
+/** The webhook keeps working after an upgrade of the API server, until the next upgrade of the release replaces it. */
+async function checkAdmission(client: KubeClient, name: string): Promise<Finding> {
+  const usesWebhook =
+    !(await isServed(client, kinds.MUTATING_ADMISSION_POLICIES)) ||
+    (await client.find(kinds.MUTATING_WEBHOOK_CONFIGURATIONS, { name })) !== undefined;
+  for (const resource of usesWebhook ? WEBHOOK_KINDS : POLICY_KINDS)
     if ((await client.find(resource, { name })) === undefined)
       return failed(
         CHECK,
         `${SUBJECT}: ${resource.kind} "${name}" is missing, so a cluster can lose its policy or start without one. ${ADVICE}`,
       );
-  return ok(CHECK, `${SUBJECT}: MutatingAdmissionPolicy "${name}" is installed`);
+  return ok(
+    CHECK,
+    `${SUBJECT}: ${usesWebhook ? 'MutatingWebhookConfiguration' : 'MutatingAdmissionPolicy'} "${name}" is installed`,
+  );
 }

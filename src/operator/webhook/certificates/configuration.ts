@@ -2,7 +2,7 @@ import { getList, getString } from '../../../api/json.ts';
 import { readIdentity } from '../../../framework/runtime/object-identity.ts';
 import type { StoreItem } from '../../../framework/runtime/store.ts';
 
-/** The certificate-related fields of a ValidatingWebhookConfiguration. */
+/** The certificate-related fields of a webhook configuration. */
 export interface WebhookConfiguration extends StoreItem {
   /** The webhooks that call this operator's Service, each with its index in the list. */
   ownWebhooks: readonly { index: number; caBundle: string }[];

@@ -1,20 +1,14 @@
 import { FIELD_MANAGER, LABEL_MANAGED_BY } from '../../../api/names.ts';
-import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
-import type { Logger } from '../../../framework/observability/logger.ts';
 import { Backoff } from '../../../framework/runtime/backoff.ts';
-import type { Clock, Random } from '../../../framework/runtime/clock.ts';
 import { readIdentity } from '../../../framework/runtime/object-identity.ts';
-import { Reflector } from '../../../framework/runtime/reflector.ts';
-import { Store } from '../../../framework/runtime/store.ts';
-import { SECRETS, VALIDATING_WEBHOOK_CONFIGURATIONS } from '../../../api/kinds.ts';
 import {
-  createBundlePatch,
-  readConfiguration,
-  trustsCa,
-  type ServiceName,
-  type WebhookConfiguration,
-} from './configuration.ts';
+  MUTATING_WEBHOOK_CONFIGURATIONS,
+  SECRETS,
+  VALIDATING_WEBHOOK_CONFIGURATIONS,
+} from '../../../api/kinds.ts';
+import type { ServiceName } from './configuration.ts';
+import { CaInjector, type InjectorOptions } from './injector.ts';
 import {
   inspectCertificates,
   readCertificates,
@@ -31,14 +25,10 @@ export interface SelfSignedCertificateNames {
   service: ServiceName;
   /** The name of the ValidatingWebhookConfiguration to inject the CA bundle into, if any. */
   configuration?: string;
+  mutatingConfiguration?: string | undefined;
 }
 
-type Options = SelfSignedCertificateNames & {
-  client: KubeClient;
-  clock: Clock;
-  random: Random;
-  logger: Logger;
-};
+type Options = SelfSignedCertificateNames & InjectorOptions;
 
 const POLL_INTERVAL_MS = 60_000;
 /** The longest rotation has three steps, and each step may have to be retried after a conflict with another replica. */
@@ -51,10 +41,9 @@ const MAX_ROUNDS = 10;
 export class SelfSignedCertificates implements CertificateSource {
   readonly #options: Options;
   readonly #hosts: readonly [string, ...string[]];
-  readonly #configurations = new Store<WebhookConfiguration>();
+  readonly #injectors: CaInjector[] = [];
   readonly #errorBackoff: Backoff;
   readonly #bundleBackoff: Backoff;
-  #isSynced: boolean;
   /** The CA bundle for the API server. Empty until the Secret has been read. */
   #bundle = '';
   #servingCert: string | undefined;
@@ -63,17 +52,23 @@ export class SelfSignedCertificates implements CertificateSource {
   #wake: () => void = () => undefined;
 
   constructor(options: Options) {
-    const { clock, random, service, configuration } = options;
+    const { clock, random, service, configuration, mutatingConfiguration } = options;
     this.#options = options;
     this.#hosts = [`${service.name}.${service.namespace}.svc`];
-    this.#isSynced = configuration === undefined;
+    if (configuration !== undefined)
+      this.#injectors.push(new CaInjector(VALIDATING_WEBHOOK_CONFIGURATIONS, configuration, options));
+    if (mutatingConfiguration !== undefined)
+      this.#injectors.push(new CaInjector(MUTATING_WEBHOOK_CONFIGURATIONS, mutatingConfiguration, options));
     this.#errorBackoff = new Backoff(clock, random, { baseMs: 500, maxMs: 60_000, resetAfterMs: 120_000 });
     // Back off to avoid a write storm if another controller keeps overwriting the CA bundle.
     this.#bundleBackoff = new Backoff(clock, random, { baseMs: 50, maxMs: 300_000, resetAfterMs: 600_000 });
   }
 
   async run(setCertificate: SetCertificate, signal: AbortSignal): Promise<void> {
-    await Promise.all([this.#watchConfiguration(signal), this.#runRotationLoop(setCertificate, signal)]);
+    await Promise.all([
+      ...this.#injectors.map((each) => each.watch(() => this.#wake(), signal)),
+      this.#runRotationLoop(setCertificate, signal),
+    ]);
   }
 
   async #runRotationLoop(setCertificate: SetCertificate, signal: AbortSignal): Promise<void> {
@@ -84,7 +79,8 @@ export class SelfSignedCertificates implements CertificateSource {
       let pauseMs = 0;
       try {
         await this.#syncSecret(setCertificate, signal);
-        if (await this.#syncCaBundle(signal)) pauseMs = this.#bundleBackoff.next();
+        const outdated = await Promise.all(this.#injectors.map((each) => each.inject(this.#bundle, signal)));
+        if (outdated.includes(true)) pauseMs = this.#bundleBackoff.next();
       } catch (error) {
         if (isKubeError(error, 'Aborted')) return;
         pauseMs = this.#errorBackoff.next();
@@ -155,62 +151,6 @@ export class SelfSignedCertificates implements CertificateSource {
   }
 
   #isTrusted(material: CertificateSet | undefined): boolean {
-    return material !== undefined && this.#isSynced && trustsCa(this.#configuration, material.authorities[0]);
-  }
-
-  get #configuration(): WebhookConfiguration | undefined {
-    return this.#configurations.get(this.#options.configuration ?? '');
-  }
-
-  /** @returns whether the bundle was outdated. If it is still outdated after the patch, the watch triggers another attempt. */
-  async #syncCaBundle(signal: AbortSignal): Promise<boolean> {
-    const { client, configuration: name = '', service, logger } = this.#options;
-    const current = this.#configuration;
-    const patch = current === undefined ? [] : createBundlePatch(current, this.#bundle);
-    if (patch.length === 0) return false;
-    try {
-      const { object, sent } = await client.jsonPatch(VALIDATING_WEBHOOK_CONFIGURATIONS, { name }, patch, {
-        signal,
-      });
-      if (!sent) return true;
-      this.#configurations.upsert(readConfiguration(object, service));
-      logger.info(
-        { configuration: name, webhooks: patch.length - 1 },
-        'webhook configuration: caBundle updated',
-      );
-    } catch (error) {
-      // Another replica may have changed the configuration. The watch will deliver the new version.
-      if (!isKubeError(error, 'Conflict', 'Invalid', 'NotFound')) throw error;
-    }
-    return true;
-  }
-
-  async #watchConfiguration(signal: AbortSignal): Promise<void> {
-    const { client, clock, random, logger, service, configuration: name } = this.#options;
-    if (name === undefined) return;
-    this.#configurations.subscribe(({ after }) => {
-      if (after !== undefined && createBundlePatch(after, this.#bundle).length > 0) this.#wake();
-    });
-    const reflector = new Reflector({
-      name: VALIDATING_WEBHOOK_CONFIGURATIONS.plural,
-      listWatcher: client.listWatcher(VALIDATING_WEBHOOK_CONFIGURATIONS, {
-        fieldSelector: `metadata.name=${name}`,
-      }),
-      sink: this.#configurations,
-      project: (raw) => readConfiguration(raw, service),
-      clock,
-      random,
-      hooks: {
-        onSynced: () => {
-          this.#isSynced = true;
-        },
-        onError: ({ error, retryInMs }) =>
-          logger.warn(
-            { kind: VALIDATING_WEBHOOK_CONFIGURATIONS.plural, err: error, retryInMs },
-            'watch interrupted',
-          ),
-      },
-    });
-    await reflector.run(signal);
+    return material !== undefined && this.#injectors.every((each) => each.trusts(material.authorities[0]));
   }
 }
