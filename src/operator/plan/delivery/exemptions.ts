@@ -86,7 +86,12 @@ function clusterIsBroken(cluster: Assessment): boolean {
   if (nodes === 'blocked' && isLeftoverBroken(cluster)) return true;
   if (isInProgress(phase)) {
     const isUnrelated = nodes === 'obstructed' || controlPlane.pausedObject !== undefined;
-    const hasNeverStarted = installationIsStuck(cluster) && !isUnrelated;
+    const isSeenHealthy =
+      controlPlane.isObservable &&
+      controlPlane.healthProblem === undefined &&
+      nodes !== 'down' &&
+      nodes !== 'unreported';
+    const hasNeverStarted = installationIsStuck(cluster) && !isUnrelated && !isSeenHealthy;
     // Without Cluster API, a Flux failure is the only sign of a broken cluster.
     return hasNeverStarted || (target?.failure !== undefined && !controlPlane.isObservable);
   }

@@ -34,6 +34,7 @@ const EXCEPTIONS = {
 /** The cases in which a check does not apply. */
 const SKIPPED_CHECKS = {
   'a revision may break an extra cluster': 331,
+  'a later edit picks a withdrawn revision that was never halted, and gets its own canary': 4,
   'a forced or unhealthy cluster breaks': 231,
   'a stopped rollout frees its slot': 624,
   'a cluster is invisible, so its report is not checked': 897,

@@ -72,6 +72,8 @@ export class Invariants {
   /** The unforced revision that each cluster had before. A node that is still booting with it can break later. */
   readonly #left = new Map<SimulatedCluster, string | undefined>();
   readonly #passedOver = new Set<string>();
+  /** The harmful revisions that every cluster has left and stopped desiring. The guarantee covers one edit, and the next is another. */
+  readonly #withdrawn = new Set<string>();
   readonly #victims = new Map<string, Set<SimulatedCluster>>();
   /** For each revision, the reasons why it is allowed to break an additional cluster. */
   readonly #exceptions = new Map<string, Excuse[]>();
@@ -136,6 +138,11 @@ export class Invariants {
     this.#log(
       `${name} (${cluster.traits.kind}, ${cluster.namespace}, wave ${wish?.wave ?? 0}): ${before} -> ${values} (${model.getFault(values)})${isOrdinary ? '' : ', free'}`,
     );
+    if (isOrdinary && this.#withdrawn.delete(values) && !model.isHalted(values))
+      this.allowException(
+        values,
+        'a later edit picks a withdrawn revision that was never halted, and gets its own canary',
+      );
     const isGone = (victim: SimulatedCluster) => model.clusters.get(victim.name) !== victim;
     if (isForced && [...(this.#victims.get(values) ?? [])].some(isGone))
       this.allowException(values, 'a second cluster breaks, because a person has replaced a deleted canary');
@@ -177,6 +184,12 @@ export class Invariants {
     this.waves.check();
     const { hotLoop } = this.#model.api;
     if (hotLoop !== undefined) this.report('the operator never comes to rest', hotLoop);
+    const inUse = [...this.#model.clusters.values()].flatMap(({ name, values }) => [
+      values,
+      this.#model.getDesiredHash(name),
+    ]);
+    for (const hash of this.#victims.keys())
+      if (!inUse.includes(hash) && !this.#model.isHalted(hash)) this.#withdrawn.add(hash);
     const changing: string[] = [];
     for (const cluster of this.#model.clusters.values()) {
       if (!cluster.isObservable) continue;

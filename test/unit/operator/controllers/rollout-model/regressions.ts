@@ -490,4 +490,14 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 111,
   },
+  'a healthy cluster whose installation was suspended keeps its window': {
+    fleet: { c5: { kind: 'workerless', hasDependency: true } },
+    events: [
+      [4266, 'a cluster with a window is created', 'c4', 2, 1],
+      [4268, 'suspend', 'w4266'],
+      [4270, 'a good edit', 'c4', 0],
+      [6787, 'the users repair their clusters', 'c5'],
+    ],
+    minutes: 40320,
+  },
 };
