@@ -5,6 +5,7 @@ import { stringify } from 'yaml';
 import { type Api, ApiError, type KubeObject } from './api.ts';
 import { asRecord, dig, isRecord } from './json.ts';
 import { foldReady, setCondition, summarizeCluster, type KcmCondition } from './kcm-conditions.ts';
+import { distributePolicies } from './kcm-distribution.ts';
 import { auditPolicies, capiClusters, clusterDeployments, configMaps, helmReleases } from './kinds.ts';
 
 /**
@@ -30,6 +31,8 @@ export interface KcmOptions {
    * nothing.
    */
   render?: (yaml: string) => string;
+  /** Returns the policies that AccessManagement lists for the namespace. */
+  distributed?: () => readonly string[];
   /** Interval of the polls in milliseconds. Default 25. */
   intervalMs?: number;
 }
@@ -75,7 +78,7 @@ class Kcm {
   readonly puts = new Map<string, number>();
   turns = 0;
   readonly #api: Api;
-  readonly #options: KcmOptions & Required<Omit<KcmOptions, 'k8sVersion'>>;
+  readonly #options: KcmOptions & Required<Omit<KcmOptions, 'distributed' | 'k8sVersion'>>;
   readonly #seen = new Map<string, string>();
 
   constructor(api: Api, options: KcmOptions) {
@@ -98,7 +101,8 @@ class Kcm {
   }
 
   async #look(): Promise<void> {
-    const { namespace } = this.#options;
+    const { distributed, namespace } = this.#options;
+    if (distributed) await distributePolicies(this.#api, namespace, distributed());
     const [deployments = [], releases = [], policies = [], clusters = []] = await Promise.all(
       [clusterDeployments, helmReleases, auditPolicies, capiClusters].map((kind) =>
         this.#api.list(kind(namespace)),

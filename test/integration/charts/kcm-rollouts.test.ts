@@ -4,7 +4,8 @@ import { ANNOTATION_POLICY, FIELD_MANAGER } from '../../../src/api/names.ts';
 import { readAssignment } from '../../../src/operator/plan/objects/kcm-target.ts';
 import { type ControlPlane, startControlPlane } from '../../control-plane/start.ts';
 import { type Api, apiFromKubeconfig } from '../../support/api.ts';
-import { NAMESPACE, RELEASE, renderChart, set } from '../../support/chart.ts';
+import { NAMESPACE, RELEASE } from '../../support/chart.ts';
+import { DRAFT_CASES } from '../../support/draft-cases.ts';
 import { eventually } from '../../support/eventually.ts';
 import { deploymentManifest, METADATA_RULES, policyManifest } from '../../support/fleet.ts';
 import { createHelmRelease, type HelmRelease } from '../../support/helm-release.ts';
@@ -84,11 +85,7 @@ afterAll(async () => {
   await controlPlane.stop();
 });
 
-test('before Kubernetes 1.36, the chart fails and states the alternative', async () => {
-  await expect(
-    renderChart(['--kube-version', 'v1.35.4', ...set({ 'kcmRollouts.enabled': true })]),
-  ).rejects.toThrow('Kubernetes 1.36 or newer. On v1.35.4, leave it off and change spec.auditPolicy');
-});
+test.each(DRAFT_CASES)('%s', (_, check) => check(api));
 
 test.each([
   ['client-side', 'kubectl apply -f templates'],

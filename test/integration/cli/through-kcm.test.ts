@@ -21,6 +21,7 @@ import { asArray, dig } from '../../support/json.ts';
 import { startKcm, type RunningKcm } from '../../support/kcm-stand-in.ts';
 import { clusterDeployments, namespaces } from '../../support/kinds.ts';
 import { createKubeconfig } from '../../support/namespace.ts';
+import { runPrintedCommand } from '../../support/printed-command.ts';
 import { Reader } from '../../support/reader.ts';
 import * as steps from '../../support/rollout-steps.ts';
 import { Scenario } from '../../support/scenario.ts';
@@ -244,6 +245,20 @@ test('a policy that breaks the canary is halted, and status shows the way back',
   expect((await run('status')).out).toContain('Halted: policy "bad"');
 });
 
+test("records that 0.6.0 left unlabelled join KCM's backup, and nothing rolls", async () => {
+  const label = 'k0rdent.mirantis.com/component';
+  const resources = 'configmaps,controllerrevisions,clusterauditreports -n fleet';
+  const listOmitted = async () =>
+    (await reader.run(`kubectl get ${resources} -o name -l '${label}!=kcm'`)).out;
+  expect(await listOmitted()).toBe('');
+  await s.operator.stop();
+  await shell(`kubectl label ${resources} --all ${label}-`);
+  expect(await listOmitted()).toContain('controllerrevision');
+  await restartOperator();
+  await eventually(async () => expect(await listOmitted()).toBe(''), { intervalMs: 1000 });
+  expect(s.writesSince(0).filter((write) => write.includes('ClusterDeployment'))).toEqual([]);
+});
+
 test('the revert repairs the canary, and status no longer asks for a revert', async () => {
   for (const name of [CANARY, OTHER]) await reference(name, 'v2');
   await rollOut(CANARY, V2);
@@ -259,6 +274,13 @@ test('an emergency patch wins until the field is handed back', async () => {
   await shell(readShellBlock('docs/reference/kcm.md', 'Remove a policy').replace(/.*\n/, ''));
   await rollOut(CANARY, V2);
   await expectStatus({ state: 'InPlace', running: { hash: V2 } });
+});
+
+test('check finds an owner of the field before a change does, and its command removes that owner', async () => {
+  await s.api.apply(clusterDeployments('fleet', OTHER), plain(OTHER, 'v2'), { fieldManager: 'restore' });
+  await runPrintedCommand((await run('check')).out, 'auditPolicy: null', controlPlane.kubeconfig);
+  expect((await run('check')).out).not.toContain('is owned by');
+  expect(await s.fleet.deployment(OTHER)).toHaveProperty('spec.auditPolicy', 'v2');
 });
 
 test('one cluster opts out, and the documented commands remove the policy of the other', async () => {

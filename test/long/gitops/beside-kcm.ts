@@ -121,24 +121,32 @@ async function removeCluster(m: Management): Promise<void> {
   await m.follow(README, 'delete clusterdeployment');
 }
 
-/** Without the operator, a new cluster is still audited, and clusters can still opt out. */
+/** Without the operator, a new cluster is audited or denied, and clusters can still opt out. */
 async function uninstall(m: Management): Promise<void> {
   const { repository } = m;
   const [hash] = await m.readHashes();
+  const hasWebhook = await m.api.find(kinds.mutatingWebhookConfigurations(`${RELEASE}-keep-policy`));
   repository.edit('flux/sync.yaml', 'dependsOn', '# dependsOn');
   repository.git('rm', '-r', 'flux/operator.yaml', 'operator');
   await m.push();
   await m.waitUntilDeleted(kinds.helmReleases(NAMESPACE, RELEASE));
   await m.waitUntilDeleted(kinds.webhookConfigurations(RELEASE));
   repository.write('fleet/edge-4.yaml', repository.read('fleet/edge-3.yaml').replace('edge-3', 'edge-4'));
+  if (hasWebhook) {
+    await assert.rejects(
+      m.run(`kubectl create -f ${repository.dir}/fleet/edge-4.yaml`),
+      /did not fill it in/,
+    );
+    moveToField(m, 'edge-4');
+  }
   await m.push();
   await m.waitForReason(kinds.helmReleases('fleet', 'edge-4'), 'Ready', 'InstallSucceeded');
   assert.deepEqual(await m.readHashes(), [hash, hash, hash]);
 
   const before = await readGenerations(m);
-  for (const name of ['edge-3', 'edge-4']) moveToField(m, name);
+  for (const name of hasWebhook ? ['edge-3'] : ['edge-3', 'edge-4']) moveToField(m, name);
   await m.push();
-  await m.follow(README, 'delete mutatingadmissionpolicy');
+  await m.follow(README, `delete ${hasWebhook ? 'validating' : 'mutating'}admissionpolicy`);
   assert.deepEqual(await readGenerations(m), before);
 }
 

@@ -201,7 +201,7 @@ async function rebuildAfterEdit(m: Management): Promise<void> {
 async function removePolicy(m: Management): Promise<void> {
   const { repository } = m;
   repository.edit('clusters/new.yaml', 'auditPolicy: baseline', "auditPolicy: ''");
-  await m.push();
+  await m.push('audit-rollout');
   assert.match(await waitForCluster(m, 'new', 'PolicyRequired'), /First remove its dependsOn entry/);
   await assert.rejects(
     m.run('kubectl audit-policy release -n fleet new --yes'),

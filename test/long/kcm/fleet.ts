@@ -16,6 +16,9 @@ interface Manifest {
   field?: string;
   annotation?: string;
   otherAnnotations?: object;
+  otherFields?: object;
+  /** Takes over the fields that a restore has given to another manager. */
+  force?: boolean;
 }
 
 /** The clusters and policies of the namespace `fleet`, as a user sees and changes them. */
@@ -29,8 +32,8 @@ export class Fleet {
   }
 
   /** Policies with the same `user` have the same content. */
-  async createPolicy(name: string, user = name): Promise<void> {
-    await this.#api.create(kinds.auditPolicies('fleet'), {
+  async createPolicy(name: string, user = name, namespace = 'fleet'): Promise<void> {
+    await this.#api.create(kinds.auditPolicies(namespace), {
       apiVersion: API_VERSION,
       kind: 'ClusterAuditPolicy',
       metadata: { name },
@@ -39,7 +42,10 @@ export class Fleet {
   }
 
   /** Uses server-side apply without force, so that any conflict with the operator or KCM fails the test. */
-  async apply(name: string, { field, annotation, otherAnnotations }: Manifest): Promise<void> {
+  async apply(
+    name: string,
+    { field, annotation, otherAnnotations, otherFields, force = false }: Manifest,
+  ): Promise<void> {
     const annotations = { 'auditpolicy.dev/policy': annotation, ...otherAnnotations };
     const spec = {
       template: 'docker',
@@ -47,11 +53,12 @@ export class Fleet {
       propagateCredentials: false,
       config: { workersNumber: 1 },
       auditPolicy: field,
+      ...otherFields,
     };
     await this.#api.apply(
       kinds.clusterDeployments('fleet', name),
       { apiVersion: API_VERSION, kind: 'ClusterDeployment', metadata: { name, annotations }, spec },
-      { fieldManager: 'git' },
+      { fieldManager: 'git', force },
     );
   }
 

@@ -14,6 +14,7 @@ import { startHelmController } from '../../support/flux-controller.ts';
 import { installCrdFiles } from '../../support/install-crds.ts';
 import { crds, deployments, leases } from '../../support/kinds.ts';
 import { buildQuickProgram } from '../../support/operator-process.ts';
+import { Reader } from '../../support/reader.ts';
 import { runHelm } from '../../support/run-helm.ts';
 import { ensureTools } from '../../tools/build.ts';
 import { startProvider } from '../gitops/provider.ts';
@@ -36,6 +37,8 @@ export interface Management {
   readonly kubeconfig: string;
   readonly history: History;
   readonly kcm: Kcm;
+  /** Runs a shell command that must succeed, and returns its output. */
+  readonly run: (command: string) => Promise<string>;
   /** Kills the operator, and starts it again after `action`. */
   readonly whileOperatorIsDown: (action: () => Promise<void>) => Promise<void>;
 }
@@ -80,7 +83,14 @@ export async function startManagement(dir: string, cleanup: AsyncDisposableStack
     await scale(1);
     await eventually(() => assert.ok(node.operator?.log('ready').length));
   };
-  return { api, kubeconfig, history: new History(controlPlane.logs.audit), kcm, whileOperatorIsDown };
+  const reader = keep(await Reader.start(kubeconfig));
+  const run: Management['run'] = async (command) => {
+    const { code, out } = await reader.run(command);
+    assert.equal(code, 0, `${command}\n${out}`);
+    return out;
+  };
+  console.log(`Kubernetes ${controlPlane.version}`);
+  return { api, kubeconfig, run, history: new History(controlPlane.logs.audit), kcm, whileOperatorIsDown };
 }
 
 export async function fetchCrds(): Promise<string[]> {

@@ -1,29 +1,34 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { RELEASE } from '../../support/chart.ts';
 import { ControlPlanes } from '../../support/control-planes.ts';
 import * as kinds from '../../support/kinds.ts';
 import { runPrintedCommand } from '../../support/printed-command.ts';
 import { buildWindow } from '../../support/window.ts';
 import { DEADLY_USER } from '../gitops/provider.ts';
+import { distribute, launchDraft, repairDrift, upgradeFirst } from './daily-use.ts';
 import { Fleet, until } from './fleet.ts';
-import { type Column, findCondition } from '../history.ts';
+import { findCondition } from '../history.ts';
 import type { Management } from './management.ts';
-
-type World = Management & { fleet: Fleet; planes: ControlPlanes };
-
-const WAVES: Record<string, string> = { a: '0', b: '0', c: '1', d: '1' };
-const ALL = Object.keys(WAVES);
+import { restoreBackup } from './restore.ts';
+import { ALL, annotate, expectAssigned, expectUnchanged, listAssigned, type World } from './world.ts';
 
 const STEPS: Record<string, (world: World) => Promise<void>> = {
-  'opting in restarts nothing, and a new cluster starts audited, also without the operator': optIn,
+  'opting in restarts nothing, and no cluster starts unaudited, also without the operator': optIn,
   'a new cluster with a misspelled name waits for the correction': correctName,
   'an edit follows canary, waves and window, and a wait leaves KCM ready': edit,
   'a rename restarts nothing, and frees the old policy': rename,
   'a bad policy halts after one cluster, across restarts of the operator': halt,
+  "the halt and the history survive a restore of k0rdent's backup": restoreDuringHalt,
   'the revert changes only the broken cluster': revert,
   'nothing changes while KCM is down, and the rollout follows': stopKcm,
   'an altered or deleted ConfigMap is repaired': repairConfigMap,
   'the printed command removes a broken first policy': removeFirstPolicy,
+  'a draft starts with the policy that it references last': launchDraft,
+  "a distributed policy has its source's hold and soak time, and its predecessor cannot be deleted":
+    distribute,
+  'an upgrade in the same commit goes first': upgradeFirst,
+  'the printed command repairs a control plane that was edited directly': repairDrift,
   'opting out restarts nothing, and leaves the field to the user': optOut,
   "the operator never wrote KCM's HelmReleases or status, and writes nothing at rest": checkWrites,
 };
@@ -44,10 +49,15 @@ async function optIn(w: World): Promise<void> {
   await fleet.waitForPolicy('v1', 'a', 'b');
   await annotate(w, 'v1', ['a']);
   await fleet.waitForReason('a', 'v1', 'Succeeded', 'ClusterAuditPolicyReady');
+  const hasWebhook = await w.api.find(kinds.mutatingWebhookConfigurations(`${RELEASE}-keep-policy`));
   await w.whileOperatorIsDown(async () => {
-    await annotate(w, 'v1', ['b', 'c']);
-    await fleet.waitForKcm('c', 'True');
+    for (const name of ['b', 'c']) {
+      const request = annotate(w, 'v1', [name]);
+      await (hasWebhook ? assert.rejects(request, /did not fill it in/) : request);
+    }
+    if (!hasWebhook) await fleet.waitForKcm('c', 'True');
   });
+  await until(() => annotate(w, 'v1', ['b', 'c']));
   for (const name of ['b', 'c'])
     await fleet.waitForReason(name, 'v1', 'Succeeded', 'ClusterAuditPolicyReady');
   await fleet.waitForPolicy('v1', 'a', 'b', 'c');
@@ -120,9 +130,27 @@ async function halt(w: World): Promise<void> {
   });
 }
 
+/** The broken cluster loses its managedFields, as with `kubectl create`. */
+async function restoreDuringHalt(w: World): Promise<void> {
+  await expectUnchanged(w, ALL, ['field', 'values', 'data'], async () => {
+    await restoreBackup(w, 'a');
+    // Without its records, the operator would try the next cluster after one deadline.
+    await sleep(40_000);
+    assert.match(await w.fleet.waitForReason('a', 'bad', 'RolloutFailed'), /back to "renamed"/);
+    for (const name of ['b', 'c', 'd']) await w.fleet.waitForReason(name, 'bad', 'ChangeHalted');
+  });
+  assert.match(await w.run('kubectl audit-policy check'), /"a": spec.auditPolicy is owned by "restore"/);
+}
+
 async function revert(w: World): Promise<void> {
   await expectUnchanged(w, ['b', 'c', 'd'], ['field', 'generation', 'data'], async () => {
+    await w.fleet.apply('a', { annotation: 'renamed', force: true });
     await annotate(w, 'renamed');
+    await runPrintedCommand(
+      await w.fleet.waitForReason('a', 'renamed', 'FieldConflict'),
+      'patch',
+      w.kubeconfig,
+    );
     await w.fleet.waitForPolicy('renamed', ...ALL);
   });
   assert.deepEqual(w.history.list('a', 'field'), ['v1', 'v2', 'renamed', 'bad', 'renamed']);
@@ -219,40 +247,4 @@ async function checkWrites(w: World): Promise<void> {
   // Longer than the polls of the operator and of KCM.
   await sleep(11_000);
   assert.deepEqual(w.history.listOperatorWrites().slice(writes.length), []);
-}
-
-async function annotate({ fleet }: World, annotation: string, names = ALL, window = {}): Promise<void> {
-  for (const name of names)
-    await fleet.apply(name, {
-      annotation,
-      otherAnnotations: { 'auditpolicy.dev/wave': WAVES[name], ...window },
-    });
-}
-
-/** Returns the clusters that have ever had the policy in `spec.auditPolicy`. */
-function listAssigned({ history }: World, policy: string): string[] {
-  return ALL.filter((name) => history.list(name, 'field').includes(policy));
-}
-
-async function expectAssigned(w: World, policy: string, names: string[]): Promise<void> {
-  await until(() =>
-    assert.ok(listAssigned(w, policy).length >= names.length, `${policy} has not reached ${names.join()}`),
-  );
-  await w.fleet.settle();
-  assert.deepEqual(listAssigned(w, policy), names);
-}
-
-/** Fails if a column changes during the action, even for a moment. */
-async function expectUnchanged(
-  w: World,
-  names: string[],
-  columns: Column[],
-  action: () => Promise<void>,
-): Promise<void> {
-  const read = () =>
-    names.map((name) => columns.map((column) => [name, column, ...w.history.list(name, column)]));
-  const before = read();
-  await action();
-  await w.fleet.settle();
-  assert.deepEqual(read(), before);
 }

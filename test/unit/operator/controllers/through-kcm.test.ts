@@ -98,3 +98,14 @@ test('a broken cluster that is only observed is told the way back, after the ste
     expect(message).toMatch(new RegExp(`etcd member.*back to the previous policy \\(hash ${s.hash('A')}\\)`));
     expect(message).not.toContain('gets the fix first');
   }));
+
+test('a change waits until KCM has passed on the rest of its commit', () =>
+  Scenario.play(FLEET, async (s) => {
+    s.cluster('a').missingUntil = s.model.now + 10;
+    patchDeployment(s, { spec: { template: 'newer' } });
+    s.edit('B');
+    await s.pass(5);
+    expect([s.written('a'), s.written('b')]).toEqual(['A', 'A']);
+    expect(s.condition('a').message).toContain('KCM has not applied its current spec');
+    await s.passUntil(() => s.hasArrived('b'));
+  }));
