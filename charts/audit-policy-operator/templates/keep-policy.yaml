@@ -13,7 +13,6 @@ manifest drops the field keeps the current one. watchNamespaces is ignored, beca
   apiVersions: [v1beta1]
   resources: [clusterdeployments]
   operations: [CREATE, UPDATE]
-  # Argo CD does not know this default of a MutatingAdmissionPolicy, and would stay out of sync.
   scope: '*'
 {{- end }}
 
@@ -83,6 +82,10 @@ spec:
   failurePolicy: Fail
   reinvocationPolicy: IfNeeded
   matchConstraints:
+    # Argo CD does not know the defaults of a MutatingAdmissionPolicy, and would stay out of sync without them.
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       {{- include "audit-policy-operator.keepPolicyRules" . | nindent 6 }}
   {{- include "audit-policy-operator.keepPolicyConditions" . | nindent 2 }}

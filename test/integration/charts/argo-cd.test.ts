@@ -1,6 +1,6 @@
 import { startControlPlane } from '../../control-plane/start.ts';
-import { apiFromKubeconfig } from '../../support/api.ts';
-import { findOnly, formatId, renderChart, set } from '../../support/chart.ts';
+import { apiFromKubeconfig, sharedApi } from '../../support/api.ts';
+import { findOnly, formatId, manifestPath, renderChart, set } from '../../support/chart.ts';
 import { runOn } from '../../support/cli.ts';
 import { installCrdFiles, installCrds } from '../../support/install-crds.ts';
 import { dig } from '../../support/json.ts';
@@ -29,6 +29,17 @@ test('the admission policy that outlives the release is exempt from pruning', as
     expect(dig(findOnly(chart, kind), 'metadata', 'annotations', 'argocd.argoproj.io/sync-options')).toBe(
       'Prune=false',
     );
+});
+
+test('the API server adds no default to a mutating admission policy, which Argo CD would take for drift', async () => {
+  const api = await sharedApi();
+  const chart = await renderChart(set({ 'kcmRollouts.enabled': true, defaultPolicy: 'baseline' }));
+  const policies = chart.filter(({ kind }) => kind === 'MutatingAdmissionPolicy');
+  expect(policies).toHaveLength(2);
+  for (const policy of policies) {
+    const stored = await api.apply(manifestPath(policy), policy, { fieldManager: 'argo', dryRun: true });
+    expect(stored.spec).toEqual(policy.spec);
+  }
 });
 
 test("the check command fails after our policy CRD has replaced KCM's", async () => {
