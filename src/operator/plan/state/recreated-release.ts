@@ -1,3 +1,4 @@
+import { isFinished } from '../objects/changes.ts';
 import type { Observed } from '../types.ts';
 import { checkPolicyMounted, type ControlPlaneState } from './control-plane.ts';
 import type { Ownership } from './deployed-state.ts';
@@ -29,7 +30,19 @@ export function findLostRevision(
     last &&
     last.phase !== 'failed' &&
     delivered?.startsWith(last.hash);
-  return running ?? (wasInUse ? delivered : undefined);
+  return running ?? (wasInUse ? delivered : findFallback(observed, ownership, controlPlane));
+}
+
+/** A failed revision is not restored. If Flux has already removed the policy, the cluster returns to the last revision that worked. */
+function findFallback(
+  { configMap, storedRevisions }: Observed,
+  ownership: Ownership | undefined,
+  { object }: ControlPlaneState,
+): string | undefined {
+  const isRemoved = object !== undefined && object.policyFile === undefined;
+  if (!isRemoved || ownership !== 'ours' || configMap?.changes[0]?.phase !== 'failed') return undefined;
+  const worked = configMap.changes.find(({ phase }) => isFinished(phase));
+  return worked && storedRevisions.find((sha256) => sha256.startsWith(worked.hash));
 }
 
 /** Returns the hash of a policy that Flux will remove from the control plane when it first applies a recreated HelmRelease. */

@@ -500,4 +500,12 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 40320,
   },
+  'a HelmRelease that is recreated after a rollback gets the last working revision back': {
+    fleet: { c4: {}, c5: { minutes: 5, waits: true, rollbacks: 2, policy: 'q' } },
+    events: [
+      [32, 'edit 4', 'c0', 2, 0, 2],
+      [57, 'a HelmRelease is recreated from Git', 'c5'],
+    ],
+    minutes: 153,
+  },
 };
