@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Trial } from '../../plan/objects/trial.ts';
 import { listMemberRevisions, type FleetMember } from '../../plan/rollout/fleet.ts';
-import type { FleetIndex } from '../../plan/rollout/gate.ts';
-import { RevisionTally, type RevisionSummary } from '../../plan/rollout/summary.ts';
+import { RevisionTally, type FleetIndex, type RevisionSummary } from '../../plan/rollout/summary.ts';
 import type { Typo } from '../../plan/rollout/waits.ts';
 import type { PlanSettings } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';

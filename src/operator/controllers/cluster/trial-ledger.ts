@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { formatTrial, type Trial } from '../../plan/objects/trial.ts';
-import type { FleetIndex } from '../../plan/rollout/gate.ts';
+import type { FleetIndex } from '../../plan/rollout/summary.ts';
 import { advanceTrial, summarizeTests } from '../../plan/rollout/trial.ts';
 
 /**

@@ -6,7 +6,7 @@ import { deriveFacts, type ClusterFacts } from '../state/facts.ts';
 import type { RolloutRecord } from '../state/record.ts';
 import { getPropagation } from '../status/policy-status.ts';
 import type { Observed } from '../types.ts';
-import { findTestState, type TestState } from './trial.ts';
+import { findTestState, type TestState } from './test-state.ts';
 import { getDecisiveWait, isQueued, type LastPlan, type WaitsFor } from './waits.ts';
 import { findGateHold, findSoakHold, type WaveHold } from './wave-hold.ts';
 

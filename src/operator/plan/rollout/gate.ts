@@ -1,17 +1,17 @@
 import { NO_POLICY } from '../objects/changes.ts';
 import type { Canary } from '../objects/revision.ts';
-import { formatTrial, type Trial } from '../objects/trial.ts';
+import { formatTrial } from '../objects/trial.ts';
 import { OBSERVABILITY } from '../state/control-plane.ts';
 import type { FleetState, Gate, PlanSettings } from '../types.ts';
 import type { FleetMember } from './fleet.ts';
-import { CLASS_RESULTS, getStateByKind, isSuspect, type RevisionSummary } from './summary.ts';
+import {
+  CLASS_RESULTS,
+  getStateByKind,
+  isSuspect,
+  type FleetIndex,
+  type RevisionSummary,
+} from './summary.ts';
 import { findAbandonedWaveGate, findAwaitedTrial } from './trial.ts';
-
-export interface FleetIndex {
-  getMember(key: string): FleetMember | undefined;
-  summary(namespace: string, hash: string): RevisionSummary;
-  findTrial(namespace: string, hash: string): Trial | undefined;
-}
 
 /** Reports whether a new revision goes to a single cluster first. `--max-concurrent-changes=0` also disables the canary. */
 export function usesCanary({ canary, maxConcurrentChanges }: PlanSettings): boolean {

@@ -1,7 +1,8 @@
 import { OTHER_NAMESPACE, type Canary, type StoredRevision } from '../objects/revision.ts';
 import type { PlanSettings, RevisionState } from '../types.ts';
+import type { Trial } from '../objects/trial.ts';
 import type { FleetMember } from './fleet.ts';
-import type { TestState } from './trial.ts';
+import type { TestState } from './test-state.ts';
 import { BLOCKER_KINDS, type WaveBlocker } from './waits.ts';
 
 const MINUTE_MS = 60_000;
@@ -229,4 +230,10 @@ export function getStateByKind(summary: RevisionSummary, kind: string | undefine
 /** Reports whether a revision may have caused a failure. That is possible if it has not passed its canary or has broken a cluster. */
 export function isSuspect(state: RevisionState | undefined): boolean {
   return state?.isPromoted !== true || state.halt !== undefined;
+}
+
+export interface FleetIndex {
+  getMember(key: string): FleetMember | undefined;
+  summary(namespace: string, hash: string): RevisionSummary;
+  findTrial(namespace: string, hash: string): Trial | undefined;
 }

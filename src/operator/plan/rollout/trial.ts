@@ -1,11 +1,6 @@
-import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import type { Trial } from '../objects/trial.ts';
-import type { ClusterFacts } from '../state/facts.ts';
 import type { FleetMember } from './fleet.ts';
-import type { FleetIndex } from './gate.ts';
-import { findSoakEnd } from './soak.ts';
-import { getStateByKind, type RevisionSummary } from './summary.ts';
-import type { WaveHold } from './wave-hold.ts';
+import { getStateByKind, type FleetIndex, type RevisionSummary } from './summary.ts';
 
 /**
  * A revision moves on because it has passed, not because its test has disappeared (ADR 19).
@@ -15,32 +10,6 @@ import type { WaveHold } from './wave-hold.ts';
  * and soak time. An entry that no cluster works on is abandoned, and keeps the namespace waiting. The whole trial ends when no cluster of
  * the namespace waits for the revision, so it does not affect a later use of the same rules.
  */
-
-/**
- * What a cluster's latest rollout says about its revision.
- * - `running`: the cluster is rolling out or soaking
- * - `passed`: the rollout and the soak time are over, and the cluster is up
- * - `inconclusive`: the cluster still has the revision, but is stuck, failed or down. Deadlines and halts decide what follows.
- * - `withdrawn`: the cluster stopped desiring the revision during its test, while no operator was watching
- */
-export type TestState = 'running' | 'passed' | 'inconclusive' | 'withdrawn';
-
-export function findTestState(
-  facts: ClusterFacts,
-  {
-    hold,
-    isReconciled,
-    isRolling,
-  }: { hold: WaveHold | undefined; isReconciled: boolean; isRolling: boolean },
-): TestState | undefined {
-  const { areValuesCurrent, controlPlane, record } = facts;
-  // A new cluster is no test, because it neither soaks nor halts a revision.
-  if (record === undefined || record.hash === NO_POLICY || record.stateBefore === 'new') return undefined;
-  if (!areValuesCurrent || record.isDisplaced)
-    return !isReconciled && (isRolling || findSoakEnd(facts) !== undefined) ? 'withdrawn' : undefined;
-  if (isRolling || hold?.holdsUntilMs !== undefined) return 'running';
-  return isFinished(record.phase) && !controlPlane.isApiServerDown && !hold?.typo ? 'passed' : 'inconclusive';
-}
 
 /** The fleet's unfinished and passed tests of one revision. */
 export interface Tests {

@@ -1,0 +1,30 @@
+import { isFinished, NO_POLICY } from '../objects/changes.ts';
+import type { ClusterFacts } from '../state/facts.ts';
+import { findSoakEnd } from './soak.ts';
+import type { WaveHold } from './wave-hold.ts';
+
+/**
+ * What a cluster's latest rollout says about its revision.
+ * - `running`: the cluster is rolling out or soaking
+ * - `passed`: the rollout and the soak time are over, and the cluster is up
+ * - `inconclusive`: the cluster still has the revision, but is stuck, failed or down. Deadlines and halts decide what follows.
+ * - `withdrawn`: the cluster stopped desiring the revision during its test, while no operator was watching
+ */
+export type TestState = 'running' | 'passed' | 'inconclusive' | 'withdrawn';
+
+export function findTestState(
+  facts: ClusterFacts,
+  {
+    hold,
+    isReconciled,
+    isRolling,
+  }: { hold: WaveHold | undefined; isReconciled: boolean; isRolling: boolean },
+): TestState | undefined {
+  const { areValuesCurrent, controlPlane, record } = facts;
+  // A new cluster is no test, because it neither soaks nor halts a revision.
+  if (record === undefined || record.hash === NO_POLICY || record.stateBefore === 'new') return undefined;
+  if (!areValuesCurrent || record.isDisplaced)
+    return !isReconciled && (isRolling || findSoakEnd(facts) !== undefined) ? 'withdrawn' : undefined;
+  if (isRolling || hold?.holdsUntilMs !== undefined) return 'running';
+  return isFinished(record.phase) && !controlPlane.isApiServerDown && !hold?.typo ? 'passed' : 'inconclusive';
+}
