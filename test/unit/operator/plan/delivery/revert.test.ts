@@ -115,7 +115,7 @@ test("reverting a cluster's first policy removes the policy reference", () => {
 });
 
 test('a suspended HelmRelease with a withdrawn revision is not to be resumed', () =>
-  expect(buildPlan(stuck({ ...suspended, desired: OLD })).condition).toHaveProperty(
+  expect(buildPlan(stuck({ ...suspended, desired: FIX })).condition).toHaveProperty(
     'message',
     expect.stringContaining(
       `Do not resume it yet: Flux would apply hash ${NEW}, which is no longer desired.`,

@@ -65,6 +65,7 @@ function stored(of: ReportPlan, generation = 1) {
       uid: 'report-uid',
       resourceVersion: '50',
       generation,
+      labels: at(body, 'metadata', 'labels'),
       annotations: at(body, 'metadata', 'annotations'),
       ownerReferences: getList(body, 'metadata', 'ownerReferences'),
     },
@@ -79,6 +80,7 @@ test('the operator writes a complete report when KCM has delivered the desired p
     metadata: {
       name: 'c',
       namespace: 'ns',
+      labels: { 'k0rdent.mirantis.com/component': 'kcm' },
       annotations: { 'auditpolicy.dev/changes': 'da099788/applied/2026-11-01T11:50:00Z' },
       ownerReferences: [
         { apiVersion: 'k0rdent.mirantis.com/v1beta1', kind: 'ClusterDeployment', name: 'c', uid: 'cd-uid' },

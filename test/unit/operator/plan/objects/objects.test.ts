@@ -11,7 +11,10 @@ import {
   readValuesWriter,
 } from '../../../../../src/operator/plan/objects/managed-fields.ts';
 import { readStoredRevision } from '../../../../../src/operator/plan/objects/revision.ts';
-import { HELM_RELEASE_TERMS } from '../../../../../src/operator/plan/objects/target-terms.ts';
+import {
+  HELM_RELEASE_TERMS,
+  KCM_RELEASE_TERMS,
+} from '../../../../../src/operator/plan/objects/target-terms.ts';
 
 const META = { name: 'n', namespace: 'ns', uid: 'u', resourceVersion: '7', generation: 3 };
 const PARSED_META = { key: 'ns/n', ...META, deleting: false };
@@ -50,6 +53,7 @@ describe('a ClusterDeployment', () => {
       auditPolicy: 'p',
       paused: true,
       dryRun: true,
+      isDraft: true,
       region: 'eu',
       statusVersion: 'v1.35.1',
       annotatedVersion: '1.34',
@@ -205,7 +209,7 @@ describe('a HelmRelease', () => {
       settled: false,
       attemptedGeneration: 2,
       installed: true,
-      terms: HELM_RELEASE_TERMS,
+      terms: KCM_RELEASE_TERMS,
       flux: {
         managedByKcm: true,
         suspended: true,
