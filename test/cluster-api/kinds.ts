@@ -6,6 +6,8 @@ const KINDS = {
   MachineHealthCheck: ['cluster.x-k8s.io/v1beta2', 'machinehealthchecks'],
   KubeadmControlPlane: ['controlplane.cluster.x-k8s.io/v1beta2', 'kubeadmcontrolplanes'],
   KubeadmControlPlaneTemplate: ['controlplane.cluster.x-k8s.io/v1beta2', 'kubeadmcontrolplanetemplates'],
+  RKE2ControlPlane: ['controlplane.cluster.x-k8s.io/v1beta2', 'rke2controlplanes'],
+  RKE2ControlPlaneTemplate: ['controlplane.cluster.x-k8s.io/v1beta2', 'rke2controlplanetemplates'],
   DevCluster: ['infrastructure.cluster.x-k8s.io/v1beta2', 'devclusters'],
   DevClusterTemplate: ['infrastructure.cluster.x-k8s.io/v1beta2', 'devclustertemplates'],
   DevMachine: ['infrastructure.cluster.x-k8s.io/v1beta2', 'devmachines'],

@@ -24,7 +24,7 @@ export interface Operator {
 const MIN_LOOK_AGAIN_MS = 20_000;
 
 export async function startOperator(
-  { api, controlPlane }: ManagementCluster,
+  { api, controlPlane }: Pick<ManagementCluster, 'api' | 'controlPlane'>,
   namespace: string,
   { minuteSeconds = 60, args = [] }: OperatorOptions = {},
 ): Promise<Operator> {
