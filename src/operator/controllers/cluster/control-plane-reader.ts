@@ -102,9 +102,10 @@ export class ControlPlaneReader {
     const cached = this.#memory.find(deployment.key)?.controlPlane;
     const last =
       cached?.fingerprint === fingerprint ? { ...observed, controlPlaneStatus: cached.status } : undefined;
-    // A pending change is blocked while the control plane is unhealthy, so keep polling the nodes until they recover.
+    // A pending change is blocked while the control plane is unhealthy or upgrading, so keep polling the nodes until they recover.
     const isWaiting =
-      getDesiredHash(observed) !== getValuesHash(observed) && describeHealthProblem(observed) !== undefined;
+      getDesiredHash(observed) !== getValuesHash(observed) &&
+      (describeHealthProblem(observed) ?? cached?.status.controlPlane?.isUpgrading) !== undefined;
     // Only the current status shows whether an outage during a soak time has an unrelated cause.
     const isSuspect = Boolean(observed.policy?.soakMs) && capiCluster.apiServerLost !== undefined;
     const mustRead = isBeforeWrite || isWaiting || isSuspect;

@@ -85,7 +85,10 @@ function clusterIsBroken(cluster: Assessment): boolean {
   const { nodes, phase } = rollout;
   if (nodes === 'blocked' && isLeftoverBroken(cluster)) return true;
   if (isInProgress(phase)) {
-    const isUnrelated = nodes === 'obstructed' || controlPlane.pausedObject !== undefined;
+    const isUnrelated =
+      nodes === 'obstructed' ||
+      cluster.capiCluster?.nodes.present === 0 ||
+      controlPlane.pausedObject !== undefined;
     const isSeenHealthy =
       controlPlane.isObservable &&
       controlPlane.healthProblem === undefined &&

@@ -508,4 +508,14 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 153,
   },
+  'an edit after a finished upgrade does not wait for that upgrade': {
+    fleet: { c1: {}, c2: {}, c5: {} },
+    events: [
+      [6, 'both policies get the same edit', 'c3', 2, 2, 1],
+      [13, 'force', 'c2'],
+      [29, 'undo in one namespace', 'c3'],
+      [65, 'Kubernetes is upgraded', 'c1'],
+    ],
+    minutes: 66,
+  },
 };
