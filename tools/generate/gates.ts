@@ -3,7 +3,7 @@ import { ALL_GATES, type GateName } from '../../src/operator/plan/delivery/gates
 import { page, table } from './markdown.ts';
 
 const GATE_TEXTS: Record<GateName, string> = {
-  etcd: 'it could make the provider delete the new Machine of a [single node](rollout-rules.md#recovery) before that Machine has started',
+  etcd: 'it could make the provider delete the new Machine of a [single node or RKE2 cluster](rollout-rules.md#recovery) before that Machine has started',
   managed: 'the provider configures the API servers, so that no policy reaches them',
   halt: 'the revision is [halted](rollout-rules.md#halts), and this is not the cluster that it broke',
   class: "the cluster's ClusterClass [could not apply](rollout-rules.md#faulty-classes) the revision",

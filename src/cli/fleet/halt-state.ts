@@ -10,7 +10,9 @@ import {
   formatChangeNowCommand,
   formatRollbackCommand,
 } from '../../operator/plan/rollout/commands.ts';
+import { announceEtcdStep } from '../../operator/plan/rollout/etcd-step.ts';
 import { findHalt } from '../../operator/plan/rollout/summary.ts';
+import { deriveFacts } from '../../operator/plan/state/facts.ts';
 import { isBrokenBy, readRolloutRecord } from '../../operator/plan/state/record.ts';
 import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
 import { withHalts } from '../../operator/plan/status/halts.ts';
@@ -32,6 +34,8 @@ export interface HaltState {
   command: string | null;
   /** The commands that undo the edit, one for each policy whose previous revision is known. */
   revertCommands: readonly string[];
+  /** Set if a revert will wait for the removal of an etcd member from the broken cluster. */
+  etcdStep?: string;
 }
 
 /** Lists the active halts, sorted by hash. Returns null if the user is not allowed to read ControllerRevisions. */
@@ -109,11 +113,13 @@ async function findRemedy(
   clusters: readonly ClusterState[],
   sha256: string,
   halt: Halt,
-): Promise<Pick<HaltState, 'endsBy' | 'command'>> {
+): Promise<Pick<HaltState, 'endsBy' | 'command' | 'etcdStep'>> {
   const hash = sha256.slice(0, 8);
   const [broken] = await fleet.observe([`${halt.namespace}/${halt.cluster}`]);
   const record = broken && isBrokenBy(broken, halt) ? readRolloutRecord(broken) : undefined;
-  if (record?.hash === hash && !record.isDisplaced) return { endsBy: 'repair', command: null };
+  const etcdStep = broken && announceEtcdStep(deriveFacts(broken));
+  if (record?.hash === hash && !record.isDisplaced)
+    return { endsBy: 'repair', command: null, ...(etcdStep && { etcdStep }) };
   const waiting = clusters.find(({ policy, state }) => state === 'ChangeHalted' && policy?.hash === hash);
   const deployment = waiting && fleet.cache.deployments.get(`${waiting.namespace}/${waiting.name}`);
   if (deployment)

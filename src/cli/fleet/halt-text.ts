@@ -34,6 +34,7 @@ export function formatHalts(
         ? 'Revert the edit, or reference a working policy.'
         : `Revert the edit in Git. If the policy is not in Git, run ${commands.join(' and ')}.`;
     return [
+      ...(halt.etcdStep === undefined ? [] : [halt.etcdStep]),
       `${revert}${isBrief ? ' If the policy was not the cause, see -o wide.' : ''}`,
       `Halted: ${subject} (hash ${hash})${formatSince(halt)}. It broke ${cluster}.${remedy}`,
     ];

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { dig } from '../json.ts';
 import { extractHash, statefulSetName, type ControlPlaneKind, type Json } from './specs.ts';
 
@@ -185,10 +186,11 @@ export function predictFluxOutcome(plane: Plane): 'succeeded' | 'stalled' {
   return plane.isIdle || isProviderPaused(plane) ? 'stalled' : 'succeeded';
 }
 
-/** Whether a node has the spec that the provider rolls out. A dead node counts, too. */
+/** Whether a node has the spec that the provider rolls out, with all flags and files. A dead node counts, too. */
 export function isUpToDate({ target }: Plane, node: Made): boolean {
   const { hash, spec } = node.revision;
-  return node.isOutdated !== true && hash === target.hash && spec.version === target.spec.version;
+  if (node.isOutdated === true || hash !== target.hash) return false;
+  return spec === target.spec || isDeepStrictEqual({ ...spec, replicas: 0 }, { ...target.spec, replicas: 0 });
 }
 
 /** Whether the Machine gets a Node. A k0s controller runs no kubelet without `--enable-worker`. */

@@ -5,6 +5,8 @@ import { objectPath } from '../../../framework/kube/resources.ts';
 import { joinSentences } from '../../../operator/plan/messages.ts';
 import { readClusterAuditPolicy } from '../../../operator/plan/objects/audit-policy.ts';
 import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
+import { announceEtcdStep, findEtcdStep } from '../../../operator/plan/rollout/etcd-step.ts';
+import { deriveFacts } from '../../../operator/plan/state/facts.ts';
 import { getPropagation } from '../../../operator/plan/status/policy-status.ts';
 import type { AuditPolicy } from '../../../policy/types.ts';
 import { formatList } from '../../../text/format.ts';
@@ -122,9 +124,27 @@ async function preview(
     ),
   );
   const planned = { ...subject, hash, content };
-  for (const warning of [...listWarnings(planned), ...(await checkAdmission(planned, options))])
+  for (const warning of [
+    ...(await listEtcdSteps(subject)),
+    ...listWarnings(planned),
+    ...(await checkAdmission(planned, options)),
+  ])
     io.err(wrap(`warning: ${warning}`));
   return [planned];
+}
+
+async function listEtcdSteps({ fleet, key }: Subject): Promise<string[]> {
+  const unfinished = fleet.cache.deployments
+    .byIndex('policy', key)
+    .filter(({ condition }) => condition?.reason === 'RollingOut' || condition?.reason === 'RolloutFailed');
+  const steps: string[] = [];
+  for (const deployment of unfinished) {
+    const [observed] = fleet.canObserve ? await fleet.observe([deployment.key]) : [];
+    const step =
+      (observed && announceEtcdStep(deriveFacts(observed))) ?? findEtcdStep(deployment.condition?.message);
+    if (step !== undefined) steps.push(`cluster "${deployment.name}": ${step}`);
+  }
+  return steps;
 }
 
 function listWarnings(planned: Restore): string[] {

@@ -5,23 +5,21 @@ import { isFinished, isInProgress, NO_POLICY } from '../objects/changes.ts';
 import type { JoiningMachine } from '../objects/nodes.ts';
 import { REMOVE_ETCD_MEMBER } from '../rollout/blocker.ts';
 import { formatAnnotateCommand } from '../rollout/commands.ts';
+import { isEtcdGuarded } from '../rollout/etcd-step.ts';
 import type { ClosedGate } from '../types.ts';
 import { type Change, describeChange } from './change.ts';
 import { controlPlaneUnreadable } from './readiness-rules.ts';
 
 /**
  * A revert makes the new Machine the only outdated one, so the provider deletes it immediately. If that Machine has no Node, its etcd member
- * stays, and a control plane with one node loses its quorum for good (ADR 14). The revert therefore waits until the Machine has started, or
- * a user confirms the removal of its member. k0smotron keeps the Machine, but its member must go just the same. See reconcilePreTerminateHook in
+ * stays. A control plane with one node loses its quorum for good (ADR 14), and a larger one rejects its next node unless the provider cleans
+ * up. The revert therefore waits until the Machine has started, or a user confirms the removal of its member. k0smotron keeps the Machine,
+ * but its member must go just the same. See reconcilePreTerminateHook in
  * https://github.com/kubernetes-sigs/cluster-api/tree/v1.14.2/controlplane/kubeadm/reconcilers/kubeadmcontrolplane
  */
 export function revertWouldBreakEtcd(cluster: Assessment, change: Change): ClosedGate | undefined {
   const { controlPlane, deployment, settings } = cluster;
-  // After a restore, nothing shows the size of a control plane that cannot be read.
-  const mayBeSingle =
-    controlPlane.size === 1 ||
-    (controlPlane.size === undefined && cluster.controlPlaneStatus?.isUnanswered === true);
-  if (!mayBeSingle || controlPlane.isHosted || !mayBeRevert(cluster, change)) return undefined;
+  if (!isEtcdGuarded(cluster) || !mayBeRevert(cluster, change)) return undefined;
   const machine = controlPlane.nodes?.joining;
   if (machine === undefined) return machinesAreHidden(cluster, change) ?? machineIsExpected(cluster, change);
   const { name } = machine;
@@ -29,13 +27,13 @@ export function revertWouldBreakEtcd(cluster: Assessment, change: Change): Close
   if (machine.hasNoHost)
     return waitForMachines(
       cluster,
-      `Machine "${name}" has no host yet. ${describeChange(change)} waits without a deadline, because etcd can lose its quorum if that Machine boots and is then deleted. Fix the cause that its conditions name.`,
+      `Machine "${name}" has no host yet. ${describeChange(change)} waits without a deadline, because ${describeRisk(cluster)} if that Machine boots and is then deleted. Fix the cause that its conditions name.`,
     );
   // Until its deadline, the Machine may join etcd at any moment, even after a user has looked for its member.
   if (!hasMissedDeadline(cluster, machine))
     return waitForMachines(
       cluster,
-      `Machine "${name}" has not started yet, and etcd can lose its quorum if it is deleted. ${describeChange(change)} waits until it has started or missed its deadline.`,
+      `Machine "${name}" has not started yet, and ${describeRisk(cluster)} if it is deleted. ${describeChange(change)} waits until it has started or missed its deadline.`,
     );
   return {
     reason: 'ConsentNeeded',
@@ -44,7 +42,7 @@ export function revertWouldBreakEtcd(cluster: Assessment, change: Change): Close
       REMOVE_ETCD_MEMBER,
       `Then run ${formatAnnotateCommand(deployment, ANNOTATION_ETCD_MEMBER_REMOVED, name)}.`,
     ),
-    event: 'SingleControlPlane',
+    ...(controlPlane.size === 1 && { event: 'SingleControlPlane' }),
     waitsFor: 'cluster',
     requeueAfterMs: settings.pollIntervalMs,
   };
@@ -57,26 +55,31 @@ function mayBeRevert({ rollout: { changes } }: Assessment, { hash }: Change): bo
 }
 
 /** The time that a Machine spends waiting for a host does not count. */
-function hasMissedDeadline(cluster: Assessment, { createdMs }: JoiningMachine): boolean {
-  const { elapsed, now, rollout, settings } = cluster;
-  if (rollout.changes.some(({ phase, sinceMs }) => phase === 'failed' && sinceMs >= (createdMs ?? 0)))
+function hasMissedDeadline(cluster: Assessment, { bootedMs = 0 }: JoiningMachine): boolean {
+  const { elapsed, now, rollout, settings, target } = cluster;
+  // A rollout also fails when Flux rolls it back, which says nothing about the Machine.
+  if (
+    !target?.flux.hasRemediation &&
+    rollout.changes.some(({ phase, sinceMs }) => phase === 'failed' && sinceMs >= bootedMs)
+  )
     return true;
-  const waitedMs = rollout.phase === 'rolling' ? (elapsed?.leftoverMs ?? 0) : now - (createdMs ?? 0);
+  const waitedMs = rollout.phase === 'rolling' ? (elapsed?.leftoverMs ?? 0) : now - bootedMs;
   return waitedMs >= settings.rollDeadlineMs;
 }
 
-/** The Cluster's replica count shows a second Machine that cannot be read. After a move or a restore, even that count is missing. */
+/** The Cluster's replica count shows an extra Machine that cannot be read. After a move or a restore, even that count is missing. */
 function machinesAreHidden(cluster: Assessment, change: Change): ClosedGate | undefined {
   const { capiCluster, controlPlane, controlPlaneStatus, record } = cluster;
   const { isUnanswered, missingPermission, nodes } = controlPlaneStatus ?? {};
   const isUnreadable =
-    (isUnanswered ?? missingPermission) !== undefined && (capiCluster?.nodes.present ?? 1) > 1;
+    (isUnanswered ?? missingPermission) !== undefined &&
+    (capiCluster?.nodes.present ?? 1) > (controlPlane.size ?? 1);
   // A rebuild from Git removes every trace of an earlier rollout, so a missing record proves nothing.
   const hasChanged = record ? record.stateBefore !== 'new' : cluster.isInstalled;
   if (isUnanswered && capiCluster?.nodes.present === undefined && hasChanged)
     return controlPlaneUnreadable(cluster, change);
   if (!isUnreadable && !(nodes === 'silent' && hasChanged)) return undefined;
-  const why = `${describeChange(change)} waits until the Machines can be read, because etcd can lose its quorum if the provider deletes one.`;
+  const why = `${describeChange(change)} waits until the Machines can be read, because ${describeRisk(cluster)} if the provider deletes one.`;
   return waitForMachines(cluster, joinSentences(why, controlPlane.readProblem));
 }
 
@@ -93,7 +96,7 @@ function machineIsExpected(cluster: Assessment, change: Change): ClosedGate | un
   if (target?.failure !== undefined || target?.flux.suspended) return undefined;
   return waitForMachines(
     cluster,
-    `${describeChange(change)} waits until the next Machine has started, because etcd can lose its quorum if the provider deletes that Machine.`,
+    `${describeChange(change)} waits until the next Machine has started, because ${describeRisk(cluster)} if the provider deletes that Machine.`,
   );
 }
 
@@ -102,4 +105,8 @@ function waitForMachines({ rollout, settings }: Assessment, message: string): Cl
   return isInProgress(rollout.phase)
     ? { ...check, reason: 'RollInProgress', waitsFor: 'end' }
     : { ...check, reason: 'ControlPlaneUnwell', waitsFor: 'cluster' };
+}
+
+function describeRisk({ controlPlane: { size = 1 } }: Assessment): string {
+  return size === 1 ? 'etcd can lose its quorum' : 'etcd can keep a dead member';
 }

@@ -19,6 +19,8 @@ export interface ControlPlaneKind {
   canLoseEtcd: boolean;
   /** True if deleting a Machine without a Node leaves a stale etcd member behind. etcd rejects new members until it is removed. */
   leavesEtcdMember?: true;
+  /** True if the provider itself deletes such a Machine at a revert, so that the etcd guard covers control planes of every size. */
+  leavesEtcdMemberAtRevert?: true;
   /** Describes where the audit policy is configured in this kind's spec. Unset for kinds that the operator does not read. */
   audit?: AuditLayout;
 }
@@ -101,6 +103,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
     canLoseEtcd: false,
     // https://github.com/rancher/cluster-api-provider-rke2/blob/c8a3286ad22366f17faaab9c8fefb7eb80c52221/pkg/rke2/workload_cluster_etcd.go#L40
     leavesEtcdMember: true,
+    leavesEtcdMemberAtRevert: true,
     audit: {
       versions: ['v1beta2', 'v1beta1', 'v1alpha1'],
       flags: ['serverConfig', 'kubeAPIServer', 'extraArgs'],

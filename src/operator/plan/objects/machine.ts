@@ -6,6 +6,8 @@ import { readControlPlane, type ControlPlane } from './control-plane.ts';
 export interface Machine {
   name: string;
   createdMs: number;
+  /** When the Machine got its host. */
+  provisionedMs?: number;
   isDeleting: boolean;
   hasNode: boolean;
   /** True if the Machine has no bootstrap data or no host yet, so it cannot have booted. */
@@ -21,7 +23,7 @@ export interface Machine {
   rke2?: AnnotatedPolicy;
 }
 
-type AnnotatedPolicy = Pick<ControlPlane, 'policyFile' | 'hasOtherContent'>;
+type AnnotatedPolicy = Pick<ControlPlane, 'policyFile' | 'hasOtherContent'> & { hasNoBackend?: true };
 
 const K0S_CONFIG = 'k0s.controlplane.cluster.x-k8s.io/k0s-config';
 const RKE2_CONFIG = 'controlplane.cluster.x-k8s.io/rke2-server-configuration';
@@ -59,11 +61,16 @@ export function readMachine(raw: unknown): Machine {
   const error = quoteError(
     isDeleting ? deleting : hasNoHost ? infrastructure : isUpdating ? upToDate : ready,
   );
+  const provisionedMs =
+    getString(infrastructure, 'status') === 'True'
+      ? Date.parse(getString(infrastructure, 'lastTransitionTime') ?? '')
+      : NaN;
   const k0s = readAnnotatedPolicy(raw, K0S_CONFIG, 'K0sControlPlane', 'k0sConfigSpec');
   const rke2 = readAnnotatedPolicy(raw, RKE2_CONFIG, 'RKE2ControlPlane', 'serverConfig');
   return {
     name: getShortString(raw, 'metadata', 'name') ?? '',
     createdMs: Date.parse(getString(raw, 'metadata', 'creationTimestamp') ?? ''),
+    ...(!Number.isNaN(provisionedMs) && { provisionedMs }),
     isDeleting,
     hasNode,
     isProvisioning:
@@ -107,8 +114,14 @@ function readAnnotatedPolicy(
   if (text === undefined) return undefined;
   try {
     const spec = { [field]: JSON.parse(text) as unknown };
-    const { hasOtherContent, policyFile } = readControlPlane({ kind, spec });
-    return policyFile === undefined ? {} : { policyFile, ...(hasOtherContent && { hasOtherContent }) };
+    const { hasBackend, hasOtherContent, policyFile } = readControlPlane({ kind, spec });
+    return policyFile === undefined
+      ? {}
+      : {
+          policyFile,
+          ...(hasOtherContent && { hasOtherContent }),
+          ...(!hasBackend && { hasNoBackend: true }),
+        };
   } catch {
     return undefined;
   }

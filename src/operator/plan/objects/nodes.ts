@@ -35,7 +35,8 @@ export interface NodeSummary {
 /** A Machine without a Node beside a Machine that has one. Whatever its spec, it may already be a member of etcd. */
 export interface JoiningMachine {
   name: string;
-  createdMs: number | undefined;
+  /** When the Machine got its host, or else when it was created. */
+  bootedMs: number | undefined;
   hasNoHost: boolean;
 }
 
@@ -108,9 +109,12 @@ export function readRke2Nodes(raw: unknown, machines: readonly Machine[]): NodeR
   if (typeof reported !== 'object') return reported;
   if (machines.every(({ isReady }) => isReady === undefined)) return 'silent';
   if (machines.every(({ rke2 }) => rke2 === undefined)) return 'unknown';
+  const controlPlane = readControlPlane(raw);
   // The provider annotates every Machine that it creates, so an unannotated Machine predates the rollout.
-  const nodes = compareMachines(readControlPlane(raw), machines, 'rke2', isStatusCurrent(raw));
-  return { ...nodes, isSteady: nodes.isSteady && reported.isSteady };
+  const nodes = compareMachines(controlPlane, machines, 'rke2', isStatusCurrent(raw));
+  // A repair can keep the policy's file name, so the annotations prove nothing until the provider has seen the spec.
+  const hasOutdated = nodes.hasOutdated || (!isStatusCurrent(raw) && !controlPlane.isUpgrading);
+  return { ...nodes, hasOutdated, isSteady: nodes.isSteady && reported.isSteady };
 }
 
 /** Counts the updated nodes that are ready. Cluster API reports a Machine as up to date even if it never starts. */
@@ -133,7 +137,7 @@ export function readK0sNodes(controlPlane: ControlPlane, all: readonly Machine[]
 
 /** Compares the policy in each Machine's annotation with the policy of the control plane. */
 function compareMachines(
-  { hasOtherContent, isWithoutKubelet, nodes = 1, policyFile }: ControlPlane,
+  { hasBackend, hasOtherContent, isWithoutKubelet, nodes = 1, policyFile }: ControlPlane,
   all: readonly Machine[],
   provider: 'k0s' | 'rke2',
   isCurrent: boolean,
@@ -144,6 +148,7 @@ function compareMachines(
     isUpToDate:
       machine[provider] !== undefined &&
       machine[provider].policyFile === policyFile &&
+      !(hasBackend && machine.rke2?.hasNoBackend) &&
       // RKE2's annotation has no files, so only k0s shows the content of a Machine's policy.
       (provider !== 'k0s' || machine.k0s?.hasOtherContent === hasOtherContent),
   }));
@@ -182,8 +187,8 @@ function summarizeMachines(
 function findJoiningMachine(machines: readonly Machine[]): JoiningMachine | undefined {
   const machine = machines.find(({ hasNode, isDeleting }) => !hasNode && !isDeleting);
   if (machine === undefined || !machines.some(({ hasNode }) => hasNode)) return undefined;
-  const { createdMs, isProvisioning, name } = machine;
-  return { name, createdMs: Number.isNaN(createdMs) ? undefined : createdMs, hasNoHost: isProvisioning };
+  const { createdMs, isProvisioning, name, provisionedMs: bootedMs = createdMs } = machine;
+  return { name, bootedMs: Number.isNaN(bootedMs) ? undefined : bootedMs, hasNoHost: isProvisioning };
 }
 
 function findPendingMachine(machines: readonly Machine[], isCurrent: boolean): PendingNode | undefined {

@@ -15,6 +15,7 @@ import {
   suggestVerify,
 } from './blocker.ts';
 import { formatRetryCommand } from './commands.ts';
+import { announceEtcdStep } from './etcd-step.ts';
 import { isSuspect } from './summary.ts';
 import { suggestPolicyFix, suggestWayBack } from './way-back.ts';
 
@@ -140,7 +141,7 @@ function suggestRecovery(cluster: Assessment): (string | undefined)[] {
       ? 'Repair the cluster, or reference a policy again.'
       : isRolledBack && isUnrelatedRollback(cluster)
         ? 'The cause is in this HelmRelease, not in the policy.'
-        : suggestWayBack(cluster);
+        : joinSentences(announceEtcdStep(cluster), suggestWayBack(cluster));
   if (target?.flux.suspended && !cluster.isWriteApplied)
     return [describePendingNode(cluster), fix, describeSuspension(cluster)];
   if (target?.failure === undefined) return [describePendingNode(cluster), fix];

@@ -83,7 +83,8 @@ export class AuditInvariants {
       cluster.isSuspended ||
       model.deployments.get(cluster.name)?.isPaused === true ||
       model.countReapplies(cluster) >= 2;
-    const wouldBreakEtcd = cluster.plane.replicas === 1 && !cluster.runs(NONE);
+    const wouldBreakEtcd =
+      (cluster.plane.replicas === 1 || cluster.traits.kind === 'rke2') && !cluster.runs(NONE);
     return (
       isVisible(model, cluster) &&
       hasWorked &&

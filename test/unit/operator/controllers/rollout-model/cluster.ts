@@ -14,11 +14,11 @@ import {
   type ControlPlaneKind,
   type Json,
 } from '../../../../support/provider/specs.ts';
-import { EtcdMembers } from './etcd.ts';
+import { EtcdMembers, type EtcdProvider } from './etcd.ts';
 
 /**
  * The kinds of simulated clusters.
- * - `kubeadm`, `single`, `k0s`, `hosted`: the provider shows which policy the nodes run; `single` has one node
+ * - `kubeadm`, `single`, `k0s`, `hosted`, `rke2`: the provider shows which policy the nodes run; `single` has one node
  * - `deaf`: the chart ignores the policy
  * - `managed`: the provider configures the API servers
  * - `workerless`: k0s without a kubelet, whose Machines never become ready
@@ -35,6 +35,7 @@ export const KINDS = {
   workerless: 'K0sControlPlane',
   other: 'OtherControlPlane',
   dark: 'OtherControlPlane',
+  rke2: 'RKE2ControlPlane',
 } as const satisfies Record<string, ControlPlaneKind>;
 export type Kind = keyof typeof KINDS;
 
@@ -64,7 +65,7 @@ export interface Traits {
   hasKcm?: boolean;
   /** Whether the HelmRelease has the `dependsOn` entry for as long as the cluster references a policy. */
   hasDependency?: boolean;
-  /** Whether etcd is simulated. Its behaviour is recorded only for kubeadm and k0s on machines, so other kinds ignore this trait. */
+  /** Whether etcd is simulated. Its behaviour is known only for kubeadm, RKE2 and k0s on machines, so other kinds ignore this trait. */
   hasEtcd?: boolean;
 }
 
@@ -83,10 +84,17 @@ export const DEFAULT_TRAITS: Traits = {
 /** Who deleted a Machine, or what changed the spec so that the provider deleted the Machine. */
 export type DeletionCause = 'user' | 'health check' | 'values' | 'late values' | 'rollback' | 'direct edit';
 
+export interface Deletion {
+  cause: DeletionCause;
+  /** The revision that the provider was rolling out. */
+  hash: string;
+}
+
 export const NONE = 'none';
-const ETCD_PROVIDERS: Partial<Record<ControlPlaneKind, 'kubeadm' | 'k0s'>> = {
+const ETCD_PROVIDERS: Partial<Record<ControlPlaneKind, EtcdProvider>> = {
   KubeadmControlPlane: 'kubeadm',
   K0sControlPlane: 'k0s',
+  RKE2ControlPlane: 'rke2',
 };
 
 export interface Release {
@@ -113,6 +121,7 @@ export interface Flux {
 export class SimulatedCluster {
   /** The creation timestamp of each node, by name. */
   readonly createdAt = new Map<string, string>();
+  readonly provisionedAt = new Map<string, string>();
   readonly namespace: string;
   readonly name: string;
   traits: Traits;
@@ -154,9 +163,9 @@ export class SimulatedCluster {
   readonly ran = new Set([NONE]);
   /** Whether the control plane was edited directly, and nothing has applied the values since. */
   hasDrifted = false;
-  readonly etcd: EtcdMembers<DeletionCause> | undefined;
-  /** Each loss of etcd's quorum, with the revision that the provider was rolling out. A repair restores etcd from a snapshot. */
-  readonly quorumLosses: { cause: DeletionCause; hash: string }[] = [];
+  readonly etcd: EtcdMembers<Deletion> | undefined;
+  /** Each loss of etcd's quorum. A repair restores etcd from a snapshot. */
+  readonly quorumLosses: Deletion[] = [];
   /** What last changed the policy in the control plane's spec. */
   #specCause: DeletionCause = 'values';
   /** The values that still waited for Flux when a health check replaced a Machine. */
@@ -172,7 +181,7 @@ export class SimulatedCluster {
     this.plane = createRunningPlane(name, KINDS[traits.kind], this.#buildSpec(NONE));
     const provider = ETCD_PROVIDERS[this.plane.kind];
     this.etcd = traits.hasEtcd && provider ? new EtcdMembers(provider) : undefined;
-    this.etcd?.update(this.plane.nodes, 'values');
+    this.etcd?.update(this.plane.nodes, { cause: 'values', hash: NONE });
     const history = [{ version: 1, config: this.config, isFailed: false }];
     const flags = { isRejected: false, isRolledBack: false };
     this.flux = {
@@ -208,7 +217,7 @@ export class SimulatedCluster {
   }
   /** Whether the management cluster can see which policy the nodes run. */
   get isObservable(): boolean {
-    return ['kubeadm', 'single', 'k0s', 'hosted'].includes(this.traits.kind);
+    return ['kubeadm', 'single', 'k0s', 'hosted', 'rke2'].includes(this.traits.kind);
   }
   /** The policy hash in the control plane's spec. */
   get mountedHash(): string {
@@ -437,10 +446,10 @@ export class SimulatedCluster {
     if (booting.length > 0) this.plane = withState(this.plane, booting, 'dead');
   }
 
-  #updateEtcd(deletedBy: DeletionCause): void {
-    const cause = this.etcd?.update(this.plane.nodes, deletedBy);
-    if (cause === undefined) return;
-    this.quorumLosses.push({ cause, hash: this.plane.target.hash ?? NONE });
+  #updateEtcd(cause: DeletionCause): void {
+    const loss = this.etcd?.update(this.plane.nodes, { cause, hash: this.plane.target.hash ?? NONE });
+    if (loss === undefined) return;
+    this.quorumLosses.push({ ...loss });
     this.isApiServerDown = true;
   }
 }

@@ -3,8 +3,11 @@ import { edit, type Event, type History } from './events.ts';
 import type { PolicyName } from './model.ts';
 import { runPrintedChangeNow, runPrintedCommands } from './user.ts';
 
+/** The events that name a single node also happen to RKE2, because the same guard protects it. */
+const GUARDED = ['single', 'rke2'];
+
 const listSingleNodes = ({ model }: History) =>
-  [...model.clusters.values()].filter(({ traits }) => traits.kind === 'single');
+  [...model.clusters.values()].filter(({ traits }) => GUARDED.includes(traits.kind));
 const getPolicy = ({ model }: History, { name }: SimulatedCluster): PolicyName =>
   model.deployments.get(name)?.policy ?? 'p';
 const getRunningHash = ({ plane }: SimulatedCluster) => plane.nodes[0]?.revision.hash ?? NONE;
@@ -45,7 +48,7 @@ export const ETCD_EVENTS: Readonly<Record<string, Event>> = {
   'a single node is reverted': onUnstartedMachine(revert),
   'a single node is reverted 2': onUnstartedMachine(revert),
   'the policy of a single node is removed': ({ model }, { name, traits }) => {
-    if (traits.kind === 'single') model.editDeployment(name, { policy: undefined });
+    if (GUARDED.includes(traits.kind)) model.editDeployment(name, { policy: undefined });
   },
   'change-now still has the running revision': onUnstartedMachine(({ model }, cluster) =>
     model.editDeployment(cluster.name, { changeNow: getRunningHash(cluster) }),

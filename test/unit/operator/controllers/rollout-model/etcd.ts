@@ -1,10 +1,12 @@
 import type { Node } from '../../../../support/provider/model.ts';
 
+export type EtcdProvider = 'kubeadm' | 'k0s' | 'rke2';
+
 /**
  * The etcd members of a control plane on machines, as ADR 14 and test/fixtures/recordings/k0s-machines record them. A node joins before its
  * API server starts, and its member keeps running when that API server fails. The provider removes the member before it deletes a Machine
  * that has a Node. Deleting any other Machine leaves a dead member. The kubeadm provider removes that member if etcd still has a quorum.
- * k0smotron never does.
+ * k0smotron never does. Nor does the RKE2 provider, by the source that control-plane-kinds.ts links to.
  */
 export class EtcdMembers<Cause> {
   /** The members whose Machine is gone, each with the cause of that deletion. */
@@ -12,9 +14,9 @@ export class EtcdMembers<Cause> {
   /** Whether the node of each running member has started, and so has a Node. */
   readonly #running = new Map<string, boolean>();
   readonly #removed = new Set<string>();
-  readonly #provider: 'kubeadm' | 'k0s';
+  readonly #provider: EtcdProvider;
 
-  constructor(provider: 'kubeadm' | 'k0s') {
+  constructor(provider: EtcdProvider) {
     this.#provider = provider;
   }
 

@@ -25,6 +25,7 @@ const EXCEPTIONS = {
   'a cluster whose nodes nobody can see skips its window, because Flux has not finished its last change': 11,
   'a cluster loses its quorum, because a health check deleted its Machine': 78,
   'a single node loses its quorum, because its Machine was replaced before Flux applied the confirmed revert': 1,
+  'a health check, a rollback or another writer leaves a dead etcd member': 80,
   'a single node loses its quorum, because Flux rolled back': 6,
   'a single node loses its quorum, because another writer changed the policy back': 11,
   'a cluster without a policy skips its window, because its target looks new': 19,

@@ -23,6 +23,8 @@ function chooseSubjects(seed: number) {
     hasDrift: seed % 7 === 0,
     /** Most clusters have one node. */
     hasEtcdEvents: seed % 11 < 2,
+    /** RKE2 takes the place of most kubeadm clusters. */
+    hasRke2: seed % 23 < 8,
     /** The share of clusters whose target is a Cluster. */
     classShare: seed % 3 !== 0 ? 0 : seed % 9 === 0 ? 1 : 0.5,
     /** How many of the other clusters roll out through KCM. */
@@ -52,10 +54,10 @@ function generateFleet(
     const hasClass = chance(subjects.classShare);
     const kinds: Kind[] = hasClass
       ? ['single', 'deaf']
-      : ['k0s', 'hosted', ...(Object.keys(KINDS) as Kind[])];
+      : ['k0s', 'hosted', ...(Object.keys(KINDS) as Kind[]).filter((each) => each !== 'rke2')];
     const kind = subjects.hasEtcdEvents && chance(0.7) ? 'single' : pick(['kubeadm', 'kubeadm', ...kinds]);
     const all = {
-      kind,
+      kind: subjects.hasRke2 && id > 0 && (kind === 'single' || kind === 'kubeadm') ? 'rke2' : kind,
       hasClass,
       className: hasClass && id % 2 === 1 && 'second',
       hasKcm: !hasClass && id < subjects.kcmClusters,

@@ -40,6 +40,8 @@ export type Violation =
   | 'a command that can break a cluster has no warning, or comes first'
   | 'a write of the operator costs a cluster its quorum'
   | 'a printed command costs a cluster its quorum'
+  | 'a write of the operator leaves a dead etcd member'
+  | 'three nodes ask for a confirmation while a Machine is merely starting'
   | 'a printed command leaves a dead etcd member'
   | 'the etcd guard waits for a Machine that has started or is gone'
   | 'a change starts outside its window'

@@ -148,6 +148,17 @@ export class RolloutModel {
       const items = (getList(found, 'items') as { metadata: { name: string } }[]).map((machine) => ({
         ...machine,
         metadata: { ...machine.metadata, creationTimestamp: cluster.createdAt.get(machine.metadata.name) },
+        status: {
+          ...(at(machine, 'status') as JsonObject),
+          conditions: getList(machine, 'status', 'conditions').map((each) =>
+            at(each, 'type') === 'InfrastructureReady'
+              ? {
+                  ...(each as JsonObject),
+                  lastTransitionTime: cluster.provisionedAt.get(machine.metadata.name),
+                }
+              : each,
+          ),
+        },
       }));
       return { ...found, items };
     };
@@ -577,8 +588,12 @@ export class RolloutModel {
     const state = () => [cluster.flux, cluster.generation, cluster.isSuspended, cluster.plane, isSilent];
     const before = this.#published.get(cluster);
     if (state().every((part, index) => part === before?.[index])) return;
-    for (const { name } of cluster.plane.nodes)
-      if (!cluster.createdAt.has(name)) cluster.createdAt.set(name, new Date(this.clock.now()).toISOString());
+    for (const node of cluster.plane.nodes)
+      for (const times of [
+        cluster.createdAt,
+        ...(node.state === 'provisioning' ? [] : [cluster.provisionedAt]),
+      ])
+        if (!times.has(node.name)) times.set(node.name, new Date(this.clock.now()).toISOString());
     this.#put(kinds.HELM_RELEASES, cluster, {
       spec: { suspend: cluster.isSuspended || null, upgrade: cluster.upgradeSpec },
     });

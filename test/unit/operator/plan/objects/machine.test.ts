@@ -89,12 +89,12 @@ test.each<[string, object, string | undefined]>([
   expect(readMachine(raw).error).toBe(expected),
 );
 
-test('extracts only the policy path from the RKE2 annotation, because the annotation can contain passwords', () => {
+test('extracts only the audit facts from the RKE2 annotation, because the annotation can contain passwords', () => {
   const extraArgs = ['audit-policy-file=/etc/policy.yaml', 'etcd-servers=https://root:hunter2@etcd'];
   const config = JSON.stringify({ kubeAPIServer: { extraArgs, extraEnv: { TOKEN: 'hunter2' } } });
   const annotations = { 'controlplane.cluster.x-k8s.io/rke2-server-configuration': config };
   const machine = readMachine({ metadata: { annotations } });
-  expect(machine.rke2).toEqual({ policyFile: '/etc/policy.yaml' });
+  expect(machine.rke2).toEqual({ policyFile: '/etc/policy.yaml', hasNoBackend: true });
   expect(JSON.stringify(machine)).not.toContain('hunter2');
 });
 
