@@ -5,7 +5,11 @@ import { clusterDeployments } from './kinds.ts';
 const annotations = (policy: string) => ({ 'auditpolicy.dev/policy': policy });
 
 /** Changes the annotation from v1 to v2 and ends the dry run, in one request. Returns the field. */
-async function launch(api: Api, name: string, { spec = {}, isRunning = false } = {}): Promise<unknown> {
+export async function launchDraft(
+  api: Api,
+  name: string,
+  { spec = {}, isRunning = false },
+): Promise<unknown> {
   const path = clusterDeployments('default', name);
   await api.create(
     clusterDeployments('default'),
@@ -25,17 +29,13 @@ async function launch(api: Api, name: string, { spec = {}, isRunning = false } =
 }
 
 /** The mutating admission policy and the mutating webhook must both pass these cases. */
-export const DRAFT_CASES: [string, (api: Api) => Promise<void>][] = [
-  [
-    'a draft starts with the policy that it references last',
-    async (api) => expect(await launch(api, 'draft')).toBe('v2'),
-  ],
-  [
-    'dryRun does not let a running cluster skip its turn',
-    async (api) => expect(await launch(api, 'running', { isRunning: true })).toBe('v1'),
-  ],
+export const DRAFT_CASES = [
+  ['a draft starts with the policy that it references last', 'draft', {}, 'v2'],
+  ['dryRun does not let a running cluster skip its turn', 'running', { isRunning: true }, 'v1'],
   [
     'a draft keeps a name that a user has put into the field',
-    async (api) => expect(await launch(api, 'pinned', { spec: { auditPolicy: 'own' } })).toBe('own'),
+    'pinned',
+    { spec: { auditPolicy: 'own' } },
+    'own',
   ],
-];
+] as const;

@@ -5,7 +5,7 @@ import { readAssignment } from '../../../src/operator/plan/objects/kcm-target.ts
 import { type ControlPlane, startControlPlane } from '../../control-plane/start.ts';
 import { type Api, apiFromKubeconfig } from '../../support/api.ts';
 import { NAMESPACE, RELEASE } from '../../support/chart.ts';
-import { DRAFT_CASES } from '../../support/draft-cases.ts';
+import { DRAFT_CASES, launchDraft } from '../../support/draft-cases.ts';
 import { eventually } from '../../support/eventually.ts';
 import { deploymentManifest, METADATA_RULES, policyManifest } from '../../support/fleet.ts';
 import { createHelmRelease, type HelmRelease } from '../../support/helm-release.ts';
@@ -85,7 +85,9 @@ afterAll(async () => {
   await controlPlane.stop();
 });
 
-test.each(DRAFT_CASES)('%s', (_, check) => check(api));
+test.each(DRAFT_CASES)('%s', async (_, name, options, policy) =>
+  expect(await launchDraft(api, name, options)).toBe(policy),
+);
 
 test.each([
   ['client-side', 'kubectl apply -f templates'],

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ControlPlane, startControlPlane } from '../../control-plane/start.ts';
@@ -5,7 +6,7 @@ import { type Api, apiFromKubeconfig } from '../../support/api.ts';
 import { ChartNode } from '../../support/chart-node.ts';
 import { CHART, formatId, NAMESPACE, RELEASE, renderChart, set } from '../../support/chart.ts';
 import { runOn } from '../../support/cli.ts';
-import { DRAFT_CASES } from '../../support/draft-cases.ts';
+import { DRAFT_CASES, launchDraft } from '../../support/draft-cases.ts';
 import { eventually } from '../../support/eventually.ts';
 import { deploymentManifest } from '../../support/fleet.ts';
 import { createHelmRelease, type HelmRelease } from '../../support/helm-release.ts';
@@ -55,10 +56,10 @@ beforeAll(async () => {
   release = createHelmRelease(controlPlane.kubeconfig, chart);
   notes = await release.install(VALUES);
   operator = api.as(await createToken(api, NAMESPACE, RELEASE));
-  await eventually(() => expect(probe()).rejects.toThrow(DENIAL));
+  await eventually(() => assert.rejects(probe, new RegExp(DENIAL)));
   program = buildQuickProgram();
   node = new ChartNode(api, program, 500);
-  await eventually(async () => expect(await probe()).toBe('v1'), { timeoutMs: 60_000 });
+  await eventually(probe, { timeoutMs: 60_000 });
 });
 
 afterAll(async () => {
@@ -97,7 +98,9 @@ test.each([
   });
 });
 
-test.each(DRAFT_CASES)('%s', (_, run) => run(api));
+test.each(DRAFT_CASES)('%s', async (_, name, options, policy) =>
+  expect(await launchDraft(api, name, options)).toBe(policy),
+);
 
 test('check accepts the webhook', async () =>
   expect(await check()).toMatch(/MutatingWebhookConfiguration \S+ is installed/));

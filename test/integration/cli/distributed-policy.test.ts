@@ -42,14 +42,15 @@ async function reference(policy: string, namespaces = NAMESPACES): Promise<void>
   }
 }
 
-const waitFor = (namespace: string, policy: string, pattern: RegExp, type = 'ClusterAuditPolicyReady') =>
-  eventually(async () => {
+function expectReport(namespace: string, policy: string, pattern: RegExp, type = 'ClusterAuditPolicyReady') {
+  return eventually(async () => {
     const { status } = await stage.api.get(kinds.auditReports(namespace, 'c'));
     const condition = asArray(status?.conditions, 'conditions').find((each) => dig(each, 'type') === type);
     const text = ['reason', 'message'].map((key) => dig(condition, key)).join(': ');
     expect([dig(status, 'policy', 'name'), text]).toEqual([policy, expect.stringMatching(pattern)]);
     return text;
   });
+}
 
 async function run(command: string): Promise<string> {
   const { code, err, out } = await runOn(stage.kubeconfig, command.split(' '));
@@ -80,7 +81,7 @@ beforeAll(async () => {
   );
   await publish('v1');
   await reference('v1');
-  for (const namespace of NAMESPACES) await waitFor(namespace, 'v1', /^Succeeded/);
+  for (const namespace of NAMESPACES) await expectReport(namespace, 'v1', /^Succeeded/);
 });
 
 afterAll(async () => {
@@ -93,16 +94,16 @@ test('a hold of the source stops the copies, and only the source can be resumed'
   expect(held).toMatch(/^0 .*KCM's copies/);
   expect(held).not.toContain('still deliver');
   await reference('v2');
-  await waitFor('prod', 'v2', /^ChangeHeld/);
-  const message = await waitFor('staging', 'v2', /^ChangeHeld/);
+  await expectReport('prod', 'v2', /^ChangeHeld/);
+  const message = await expectReport('staging', 'v2', /^ChangeHeld/);
   expect(await run('get policies -n prod v2 -o json')).toContain('"propagation": "Hold"');
   expect(await run('resume -n prod v2')).toMatch(/^2 .*still on hold.*resume -n kcm-system v2/);
   await runPrintedCommand(message, 'resume', stage.kubeconfig);
 });
 
 test("the source's soak time delays the next wave", async () => {
-  await waitFor('staging', 'v2', /^Succeeded/);
-  await waitFor('prod', 'v2', /^ChangeQueued.*is soaking/);
+  await expectReport('staging', 'v2', /^Succeeded/);
+  await expectReport('prod', 'v2', /^ChangeQueued.*is soaking/);
 });
 
 test('the old policy and its source cannot be deleted until the rollout has finished', async () => {
@@ -117,14 +118,14 @@ test('the commit that reverts can delete the new policy while Flux is still work
   await reference('v1');
   for (const namespace of [SYSTEM, ...NAMESPACES]) await eventually(() => tryDeletion(namespace, 'v2'));
   s.resumeFlux({});
-  await waitFor('staging', 'v1', /^Succeeded/);
+  await expectReport('staging', 'v1', /^Succeeded/);
 });
 
 test("a tenant's own policy of the same name inherits nothing, and frees the old policy when it has arrived", async () => {
   await fleet(stage.api, 'staging').createPolicy('own');
   await publish('own', { 'auditpolicy.dev/propagation': 'Hold' });
   await reference('own', ['staging']);
-  await waitFor('staging', 'own', /^Succeeded/);
+  await expectReport('staging', 'own', /^Succeeded/);
   await eventually(() => tryDeletion('staging', 'v1'));
 });
 
@@ -135,18 +136,18 @@ test('without a source, a change waits, a return does not, and check and the rep
   );
   await publish('v3');
   for (const name of ['v3', 'v1']) await stage.api.delete(kinds.auditPolicies(SYSTEM, name));
-  await waitFor('prod', 'v1', /cannot read its source/, 'RolledOut');
+  await expectReport('prod', 'v1', /cannot read its source/, 'RolledOut');
   expect(await run('check')).toMatch(/restore the sources.*kcm-system\/v1/);
   await reference('v3', ['staging']);
-  await waitFor('staging', 'v3', /^ChangeHeld.*cannot read its source/);
+  await expectReport('staging', 'v3', /^ChangeHeld.*cannot read its source/);
   await reference('v1', ['staging']);
-  await waitFor('staging', 'v1', /^Succeeded/);
+  await expectReport('staging', 'v1', /^Succeeded/);
 });
 
 test('the policy that a revert needs does not block the deletion of its namespace', async () => {
   await publish('v4', { 'auditpolicy.dev/soak': '1d' });
   await reference('v4', ['staging']);
-  await waitFor('staging', 'v4', /^Succeeded/);
+  await expectReport('staging', 'v4', /^Succeeded/);
   await eventually(() => expect(tryDeletion('staging', 'v1')).rejects.toThrow('needed to revert'));
   await stage.api.delete(kinds.namespaces('staging'));
   await tryDeletion('staging', 'v1');

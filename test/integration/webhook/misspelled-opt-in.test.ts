@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { manifestPath, renderChart, set } from '../../support/chart.ts';
 import { eventually } from '../../support/eventually.ts';
 import { deploymentManifest, fleet, METADATA_RULES, policyManifest } from '../../support/fleet.ts';
@@ -38,7 +39,7 @@ beforeAll(async () => {
   const probe = () =>
     send(`create -n ${DEFAULTED} --dry-run=server -o yaml`, deploymentManifest('probe', {}, TYPO));
   await eventually(
-    async () => expect((await probe()).out).toMatch(/^(?=.*is unknown).*auditPolicy: fallback/s),
+    async () => assert.match((await probe()).out, /^(?=.*is unknown).*auditPolicy: fallback/s),
     { timeoutMs: 90_000, intervalMs: 1_000 },
   );
 });

@@ -47,7 +47,8 @@ export class Fleet {
     const stop = new AbortController();
     const background = async () => {
       const mismatches: string[] = [];
-      for (; !stop.signal.aborted; await sleep(1000)) {
+      while (!stop.signal.aborted) {
+        await sleep(1000);
         await this.hosts.reconcile();
         mismatches.push(...(await this.#findFalseSuccesses()));
       }
