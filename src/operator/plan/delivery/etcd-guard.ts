@@ -60,7 +60,7 @@ function hasMissedDeadline(cluster: Assessment, { bootedMs = 0 }: JoiningMachine
   // A rollout also fails when Flux rolls it back, which says nothing about the Machine.
   if (
     !target?.flux.hasRemediation &&
-    rollout.changes.some(({ phase, sinceMs }) => phase === 'failed' && sinceMs >= bootedMs)
+    rollout.changes.some(({ phase, sinceMs }) => phase === 'failed' && sinceMs > bootedMs)
   )
     return true;
   const waitedMs = rollout.phase === 'rolling' ? (elapsed?.leftoverMs ?? 0) : now - bootedMs;

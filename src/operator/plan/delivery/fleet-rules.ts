@@ -9,6 +9,7 @@ import { suggestRevert } from '../rollout/way-back.ts';
 import { isBrokenBy } from '../state/record.ts';
 import type { ClosedGate, PlanSettings } from '../types.ts';
 import { type Change, describeChange, suggestChangeNow } from './change.ts';
+import { isFinished } from '../objects/changes.ts';
 
 /** The gates that depend on other clusters. gates.ts names them. */
 
@@ -17,7 +18,9 @@ export function revisionIsHalted(cluster: Assessment, change: Change): ClosedGat
   const { controlPlane, deployment, fleet, rollout } = cluster;
   const { halt } = fleet?.desired ?? {};
   if (halt === undefined) return undefined;
-  if (isBrokenBy(cluster, halt) && rollout.changes.some(({ hash }) => hash === change.hash)) return undefined;
+  const isRetry = isBrokenBy(cluster, halt) && rollout.changes.some(({ hash }) => hash === change.hash);
+  // A recovered cluster would wait for lower waves, which wait for the end of the halt.
+  if (isRetry && !(fleet?.gate === 'wave' && isFinished(rollout.phase))) return undefined;
   // Names and error messages from other namespaces must not leak to tenants.
   const isOwn = halt.namespace === deployment.namespace && halt.cluster !== OTHER_NAMESPACE;
   const isUnaudited =

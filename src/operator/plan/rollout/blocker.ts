@@ -3,7 +3,7 @@ import { formatTime } from '../../../text/format.ts';
 import type { Assessment } from '../assess.ts';
 import { joinSentences } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
-import { findAnnotatedRevision } from '../state/record.ts';
+import { findAnnotatedRevision, isBrokenBy } from '../state/record.ts';
 import { formatResumeCommand } from './commands.ts';
 import { isReplacing } from './signals.ts';
 
@@ -111,7 +111,9 @@ export function suggestVerify({ controlPlane, deployment }: Assessment): string 
 function suggestWakeUp(cluster: Assessment): string | undefined {
   const { capiCluster, controlPlane, deployment, fleet, target } = cluster;
   const { kind = '', name = '' } = capiCluster?.controlPlane ?? {};
-  if (!controlPlane.isHosted || !isObjectName(name) || controlPlane.pausedObject || fleet?.recorded?.halt)
+  const { halt } = fleet?.recorded ?? {};
+  const isHaltedElsewhere = halt !== undefined && !isBrokenBy(cluster, halt);
+  if (!controlPlane.isHosted || !isObjectName(name) || controlPlane.pausedObject || isHaltedElsewhere)
     return undefined;
   const command = `kubectl annotate --overwrite ${kind.toLowerCase()} -n ${deployment.namespace} ${name} auditpolicy.dev/wake=${target?.generation ?? 0}`;
   return `If it was just unpaused, trigger a reconcile with "${command}".`;

@@ -97,7 +97,8 @@ export function toFleetMember(
   const isOverdue = isUnreachable || facts.now >= (lostUntilMs ?? Infinity);
   const state = isOverdue && stored === 'rolling' ? 'stuck' : stored;
   const isRolling = state === 'rolling' && stateBefore !== 'new' && target.flux.schemaError === undefined;
-  const isStuck = state === 'stuck' && record?.stateBefore === 'healthy' && mayBeBroken(facts, hash);
+  const isTest = record !== undefined && (record.stateBefore === 'healthy' || isRepeatedAttempt(record));
+  const isStuck = state === 'stuck' && isTest && mayBeBroken(facts, hash);
   const plan = lastPlan?.desired === desired && !isUnreachable ? lastPlan : undefined;
   const waitsFor = plan || isUnreachable ? getDecisiveWait(plan?.gates) : 'turn';
   const isDesired = desired === facts.valuesHash;
@@ -130,6 +131,12 @@ export function toFleetMember(
     ...hold,
     ...(isRolling && lostUntilMs !== undefined && { holdsUntilMs: lostUntilMs }),
   };
+}
+
+/** A cluster that returns to a revision that it has never finished may be unhealthy because of that revision. */
+export function isRepeatedAttempt({ earlier, hash }: RolloutRecord): boolean {
+  const attempts = earlier.filter((entry) => entry.hash === hash);
+  return attempts.length > 0 && !attempts.some(({ phase }) => isFinished(phase));
 }
 
 /** A revision has not broken a cluster if all nodes that booted with it are ready, or if its first Machine has no host. */

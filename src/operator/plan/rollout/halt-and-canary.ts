@@ -6,7 +6,7 @@ import { isRunning } from '../state/facts.ts';
 import { isBrokenBy, findAnnotatedRevision, type RolloutRecord } from '../state/record.ts';
 import type { Action, RevisionState } from '../types.ts';
 import { describeFailureCause, isUnrelatedRollback } from './condition.ts';
-import { hasSuperseded } from './fleet.ts';
+import { hasSuperseded, isRepeatedAttempt } from './fleet.ts';
 import { usesCanary } from './gate.ts';
 
 /** The rollout history stores times in whole seconds. */
@@ -64,8 +64,10 @@ function isRevisionAtFault(
   if (phase !== 'failed') return false;
   // Another cluster has run the revision successfully since this failure.
   if (record.phase === 'failed' && record.sinceMs + SECOND_MS <= haltEndedMs) return false;
-  // The previous rollout was still in progress when this one started, but the node that fails to start has the new revision.
-  const hasBrokenNewNode = hasSuperseded(record) && cluster.controlPlane.nodes?.waitsFor?.state === 'new';
+  // The cluster was still busy with an earlier rollout, but the node that fails to start has this revision.
+  const isRepeated = !isPromoted && isRepeatedAttempt(record);
+  const hasBrokenNewNode =
+    (hasSuperseded(record) || isRepeated) && cluster.controlPlane.nodes?.waitsFor?.state === 'new';
   if (record.stateBefore !== 'healthy' && !hasBrokenNewNode) return false;
   // An operator older than 0.3.0 wrote these values, possibly long ago, so the node may have been created by a different change.
   const { before, release } = cluster.configMap ?? {};

@@ -17,6 +17,8 @@ export interface Tests {
   kinds: readonly string[];
   passedWave: number;
   passedKinds: readonly string[];
+  /** A halt whose cluster is gone takes the place of the trial, so that the one command that ends the halt is enough. */
+  isLeftToHalt: boolean;
 }
 
 export function summarizeTests(hash: string, summary: RevisionSummary, fleet: FleetIndex): Tests {
@@ -27,6 +29,9 @@ export function summarizeTests(hash: string, summary: RevisionSummary, fleet: Fl
   return {
     waves: listTestWaves('running', 'inconclusive', 'withdrawn'),
     kinds: active.map(({ kind }) => kind).filter(Boolean),
+    isLeftToHalt:
+      summary.halt !== undefined &&
+      fleet.getMember(`${summary.halt.namespace}/${summary.halt.cluster}`) === undefined,
     passedWave: Math.max(...listTestWaves('passed')),
     passedKinds: [...provenKinds].filter((kind) => getStateByKind(summary, kind).isPromoted),
   };
@@ -38,6 +43,7 @@ export function advanceTrial(
   tests: Tests,
   waiting: readonly number[],
 ): Trial | undefined {
+  if (tests.isLeftToHalt) return undefined;
   const addedWaves = tests.waves.filter((wave) => wave > tests.passedWave && wave <= Math.max(...waiting));
   const addedKinds = waiting.length > 0 ? tests.kinds : [];
   const waves = [...new Set([...(trial?.waves ?? []), ...addedWaves])].filter(

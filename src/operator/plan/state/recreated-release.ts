@@ -33,15 +33,15 @@ export function findLostRevision(
   return running ?? (wasInUse ? delivered : findFallback(observed, ownership, controlPlane));
 }
 
-/** A failed revision is not restored. If Flux has already removed the policy, the cluster returns to the last revision that worked. */
+/** If Flux has already removed the policy, the cluster returns to the last revision that worked. */
 function findFallback(
   { configMap, storedRevisions }: Observed,
   ownership: Ownership | undefined,
   { object }: ControlPlaneState,
 ): string | undefined {
   const isRemoved = object !== undefined && object.policyFile === undefined;
-  if (!isRemoved || ownership !== 'ours' || configMap?.changes[0]?.phase !== 'failed') return undefined;
-  const worked = configMap.changes.find(({ phase }) => isFinished(phase));
+  if (!isRemoved || ownership !== 'ours') return undefined;
+  const worked = configMap?.changes.find(({ phase }) => isFinished(phase));
   return worked && storedRevisions.find((sha256) => sha256.startsWith(worked.hash));
 }
 

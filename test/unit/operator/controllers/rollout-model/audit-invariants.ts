@@ -63,7 +63,9 @@ export class AuditInvariants {
     const model = this.#model;
     const loss = this.#losses.get(cluster);
     if (loss === undefined) return;
-    if (cluster.values !== NONE || model.getDesiredHash(cluster.name) === NONE)
+    // If the content returns only after all nodes have lost it, that is an ordinary first policy.
+    const isGone = model.record(cluster).hash === NONE && !model.hasRevisionContent(cluster, loss.hash);
+    if (cluster.values !== NONE || model.getDesiredHash(cluster.name) === NONE || isGone)
       return void this.#losses.delete(cluster);
     loss.minutes = this.#isRestorable(cluster, loss.hash) ? loss.minutes + 1 : 0;
     if (loss.minutes > MAX_UNAUDITED_MINUTES)
@@ -81,6 +83,7 @@ export class AuditInvariants {
       .some((entry) => entry.hash === hash && entry.state === 'done');
     const isStopped =
       cluster.isSuspended ||
+      model.condition(cluster).reason === 'ConsentNeeded' ||
       model.deployments.get(cluster.name)?.isPaused === true ||
       model.countReapplies(cluster) >= 2;
     const wouldBreakEtcd =

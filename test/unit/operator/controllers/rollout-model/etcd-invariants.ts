@@ -63,7 +63,8 @@ export class EtcdInvariants {
   }
 
   #checkConfirmation(cluster: SimulatedCluster): void {
-    const { now } = this.#model;
+    // A Machine's age comes from its timestamps, so a jump of the clock counts.
+    const now = this.#model.clock.now() / 60_000;
     const { nodes, replicas } = cluster.plane;
     for (const node of replicas === 3 ? nodes : []) {
       if (node.state !== 'starting' && node.state !== 'provisioning') continue;

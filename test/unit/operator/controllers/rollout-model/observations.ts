@@ -64,7 +64,9 @@ export function followsTypo(model: RolloutModel, cluster: SimulatedCluster): boo
   return listPeers(model, cluster).some((other) => {
     if (getWave(model, other) >= getWave(model, cluster)) return false;
     const isOwn = other.namespace === cluster.namespace;
-    if (isOwn && model.condition(other).reason === 'InvalidWindow') return true;
+    // An unreadable cluster keeps its last condition, but is passed over at its deadline.
+    const isReadable = model.now > (model.unreadableUntil.get(other.name) ?? 0);
+    if (isOwn && isReadable && model.condition(other).reason === 'InvalidWindow') return true;
     const hasInvalidSoak =
       Number.isNaN(getSoakMinutes(model, other)) && other.values === model.getDesiredHash(other.name);
     return hasInvalidSoak && (isOwn || Number.isNaN(getSoakMinutes(model, cluster)));

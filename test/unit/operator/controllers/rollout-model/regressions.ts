@@ -518,4 +518,53 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 66,
   },
+  'a broken canary that returns to its revision halts it': {
+    fleet: { c3: {}, c4: {}, c5: {} },
+    events: [
+      [6, 'both policies get the same edit', 'c3', 2, 0, 2],
+      [9, 'the tester gets another reference', 'c5', 1],
+      [67, 'one commit moves all clusters to another policy', 'c2', 1, 54, 40, 17, 5, 47],
+    ],
+    minutes: 80,
+  },
+  'a stuck canary that returns to its revision stays the canary': {
+    fleet: { c3: {}, c4: {}, c5: {} },
+    events: [
+      [6, 'both policies get the same edit', 'c3', 2, 0, 2],
+      [9, 'Kubernetes is upgraded on the canary', 'c5'],
+      [9, 'the tester gets another reference', 'c5', 1],
+      [67, 'one commit moves all clusters to another policy', 'c2', 1, 54, 40, 17, 5, 47],
+    ],
+    minutes: 80,
+  },
+  'a result that cannot be stored does not delay the next edit': {
+    fleet: { c0: { kind: 'workerless', wave: 2 }, c2: {} },
+    events: [
+      [6, 'both policies get the same edit', 'c4', 2, 2, 0],
+      [29, 'clusterctl moves a namespace', 'c0', 18, 4],
+      [45, 'the ConfigMap is deleted', 'c0'],
+    ],
+    minutes: 125,
+  },
+  'a recovered cluster reports the halt that its lower wave waits for': {
+    fleet: { c1: {}, c4: { wave: 2 }, c5: {} },
+    events: [
+      [9, 'the tester is deleted', 'c2'],
+      [10, 'the API server fails', 'c4'],
+      [64, 'a good edit', 'c0', 2],
+      [65, 'one policy is reverted', 'c1'],
+      [86, 'repair', 'c4'],
+    ],
+    minutes: 90,
+  },
+  'a removed reference is restored while another policy is halted': {
+    fleet: { c0: {}, c5: {} },
+    events: [
+      [26, 'an edit fills the disks during its soak time', 'c4', 2, 10, 14, 6, 12, 6, 10],
+      [47, 'another policy', 'c5', 2],
+      [81, 'one commit moves all clusters to another policy', 'c0', 0, 8, 50, 42, 31, 52, 25],
+      [103, 'another writer removes the reference', 'c5'],
+    ],
+    minutes: 138,
+  },
 };
