@@ -276,7 +276,7 @@ describe('Cluster API, with the real helm-controller', () => {
     await api.create(kinds.helmReleases('fleet'), {
       ...release,
       metadata: { name: 'old' },
-      spec: { ...spec, values },
+      spec: { ...spec, dependsOn: undefined, values },
     });
     await serveRelease('old');
     expect(await read('metadata', 'labels', 'helm.toolkit.fluxcd.io/name')).toEqual(['old', 'old']);
@@ -287,6 +287,8 @@ describe('Cluster API, with the real helm-controller', () => {
       kinds.clusterDeployments('fleet'),
       deploymentManifest('old', { auditPolicy: 'baseline' }),
     );
+    const dependsOn = [{ ...asRecord(dig(spec, 'dependsOn', 0), 'the entry'), name: 'old' }];
+    await api.mergePatch(kinds.helmReleases('fleet', 'old'), { spec: { dependsOn } });
     await expectPolicyInSpec('old');
     // Helm waits for the provider.
     await new ControlPlanes(api, 'fleet').setRolledOut('old', KIND, true);

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
 import { readMachine } from '../../../../../src/operator/plan/objects/machine.ts';
 import { readRke2Nodes } from '../../../../../src/operator/plan/objects/nodes.ts';
 import { REPO_ROOT } from '../../../../control-plane/paths.ts';
@@ -60,4 +61,12 @@ describe.each(Object.entries(EDITS))('%s', (name, fields) => {
 test('Machines without a log stay outdated even if the provider calls them up to date', () => {
   const plane = repair(EDITS['log-flag']);
   expect(looksDone(plane, controlPlaneStatus(finishRollout(plane)))).toBe(false);
+});
+
+test.each([
+  ['-', true],
+  ['/dev/null', false],
+])('a log in %s counts as a backend: %s', (path, hasBackend) => {
+  const spec = { serverConfig: { kubeAPIServer: { extraArgs: [`audit-log-path=${path}`] } } };
+  expect(readControlPlane({ kind: KIND, spec })).toMatchObject({ hasBackend });
 });
