@@ -43,7 +43,10 @@ export class WaitInvariants {
       const detail = `${cluster.name}: ${message}`;
       const isCurrent = model.isUp && !model.isOutOfReach(cluster);
       this.#trackTrouble(cluster, reason);
-      if (!['Succeeded', 'Paused'].includes(reason)) this.#finishedAt.set(cluster, model.now);
+      // Without Cluster API, the condition reports success during a rollout too.
+      const isDarkRollout = cluster.traits.kind === 'dark' && cluster.flux.state === 'working';
+      if (!['Succeeded', 'Paused'].includes(reason) || isDarkRollout)
+        this.#finishedAt.set(cluster, model.now);
       if (reason !== 'OutsideWindow') this.#misled.delete(cluster);
       const isAsleep = reason === 'OutsideWindow' && evaluateWindow(model, cluster).isOpen;
       if (
