@@ -2,7 +2,14 @@ import { sharedApi } from '../../support/api.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../../support/fleet.ts';
 import { auditPolicies } from '../../support/kinds.ts';
 import { createNamespace } from '../../support/namespace.ts';
-import { expectNoRollout, install, METADATA, REQUEST, rollOut } from '../../support/rollout-steps.ts';
+import {
+  annotate,
+  expectNoRollout,
+  install,
+  METADATA,
+  REQUEST,
+  rollOut,
+} from '../../support/rollout-steps.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { POLL_MS, runRelease } from '../../support/under-release.ts';
 
@@ -40,6 +47,8 @@ test('an upgrade during a soak time changes no HelmRelease, and a revert in stag
 });
 
 test('an upgrade after a take-back changes no HelmRelease, and the cluster gets the edit once Flux works', async () => {
+  // On a slow machine, 0.6.0 would reach its next deadline, and make production the canary.
+  await annotate(s, 'prod', 'paused', 'true');
   await runRelease(
     s,
     '0.6.0',
@@ -50,6 +59,7 @@ test('an upgrade after a take-back changes no HelmRelease, and the cluster gets 
     },
     ['--roll-deadline=5s'],
   );
+  await annotate(s, 'prod', 'paused', null);
   await s.restartOperator();
   await expectNoRollout(s);
 
