@@ -63,11 +63,19 @@ export class AuditInvariants {
     const model = this.#model;
     const loss = this.#losses.get(cluster);
     if (loss === undefined) return;
-    // If the content returns only after all nodes have lost it, that is an ordinary first policy.
-    const isGone = model.record(cluster).hash === NONE && !model.hasRevisionContent(cluster, loss.hash);
-    if (cluster.values !== NONE || model.getDesiredHash(cluster.name) === NONE || isGone)
+    if (cluster.values !== NONE || model.getDesiredHash(cluster.name) === NONE)
       return void this.#losses.delete(cluster);
-    loss.minutes = this.#isRestorable(cluster, loss.hash) ? loss.minutes + 1 : 0;
+    const needsConsent = model.condition(cluster).reason === 'ConsentNeeded';
+    if (needsConsent) this.#report('a lost policy waits for consent', cluster.name);
+    loss.minutes = this.#isRestorable(cluster, loss.hash) && !needsConsent ? loss.minutes + 1 : 0;
+    const { hash, state } = model.record(cluster);
+    if (loss.minutes === 0 && hash === NONE && state === 'done') {
+      this.#losses.delete(cluster);
+      this.#report(
+        'a lost policy waits for its turn, because all nodes lost it before it could be restored',
+        cluster.name,
+      );
+    }
     if (loss.minutes > MAX_UNAUDITED_MINUTES)
       this.#report(
         'a lost policy is not restored within two minutes',
@@ -83,7 +91,6 @@ export class AuditInvariants {
       .some((entry) => entry.hash === hash && entry.state === 'done');
     const isStopped =
       cluster.isSuspended ||
-      model.condition(cluster).reason === 'ConsentNeeded' ||
       model.deployments.get(cluster.name)?.isPaused === true ||
       model.countReapplies(cluster) >= 2;
     const wouldBreakEtcd =

@@ -52,6 +52,8 @@ const SKIPPED_CHECKS = {
   'a new, rebuilt or managed cluster skips its window': 132,
   'a new or rebuilt cluster may skip the waves': 185,
   'a cluster without the dependsOn entry loses its policy': 240,
+  'a lost policy waits for its turn, because all nodes lost it before it could be restored': 60,
+  'a lost policy waits for consent': 15,
   'a paused cluster loses its policy': 27,
   'an unreadable cluster loses its policy': 10,
   'a cluster loses its policy after two overwrites': 3,
