@@ -205,7 +205,7 @@ function renderCluster(
     );
   return {
     deployment,
-    documents: reason === 'Succeeded' ? buildDocuments({ ...observed, capiCluster: cluster }, target) : [],
+    documents: isDelivered(reason) ? buildDocuments({ ...observed, capiCluster: cluster }, target) : [],
     notes: [
       ...describeCondition(plan),
       ...describeRemoval(plan, target),
@@ -267,7 +267,7 @@ function findPolicyProblems(
 }
 
 function describeCondition({ condition }: Plan): string[] {
-  if (typeof condition === 'string' || condition.status === 'True') return [];
+  if (typeof condition === 'string' || isDelivered(condition.reason)) return [];
   return [`${condition.reason}: ${condition.message}`];
 }
 
@@ -284,4 +284,9 @@ function describeRolloutRisk({ actions }: Plan, observed: Observed): string[] {
     ? describeQuorumRisk(observed)
     : undefined;
   return warning === undefined ? [] : [`warning: ${warning}`];
+}
+
+/** A new cluster that waits for its policy reports no success until it is installed. */
+function isDelivered(reason: string | undefined): boolean {
+  return reason === 'Succeeded' || reason === 'RollingOut';
 }
