@@ -40,6 +40,7 @@ import {
   LABEL_FLUX_NAME,
   LABEL_FLUX_NAMESPACE,
   LABEL_HASH,
+  LABEL_KCM_COMPONENT,
   LABEL_KCM_MANAGED,
   LABEL_MANAGED_BY,
 } from '../../src/api/names.ts';
@@ -274,6 +275,18 @@ const BY_OTHERS: readonly Row[] = [
     'ConfigMap',
     '`"true"`',
     'KCM made the ConfigMap. Without KCM, the operator adopts it if it holds exactly the desired policy.',
+  ],
+  [
+    LABEL_KCM_MANAGED,
+    'ClusterAuditPolicy',
+    '`"true"`',
+    'KCM has copied the policy, so the hold, pause and soak time of [its source](kcm.md#share-a-policy-between-namespaces) apply.',
+  ],
+  [
+    LABEL_KCM_COMPONENT,
+    'ClusterAuditPolicy, ConfigMap, ControllerRevision, ClusterAuditReport',
+    '`kcm`',
+    "KCM's ManagementBackup includes the object. Beside KCM, the operator adds this label to its records, but not to policies.",
   ],
   [ANNOTATION_CAPI_PAUSED, 'Cluster API Cluster, control plane', 'any', 'No change starts on this cluster.'],
   [LABEL_CAPI_CLUSTER, 'Machine', 'a name', 'The Cluster that the Machine belongs to.'],
