@@ -98,7 +98,10 @@ test('a hold of the source stops the copies, and only the source can be resumed'
   const message = await expectReport('staging', 'v2', /^ChangeHeld/);
   expect(await run('get policies -n prod v2 -o json')).toContain('"propagation": "Hold"');
   expect(await run('resume -n prod v2')).toMatch(/^2 .*still on hold.*resume -n kcm-system v2/);
+  await run('hold -n prod v2');
+  expect(await run('resume -n prod v2')).toMatch(/^2 /);
   await runPrintedCommand(message, 'resume', stage.kubeconfig);
+  expect(await run('resume -n prod v2')).toMatch(/^0 .*no longer on hold/);
 });
 
 test("the source's soak time delays the next wave", async () => {

@@ -119,13 +119,12 @@ async function hold(subject: Subject, options: SubjectOptions, io: Io): Promise<
 
 async function resume(subject: Subject, options: SubjectOptions, io: Io): Promise<void> {
   const { raw, title } = subject;
-  const isHeld = getPropagation(readClusterAuditPolicy(raw)) === 'Hold';
-  if (isHeld) await writeAnnotation(subject, ANNOTATION_PROPAGATION, null);
   await requireResumedSource(subject, io);
-  if (!isHeld) {
+  if (getPropagation(readClusterAuditPolicy(raw)) !== 'Hold') {
     io.out(wrap(`${title} is not on hold.`));
     return;
   }
+  await writeAnnotation(subject, ANNOTATION_PROPAGATION, null);
   io.out(
     wrap(
       `${title} is no longer on hold. Follow it with ${formatCommand('status', { ...subject, name: '' }, options)}.`,
