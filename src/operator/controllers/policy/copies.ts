@@ -2,7 +2,7 @@ import { inheritDelays } from '../../plan/kcm/distribution.ts';
 import type { ClusterAuditPolicy } from '../../plan/objects/audit-policy.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
-/** Returns the key of the policy from which KCM has copied this policy, or undefined if the policy is no copy. */
+/** Returns the key of the policy from which KCM has copied this policy, or undefined if the policy is not a copy. */
 export function getSourceKey(
   cache: Pick<ClusterStore, 'kcmNamespace' | 'kcmPresent'>,
   { isManagedByKcm, name, namespace }: ClusterAuditPolicy,

@@ -21,7 +21,7 @@ export function findTestState(
   }: { hold: WaveHold | undefined; isReconciled: boolean; isRolling: boolean },
 ): TestState | undefined {
   const { areValuesCurrent, controlPlane, record } = facts;
-  // A new cluster is no test, because it neither soaks nor halts a revision.
+  // A new cluster does not count as a test, because it neither soaks nor halts a revision.
   if (record === undefined || record.hash === NO_POLICY || record.stateBefore === 'new') return undefined;
   if (!areValuesCurrent || record.isDisplaced)
     return !isReconciled && (isRolling || findSoakEnd(facts) !== undefined) ? 'withdrawn' : undefined;
