@@ -24,6 +24,11 @@ const table = {
     meaning:
       'Flux has applied the revision, but the operator cannot observe the nodes, for example without Cluster API. The condition stays Unknown. Run `kubectl audit-policy verify` to query the API servers.',
   },
+  ControlPlaneUnreadable: {
+    status: 'Unknown',
+    meaning:
+      'Only on a report: the operator used to read the control plane, and has been unable to for five minutes.',
+  },
   ChangeHalted: {
     status: 'False',
     meaning:

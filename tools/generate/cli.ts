@@ -49,7 +49,7 @@ const STATES: Readonly<Record<string, string>> = {
   Clearing: 'It references no policy any more, and the values or the control-plane nodes still have one.',
   Cleared: 'The removal has ended. The ConfigMap is kept for a while.',
   ControlPlaneUnreadable:
-    'Flux has applied the values, but you cannot read the control plane, and the operator has not confirmed the rollout.',
+    'Flux has applied the values, but you cannot read the control plane, and the operator has not confirmed the rollout or can no longer read it.',
   Deleting: 'The ClusterDeployment is being deleted.',
   Impossible: 'KCM is older than 1.10 and drops the reference.',
   NoClusterDeployment: 'A HelmRelease has installed the cluster, and nothing can reference a policy.',

@@ -19,3 +19,6 @@ export const MAX_REWRITES = 2;
 /** How long an API server can be unreachable before it is considered down. Replacing a cluster's only node always causes downtime. */
 export const API_SERVER_DOWN_MS = 4 * MINUTE_MS;
 export const SINGLE_NODE_DOWN_MS = 15 * MINUTE_MS;
+
+/** How long a control plane can be unreadable before its last result no longer counts. */
+export const UNREADABLE_MS = 5 * MINUTE_MS;

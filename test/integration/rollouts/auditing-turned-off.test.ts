@@ -9,7 +9,7 @@ import type { ProxiedRequest } from '../../support/fault-proxy/request.ts';
 import { startFaultyScenario } from '../../support/faulty-scenario.ts';
 import { REQUEST_RULES } from '../../support/fleet.ts';
 import { asArray, dig } from '../../support/json.ts';
-import { capiClusters } from '../../support/kinds.ts';
+import { capiClusters, helmReleases } from '../../support/kinds.ts';
 import {
   annotate,
   getControlPlanes,
@@ -22,6 +22,7 @@ import {
 } from '../../support/rollout-steps.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { TimeLapse } from '../../support/time-lapse.ts';
+import { buildAuditSpec } from '../../support/provider/specs.ts';
 
 const KUBEADM = 'KubeadmControlPlane';
 const FILE = `/etc/audit/policy-${METADATA}.yaml`;
@@ -50,9 +51,9 @@ function removeLog(cluster: string) {
 
 const removePolicy = (cluster: string) => getControlPlanes(s).render(cluster, KUBEADM, undefined);
 
-async function repair(cluster: string): Promise<void> {
+async function repair(cluster: string, reason: 'NotConsumed' | 'NothingRecorded'): Promise<void> {
   await getControlPlanes(s).render(cluster, KUBEADM, METADATA);
-  await s.waitFor(cluster, 'Unknown', 'RollingOut');
+  await s.waitFor(cluster, 'False', reason, 'the repair is unconfirmed');
   await getControlPlanes(s).step(cluster);
   await annotate(s, cluster, 'wave', '1');
   await s.waitFor(cluster, 'True', 'Succeeded');
@@ -88,7 +89,8 @@ test.each([KUBEADM, 'K0sControlPlane', 'K0smotronControlPlane', 'RKE2ControlPlan
     await planes.step(name);
 
     await planes.render(name, kind, METADATA);
-    await s.waitFor(name, 'Unknown', 'RollingOut');
+    await s.waitFor(name, 'False', 'NotConsumed', 'the repair is unconfirmed');
+    expect(await metrics.render()).toContain(`cluster_name="${name}"} 1`);
     await planes.step(name);
     // The Cluster's status ends as it began, so another event must take the place of the next poll.
     await annotate(s, name, 'wave', '1');
@@ -156,12 +158,78 @@ test.each([
 
     // The history has a resolution of one second, and the operator follows the API server's clock.
     await eventually(() => expect(Date.now()).toBeGreaterThan(since + 3000));
-    await repair(name);
+    await repair(name, state);
     expect(await listPhases(name)).toEqual(['done', 'notConsumed', 'done']);
     expect(await readPassingSince(name)).toBeGreaterThan(since);
     await eventually(async () => expect(await countClusters(state)).toBe(count));
   },
 );
+
+test.each(['K0sControlPlane', 'K0smotronControlPlane', 'RKE2ControlPlane'] as const)(
+  'a %s whose log is restored stays unaudited across a restart, until its provider has replaced the nodes',
+  async (kind) => {
+    const name = `slow-${kind.toLowerCase()}`;
+    await install(s, name, { kind });
+    const path = objectPath(getControlPlaneVersions(kind)[0], { namespace: s.namespace, name });
+    const fields = Object.entries(buildAuditSpec(kind, name, METADATA, false));
+    await s.api.jsonPatch(
+      path,
+      fields.map(([field, value]) => ({ op: 'replace', path: `/spec/${field}`, value })),
+    );
+    await s.waitFor(name, 'False', 'NothingRecorded');
+    await getControlPlanes(s).step(name);
+    // The times of writes have a resolution of one second, and real pods need longer than that.
+    const replacedMs = Date.now();
+    await eventually(() => expect(Date.now()).toBeGreaterThan(replacedMs + 2000));
+
+    await editSpec(kind, name, buildAuditSpec(kind, name, METADATA));
+    await s.waitFor(name, 'False', 'NothingRecorded', 'the repair is unconfirmed');
+    await s.restartOperator();
+    await s.settledWrites();
+    expect(await listPhases(name)).toEqual(['rolling', 'notConsumed', 'done']);
+    expect((await runOn(sharedKubeconfig(), ['status', name, '-n', s.namespace])).out).toContain(
+      'rolling out, repair unconfirmed',
+    );
+
+    await getControlPlanes(s).step(name);
+    await annotate(s, name, 'wave', '1');
+    await s.waitFor(name, 'True', 'Succeeded');
+  },
+);
+
+test('a loss during a rollout in a suspended release is reported, and the rollout stays open', async () => {
+  await s.fleet.createPolicy('open');
+  await install(s, 'open', { policy: 'open' });
+  await s.fleet.editPolicy('open', [{ level: 'RequestResponse' }]);
+  await s.waitFor('open', 'Unknown', 'RollingOut');
+  await s.api.mergePatch(helmReleases(s.namespace, 'open'), { spec: { suspend: true } });
+  await removePolicy('open');
+  await s.waitFor('open', 'False', 'NotConsumed', 'suspend: false');
+  expect(await listPhases('open')).toEqual(['rolling', 'notConsumed', 'done']);
+});
+
+test('a control plane that stays unreadable becomes Unknown after five minutes, and recovers', async () => {
+  const faulty = await startFaultyScenario('unreadable');
+  const { clock, proxy, scenario } = faulty;
+  try {
+    await scenario.fleet.createPolicy('p');
+    await install(scenario, 'c');
+    await scenario.settledWrites();
+    const rule = proxy.add({ match: { kind: 'kubeadmcontrolplanes' }, fault: { do: 'answer', status: 500 } });
+    await scenario.api.mergePatch(helmReleases(scenario.namespace, 'c'), { spec: { interval: '7m' } });
+    const from = await scenario.settledWrites();
+    await clock.pass(3 * 60_000);
+    await scenario.waitFor('c', 'True', 'Succeeded');
+    expect(scenario.writesSince(from)).toEqual([]);
+    await clock.pass(4 * 60_000);
+    await scenario.waitFor('c', 'Unknown', 'ControlPlaneUnreadable');
+    rule.remove();
+    await annotate(scenario, 'c', 'wave', '1');
+    await scenario.waitFor('c', 'True', 'Succeeded');
+  } finally {
+    await faulty.stop();
+  }
+});
 
 test('a pause does not hide a lost log', async () => {
   await install(s, 'paused');
@@ -201,7 +269,7 @@ test('a control plane that never had a log has no gap, and still receives edits'
   await s.restartOperator();
   await s.waitFor('never', 'False', 'NothingRecorded');
   await annotate(s, 'never', 'paused', 'true');
-  await s.waitFor('never', 'True', 'Paused');
+  await s.waitFor('never', 'False', 'NothingRecorded', 'paused by annotation');
   await annotate(s, 'never', 'paused', null);
   await s.waitFor('never', 'False', 'NothingRecorded');
   await s.settledWrites();

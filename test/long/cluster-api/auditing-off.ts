@@ -7,7 +7,7 @@ import type { Node } from '../../cluster-api/kubeadm.ts';
 import { deploymentManifest } from '../../support/fleet.ts';
 import { installObjects, OPERATOR_NAME, OPERATOR_NAMESPACE } from '../../support/install-rbac.ts';
 import { asString, dig } from '../../support/json.ts';
-import { auditPolicies, clusterDeployments, configMaps } from '../../support/kinds.ts';
+import { auditPolicies, clusterDeployments, configMaps, helmReleases } from '../../support/kinds.ts';
 import { Reader } from '../../support/reader.ts';
 import { Cluster, findCondition } from './cluster.ts';
 import { applyClass, CLASS } from './cluster-class.ts';
@@ -43,7 +43,11 @@ export async function testAuditingOff(fleet: Fleet): Promise<void> {
   };
   try {
     const revision = await fleet.writePolicy('first');
-    const targets = [await createReleaseTarget(fleet, shell), await createClassTarget(fleet, shell)];
+    const targets = [
+      await createReleaseTarget(fleet, shell),
+      await createEditedTarget(fleet, shell),
+      await createClassTarget(fleet, shell),
+    ];
     const forEachTarget = (step: (target: Target) => Promise<unknown>) => Promise.all(targets.map(step));
 
     await forEachTarget((target) => waitUntilAudited(fleet, target, revision, ['done']));
@@ -80,6 +84,39 @@ async function createReleaseTarget(fleet: Fleet, shell: Shell): Promise<Target> 
     policyWhileOff: undefined,
     advice: remedy,
     repair: () => shell(remedy),
+  };
+}
+
+/** A flag gets another value in a suspended release. Drift detection alone then fails, so the user runs every printed command. */
+async function createEditedTarget(fleet: Fleet, shell: Shell): Promise<Target> {
+  const { api, namespace } = fleet;
+  const { name } = await Cluster.install(fleet, 'edited', { hasPolicy: true });
+  const readMessage = () => waitForCondition(fleet, name, 'NotConsumed');
+  const listCommands = async () =>
+    (await readMessage()).match(/(?<=")kubectl (?:patch|annotate) [^"]+/g) ?? [];
+  return {
+    name,
+    async turnOff() {
+      await api.mergePatch(helmReleases(namespace, name), { spec: { suspend: true } });
+      const path = resourcePath('KubeadmControlPlane', namespace, name);
+      const edited = JSON.stringify((await api.get(path)).spec).replaceAll(
+        /policy-\w{8}\.yaml/g,
+        'quiet.yaml',
+      );
+      await api.jsonPatch(path, [
+        { op: 'replace', path: '/spec', value: JSON.parse(edited) as unknown },
+        { op: 'add', path: '/spec/kubeadmConfigSpec/files/0/content', value: btoa(SILENT_POLICY) },
+        { op: 'add', path: '/spec/kubeadmConfigSpec/files/0/encoding', value: 'base64' },
+      ]);
+    },
+    policyWhileOff: SILENT_POLICY,
+    advice: 'suspend: false',
+    async repair() {
+      const [, ...withoutRemoval] = await listCommands();
+      for (const command of withoutRemoval) await shell(command);
+      await until(async () => assert.match(await readMessage(), /StateError.*must be unique/));
+      for (const command of await listCommands()) await shell(command);
+    },
   };
 }
 

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { asArray, asRecord, asString, dig } from '../json.ts';
 import {
   hasKubelet,
@@ -149,7 +150,11 @@ export function buildStatefulSet(plane: Plane): Manifest {
       replicas: accepted.spec.replicas,
       selector: { matchLabels: selector },
       template: {
-        metadata: { labels },
+        // k0smotron's hash has another algorithm. It makes every change of the spec replace the pods.
+        metadata: {
+          labels,
+          annotations: { 'k0smotron.io/cluster-spec-hash': hash('md5', JSON.stringify(accepted.spec)) },
+        },
         spec: { containers: [container], volumes: mounts.map(({ volume }) => volume) },
       },
     },

@@ -95,11 +95,13 @@ function formatHistory(cluster: ClusterState): string {
   if (changes.length === 0) return '';
   const rows = changes.map(({ hash, since, state }, index) => {
     const isReplaced = index > 0 && state === 'rolling';
+    const isRepair =
+      state !== 'done' && state !== 'notConsumed' && changes[index + 1]?.state === 'notConsumed';
     const controller = state === 'applied' ? ` ${getStateTerms(cluster).controller}` : '';
     return [
       formatTime(Date.parse(since)),
       hash,
-      isReplaced ? 'superseded' : PHASE_LABELS[state] + controller,
+      isReplaced ? 'superseded' : PHASE_LABELS[state] + controller + (isRepair ? ', repair unconfirmed' : ''),
     ];
   });
   return `\n${new Table(['SINCE', 'HASH', 'POLICY'], COLUMN_GAP).withHeader(rows)}`;

@@ -1,5 +1,6 @@
 import { quoted } from '../../../text/escape.ts';
 import type { Period } from './earlier-periods.ts';
+import { keepsEvents } from '../../../operator/plan/objects/api-server/config.ts';
 
 export type EnforcementStatus = 'enforced' | 'not enforced' | 'unknown';
 
@@ -62,8 +63,10 @@ export function evaluateApiServer(
         ? '--audit-policy-file is not set, and the server is older than the policy. Run "status" to see the rollout.'
         : '--audit-policy-file is not set. The chart or ClusterClass must pass the policy on: see "kubectl audit-policy docs control-planes".',
     );
-  if (auditLogPath === '' && auditWebhookConfigFile === '')
-    return notEnforced('it records nothing. Set --audit-log-path or --audit-webhook-config-file.');
+  if (!keepsEvents(auditLogPath) && auditWebhookConfigFile === '')
+    return notEnforced(
+      'it records nothing. Set --audit-log-path or --audit-webhook-config-file. A log in /dev/null does not count.',
+    );
   if (!file.includes(`policy-${hash}`)) {
     return /[0-9a-f]{8}/.test(file)
       ? notEnforced(

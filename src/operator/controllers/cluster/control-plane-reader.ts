@@ -28,6 +28,7 @@ import { readRolloutRecord, getValuesHash } from '../../plan/state/record.ts';
 import type { ControlPlaneStatus, Observed } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import { ControllerMemory } from './memory.ts';
+import { findLastReport } from '../../plan/rollout/loss-evidence.ts';
 
 export interface ControlPlaneReaderOptions {
   client: KubeClient;
@@ -98,6 +99,7 @@ export class ControlPlaneReader {
       failure !== undefined,
       capiCluster.generation,
       specVersion,
+      mayHaveUnauditedNode(observed),
     ].join();
     const cached = this.#memory.find(deployment.key)?.controlPlane;
     const last =
@@ -113,7 +115,11 @@ export class ControlPlaneReader {
       return last;
     const record = readRolloutRecord(observed);
     const isVerified = record === undefined || (record.isVerified && !record.isDisplaced);
-    const withNodes = mustRead || !isVerified || (cached !== undefined && hasNodeProblem(cached.status));
+    const withNodes =
+      mustRead ||
+      !isVerified ||
+      mayHaveUnauditedNode(observed) ||
+      (cached !== undefined && hasNodeProblem(cached.status));
     const current = await new ControlPlaneFetcher(this.#client, capiCluster, signal).run(withNodes);
     const status = rememberBackend(current, cached?.status);
     this.#memory.get(deployment.key).controlPlane = {
@@ -124,6 +130,14 @@ export class ControlPlaneReader {
     };
     return { ...observed, controlPlaneStatus: status };
   }
+}
+
+/** The nodes of a verified rollout matter again if they are waiting for a backend, or if their annotations can reveal a missed edit. */
+function mayHaveUnauditedNode(observed: Observed): boolean {
+  if (findLastReport(observed)?.reason === 'NothingRecorded') return true;
+  const evidence = getControlPlaneKind(observed)?.audit?.nodes;
+  const hasAnnotations = evidence === 'machines' || evidence === 'conditionsAndMachines';
+  return hasAnnotations && observed.capiCluster?.conditions.ControlPlaneMachinesUpToDate === false;
 }
 
 function rememberBackend(
@@ -150,6 +164,7 @@ function canUseCachedStatus(observed: Observed & { controlPlaneStatus: ControlPl
   const record = readRolloutRecord(observed);
   if (hasNodeProblem(status) || status.controlPlane?.isPaused) return false;
   if (record === undefined) return true;
+  if (status.controlPlane?.hasBackend && findLastReport(observed)?.reason === 'NothingRecorded') return false;
   if (
     record.hash !== NO_POLICY &&
     typeof checkPolicyMounted(deriveControlPlaneState(observed), record.hash) === 'object'

@@ -10,7 +10,9 @@ import {
   type RolloutCondition,
 } from '../rollout/condition.ts';
 import { claimCanary } from '../rollout/halt-and-canary.ts';
-import { describeLostBackend } from '../rollout/lost-policy.ts';
+import { describeUnobservableRepair } from '../rollout/lost-policy.ts';
+import { describeMissingBackend } from '../rollout/repair-advice.ts';
+import { READ_NOTE } from '../rollout/unreadable.ts';
 import { startRecord, continueRecord } from '../rollout/record-writes.ts';
 import { checkPolicyMounted } from '../state/control-plane.ts';
 import { hasDesiredMetadata, hasExactContent } from '../state/deployed-state.ts';
@@ -41,7 +43,7 @@ export function planDelivery(cluster: DeliverableCluster): Plan {
 
 /** Reports the state of the rollout. If the control plane cannot be observed, only reports whether the policy was delivered. */
 function buildDeliveryCondition(cluster: DeliverableCluster): ClusterCondition | 'keep' {
-  const { areValuesCurrent, controlPlane, deployment, desired, policy, rollout } = cluster;
+  const { areValuesCurrent, deployment, desired, policy, rollout } = cluster;
   const subject = `Policy "${policy.name}" (hash ${desired.hash})`;
   const toCondition = ({ isRepeated, message, reason, status }: RolloutCondition) =>
     buildClusterCondition(
@@ -56,10 +58,9 @@ function buildDeliveryCondition(cluster: DeliverableCluster): ClusterCondition |
       : buildSuccessCondition(cluster);
   const isUnchanged = !isInProgress(rollout.phase) && !rollout.isRecordOutdated;
   if (rollout.isInconclusive && isUnchanged && isDeliveryCondition(deployment.condition)) return 'keep';
-  const lostBackend = describeLostBackend(cluster);
-  const problem = lostBackend === undefined ? describeRollout(cluster) : undefined;
+  const problem = describeRollout(cluster);
   if (problem !== undefined) return toCondition(problem);
-  const backendProblem = isFinished(rollout.phase) ? controlPlane.backendProblem : lostBackend;
+  const backendProblem = isFinished(rollout.phase) ? describeMissingBackend(cluster) : undefined;
   if (backendProblem === undefined) return buildSuccessCondition(cluster);
   return toCondition({
     status: 'False',
@@ -123,12 +124,11 @@ function buildSuccessCondition(cluster: DeliverableCluster): ClusterCondition {
   const message = joinSentences(
     `Policy "${policy.name}" (hash ${desired.hash}) is delivered by ConfigMap "${configMapName(deployment.name)}" and the ${terms.place} of ${terms.kind} "${deployment.name}".`,
     target.flux.suspended ? 'The HelmRelease is suspended, so Flux does not roll out changes.' : undefined,
-    mount === 'reads'
-      ? 'The control plane reads it.'
-      : 'The operator cannot see whether the control plane reads it.',
+    mount === 'reads' ? READ_NOTE : 'The operator cannot see whether the control plane reads it.',
     mount === 'reads' && rollout.phase === 'applied'
       ? 'The operator cannot see whether all nodes run it.'
       : undefined,
+    describeUnobservableRepair(cluster),
     mount === 'reads' ? undefined : controlPlane.readProblem,
     describeTargetVersion(cluster.settledVersion),
     cluster.quorumWarning,

@@ -7,9 +7,10 @@ import { formatMessage, quoted } from '../../../text/escape.ts';
 import type { Assessment } from '../assess.ts';
 import { describeInvalidReference, joinSentences } from '../messages.ts';
 import { describeNotConsumed } from '../rollout/condition.ts';
-import { describeLostBackend } from '../rollout/lost-policy.ts';
+import { findLoss } from '../rollout/lost-policy.ts';
 import { checkPolicyMounted } from '../state/control-plane.ts';
 import { describeUnsupportedPolicy, describeTargetVersion } from '../state/version.ts';
+import { describeMissingBackend } from '../rollout/repair-advice.ts';
 
 /** A report's `Agrees` condition, and whether KCM is expected to deploy the referenced policy. */
 export interface ReportVerdict {
@@ -127,11 +128,13 @@ function compareWithDesired(
       configMap.sha256 === undefined ? 'has no key "policy"' : `has other bytes (sha256 ${configMap.sha256})`;
     return { reason: 'ConfigMapDiffers', message: `${subject}: ${problem}. ${valuesMatch}` };
   }
-  if (cluster.rollout.phase === 'notConsumed' && describeLostBackend(cluster) === undefined)
+  const loss = findLoss(cluster);
+  if (loss !== undefined) return { reason: loss.reason, message: `${loss.message} ${valuesMatch}` };
+  if (cluster.rollout.phase === 'notConsumed')
     return { reason: 'NotConsumed', message: `${describeNotConsumed(cluster)} ${valuesMatch}` };
   // The control plane may have no audit flags at all until Flux has applied the values.
   const backendProblem =
-    checkPolicyMounted(controlPlane, hash) === 'reads' ? controlPlane.backendProblem : undefined;
+    checkPolicyMounted(controlPlane, hash) === 'reads' ? describeMissingBackend(cluster) : undefined;
   if (backendProblem !== undefined)
     return { reason: 'NothingRecorded', message: `${backendProblem} ${valuesMatch}` };
   const delivered = `KCM has delivered policy "${deployment.auditPolicy ?? ''}" (hash ${hash}) by ${subject} and the values of ${release}.`;

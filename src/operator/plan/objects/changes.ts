@@ -62,6 +62,16 @@ export function wasLostAfterRollout(changes: readonly RolloutEntry[]): boolean {
   return loss?.phase === 'notConsumed' && loss.hash === changes[0]?.hash && before?.hash === loss.hash;
 }
 
+/** Reports whether the control plane has lost a revision, and no rollout has finished since. Some nodes may then record nothing. */
+export function hasOpenGap(changes: readonly RolloutEntry[]): boolean {
+  if (changes[0]?.hash === NO_POLICY) return false;
+  for (const [index, { hash, phase }] of changes.entries()) {
+    if (isFinished(phase)) return false;
+    if (phase === 'notConsumed' && hash !== NO_POLICY && changes[index + 1]?.hash === hash) return true;
+  }
+  return false;
+}
+
 export function isFinished(phase: Phase): boolean {
   return phase === 'done' || phase === 'applied';
 }

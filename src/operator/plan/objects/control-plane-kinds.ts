@@ -1,8 +1,10 @@
 import { namespaced, type Resource } from '../../../api/kinds.ts';
-import { getList, getString } from '../../../api/json.ts';
 import { CONTROL_PLANE_GROUP } from '../../../api/names.ts';
-import { isInDirectory, joinMounts, findMountedFile } from './mounts.ts';
-import { findInlineFile, type PolicyFile } from './policy-file.ts';
+import type { ApiServerConfig } from './api-server/config.ts';
+import { readK0sApiServer, readK0smotronApiServer } from './api-server/k0s.ts';
+import { readKamajiApiServer } from './api-server/kamaji.ts';
+import { readKubeadmApiServer } from './api-server/kubeadm.ts';
+import { readRke2ApiServer } from './api-server/rke2.ts';
 
 /** The provider-specific behaviour of one control-plane kind. */
 export interface ControlPlaneKind {
@@ -28,15 +30,11 @@ export interface ControlPlaneKind {
 interface AuditLayout {
   /** The supported API versions, newest first. */
   versions: readonly [string, ...string[]];
-  /** The path of the kube-apiserver flags within the spec. */
-  flags: readonly string[];
-  /** Finds the file or volume mount in the spec that provides the given path. */
-  files: (spec: unknown, path: string) => PolicyFile | undefined;
+  readApiServer: (spec: unknown) => ApiServerConfig;
   /** How to determine which policy the nodes are running (see nodes.ts). Unset if the provider does not expose this information. */
   nodes?: 'conditions' | 'conditionsAndMachines' | 'machines' | 'statefulSet';
 }
 
-const K0S_FLAGS = ['spec', 'api', 'extraArgs'];
 const MANAGED: ControlPlaneKind = { runs: 'managed', canLoseEtcd: false };
 
 /**
@@ -52,8 +50,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
     leavesEtcdMember: true,
     audit: {
       versions: ['v1beta2', 'v1beta1'],
-      flags: ['k0sConfigSpec', 'k0s', ...K0S_FLAGS],
-      files: (spec, path) => findInlineFile(getList(spec, 'k0sConfigSpec', 'files'), path),
+      readApiServer: readK0sApiServer,
       nodes: 'machines',
     },
   },
@@ -62,12 +59,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
     canLoseEtcd: false,
     audit: {
       versions: ['v1beta2', 'v1beta1'],
-      flags: ['k0sConfig', ...K0S_FLAGS],
-      files: (spec, path) =>
-        findMountedFile(
-          getList(spec, 'mounts').map((volume) => ({ directory: getString(volume, 'path') ?? '', volume })),
-          path,
-        ),
+      readApiServer: readK0smotronApiServer,
       nodes: 'statefulSet',
     },
   },
@@ -76,25 +68,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
     canLoseEtcd: false,
     audit: {
       versions: ['v1beta2', 'v1beta1'],
-      flags: ['kubeadmConfigSpec', 'clusterConfiguration', 'apiServer', 'extraArgs'],
-      files: (spec, path) => {
-        const volumes = getList(
-          spec,
-          'kubeadmConfigSpec',
-          'clusterConfiguration',
-          'apiServer',
-          'extraVolumes',
-        );
-        const onHost = volumes.flatMap((volume) => {
-          const mountPath = getString(volume, 'mountPath') ?? '';
-          const hostPath = getString(volume, 'hostPath') ?? '';
-          if (path === mountPath) return [hostPath];
-          if (!isInDirectory(path, mountPath)) return [];
-          return [`${hostPath}/${path.slice(mountPath.length)}`.replace(/\/+/g, '/')];
-        });
-        const files = getList(spec, 'kubeadmConfigSpec', 'files');
-        return onHost.flatMap((hostPath) => findInlineFile(files, hostPath, path) ?? [])[0];
-      },
+      readApiServer: readKubeadmApiServer,
       nodes: 'conditions',
     },
   },
@@ -106,9 +80,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
     leavesEtcdMemberAtRevert: true,
     audit: {
       versions: ['v1beta2', 'v1beta1', 'v1alpha1'],
-      flags: ['serverConfig', 'kubeAPIServer', 'extraArgs'],
-      // RKE2 automatically mounts every file that a flag refers to.
-      files: (spec, path) => findInlineFile(getList(spec, 'files'), path),
+      readApiServer: readRke2ApiServer,
       nodes: 'conditionsAndMachines',
     },
   },
@@ -117,15 +89,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
     canLoseEtcd: false,
     audit: {
       versions: ['v1alpha2', 'v1alpha1'],
-      flags: ['apiServer', 'extraArgs'],
-      files: (spec, path) =>
-        findMountedFile(
-          joinMounts(
-            getList(spec, 'apiServer', 'extraVolumeMounts'),
-            getList(spec, 'deployment', 'extraVolumes'),
-          ),
-          path,
-        ),
+      readApiServer: readKamajiApiServer,
     },
   },
   AWSManagedControlPlane: MANAGED,

@@ -1,8 +1,11 @@
-import { at, isObject, getShortString, getList, getNumber, getString } from '../../../api/json.ts';
+import { at, getShortString, getList, getNumber, getString } from '../../../api/json.ts';
 import { cutString } from '../../../text/escape.ts';
 import { hasPauseAnnotation } from './capi-cluster.ts';
 import { findControlPlaneKind } from './control-plane-kinds.ts';
-import type { PolicyFile } from './policy-file.ts';
+import { findFlag, hasAuditBackend, LOG_FLAG, POLICY_FLAG } from './api-server/config.ts';
+import { KUBEADM_FLAGS } from './api-server/kubeadm.ts';
+import type { PolicyFile } from './api-server/policy-file.ts';
+import { readSpecWriteMs } from './managed-fields.ts';
 
 /** The control-plane fields that show whether the policy is in use. Nothing else is cached, because specs can contain passwords. */
 export interface ControlPlane extends PolicyFile {
@@ -12,6 +15,12 @@ export interface ControlPlane extends PolicyFile {
   hasPolicyFile: boolean;
   /** True if a log or webhook backend is configured. Without one, the API servers do not record any audit events. */
   hasBackend: boolean;
+  /** Names the patch, drop-in or field that changes the audit flags of `extraArgs`. */
+  overriddenBy?: string;
+  /** Where kubeadm's list of `{name, value}` has the policy flag and the log flag, or -1. */
+  flagPositions?: { policy: number; log: number; length: number };
+  /** When the spec was last written, except by a write that only removed fields. */
+  writtenMs?: number;
   /** The desired number of replicas. */
   nodes?: number;
   /** The Kubernetes version of the oldest node. */
@@ -28,29 +37,46 @@ export interface ControlPlane extends PolicyFile {
 /** Parses a control-plane object. For an unknown kind, only the replica count and version are read. */
 export function readControlPlane(raw: unknown): ControlPlane {
   const spec = at(raw, 'spec');
-  const layout = findControlPlaneKind(getString(raw, 'kind') ?? '')?.audit;
-  const getFlag = (name: string) => layout && findFlag(at(spec, ...layout.flags), name);
-  const flag = getFlag('audit-policy-file');
-  // RKE2 enables audit logging by default and copies the policy from this Secret to a fixed path, so the Secret name must contain the hash.
-  // https://github.com/rancher/cluster-api-provider-rke2/blob/c8a3286ad22366f17faaab9c8fefb7eb80c52221/pkg/rke2/config.go#L186-L203
-  const secret =
-    flag === undefined ? getString(spec, 'serverConfig', 'auditPolicySecret', 'name') : undefined;
-  const policyFile = flag ?? secret;
-  const file = flag === undefined ? undefined : layout?.files(spec, flag);
+  const writtenMs = readSpecWriteMs(raw);
   const nodes = getNumber(spec, 'replicas');
   const version = getShortString(raw, 'status', 'version');
   return {
-    ...(policyFile === undefined ? {} : { policyFile: cutString(policyFile, 512) }),
-    hasPolicyFile: secret !== undefined || file !== undefined,
-    ...file,
-    hasBackend:
-      secret !== undefined || BACKEND_FLAGS.some((name) => !['', '/dev/null'].includes(getFlag(name) ?? '')),
+    ...readAuditSettings(raw),
+    ...readFlagPositions(spec),
+    ...(writtenMs > 0 && { writtenMs }),
     ...(nodes === undefined ? {} : { nodes }),
     ...(version === undefined ? {} : { version }),
     ...(isUpgrading(getString(spec, 'version'), version) ? { isUpgrading: true } : {}),
     ...(hasPauseAnnotation(raw) ? { isPaused: true } : {}),
     ...(isWithoutKubelet(spec) ? { isWithoutKubelet: true } : {}),
     ...((at(spec, 'remoteHostCluster') ?? at(spec, 'kubeconfigRef')) ? { isRemote: true } : {}),
+  };
+}
+
+function readAuditSettings(raw: unknown): ControlPlane {
+  const layout = findControlPlaneKind(getString(raw, 'kind') ?? '')?.audit;
+  if (layout === undefined) return { hasPolicyFile: false, hasBackend: false };
+  const { args, findFile, overriddenBy } = layout.readApiServer(at(raw, 'spec'));
+  const policyFile = findFlag(args, POLICY_FLAG);
+  const file = policyFile === undefined ? undefined : findFile(policyFile);
+  return {
+    ...(policyFile !== undefined && { policyFile: cutString(policyFile, 512) }),
+    hasPolicyFile: file !== undefined,
+    ...file,
+    hasBackend: hasAuditBackend(args),
+    ...(overriddenBy && { overriddenBy }),
+  };
+}
+
+function readFlagPositions(spec: unknown): Pick<ControlPlane, 'flagPositions'> {
+  const names = getList(spec, ...KUBEADM_FLAGS).map((flag) => getString(flag, 'name'));
+  if (names.length === 0) return {};
+  return {
+    flagPositions: {
+      policy: names.lastIndexOf(POLICY_FLAG),
+      log: names.lastIndexOf(LOG_FLAG),
+      length: names.length,
+    },
   };
 }
 
@@ -64,18 +90,4 @@ function isWithoutKubelet(spec: unknown): boolean {
   const args = getList(spec, 'k0sConfigSpec', 'args');
   const hasKubelet = ['--enable-worker', '--enable-worker=true'].some((flag) => args.includes(flag));
   return at(spec, 'k0sConfigSpec') !== undefined && !hasKubelet;
-}
-
-const BACKEND_FLAGS = ['audit-log-path', 'audit-webhook-config-file'];
-
-/** Finds the last occurrence of a flag. Providers store flags as a map, a list of `{name, value}` or a list of `--flag=value`. */
-function findFlag(flags: unknown, name: string): string | undefined {
-  if (isObject(flags)) return getString(flags, name);
-  const values = (Array.isArray(flags) ? flags : []).flatMap((entry: unknown) => {
-    if (typeof entry !== 'string')
-      return getString(entry, 'name') === name ? (getString(entry, 'value') ?? []) : [];
-    const [found, ...value] = entry.replace(/^--/, '').split('=');
-    return found === name ? value.join('=') : [];
-  });
-  return values.at(-1);
 }

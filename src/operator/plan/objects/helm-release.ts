@@ -58,17 +58,26 @@ function readFluxState(raw: unknown, namespace: string, failure: string | undefi
     ],
     ...omitUndefined({
       remoteTarget: readRemoteTarget(raw, namespace),
+      lastReset: getShortString(raw, 'status', 'lastHandledResetAt'),
+      driftError: readDriftError(raw),
       valuesWriter: readValuesWriter(raw),
       controlPlaneNumber: getNumber(raw, 'spec', 'values', 'controlPlaneNumber'),
       schemaError: failure === undefined ? undefined : readSchemaError(raw),
     }),
     ...(failure ? describeFailure(raw, failure) : {}),
     ...(hasRemediation(at(raw, 'spec', 'upgrade')) && { hasRemediation: true }),
+    ...(at(raw, 'spec', 'driftDetection', 'mode') === 'enabled' && { correctsDrift: true }),
     ...(hasFailedBefore(raw) ? { hasFailedBefore: true } : {}),
     ...(getString(findCondition(raw, 'Ready'), 'status') === 'Unknown' ? { isProgressing: true } : {}),
     ...readHistory(raw),
     ...(chartVersion ? { chartVersion } : {}),
   };
+}
+
+/** https://github.com/fluxcd/helm-controller/blob/v1.6.3/internal/reconcile/atomic_release.go#L195 */
+function readDriftError(raw: unknown): string | undefined {
+  const ready = findCondition(raw, 'Ready');
+  return getString(ready, 'reason') === 'StateError' ? quoteCondition('StateError', ready) : undefined;
 }
 
 /** Flux remediates before each retry, and after the last failure if asked to. The strategy RetryOnFailure ignores both settings. */
@@ -195,11 +204,9 @@ const TIMEOUT_ERROR =
 function describeFailure(raw: unknown, failure: string): Partial<FluxState> {
   const isTimeout = TIMEOUT_ERROR.test(failure) && !failure.includes('calling webhook');
   const isRemediated = getString(findCondition(raw, 'Remediated'), 'reason') === 'RollbackSucceeded';
-  const lastReset = getShortString(raw, 'status', 'lastHandledResetAt');
   return {
     ...(isTimeout ? { isTimeout } : {}),
     ...(isRemediated ? { isRemediated } : {}),
-    ...(lastReset ? { lastReset } : {}),
   };
 }
 

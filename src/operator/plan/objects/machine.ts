@@ -23,7 +23,9 @@ export interface Machine {
   rke2?: AnnotatedPolicy;
 }
 
-type AnnotatedPolicy = Pick<ControlPlane, 'policyFile' | 'hasOtherContent'> & { hasNoBackend?: true };
+type AnnotatedPolicy = Pick<ControlPlane, 'policyFile' | 'hasOtherContent' | 'source'> & {
+  hasNoBackend?: true;
+};
 
 const K0S_CONFIG = 'k0s.controlplane.cluster.x-k8s.io/k0s-config';
 const RKE2_CONFIG = 'controlplane.cluster.x-k8s.io/rke2-server-configuration';
@@ -114,12 +116,13 @@ function readAnnotatedPolicy(
   if (text === undefined) return undefined;
   try {
     const spec = { [field]: JSON.parse(text) as unknown };
-    const { hasBackend, hasOtherContent, policyFile } = readControlPlane({ kind, spec });
+    const { hasBackend, hasOtherContent, policyFile, source } = readControlPlane({ kind, spec });
     return policyFile === undefined
       ? {}
       : {
           policyFile,
           ...(hasOtherContent && { hasOtherContent }),
+          ...(source && { source }),
           ...(!hasBackend && { hasNoBackend: true }),
         };
   } catch {

@@ -50,3 +50,11 @@ export function readValuesWriter(raw: unknown): string | undefined {
     .filter(({ manager }) => manager !== FIELD_MANAGER)
     .toSorted((a, b) => (a.time < b.time ? 1 : -1))[0]?.manager;
 }
+
+/** Returns when one of these managers last set a field of the spec, in whole seconds of the API server's clock, or 0. */
+export function readSpecWriteMs(raw: unknown, counts: (manager: string) => boolean = () => true): number {
+  return getList(raw, 'metadata', 'managedFields')
+    .filter((entry) => at(entry, 'fieldsV1', 'f:spec') && !at(entry, 'subresource'))
+    .filter((entry) => counts(getString(entry, 'manager') ?? ''))
+    .reduce<number>((latest, entry) => Math.max(latest, Date.parse(getString(entry, 'time') ?? '') || 0), 0);
+}

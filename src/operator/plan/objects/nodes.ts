@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
 import { at, getShortString, getList, getNumber, getString } from '../../../api/json.ts';
-import { parseConfigMapName } from '../../../api/names.ts';
+import { parseConfigMapName, POLICY_KEY } from '../../../api/names.ts';
 import { findCapiCondition, isObserved, type NodeCounts } from './capi-cluster.ts';
 import { readControlPlane, type ControlPlane } from './control-plane.ts';
 import type { Machine } from './machine.ts';
-import { joinMounts, mountsFile } from './mounts.ts';
+import { findMountedFile, joinMounts } from './api-server/mounts.ts';
+import { readSpecWriteMs } from './managed-fields.ts';
 
 /**
  * The state of the control-plane nodes according to the provider.
@@ -19,6 +20,10 @@ export interface NodeSummary {
   isSteady: boolean;
   /** True if a node runs a different policy. If the Machines do not expose their policy, any outdated or unobserved spec counts. */
   hasOutdated: boolean;
+  /** True if the annotation of a running Machine shows that it has another policy than the spec, or no backend. */
+  hasUnaudited?: true;
+  /** When k0smotron last wrote the StatefulSet, or 0. The StatefulSet shows the mounts of its pods, but not their flags. */
+  writtenMs?: number;
   /** The number of ready nodes that have the current spec. */
   updated: number;
   /** The readiness of the nodes that have booted with the current spec. The value is `unready` if any of them is not ready. */
@@ -110,8 +115,14 @@ export function readRke2Nodes(raw: unknown, machines: readonly Machine[]): NodeR
   if (machines.every(({ isReady }) => isReady === undefined)) return 'silent';
   if (machines.every(({ rke2 }) => rke2 === undefined)) return 'unknown';
   const controlPlane = readControlPlane(raw);
+  // The annotation copies only `serverConfig`, so it shows neither files nor the flags from a drop-in or a CIS profile.
+  const shown = readControlPlane({
+    kind: 'RKE2ControlPlane',
+    spec: { serverConfig: at(raw, 'spec', 'serverConfig'), replicas: controlPlane.nodes },
+  });
+  if (shown.policyFile !== controlPlane.policyFile) return readNodeConditions(raw, machines);
   // The provider annotates every Machine that it creates, so an unannotated Machine predates the rollout.
-  const nodes = compareMachines(controlPlane, machines, 'rke2', isStatusCurrent(raw));
+  const nodes = compareMachines(shown, machines, 'rke2', isStatusCurrent(raw));
   // A repair can keep the policy's file name, so the annotations prove nothing until the provider has seen the spec.
   const hasOutdated = nodes.hasOutdated || (!isStatusCurrent(raw) && !controlPlane.isUpgrading);
   return { ...nodes, hasOutdated, isSteady: nodes.isSteady && reported.isSteady };
@@ -137,20 +148,16 @@ export function readK0sNodes(controlPlane: ControlPlane, all: readonly Machine[]
 
 /** Compares the policy in each Machine's annotation with the policy of the control plane. */
 function compareMachines(
-  { hasBackend, hasOtherContent, isWithoutKubelet, nodes = 1, policyFile }: ControlPlane,
+  controlPlane: ControlPlane,
   all: readonly Machine[],
   provider: 'k0s' | 'rke2',
   isCurrent: boolean,
 ): NodeSummary {
+  const { isWithoutKubelet, nodes = 1 } = controlPlane;
   const machines = all.map((machine) => ({
     ...machine,
     ...(isWithoutKubelet && { hasNode: true, isReady: true }),
-    isUpToDate:
-      machine[provider] !== undefined &&
-      machine[provider].policyFile === policyFile &&
-      !(hasBackend && machine.rke2?.hasNoBackend) &&
-      // RKE2's annotation has no files, so only k0s shows the content of a Machine's policy.
-      (provider !== 'k0s' || machine.k0s?.hasOtherContent === hasOtherContent),
+    isUpToDate: auditsLike(controlPlane, machine[provider]),
   }));
   const running = machines.filter(({ isDeleting, isReady }) => isReady && !isDeleting);
   const updated = running.filter(({ isUpToDate }) => isUpToDate).length;
@@ -161,11 +168,23 @@ function compareMachines(
   return {
     isSteady: machines.length === nodes && running.length === nodes && hasOnePolicy,
     hasOutdated: machines.some(({ isUpToDate }) => !isUpToDate),
+    ...(running.some((machine) => machine[provider] && !machine.isUpToDate) && { hasUnaudited: true }),
     updated,
     newNodes: isUnproven ? 'unready' : newNodes,
     waitsFor,
     joining,
   };
+}
+
+function auditsLike(spec: ControlPlane, machine: Machine['k0s']): boolean {
+  if (machine === undefined || machine.policyFile !== spec.policyFile) return false;
+  if (machine.hasOtherContent !== spec.hasOtherContent) return false;
+  if (machine.hasNoBackend && spec.hasBackend) return false;
+  const { source } = machine;
+  if (source === undefined) return true;
+  if (spec.source) return source.name === spec.source.name && source.key === spec.source.key;
+  // A chart can move the policy from the operator's ConfigMap into the spec.
+  return source.key === POLICY_KEY && parseConfigMapName(source.name) !== undefined;
 }
 
 /** @param isCurrent whether the provider has observed the current spec */
@@ -239,6 +258,8 @@ export function readStatefulSetNodes({ policyFile }: ControlPlane, raw: unknown)
   return {
     isSteady: ready === desired && updated === desired,
     hasOutdated: !isCurrent || updated < desired,
+    // `kubectl rollout restart` also writes the StatefulSet, but passes on no flags.
+    writtenMs: readSpecWriteMs(raw, (manager) => !manager.startsWith('kubectl')),
     updated: isCurrent ? Math.max(0, updated - (desired - ready)) : 0,
     // The replica counts do not show which pod is unready, so it could be any of the updated pods.
     newNodes: !isCurrent || updated === 0 ? 'none' : ready < desired ? 'unready' : 'ready',
@@ -254,7 +275,7 @@ function mountsPolicy(pod: unknown, policyFile: string | undefined): boolean {
       (volume) => parseConfigMapName(getString(volume, 'configMap', 'name') ?? '') === undefined,
     );
   const mounts = getList(pod, 'containers').flatMap((container) => getList(container, 'volumeMounts'));
-  return mountsFile(joinMounts(mounts, volumes), policyFile);
+  return findMountedFile(joinMounts(mounts, volumes), policyFile) !== undefined;
 }
 
 /**

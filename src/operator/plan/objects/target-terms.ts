@@ -21,18 +21,11 @@ export interface TargetTerms {
   requirement: string;
   /** How a user removes the policy. */
   clearAdvice: string;
-  /** How to repair a control plane that has lost its policy. */
-  suggestRepair: (target: { name: string; namespace: string }) => string;
+  /** How to undo a change at the source of a control plane that has lost its policy. */
+  revertAdvice: string;
   guide: string;
   pendingReason: Reason;
   deletingReason: Reason;
-}
-
-const DRIFT_WARNING =
-  'Flux then also undoes every other direct edit of the release, including the replicas that an autoscaler has set.';
-
-function suggestDriftDetection({ name, namespace }: { name: string; namespace: string }): string {
-  return `If the control plane was edited directly, make Flux correct it with "kubectl patch helmrelease -n ${namespace} ${name} --type=merge -p 'spec: {driftDetection: {mode: enabled}}'"`;
 }
 
 export const HELM_RELEASE_TERMS: TargetTerms = {
@@ -47,20 +40,17 @@ export const HELM_RELEASE_TERMS: TargetTerms = {
   clearAdvice: 'Clear spec.auditPolicy',
   unusedCause: 'The cluster chart does not use audit.policyRef.',
   logAdvice: `Set audit.logPath in the values of the cluster's chart, for example to "-".`,
-  suggestRepair: (target) =>
-    `If the chart, its values or a ClusterClass changed, revert that change. ${suggestDriftDetection(target)}, or set that field in Git. ${DRIFT_WARNING}`,
+  revertAdvice: 'If the chart, its values or a ClusterClass changed, revert that change.',
   guide: 'See "kubectl audit-policy docs control-planes".',
   pendingReason: 'HelmReleasePending',
   deletingReason: 'HelmReleaseDeleting',
 };
 
-/** KCM's HelmRelease is not in Git, and KCM keeps its `driftDetection`. */
 export const KCM_RELEASE_TERMS: TargetTerms = {
   ...HELM_RELEASE_TERMS,
   logAdvice:
     'Set audit.logPath in spec.config of the ClusterDeployment, for example to "-". Hosted templates ignore that value, and set the flag themselves.',
-  suggestRepair: (target) =>
-    `If spec.template or spec.config changed, revert that change. ${suggestDriftDetection(target)}. ${DRIFT_WARNING}`,
+  revertAdvice: 'If spec.template or spec.config changed, revert that change.',
 };
 
 export const KCM_TERMS: TargetTerms = {
@@ -82,7 +72,7 @@ export const CLUSTER_TERMS: TargetTerms = {
   unusedCause:
     'The audit patch of its ClusterClass is missing or overwritten. Run "kubectl audit-policy check".',
   logAdvice: 'Generate the audit patch of its ClusterClass again.',
-  suggestRepair: () =>
+  revertAdvice:
     'Revert the edit of its ClusterClass or the move to another class, or generate the audit patch again with "kubectl audit-policy class-patch".',
   guide: 'See "kubectl audit-policy docs cluster-class".',
   pendingReason: 'TopologyPending',

@@ -18,6 +18,7 @@ import { formatRetryCommand } from './commands.ts';
 import { announceEtcdStep } from './etcd-step.ts';
 import { isSuspect } from './summary.ts';
 import { suggestPolicyFix, suggestWayBack } from './way-back.ts';
+import { suggestRepair } from './repair-advice.ts';
 
 /** The status condition for a rollout that is still in progress or has failed. */
 export interface RolloutCondition {
@@ -135,6 +136,11 @@ function suggestRecovery(cluster: Assessment): (string | undefined)[] {
   const { deployment, fleet, target, record } = cluster;
   const { flux, nodes } = cluster.rollout;
   if (nodes === 'blocked') return [describePendingNode(cluster)];
+  if (wasLostAfterRollout(cluster.rollout.changes))
+    return [
+      describePendingNode(cluster),
+      'This revision has run here before, so check the node rather than the policy.',
+    ];
   const isRolledBack = flux === 'rolledBack' && nodes !== 'down';
   const fix =
     record?.hash === NO_POLICY
@@ -202,7 +208,6 @@ export function describeNotConsumed(cluster: Assessment): string {
   return joinSentences(
     mount.finding,
     `The control plane was changed after it had rolled out hash ${hash}.`,
-    cluster.terms.suggestRepair(cluster.deployment),
-    `The repair replaces the control-plane ${controlPlane.isHosted ? 'pods' : 'nodes'}.`,
+    suggestRepair(cluster),
   );
 }

@@ -5,6 +5,7 @@ import { deriveFacts } from '../state/facts.ts';
 import { readStoredEntries, readRolloutRecord } from '../state/record.ts';
 import type { ElapsedTimes, Observed, PlanSettings } from '../types.ts';
 import { isReplacing, deriveSignals } from './signals.ts';
+import { isUnread, wasReadable } from './unreadable.ts';
 
 /** The monotonic start times of a rollout's timers. They are held in memory and do not survive a restart. */
 export interface Timers {
@@ -21,6 +22,7 @@ export interface Timers {
   waitsFor: { name: string; sinceMs: number } | undefined;
   /** Since when a node of an earlier revision has been able to start. */
   bootedMs: number | undefined;
+  unreadableMs: number | undefined;
 }
 
 /**
@@ -76,6 +78,10 @@ export function advanceTimers(
     settledMs: settled && !capiCluster?.isTopologyPending ? (last?.settledMs ?? monotonicMs) : undefined,
     updatedNodes,
     waitsFor: isSameNode ? last?.waitsFor : waitsFor && { name: waitsFor.name, sinceMs: now },
+    unreadableMs:
+      isUnread(facts) && (same?.unreadableMs !== undefined || wasReadable(facts))
+        ? (last?.unreadableMs ?? monotonicMs)
+        : undefined,
     bootedMs: canStart ? ((isSameNode ? last?.bootedMs : undefined) ?? monotonicMs) : undefined,
   };
 }
@@ -89,6 +95,7 @@ export function measureElapsed(timers: Timers, monotonicMs: number): ElapsedTime
     settledMs: since(timers.settledMs),
     updatedNodes: timers.updatedNodes,
     ...(timers.waitsFor ? { waitingSinceMs: timers.waitsFor.sinceMs } : {}),
+    ...(timers.unreadableMs === undefined ? {} : { unreadableMs: since(timers.unreadableMs) }),
     ...(timers.bootedMs === undefined ? {} : { leftoverMs: since(timers.bootedMs) }),
   };
 }

@@ -1,36 +1,112 @@
+import type { Reason } from '../../../api/reasons.ts';
 import type { Assessment } from '../assess.ts';
 import { buildClusterCondition, joinSentences, planEventOnChange } from '../messages.ts';
-import { wasLostAfterRollout } from '../objects/changes.ts';
+import { hasOpenGap, isFinished, wasLostAfterRollout } from '../objects/changes.ts';
+import { checkPolicyMounted } from '../state/control-plane.ts';
 import { changesValues, type Plan } from '../types.ts';
 import { describeNotConsumed } from './condition.ts';
+import { findLastReport, isBackendPending } from './loss-evidence.ts';
+import { describeMissingBackend, suggestRepair } from './repair-advice.ts';
+import { describeLastingReadError, describeReadError, UNREADABLE } from './unreadable.ts';
 
-/** Describes the missing backend of a control plane that still reads the policy. Returns undefined unless the history has an open gap. */
-export function describeLostBackend({ controlPlane, rollout }: Assessment): string | undefined {
-  const isLost = rollout.phase === 'notConsumed' && wasLostAfterRollout(rollout.changes);
-  return isLost && rollout.spec === 'revision' ? controlPlane.backendProblem : undefined;
+export interface Loss {
+  reason: 'NotConsumed' | 'NothingRecorded';
+  message: string;
 }
 
-/**
- * Puts the loss of the deployed policy or of the backend first in the condition, so that a pause, a hold or an invalid edit cannot hide
- * that loss. A halt keeps its reason, because its alert is more urgent.
- */
+export function isLossReason(reason: string | undefined): boolean {
+  return reason === 'NotConsumed' || reason === 'NothingRecorded';
+}
+
+/** Describes a loss of auditing, from when the spec shows it until the nodes show its repair. */
+export function findLoss(cluster: Assessment): Loss | undefined {
+  const { controlPlane, deployment, record, rollout } = cluster;
+  if (record === undefined || record.isDisplaced || deployment.auditPolicy === undefined) return undefined;
+  // The history cannot show a backend that was lost while the operator was down and the cluster was waiting.
+  const recordsNothing =
+    isFinished(rollout.phase) &&
+    checkPolicyMounted(controlPlane, record.hash) === 'reads' &&
+    controlPlane.backendProblem !== undefined;
+  if (!hasOpenGap(rollout.changes) && !recordsNothing && !isBackendPending(cluster)) return undefined;
+  const reason = findLastReport(cluster)?.reason === 'NothingRecorded' ? 'NothingRecorded' : 'NotConsumed';
+  if (controlPlane.object === undefined)
+    return {
+      reason,
+      message: `The cluster has stopped auditing, and any repair is unconfirmed. ${describeReadError(cluster)}`,
+    };
+  const lostPolicy = describeLostPolicy(cluster);
+  if (lostPolicy !== undefined) return { reason: 'NotConsumed', message: lostPolicy };
+  const lostBackend = describeMissingBackend(cluster);
+  if (lostBackend !== undefined) return { reason: 'NothingRecorded', message: lostBackend };
+  return { reason, message: describeUnconfirmedRepair(cluster) };
+}
+
+function describeLostPolicy(cluster: Assessment): string | undefined {
+  const { changes, phase, spec } = cluster.rollout;
+  if (spec === 'revision') return undefined;
+  if (phase === 'notConsumed') return describeNotConsumed(cluster);
+  const finished = changes.find((entry) => isFinished(entry.phase));
+  const mount = checkPolicyMounted(cluster.controlPlane, finished?.hash ?? cluster.valuesHash);
+  return typeof mount === 'object' ? joinSentences(mount.finding, suggestRepair(cluster)) : undefined;
+}
+
+function describeUnconfirmedRepair({ controlPlane, rollout }: Assessment): string {
+  const { isHosted, label, nodes } = controlPlane;
+  const isSetUntouched = isHosted && rollout.nodes === 'unchanged' && nodes?.hasOutdated === false;
+  return joinSentences(
+    `${label}: its spec enables auditing, but the repair is unconfirmed until all ${isHosted ? 'pods' : 'nodes'} have that spec.`,
+    isSetUntouched
+      ? 'k0smotron has not updated its StatefulSet since. If it never applied the edit, only the next rollout can confirm the repair.'
+      : undefined,
+  );
+}
+
+/** Returns a note if the latest rollout is a repair that only the spec shows. */
+export function describeUnobservableRepair({ rollout }: Assessment): string | undefined {
+  if (rollout.phase !== 'applied' || !wasLostAfterRollout(rollout.changes)) return undefined;
+  return 'The control plane had stopped auditing, and its repair is unconfirmed. Run kubectl audit-policy verify.';
+}
+
+/** Puts a loss before whatever else a condition says. A repair that fails keeps its reason, because its alert is more urgent. */
+export function mergeLoss(
+  cluster: Assessment,
+  loss: Loss,
+  other: { reason: string; message: string },
+): { reason: Reason; message: string } {
+  const hasFailed = other.reason === 'RolloutFailed' && ['failed', 'stuck'].includes(cluster.rollout.phase);
+  const reason = hasFailed ? 'RolloutFailed' : loss.reason;
+  if (other.message.includes(loss.message)) return { reason, message: other.message };
+  if (other.reason === 'Succeeded') return loss;
+  // These messages assume that the spec has lost the policy.
+  const rest =
+    other.reason === 'NotConsumed' ? other.message.split(describeNotConsumed(cluster)).at(-1) : other.message;
+  return { reason, message: joinSentences(loss.message, rest?.trim()).trim() };
+}
+
+/** Reports a loss or an unreadable control plane, so that no pause, hold, halt, invalid edit or state of Flux can hide it. */
 export function withLossReported(cluster: Assessment, plan: Plan): Plan {
-  const { deployment, record, rollout } = cluster;
-  const isLost = rollout.phase === 'notConsumed' && wasLostAfterRollout(rollout.changes);
-  if (!isLost || record?.isDisplaced || deployment.auditPolicy === undefined) return plan;
-  if (typeof plan.condition === 'string' || plan.actions.some(changesValues)) return plan;
-  const { message, reason } = plan.condition;
-  if (reason === 'ChangeHalted') return plan;
+  const loss = findLoss(cluster);
+  if (loss === undefined) return withReadErrorReported(cluster, plan);
   const repairs = plan.events.filter((event) => event.reason === 'AuditPolicyConfigMapRepaired');
-  if (rollout.spec === 'unknown' && deployment.condition?.reason === 'NothingRecorded')
+  const isDelivery = plan.actions.some(changesValues);
+  if (isDelivery && !hasOpenGap(cluster.rollout.changes)) return plan;
+  const stored = cluster.deployment.condition;
+  if (isLossReason(stored?.reason) && cluster.controlPlaneStatus?.isUnanswered && !isDelivery)
     return { ...plan, condition: 'keep', keepsReport: true, events: repairs };
-  const lostPolicy = describeNotConsumed(cluster);
-  const lostBackend = describeLostBackend(cluster);
-  const lossReason = lostBackend === undefined ? 'NotConsumed' : 'NothingRecorded';
-  // The message of an edit that waits for the repair assumes that the policy was lost.
-  const details = joinSentences(lostBackend ?? lostPolicy, message.replace(`${lostPolicy} `, ''));
-  const condition =
-    reason === lossReason ? plan.condition : buildClusterCondition(cluster, 'False', lossReason, details);
-  const events = [...repairs, ...planEventOnChange(cluster, condition, 'PolicyNotConsumed')];
-  return { ...plan, condition, events };
+  const other = typeof plan.condition === 'string' ? undefined : plan.condition;
+  if (other === undefined && stored?.message.includes(loss.message)) return plan;
+  const { message, reason } = other ? mergeLoss(cluster, loss, other) : loss;
+  const condition = buildClusterCondition(cluster, 'False', reason, message);
+  if (isDelivery) return { ...plan, condition };
+  if (stored?.reason === reason) return { ...plan, condition, events: repairs };
+  const event = reason === 'RolloutFailed' ? reason : 'PolicyNotConsumed';
+  return { ...plan, condition, events: [...repairs, ...planEventOnChange(cluster, condition, event)] };
+}
+
+function withReadErrorReported(cluster: Assessment, plan: Plan): Plan {
+  const message = describeLastingReadError(cluster);
+  if (message === undefined || plan.condition === 'remove' || plan.actions.some(changesValues)) return plan;
+  const planned = plan.condition === 'keep' ? cluster.deployment.condition : plan.condition;
+  if (planned?.status !== 'True') return plan;
+  return { ...plan, condition: buildClusterCondition(cluster, 'Unknown', UNREADABLE, message) };
 }

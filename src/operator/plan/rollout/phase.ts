@@ -1,6 +1,6 @@
-import { readConditions } from '../../../api/condition.ts';
-import { ROLLED_OUT } from '../../../api/rolled-out.ts';
+import { UNREADABLE_MS } from '../defaults.ts';
 import {
+  hasOpenGap,
   isFinished,
   isInProgress,
   NO_POLICY,
@@ -13,6 +13,7 @@ import type { RolloutRecord } from '../state/record.ts';
 import type { PlanSettings } from '../types.ts';
 import { deriveSignals, getDownLimitMs, isReplacing, type RolloutSignals } from './signals.ts';
 import { hasOutageSinceSoak } from './soak.ts';
+import { findLastReport, hasRunRevision, isBackendPending, withEarlierLoss } from './loss-evidence.ts';
 
 interface PhaseInput extends RolloutSignals {
   facts: ClusterFacts;
@@ -30,7 +31,7 @@ interface PhaseInput extends RolloutSignals {
  * without a result. A provider that stays silent never makes a rollout succeed. Once a rollout has left `rolling`, it needs a definite
  * signal to change phase again, so that neither an operator restart nor a later, unrelated problem can reopen it. An outage during
  * the soak time is such a signal. So is a control plane that is no longer configured with the revision or has lost its audit
- * backend, which makes the phase `notConsumed` until the control plane is repaired.
+ * backend, which makes the phase `notConsumed` until its spec is repaired. The repair is then a rollout like any other.
  */
 const TRANSITIONS: readonly (readonly [
   statement: (input: PhaseInput) => boolean,
@@ -38,6 +39,7 @@ const TRANSITIONS: readonly (readonly [
 ])[] = [
   [apiServerFailedDuringSoak, 'failed'],
   [controlPlaneLostBackend, 'notConsumed'],
+  [machineLostRevision, 'notConsumed'],
   [allNodesRunRevision, 'done'],
   [controlPlaneLostRevision, 'notConsumed'],
   [chartIgnoresValues, 'notConsumed'],
@@ -61,20 +63,36 @@ function apiServerFailedDuringSoak({ facts, nodes }: PhaseInput): boolean {
   return nodes === 'down' && hasOutageSinceSoak(facts);
 }
 
+/** With any other reason, the operator had seen a backend, because it reports a missing backend before everything else. */
+const REASONS_WITHOUT_BACKEND = [
+  'NothingRecorded',
+  'NotConsumed',
+  'RollingOut',
+  'RollInProgress',
+  'RolloutFailed',
+];
+
 /**
  * A control plane that never had a backend finishes its rollouts as usual. The record does not show whether a backend existed, so the
  * evidence is an earlier read or, after a restart of the operator, the last reported reason.
  */
-function controlPlaneLostBackend({ facts, record, spec }: PhaseInput): boolean {
+function controlPlaneLostBackend({ facts, nodes, record, spec }: PhaseInput): boolean {
   if (spec !== 'revision' || record.hash === NO_POLICY) return false;
   if (facts.controlPlane.backendProblem === undefined) return false;
-  if (!record.isVerified && !wasLostAfterRollout([record, ...record.earlier])) return false;
+  const changes = [record, ...record.earlier];
+  // A later revision keeps its slot until its nodes have started.
+  if (hasOpenGap(changes))
+    return record.phase === 'notConsumed' || wasLostAfterRollout(changes) || nodes === 'updated';
+  if (!hasRunRevision(facts, record)) return false;
   if (facts.controlPlaneStatus?.recordingPolicyFile?.includes(record.hash)) return true;
-  const reported = facts.isObserver
-    ? readConditions(facts.report).find(({ type }) => type === ROLLED_OUT)
-    : facts.deployment.condition;
-  if (reported?.reason === 'NothingRecorded') return record.phase === 'notConsumed';
-  return reported?.reason === 'Succeeded';
+  const { reason } = findLastReport(facts) ?? {};
+  return reason !== undefined && !REASONS_WITHOUT_BACKEND.includes(reason);
+}
+
+/** The spec was edited and repaired before the operator could read it. */
+function machineLostRevision({ facts, record, spec }: PhaseInput): boolean {
+  if (!record.isVerified || record.hash === NO_POLICY || spec !== 'revision') return false;
+  return facts.controlPlane.nodes?.hasUnaudited === true && !isBackendPending(facts);
 }
 
 /** The provider's confirmation is sufficient, even if Flux is still waiting or has stopped retrying. */
@@ -84,7 +102,7 @@ function allNodesRunRevision({ flux, nodes, spec }: RolloutSignals): boolean {
 
 /** The state of Flux or the topology does not matter here, because a deferred upgrade keeps a topology unreconciled for days. */
 function controlPlaneLostRevision({ facts, record, spec }: PhaseInput): boolean {
-  if (spec !== 'other' || !record.isVerified || record.isDisplaced) return false;
+  if (spec !== 'other' || !hasRunRevision(facts, record) || record.isDisplaced) return false;
   // After a write that version 0.6.0 or older has taken back, the spec keeps the reverted revision until Flux catches up.
   const [previous] = record.earlier;
   const isReverting =
@@ -129,8 +147,9 @@ function rolloutHasFailed({ flux, isPastDeadline, nodes }: PhaseInput): boolean 
   return nodes === 'down' || flux === 'rolledBack' || (nodes === 'changing' && isPastDeadline);
 }
 
-function onlyFluxCanConfirm({ facts, flux, nodes, record }: PhaseInput): boolean {
+function onlyFluxCanConfirm({ facts, flux, nodes, record, spec }: PhaseInput): boolean {
   if (nodes !== 'unknown' || flux !== 'settled') return false;
+  if (spec !== 'revision' && hasOpenGap([record, ...record.earlier])) return false;
   const { configMap, controlPlane, target } = facts;
   if (record.phase !== 'failed' || controlPlane.isObservable || configMap?.release === undefined) return true;
   // The Cluster may have been deleted after the failure. Ignore Flux's first attempt, because its success predates the failure.
@@ -204,7 +223,8 @@ export function evaluateRollout(facts: ClusterFacts, settings: PlanSettings): Ro
   const timeLeftMs = nodes === 'obstructed' ? settings.rollDeadlineMs - obstructedMs : deadlineMs - rolloutMs;
   const isPastDeadline = elapsed !== undefined && timeLeftMs <= 0;
   const phase = choosePhase({ spec, nodes, flux, facts, record, isPastDeadline });
-  const changes = updateHistory(record, phase, now);
+  const history = updateHistory(record, phase, now);
+  const changes = withEarlierLoss(facts, history);
   // Once another writer's values have taken effect, they are treated as the latest rollout.
   const isReplaced = record.isDisplaced && areOtherValuesInEffect(facts);
   if (isReplaced) changes.unshift({ hash: facts.valuesHash, phase: 'applied', sinceMs: now });
@@ -218,7 +238,8 @@ export function evaluateRollout(facts: ClusterFacts, settings: PlanSettings): Ro
     phase: isReplaced ? 'applied' : phase,
     changes,
     isVerified,
-    isRecordOutdated: isReplaced || phase !== record.phase || isVerified !== record.isVerified,
+    isRecordOutdated:
+      isReplaced || changes !== history || phase !== record.phase || isVerified !== record.isVerified,
     isInconclusive: isUnread || (spec === 'other' && flux === 'settling'),
     deadlineMs,
   };
@@ -266,6 +287,8 @@ function chooseRequeueMs(
   const isUnconfirmed = controlPlane.reportsPolicy ? !isVerified : !isFinished(phase);
   if (controlPlane.isReadable && (isUnconfirmed || isInconclusive))
     times.push(pollIntervalMs * (phase === 'rolling' || isInconclusive ? 1 : SLOW_POLL_FACTOR));
+  if (isBackendPending(facts)) times.push(pollIntervalMs);
+  if (elapsed?.unreadableMs !== undefined) times.push(UNREADABLE_MS - elapsed.unreadableMs);
   // The watch opens, and triggers a reconcile, as soon as a supported API version is served.
   const canPoll = controlPlane.isReadable && facts.controlPlaneStatus?.isVersionUnknown !== true;
   if (canPoll && facts.controlPlaneWatch === 'none') times.push(pollIntervalMs * IDLE_POLL_FACTOR);

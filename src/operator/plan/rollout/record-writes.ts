@@ -1,5 +1,5 @@
 import type { Assessment } from '../assess.ts';
-import { isFinished, type RolloutEntry } from '../objects/changes.ts';
+import { hasOpenGap, isFinished, type RolloutEntry } from '../objects/changes.ts';
 import { isRunning } from '../state/facts.ts';
 import type { Action, RecordUpdate } from '../types.ts';
 import { listSoakedRevisions } from './soak.ts';
@@ -23,8 +23,12 @@ export function startRecord(cluster: Assessment, hash: string): RecordUpdate {
     phase: record.phase === 'done' ? 'done' : 'rolling',
     sinceMs: record.sinceMs,
   } as const;
+  const isLost = phase === 'notConsumed' && hasOpenGap(changes);
   return {
-    ...withReleaseSnapshot(cluster, [entry, ...record.earlier]),
+    ...withReleaseSnapshot(
+      cluster,
+      isLost ? [{ ...entry, sinceMs: now }, ...changes] : [entry, ...record.earlier],
+    ),
     stateBefore: isFinished(record.phase)
       ? 'unhealthy'
       : record.stateBefore === 'healthy'

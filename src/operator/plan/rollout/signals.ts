@@ -5,6 +5,7 @@ import type { ClusterFacts } from '../state/facts.ts';
 import type { RolloutRecord } from '../state/record.ts';
 import type { PlanSettings } from '../types.ts';
 import { hasUnrelatedProblem } from './cluster-problem.ts';
+import { isRepairUnseen } from './loss-evidence.ts';
 
 /** The three signals that determine the phase of a rollout. None of them depends on timestamps from other controllers. */
 export interface RolloutSignals {
@@ -76,6 +77,7 @@ function deriveNodeSignal(
   if (isLost || (nodes ? !nodes.isSteady : controlPlane.healthProblem !== undefined))
     return isObstructed ? 'obstructed' : 'changing';
   if (nodes ? nodes.hasOutdated || spec === 'other' : controlPlane.isProviderPaused) return 'unchanged';
+  if (isRepairUnseen(facts, record)) return 'unchanged';
   return reportsPolicy ? 'updated' : 'unknown';
 }
 

@@ -21,6 +21,7 @@ export interface ControlPlaneState {
   kind: ControlPlaneKind | undefined;
   /** The name of the ConfigMap that holds the cluster's policy. */
   configMapName: string | undefined;
+  namespace: string | undefined;
   /** The control-plane object, if it was read. */
   object: ControlPlane | undefined;
   /** The desired number of nodes. */
@@ -76,6 +77,7 @@ export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlP
     terms,
     kind: getControlPlaneKind(observed),
     configMapName: observed.deployment && configMapName(observed.deployment.name),
+    namespace: capiCluster?.namespace,
     object,
     size: getControlPlaneSize(observed),
     isAdopted: isAdopted(observed),
@@ -96,7 +98,8 @@ export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlP
     isProviderPaused: capiCluster?.pausedBy === 'spec' || object?.isPaused === true,
     healthProblem: describeHealthProblem(observed),
     readProblem: describeReadProblem(observed, label),
-    backendProblem: object?.hasBackend === false ? describeMissingBackend(observed, label) : undefined,
+    backendProblem:
+      object?.hasBackend === false ? `${label}: ${NO_BACKEND}${describeOverride(object)}` : undefined,
   };
 }
 
@@ -155,12 +158,8 @@ export function getControlPlaneSize(observed: ControlPlaneObjects): number | und
 const NO_BACKEND =
   'kube-apiserver has neither audit-log-path nor audit-webhook-config-file, or logs to /dev/null.';
 
-function describeMissingBackend({ target }: ControlPlaneObjects, label: string): string {
-  const { guide, logAdvice, suggestRepair } = getTerms(target);
-  const repair = target
-    ? ` If it had a log before, the control plane was changed. ${suggestRepair(target)} Either fix replaces its nodes.`
-    : '';
-  return `${label}: ${NO_BACKEND} ${logAdvice} ${guide}${repair}`;
+function describeOverride({ overriddenBy }: ControlPlane): string {
+  return overriddenBy === undefined ? '' : ` ${quoted(overriddenBy)} overrides the flags in extraArgs.`;
 }
 
 /** Whether the control plane reads a policy file. If it does not, `missing` explains why, and `finding` says so without a guess at the cause. */
@@ -179,26 +178,36 @@ export function checkPolicyMounted(controlPlane: ControlPlaneState, hash: string
       `its provider configures the API servers, so your policy cannot reach them. ${clearAdvice}, and enable the provider's audit log.`,
     );
   if (controlPlane.object === undefined || !controlPlane.isReadable) return 'unknown';
-  const { policyFile, hasPolicyFile, hasOtherContent, source } = controlPlane.object;
+  const { object } = controlPlane;
   const found = (what: string, cause?: string) => ({
-    ...missing(cause === undefined ? what : `${what} ${cause}`),
+    ...missing(cause === undefined || object.overriddenBy ? what : `${what} ${cause}`),
     finding: `${controlPlane.label}: ${what}`,
   });
-  if (policyFile === undefined) return found('it has no audit-policy-file.', unusedCause);
-  const flag = `audit-policy-file is ${quoted(policyFile)}`;
-  if (!policyFile.includes(hash))
+  if (object.policyFile === undefined)
+    return found(`it has no audit-policy-file.${describeOverride(object)}`, unusedCause);
+  const flag = `audit-policy-file is ${quoted(object.policyFile)}`;
+  if (!object.policyFile.includes(hash))
     return found(
-      `${flag}, which is not the file of hash ${hash}.`,
+      `${flag}, which is not the file of hash ${hash}.${describeOverride(object)}`,
       `Another setting overrides the ${template}.`,
     );
-  if (!hasPolicyFile) return found(`${flag}, but no file or mount provides it.`);
-  if (hasOtherContent)
-    return found(`${flag}, but the content of that file is not the policy of hash ${hash}.`);
-  const { configMapName: expected = source?.name } = controlPlane;
-  if (source === undefined || (source.name === expected && source.key === POLICY_KEY)) return 'reads';
-  return found(
-    `${flag}, but that file comes from key ${quoted(source.key)} of ConfigMap ${quoted(source.name)} instead of key "${POLICY_KEY}" of "${expected ?? ''}".`,
-  );
+  const problem = describeFileProblem(controlPlane, object, hash);
+  return problem === undefined ? 'reads' : found(`${flag}, but ${problem}.`);
+}
+
+function describeFileProblem(
+  { configMapName: expected, namespace }: ControlPlaneState,
+  { hasOtherContent, hasPolicyFile, source }: ControlPlane,
+  hash: string,
+): string | undefined {
+  if (!hasPolicyFile) return 'no file or mount provides it';
+  if (hasOtherContent) return `the content of that file is not the policy of hash ${hash}`;
+  if (source === undefined) return undefined;
+  if (source.namespace !== undefined && source.namespace !== namespace)
+    return `that file comes from a ConfigMap in namespace ${quoted(source.namespace)}`;
+  const name = expected ?? source.name;
+  if (source.name === name && source.key === POLICY_KEY) return undefined;
+  return `that file comes from key ${quoted(source.key)} of ConfigMap ${quoted(source.name)} instead of key "${POLICY_KEY}" of "${name}"`;
 }
 
 function describeReadProblem(observed: ControlPlaneObjects, label: string): string | undefined {

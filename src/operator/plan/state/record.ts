@@ -1,4 +1,10 @@
-import { isFinished, NO_POLICY, wasLostAfterRollout, type RolloutEntry } from '../objects/changes.ts';
+import {
+  hasOpenGap,
+  isFinished,
+  NO_POLICY,
+  wasLostAfterRollout,
+  type RolloutEntry,
+} from '../objects/changes.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
 import type { Halt, StoredRevision } from '../objects/revision.ts';
 import type { Observed } from '../types.ts';
@@ -30,6 +36,7 @@ export function readRolloutRecord(observed: Observed): RolloutRecord | undefined
     last.phase === 'rolling' &&
     !isDisplaced &&
     !policy?.soakMs &&
+    !hasOpenGap([last, ...earlier]) &&
     isFluxOnly(observed, hash) &&
     isWriteApplied(observed);
   const isVerified =

@@ -4,10 +4,10 @@ import { REPORT_REASONS } from '../../../api/report-reasons.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import { count, formatList, formatNumber, formatTime } from '../../../text/format.ts';
 import type { ClusterAuditPolicy } from '../objects/audit-policy.ts';
-import { isFinished, NO_POLICY } from '../objects/changes.ts';
+import { hasOpenGap, isFinished, NO_POLICY } from '../objects/changes.ts';
 import { OTHER_NAMESPACE, HIDDEN_CLUSTER, type Halt } from '../objects/revision.ts';
 import { findDeployedRef, isDelivered } from '../state/deployed-state.ts';
-import { isWriteApplied, readRolloutRecord } from '../state/record.ts';
+import { isWriteApplied, readRolloutRecord, readStoredEntries } from '../state/record.ts';
 import type { Observed } from '../types.ts';
 import { evaluateWindows } from '../window/schedule.ts';
 import { buildRolledOutCondition } from './rolled-out.ts';
@@ -16,6 +16,7 @@ import { buildRolledOutCondition } from './rolled-out.ts';
 interface ClusterProgress {
   name: string;
   isRemoval: boolean;
+  isUnaudited: boolean;
   /** True if the Helm values reference the desired revision or, for a removal, no longer reference the old one. */
   isWritten: boolean;
   deployedHash: string | undefined;
@@ -47,23 +48,26 @@ export function evaluatePolicyRollout(
   const inState = (state: ClusterProgress['state']) => all.filter((cluster) => cluster.state === state);
   const waiting = all.filter(({ isRemoval, isWritten }) => !isRemoval && !isWritten);
   const failed = inState('RolloutFailed');
+  const unaudited = all.filter(({ isUnaudited }) => isUnaudited);
+  const losses = unaudited.length > 0 ? `; auditing has stopped on ${listNames(unaudited)}` : '';
   if (halt !== undefined && waiting.length + failed.length > 0) {
     // Cluster names from other namespaces must not leak to tenants.
     const isOwn = halt.namespace === policy.namespace && halt.cluster !== OTHER_NAMESPACE;
     const broken = isOwn ? halt.cluster : HIDDEN_CLUSTER;
     return buildRolledOutCondition(
       'ChangeHalted',
-      [`Halted: broke ${broken}`, ...describeWaiting(waiting)].join('; '),
+      [`Halted: broke ${broken}`, ...describeWaiting(waiting)].join('; ') + losses,
     );
   }
-  if (failed.length > 0) return buildRolledOutCondition('RolloutFailed', `Failed on ${listNames(failed)}`);
+  if (failed.length > 0)
+    return buildRolledOutCondition('RolloutFailed', `Failed on ${listNames(failed)}${losses}`);
   const [problem] = all
     .map(({ state }) => state)
     .filter((state) => !['Succeeded', 'Unconfirmed', 'RollingOut'].includes(state))
     .sort();
-  if (problem !== undefined)
-    return buildProblemCondition(problem, `${problem} on ${listNames(inState(problem))}`);
-  return describeProgress(all, hash);
+  if (problem === undefined) return describeProgress(all, hash);
+  const otherLosses = unaudited.every(({ state }) => state === problem) ? '' : losses;
+  return buildProblemCondition(problem, `${problem} on ${listNames(inState(problem))}${otherLosses}`);
 }
 
 function buildProblemCondition(reason: string, message: string): ConditionContent {
@@ -117,6 +121,7 @@ function readProgress(observed: Observed): ClusterProgress | undefined {
   return {
     name: deployment.name,
     isRemoval,
+    isUnaudited: !isRemoval && hasOpenGap(readStoredEntries(observed)),
     isWritten,
     deployedHash,
     state,
@@ -129,6 +134,7 @@ const BLOCKING_REASONS: readonly Reason[] = [
   'ChangeHeld',
   'ClusterDeleting',
   'ControlPlanePaused',
+  'ControlPlaneUnreadable',
   'ControlPlaneUnwell',
   'DryRun',
   'HelmReleaseDeleting',
@@ -156,7 +162,7 @@ function readWrittenState(observed: Observed, hash: string): ClusterProgress['st
   if (record?.hash !== hash) return 'RollingOut';
   // The values are written before the condition, so the condition may still describe the previous revision.
   const hasBegun = record.phase !== 'rolling' || target?.attemptedGeneration === target?.generation;
-  const problem = hasBegun ? readProblem(deployment) : undefined;
+  const problem = hasBegun || hasOpenGap(readStoredEntries(observed)) ? readProblem(deployment) : undefined;
   if (problem !== undefined) return problem;
   if (!isFinished(record.phase) || deployment.condition?.status === 'Unknown') return 'RollingOut';
   return record.isVerified ? 'Succeeded' : 'Unconfirmed';

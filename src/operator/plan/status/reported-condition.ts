@@ -25,6 +25,7 @@ const CONTROL_PLANE_REASONS: ReadonlySet<string> = new Set([
   ...UNFINISHED_REASONS,
   'NotConsumed',
   'NothingRecorded',
+  'ControlPlaneUnreadable',
 ]);
 
 function findOwnProblem({ deployment: { condition, generation } }: Observed): Condition | undefined {

@@ -6,6 +6,8 @@ import type { Assessment } from '../assess.ts';
 import { joinSentences } from '../messages.ts';
 import { NO_POLICY } from '../objects/changes.ts';
 import { describeRollout } from '../rollout/condition.ts';
+import { describeUnobservableRepair, findLoss, isLossReason, mergeLoss } from '../rollout/lost-policy.ts';
+import { describeLastingReadError, UNREADABLE } from '../rollout/unreadable.ts';
 
 export function buildRolledOutCondition(reason: RolledOutReason, message: string): ConditionContent {
   const { status } = ROLLED_OUT_REASONS[reason];
@@ -24,7 +26,16 @@ const KCM_PENDING_REASONS: ReadonlySet<string> = new Set<ReportReason>([
 
 /** Computes the `RolledOut` condition of a KCM-managed cluster, given the report's `Agrees` condition. */
 export function evaluateObservedRollout(cluster: Assessment, agrees: ConditionContent): ConditionContent {
-  const { record } = cluster;
+  const loss = findLoss(cluster);
+  if (loss === undefined) return evaluateProgress(cluster, agrees);
+  const other = isLossReason(agrees.reason)
+    ? (describeRollout(cluster) ?? agrees)
+    : evaluateProgress(cluster, agrees);
+  const { message, reason } = mergeLoss(cluster, loss, other);
+  return { type: ROLLED_OUT, status: 'False', reason, message: formatMessage(message) };
+}
+
+function evaluateProgress(cluster: Assessment, agrees: ConditionContent): ConditionContent {
   if (KCM_PENDING_REASONS.has(agrees.reason)) return buildRolledOutCondition('RollingOut', agrees.message);
   const problem = describeRollout(cluster);
   // KCM can write policies that kube-apiserver rejects. The resulting outage is more important to report than the mismatch.
@@ -34,8 +45,16 @@ export function evaluateObservedRollout(cluster: Assessment, agrees: ConditionCo
     const message = formatMessage(joinSentences(problem.message, cause));
     return { type: ROLLED_OUT, status: problem.status, reason: problem.reason, message };
   }
+  return describeResult(cluster);
+}
+
+function describeResult(cluster: Assessment): ConditionContent {
+  const readError = describeLastingReadError(cluster);
+  if (readError !== undefined) return buildRolledOutCondition(UNREADABLE, readError);
+  const repair = describeUnobservableRepair(cluster);
+  if (repair !== undefined) return buildRolledOutCondition('Unconfirmed', repair);
   const { isVerified, phase } = cluster.rollout;
-  const hash = record?.hash ?? NO_POLICY;
+  const hash = cluster.record?.hash ?? NO_POLICY;
   const revision = hash === NO_POLICY ? 'without the policy' : `revision ${hash}`;
   const outage = cluster.controlPlane.isApiServerDown ? ` ${OUTAGE_NOTE}` : '';
   if (isVerified)

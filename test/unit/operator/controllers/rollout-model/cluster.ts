@@ -122,6 +122,8 @@ export class SimulatedCluster {
   /** The creation timestamp of each node, by name. */
   readonly createdAt = new Map<string, string>();
   readonly provisionedAt = new Map<string, string>();
+  /** When each generation of the spec was written to the control plane, and when the provider passed it on. */
+  readonly writtenAt = { desired: new Map<number, string>(), accepted: new Map<number, string>() };
   readonly namespace: string;
   readonly name: string;
   traits: Traits;
@@ -163,6 +165,8 @@ export class SimulatedCluster {
   readonly ran = new Set([NONE]);
   /** Whether the control plane was edited directly, and nothing has applied the values since. */
   hasDrifted = false;
+  /** The specs that such edits have produced. A node that boots with one of them does not audit. */
+  readonly editedSpecs = new WeakSet<Json>();
   readonly etcd: EtcdMembers<Deletion> | undefined;
   /** Each loss of etcd's quorum. A repair restores etcd from a snapshot. */
   readonly quorumLosses: Deletion[] = [];
@@ -297,9 +301,12 @@ export class SimulatedCluster {
       this.flux = { ...this.flux, state: 'retrying', since: -Infinity, failures: 0 };
   }
 
-  editControlPlane(hash: string): void {
+  editControlPlane(hash: string, hasLog: boolean): void {
     const { version } = this.plane.desired.spec;
-    this.plane = withSpec(this.plane, { ...this.#buildSpec(hash), version });
+    const withoutLog = !hasLog && buildAuditSpec(this.plane.kind, this.name, hash, false);
+    const spec = { ...this.#buildSpec(hash), ...withoutLog, version };
+    this.editedSpecs.add(spec);
+    this.plane = withSpec(this.plane, spec);
     this.hasDrifted = true;
     this.#specCause = 'direct edit';
   }
@@ -354,7 +361,7 @@ export class SimulatedCluster {
       this.plane = { ...makeUnreachable(empty), isDown: false };
     } else if (
       this.consumesPolicy &&
-      (this.mountedHash !== hash || this.plane.desired.spec.version !== spec.version)
+      (this.hasDrifted || this.mountedHash !== hash || this.plane.desired.spec.version !== spec.version)
     )
       this.plane = withSpec(this.plane, spec);
     this.isInstalled = true;

@@ -10,6 +10,7 @@ import { TrialInvariants } from './trial-invariants.ts';
 import { WaitInvariants } from './wait-invariants.ts';
 import { WaveInvariants } from './wave-invariants.ts';
 import { checkWindow } from './windows.ts';
+import { LossInvariants } from './loss-invariants.ts';
 
 export const LIMIT = 2;
 
@@ -36,6 +37,8 @@ export type Violation =
   | 'a sick cluster stops a healthy cluster'
   | 'a sick cluster reports success'
   | 'success is reported although the control plane does not have the revision'
+  | 'a loss ends while a node does not audit'
+  | 'another state hides a loss'
   | 'a printed command deletes a healthy node'
   | 'a command that can break a cluster has no warning, or comes first'
   | 'a write of the operator costs a cluster its quorum'
@@ -67,6 +70,7 @@ export class Invariants {
   readonly #model: RolloutModel;
   readonly #everyday: EverydayInvariants;
   readonly #audit: AuditInvariants;
+  readonly #loss: LossInvariants;
   readonly #etcd: EtcdInvariants;
   readonly #log: (line: string) => void;
   /** The clusters that were healthy when their values changed, and whose change was not forced by a user. */
@@ -87,6 +91,7 @@ export class Invariants {
     this.#log = log;
     this.#everyday = new EverydayInvariants(model, (what, detail) => this.report(what, detail));
     this.#audit = new AuditInvariants(model, (what, detail) => this.report(what, detail));
+    this.#loss = new LossInvariants(model, (what, detail) => this.report(what, detail));
     this.#etcd = new EtcdInvariants(model, (what, detail) => this.report(what, detail));
     this.trials = new TrialInvariants(model, (what, detail) => this.report(what, detail));
     this.waits = new WaitInvariants(model, (what, detail) => this.report(what, detail));
@@ -180,6 +185,7 @@ export class Invariants {
   check(): void {
     this.#everyday.check();
     this.#audit.check();
+    this.#loss.check();
     this.#etcd.check();
     this.trials.check();
     this.waits.check();

@@ -588,6 +588,10 @@ export class RolloutModel {
     const state = () => [cluster.flux, cluster.generation, cluster.isSuspended, cluster.plane, isSilent];
     const before = this.#published.get(cluster);
     if (state().every((part, index) => part === before?.[index])) return;
+    for (const part of ['desired', 'accepted'] as const) {
+      const [times, { generation }] = [cluster.writtenAt[part], cluster.plane[part]];
+      if (!times.has(generation)) times.set(generation, new Date(this.clock.now()).toISOString());
+    }
     for (const node of cluster.plane.nodes)
       for (const times of [
         cluster.createdAt,

@@ -94,14 +94,20 @@ function buildClassCluster(cluster: SimulatedCluster, isSilent: boolean): JsonOb
 
 /** Serves the kinds that the operator reads on demand instead of watching. */
 export function buildProviderObject(
-  { plane }: SimulatedCluster,
+  { plane, writtenAt }: SimulatedCluster,
   plural: string,
   isSilent: boolean,
 ): JsonObject {
   const shown = (object: JsonObject) => (isSilent ? { ...object, status: {} } : object);
   if (plural === 'machines')
     return { metadata: { resourceVersion: '1' }, items: listMachines(plane).map(shown) };
-  if (plural === 'statefulsets') return shown(buildStatefulSet(plane));
+  const listWrites = (part: keyof typeof writtenAt) => [
+    { manager: 'manager', time: writtenAt[part].get(plane[part].generation), fieldsV1: { 'f:spec': {} } },
+  ];
+  if (plural === 'statefulsets') {
+    const set = buildStatefulSet(plane);
+    return shown({ ...set, metadata: { ...set.metadata, managedFields: listWrites('accepted') } });
+  }
   // Only operators before 0.3.0 read k0smotron's Cluster.
   if (plural === 'clusters')
     return shown({ spec: { replicas: plane.replicas }, status: buildHostedClusterStatus(plane) });
@@ -109,7 +115,7 @@ export function buildProviderObject(
   const annotations = plane.pause === 'control-plane-annotation' ? PAUSED : {};
   return shown({
     kind: plane.kind,
-    metadata: { generation, annotations },
+    metadata: { generation, annotations, managedFields: listWrites('desired') },
     spec,
     status: controlPlaneStatus(plane),
   });

@@ -1,4 +1,4 @@
-import { mountsFile } from '../../../../../src/operator/plan/objects/mounts.ts';
+import { findMountedFile } from '../../../../../src/operator/plan/objects/api-server/mounts.ts';
 
 const folder = (name: string, directory = '/audit') => ({ directory, volume: { configMap: { name } } });
 const file = (path: string) => ({ directory: '/revision', volume: { configMap: { items: [{ path }] } } });
@@ -10,5 +10,5 @@ test.each([
   ["the chart's folder at another path", false, [folder('a-audit-files', '/other'), file('policy-2.yaml')]],
   ["the operator's ConfigMap without items", false, [folder('a-audit-policy'), file('policy-2.yaml')]],
 ])('with %s, the policy file counts as mounted: %s', (_, expected, mounts) => {
-  expect(mountsFile(mounts, '/audit/policy-2.yaml')).toBe(expected);
+  expect(findMountedFile(mounts, '/audit/policy-2.yaml') !== undefined).toBe(expected);
 });

@@ -299,8 +299,11 @@ describe('K0sControlPlane', () => {
     expect(summarizeReport(readK0sNodes(controlPlane, machines.map(readMachine)))).toBe(expected),
   );
 
-  test('extracts only the policy path from the k0s annotation, because the annotation can contain passwords', () =>
-    expect(readMachine(first).k0s).toEqual({ policyFile: controlPlane.policyFile }));
+  test('extracts only the policy path and its source from the k0s annotation, because the annotation can contain passwords', () =>
+    expect(readMachine(first).k0s).toEqual({
+      policyFile: controlPlane.policyFile,
+      source: controlPlane.source,
+    }));
 
   test.each([
     [['--enable-worker'], undefined],

@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib';
-import { findInlineFile } from '../../../../../src/operator/plan/objects/policy-file.ts';
+import { findInlineFile } from '../../../../../src/operator/plan/objects/api-server/policy-file.ts';
 import { readPolicySpec } from '../../../../../src/policy/content.ts';
 
 const policy = { rules: [{ level: 'Metadata' }] };

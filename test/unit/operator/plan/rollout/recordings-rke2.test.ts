@@ -126,6 +126,7 @@ test('nodes are reported as outdated during a webhook outage, even though the co
   const [raw, machines] = [readRke2Object('rke2-control-plane'), [readMachine(readRke2Object('machine'))]];
   expect(readNodeConditions(raw, machines)).toMatchObject({ isSteady: true, hasOutdated: false });
   expect(readRke2Nodes(raw, machines)).toEqual({
+    hasUnaudited: true,
     isSteady: true,
     hasOutdated: true,
     updated: 0,

@@ -1,0 +1,51 @@
+import { NONE, type SimulatedCluster } from './cluster.ts';
+import type { Report } from './invariants.ts';
+import type { RolloutModel } from './model.ts';
+
+/** Checks that no state hides an edit that turns auditing off, and that the report lasts as long as any node runs that edit. */
+export class LossInvariants {
+  readonly #model: RolloutModel;
+  readonly #report: Report;
+  readonly #reported = new Set<SimulatedCluster>();
+  readonly #silentMinutes = new Map<SimulatedCluster, number>();
+
+  constructor(model: RolloutModel, report: Report) {
+    this.#model = model;
+    this.#report = report;
+  }
+
+  check(): void {
+    for (const cluster of this.#model.clusters.values()) this.#checkCluster(cluster);
+  }
+
+  #checkCluster(cluster: SimulatedCluster): void {
+    const model = this.#model;
+    const { editedSpecs, hasDrifted, name, plane } = cluster;
+    const hasUnauditedNode = plane.nodes.some(
+      ({ revision, state }) => state === 'ready' && editedSpecs.has(revision.spec),
+    );
+    const silentMinutes = this.#silentMinutes.get(cluster) ?? 0;
+    this.#silentMinutes.delete(cluster);
+    if (!(hasDrifted || hasUnauditedNode) || !this.#hasRecordOfPolicy(cluster))
+      return void this.#reported.delete(cluster);
+    if (!model.isUp || model.isOutOfReach(cluster)) return;
+
+    const { message, reason } = model.condition(cluster);
+    const detail = `${name}: ${reason} ${message}`;
+    if (/NotConsumed|NothingRecorded/.test(reason) || message.includes('repair is unconfirmed'))
+      return void this.#reported.add(cluster);
+    if (this.#reported.has(cluster)) return this.#report('a loss ends while a node does not audit', detail);
+    if (!hasDrifted || model.now <= (model.unreadableUntil.get(name) ?? 0)) return;
+    this.#silentMinutes.set(cluster, silentMinutes + 1);
+    if (silentMinutes >= 2) this.#report('another state hides a loss', detail);
+  }
+
+  /** Only a policy that is still wanted, and whose rollout the history shows, can be reported as lost. */
+  #hasRecordOfPolicy(cluster: SimulatedCluster): boolean {
+    const model = this.#model;
+    if ([cluster.values, model.getDesiredHash(cluster.name)].includes(NONE)) return false;
+    const entries = Array.from({ length: 20 }, (_, index) => model.record(cluster, index));
+    const finished = entries.find(({ state }) => state === 'done');
+    return finished !== undefined && finished.hash !== NONE;
+  }
+}
