@@ -71,7 +71,7 @@ export const ALERTED_STATES: Record<string, { minutes: number; states: string[] 
         'PolicyRequired',
       ],
       ...['NameConflict', 'FieldConflict', 'Reverted', 'Forbidden', 'WriteRefused'],
-      ...['NotWritten', 'OtherContent', 'LeftBehind', 'Pending', 'Other'],
+      ...['NotWritten', 'OtherContent', 'LeftBehind', 'ControlPlaneUnreadable', 'Pending', 'Other'],
     ],
   },
   AuditPolicyRolloutStalled: {

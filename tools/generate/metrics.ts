@@ -15,21 +15,29 @@ const metrics = new Metrics('');
 metrics.recordCertificateExpiry(new Date(0));
 const served = await metrics.render();
 
+function showLabels(template: string): string {
+  return template
+    .replaceAll(/\{\{ with \S+ \}\}|\{\{ else \}\}.*?\{\{ end \}\}/g, '')
+    .replace('{{ $labels.cluster_namespace }}', 'NAMESPACE')
+    .replace('{{ . }}', 'NAME')
+    .replaceAll(/\{\{ \$labels\.(\w+) \}\}/g, '_$1_');
+}
+
 /** Generates docs/reference/metrics.md. */
 export function renderMetricsPage(): string {
   const alerts = parse(readFileSync(ALERTS, 'utf8')) as Alert[];
   return page(
     'Metrics and alerts',
     `src/framework/observability/metrics.ts and ${ALERTS}`,
-    `The operator serves ${code('/metrics')} on port 8080, without login. ${code('networkPolicy.metricsFrom')} of the chart limits who may read it. No label identifies a cluster or a user. While a Pod is not ready, ${code('/readyz')} on port 8081 says why.`,
+    `The operator serves ${code('/metrics')} on port 8080, without login. ${code('networkPolicy.metricsFrom')} of the chart limits who may read it. Only ${code('audit_policy_cluster_problem')} names clusters, and no label identifies a user. While a Pod is not ready, ${code('/readyz')} on port 8081 says why.`,
     '## Alerts',
-    `The chart installs them with ${code('metrics.prometheusRule.enabled')}.`,
+    `The chart installs them with ${code('metrics.prometheusRule.enabled')}. An alert that names a cluster has the labels ${code('cluster_namespace')} and ${code('cluster_name')}, so you can silence one cluster. It keeps firing while the operator has no leader.`,
     table(
       ['Alert', 'Meaning', 'What to do'],
       alerts.map(({ alert, annotations: { summary, description } }) => [
         code(alert),
-        summary.replaceAll(/\{\{ \$labels\.(\w+) \}\}/g, '_$1_'),
-        description,
+        showLabels(summary),
+        showLabels(description),
       ]),
     ),
     '## Metrics',

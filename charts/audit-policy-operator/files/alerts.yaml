@@ -80,12 +80,17 @@
     summary: Another writer changes the audit policy in HelmRelease values or a ClusterDeployment.
     description: Run `kubectl audit-policy status -A` to see the writer and the next step.
 - alert: AuditPolicyRolloutFailed
-  expr: max(audit_policy_clusters{SELECTOR,state=~"RolloutFailed|ChangeHalted"}) > 0
+  # The second term covers a halt whose broken cluster is gone. The third keeps an alert firing while the operator has no leader.
+  expr: |
+    max by (cluster_namespace, cluster_name) (audit_policy_cluster_problem{SELECTOR,problem="failed"})
+      or on () max(audit_policy_clusters{SELECTOR,state=~"RolloutFailed|ChangeHalted"}) > 0
+      or max by (cluster_namespace, cluster_name) (ALERTS{alertname="AuditPolicyRolloutFailed",alertstate="firing"})
+        unless on () max(audit_policy_leader{SELECTOR}) == 1
   labels:
     severity: critical
   annotations:
-    summary: The rollout of an audit policy has failed.
-    description: A control plane may be down. Run `kubectl get clusterdeployments -A` or, beside KCM, `kubectl get clusterauditreports -A` to find the clusters. `kubectl audit-policy status -A` shows the error and the next step. Usually that is to correct the policy or, beside KCM, to reference the previous policy again.
+    summary: The rollout of an audit policy has failed on {{ with $labels.cluster_name }}cluster {{ $labels.cluster_namespace }}/{{ . }}{{ else }}some clusters{{ end }}.
+    description: A control plane may be down. Run `kubectl audit-policy status {{ with $labels.cluster_name }}-n {{ $labels.cluster_namespace }} {{ . }}{{ else }}-A{{ end }}` to see the error and the next step. Usually that is to correct the policy or, beside KCM, to reference the previous policy again.
 - alert: AuditPolicyRolloutStalled
   # A large fleet always has a cluster in progress, so a rollout counts as stalled only while no cluster finishes.
   expr: |
@@ -119,7 +124,7 @@
       audit_policy_clusters{SELECTOR,state=~"InvalidReference|InvalidWindow|PolicyNotFound|PolicyRefused|PolicyUnfit|HashCollision"}
         or audit_policy_clusters{SELECTOR,state=~"HelmReleaseNotFound|RemoteTargetUnsupported|ValuesRefused|CanaryDeleted|TestAbandoned|ConsentNeeded"}
         or audit_policy_clusters{SELECTOR,state=~"TargetConflict|PolicyRequired|NameConflict|FieldConflict|Reverted|Forbidden|WriteRefused"}
-        or audit_policy_clusters{SELECTOR,state=~"NotWritten|OtherContent|LeftBehind|Pending|Other"}
+        or audit_policy_clusters{SELECTOR,state=~"NotWritten|OtherContent|LeftBehind|ControlPlaneUnreadable|Pending|Other"}
     ) > 0
   for: 30m
   labels:
@@ -129,13 +134,18 @@
     description: Run `kubectl get clusterdeployments -A` or, beside KCM, `kubectl get clusterauditreports -A` to find the clusters. `kubectl audit-policy status -A` shows the cause and the next step.
 - alert: AuditPolicyNotConsumed
   # Audit events are lost for good, so the alert only waits for a Cluster API controller that is slow to apply a new policy.
-  expr: max(audit_policy_clusters{SELECTOR,state=~"NotConsumed|NothingRecorded"}) > 0
+  # The second term covers an operator older than 0.7.0.
+  expr: |
+    max by (cluster_namespace, cluster_name) (audit_policy_cluster_problem{SELECTOR,problem="unaudited"})
+      or on () max(audit_policy_clusters{SELECTOR,state=~"NotConsumed|NothingRecorded"}) > 0
+      or max by (cluster_namespace, cluster_name) (ALERTS{alertname="AuditPolicyNotConsumed",alertstate="firing"})
+        unless on () max(audit_policy_leader{SELECTOR}) == 1
   for: 2m
   labels:
     severity: warning
   annotations:
-    summary: Some control planes do not read their audit policy, or record nothing.
-    description: Run `kubectl get clusterdeployments -A` or, beside KCM, `kubectl get clusterauditreports -A` to find the clusters. `kubectl audit-policy status -A` shows what is missing.
+    summary: The audit policy is not read, or nothing is recorded, on {{ with $labels.cluster_name }}cluster {{ $labels.cluster_namespace }}/{{ . }}{{ else }}some clusters{{ end }}.
+    description: Run `kubectl audit-policy status {{ with $labels.cluster_name }}-n {{ $labels.cluster_namespace }} {{ . }}{{ else }}-A{{ end }}` to see what is missing. After a repair, the alert lasts until the nodes have it.
 - alert: AuditPolicyMinimumIgnored
   expr: max(audit_policy_minimum_problems{SELECTOR}) > 0
   for: 15m

@@ -3,6 +3,14 @@ import { isKubeError } from '../kube/errors.ts';
 import type { ExchangeInfo } from '../kube/http-transport.ts';
 import type { ReconcileOutcome } from '../runtime/controller.ts';
 
+export interface ClusterProblem {
+  problem: 'failed' | 'unaudited';
+  namespace: string;
+  name: string;
+}
+
+const MAX_NAMED_CLUSTERS = 100;
+
 /** Provides metric values that are computed at scrape time. */
 export interface MetricSources {
   /** Returns the number of keys waiting in each work queue. */
@@ -13,6 +21,7 @@ export interface MetricSources {
   unreadableNamespaces(): readonly string[];
   /** Returns the number of clusters in each state. The set of states is fixed. */
   clusters(): ReadonlyMap<string, number>;
+  problems(): readonly ClusterProblem[];
   longestWaitSeconds(): number;
   clustersAwaitingCanary(): number;
   isLeading(): boolean;
@@ -22,8 +31,8 @@ const RESULTS = { done: 'success', requeued: 'requeued', failed: 'error', aborte
 const DURATION_BUCKETS = [0.01, 0.1, 1, 10, 60];
 
 /**
- * Defines all of the process's Prometheus metrics. Labels never identify a cluster or user, and they only include namespaces from
- * `--watch-namespace`. This keeps cardinality independent of fleet size and avoids leaking names.
+ * Defines all of the process's Prometheus metrics. Only one metric names clusters, and it has a cap, so the number of series does not
+ * grow with the fleet.
  */
 export class Metrics {
   readonly #registry = new Registry();
@@ -88,6 +97,7 @@ export class Metrics {
       registers,
     }).set({ version }, 1);
     this.#addSources();
+    this.#addProblems();
     this.#addProcess();
   }
 
@@ -192,6 +202,30 @@ export class Metrics {
       help: '1 while this process is the leader, otherwise 0.',
       registers: [this.#registry],
       collect: () => leader.set(this.#sources?.isLeading() === true ? 1 : 0),
+    });
+  }
+
+  #addProblems(): void {
+    const gauge: Gauge = new Gauge({
+      name: 'audit_policy_cluster_problem',
+      help: `1 for each cluster whose rollout has failed (problem="failed") or that does not audit (problem="unaudited"). Each problem names at most ${MAX_NAMED_CLUSTERS} clusters. One more series, without a name, counts the rest.`,
+      // Prometheus setups commonly use `namespace` and `cluster` for the scraped Pod.
+      labelNames: ['problem', 'cluster_namespace', 'cluster_name'],
+      registers: [this.#registry],
+      collect: () => {
+        gauge.reset();
+        for (const [problem, clusters] of Map.groupBy(
+          this.#sources?.problems() ?? [],
+          (each) => each.problem,
+        )) {
+          // All replicas must name the same clusters.
+          clusters.sort((a, b) => (`${a.namespace}/${a.name}` < `${b.namespace}/${b.name}` ? -1 : 1));
+          for (const { name, namespace } of clusters.slice(0, MAX_NAMED_CLUSTERS))
+            gauge.set({ problem, cluster_namespace: namespace, cluster_name: name }, 1);
+          if (clusters.length > MAX_NAMED_CLUSTERS)
+            gauge.set({ problem }, clusters.length - MAX_NAMED_CLUSTERS);
+        }
+      },
     });
   }
 

@@ -2,12 +2,14 @@ import { readConditions } from '../../api/condition.ts';
 import { REASONS } from '../../api/reasons.ts';
 import { REPORT_CONDITION, REPORT_REASONS } from '../../api/report-reasons.ts';
 import { ROLLED_OUT } from '../../api/rolled-out.ts';
-import { isFinished } from '../plan/objects/changes.ts';
+import { hasOpenGap, isFinished, type RolloutEntry } from '../plan/objects/changes.ts';
 import { getDesiredHash } from '../plan/rollout/fleet.ts';
 import { getValuesHash } from '../plan/state/record.ts';
 import { isObserver } from '../plan/state/deployed-state.ts';
 import { isManaged } from '../plan/state/control-plane.ts';
 import type { Observed } from '../plan/types.ts';
+import { isLossReason } from '../plan/rollout/lost-policy.ts';
+import type { ClusterProblem } from '../../framework/observability/metrics.ts';
 
 /** The label values of the cluster state metric: all condition and report reasons, plus the states that do not map to a reason. */
 export const CLUSTER_STATES: readonly string[] = [
@@ -32,6 +34,19 @@ export function countByState(clusters: Iterable<Cluster>): Map<string, number> {
     counts.set(state, (counts.get(state) ?? 0) + 1);
   }
   return counts;
+}
+
+/** Lists the clusters that have failed or stopped auditing. A cluster whose repair fails has both problems. */
+export function listProblems(clusters: readonly Cluster[]): ClusterProblem[] {
+  return clusters.flatMap((cluster) => {
+    const { auditPolicy, deleting, name, namespace } = cluster.deployment;
+    const state = readState(cluster);
+    const hasGap = auditPolicy !== undefined && !deleting && hasOpenGap(readHistory(cluster));
+    const problems: ClusterProblem[] = [];
+    if (state === 'RolloutFailed') problems.push({ problem: 'failed', namespace, name });
+    if (isLossReason(state) || hasGap) problems.push({ problem: 'unaudited', namespace, name });
+    return problems;
+  });
 }
 
 /**
@@ -65,8 +80,13 @@ function readState(cluster: Cluster): string {
  */
 function isStillDownAfterFailure(cluster: Cluster): boolean {
   if (cluster.capiCluster?.apiServerLost === undefined || cluster.deployment.deleting) return false;
-  const changes = (isObserver(cluster) ? cluster.report : cluster.configMap)?.changes ?? [];
-  return changes.find(({ phase }) => phase === 'failed' || isFinished(phase))?.phase === 'failed';
+  return (
+    readHistory(cluster).find(({ phase }) => phase === 'failed' || isFinished(phase))?.phase === 'failed'
+  );
+}
+
+function readHistory(cluster: Cluster): readonly RolloutEntry[] {
+  return (isObserver(cluster) ? cluster.report : cluster.configMap)?.changes ?? [];
 }
 
 function readReportReason({ deployment, report }: Cluster): string | undefined {
@@ -77,7 +97,8 @@ function readReportReason({ deployment, report }: Cluster): string | undefined {
   // KCM does not write anything for a dry-run ClusterDeployment, so do not trigger the alert for undelivered policies.
   if (deployment.dryRun && rolledOut?.reason === 'RollingOut' && agrees?.status === 'False') return 'DryRun';
   if (agrees?.status !== 'True') return agrees?.reason;
-  if (rolledOut?.reason === 'RollingOut') return rolledOut.reason;
+  if (rolledOut?.reason === 'RollingOut' || rolledOut?.reason === 'ControlPlaneUnreadable')
+    return rolledOut.reason;
   // If the nodes cannot be observed, the cluster is counted as Succeeded, the same as when KCM is not installed.
   return deployment.auditPolicy === undefined ? undefined : 'Succeeded';
 }

@@ -10,7 +10,7 @@ import {
   type LeaderElectorOptions,
   type Leadership,
 } from '../../framework/runtime/leader-election.ts';
-import { countByState, measureLongestWait } from './cluster-states.ts';
+import { countByState, listProblems, measureLongestWait } from './cluster-states.ts';
 import { ClusterStore } from './cluster-store.ts';
 import { observe } from './cluster/observe.ts';
 import { ControllerSet, type ControllerSettings } from './controller-set.ts';
@@ -77,6 +77,7 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
     watchAges: () => reflectors.watchAges(),
     unreadableNamespaces: () => reflectors.unreadableNamespaces(),
     clusters: () => countByState(observeAll()),
+    problems: () => listProblems(observeAll()),
     longestWaitSeconds: () => measureLongestWait(observeAll()),
     clustersAwaitingCanary: () => controllers?.countAwaitingCanary() ?? 0,
     isLeading: () => controllers !== undefined,

@@ -24,7 +24,16 @@ interface Rule {
 
 const TARGET = { namespace: NAMESPACE, service: `${RELEASE}-metrics` };
 /** The labels that a case must state if its alert has them. */
-const NAMING_LABELS = ['controller', 'instance', 'kind', 'name', 'queue', 'state'];
+const NAMING_LABELS = [
+  'cluster_name',
+  'cluster_namespace',
+  'controller',
+  'instance',
+  'kind',
+  'name',
+  'queue',
+  'state',
+];
 
 let folder: string;
 let rules: Rule[];
@@ -101,7 +110,8 @@ test('every alert has one test case that triggers it and one that falls just sho
 
 test('alert annotations use only labels that the alert has', () => {
   for (const { alert, annotations } of rules) {
-    const used = [...JSON.stringify(annotations).matchAll(/\$labels\.(\w+)/g)].map(([, name]) => name);
+    const unguarded = JSON.stringify(annotations).replaceAll(/\{\{ with .*?\{\{ else \}\}/g, '');
+    const used = [...unguarded.matchAll(/\$labels\.(\w+)/g)].map(([, name]) => name);
     for (const { labels = {} } of ALERT_CASES[alert]?.fires ?? [])
       expect(Object.keys(labels)).toEqual(expect.arrayContaining(used));
   }
@@ -116,6 +126,38 @@ describe.each(Object.entries(ALERT_CASES))('%s', (alertname, { fires, isSilent }
     expect(await runPromtool(each, buildFiringQuery(each.minutes - (each.silentFrom ?? 0)), [])).toBe(
       'SUCCESS',
     );
+  });
+});
+
+describe.each([
+  ['AuditPolicyRolloutFailed', 'failed', 'RolloutFailed'],
+  ['AuditPolicyNotConsumed', 'unaudited', 'NotConsumed'],
+])('%s names its clusters', (alertname, problem, state) => {
+  const [a, b] = ['a', 'b'].map((name) => ({ cluster_namespace: 'fleet', cluster_name: name }));
+  const toSeries = (labels = {}) => `audit_policy_cluster_problem${formatLabels({ problem, ...labels })}`;
+  const firing = FIRING.replace('ALERTS{', `ALERTS{alertname="${alertname}",`);
+  const series = { [clusters(state)]: '2x5', [toSeries(a)]: '1x5', [toSeries(b)]: '1x5' };
+  const named = [a, b].map((labels) => ({ alertname, ...labels }));
+
+  test('each cluster has one alert', async () => {
+    expect(await runPromtool({ series, minutes: 5 }, firing, named)).toBe('SUCCESS');
+  });
+
+  test('one more alert covers the clusters beyond the cap', async () => {
+    const capped = { ...series, [toSeries()]: '40x5' };
+    expect(await runPromtool({ series: capped, minutes: 5 }, firing, [...named, { alertname }])).toBe(
+      'SUCCESS',
+    );
+  });
+
+  test('the alerts outlast the operator, and end when a new leader sees no problem', async () => {
+    const dead = {
+      ...series,
+      'audit_policy_leader{pod="a"}': '1x5 _x60 1x9',
+      'audit_policy_leader{pod="b"}': '0x5',
+    };
+    expect(await runPromtool({ series: dead, minutes: 60 }, firing, named)).toBe('SUCCESS');
+    expect(await runPromtool({ series: dead, minutes: 70 }, firing, [])).toBe('SUCCESS');
   });
 });
 

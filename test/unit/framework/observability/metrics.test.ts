@@ -1,5 +1,9 @@
 import { ANNOTATION_CHANGES } from '../../../../src/api/names.ts';
-import { countByState, CLUSTER_STATES } from '../../../../src/operator/controllers/cluster-states.ts';
+import {
+  countByState,
+  listProblems,
+  CLUSTER_STATES,
+} from '../../../../src/operator/controllers/cluster-states.ts';
 import { errorFromStatus } from '../../../../src/framework/kube/errors.ts';
 import type { ExchangeInfo } from '../../../../src/framework/kube/http-transport.ts';
 import { getVerb } from '../../../../src/framework/kube/transport.ts';
@@ -27,14 +31,14 @@ function exchange(name: string, status: number | undefined, error?: unknown): Ex
 }
 
 /** Returns the metrics of an operator that has reconciled a fleet of this size. */
-async function scrape(clusters: number): Promise<string[]> {
+async function scrape(clusters: number, reason = 'Succeeded'): Promise<string[]> {
   const metrics = new Metrics('1.2.3');
   const names = Array.from({ length: clusters }, (_, index) => `secret-${index}`);
   const deployments = names.map((name, index) =>
     cluster(
       name,
       index % 2 === 0 ? { auditPolicy: `policy-of-${name}` } : {},
-      ['Succeeded', `Made-up-${name}`][index % 3],
+      [reason, `Made-up-${name}`][index % 3],
     ),
   );
   metrics.setSources({
@@ -42,6 +46,7 @@ async function scrape(clusters: number): Promise<string[]> {
     unreadableNamespaces: () => [],
     watchAges: () => new Map([['configmaps', 1500]]),
     clusters: () => countByState(deployments),
+    problems: () => listProblems(deployments),
     longestWaitSeconds: () => 90,
     clustersAwaitingCanary: () => 0,
     isLeading: () => true,
@@ -63,13 +68,26 @@ async function scrape(clusters: number): Promise<string[]> {
 const listSeries = (lines: readonly string[]) =>
   lines.map((line) => line.slice(0, line.lastIndexOf(' '))).sort();
 
-test('the number of series does not grow with the fleet, and no cluster names are exposed', async () => {
+test('the number of series does not grow with the fleet, and no healthy cluster is named', async () => {
   const few = await scrape(3);
   const many = await scrape(5_000);
   expect(listSeries(many)).toEqual(listSeries(few));
-  expect(many.length).toBeLessThanOrEqual(80);
+  expect(many.length).toBeLessThanOrEqual(81);
   expect(many.join('\n')).not.toMatch(/secret|tenant|policy-of|Made-up/);
   expect(many).toContain('audit_policy_reconcile_total{controller="clusters",result="success"} 5000');
+});
+
+test.each([
+  ['RolloutFailed', 'failed'],
+  ['NotConsumed', 'unaudited'],
+  ['NothingRecorded', 'unaudited'],
+])('100 clusters in state %s are named as %s, and one series counts the rest', async (reason, problem) => {
+  const metric = `audit_policy_cluster_problem{problem="${problem}"`;
+  const list = async (clusters: number) =>
+    (await scrape(clusters, reason)).filter((line) => line.includes('cluster_problem'));
+  expect(await list(3)).toEqual([`${metric},cluster_namespace="tenant-secret-0",cluster_name="secret-0"} 1`]);
+  expect(await list(300)).toHaveLength(100);
+  expect((await list(3000)).slice(100)).toEqual([`${metric}} 900`]);
 });
 
 describe('clusters by state', () => {
