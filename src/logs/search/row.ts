@@ -23,6 +23,7 @@ const MAX_NAME_LENGTH = 400;
 const MATCH_NOTES: Readonly<Record<Match | 'earlierSession', string>> = {
   exact: '',
   subresource: '',
+  creation: ' (creates the object)',
   collection: ' (may include the object)',
   allNamespaces: ' (in all namespaces)',
   namespace: ' (with everything in it)',

@@ -91,7 +91,7 @@ export class Search {
     // A deletecollection is selected whatever the name is, so it does not prove that the name is right.
     const isAnyName = selectors.name !== undefined && event.request.verb === 'deletecollection';
     const isExact = match === 'exact' && !isAnyName;
-    if (isExact || match === 'generated') this.#emptyResult = undefined;
+    if (isExact || match === 'generated' || match === 'creation') this.#emptyResult = undefined;
     if (isTable) {
       this.rows.add(
         line.event,
@@ -135,7 +135,7 @@ export class Search {
         ? []
         : (this.#emptyResult?.describe(this.#hasOutput || !this.rows.isEmpty).split('\n') ?? [])),
       this.#omitted > 0 && related === undefined
-        ? `Add --related to include ${count(this.#omitted, 'more event')} that may concern these objects, such as lists and subresources.`
+        ? `Add --related to include ${count(this.#omitted, 'more event')} that may concern these objects, such as lists, subresources and creations by apply.`
         : '',
       needsResource && (related ?? isTable)
         ? 'Add --resource to also see lists, watches, creations and deletions that do not name the object.'

@@ -20,6 +20,7 @@ export interface TargetSelectors {
 export type Match =
   | 'exact'
   | 'subresource'
+  | 'creation'
   | 'collection'
   | 'allNamespaces'
   | 'namespace'
@@ -66,16 +67,25 @@ function compileScope(selectors: TargetSelectors, scope: string): Matcher {
   const matchName = compileNames(selectors);
   const deletesNamespace = compileNamespaceDeletion(selectors, matchesNamespace);
   const deletesDefinition = compileDefinitionDeletion(selectors, matchesType);
-  const isRelatedType: RequestMatcher = (request) =>
-    request.subresource !== '' &&
-    (matchesType({ ...request, subresource: '' }) || listEquivalentSessions(request).some(matchesType));
+  const selectsCreate = verbs.includes('create');
+  const matchRelatedType: Matcher = (event) => {
+    const { request } = event;
+    if (request.subresource === '')
+      return selectsCreate && isImplicitCreation(event) && matchesType({ ...request, verb: 'create' })
+        ? 'creation'
+        : undefined;
+    const isRelated =
+      matchesType({ ...request, subresource: '' }) || listEquivalentSessions(request).some(matchesType);
+    return isRelated ? 'subresource' : undefined;
+  };
   const matchObject: Matcher = (event) => {
     const { request } = event;
     const isType = isDeletion(request) ? listDeletions(request).some(matchesType) : matchesType(request);
-    if (!isType && !isRelatedType(request)) return undefined;
+    const byType = isType ? 'exact' : matchRelatedType(event);
+    if (byType === undefined) return undefined;
     const byName = matchName(event);
     if (byName === undefined) return undefined;
-    if (matchesNamespace(request.namespace)) return isType ? byName : 'subresource';
+    if (matchesNamespace(request.namespace)) return isType ? byName : byType;
     return spansNamespaces(request) ? 'allNamespaces' : undefined;
   };
   return (event) => {
@@ -84,6 +94,12 @@ function compileScope(selectors: TargetSelectors, scope: string): Matcher {
     if (deletesNamespace(event.request)) return 'namespace';
     return deletesDefinition(event.request) ? 'definition' : undefined;
   };
+}
+
+/** A server-side apply, and an update of some resources, creates an object that is missing. Only the status code shows that. */
+function isImplicitCreation(event: LoggedRequest): boolean {
+  const { verb } = event.request;
+  return (verb === 'patch' || verb === 'update') && event.status === 201;
 }
 
 function spansNamespaces({ apiGroup, namespace, resource, verb }: RequestAttributes): boolean {

@@ -7,6 +7,7 @@ import { LEVELS } from '../../../policy/types.ts';
 import { classifyUser } from '../model/actors.ts';
 import { measureManagedFields } from '../model/managed-fields.ts';
 import type { EventHash, RecordedEvent } from '../model/recorded-event.ts';
+import { isEviction } from '../model/security-relevant.ts';
 
 /** Measures the parts of an event. Returns undefined if the event has no valid level or no stage. */
 export function toRecordedEvent(line: EventLine): RecordedEvent | undefined {
@@ -37,7 +38,7 @@ export function toRecordedEvent(line: EventLine): RecordedEvent | undefined {
     receivedBytes: () => bytes - requestBody - responseBody - measureLaterFields(event, request),
     impersonatedUser: readImpersonatedUser(event.impersonatedUser),
     person: findPerson(event.user, request.user, annotations),
-    isDryRun: isDryRun(asString(event.requestURI), request.verb, requestObject),
+    isDryRun: isDryRun(asString(event.requestURI), request, requestObject),
     hasRequestBody: requestBody > 0,
     hasResponseBody: responseBody > 0,
     isAmbiguous,
@@ -95,7 +96,10 @@ export function readSessionName(user: unknown): string {
  * Clients control the URI, so the `dryRun` parameter is only trusted where kube-apiserver honours it. kube-apiserver ignores the query
  * string of a delete request that has a body, and levels below Request do not show whether there was a body.
  */
-function isDryRun(uri: string, verb: string, body: string | undefined): boolean {
+function isDryRun(uri: string, request: RequestAttributes, body: string | undefined): boolean {
+  const { verb } = request;
+  if (isEviction(request) && getList(tryParse(body ?? '{}'), 'deleteOptions', 'dryRun').includes('All'))
+    return true;
   if (verb === 'create' || verb === 'update' || verb === 'patch')
     return (
       uri.includes('dryRun=All') &&
