@@ -138,6 +138,7 @@ function listWarnings(current: ClusterClass, patched: ClusterClass, log: LogSett
       current.patches.some(({ isOurs }) => isOurs) &&
       'this patch differs from the one in the class, so applying it replaces the control-plane nodes of all clusters with a policy, without a canary. To change one cluster at a time, patch a copy of the class, and move the clusters to it',
     describeExtension(patched),
+    describeOverriddenLog(current, log),
     kept.length > 0 && `the class keeps its own ${kept.join(', ')}`,
     selinuxLogDir !== undefined &&
       log.logPath !== '-' &&
@@ -145,4 +146,17 @@ function listWarnings(current: ClusterClass, patched: ClusterClass, log: LogSett
       `under SELinux, kube-apiserver cannot write ${log.logPath}, and does not start. Use a file in ${selinuxLogDir}`,
     describePermanentField(patched),
   ].flatMap((warning) => (warning ? `${warning}.` : []));
+}
+
+/** An extension such as Nutanix's adds only the log flags that are missing, and the audit patch runs first. */
+function describeOverriddenLog(clusterClass: ClusterClass, log: LogSettings): string | undefined {
+  const flags = selectLogFlags(clusterClass, log).flatMap(({ isSetByClass, name, value }) =>
+    isSetByClass ? [] : `${name}=${value}`,
+  );
+  if (flags.length === 0 || !clusterClass.patches.some(({ isExternal }) => isExternal)) return undefined;
+  const effect =
+    log.logPath === '-'
+      ? 'sends the log to standard output instead of any log file'
+      : 'replaces any log file and retention';
+  return `the patch sets ${flags.join(', ')}, which ${effect} that the Runtime Extension would choose. To keep those settings, copy the audit-log flags of a running cluster's control plane into the class's template, and run this command again without --log-path`;
 }
