@@ -13,6 +13,7 @@ import { renderQuestions } from '../logs/report/questions.ts';
 import { quoteShellWord } from '../text/escape.ts';
 import { findFirstEvent, isEvent } from './asked-event.ts';
 import { renderLineLink, asSentence } from './findings.ts';
+import type { AuditPolicy } from '../policy/types.ts';
 
 export interface RequestForm {
   /** A kubectl command, or an audit event in any supported log format. */
@@ -60,7 +61,7 @@ export function renderDecisionView(content: PolicyContent, form: RequestForm): D
   const policy = content.accepted?.policy ?? content.running;
   if (policy === undefined) return toNotice('kube-apiserver cannot load this policy. Fix its errors first.');
   try {
-    const { requests, notes, args } = parseRequestForm(form);
+    const { requests, notes, args } = parseRequestForm(form, policy);
     const explained = requests.map((sent) => ({ ...sent, explanation: explain(policy, sent.request) }));
     const answers = explained.map((sent) => renderExplanation(sent, (rule) => renderRuleLink(content, rule)));
     return {
@@ -91,7 +92,10 @@ function renderRuleLink({ locate }: PolicyContent, rule: number): Html {
 }
 
 /** Parses the form into requests, and builds the arguments for the equivalent `explain` command. Throws `UnclearRequest`. */
-function parseRequestForm(form: RequestForm): { requests: SentRequest[]; notes: string[]; args: string[] } {
+function parseRequestForm(
+  form: RequestForm,
+  policy: AuditPolicy,
+): { requests: SentRequest[]; notes: string[]; args: string[] } {
   const { request } = form;
   const user = form.user.trim();
   const groups = form.groups.split(/[\s,]+/).filter(Boolean);
@@ -114,7 +118,7 @@ function parseRequestForm(form: RequestForm): { requests: SentRequest[]; notes: 
       'this page cannot read the file of -f. Write, for example: kubectl create deployment web',
     );
   const userArgs = user === '' ? [] : ['--user', user];
-  const { steps, notes } = predictRequests(words);
+  const { steps, notes } = predictRequests(words, undefined, undefined, [policy]);
   return {
     requests: steps
       .filter(({ isMain }) => isMain)

@@ -1,4 +1,5 @@
 import { API_RESOURCES, type ApiResource } from './kubernetes-api.ts';
+import type { AuditPolicy } from './types.ts';
 
 export interface NamedResource {
   resource: string;
@@ -49,16 +50,31 @@ export function resolveKind(apiVersion: string, kind: string): NamedResource {
     : { ...found, resource: pluralize(kind), version: apiVersion.slice(slash + 1) };
 }
 
-/** Resolves a resource on a kubectl command line. kubectl accepts a custom resource's kind or singular, so the plural is guessed. */
-export function guessResource(word: string, group?: string): NamedResource {
+/**
+ * Resolves a resource on a kubectl command line. kubectl accepts a custom resource's kind or singular, so the plural is guessed, unless a
+ * policy lists the word itself as a plural, as with `hardware`.
+ */
+export function guessResource(
+  word: string,
+  group?: string,
+  policies: readonly AuditPolicy[] = [],
+): NamedResource {
   const found = findResource(word, group);
   if (found.isKnown) return found;
   const name = found.resource.toLowerCase();
-  return {
-    ...found,
-    resource: /[^s]s$/.test(name) ? name : pluralize(name),
-    group: group ?? trimVersion(found.group),
-  };
+  const resolvedGroup = group ?? trimVersion(found.group);
+  const listed = policies.flatMap((policy) => listResourceNames(policy, resolvedGroup));
+  const isPlural =
+    /[^s]s$/.test(name) || (listed.includes(found.resource) && !listed.includes(pluralize(name)));
+  return { ...found, resource: isPlural ? name : pluralize(name), group: resolvedGroup };
+}
+
+/** Lists the resources of an API group that a policy mentions, without their subresources. */
+export function listResourceNames({ rules = [] }: AuditPolicy, apiGroup: string): string[] {
+  return rules
+    .flatMap(({ resources = [] }) => resources)
+    .filter(({ group }) => group === apiGroup || group === '*')
+    .flatMap(({ resources = [] }) => resources.map((name) => name.split('/')[0] ?? ''));
 }
 
 /** Converts kubectl's `VERSION.GROUP` to the group. */

@@ -1,6 +1,6 @@
 import type { RequestAttributes } from '../../policy/evaluate.ts';
 import { API_RESOURCES } from '../../policy/kubernetes-api.ts';
-import { findResource, guessResource, trimVersion } from '../../policy/resource-name.ts';
+import { findResource, guessResource, listResourceNames, trimVersion } from '../../policy/resource-name.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { checkExpectation, type CommentedPolicy, type ExpectationResult } from './expectation.ts';
 import type { PolicyTestCase } from './test-file.ts';
@@ -32,14 +32,14 @@ export function checkWithoutGuessing(
 
 /** Lists the requests that the test could also mean, as far as the policy can tell them apart. */
 function listAlternatives(
-  { rules = [] }: AuditPolicy,
+  policy: AuditPolicy,
   request: RequestAttributes,
   { kubectl, request: spec }: PolicyTestCase,
 ): RequestAttributes[] {
   const { resource, apiGroup: given, apiVersion, isResourceRequest } = request;
   const isUrl = !isResourceRequest || spec.url !== undefined || kubectl?.includes(' --raw') === true;
   if (isUrl || findResource(resource, given).isKnown) return [];
-  const entries = rules.flatMap(({ resources = [] }) => resources);
+  const entries = (policy.rules ?? []).flatMap(({ resources = [] }) => resources);
   const customGroups = entries
     .map(({ group = '' }) => group)
     .filter((group) => group !== '*' && !BUILT_IN_GROUPS.has(group));
@@ -49,16 +49,20 @@ function listAlternatives(
       : [trimVersion(given)];
   const plural = guessResource(resource, OTHER_GROUP).resource;
   // A manifest, which has an apiVersion, states the kind. A plural in `request` is taken at its word.
-  const mayBeShort = kubectl === undefined ? plural !== resource : apiVersion === '';
+  const mayBeShort =
+    kubectl === undefined ? plural !== resource : apiVersion === '' && !isQualifiedPlural(resource, kubectl);
   return groups.flatMap((apiGroup) => {
-    const names = entries
-      .filter(({ group }) => group === apiGroup || group === '*')
-      .flatMap(({ resources = [] }) => resources.map((name) => name.split('/')[0] ?? ''));
+    const names = listResourceNames(policy, apiGroup);
     const similar = names.includes(resource)
       ? []
       : names.filter((name) => isOtherPlural(plural, name) || (mayBeShort && isShortName(plural, name)));
     return [...new Set([resource, ...similar])].map((name) => ({ ...request, apiGroup, resource: name }));
   });
+}
+
+/** A command that has PLURAL.GROUP has followed the advice. Short names such as `ks` and `crs` also end in "s". */
+function isQualifiedPlural(resource: string, kubectl: string): boolean {
+  return resource.length > 3 && kubectl.includes(`${resource}.`);
 }
 
 /** Whether two words differ only in a plural ending, as with redis and redises, proxies and proxys, or indexes and indices. */

@@ -90,7 +90,7 @@ export const COMMANDS_WITHOUT_REQUESTS: readonly string[] = [
 ];
 
 function listTargets(line: KubectlCommand): Target[] {
-  return parseTargets(line, line.objects, line.apiGroup).map((target) => {
+  return parseTargets(line, line.objects, line.apiGroup, line.policies).map((target) => {
     const subresource = line.flags.get('subresource')?.at(-1);
     return subresource === undefined ? target : { ...target, resource: { ...target.resource, subresource } };
   });

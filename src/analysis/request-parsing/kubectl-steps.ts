@@ -8,6 +8,7 @@ import {
 } from '../../policy/request-path.ts';
 import { UnclearRequest } from './request-spec.ts';
 import { type NamedResource, findResource, guessResource, resolveKind } from '../../policy/resource-name.ts';
+import type { AuditPolicy } from '../../policy/types.ts';
 
 export interface ManifestObject {
   apiVersion: string;
@@ -34,6 +35,7 @@ export function parseTargets(
   { args, flags }: KubectlLine,
   objects: readonly ManifestObject[] | undefined,
   group?: string,
+  policies?: readonly AuditPolicy[],
 ): Target[] {
   if (flags.has('filename') || flags.has('kustomize')) {
     if (objects === undefined || flags.has('kustomize'))
@@ -47,24 +49,25 @@ export function parseTargets(
   const [first, ...names] = args;
   if (first === undefined)
     throw new UnclearRequest('no resource given. Name one, such as pods or deployment/web');
-  if (args.every((arg) => arg.includes('/'))) return args.map((arg) => parseTypeAndName(arg, group));
+  if (args.every((arg) => arg.includes('/')))
+    return args.map((arg) => parseTypeAndName(arg, group, policies));
   if (first.includes('/'))
     throw new UnclearRequest(
       `"${first}" is TYPE/NAME, but the other arguments are not. Use the same form for all of them`,
     );
   const types = first.split(',').flatMap((word) => (word === 'all' ? CATEGORY_ALL : [word]));
   return types.flatMap((word) => {
-    const resource = guessResource(word, group);
+    const resource = guessResource(word, group, policies);
     return names.length === 0
       ? [{ word, resource, name: '' }]
       : names.map((name) => ({ word, resource, name }));
   });
 }
 
-function parseTypeAndName(text: string, group?: string): Target {
+function parseTypeAndName(text: string, group?: string, policies?: readonly AuditPolicy[]): Target {
   const [word = '', name = '', ...more] = text.split('/');
   if (word === '' || name === '' || more.length > 0) throw new UnclearRequest(`"${text}" is not TYPE/NAME`);
-  return { word, resource: guessResource(word, group), name };
+  return { word, resource: guessResource(word, group, policies), name };
 }
 
 function fromManifest({ apiVersion, kind, name, namespace }: ManifestObject): Target {
@@ -91,6 +94,8 @@ export interface KubectlCommand extends KubectlLine {
   objects?: readonly ManifestObject[];
   /** The API group to use for a resource that this tool does not know. */
   apiGroup?: string;
+  /** The policies that will decide the requests. */
+  policies?: readonly AuditPolicy[];
 }
 
 /** Placeholder for the name of each object in a list. */

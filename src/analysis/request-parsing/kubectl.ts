@@ -4,6 +4,7 @@ import { parseKubectl, type KubectlLine, withoutKubectl } from './kubectl-line.t
 import type { ManifestObject, Step } from './kubectl-steps.ts';
 import { type RequestNote, noteUnknownResource, UnclearRequest } from './request-spec.ts';
 import { findResource } from '../../policy/resource-name.ts';
+import type { AuditPolicy } from '../../policy/types.ts';
 
 export interface KubectlRequests {
   steps: readonly Step[];
@@ -16,12 +17,14 @@ const WRITES: readonly string[] = ['create', 'update', 'patch', 'delete'];
  * Predicts the requests that kubectl 1.36 sends for a command line, without running it.
  * @param objects the objects in the `-f` files, or undefined if the files were not read
  * @param apiGroup the group of a resource that is not in the built-in table
+ * @param policies show which plurals of custom resources need no guess
  * @throws UnclearRequest if the command is unknown or sends no requests
  */
 export function predictRequests(
   line: readonly string[],
   objects?: readonly ManifestObject[],
   apiGroup?: string,
+  policies: readonly AuditPolicy[] = [],
 ): KubectlRequests {
   const parsed = parse(line);
   const { command, flags } = parsed;
@@ -29,6 +32,7 @@ export function predictRequests(
   if (build === undefined) throw toUnknownCommandError(command);
   const all = build({
     ...parsed,
+    policies,
     ...(objects === undefined ? {} : { objects }),
     ...(apiGroup === undefined ? {} : { apiGroup }),
   });

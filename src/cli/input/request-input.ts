@@ -18,6 +18,7 @@ import { readInputs, type Input } from './files.ts';
 import { readEvents } from './log-events.ts';
 import { findLogs } from './log-files.ts';
 import { createReadError } from './objects.ts';
+import type { PolicyContent } from '../../policy/content.ts';
 
 export interface RequestInput {
   request: RequestAttributes;
@@ -50,6 +51,7 @@ export function readSpecRequest(spec: RequestSpec): RequestInputs {
 export async function readKubectlRequests(
   line: readonly string[],
   spec: RequestSpec,
+  policies: readonly PolicyContent[],
   io: Io,
   resolvePath: (path: string) => string = (path) => path,
 ): Promise<RequestInputs> {
@@ -57,7 +59,8 @@ export async function readKubectlRequests(
   const objects =
     files.length === 0 ? undefined : readManifestObjects(await readInputs(files.map(resolvePath), io));
   const { user, groups } = toRequestUser(spec);
-  const { steps, notes } = predictRequests(line, objects, spec.apiGroup);
+  const loaded = policies.flatMap(({ accepted, running }) => accepted?.policy ?? running ?? []);
+  const { steps, notes } = predictRequests(line, objects, spec.apiGroup, loaded);
   return {
     requests: steps.map(({ target, isMain, note }) => ({
       request: { user, groups, ...target },

@@ -3,7 +3,7 @@ import { explain } from '../../../analysis/explain.ts';
 import type { RequestSpec } from '../../../analysis/request-parsing/request-spec.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import { collect, createOutputOption, createVersionOption } from '../../input/options.ts';
-import { readPolicies } from '../../input/policies.ts';
+import { readPolicies, type CheckedPolicy } from '../../input/policies.ts';
 import {
   withUsageErrors,
   readSpecRequest,
@@ -91,8 +91,8 @@ export function addExplain(program: Command, io: Io, finish: Finish): void {
     .action(async (line: string[], options: Options) => {
       if (given.size > 1)
         throw new UsageError('--user and --no-user contradict each other. Remove one of them.');
-      const inputs = await withUsageErrors(() => readRequests(line, options, io));
       const policies = await readPolicies(options.filename, options.kubernetesVersion, io);
+      const inputs = await withUsageErrors(() => readRequests(line, options, policies, io));
       const explained: ExplainedRequest[] = [];
       for (const policy of policies) {
         const evaluated = resolveRunningPolicy(policy, io);
@@ -130,6 +130,7 @@ const SPEC_OPTIONS = [
 function readRequests(
   line: readonly string[],
   options: Options,
+  policies: readonly CheckedPolicy[],
   io: Io,
 ): RequestInputs | Promise<RequestInputs> {
   const { event, user, group, apiGroup } = options;
@@ -155,7 +156,7 @@ function readRequests(
         `the kubectl command already describes the request. Remove --${toKebabCase(first)}${alternative}.`,
       );
     }
-    return readKubectlRequests(line, common, io);
+    return readKubectlRequests(line, common, policies, io);
   }
   if (given.length === 0)
     throw new UsageError('no request given. Use --verb and --resource, --url, --event, or -- kubectl …');
