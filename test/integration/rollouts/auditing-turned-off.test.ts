@@ -215,7 +215,10 @@ test('a control plane that stays unreadable becomes Unknown after five minutes, 
     await scenario.fleet.createPolicy('p');
     await install(scenario, 'c');
     await scenario.settledWrites();
-    const rule = proxy.add({ match: { kind: 'kubeadmcontrolplanes' }, fault: { do: 'answer', status: 500 } });
+    const removeFault = proxy.add({
+      match: { kind: 'kubeadmcontrolplanes' },
+      fault: { do: 'answer', status: 500 },
+    });
     await scenario.api.mergePatch(helmReleases(scenario.namespace, 'c'), { spec: { interval: '7m' } });
     const from = await scenario.settledWrites();
     await clock.pass(3 * 60_000);
@@ -223,7 +226,7 @@ test('a control plane that stays unreadable becomes Unknown after five minutes, 
     expect(scenario.writesSince(from)).toEqual([]);
     await clock.pass(4 * 60_000);
     await scenario.waitFor('c', 'Unknown', 'ControlPlaneUnreadable');
-    rule.remove();
+    removeFault();
     await annotate(scenario, 'c', 'wave', '1');
     await scenario.waitFor('c', 'True', 'Succeeded');
   } finally {
