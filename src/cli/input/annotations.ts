@@ -1,19 +1,14 @@
-import { readObjects, type ParsedObject } from '../../analysis/embedded/objects.ts';
-import { at, isObject } from '../../api/json.ts';
 import * as names from '../../api/names.ts';
 import { LAST_WAVE, readWave } from '../../operator/plan/objects/cluster-deployment.ts';
 import { MISSING_ZONE_WARNING, parseSchedule } from '../../operator/plan/window/parse.ts';
 import { parseKubernetesVersion } from '../../policy/kubernetes-version.ts';
 import { withPosition, type Problem } from '../../policy/problem.ts';
-import { findClosest } from '../../policy/suggest.ts';
+import { findIntendedKey } from '../../operator/webhook/unknown-keys.ts';
 import { quoted } from '../../text/escape.ts';
 import { parseLongDuration } from '../../text/format.ts';
 import type { Input } from './files.ts';
-import { findKnownKind, type KnownKind } from './objects.ts';
-
-const PREFIX = 'auditpolicy.dev/';
-/** Flux or Helm replaces such a value before the object is applied. */
-const PLACEHOLDER = /\$\{|\{\{/;
+import { findAnnotationSites, type AnnotationSite } from './annotation-sites.ts';
+import type { KnownKind } from './objects.ts';
 
 /** Returns what is wrong with a value, or undefined. */
 type Check = (value: string) => string | undefined;
@@ -22,13 +17,25 @@ const expecting =
   (what: string, isValid: (value: string) => boolean): Check =>
   (value) =>
     isValid(value) ? undefined : `${quoted(value)} is not ${what}`;
+const isNameOrEmpty = (value: string) => value === '' || names.isObjectName(value);
 const checkBoolean = expecting('"true" or "false"', (value) => /^(?:true|false|)$/.test(value));
 const checkHash = expecting('a hash of 8 characters, or "none"', (value) =>
   /^(?:[0-9a-f]{8}|none|)$/.test(value),
 );
 
-/** The annotations that users write. Those without a kind are read on both kinds. */
-const ANNOTATIONS: Readonly<Record<string, { kind?: KnownKind; check: Check }>> = {
+type Key = (typeof names.USER_ANNOTATIONS)[number] | typeof names.ANNOTATION_REQUIRED;
+
+/** The type makes a new annotation fail to compile until it has a check. Those without a kind are read on clusters and policies. */
+const ANNOTATIONS: Readonly<Record<Key, { kind?: KnownKind; check: Check }>> = {
+  [names.ANNOTATION_POLICY]: {
+    kind: 'ClusterDeployment',
+    check: expecting('the name of a policy in the same namespace', isNameOrEmpty),
+  },
+  [names.ANNOTATION_ETCD_MEMBER_REMOVED]: {
+    kind: 'ClusterDeployment',
+    check: expecting('the name of a Machine', isNameOrEmpty),
+  },
+  [names.ANNOTATION_REQUIRED]: { kind: 'Cluster', check: checkBoolean },
   [names.ANNOTATION_PAUSED]: { check: checkBoolean },
   [names.ANNOTATION_CHANGE_NOW]: { check: checkHash },
   [names.ANNOTATION_APPROVED]: { kind: 'ClusterDeployment', check: checkHash },
@@ -52,66 +59,66 @@ const ANNOTATIONS: Readonly<Record<string, { kind?: KnownKind; check: Check }>> 
   },
 };
 
+/** `commonAnnotations` puts an annotation on objects of every kind, so only these kinds suggest a mistake. */
+const CONFUSABLE_KINDS = ['ClusterDeployment', 'ClusterAuditPolicy', 'Cluster', 'HelmRelease'];
+
 export interface CheckedAnnotations {
   source: Input;
   problems: Problem[];
+  /** The annotations whose values are not known before rendering. */
+  skipped: AnnotationSite[];
 }
 
-/** Checks the operator's annotations on ClusterDeployments and ClusterAuditPolicies. Returns one entry for each object that has any. */
+/** Checks the operator's annotations. Returns one entry for each file that has any. */
 export function checkAnnotations(inputs: readonly Input[]): CheckedAnnotations[] {
-  return inputs
-    .filter(({ text }) => text.includes(PREFIX))
-    .flatMap((source) =>
-      readObjects(source.text).flatMap((object) => {
-        const problems = checkObject(object);
-        return problems ? [{ source, problems }] : [];
-      }),
-    );
-}
-
-function checkObject(object: ParsedObject): Problem[] | undefined {
-  const kind = findKnownKind(object);
-  const annotations = at(object.value, 'metadata', 'annotations');
-  if ((kind !== 'ClusterDeployment' && kind !== 'ClusterAuditPolicy') || !isObject(annotations))
-    return undefined;
-  const ours = Object.entries(annotations).filter(([name]) => name.startsWith(PREFIX));
-  if (ours.length === 0) return undefined;
-  return ours.flatMap(([name, value]) => {
-    const [severity, text] = checkAnnotation(kind, name, value) ?? [];
-    if (severity === undefined) return [];
-    const position = object.findPosition(['metadata', 'annotations', name], 'key');
-    return withPosition(
-      { code: 'InvalidAnnotation', severity, path: '', message: `annotation ${quoted(name)} ${text ?? ''}` },
-      position,
-    );
+  return inputs.flatMap((source) => {
+    const sites = findAnnotationSites(source.text);
+    if (sites.length === 0) return [];
+    const skipped = sites.filter(({ key, value }) => value === undefined && isUserKey(key));
+    return { source, problems: sites.flatMap(toProblems), skipped };
   });
 }
 
-function checkAnnotation(
-  kind: KnownKind,
-  name: string,
-  value: unknown,
-): [Problem['severity'], string] | undefined {
-  const known = ANNOTATIONS[name];
-  if (known === undefined) {
-    if (Object.values<unknown>(names).includes(name)) return undefined;
-    const meant = findClosest(
-      name.slice(PREFIX.length),
-      Object.keys(ANNOTATIONS).map((each) => each.slice(PREFIX.length)),
-    );
-    return meant === undefined ? undefined : ['error', `is unknown. Rename it to "${PREFIX}${meant}"`];
-  }
-  if (known.kind !== undefined && known.kind !== kind)
-    return ['warning', `has no effect here. Move it to the ${known.kind}`];
-  // In a patch, null removes the annotation. An unquoted Helm expression is parsed as an object.
-  if (value === null || isObject(value)) return undefined;
-  const text = typeof value === 'string' ? value : JSON.stringify(value);
-  if (PLACEHOLDER.test(text)) return undefined;
-  const problem = known.check(text);
+type Verdict = [Problem['severity'], string] | undefined;
+
+function toProblems(site: AnnotationSite): Problem[] {
+  const { key, position, value } = site;
+  const verdict = isUserKey(key) ? (checkKind(key, site) ?? checkValue(key, site)) : checkUnknownKey(key);
+  if (verdict === undefined || value === null) return [];
+  const [severity, text] = verdict;
+  return [
+    withPosition(
+      { code: 'InvalidAnnotation', severity, path: '', message: `annotation ${quoted(key)} ${text}` },
+      position,
+    ),
+  ];
+}
+
+function isUserKey(key: string): key is Key {
+  return Object.hasOwn(ANNOTATIONS, key);
+}
+
+function checkUnknownKey(key: string): Verdict {
+  // The operator writes the other names, which appear in exported objects.
+  if (Object.values<unknown>(names).includes(key)) return undefined;
+  const intended = findIntendedKey(key, Object.keys(ANNOTATIONS));
+  if (intended !== undefined) return ['error', `is unknown. Rename it to "${intended}"`];
+  return ['warning', 'is unknown, and has no effect. See "kubectl audit-policy docs annotations"'];
+}
+
+function checkKind(key: Key, { kind = '' }: AnnotationSite): Verdict {
+  const only = ANNOTATIONS[key].kind;
+  const kinds: string[] = only ? [only] : ['ClusterDeployment', 'ClusterAuditPolicy'];
+  if (kinds.includes(kind) || !CONFUSABLE_KINDS.includes(kind)) return undefined;
+  return ['warning', `has no effect here. Move it to the ${kinds.join(' or ')}`];
+}
+
+function checkValue(key: Key, { value }: AnnotationSite): Verdict {
+  if (!value) return undefined;
+  const problem = ANNOTATIONS[key].check(value.text);
   if (problem !== undefined) return ['error', `is invalid, because ${problem}`];
-  if (typeof value !== 'string')
-    return ['warning', `must be a string. Write ${quoted(text)}, with the quotes`];
-  return name === names.ANNOTATION_WINDOW && parseSchedule(text).hasMissingZone
-    ? ['warning', MISSING_ZONE_WARNING]
-    : undefined;
+  if (!value.isString) return ['warning', `must be a string. Write ${quoted(value.text)}, with the quotes`];
+  if (key === names.ANNOTATION_WINDOW && parseSchedule(value.text).hasMissingZone)
+    return ['warning', MISSING_ZONE_WARNING];
+  return undefined;
 }

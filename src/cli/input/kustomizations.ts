@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises';
-import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { readObjects, type ParsedObject } from '../../analysis/embedded/objects.ts';
 import { locateText } from '../../analysis/embedded/policies.ts';
 import { at, getList, getString } from '../../api/json.ts';
@@ -92,6 +92,20 @@ export class KustomizationReader {
     }
     return { source, folder, value: object.value, patches };
   }
+}
+
+/** Reads the patch files that the given kustomizations reference, and that are not among the inputs. */
+export async function readOtherPatchFiles(inputs: readonly Input[]): Promise<Input[]> {
+  const reader = new KustomizationReader(inputs);
+  const files = new Set<Input>();
+  for (const { file = '' } of inputs) {
+    const kustomization = FILE_NAMES.includes(basename(file))
+      ? await reader.readFolder(dirname(file))
+      : undefined;
+    for (const { source } of kustomization?.patches ?? []) files.add(source);
+  }
+  for (const input of inputs) files.delete(input);
+  return [...files];
 }
 
 export function resolvePath(folder: string, path: string): string {

@@ -1,8 +1,11 @@
+import { existsSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { HERE_DOCUMENT, isPolicyText } from '../../analysis/embedded/policies.ts';
 import type { PolicyContent } from '../../policy/content.ts';
 import type { Problem } from '../../policy/problem.ts';
 import { splitLines } from '../output/problems.ts';
 import type { Input } from './files.ts';
+import { isObject } from '../../api/json.ts';
 
 const TERRAFORM = /\.(?:tf|tfvars|hcl)$/i;
 const SHELL = /\.sh$/i;
@@ -30,15 +33,33 @@ export function isIncomplete(policy: PolicyContent & { source: Input; path?: str
   if (source.isNamed) return false;
   // An unexpanded variable without braces is valid YAML, so even a valid policy can be incomplete.
   if (accepted !== undefined) return path.includes(HERE_DOCUMENT) && /\$[\w(]/.test(accepted.yaml);
-  if (!TEMPLATE.test(source.name) && !path.includes(HERE_DOCUMENT)) return false;
+  if (!isTemplate(source) && !path.includes(HERE_DOCUMENT)) return false;
   const lines = splitLines(source);
+  const hasSubstitution = lines.some((line) => SUBSTITUTION.test(line));
+  // Which documents a template has, and what the first one contains, shows only after rendering.
+  if (hasSubstitution && problems.some(({ code }) => code === 'MultipleDocuments')) return true;
   const isTemplated = ({ code, position }: Problem): boolean => {
     if (code === 'UnsubstitutedPlaceholder') return true;
     // A script may write the header first and append the rules later.
     if (code === 'NoRules' && source.text.includes('>>')) return true;
     // The parser may report the error several lines after the placeholder that caused it.
-    if (code === 'SyntaxError') return lines.some((line) => SUBSTITUTION.test(line));
+    if (code === 'SyntaxError') return hasSubstitution;
     return SUBSTITUTION.test(lines[(position?.line ?? 0) - 1] ?? '');
   };
   return problems.every((problem) => problem.severity === 'warning' || isTemplated(problem));
+}
+
+/** A Helm chart can render any of its files as a template. */
+function isTemplate({ file, name }: Input): boolean {
+  return TEMPLATE.test(name) || (file !== undefined && isInChart(resolve(file)));
+}
+
+function isInChart(path: string): boolean {
+  const folder = dirname(path);
+  return folder !== path && (existsSync(join(folder, 'Chart.yaml')) || isInChart(folder));
+}
+
+/** Whether Flux or Helm replaces a value before the object is applied. An unquoted Helm expression is parsed as an object. */
+export function isPlaceholder(value: unknown): boolean {
+  return typeof value === 'string' ? /\$\{|\{\{/.test(value) : isObject(value);
 }

@@ -57,23 +57,31 @@ function listUnknownKeys(object: unknown, oldObject: unknown): UnknownKey[] {
   return (['annotation', 'label'] as const).flatMap((type) => {
     const entries = at(object, 'metadata', `${type}s`);
     return Object.keys(isObject(entries) ? entries : {})
-      .filter((key) => resemblesOurPrefix(key) && (type === 'label' || !USER_ANNOTATIONS.includes(key)))
+      .filter(
+        (key) =>
+          resemblesOurPrefix(key) && (type === 'label' || !USER_ANNOTATIONS.some((known) => known === key)),
+      )
       .map((key) => ({ type, key, isNew: at(oldObject, 'metadata', `${type}s`, key) === undefined }));
   });
 }
 
 /** Also matches a key without `.dev`, or with another character in place of the slash. */
-function resemblesOurPrefix(key: string): boolean {
+export function resemblesOurPrefix(key: string): boolean {
   const [start = '', name] = normalise(key).split('/');
   const prefix = name === undefined ? start.slice(0, PREFIX.length) : start;
   return `${prefix}.dev` === PREFIX || distance(prefix, PREFIX) <= MAX_PREFIX_EDITS;
 }
 
 function suggestKey({ key }: UnknownKey): string {
-  const names = USER_ANNOTATIONS.map((known) => known.slice(PREFIX.length + 1));
+  const intended = findIntendedKey(key, USER_ANNOTATIONS);
+  return intended === undefined
+    ? 'See "kubectl audit-policy docs annotations".'
+    : `Did you mean annotation ${intended}?`;
+}
+
+export function findIntendedKey(key: string, knownKeys: readonly string[]): string | undefined {
+  const names = knownKeys.map((known) => known.slice(PREFIX.length + 1));
   const written = key.slice(key.indexOf('/') + 1);
   const name = names.find((known) => written.includes(known)) ?? findClosest(written, names);
-  return name === undefined
-    ? 'See "kubectl audit-policy docs annotations".'
-    : `Did you mean annotation ${PREFIX}/${name}?`;
+  return name && `${PREFIX}/${name}`;
 }

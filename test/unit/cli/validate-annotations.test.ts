@@ -25,6 +25,10 @@ test.each([
   [CLUSTER, 'wave: first', 'is not a whole number'],
   [CLUSTER, 'approved: "true"', 'is not a hash'],
   [CLUSTER, 'kubernetes-version: latest', 'is not a version'],
+  [CLUSTER, 'polcy: v2', 'Rename it to "auditpolicy.dev/policy"'],
+  [CLUSTER, 'audit-policy: v2', 'Rename it to "auditpolicy.dev/policy"'],
+  [CLUSTER, 'policy: fleet/v2', 'is not the name of a policy'],
+  ['Cluster', 'required: "yes"', 'is not "true"'],
   [CLUSTER, 'windows: 02:00-04:00', 'Rename it to "auditpolicy.dev/window"'],
 ])('a %s with %s fails', async (kind, annotation, problem) => {
   const { code, out } = await validate(buildManifest(kind, annotation));
@@ -35,6 +39,11 @@ test.each([
 
 test.each([
   [CLUSTER, 'soak: 1h', 'Move it to the ClusterAuditPolicy'],
+  [CLUSTER, 'hold: "true"', 'is unknown, and has no effect'],
+  ['HelmRelease', 'wave: "1"', 'Move it to the ClusterDeployment'],
+  [CLUSTER, 'kubernetes-version: 1.30 # old', 'Write "1.30"'],
+  [CLUSTER, 'approved: 12345e78', 'Write "12345e78"'],
+  [CLUSTER, 'change-now: 00123456', 'Write "00123456"'],
   [CLUSTER, 'wave: 1', 'Write "1", with the quotes'],
   [CLUSTER, 'window: Mon 02:00-04:00; Sat 02:00-04:00 Asia/Tokyo', 'the others use UTC'],
 ])('a %s with %s passes with a warning', async (kind, annotation, warning) =>
@@ -51,7 +60,7 @@ const ALL_NAMES = Object.values(names)
 test('no annotation of the operator is mistaken for a misspelling', async () => {
   expect(ALL_NAMES).toContain('etcd-member-removed');
   const { out } = await validate(
-    ALL_NAMES.map((name) => buildManifest(CLUSTER, `${name}: null`)).join('---\n'),
+    ALL_NAMES.map((name) => buildManifest(CLUSTER, `${name}: \${VALUE}`)).join('---\n'),
   );
   expect(out).toMatch(/ 0 invalid\n$/);
 });
@@ -59,7 +68,7 @@ test('no annotation of the operator is mistaken for a misspelling', async () => 
 test.each([
   [POLICY, 'soak: 1d12h'],
   [CLUSTER, 'wave: "-1"'],
-  [CLUSTER, 'window: ${WINDOW}'],
+  [CLUSTER, 'polcy: null'],
   [CLUSTER, 'change-now: none'],
 ])('a %s with %s passes silently', async (kind, annotation) => {
   const { code, out } = await validate(buildManifest(kind, annotation));
@@ -76,4 +85,42 @@ test('JSON lists the problem apart from the valid policy, also for a file from W
     policies: [{ ok: true }],
     annotationProblems: [{ code: 'InvalidAnnotation', severity: 'error', position: { line: 6 } }],
   });
+});
+
+const SOAK = '{auditpolicy.dev/soak: 2 days}';
+const inline = (patch: string) => `patches:\n- target: {kind: ${POLICY}}\n  patch: |\n    ${patch}\n`;
+
+test.each([
+  [1, `commonAnnotations: ${SOAK}`],
+  [1, `spec: {commonMetadata: {annotations: ${SOAK}}}`],
+  [4, inline(`- {op: add, path: /metadata/annotations, value: ${SOAK}}`)],
+  [4, inline('- {op: replace, path: /metadata/annotations/auditpolicy.dev~1soak, value: 2 days}')],
+  [4, inline(`metadata: {name: any, annotations: ${SOAK}}`)],
+  [3, `patchesStrategicMerge:\n- |\n  metadata: {annotations: ${SOAK}}`],
+  [2, 'patches: [{path: ../soak.yaml}]'],
+])('an overlay fails at line %i: %s', async (line, text) => {
+  folder.write('soak.yaml', `metadata:\n  annotations: ${SOAK}`);
+  folder.write('overlay/kustomization.yaml', text);
+  const { code, out } = await run(['validate', `${folder.path}/overlay`]);
+  expect([code, /yaml:(\d+):\d+: error: .*"2 days"/.exec(out)?.[1]]).toEqual([1, String(line)]);
+});
+
+test.each([
+  buildManifest(CLUSTER, 'wave: ${WAVE}'),
+  buildManifest(CLUSTER, 'wave: {{ .Values.wave | quote }}'),
+  `{{- if .Values.enabled }}\n${buildManifest(CLUSTER, 'wave: "1"')}{{- end }}`,
+  'replacements: [{targets: [{fieldPaths: ["metadata.annotations.[auditpolicy.dev/wave]"]}]}]',
+  '- {op: copy, from: /spec/wave, path: /metadata/annotations/auditpolicy.dev~1wave}',
+])('a value that cannot be checked is reported as skipped: %s', async (text) => {
+  folder.write('computed/file.yaml', text);
+  const { code, err } = await run(['validate', `${folder.path}/computed`]);
+  expect(code).toBe(0);
+  expect(err).toMatch(/skipped .*file\.yaml:\d+: annotation "auditpolicy.dev\/wave"/);
+});
+
+test('a misspelled prefix is an error', async () => {
+  const { out } = await validate(buildManifest(CLUSTER, 'wave: "1"').replace('.dev', '.io'));
+  expect(out).toContain(
+    'error: annotation "auditpolicy.io/wave" is unknown. Rename it to "auditpolicy.dev/wave"',
+  );
 });
