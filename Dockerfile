@@ -8,6 +8,7 @@ ARG BASE_DIGEST=
 FROM --platform=$BUILDPLATFORM docker.io/library/node:${NODE_TAG}${NODE_DIGEST:+@${NODE_DIGEST}} AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
+COPY tools/node/package.json tools/node/
 RUN npm ci --ignore-scripts --no-progress
 COPY build.mjs ./
 COPY tools/third-party-licenses.mjs tools/

@@ -10,6 +10,7 @@ import { stringify } from 'yaml';
 import { createAuthority } from '../../../support/certificates.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { sendJson, startServer, type TestServer } from '../../../support/http-server.ts';
+import { endWithThisProcess } from '../../../control-plane/daemon.ts';
 
 const SLOW_START = { timeoutMs: 100_000 };
 
@@ -62,6 +63,7 @@ describe('the bundled program', () => {
       cwd: home,
       env: { HOME: home },
     });
+    endWithThisProcess(program);
     for (const stream of [program.stdout, program.stderr])
       stream?.on('data', (chunk: Buffer) => (output += chunk.toString()));
     return await eventually(() => {
