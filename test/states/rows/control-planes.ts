@@ -1,3 +1,5 @@
+import { objectPath } from '../../../src/framework/kube/resources.ts';
+import { getControlPlaneVersions } from '../../../src/operator/plan/objects/control-plane-kinds.ts';
 import type { ControlPlaneKind } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { crds, roleBindings } from '../../support/kinds.ts';
@@ -103,8 +105,23 @@ export const controlPlaneRows = defineRows({ group }, [
     writes: ENDED,
     condition: { status: 'False', reason: 'NothingRecorded' },
     message:
-      'Policy "nothing-recorded-policy" (hash <deployed>) is in use, but nothing is recorded. K0sControlPlane "nothing-recorded": kube-apiserver has neither audit-log-path nor audit-webhook-config-file, or logs to /dev/null. Set audit.logPath in the values of the cluster\'s chart, for example to "-". See "kubectl audit-policy docs control-planes". If it had a log before, the control plane was changed. … Either fix replaces its nodes.',
+      'Policy "nothing-recorded-policy" (hash <deployed>) is in use, but nothing is recorded. K0sControlPlane "nothing-recorded": kube-apiserver has neither audit-log-path nor audit-webhook-config-file, or logs to /dev/null. Set audit.logPath in the values of the cluster\'s chart, for example to "-". See "kubectl audit-policy docs control-planes". If it had a log before, the control plane was changed. … The repair replaces the control-plane nodes.',
     events: ['Warning PolicyNotConsumed'],
+    deployed: 'desired',
+  },
+  {
+    id: 'control-plane-gone',
+    given: 'A control plane that ran the policy has been missing for five minutes.',
+    arrange: async (w) => {
+      await setUpRolledOut(w);
+      await w.api.delete(objectPath(getControlPlaneVersions(K0S)[0], w));
+      await w.advanceMinutes(1);
+    },
+    act: (w) => w.advanceMinutes(6),
+    condition: { status: 'Unknown', reason: 'ControlPlaneUnreadable' },
+    message:
+      'The operator can no longer see whether the control plane reads hash <deployed>. K0sControlPlane "control-plane-gone": not found. Check whether it was deleted or moved.',
+    requeue: 'after 1m',
     deployed: 'desired',
   },
   {

@@ -16,7 +16,11 @@ export function isUnread({ controlPlane, valuesHash }: ClusterFacts): boolean {
 export function wasReadable(facts: ClusterFacts): boolean {
   const { controlPlane, controlPlaneStatus, record } = facts;
   if (record?.isVerified || controlPlaneStatus?.recordingPolicyFile !== undefined) return true;
-  if (controlPlane.isReadable && record?.earlier.some(({ phase }) => phase === 'done')) return true;
+  if (
+    controlPlane.isReadable &&
+    [record, ...(record?.earlier ?? [])].some((entry) => entry?.phase === 'done')
+  )
+    return true;
   return findLastReport(facts)?.message.includes(READ_NOTE) === true;
 }
 
