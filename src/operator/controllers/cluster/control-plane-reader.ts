@@ -23,7 +23,8 @@ import {
   readStatefulSetNodes,
   statefulSetName,
 } from '../../plan/objects/nodes.ts';
-import { getDesiredHash, hasSuperseded } from '../../plan/rollout/fleet.ts';
+import { getDesiredHash } from '../../plan/state/deployed-state.ts';
+import { hasSuperseded } from '../../plan/rollout/standing.ts';
 import { readRolloutRecord, getValuesHash } from '../../plan/state/record.ts';
 import type { ControlPlaneStatus, Observed } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';

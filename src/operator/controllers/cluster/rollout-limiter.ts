@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '../../../framework/observability/logger.ts';
 import type { Halt, StoredRevision } from '../../plan/objects/revision.ts';
-import { describeIntent, getDesiredHash, type FleetMember } from '../../plan/rollout/fleet.ts';
+import { describeIntent, type FleetMember } from '../../plan/rollout/fleet.ts';
+import { getDesiredHash } from '../../plan/state/deployed-state.ts';
 import { explainGate, findClassState } from '../../plan/rollout/gate.ts';
 import { getStateByKind } from '../../plan/rollout/summary.ts';
 import {

@@ -81,29 +81,43 @@ function clusterIsNotInstalled({ isInstalled, record, rollout }: Assessment): bo
 
 /** Allows a fix to reach a broken cluster, even though the cluster is unhealthy and its rollout is unfinished. */
 function clusterIsBroken(cluster: Assessment): boolean {
-  const { controlPlane, target, rollout } = cluster;
-  const { nodes, phase } = rollout;
+  const { nodes, phase } = cluster.rollout;
   if (nodes === 'blocked' && isLeftoverBroken(cluster)) return true;
-  if (isInProgress(phase)) {
-    const isUnrelated =
-      nodes === 'obstructed' ||
-      cluster.capiCluster?.nodes.present === 0 ||
-      controlPlane.pausedObject !== undefined;
-    const isSeenHealthy =
-      controlPlane.isObservable &&
-      controlPlane.healthProblem === undefined &&
-      nodes !== 'down' &&
-      nodes !== 'unreported';
-    const hasNeverStarted = installationIsStuck(cluster) && !isUnrelated && !isSeenHealthy;
-    // Without Cluster API, a Flux failure is the only sign of a broken cluster.
-    return hasNeverStarted || (target?.failure !== undefined && !controlPlane.isObservable);
-  }
-  // A paused Cluster keeps its last conditions, even after its nodes have recovered.
-  if (cluster.capiCluster?.pausedBy !== undefined && controlPlane.nodes?.isSteady) return false;
-  const isUnhealthy = controlPlane.healthProblem !== undefined || nodes === 'down';
+  if (isInProgress(phase)) return hasNeverStarted(cluster) || onlyFluxShowsFailure(cluster);
+  if (hasRecoveredWhilePaused(cluster)) return false;
   // A failed cluster counts as broken until it is seen to be healthy again.
-  if (phase === 'failed') return isUnhealthy || nodes === 'unreported' || !controlPlane.isObservable;
-  return isUnhealthy && phase !== 'notConsumed' && failedWithHalt(cluster);
+  if (phase === 'failed') return !isSeenHealthy(cluster);
+  return isFinished(phase) && isSeenUnhealthy(cluster) && failedWithHalt(cluster);
+}
+
+function hasNeverStarted(cluster: Assessment): boolean {
+  const { capiCluster, controlPlane, rollout } = cluster;
+  if (!installationIsStuck(cluster) || isSeenHealthy(cluster)) return false;
+  const hasOtherCause =
+    rollout.nodes === 'obstructed' ||
+    capiCluster?.nodes.present === 0 ||
+    controlPlane.pausedObject !== undefined;
+  return !hasOtherCause;
+}
+
+/** Without Cluster API, a Flux failure is the only sign of a broken cluster. */
+function onlyFluxShowsFailure({ controlPlane, target }: Assessment): boolean {
+  return target?.failure !== undefined && !controlPlane.isObservable;
+}
+
+/** A paused Cluster keeps its last conditions, even after its nodes have recovered. */
+function hasRecoveredWhilePaused({ capiCluster, controlPlane }: Assessment): boolean {
+  return capiCluster?.pausedBy !== undefined && controlPlane.nodes?.isSteady === true;
+}
+
+function isSeenUnhealthy({ controlPlane, rollout }: Assessment): boolean {
+  return controlPlane.healthProblem !== undefined || rollout.nodes === 'down';
+}
+
+function isSeenHealthy(cluster: Assessment): boolean {
+  return (
+    cluster.controlPlane.isObservable && cluster.rollout.nodes !== 'unreported' && !isSeenUnhealthy(cluster)
+  );
 }
 
 /** A halt explains a finished cluster's problem only if the halt names that cluster, or the API server went down at about that time. */

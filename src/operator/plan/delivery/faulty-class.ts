@@ -2,7 +2,7 @@ import type { Assessment } from '../assess.ts';
 import { joinSentences } from '../messages.ts';
 import { isInProgress } from '../objects/changes.ts';
 import type { ClassError } from '../objects/class-error.ts';
-import { getDesiredHash } from '../rollout/fleet.ts';
+import { getDesiredHash } from '../state/deployed-state.ts';
 import type { ClosedGate, Observed, Plan } from '../types.ts';
 import { describeChange, suggestChangeNow, type Change } from './change.ts';
 

@@ -2,7 +2,7 @@ import { ANNOTATION_SOAK, ANNOTATION_WINDOW } from '../../../api/names.ts';
 import { formatDuration, formatTime } from '../../../text/format.ts';
 import type { Assessment } from '../assess.ts';
 import { joinSentences, describeInvalidWave } from '../messages.ts';
-import { OTHER_NAMESPACE, HIDDEN_CLUSTER } from '../objects/revision.ts';
+import { OTHER_NAMESPACE, HIDDEN_CLUSTER, type Halt } from '../objects/revision.ts';
 import { formatChangeNowCommand } from '../rollout/commands.ts';
 import type { WaveBlocker } from '../rollout/waits.ts';
 import { suggestRevert } from '../rollout/way-back.ts';
@@ -15,32 +15,44 @@ import { isFinished } from '../objects/changes.ts';
 
 /** A halted revision may only be retried on the cluster that it broke, even if that cluster has since moved to another revision. */
 export function revisionIsHalted(cluster: Assessment, change: Change): ClosedGate | undefined {
-  const { controlPlane, deployment, fleet, rollout } = cluster;
-  const { halt } = fleet?.desired ?? {};
+  const { deployment, fleet } = cluster;
+  const halt = fleet?.desired?.halt;
   if (halt === undefined) return undefined;
-  const isRetry = isBrokenBy(cluster, halt) && rollout.changes.some(({ hash }) => hash === change.hash);
-  // A recovered cluster would wait for lower waves, which wait for the end of the halt.
-  if (isRetry && !(fleet?.gate === 'wave' && isFinished(rollout.phase))) return undefined;
+  if (mayRetryHere(cluster, change, halt)) return undefined;
+  if (isNewAndNeedsPromoted(cluster, halt)) return undefined;
+
   // Names and error messages from other namespaces must not leak to tenants.
   const isOwn = halt.namespace === deployment.namespace && halt.cluster !== OTHER_NAMESPACE;
-  const isUnaudited =
-    (cluster.deployed ?? cluster.overwritten ?? controlPlane.object?.policyFile) === undefined;
-  // Flux may install a new cluster before the operator has seen it.
-  const isNew = isUnaudited && (cluster.capiCluster?.createdMs ?? 0) > (halt.sinceMs ?? Infinity);
-  if (isNew && fleet?.desired?.isPromoted) return undefined;
   return {
     reason: 'ChangeHalted',
     waitsFor: 'end',
     message: joinSentences(
       suggestRevert(cluster),
       `${describeChange(change)} is halted, because it broke ${isOwn ? `cluster "${halt.cluster}" (${halt.error})` : HIDDEN_CLUSTER}.`,
-      isUnaudited && !cluster.target?.isAwaitingPolicy
+      isUnaudited(cluster) && !cluster.target?.isAwaitingPolicy
         ? 'This cluster has no audit policy, so it records nothing.'
         : undefined,
       `If the policy was not the cause, repair that cluster. To retry here instead, which can break this cluster too, run ${formatChangeNowCommand(deployment, change.hash)}.`,
     ),
     event: 'ChangeHalted',
   };
+}
+
+function mayRetryHere(cluster: Assessment, change: Change, halt: Halt): boolean {
+  const { fleet, rollout } = cluster;
+  if (!isBrokenBy(cluster, halt) || !rollout.changes.some(({ hash }) => hash === change.hash)) return false;
+  // A recovered cluster would wait for lower waves, which wait for the end of the halt.
+  return !(fleet?.gate === 'wave' && isFinished(rollout.phase));
+}
+
+/** Flux may install a new cluster before the operator has seen it. */
+function isNewAndNeedsPromoted(cluster: Assessment, { sinceMs = Infinity }: Halt): boolean {
+  if (!cluster.fleet?.desired?.isPromoted || !isUnaudited(cluster)) return false;
+  return (cluster.capiCluster?.createdMs ?? 0) > sinceMs;
+}
+
+function isUnaudited({ controlPlane, deployed, overwritten }: Assessment): boolean {
+  return (deployed ?? overwritten ?? controlPlane.object?.policyFile) === undefined;
 }
 
 export function revisionRunsNowhere(cluster: Assessment, change: Change): ClosedGate | undefined {

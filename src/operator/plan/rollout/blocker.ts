@@ -5,7 +5,6 @@ import { joinSentences } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import { findAnnotatedRevision, isBrokenBy } from '../state/record.ts';
 import { formatResumeCommand } from './commands.ts';
-import { isReplacing } from './signals.ts';
 
 /** This module builds the messages that explain what a rollout is waiting for and how to unblock it. */
 
@@ -21,34 +20,54 @@ export function describeOutage({ capiCluster, controlPlane }: Assessment): strin
 
 /** Describes what is blocking an unfinished rollout. Short waits are omitted, because every new message requires a status update. */
 export function describeBlocker(cluster: Assessment): string | undefined {
-  const { capiCluster, controlPlane, elapsed, target, rollout, settings, terms } = cluster;
-  const { nodes, phase, spec } = rollout;
-  if (target?.flux.suspended && spec !== 'revision') return describeSuspension(cluster);
-  if (target?.waitsFor !== undefined && spec !== 'revision')
-    return `Flux has not attempted the upgrade: ${target.waitsFor}.`;
+  const unapplied = describeUnappliedValues(cluster);
+  if (unapplied !== undefined) return unapplied;
   const paused = describePause(cluster);
   if (paused !== undefined) return joinSentences(paused, describePendingNode(cluster));
-  if (phase === 'rolling' && (elapsed?.rolloutMs ?? 0) < settings.pollIntervalMs) return undefined;
-  if ((isReplacing(rollout) && spec !== 'other') || nodes === 'changing' || nodes === 'blocked') {
-    const lost = describeOutage(cluster);
-    const isIdle = controlPlane.nodes?.newNodes === 'none' && controlPlane.nodes.waitsFor === undefined;
-    return (
-      joinSentences(
-        controlPlane.isUpgrading ? describeUpgrade(cluster) : undefined,
-        lost && `Its ${lost}.`,
-        describePendingNode(cluster) ?? (lost ? undefined : controlPlane.healthProblem),
-        isIdle ? suggestWakeUp(cluster) : undefined,
-      ) || undefined
-    );
-  }
-  if (nodes === 'unreported') return `The state of its nodes is unknown. ${describeUnknownNodes(cluster)}`;
-  if (nodes === 'unchanged' && spec === 'revision') return describeIdleProvider(cluster);
-  if (target?.settled && capiCluster?.isTopologyPending)
-    return `Cluster "${capiCluster.name}": its topology is not reconciled. Check its condition TopologyReconciled.`;
-  if (phase !== 'stuck') return undefined;
-  const unknown = spec === 'unknown' ? 'The state of its nodes is unknown.' : undefined;
+  if (hasJustStarted(cluster)) return undefined;
+  if (waitsForNodes(cluster)) return describeReplacement(cluster) || undefined;
+  if (cluster.rollout.nodes === 'unreported')
+    return `The state of its nodes is unknown. ${describeUnknownNodes(cluster)}`;
+  return describeIdleProvider(cluster) ?? describePendingTopology(cluster) ?? describeSlowController(cluster);
+}
+
+function describeUnappliedValues(cluster: Assessment): string | undefined {
+  const { rollout, target } = cluster;
+  if (target === undefined || rollout.spec === 'revision') return undefined;
+  if (target.flux.suspended) return describeSuspension(cluster);
+  return target.waitsFor && `Flux has not attempted the upgrade: ${target.waitsFor}.`;
+}
+
+function hasJustStarted({ elapsed, rollout, settings }: Assessment): boolean {
+  return rollout.phase === 'rolling' && (elapsed?.rolloutMs ?? 0) < settings.pollIntervalMs;
+}
+
+function waitsForNodes({ rollout: { nodes, spec } }: Assessment): boolean {
+  if (nodes === 'obstructed') return spec !== 'other';
+  return nodes === 'changing' || nodes === 'blocked';
+}
+
+function describeReplacement(cluster: Assessment): string {
+  const { healthProblem, isUpgrading, nodes } = cluster.controlPlane;
+  const outage = describeOutage(cluster);
+  const isIdle = nodes?.newNodes === 'none' && nodes.waitsFor === undefined;
   return joinSentences(
-    unknown,
+    isUpgrading ? describeUpgrade(cluster) : undefined,
+    outage && `Its ${outage}.`,
+    describePendingNode(cluster) ?? (outage ? undefined : healthProblem),
+    isIdle ? suggestWakeUp(cluster) : undefined,
+  );
+}
+
+function describePendingTopology({ capiCluster, target }: Assessment): string | undefined {
+  if (!target?.settled || !capiCluster?.isTopologyPending) return undefined;
+  return `Cluster "${capiCluster.name}": its topology is not reconciled. Check its condition TopologyReconciled.`;
+}
+
+function describeSlowController({ rollout, target, terms }: Assessment): string | undefined {
+  if (rollout.phase !== 'stuck') return undefined;
+  return joinSentences(
+    rollout.spec === 'unknown' ? 'The state of its nodes is unknown.' : undefined,
     `${terms.controller} did not finish in time. Check ${terms.kind} "${target?.name ?? ''}", and that ${terms.process} is running.`,
   );
 }
@@ -93,7 +112,8 @@ export function describeUnknownNodes({ controlPlane, controlPlaneStatus }: Asses
   return readProblem ?? `${label} reports no nodes. Check its conditions, and that its provider is running.`;
 }
 
-export function describeIdleProvider(cluster: Assessment): string {
+export function describeIdleProvider(cluster: Assessment): string | undefined {
+  if (cluster.rollout.nodes !== 'unchanged' || cluster.rollout.spec !== 'revision') return undefined;
   const idle = `${cluster.controlPlane.label} references it, but its provider has not started the rollout. Check that the provider is running.`;
   return joinSentences(idle, suggestWakeUp(cluster), suggestVerify(cluster));
 }

@@ -7,18 +7,15 @@ import { checkPolicyMounted } from '../state/control-plane.ts';
 import {
   describeOutage,
   describeBlocker,
-  describeSuspension,
   describePause,
   describeUnknownNodes,
   describeIdleProvider,
   describePendingNode,
   suggestVerify,
 } from './blocker.ts';
-import { formatRetryCommand } from './commands.ts';
-import { announceEtcdStep } from './etcd-step.ts';
-import { isSuspect } from './summary.ts';
-import { suggestPolicyFix, suggestWayBack } from './way-back.ts';
 import { suggestRepair } from './repair-advice.ts';
+import type { DeliveryTarget } from '../objects/target.ts';
+import { suggestFluxFix, suggestRecovery } from './recovery-advice.ts';
 
 /** The status condition for a rollout that is still in progress or has failed. */
 export interface RolloutCondition {
@@ -31,59 +28,111 @@ export interface RolloutCondition {
 
 /** Describes the rollout of the current values. Returns undefined if the rollout has succeeded or cannot be observed. */
 export function describeRollout(cluster: Assessment): RolloutCondition | undefined {
-  const { controlPlane, deployment, target, record, rollout } = cluster;
-  const { nodes, phase, spec } = rollout;
+  const { record, rollout, target } = cluster;
   if (record === undefined || target === undefined) return undefined;
-  if (isFinished(phase)) return describeUnconfirmed(cluster);
-  const isRemoval = record.hash === NO_POLICY;
-  const subject = isRemoval
-    ? 'The removal of the policy'
-    : `Policy "${deployment.auditPolicy ?? ''}" (hash ${record.hash})`;
+  if (isFinished(rollout.phase)) return describeUnconfirmed(cluster);
+  if (isStuckOnUnrelatedProblem(cluster)) return describeUnrelatedProblem(cluster);
+  if (rollout.phase === 'failed') return describeFailedRollout(cluster);
+  if (isIgnoredByControlPlane(cluster)) return describeIgnoredChange(cluster);
+  if (hasTargetFailed(cluster, target)) return describeTargetFailure(cluster, target);
+  if (isRetryingReportedFailure(cluster, target)) return repeatFailure(cluster);
+  return describeProgress(cluster);
+}
 
-  const isObstructed = nodes === 'obstructed' && spec !== 'other' && record.stateBefore !== 'new';
-  const isStuck = phase === 'stuck' && controlPlane.pausedObject === undefined;
-  if (isObstructed && (isStuck || (phase === 'failed' && !controlPlane.mayHaveFailedNode)))
-    return toFailure(
-      controlPlane.mayHaveFailedNode
-        ? `${subject}: the rollout is stuck, and nothing shows that the policy is the cause.`
-        : `${subject}: the rollout is stuck because of an unrelated problem in the cluster.`,
-      describeBlocker(cluster),
-      'The rollout continues when that problem is fixed.',
-      suggestVerify(cluster),
-    );
-  if (phase === 'failed')
-    return toFailure(
-      `${subject}: the rollout has failed (${describeFailureCause(cluster)}).`,
-      ...suggestRecovery(cluster),
-    );
+function isRemoval({ record }: Assessment): boolean {
+  return record?.hash === NO_POLICY;
+}
+
+function formatSubject(cluster: Assessment): string {
+  if (isRemoval(cluster)) return 'The removal of the policy';
+  return `Policy "${cluster.deployment.auditPolicy ?? ''}" (hash ${cluster.record?.hash ?? ''})`;
+}
+
+function isStuckOnUnrelatedProblem({ controlPlane, record, rollout }: Assessment): boolean {
+  if (rollout.nodes !== 'obstructed' || rollout.spec === 'other') return false;
+  if (record?.stateBefore === 'new') return false;
+  if (rollout.phase === 'stuck') return controlPlane.pausedObject === undefined;
+  return rollout.phase === 'failed' && !controlPlane.mayHaveFailedNode;
+}
+
+function describeUnrelatedProblem(cluster: Assessment): RolloutCondition {
+  const subject = formatSubject(cluster);
+  return toFailure(
+    cluster.controlPlane.mayHaveFailedNode
+      ? `${subject}: the rollout is stuck, and nothing shows that the policy is the cause.`
+      : `${subject}: the rollout is stuck because of an unrelated problem in the cluster.`,
+    describeBlocker(cluster),
+    'The rollout continues when that problem is fixed.',
+    suggestVerify(cluster),
+  );
+}
+
+function describeFailedRollout(cluster: Assessment): RolloutCondition {
+  return toFailure(
+    `${formatSubject(cluster)}: the rollout has failed (${describeFailureCause(cluster)}).`,
+    ...suggestRecovery(cluster),
+  );
+}
+
+function isIgnoredByControlPlane(cluster: Assessment): boolean {
+  const { rollout, target } = cluster;
   // The chart is not to blame for a removal that Flux has failed to apply.
-  const isRemovalFailing = isRemoval && target.failure !== undefined && rollout.flux !== 'rolledBack';
-  if (phase === 'notConsumed' && !isRemovalFailing) {
-    const what = isRemoval
-      ? `${subject} has not reached the control plane.`
-      : `${subject} is ${wasLostAfterRollout(rollout.changes) ? 'no longer in use' : 'delivered but not in use'}.`;
-    return { status: 'False', reason: 'NotConsumed', message: `${what} ${describeNotConsumed(cluster)}` };
-  }
+  const isRemovalFailing =
+    isRemoval(cluster) && target?.failure !== undefined && rollout.flux !== 'rolledBack';
+  return rollout.phase === 'notConsumed' && !isRemovalFailing;
+}
+
+function describeIgnoredChange(cluster: Assessment): RolloutCondition {
+  const unused = wasLostAfterRollout(cluster.rollout.changes)
+    ? 'is no longer in use'
+    : 'is delivered but not in use';
+  const problem = isRemoval(cluster) ? 'has not reached the control plane' : unused;
+  return {
+    status: 'False',
+    reason: 'NotConsumed',
+    message: `${formatSubject(cluster)} ${problem}. ${describeNotConsumed(cluster)}`,
+  };
+}
+
+function hasTargetFailed({ rollout }: Assessment, { failure, isRetried }: DeliveryTarget): boolean {
   // Flux can time out while the provider is still replacing nodes. The provider continues regardless.
-  const isProgressing = spec === 'revision' && (target.isRetried === true || nodes === 'blocked');
-  if (target.failure !== undefined && !isProgressing)
-    return toFailure(
-      `${subject}: ${target.terms.controller} could not roll it out (${target.failure}).`,
-      describePause(cluster) ??
-        (spec === 'revision' && nodes === 'unchanged' ? describeIdleProvider(cluster) : undefined),
-      describePendingNode(cluster),
-      ...suggestFluxFix(cluster),
-    );
-  // Flux can retry indefinitely and clears its error during each attempt, so the failure is reported until Flux succeeds.
-  // https://github.com/fluxcd/helm-controller/blob/0f61a8607a62be64638f2f912d9487e653960a6e/internal/reconcile/atomic_release.go#L260
-  const { message = '', reason } = deployment.condition ?? {};
-  const isRepeating =
-    target.attemptedGeneration === target.generation && !target.settled && spec !== 'revision';
-  if (isRepeating && reason === ('RolloutFailed' satisfies Reason) && target.flux.hasFailedBefore)
-    return { ...toFailure(message), isRepeated: true };
-  if (!reportsProgress(cluster) && (phase !== 'stuck' || !cluster.isInstalled)) return undefined;
+  const isProgressing = rollout.spec === 'revision' && (isRetried === true || rollout.nodes === 'blocked');
+  return failure !== undefined && !isProgressing;
+}
+
+function describeTargetFailure(
+  cluster: Assessment,
+  { failure = '', terms }: DeliveryTarget,
+): RolloutCondition {
+  return toFailure(
+    `${formatSubject(cluster)}: ${terms.controller} could not roll it out (${failure}).`,
+    describePause(cluster) ?? describeIdleProvider(cluster),
+    describePendingNode(cluster),
+    ...suggestFluxFix(cluster),
+  );
+}
+
+/**
+ * Flux can retry indefinitely and clears its error during each attempt, so the failure is reported until Flux succeeds.
+ * https://github.com/fluxcd/helm-controller/blob/0f61a8607a62be64638f2f912d9487e653960a6e/internal/reconcile/atomic_release.go#L260
+ */
+function isRetryingReportedFailure({ deployment, rollout }: Assessment, target: DeliveryTarget): boolean {
+  if (deployment.condition?.reason !== ('RolloutFailed' satisfies Reason)) return false;
+  if (target.settled || rollout.spec === 'revision') return false;
+  return target.attemptedGeneration === target.generation && target.flux.hasFailedBefore === true;
+}
+
+function repeatFailure({ deployment }: Assessment): RolloutCondition {
+  return { ...toFailure(deployment.condition?.message), isRepeated: true };
+}
+
+function describeProgress(cluster: Assessment): RolloutCondition | undefined {
+  const isOverdue = cluster.rollout.phase === 'stuck' && cluster.isInstalled;
+  if (!reportsProgress(cluster) && !isOverdue) return undefined;
   const blocker = describeBlocker(cluster);
-  return isRemoval ? toRollingOut(REMOVAL_IN_PROGRESS, blocker) : describeInProgress(subject, blocker);
+  return isRemoval(cluster)
+    ? toRollingOut(REMOVAL_IN_PROGRESS, blocker)
+    : describeInProgress(formatSubject(cluster), blocker);
 }
 
 /** If the control plane cannot be observed, a delivery counts as a success, unless the installation has been waiting for that delivery. */
@@ -130,69 +179,6 @@ export function describeFailureCause(cluster: Assessment): string {
   return nodes === 'changing'
     ? `it has not finished in ${count(Math.round(deadlineMs / 60_000), 'minute')}`
     : 'it has not reached all nodes';
-}
-
-function suggestRecovery(cluster: Assessment): (string | undefined)[] {
-  const { deployment, fleet, target, record } = cluster;
-  const { flux, nodes } = cluster.rollout;
-  if (nodes === 'blocked') return [describePendingNode(cluster)];
-  if (wasLostAfterRollout(cluster.rollout.changes))
-    return [
-      describePendingNode(cluster),
-      'This revision has run here before, so check the node rather than the policy.',
-    ];
-  const isRolledBack = flux === 'rolledBack' && nodes !== 'down';
-  const fix =
-    record?.hash === NO_POLICY
-      ? 'Repair the cluster, or reference a policy again.'
-      : isRolledBack && isUnrelatedRollback(cluster)
-        ? 'The cause is in this HelmRelease, not in the policy.'
-        : joinSentences(announceEtcdStep(cluster), suggestWayBack(cluster));
-  if (target?.flux.suspended && !cluster.isWriteApplied)
-    return [describePendingNode(cluster), fix, describeSuspension(cluster)];
-  if (target?.failure === undefined) return [describePendingNode(cluster), fix];
-  const { isRetried, name } = target;
-  const { isTimeout } = target.flux;
-  // Do not quote the error. It comes and goes with each Flux retry, which would cause a status update per attempt.
-  const quote = isRetried && flux !== 'rolledBack' ? undefined : `Flux says: ${target.failure}.`;
-  const details = [quote, flux === 'rolledBack' ? undefined : describePendingNode(cluster)];
-  // A halted revision may only be retried on the cluster where it caused the failure.
-  const { halt } = fleet?.recorded ?? {};
-  if (halt !== undefined && `${halt.namespace}/${halt.cluster}` !== deployment.key) return [...details, fix];
-  if (isTimeout && flux === 'rolledBack')
-    return [
-      ...details,
-      `If the nodes only need more time, raise spec.timeout of HelmRelease "${name}".`,
-      fix,
-    ];
-  if (isTimeout || isRetried) return [...details, fix];
-  return [
-    ...details,
-    fix,
-    `If the policy was not the cause, fix the actual problem and run ${formatRetryCommand(target)}.`,
-  ];
-}
-
-/**
- * Reports whether a rollback is unrelated to the revision, because the revision works on other clusters or the HelmRelease was already
- * failing. An earlier failure does not explain a timeout, which means that Helm applied the revision but the new nodes never started.
- */
-export function isUnrelatedRollback({ configMap, fleet, target }: Assessment): boolean {
-  return !isSuspect(fleet?.recorded) || (configMap?.release?.wasFailing === true && !target?.flux.isTimeout);
-}
-
-function suggestFluxFix(cluster: Assessment): (string | undefined)[] {
-  const { fleet, target } = cluster;
-  // Do not suggest a retry, which would apply a revision that is known to be bad.
-  if (target === undefined || fleet?.recorded?.halt !== undefined) return [suggestPolicyFix(cluster)];
-  const { isRetried, name } = target;
-  const { isTimeout } = target.flux;
-  if (isTimeout)
-    return [
-      `Flux timed out waiting for the release. Check the nodes, and raise spec.timeout of HelmRelease "${name}" if they need more time.`,
-    ];
-  if (isRetried) return [`Fix the cause. ${target.terms.controller} retries automatically.`];
-  return [`Fix the cause, then make Flux retry with ${formatRetryCommand(target)}.`];
 }
 
 export function describeNotConsumed(cluster: Assessment): string {

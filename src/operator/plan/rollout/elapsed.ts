@@ -1,11 +1,12 @@
 import { DEFAULT_SETTINGS } from '../defaults.ts';
 import { countUpdatedNodes } from '../objects/nodes.ts';
 import { getReportedNodes } from '../state/control-plane.ts';
-import { deriveFacts } from '../state/facts.ts';
+import { deriveFacts, type ClusterFacts } from '../state/facts.ts';
 import { readStoredEntries, readRolloutRecord } from '../state/record.ts';
 import type { ElapsedTimes, Observed, PlanSettings } from '../types.ts';
-import { isReplacing, deriveSignals } from './signals.ts';
+import { isReplacing, deriveSignals, type RolloutSignals } from './signals.ts';
 import { isUnread, wasReadable } from './unreadable.ts';
+import type { DeliveryTarget } from '../objects/target.ts';
 
 /** The monotonic start times of a rollout's timers. They are held in memory and do not survive a restart. */
 export interface Timers {
@@ -40,50 +41,107 @@ export function advanceTimers(
   settings: PlanSettings,
 ): Timers | undefined {
   const facts = deriveFacts(observed);
-  const { capiCluster, controlPlane, target, now, record, unreachableUntil } = facts;
+  const { record, target, unreachableUntil } = facts;
   if (record === undefined || target === undefined) return undefined;
-  const { attemptedGeneration, generation, settled, uid } = target;
+
+  const subject = `${target.uid}/${target.generation}/${record.hash}`;
+  const previous = before?.subject === subject ? before : undefined;
   // Rollouts cannot progress during a management cluster outage, so all timers restart when the outage ends.
-  const subject = `${uid}/${generation}/${record.hash}`;
-  const same = before?.subject === subject ? before : undefined;
-  const last = same?.unreachableUntil === unreachableUntil ? same : undefined;
+  const running = previous?.unreachableUntil === unreachableUntil ? { ...previous } : {};
   const signals = deriveSignals(facts, record, settings);
-  const { nodes, spec } = signals;
-  const isApplied = spec === 'revision' || (spec === 'unknown' && attemptedGeneration === generation);
-  const step = !isApplied ? STEPS.written : isReplacing(signals) ? STEPS.begun : STEPS.applied;
-  const { updated = countUpdatedNodes(capiCluster?.nodes ?? {}), waitsFor } = controlPlane.nodes ?? {};
-  const isSameNode = last?.waitsFor?.name === waitsFor?.name;
-  const canStart = waitsFor?.state === 'leftover' && !waitsFor.hasNoHost && !controlPlane.isProviderPaused;
-  // The end of an outage does not trigger a reconcile, so the outage may have ended long before now.
-  const outageEndMs = monotonicMs - Math.max(0, now - (unreachableUntil ?? now));
-  const updatedNodes = Math.max(same?.updatedNodes ?? 0, step === STEPS.begun ? updated : 0);
-  const startedMs =
-    same !== undefined && step <= same.step
-      ? (last?.startedMs ?? Math.max(same.startedMs, outageEndMs))
-      : monotonicMs;
-  const isObstructed = nodes === 'obstructed';
-  const isSameBlocker = isObstructed && updatedNodes === last?.updatedNodes;
-  // When an unrelated problem clears, extend the deadline by the time that was lost.
-  const lostMs = isSameBlocker ? 0 : monotonicMs - Math.max(last?.obstructedMs ?? monotonicMs, startedMs);
+  const tick = { facts, monotonicMs, previous, running, signals, step: findStep(target, signals) };
+  const updatedNodes = countPeakNodes(tick);
   return {
     subject,
     unreachableUntil,
-    // A rollout has not started while a node from an earlier revision blocks it. Stuck or failed rollouts restart with the next node.
-    step: nodes === 'blocked' || record.phase !== 'rolling' ? step : Math.max(step, last?.step ?? step),
-    startedMs: startedMs + lostMs,
-    obstructedMs: isObstructed ? ((isSameBlocker ? last.obstructedMs : undefined) ?? monotonicMs) : undefined,
-    apiServerLostMs: isObstructed
-      ? undefined
-      : capiCluster?.apiServerLost && (last?.apiServerLostMs ?? monotonicMs),
-    settledMs: settled && !capiCluster?.isTopologyPending ? (last?.settledMs ?? monotonicMs) : undefined,
+    step: findFurthestStep(tick),
     updatedNodes,
-    waitsFor: isSameNode ? last?.waitsFor : waitsFor && { name: waitsFor.name, sinceMs: now },
-    unreadableMs:
-      isUnread(facts) && (same?.unreadableMs !== undefined || wasReadable(facts))
-        ? (last?.unreadableMs ?? monotonicMs)
-        : undefined,
-    bootedMs: canStart ? ((isSameNode ? last?.bootedMs : undefined) ?? monotonicMs) : undefined,
+    ...advanceDeadline(tick, updatedNodes),
+    ...advanceNodeTimers(tick),
+    apiServerLostMs: keepTimer(tick, 'apiServerLostMs', isOutageCounted(tick)),
+    settledMs: keepTimer(tick, 'settledMs', target.settled && !facts.capiCluster?.isTopologyPending),
+    unreadableMs: keepTimer(tick, 'unreadableMs', hasBecomeUnreadable(tick)),
   };
+}
+
+/** One observation of a rollout, with the timers that it continues. */
+interface Tick {
+  facts: ClusterFacts;
+  signals: RolloutSignals;
+  step: number;
+  monotonicMs: number;
+  /** Undefined if the rollout is new. */
+  previous: Timers | undefined;
+  /** The same timers, but also empty after an outage of the management cluster. */
+  running: Partial<Timers>;
+}
+
+/** Starts or continues a timer while its condition holds, and clears that timer otherwise. */
+function keepTimer(
+  { monotonicMs, running }: Tick,
+  name: keyof Timers & `${string}Ms`,
+  holds: boolean,
+): number | undefined {
+  return holds ? (running[name] ?? monotonicMs) : undefined;
+}
+
+function findStep({ attemptedGeneration, generation }: DeliveryTarget, signals: RolloutSignals): number {
+  if (signals.spec === 'other') return STEPS.written;
+  if (signals.spec === 'unknown' && attemptedGeneration !== generation) return STEPS.written;
+  return isReplacing(signals) ? STEPS.begun : STEPS.applied;
+}
+
+function findFurthestStep({ facts, running, signals, step }: Tick): number {
+  // A rollout has not started while a node from an earlier revision blocks it.
+  if (signals.nodes === 'blocked') return step;
+  // A stuck or failed rollout restarts with its next node.
+  if (facts.record?.phase !== 'rolling') return step;
+  return Math.max(step, running.step ?? step);
+}
+
+function countPeakNodes({ facts: { capiCluster, controlPlane }, previous, step }: Tick): number {
+  const peak = previous?.updatedNodes ?? 0;
+  if (step !== STEPS.begun) return peak;
+  return Math.max(peak, controlPlane.nodes?.updated ?? countUpdatedNodes(capiCluster?.nodes ?? {}));
+}
+
+function advanceDeadline(tick: Tick, updatedNodes: number): Pick<Timers, 'obstructedMs' | 'startedMs'> {
+  const { monotonicMs, running, signals } = tick;
+  const startedMs = findStepStart(tick);
+  const obstructedMs = running.obstructedMs ?? monotonicMs;
+  const isObstructed = signals.nodes === 'obstructed';
+  const isSameObstacle = isObstructed && updatedNodes === running.updatedNodes;
+  if (isSameObstacle) return { startedMs, obstructedMs };
+
+  // When an unrelated problem clears, extend the deadline by the time that was lost.
+  const lostMs = monotonicMs - Math.max(obstructedMs, startedMs);
+  return { startedMs: startedMs + lostMs, obstructedMs: isObstructed ? monotonicMs : undefined };
+}
+
+function findStepStart({ facts, monotonicMs, previous, running, step }: Tick): number {
+  if (previous === undefined || step > previous.step) return monotonicMs;
+  if (running.startedMs !== undefined) return running.startedMs;
+  // The end of an outage does not trigger a reconcile, so the outage may have ended long before now.
+  const { now, unreachableUntil = now } = facts;
+  return Math.max(previous.startedMs, monotonicMs - Math.max(0, now - unreachableUntil));
+}
+
+function advanceNodeTimers(tick: Tick): Pick<Timers, 'bootedMs' | 'waitsFor'> {
+  const { facts, monotonicMs, running } = tick;
+  const node = facts.controlPlane.nodes?.waitsFor;
+  if (node === undefined) return { waitsFor: undefined, bootedMs: undefined };
+  const canStart = node.state === 'leftover' && !node.hasNoHost && !facts.controlPlane.isProviderPaused;
+  if (node.name === running.waitsFor?.name)
+    return { waitsFor: running.waitsFor, bootedMs: keepTimer(tick, 'bootedMs', canStart) };
+  return { waitsFor: { name: node.name, sinceMs: facts.now }, bootedMs: canStart ? monotonicMs : undefined };
+}
+
+function isOutageCounted({ facts, signals }: Tick): boolean {
+  return facts.capiCluster?.apiServerLost !== undefined && signals.nodes !== 'obstructed';
+}
+
+function hasBecomeUnreadable({ facts, previous }: Tick): boolean {
+  return isUnread(facts) && (previous?.unreadableMs !== undefined || wasReadable(facts));
 }
 
 export function measureElapsed(timers: Timers, monotonicMs: number): ElapsedTimes {

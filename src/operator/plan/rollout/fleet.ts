@@ -1,7 +1,7 @@
 import { DEFAULT_SETTINGS } from '../defaults.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
-import { checkPolicyMounted, OBSERVABILITY, type Observability } from '../state/control-plane.ts';
-import { getAcceptedPolicy, appliesPolicyRef } from '../state/deployed-state.ts';
+import { OBSERVABILITY, type Observability } from '../state/control-plane.ts';
+import { getDesiredHash } from '../state/deployed-state.ts';
 import { deriveFacts, type ClusterFacts } from '../state/facts.ts';
 import type { RolloutRecord } from '../state/record.ts';
 import { getPropagation } from '../status/policy-status.ts';
@@ -9,6 +9,7 @@ import type { Observed } from '../types.ts';
 import { findTestState, type TestState } from './test-state.ts';
 import { getDecisiveWait, isQueued, type LastPlan, type WaitsFor } from './waits.ts';
 import { findGateHold, findSoakHold, type WaveHold } from './wave-hold.ts';
+import { classifyRollout, isWritable, type MemberHistory } from './standing.ts';
 
 /** The parts of an installed cluster's state that affect when other clusters can start their rollouts (ADR 7). */
 export interface FleetMember extends WaveHold {
@@ -44,15 +45,6 @@ export interface FleetMember extends WaveHold {
   starting?: string;
 }
 
-/** What the current process remembers about a cluster, besides its last plan. */
-export interface MemberHistory {
-  /** When `describeIntent` last changed, or the process started, in epoch milliseconds. */
-  intentSinceMs?: number;
-  /** True if the cluster's reconciles have been failing for the whole rollout deadline. No other cluster waits for it any longer. */
-  isUnreachable?: boolean;
-  rollDeadlineMs?: number;
-}
-
 /** Summarizes the settings with which a user can make a change due. */
 export function describeIntent(observed: Observed): string {
   const { deployment, target, policy } = observed;
@@ -67,141 +59,99 @@ export function describeIntent(observed: Observed): string {
   ].join();
 }
 
-/** Returns the hash that a cluster should run, or `none`. Returns undefined while the policy is missing or invalid. */
-export function getDesiredHash(observed: Pick<Observed, 'deployment' | 'policy'>): string | undefined {
-  return observed.deployment.auditPolicy === undefined ? NO_POLICY : getAcceptedPolicy(observed)?.hash;
-}
-
 /** Summarizes a cluster for fleet-wide decisions. A cluster is treated as queued until it is reconciled with its desired revision. */
 export function toFleetMember(
   observed: Observed,
   lastPlan?: LastPlan,
   history: MemberHistory = {},
 ): FleetMember | undefined {
-  const {
-    intentSinceMs = 0,
-    isUnreachable = false,
-    rollDeadlineMs = DEFAULT_SETTINGS.rollDeadlineMs,
-  } = history;
   const facts = deriveFacts(observed);
-  const { controlPlane, deployment, target, record } = facts;
+  const { capiCluster, controlPlane, deployment, record, target } = facts;
   if (target === undefined || !facts.isInstalled || facts.isObserver || deployment.deleting) return undefined;
+
   const desired = getDesiredHash(facts);
-  const { observability } = controlPlane;
-  const { hash = NO_POLICY, stateBefore = isBeingRestored(facts) ? 'healthy' : undefined } = record ?? {};
-  const isUntracked = record !== undefined && !canRecordResult(facts, record);
-  const stored = record === undefined || isUntracked ? 'applied' : record.phase;
-  // The operator cannot record a missed deadline if its writes fail, or if a pause keeps it from restoring the ConfigMap.
-  const isRecordLost = stored === 'rolling' && facts.configMap === undefined && !isBeingRestored(facts);
-  const lostUntilMs = isRecordLost ? intentSinceMs + rollDeadlineMs : undefined;
-  const isOverdue = isUnreachable || facts.now >= (lostUntilMs ?? Infinity);
-  const state = isOverdue && stored === 'rolling' ? 'stuck' : stored;
-  const isRolling = state === 'rolling' && stateBefore !== 'new' && target.flux.schemaError === undefined;
-  const isTest = record !== undefined && (record.stateBefore === 'healthy' || isRepeatedAttempt(record));
-  const isStuck = state === 'stuck' && isTest && mayBeBroken(facts, hash);
-  const plan = lastPlan?.desired === desired && !isUnreachable ? lastPlan : undefined;
-  const waitsFor = plan || isUnreachable ? getDecisiveWait(plan?.gates) : 'turn';
-  const isDesired = desired === facts.valuesHash;
-  const hold = isDesired
-    ? findSoakHold(facts, intentSinceMs, rollDeadlineMs)
-    : plan && findGateHold(facts, plan);
+  const { lostUntilMs, mayNeverEnd = false, phase, takesSlot } = classifyRollout(facts, history);
+  const plan = findCurrentPlan(desired, lastPlan, history);
+  const hold = findHold(facts, plan, history);
   return {
     key: deployment.key,
     uid: target.uid,
     namespace: deployment.namespace,
     wave: deployment.wave,
-    kind: facts.capiCluster?.controlPlane?.kind ?? '',
-    classKey: facts.capiCluster?.classKey,
-    // A cluster that cannot end its record would keep the class waiting after a fix.
-    rejected: isWritable(facts) ? facts.configMap?.classError?.hash : undefined,
-    observability,
+    kind: capiCluster?.controlPlane?.kind ?? '',
+    classKey: capiCluster?.classKey,
+    rejected: findRejectedHash(facts),
+    observability: controlPlane.observability,
     desired,
-    isWaiting:
-      desired !== undefined && !isDesired && isTransient(facts, waitsFor, state === 'stuck' || isUntracked),
-    recorded: hash,
-    phase: isRolling ? 'rolling' : isStuck ? 'stuck' : state === 'failed' ? state : 'ended',
-    // A cluster that was already broken does not take a rollout slot, or it would keep the fix from reaching other clusters.
-    takesSlot:
-      (isRolling && (stateBefore === 'healthy' || hasSuperseded(record))) ||
-      (isStuck && !isUnreachable && !isSick(facts)),
-    finished: listFinished(record, observability),
-    ...(record && isFinished(record.phase) && { runs: controlPlane.isApiServerDown ? 'down' : 'up' }),
-    hasTried: desired === hash || record?.earlier.some((entry) => entry.hash === desired) === true,
-    test: findTestState(facts, { hold, isReconciled: lastPlan !== undefined, isRolling }),
+    isWaiting: willReceiveChange(facts, findWait(plan, history), mayNeverEnd),
+    recorded: getRecordedHash(record),
+    phase,
+    takesSlot,
+    finished: listFinished(record, controlPlane.observability),
+    ...describeRunning(facts),
+    hasTried: hasTried(record, desired),
+    test: findTestState(facts, {
+      hold,
+      isReconciled: lastPlan !== undefined,
+      isRolling: phase === 'rolling',
+    }),
     ...hold,
-    ...(isRolling && lostUntilMs !== undefined && { holdsUntilMs: lostUntilMs }),
+    ...(lostUntilMs !== undefined && { holdsUntilMs: lostUntilMs }),
   };
 }
 
-/** A cluster that returns to a revision that it has never finished may be unhealthy because of that revision. */
-export function isRepeatedAttempt({ earlier, hash }: RolloutRecord): boolean {
-  const attempts = earlier.filter((entry) => entry.hash === hash);
-  return attempts.length > 0 && !attempts.some(({ phase }) => isFinished(phase));
+function getRecordedHash(record: RolloutRecord | undefined): string {
+  return record?.hash ?? NO_POLICY;
 }
 
-/** A revision has not broken a cluster if all nodes that booted with it are ready, or if its first Machine has no host. */
-function mayBeBroken({ controlPlane }: ClusterFacts, hash: string): boolean {
-  const { newNodes, waitsFor } = controlPlane.nodes ?? {};
-  if (newNodes === 'none' && waitsFor?.state === 'provisioning') return false;
-  return (
-    controlPlane.isApiServerLost || newNodes !== 'ready' || checkPolicyMounted(controlPlane, hash) !== 'reads'
-  );
+function hasTried(record: RolloutRecord | undefined, desired: string | undefined): boolean {
+  return desired === getRecordedHash(record) || record?.earlier.some(({ hash }) => hash === desired) === true;
 }
 
-/**
- * Reports whether a stuck cluster shows a problem of its own, and therefore frees its slot. Without such a problem, Flux or the provider is
- * down. Freeing the slot would then queue the change on the whole fleet, and all clusters would roll together when that controller returns.
- */
-function isSick({ controlPlane, controlPlaneStatus, target }: ClusterFacts): boolean {
-  const { isUnanswered, missingPermission, nodes } = controlPlaneStatus ?? {};
-  const { failure, isRetried, waitsFor } = target ?? {};
-  const { isTimeout, suspended } = target?.flux ?? {};
-  const { healthProblem, isApiServerDown, pausedObject } = controlPlane;
-  const isTargetFailing = failure !== undefined && !(isRetried && isTimeout);
-  return [
-    healthProblem,
-    isApiServerDown,
-    pausedObject,
-    isUnanswered,
-    missingPermission,
-    nodes === 'silent',
-    suspended,
-    waitsFor,
-    isTargetFailing,
-  ].some(Boolean);
+/** A cluster that cannot end its record would keep its class waiting after a fix. */
+function findRejectedHash(facts: ClusterFacts): string | undefined {
+  return isWritable(facts) ? facts.configMap?.classError?.hash : undefined;
 }
 
-/** Reports whether the latest rollout replaced one that was still in progress. */
-export function hasSuperseded(record: RolloutRecord | undefined): boolean {
-  return record?.earlier[0]?.phase === 'rolling';
+function describeRunning({ controlPlane, record }: ClusterFacts): Pick<FleetMember, 'runs'> {
+  if (record === undefined || !isFinished(record.phase)) return {};
+  return { runs: controlPlane.isApiServerDown ? 'down' : 'up' };
 }
 
-function isWritable({ deployment, policy }: ClusterFacts): boolean {
-  return !deployment.paused && !deployment.dryRun && policy?.paused !== true;
+function findCurrentPlan(
+  desired: string | undefined,
+  lastPlan: LastPlan | undefined,
+  { isUnreachable }: MemberHistory,
+): LastPlan | undefined {
+  return lastPlan?.desired === desired && !isUnreachable ? lastPlan : undefined;
 }
 
-/** Reports whether the next plan will restore a deleted or unlabelled ConfigMap. The cluster keeps its rollout slot until then. */
-function isBeingRestored(facts: ClusterFacts): boolean {
-  const { configMap, target } = facts;
-  return configMap === undefined && isWritable(facts) && target !== undefined && appliesPolicyRef(target);
+function findWait(plan: LastPlan | undefined, { isUnreachable }: MemberHistory): WaitsFor {
+  if (plan === undefined && !isUnreachable) return 'turn';
+  return getDecisiveWait(plan?.gates);
 }
 
-/** The rollout result is stored on the ConfigMap. If the ConfigMap cannot be restored, other clusters would wait for it forever. */
-function canRecordResult(facts: ClusterFacts, { hash }: RolloutRecord): boolean {
-  const { configMap, storedRevisions } = facts;
-  if (configMap !== undefined) return facts.ownership === 'ours';
-  return getDesiredHash(facts) === hash || storedRevisions.some((sha256) => sha256.startsWith(hash));
+function findHold(
+  facts: ClusterFacts,
+  plan: LastPlan | undefined,
+  { intentSinceMs = 0, rollDeadlineMs = DEFAULT_SETTINGS.rollDeadlineMs }: MemberHistory,
+): WaveHold | undefined {
+  if (getDesiredHash(facts) === facts.valuesHash) return findSoakHold(facts, intentSinceMs, rollDeadlineMs);
+  return plan && findGateHold(facts, plan);
 }
 
-function isTransient(
-  { deployment, policy }: ClusterFacts,
-  waitsFor: WaitsFor,
-  mayNeverEnd: boolean,
-): boolean {
-  if (waitsFor !== 'release') return isQueued(waitsFor) || (waitsFor === 'end' && !mayNeverEnd);
+function willReceiveChange(facts: ClusterFacts, waitsFor: WaitsFor, mayNeverEnd: boolean): boolean {
+  const desired = getDesiredHash(facts);
+  if (desired === undefined || desired === facts.valuesHash) return false;
   // Once the pause or hold annotation is removed, the cluster counts as queued, even before its next reconcile.
-  const isHeld = policy !== undefined && (policy.paused || getPropagation(policy) === 'Hold');
-  return !deployment.paused && !isHeld && !policy?.copiedFrom?.isUnreadable;
+  if (waitsFor === 'release') return !isHeldBack(facts);
+  return isQueued(waitsFor) || (waitsFor === 'end' && !mayNeverEnd);
+}
+
+function isHeldBack({ deployment, policy }: ClusterFacts): boolean {
+  if (deployment.paused) return true;
+  if (policy === undefined) return false;
+  return policy.paused || getPropagation(policy) === 'Hold' || policy.copiedFrom?.isUnreadable === true;
 }
 
 function listFinished(

@@ -26,35 +26,72 @@ export function usesCanary({ canary, maxConcurrentChanges }: PlanSettings): bool
  * canary gets stuck or is deleted, or a test is abandoned (trial.ts), the other clusters wait for manual action.
  */
 export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSettings): Gate | undefined {
-  const { desired, kind, namespace, observability, wave } = own;
+  const { desired, kind, namespace, wave } = own;
   if (desired === undefined) return undefined;
   const summary = fleet.summary(namespace, desired);
-  const { bestWaiting, canaries, isPromoted, lowestWave, unfinished } = summary;
+
   // A return to a revision that has worked on this cluster does not depend on other clusters being up.
-  if (summary.outageWave < wave && desired !== NO_POLICY && !own.finished.has(desired)) return 'outage';
+  const isNewHere = desired !== NO_POLICY && !own.finished.has(desired);
+  if (isNewHere && summary.outageWave < wave) return 'outage';
+
   const needsCanary =
     usesCanary(settings) && desired !== NO_POLICY && !getStateByKind(summary, kind).isPromoted;
-  const activeCanary = needsCanary ? findActiveCanary(own, summary) : undefined;
-  const isCanary = canaries.some((canary) => isSameCluster(canary, own));
+  if (!needsCanary) return findWaveGate(own, summary, fleet);
+
+  const activeCanary = findActiveCanary(own, summary);
+  if (activeCanary !== undefined) return findWaveGate(own, summary, fleet) ?? activeCanary;
+
+  return findCandidateGate(own, summary, fleet);
+}
+
+/** Decides whether a cluster may become the canary of a revision that no other cluster is testing. */
+function findCandidateGate(own: FleetMember, summary: RevisionSummary, fleet: FleetIndex): Gate | undefined {
   // A user has to replace a deleted canary, so clusters in every wave report the problem.
-  const lostCanary =
-    needsCanary && activeCanary === undefined && !isCanary ? findLostCanary(own, summary, fleet) : undefined;
+  const lostCanary = isEarlierCanary(own, summary) ? undefined : findLostCanary(own, summary, fleet);
   if (lostCanary !== undefined) return lostCanary;
-  // An earlier canary and a cluster that needs a fix go first, but ahead of earlier waves only if their rollout has failed.
-  const goesFirst = isCanary || needsFix(own, fleet);
-  if (lowestWave < wave && !(goesFirst && own.phase === 'failed')) return 'wave';
-  const abandonedWave = findAbandonedWaveGate(own, fleet, needsCanary && activeCanary === undefined);
-  if (abandonedWave !== undefined) return abandonedWave;
-  if (!needsCanary || activeCanary !== undefined || goesFirst) return activeCanary;
+
+  const waveGate = findWaveGate(own, summary, fleet, { isCandidate: true });
+  if (waveGate !== undefined) return waveGate;
+
+  if (goesFirst(own, summary, fleet)) return undefined;
+  return hasBetterCanary(own, summary, fleet) ? 'canary' : undefined;
+}
+
+function findWaveGate(
+  own: FleetMember,
+  summary: RevisionSummary,
+  fleet: FleetIndex,
+  { isCandidate = false } = {},
+): Gate | undefined {
+  const skipsWaves = own.phase === 'failed' && goesFirst(own, summary, fleet);
+  if (summary.lowestWave < own.wave && !skipsWaves) return 'wave';
+  return findAbandonedWaveGate(own, fleet, isCandidate);
+}
+
+function goesFirst(own: FleetMember, summary: RevisionSummary, fleet: FleetIndex): boolean {
+  return isEarlierCanary(own, summary) || needsFix(own, fleet);
+}
+
+function isEarlierCanary(own: FleetMember, { canaries }: RevisionSummary): boolean {
+  return canaries.some((canary) => isSameCluster(canary, own));
+}
+
+function hasBetterCanary(
+  { desired, observability, wave }: FleetMember,
+  summary: RevisionSummary,
+  fleet: FleetIndex,
+): boolean {
+  const { bestWaiting, canaries, isPromoted, lowestWave, unfinished } = summary;
+  const isHarderToObserve = !isPromoted && wave === lowestWave && observability < bestWaiting;
+  if (isHarderToObserve) return true;
+
   // Waiting for a cluster that waits for this wave would be a deadlock.
   const canGoFirst = (member: FleetMember) => member.phase === 'failed' || member.wave <= wave;
-  const willTry = (member?: FleetMember) =>
+  const willRetry = (member?: FleetMember) =>
     member?.isWaiting === true && member.desired === desired && canGoFirst(member);
-  const hasBetterCanary =
-    (!isPromoted && wave === lowestWave && observability < bestWaiting) ||
-    canaries.some((canary) => willTry(fleet.getMember(canary.key))) ||
-    [...unfinished].some((member) => canGoFirst(member) && needsFix(member, fleet));
-  return hasBetterCanary ? 'canary' : undefined;
+  if (canaries.some(({ key }) => willRetry(fleet.getMember(key)))) return true;
+
+  return [...unfinished].some((member) => canGoFirst(member) && needsFix(member, fleet));
 }
 
 /** Each ClusterClass has a canary too. Different classes do not wait for each other, because a fleet can have one class per namespace. */

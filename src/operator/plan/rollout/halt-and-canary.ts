@@ -5,9 +5,10 @@ import { OTHER_NAMESPACE, type Halt } from '../objects/revision.ts';
 import { isRunning } from '../state/facts.ts';
 import { isBrokenBy, findAnnotatedRevision, type RolloutRecord } from '../state/record.ts';
 import type { Action, RevisionState } from '../types.ts';
-import { describeFailureCause, isUnrelatedRollback } from './condition.ts';
-import { hasSuperseded, isRepeatedAttempt } from './fleet.ts';
+import { describeFailureCause } from './condition.ts';
+import { hasSuperseded, isRepeatedAttempt } from './standing.ts';
 import { usesCanary } from './gate.ts';
+import { isUnrelatedRollback } from './recovery-advice.ts';
 
 /** The rollout history stores times in whole seconds. */
 const SECOND_MS = 1000;

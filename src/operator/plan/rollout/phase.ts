@@ -1,8 +1,6 @@
-import { UNREADABLE_MS } from '../defaults.ts';
 import {
   hasOpenGap,
   isFinished,
-  isInProgress,
   NO_POLICY,
   wasLostAfterRollout,
   type Phase,
@@ -11,9 +9,10 @@ import {
 import type { ClusterFacts } from '../state/facts.ts';
 import type { RolloutRecord } from '../state/record.ts';
 import type { PlanSettings } from '../types.ts';
-import { deriveSignals, getDownLimitMs, isReplacing, type RolloutSignals } from './signals.ts';
+import { deriveSignals, isReplacing, type RolloutSignals } from './signals.ts';
 import { hasOutageSinceSoak } from './soak.ts';
 import { findLastReport, hasRunRevision, isBackendPending, withEarlierLoss } from './loss-evidence.ts';
+import { chooseRequeueMs } from './requeue.ts';
 
 interface PhaseInput extends RolloutSignals {
   facts: ClusterFacts;
@@ -263,34 +262,4 @@ function updateHistory(
 function areOtherValuesInEffect({ controlPlane, elapsed, target }: ClusterFacts): boolean {
   if (!target?.settled || elapsed === undefined || controlPlane.healthProblem !== undefined) return false;
   return !controlPlane.reportsPolicy || controlPlane.nodes?.hasOutdated !== true;
-}
-
-/** The poll interval is multiplied by this factor while a control plane needs user intervention. */
-const SLOW_POLL_FACTOR = 5;
-/** The factor for a control plane that no watch covers, after its rollout has succeeded. */
-const IDLE_POLL_FACTOR = 3;
-
-/** The status of control planes is not watched, so they are polled until their rollout succeeds. */
-function chooseRequeueMs(
-  facts: ClusterFacts,
-  { flux, isInconclusive, isVerified, phase, spec }: Omit<Rollout, 'requeueAfterMs'>,
-  timeLeftMs: number,
-  { pollIntervalMs }: PlanSettings,
-): number {
-  const { capiCluster, controlPlane, elapsed, target } = facts;
-  const { apiServerLostMs = 0, settledMs = 0 } = elapsed ?? {};
-  const times = [facts.statusExpiresInMs ?? Infinity];
-  if (flux === 'settling' && (spec === 'other' || !isFinished(phase))) times.push(pollIntervalMs - settledMs);
-  if (phase === 'rolling' && target) times.push(timeLeftMs);
-  if ((isInProgress(phase) && capiCluster?.apiServerLost) || hasOutageSinceSoak(facts))
-    times.push(getDownLimitMs(controlPlane) - apiServerLostMs);
-  const isUnconfirmed = controlPlane.reportsPolicy ? !isVerified : !isFinished(phase);
-  if (controlPlane.isReadable && (isUnconfirmed || isInconclusive))
-    times.push(pollIntervalMs * (phase === 'rolling' || isInconclusive ? 1 : SLOW_POLL_FACTOR));
-  if (isBackendPending(facts)) times.push(pollIntervalMs);
-  if (elapsed?.unreadableMs !== undefined) times.push(UNREADABLE_MS - elapsed.unreadableMs);
-  // The watch opens, and triggers a reconcile, as soon as a supported API version is served.
-  const canPoll = controlPlane.isReadable && facts.controlPlaneStatus?.isVersionUnknown !== true;
-  if (canPoll && facts.controlPlaneWatch === 'none') times.push(pollIntervalMs * IDLE_POLL_FACTOR);
-  return Math.min(...times.filter((ms) => ms > 0));
 }

@@ -1,6 +1,6 @@
 import { API_SERVER_DOWN_MS, SINGLE_NODE_DOWN_MS } from '../defaults.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
-import { checkPolicyMounted, type ControlPlaneState } from '../state/control-plane.ts';
+import { checkPolicyMounted, reportsDefiniteOutage, type ControlPlaneState } from '../state/control-plane.ts';
 import type { ClusterFacts } from '../state/facts.ts';
 import type { RolloutRecord } from '../state/record.ts';
 import type { PlanSettings } from '../types.ts';
@@ -59,26 +59,53 @@ function deriveNodeSignal(
   record: RolloutRecord,
   spec: RolloutSignals['spec'],
 ): RolloutSignals['nodes'] {
-  const { capiCluster, controlPlane, elapsed } = facts;
-  const { nodes, reportsPolicy } = controlPlane;
+  const { controlPlane } = facts;
   if (controlPlane.isManaged) return 'unknown';
-  // Some providers always report their availability as Unknown, which is not a sign that this rollout has failed.
-  const { ControlPlaneAvailable, RemoteConnectionProbe } = capiCluster?.conditions ?? {};
-  const isRelevant =
-    record.stateBefore !== 'unhealthy' || [ControlPlaneAvailable, RemoteConnectionProbe].includes(false);
-  const isLost = capiCluster?.apiServerLost !== undefined && isRelevant;
-  const isFix = spec === 'revision' && mayHaveBeenBroken(facts, record);
-  if (isFix && nodes?.waitsFor?.state === 'leftover') return 'blocked';
+  if (spec === 'revision' && isBlockedByEarlierRevision(facts, record)) return 'blocked';
+
   const isObstructed = hasUnrelatedProblem(facts, record, spec);
-  const isDown = isLost && (elapsed?.apiServerLostMs ?? 0) >= getDownLimitMs(controlPlane);
-  if (isDown && record.stateBefore === 'healthy' && !isObstructed) return 'down';
-  if (nodes === undefined && (reportsPolicy || facts.controlPlaneStatus?.nodes === 'silent'))
-    return 'unreported';
-  if (isLost || (nodes ? !nodes.isSteady : controlPlane.healthProblem !== undefined))
-    return isObstructed ? 'obstructed' : 'changing';
-  if (nodes ? nodes.hasOutdated || spec === 'other' : controlPlane.isProviderPaused) return 'unchanged';
-  if (isRepairUnseen(facts, record)) return 'unchanged';
-  return reportsPolicy ? 'updated' : 'unknown';
+  if (!isObstructed && hasGoneDown(facts, record)) return 'down';
+  if (isReportMissing(facts)) return 'unreported';
+  if (isUnsteady(facts, record)) return isObstructed ? 'obstructed' : 'changing';
+  if (hasNotStarted(controlPlane, spec) || isRepairUnseen(facts, record)) return 'unchanged';
+  return controlPlane.reportsPolicy ? 'updated' : 'unknown';
+}
+
+function isBlockedByEarlierRevision(facts: ClusterFacts, record: RolloutRecord): boolean {
+  return facts.controlPlane.nodes?.waitsFor?.state === 'leftover' && mayHaveBeenBroken(facts, record);
+}
+
+function hasGoneDown(
+  { capiCluster, controlPlane, elapsed }: ClusterFacts,
+  { stateBefore }: RolloutRecord,
+): boolean {
+  if (stateBefore !== 'healthy' || capiCluster?.apiServerLost === undefined) return false;
+  return (elapsed?.apiServerLostMs ?? 0) >= getDownLimitMs(controlPlane);
+}
+
+function isReportMissing({ controlPlane, controlPlaneStatus }: ClusterFacts): boolean {
+  if (controlPlane.nodes !== undefined) return false;
+  return controlPlane.reportsPolicy || controlPlaneStatus?.nodes === 'silent';
+}
+
+function isUnsteady(facts: ClusterFacts, record: RolloutRecord): boolean {
+  const { healthProblem, nodes } = facts.controlPlane;
+  if (hasRelevantOutage(facts, record)) return true;
+  return nodes ? !nodes.isSteady : healthProblem !== undefined;
+}
+
+function hasRelevantOutage({ capiCluster }: ClusterFacts, { stateBefore }: RolloutRecord): boolean {
+  if (capiCluster?.apiServerLost === undefined) return false;
+  // Some providers always report their availability as Unknown, which is not a sign that this rollout has failed.
+  return stateBefore !== 'unhealthy' || reportsDefiniteOutage(capiCluster);
+}
+
+function hasNotStarted(
+  { isProviderPaused, nodes }: ControlPlaneState,
+  spec: RolloutSignals['spec'],
+): boolean {
+  if (nodes === undefined) return isProviderPaused;
+  return nodes.hasOutdated || spec === 'other';
 }
 
 /** If the cluster was healthy and its previous rollout had finished, any node that never started must come from the current rollout. */

@@ -68,6 +68,11 @@ class MaxByGroup<Group> {
   }
 }
 
+function changeMembers(members: Set<FleetMember>, member: FleetMember, delta: 1 | -1): void {
+  if (delta === 1) members.add(member);
+  else members.delete(member);
+}
+
 /** Keeps running totals for the clusters that use one revision, so that the cost of a rollout step does not grow with the fleet. */
 export class RevisionTally {
   readonly #hash: string;
@@ -94,45 +99,54 @@ export class RevisionTally {
 
   /** Adds a cluster to the totals, or removes a cluster that was added earlier. */
   count(member: FleetMember, delta: 1 | -1): void {
-    const {
-      desired,
-      finished,
-      holdsUntilMs,
-      isWaiting,
-      kind,
-      phase,
-      recorded,
-      starting,
-      observability,
-      wave,
-    } = member;
-    const hash = this.#hash;
-    const toggle = (members: Set<FleetMember>) =>
-      delta === 1 ? members.add(member) : members.delete(member);
     this.size += delta;
     this.#countClass(member, delta);
     this.#countTest(member, delta);
-    const seen = finished.get(hash);
-    if (seen !== undefined) this.#finished.change(kind, seen, delta);
-    if (recorded === hash && phase === 'failed') this.#failed.change(kind, 0, delta);
-    if (recorded === hash && member.runs) this.#running.change(wave, Number(member.runs === 'up'), delta);
-    const isInProgress =
-      starting === hash || (recorded === hash && (phase === 'rolling' || phase === 'stuck'));
-    if (isInProgress) {
-      const members = this.#inProgress.get(kind) ?? new Set();
-      toggle(members);
-      if (members.size > 0) this.#inProgress.set(kind, members);
-      else this.#inProgress.delete(kind);
-    }
-    if (desired !== hash) return;
-    if (isWaiting && (phase === 'rolling' || phase === 'failed')) toggle(this.#unfinished);
+    this.#countResult(member, delta);
+    this.#countInProgress(member, delta);
+    if (member.desired !== this.#hash) return;
+    this.#countPending(member, delta);
+    this.#countWave(member, delta);
+  }
+
+  #countResult({ finished, kind, phase, recorded, runs, wave }: FleetMember, delta: 1 | -1): void {
+    const observability = finished.get(this.#hash);
+    if (observability !== undefined) this.#finished.change(kind, observability, delta);
+    if (recorded !== this.#hash) return;
+    if (phase === 'failed') this.#failed.change(kind, 0, delta);
+    if (runs) this.#running.change(wave, Number(runs === 'up'), delta);
+  }
+
+  #isInProgress({ phase, recorded, starting }: FleetMember): boolean {
+    if (starting === this.#hash) return true;
+    return recorded === this.#hash && (phase === 'rolling' || phase === 'stuck');
+  }
+
+  #countInProgress(member: FleetMember, delta: 1 | -1): void {
+    if (!this.#isInProgress(member)) return;
+    const members = this.#inProgress.get(member.kind) ?? new Set();
+    changeMembers(members, member, delta);
+    if (members.size > 0) this.#inProgress.set(member.kind, members);
+    else this.#inProgress.delete(member.kind);
+  }
+
+  #countPending(member: FleetMember, delta: 1 | -1): void {
+    const { holdsUntilMs, isWaiting, kind, observability, phase } = member;
+    if (isWaiting && (phase === 'rolling' || phase === 'failed'))
+      changeMembers(this.#unfinished, member, delta);
     // A cluster that waits only for its window counts like a queued cluster, so that the window does not change the choice of the canary.
-    if (isWaiting || isInProgress || holdsUntilMs === Infinity)
-      this.#pending.change(kind, observability, delta);
-    if (!isWaiting && phase !== 'rolling' && holdsUntilMs === undefined) return;
+    const isQueued = isWaiting || holdsUntilMs === Infinity;
+    if (isQueued || this.#isInProgress(member)) this.#pending.change(kind, observability, delta);
+  }
+
+  #countWave(member: FleetMember, delta: 1 | -1): void {
+    const { holdsUntilMs, isWaiting, observability, phase, recorded, wave } = member;
+    const holdsWave = isWaiting || phase === 'rolling' || holdsUntilMs !== undefined;
+    if (!holdsWave) return;
     const { kind: cause = 'rollout', untilMs = 0 } = member.blocker ?? {};
     // A wave does not wait for consent before it chooses its canary.
-    this.#waves.change(wave, recorded === hash || cause === 'consent' ? -1 : observability, delta);
+    const isCandidate = recorded !== this.#hash && cause !== 'consent';
+    this.#waves.change(wave, isCandidate ? observability : -1, delta);
     this.#blockers.change(`${wave} ${cause}`, Math.ceil(untilMs / MINUTE_MS) * MINUTE_MS, delta);
   }
 

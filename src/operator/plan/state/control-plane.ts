@@ -5,6 +5,7 @@ import type { ControlPlane } from '../objects/control-plane.ts';
 import type { NodeSummary } from '../objects/nodes.ts';
 import { getTerms, type TargetTerms } from '../objects/target-terms.ts';
 import type { Observed } from '../types.ts';
+import type { CapiCluster } from '../objects/capi-cluster.ts';
 
 type ControlPlaneObjects = Pick<Observed, 'capiCluster' | 'controlPlaneStatus'> &
   Partial<Pick<Observed, 'deployment' | 'target'>>;
@@ -56,21 +57,9 @@ export interface ControlPlaneState {
 export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlPlaneState {
   const { capiCluster, controlPlaneStatus } = observed;
   const object = controlPlaneStatus?.controlPlane;
-  const label = `${capiCluster?.controlPlane?.kind ?? ''} "${capiCluster?.controlPlane?.name ?? ''}"`;
+  const label = formatLabel(observed);
   const observability = getObservability(observed);
   const nodes = getReportedNodes(observed);
-  const { newNodes = 'unready', waitsFor } = nodes ?? {};
-  const mayHaveFailedNode = newNodes === 'unready' || (waitsFor?.state === 'leftover' && !waitsFor.hasNoHost);
-  // A single-node KubeadmControlPlane is also unavailable while its old Machine drains, because that etcd member counts as unhealthy.
-  // Unless a new node has failed, Cluster API's own connection probe therefore takes precedence.
-  // https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/controlplane/kubeadm/reconcilers/kubeadmcontrolplane/status.go#L551
-  const isApiServerLost =
-    capiCluster?.apiServerLost !== undefined &&
-    (capiCluster.conditions.RemoteConnectionProbe !== true || mayHaveFailedNode);
-  // An unsupported control-plane provider may always report its availability as Unknown, which does not indicate an outage.
-  const { ControlPlaneAvailable, RemoteConnectionProbe } = capiCluster?.conditions ?? {};
-  const isReliable =
-    isReadableKind(observed) || [ControlPlaneAvailable, RemoteConnectionProbe].includes(false);
   const terms = getTerms(observed.target);
   return {
     label,
@@ -88,19 +77,59 @@ export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlP
     isObservable: observability > OBSERVABILITY.flux,
     reportsPolicy: observability === OBSERVABILITY.policy,
     nodes,
-    mayHaveFailedNode,
-    isApiServerLost,
-    isApiServerDown: isApiServerLost && isReliable && RemoteConnectionProbe !== true,
+    mayHaveFailedNode: mayHaveFailedNode(nodes),
+    isApiServerLost: isApiServerLost(observed),
+    isApiServerDown: isApiServerDown(observed),
     isUpgrading: object?.isUpgrading === true,
-    pausedObject: object?.isPaused ? label : capiCluster?.pausedBy && `Cluster "${capiCluster.name}"`,
-    // Providers honor spec.paused on the Cluster and the pause annotation on the control plane, but ignore the annotation on the Cluster.
-    // https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/util/annotations/helpers.go#L31
-    isProviderPaused: capiCluster?.pausedBy === 'spec' || object?.isPaused === true,
+    ...findPause(observed, label),
     healthProblem: describeHealthProblem(observed),
     readProblem: describeReadProblem(observed, label),
     backendProblem:
       object?.hasBackend === false ? `${label}: ${NO_BACKEND}${describeOverride(object)}` : undefined,
   };
+}
+
+function formatLabel({ capiCluster }: ControlPlaneObjects): string {
+  const { kind = '', name = '' } = capiCluster?.controlPlane ?? {};
+  return `${kind} "${name}"`;
+}
+
+function mayHaveFailedNode(nodes: NodeSummary | undefined): boolean {
+  if (nodes === undefined || nodes.newNodes === 'unready') return true;
+  return nodes.waitsFor?.state === 'leftover' && !nodes.waitsFor.hasNoHost;
+}
+
+function isApiServerLost(observed: ControlPlaneObjects): boolean {
+  const { capiCluster } = observed;
+  if (capiCluster?.apiServerLost === undefined) return false;
+  // A single-node KubeadmControlPlane is also unavailable while its old Machine drains, because that etcd member counts as unhealthy.
+  // Unless a new node has failed, Cluster API's own connection probe therefore takes precedence.
+  // https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/controlplane/kubeadm/reconcilers/kubeadmcontrolplane/status.go#L551
+  return (
+    capiCluster.conditions.RemoteConnectionProbe !== true || mayHaveFailedNode(getReportedNodes(observed))
+  );
+}
+
+function isApiServerDown(observed: ControlPlaneObjects): boolean {
+  const { capiCluster } = observed;
+  if (capiCluster?.apiServerLost === undefined || capiCluster.conditions.RemoteConnectionProbe) return false;
+  // An unsupported control-plane provider may always report its availability as Unknown, which does not indicate an outage.
+  return isReadableKind(observed) || reportsDefiniteOutage(capiCluster);
+}
+
+export function reportsDefiniteOutage({ conditions }: CapiCluster): boolean {
+  return conditions.ControlPlaneAvailable === false || conditions.RemoteConnectionProbe === false;
+}
+
+function findPause(
+  { capiCluster, controlPlaneStatus }: ControlPlaneObjects,
+  label: string,
+): Pick<ControlPlaneState, 'isProviderPaused' | 'pausedObject'> {
+  if (controlPlaneStatus?.controlPlane?.isPaused) return { pausedObject: label, isProviderPaused: true };
+  if (capiCluster?.pausedBy === undefined) return { pausedObject: undefined, isProviderPaused: false };
+  // Providers honor spec.paused on the Cluster, but ignore its pause annotation.
+  // https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/util/annotations/helpers.go#L31
+  return { pausedObject: `Cluster "${capiCluster.name}"`, isProviderPaused: capiCluster.pausedBy === 'spec' };
 }
 
 export function getControlPlaneKind({ capiCluster }: ControlPlaneObjects): ControlPlaneKind | undefined {

@@ -13,6 +13,7 @@ import type { ObservedOwner, Owner, PolicyConfigMap } from '../objects/config-ma
 import type { DeliveryTarget, PolicyRef } from '../objects/target.ts';
 import type { PolicyRefOwner } from '../objects/managed-fields.ts';
 import type { Observed } from '../types.ts';
+import { NO_POLICY } from '../objects/changes.ts';
 
 /** Helpers that derive the state of the ConfigMap and the Helm values. The planner reads the results from `ClusterFacts`. */
 
@@ -238,4 +239,9 @@ export function listConflictingManagers(target: DeliveryTarget | undefined, hash
   const desired = { name: configMapName(name), key: POLICY_KEY, hash };
   const changing = (['name', 'key', 'hash'] as const).filter((key) => policyRef[key] !== desired[key]);
   return listOtherManagers(target).filter(({ keys }) => changing.some((key) => keys.includes(key)));
+}
+
+/** Returns the hash that a cluster should run, or `none`. Returns undefined while the policy is missing or invalid. */
+export function getDesiredHash(observed: Pick<Observed, 'deployment' | 'policy'>): string | undefined {
+  return observed.deployment.auditPolicy === undefined ? NO_POLICY : getAcceptedPolicy(observed)?.hash;
 }

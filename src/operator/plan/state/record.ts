@@ -25,43 +25,54 @@ export interface RolloutRecord extends RolloutEntry {
 
 /** Reads the state of a cluster's latest rollout. Returns undefined if the Helm values have never referenced a policy. */
 export function readRolloutRecord(observed: Observed): RolloutRecord | undefined {
-  const { configMap, target, now, policy } = observed;
-  const isFromReport = isObserver(observed);
   const hash = getValuesHash(observed);
-  const [last, ...earlier] = (isFromReport ? readReportEntries : readConfigMapEntries)(observed, hash);
+  const changes = (isObserver(observed) ? readReportEntries : readConfigMapEntries)(observed, hash);
+  const [last, ...earlier] = changes;
   if (last === undefined) return undefined;
+
   const isDisplaced = last.hash !== hash;
-  // Without Cluster API, the result is derived from the HelmRelease. It is only stored if a timestamp is needed for the soak time.
-  const isApplied =
-    last.phase === 'rolling' &&
-    !isDisplaced &&
-    !policy?.soakMs &&
-    !hasOpenGap([last, ...earlier]) &&
-    isFluxOnly(observed, hash) &&
-    isWriteApplied(observed);
-  const isVerified =
-    last.phase === 'done' && (isFromReport ? isStillVerified(observed) : configMap?.verified === last.hash);
-  // A fix has made the cluster healthy, so an outage during its soak time counts against it.
-  const isHealed =
-    isVerified && configMap?.stateBefore === 'unhealthy' && !isFinished(earlier[0]?.phase ?? 'done');
+  const isVerified = isEntryVerified(observed, last);
+  const entry = isDisplaced || hasOpenGap(changes) ? last : withFluxResult(observed, last);
   return {
-    ...last,
-    ...(isApplied && {
-      phase: 'applied',
-      sinceMs: target?.flux.deployed?.timeMs ?? Math.min(last.sinceMs, now),
-    }),
+    ...entry,
     earlier,
-    // A revision that has already run on this cluster is not blamed for a failure during the repair.
-    stateBefore: wasLostAfterRollout([last, ...earlier])
-      ? 'unhealthy'
-      : isFromReport
-        ? inferStateBefore(observed, earlier[0])
-        : isHealed
-          ? 'healthy'
-          : configMap?.stateBefore,
+    stateBefore: findStateBefore(observed, changes, isVerified),
     isVerified,
     isDisplaced,
   };
+}
+
+function isEntryVerified(observed: Observed, { hash, phase }: RolloutEntry): boolean {
+  if (phase !== 'done') return false;
+  return isObserver(observed) ? isStillVerified(observed) : observed.configMap?.verified === hash;
+}
+
+/** Without Cluster API, the result is derived from the HelmRelease. It is only stored if a timestamp is needed for the soak time. */
+function withFluxResult(observed: Observed, entry: RolloutEntry): RolloutEntry {
+  const { now, policy, target } = observed;
+  if (entry.phase !== 'rolling' || policy?.soakMs) return entry;
+  if (!isFluxOnly(observed, entry.hash) || !isWriteApplied(observed)) return entry;
+  return {
+    ...entry,
+    phase: 'applied',
+    sinceMs: target?.flux.deployed?.timeMs ?? Math.min(entry.sinceMs, now),
+  };
+}
+
+function findStateBefore(
+  observed: Observed,
+  changes: readonly RolloutEntry[],
+  isVerified: boolean,
+): RolloutRecord['stateBefore'] {
+  // A revision that has already run on this cluster is not blamed for a failure during the repair.
+  if (wasLostAfterRollout(changes)) return 'unhealthy';
+  const [, previous] = changes;
+  if (isObserver(observed)) return inferStateBefore(observed, previous);
+
+  // A fix has made the cluster healthy, so an outage during its soak time counts against it.
+  const stored = observed.configMap?.stateBefore;
+  const isFix = stored === 'unhealthy' && previous !== undefined && !isFinished(previous.phase);
+  return isFix && isVerified ? 'healthy' : stored;
 }
 
 function isFluxOnly(observed: Observed, hash: string): boolean {

@@ -1,5 +1,5 @@
 import { OTHER_NAMESPACE, type StoredRevision } from '../objects/revision.ts';
-import { getDesiredHash } from '../rollout/fleet.ts';
+import { getDesiredHash } from '../state/deployed-state.ts';
 import { findHalt } from '../rollout/summary.ts';
 import { readRolloutRecord } from '../state/record.ts';
 import type { Observed, RevisionState } from '../types.ts';
