@@ -1,5 +1,5 @@
-# RBAC grants permissions on all ConfigMaps and ControllerRevisions, but the operator needs only its own. This policy limits its ServiceAccount,
-# and a thief of its token, to objects with the operator's name and label. It ignores other requests.
+# RBAC grants permissions on all ConfigMaps and ControllerRevisions, and cannot limit the creation of Secrets by name. This policy limits the
+# operator's ServiceAccount, and a thief of its token, to the operator's own objects. It ignores other requests.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -10,7 +10,7 @@ spec:
     resourceRules:
       - apiGroups: ['']
         apiVersions: [v1]
-        resources: [configmaps]
+        resources: [configmaps, secrets]
         operations: [CREATE, UPDATE, DELETE]
       - apiGroups: [apps]
         apiVersions: [v1]
@@ -22,15 +22,25 @@ spec:
   variables:
     - name: metadata
       expression: "request.operation == 'DELETE' ? oldObject.metadata : object.metadata"
+    - name: isSecret
+      expression: request.resource.resource == 'secrets'
   validations:
+    # The operator can read this Secret, so it must not create it as a token of another ServiceAccount. A Secret's type is immutable.
     - expression: >-
+        !variables.isSecret || (
+        variables.metadata.name == 'audit-policy-operator-webhook-tls' &&
+        (request.operation != 'CREATE' || dyn(object).type == 'kubernetes.io/tls'))
+      message: audit-policy-operator may write only the TLS Secret of its webhooks.
+      reason: Forbidden
+    - expression: >-
+        variables.isSecret || (
         request.resource.resource == 'configmaps'
         ? variables.metadata.name.endsWith('-audit-policy')
-        : variables.metadata.name.startsWith('audit-policy-')
+        : variables.metadata.name.startsWith('audit-policy-'))
       message: audit-policy-operator may write only ConfigMaps named "*-audit-policy" and ControllerRevisions named "audit-policy-*".
       reason: Forbidden
     # An update may add the label: another writer removed it, or KCM made the ConfigMap.
-    - expression: variables.metadata.?labels[?'app.kubernetes.io/managed-by'] == optional.of('audit-policy-operator')
+    - expression: variables.isSecret || variables.metadata.?labels[?'app.kubernetes.io/managed-by'] == optional.of('audit-policy-operator')
       message: audit-policy-operator may write only objects with the label "app.kubernetes.io/managed-by=audit-policy-operator".
       reason: Forbidden
 ---

@@ -2,7 +2,14 @@ import { ApiError, type Api, type KubeObject } from '../../support/api.ts';
 import { eventually } from '../../support/eventually.ts';
 import { METADATA_RULES, releaseManifest } from '../../support/fleet.ts';
 import { OPERATOR_NAME, OPERATOR_NAMESPACE } from '../../support/install-rbac.ts';
-import { configMaps, controllerRevisions, helmReleases, roleBindings, roles } from '../../support/kinds.ts';
+import {
+  configMaps,
+  controllerRevisions,
+  helmReleases,
+  roleBindings,
+  roles,
+  secrets,
+} from '../../support/kinds.ts';
 import { createToken } from '../../support/namespace.ts';
 import { Scenario } from '../../support/scenario.ts';
 
@@ -47,6 +54,16 @@ async function expectDenied(request: Promise<unknown>, message: string): Promise
   expect(String(error)).toMatch(/ValidatingAdmissionPolicy 'audit-policy-operator-\w+'/);
   expect(String(error)).toContain(message);
 }
+
+test.each([
+  ['another', 'kubernetes.io/tls'],
+  [`${OPERATOR_NAME}-webhook-tls`, 'Opaque'],
+  [`${OPERATOR_NAME}-webhook-tls`, 'kubernetes.io/service-account-token'],
+])('the operator may not create Secret %s with type %s', async (name, type) => {
+  const metadata = { name, labels: OURS, annotations: { 'kubernetes.io/service-account.name': 'default' } };
+  const secret = { apiVersion: 'v1', kind: 'Secret', metadata, type, data: { 'tls.crt': '', 'tls.key': '' } };
+  await expectDenied(thief.create(secrets(OPERATOR_NAMESPACE), secret), 'only the TLS Secret');
+});
 
 describe.each([
   [
