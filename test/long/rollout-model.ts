@@ -1,11 +1,15 @@
 import { parseArgs } from 'node:util';
 import { FOUR_WEEKS } from '../unit/operator/controllers/rollout-model/calendar.ts';
 import { playEventList, shrinkEventList } from '../unit/operator/controllers/rollout-model/event-list.ts';
-import { CEILINGS, isExcuse } from '../unit/operator/controllers/rollout-model/excuses.ts';
+import {
+  CEILINGS,
+  countAllowed,
+  isLimitation,
+} from '../unit/operator/controllers/rollout-model/limitations.ts';
 import { playHistory } from '../unit/operator/controllers/rollout-model/history.ts';
 
 /**
- * Simulates random histories of a fleet. Fails if an invariant is violated, or an excuse exceeds its ceiling. `--seed` selects the first
+ * Simulates random histories of a fleet. Fails if an invariant is violated, or a known limitation exceeds its ceiling. `--seed` selects the first
  * history, and `--count` the number of histories. `--count 1` prints the history. If it fails, it is first reduced to the events that
  * matter, and also printed as an event list for rollout-model/regressions.ts.
  */
@@ -14,7 +18,7 @@ const { values } = parseArgs({
 });
 const [first, count] = [Number(values.seed), Number(values.count)];
 const seedsByFinding = new Map<string, number[]>(
-  Object.keys(count > 1 ? CEILINGS : {}).map((excuse) => [excuse, []]),
+  Object.keys(count > 1 ? CEILINGS : {}).map((name) => [name, []]),
 );
 const guarded = new Set<number>();
 let calendars = 0;
@@ -22,7 +26,7 @@ for (let seed = first; seed < first + count; seed += 1) {
   const { found, list } = await playHistory(seed, { onEtcdGuard: () => guarded.add(seed) });
   if (list.minutes === FOUR_WEEKS) calendars += 1;
   for (const what of found) seedsByFinding.set(what, [...(seedsByFinding.get(what) ?? []), seed]);
-  const violation = found.find((what) => !isExcuse(what));
+  const violation = found.find((what) => !isLimitation(what));
   if (violation !== undefined) console.log(`seed ${seed}: ${violation}`);
   if (count > 1) continue;
   const shortest = violation === undefined ? list : await shrinkEventList(list, violation);
@@ -34,9 +38,9 @@ console.log(
   `${count} histories from seed ${first}, ${calendars} of them over four weeks. The etcd guard held a change in ${guarded.size}.`,
 );
 for (const [what, seeds] of [...seedsByFinding].sort()) {
-  const ceiling = isExcuse(what) ? Math.ceil(CEILINGS[what] * Math.max(1, count / 1000)) : 0;
+  const ceiling = isLimitation(what) ? countAllowed(what, count) : 0;
   if (seeds.length > ceiling) process.exitCode = 1;
-  const verdict = seeds.length > ceiling ? 'BROKEN' : 'excused';
+  const verdict = seeds.length > ceiling ? 'BROKEN' : 'known';
   console.log(
     `${String(seeds.length).padStart(6)} of ${ceiling} allowed, ${verdict}: ${what} (seeds ${seeds.slice(0, 4).join(', ')})`,
   );

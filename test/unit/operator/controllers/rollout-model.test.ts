@@ -1,12 +1,13 @@
+import { readFileSync } from 'node:fs';
 import { sampleOrFull } from '../../../support/sample-size.ts';
 import { playEventList } from './rollout-model/event-list.ts';
-import { isExcuse } from './rollout-model/excuses.ts';
+import { CEILINGS, countAllowed, isLimitation, LIMITATIONS } from './rollout-model/limitations.ts';
 import { playHistory } from './rollout-model/history.ts';
 import { REGRESSIONS } from './rollout-model/regressions.ts';
 
 /** `npm run test:long -- --only rollout-model` runs many more histories, and can print a single history. */
 const SEEDS = Array.from({ length: sampleOrFull(40, 100) }, (_, index) => index + 1);
-const listViolations = (found: string[]) => found.filter((what) => !isExcuse(what));
+const listViolations = (found: string[]) => found.filter((what) => !isLimitation(what));
 
 test.each(SEEDS)('random history %i violates no rollout invariant', async (seed) =>
   expect(listViolations((await playHistory(seed)).found)).toEqual([]),
@@ -14,4 +15,25 @@ test.each(SEEDS)('random history %i violates no rollout invariant', async (seed)
 
 test.each(Object.entries(REGRESSIONS))('%s', async (_, list) =>
   expect(listViolations(await playEventList(list))).toEqual([]),
+);
+
+test.each(Object.keys(LIMITATIONS))('the reference has an entry for the limitations under "%s"', (heading) =>
+  expect(readFileSync('docs/reference/limitations.md', 'utf8')).toContain(`\n## ${heading}\n`),
+);
+
+test.each([100, 1000, 5000])(
+  'in %i histories, no limitation is likely to exceed its ceiling by chance',
+  (histories) => {
+    for (const name of Object.keys(CEILINGS).filter(isLimitation)) {
+      // This sums the binomial distribution, in logarithms because its first terms underflow.
+      const rate = CEILINGS[name] / 1000;
+      let logTerm = histories * Math.log(1 - rate);
+      let within = 0;
+      for (let count = 0; count <= Math.min(histories, countAllowed(name, histories)); count += 1) {
+        within += Math.exp(logTerm);
+        logTerm += Math.log(((histories - count) / (count + 1)) * (rate / (1 - rate)));
+      }
+      expect(1 - within).toBeLessThan(1e-4);
+    }
+  },
 );

@@ -65,8 +65,8 @@ export class AuditInvariants {
     if (loss === undefined) return;
     if (cluster.values !== NONE || model.getDesiredHash(cluster.name) === NONE)
       return void this.#losses.delete(cluster);
+    // The restore replaces nodes, so a small control plane needs consent for it too.
     const needsConsent = model.condition(cluster).reason === 'ConsentNeeded';
-    if (needsConsent) this.#report('a lost policy waits for consent', cluster.name);
     loss.minutes = this.#isRestorable(cluster, loss.hash) && !needsConsent ? loss.minutes + 1 : 0;
     const { hash, state } = model.record(cluster);
     if (loss.minutes === 0 && hash === NONE && state === 'done') {
@@ -137,7 +137,7 @@ export class AuditInvariants {
       model.isHalted(mountedHash) &&
       cluster.flux.generation > 0 &&
       !['done', 'applied'].includes(model.record(cluster).state);
-    const excuses = [
+    const limitations = [
       ['a paused cluster loses its policy', reason === 'Paused'],
       ['a cluster loses its policy after two overwrites', model.countReapplies(cluster) >= 2],
       ['an unreadable cluster loses its policy', model.now <= (model.unreadableUntil.get(name) ?? 0)],
@@ -146,7 +146,7 @@ export class AuditInvariants {
         isHalted || cluster.isBrokenBy(model.getFault(mountedHash)),
       ],
     ] as const;
-    const [excuse] = excuses.find(([, applies]) => applies) ?? [];
+    const [limitation] = limitations.find(([, applies]) => applies) ?? [];
     const isReadable = cluster.traits.kind !== 'dark' && cluster.traits.kind !== 'other';
     const [isStored, isRecorded] = [
       model.hasRevisionContent(cluster, mountedHash),
@@ -155,7 +155,7 @@ export class AuditInvariants {
     const isRecreated = cluster.flux.generation === 0 && model.record(cluster).state !== 'failed';
     const isFindable = isReadable ? isStored || isRecorded : isStored && isRecorded && isRecreated;
     this.#report(
-      excuse ??
+      limitation ??
         (isFindable
           ? 'an audited cluster loses its policy'
           : 'an audited cluster loses its policy, because its revision cannot be found after a rebuild'),

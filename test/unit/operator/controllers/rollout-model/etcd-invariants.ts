@@ -1,10 +1,10 @@
 import type { Deletion, DeletionCause, SimulatedCluster } from './cluster.ts';
-import type { Excuse } from './excuses.ts';
+import type { Limitation } from './limitations.ts';
 import type { Report, Violation } from './invariants.ts';
 import type { RolloutModel } from './model.ts';
 
 const ANOTHER_WRITER = 'a single node loses its quorum, because another writer changed the policy back';
-const VERDICTS: Readonly<Record<DeletionCause, Violation | Excuse>> = {
+const VERDICTS: Readonly<Record<DeletionCause, Violation | Limitation>> = {
   user: 'a printed command costs a cluster its quorum',
   values: 'a write of the operator costs a cluster its quorum',
   'health check': 'a cluster loses its quorum, because a health check deleted its Machine',

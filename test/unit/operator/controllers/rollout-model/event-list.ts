@@ -28,7 +28,7 @@ export interface EventList {
   minutes: number;
 }
 
-/** Returns the violations and excuses that occur in a history. */
+/** Returns the violations and limitations that occur in a history. */
 export async function playEventList(
   { events, fleet, minutes }: EventList,
   observers: Observers = {},

@@ -61,8 +61,10 @@ const remove: Event = ({ model }, cluster) => (model.clusters.size > 4 ? model.r
 
 export function loseRecords({ model, invariants }: History, namespace: string): void {
   invariants.trials.onRecordsLost(namespace);
-  const written = [...model.clusters.values()].map(({ values }) => values);
-  for (const hash of new Set([...written, ...invariants.listHarmfulRevisions()]))
+  const written = [...model.clusters.values()]
+    .filter((cluster) => cluster.namespace === namespace)
+    .map(({ values }) => values);
+  for (const hash of new Set([...written, ...invariants.listHarmfulRevisions(namespace)]))
     invariants.allowException(hash, LOST);
 }
 
@@ -150,8 +152,9 @@ export const EVENTS: Readonly<Record<string, Event>> = {
   },
   'the management cluster is down': (play) => void (play.blackoutUntil = play.model.now + play.upTo(90)),
   'the clock jumps': ({ invariants, model, pick, upTo }) => {
-    model.clock.jump(pick([-1, 1]) * upTo(180) * 60_000);
-    invariants.waves.onClockJump();
+    const minutes = pick([-1, 1]) * upTo(180);
+    model.clock.jump(minutes * 60_000);
+    invariants.waves.onClockJump(minutes);
     invariants.waits.onClockJump();
   },
 };

@@ -76,12 +76,12 @@ export class EverydayInvariants {
     const attempt = [this.#attempts.get(cluster), this.#earlier.get(cluster)].find(
       (each) => each?.hash === hash,
     );
+    // A halt is right whenever a node of the revision, its API server or Flux has failed, even if the revision is harmless.
+    if (attempt?.hasFailed) return;
     this.#report(
-      attempt?.hasFailed
-        ? 'a harmless revision is halted, because a node, an API server or Flux failed'
-        : (attempt?.wasHidden ?? !cluster.isObservable) || this.#model.lostWhileDown.get(cluster) === hash
-          ? 'a good revision is halted, because nobody could see which node failed'
-          : 'a good revision is halted although none of its nodes failed',
+      (attempt?.wasHidden ?? !cluster.isObservable) || this.#model.lostWhileDown.get(cluster) === hash
+        ? 'a good revision is halted, because nobody could see which node failed'
+        : 'a good revision is halted although none of its nodes failed',
       `${hash} by ${cluster.name}: ${this.#model.condition(cluster).message}`,
     );
   }

@@ -81,7 +81,7 @@ function generateFleet(
   return Object.fromEntries(clusters);
 }
 
-/** Simulates one random history of a small fleet. Returns the violations and excuses that occurred, and the events. */
+/** Simulates one random history of a small fleet. Returns the violations and limitations that occurred, and the events. */
 export async function playHistory(
   seed: number,
   observers: Observers = {},

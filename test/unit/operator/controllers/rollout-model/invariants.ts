@@ -4,7 +4,7 @@ import { NONE, type SimulatedCluster } from './cluster.ts';
 import { isFalseSuccess } from './drift.ts';
 import { EtcdInvariants } from './etcd-invariants.ts';
 import { EverydayInvariants } from './everyday-invariants.ts';
-import type { Excuse } from './excuses.ts';
+import type { Limitation } from './limitations.ts';
 import type { RolloutModel } from './model.ts';
 import { TrialInvariants } from './trial-invariants.ts';
 import { WaitInvariants } from './wait-invariants.ts';
@@ -57,11 +57,11 @@ export type Violation =
   | 'the condition of a Cluster mentions Flux'
   | 'the operator never comes to rest';
 
-export type Report = (what: Violation | Excuse, detail: string) => void;
+export type Report = (what: Violation | Limitation, detail: string) => void;
 
 /** Collects the invariant violations in a history. The checks use only the simulated world, never the operator's code. */
 export class Invariants {
-  readonly found = new Set<Violation | Excuse>();
+  readonly found = new Set<Violation | Limitation>();
   /** The minute at which the current operator process started. */
   upSince = 0;
   readonly waves: WaveInvariants;
@@ -77,12 +77,16 @@ export class Invariants {
   readonly #unforced = new Map<SimulatedCluster, { hash: string; isRepeated: boolean }>();
   /** The unforced revision that each cluster had before. A node that is still booting with it can break later. */
   readonly #left = new Map<SimulatedCluster, string | undefined>();
+  /** The guarantee does not cover a revision that a user has forced on a cluster. */
+  readonly #forced = new Set<string>();
+  /** How often a user has overridden the failed test of each revision. Each override starts a new test. */
+  readonly #overrides = new Map<string, number>();
   readonly #passedOver = new Set<string>();
   /** The harmful revisions that every cluster has left and stopped desiring. The guarantee covers one edit, and the next is another. */
   readonly #withdrawn = new Set<string>();
   readonly #victims = new Map<string, Set<SimulatedCluster>>();
   /** For each revision, the reasons why it is allowed to break an additional cluster. */
-  readonly #exceptions = new Map<string, Excuse[]>();
+  readonly #exceptions = new Map<string, Limitation[]>();
   /** For each cluster and fact, the minute since which the fact has been continuously true. */
   readonly #since = new Map<string, number>();
 
@@ -101,23 +105,26 @@ export class Invariants {
       log(`${hash} breaks ${cluster.name}`);
       if (this.#unforced.get(cluster)?.hash === hash || this.#left.get(cluster) === hash)
         this.#victims.set(hash, (this.#victims.get(hash) ?? new Set()).add(cluster));
-      else this.report('a forced or unhealthy cluster breaks', cluster.name);
+      else if (!this.#forced.has(`${cluster.name} ${hash}`))
+        this.report('an unhealthy cluster breaks', cluster.name);
     };
   }
 
-  report(what: Violation | Excuse, detail: string): void {
+  report(what: Violation | Limitation, detail: string): void {
     if (!this.found.has(what)) this.#log(`FOUND ${what}: ${detail}`);
     this.found.add(what);
   }
 
   /** Allows a revision to break one more cluster. */
-  allowException(hash: string, why: Excuse): void {
+  allowException(hash: string, why: Limitation): void {
     this.#exceptions.set(hash, [...(this.#exceptions.get(hash) ?? []), why]);
   }
 
-  /** Returns the revisions that have broken a cluster. */
-  listHarmfulRevisions(): string[] {
-    return [...this.#victims.keys()];
+  /** Returns the revisions that have broken a cluster of this namespace. */
+  listHarmfulRevisions(namespace: string): string[] {
+    return [...this.#victims]
+      .filter(([, victims]) => [...victims].some((each) => each.namespace === namespace))
+      .map(([hash]) => hash);
   }
 
   /** Stops counting a cluster as broken once a user has made it tolerate its revision. */
@@ -150,19 +157,12 @@ export class Invariants {
         values,
         'a later edit picks a withdrawn revision that was never halted, and gets its own canary',
       );
-    const isGone = (victim: SimulatedCluster) => model.clusters.get(victim.name) !== victim;
-    if (isForced && [...(this.#victims.get(values) ?? [])].some(isGone))
-      this.allowException(values, 'a second cluster breaks, because a person has replaced a deleted canary');
-    if (isForced && model.getFault(values) === 'breaks kubeadm' && !cluster.isBrokenBy('breaks kubeadm'))
-      this.allowException(
-        values,
-        'a second cluster breaks, because a person has ended the halt on another kind',
-      );
+    if (isForced) this.#onForced(cluster);
     // Restoring a reference that another writer or a recreated HelmRelease removed does not count as a new change.
     const isRepeated = model.wasReapplied(cluster) || (cluster.isInstalled && cluster.flux.generation === 0);
     const isProven = [...model.clusters.values()].some((other) => other.ran.has(values));
+    // A new or rebuilt cluster gets a proven revision ahead of the waves.
     const skipsWaves = isOrdinary && !isRepeated && before === NONE && cluster.origin !== 'old' && isProven;
-    if (skipsWaves) this.report('a new or rebuilt cluster may skip the waves', name);
     this.waves.onValuesChange(cluster, isOrdinary && !isRepeated && !skipsWaves);
     this.trials.onValuesChange(cluster, isOrdinary && !isRepeated && !skipsWaves);
     const violation = checkWindow(model, cluster, before, isRepeated);
@@ -171,6 +171,19 @@ export class Invariants {
     const isSame = isRepeated && this.#unforced.get(cluster)?.hash === values;
     if (isOrdinary || isSame) this.#unforced.set(cluster, { hash: values, isRepeated });
     else if (!isRepeated && values !== NONE) this.#unforced.delete(cluster);
+  }
+
+  #onForced(cluster: SimulatedCluster): void {
+    const model = this.#model;
+    const { name, values } = cluster;
+    this.#forced.add(`${name} ${values}`);
+    const replacesCanary = [...(this.#victims.get(values) ?? [])].some(
+      (victim) => model.clusters.get(victim.name) !== victim,
+    );
+    const endsHaltOnOtherKind =
+      model.getFault(values) === 'breaks kubeadm' && !cluster.isBrokenBy('breaks kubeadm');
+    if (replacesCanary || endsHaltOnOtherKind)
+      this.#overrides.set(values, (this.#overrides.get(values) ?? 0) + 1);
   }
 
   /** Whether an unfinished cluster has lost every trace of having had a policy. */
@@ -225,7 +238,6 @@ export class Invariants {
         state === 'failed' ||
         (state === 'stuck' && hasWorkingNode)
       ) {
-        if (isReplacing && !isRepeated) this.report('a stopped rollout frees its slot', cluster.name);
         if (hash !== undefined) this.#unforced.set(cluster, { hash, isRepeated: true });
       } else if (isReplacing && !isRepeated && !this.hasLostRecord(cluster)) {
         if (state !== '' || this.#model.hasRevisionContent(cluster, hash)) changing.push(cluster.name);
@@ -289,9 +301,10 @@ export class Invariants {
       !model.isOutOfReach(cluster) &&
       model.now > Math.max(hiddenUntil, this.upSince) &&
       plane.pause === undefined;
-    if (model.isUp && !isVisible) this.report('a cluster is invisible, so its report is not checked', name);
-    if (!cluster.isInstalled && reason === 'Succeeded')
-      this.report('a cluster that is not installed reports success', name);
+    const hasNodeToReport =
+      deadNode !== undefined || state === 'failed' || model.findGuardedMachine(cluster) !== undefined;
+    if (model.isUp && !isVisible && hasNodeToReport)
+      this.report('a cluster is invisible, so its report is not checked', name);
     const isSettled = isVisible && mountedHash === values && hash === values && !plane.hasMissedSpec;
     const hasLasted = (fact: string, isTrue: boolean, minutes: number): boolean => {
       const key = `${name} ${fact}`;
@@ -300,7 +313,15 @@ export class Invariants {
       else this.#since.delete(key);
       return isTrue && model.now - since >= minutes;
     };
-    if (hasLasted('success', isVisible && isFalseSuccess(model, cluster), 2))
+    // The spec stays readable while the provider is paused or down. A spec that is unreadable must end the success after five minutes.
+    const graceMinutes = model.now <= (model.unreadableUntil.get(name) ?? 0) ? 7 : 2;
+    if (
+      hasLasted(
+        'success',
+        model.isUp && !model.isOutOfReach(cluster) && isFalseSuccess(model, cluster),
+        graceMinutes,
+      )
+    )
       this.report('success is reported although the control plane does not have the revision', detail());
     // A failed cluster is polled every five minutes.
     if (
@@ -341,11 +362,11 @@ export class Invariants {
       const seen = [...victims].filter(({ isObservable }) => isObservable);
       const detail = `${hash}: ${[...victims].map(({ name }) => name).join()}`;
       const exceptions = this.#exceptions.get(hash) ?? [];
-      if (exceptions.length > 0) this.report('a revision may break an extra cluster', detail);
-      const allowed = this.#model.getFault(hash) === 'breaks some' ? LIMIT : 1;
+      const perTest = this.#model.getFault(hash) === 'breaks some' ? LIMIT : 1;
+      const allowed = perTest + (this.#overrides.get(hash) ?? 0);
       if (seen.length > allowed + exceptions.length)
         this.report(
-          allowed === 1
+          perTest === 1
             ? 'a bad revision breaks several healthy clusters'
             : 'a revision that is bad for some clusters breaks more than the limit',
           detail,

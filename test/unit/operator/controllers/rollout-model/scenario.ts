@@ -1,9 +1,15 @@
 import assert from 'node:assert/strict';
 import { createRandom } from '../../../../support/random.ts';
 import { DEFAULT_TRAITS, type Fault, type SimulatedCluster, type Traits } from './cluster.ts';
-import { isSkippedCheck } from './excuses.ts';
+import { LIMITATIONS } from './limitations.ts';
 import { Invariants, LIMIT } from './invariants.ts';
 import { RolloutModel, type DeploymentSettings } from './model.ts';
+
+/** Scenarios hide clusters and remove their references on purpose. */
+const TOLERATED = {
+  ...LIMITATIONS['What the tests do not check'],
+  ...LIMITATIONS['Flux can remove the policy'],
+};
 
 /** The clusters of a scenario, by name. They reference policy `p` unless they say otherwise. */
 type Fleet = Record<string, Partial<DeploymentSettings> & { namespace?: string; traits?: Partial<Traits> }>;
@@ -14,7 +20,7 @@ export class Scenario {
   readonly #invariants = new Invariants(this.model, () => undefined);
   readonly #hashes = new Map<string, string>();
 
-  /** Plays events on a healthy fleet that has just started to run revision A. Fails on any violation or exception. */
+  /** Plays events on a healthy fleet that has just started to run revision A. Fails on any violation, or a limitation that is not tolerated. */
   static async play(fleet: Fleet, events: (scenario: Scenario) => Promise<void>): Promise<void> {
     const scenario = new Scenario();
     try {
@@ -22,7 +28,7 @@ export class Scenario {
       await events(scenario);
       scenario.#invariants.countVictims();
       assert.deepEqual(
-        [...scenario.#invariants.found].filter((found) => !isSkippedCheck(found)),
+        [...scenario.#invariants.found].filter((found) => !(found in TOLERATED)),
         [],
       );
     } finally {

@@ -60,6 +60,9 @@ export function followAdvice(model: RolloutModel, cluster: SimulatedCluster): vo
   if (message.includes('remove annotation auditpolicy.dev/reverted')) model.forgetReverts(cluster);
 }
 
+/** With these reasons, a good revision is meant to wait until a user chooses a canary. */
+const ASKS_FOR_CANARY = ['CanaryDeleted', 'TestAbandoned', 'ChangeHalted'];
+
 /** Picks a new canary for a good revision that needs manual action to start. */
 export function chooseCanary(
   model: RolloutModel,
@@ -77,15 +80,16 @@ export function chooseCanary(
     const index = model.record(cluster).hash === cluster.values ? 0 : 1;
     const isUnrecorded = reason === 'ControlPlaneUnwell' && model.record(cluster, index).state === '';
     const causes = [
-      ['its canary was deleted', reason === 'CanaryDeleted'],
-      ['its test was abandoned', reason === 'TestAbandoned'],
-      ['it was halted', reason === 'ChangeHalted'],
       ['the record of a broken cluster was lost', isUnrecorded],
       ['nobody saw what broke the cluster', reason === 'ControlPlaneUnwell' && !cluster.isObservable],
     ] as const;
     const [cause] = causes.find(([, isTrue]) => isTrue) ?? [];
-    if (cause === undefined) continue;
-    invariants.report(`a good revision waits for a person, because ${cause}`, `${cluster.name}: ${message}`);
+    if (cause === undefined && !ASKS_FOR_CANARY.includes(reason)) continue;
+    if (cause !== undefined)
+      invariants.report(
+        `a good revision waits for a person, because ${cause}`,
+        `${cluster.name}: ${message}`,
+      );
     model.editDeployment(cluster.name, { changeNow: model.getDesiredHash(cluster.name) });
     return;
   }

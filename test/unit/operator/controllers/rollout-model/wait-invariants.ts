@@ -1,5 +1,4 @@
 import { NONE, type SimulatedCluster } from './cluster.ts';
-import type { Excuse } from './excuses.ts';
 import type { Report } from './invariants.ts';
 import type { RolloutModel } from './model.ts';
 import { followsOutage, followsTypo, getSoakMinutes, getWave, isVisible, listPeers } from './observations.ts';
@@ -62,14 +61,7 @@ export class WaitInvariants {
         this.#report('a window leaves a new or rebuilt cluster unaudited', detail);
       if (this.#hasLasted(cluster, 'unexplained', isCurrent && this.#isUnexplained(message), 3))
         this.#report('a wait for a wave does not name its blocker, or names a past time', detail);
-      if (
-        this.#hasLasted(
-          cluster,
-          'queued',
-          reason === 'ChangeQueued' && this.#isQueued(cluster, false),
-          2 * DAY,
-        )
-      )
+      if (this.#hasLasted(cluster, 'queued', reason === 'ChangeQueued' && this.#isQueued(cluster), 2 * DAY))
         this.#report('a sick cluster stops a healthy cluster', detail);
     }
   }
@@ -131,43 +123,35 @@ export class WaitInvariants {
 
   /** Returns the healthy clusters that still wait for other clusters, although their revision is good. */
   listQueued(): SimulatedCluster[] {
-    return [...this.#model.clusters.values()].filter((cluster) => this.#isQueued(cluster, true));
+    return [...this.#model.clusters.values()].filter((cluster) => this.#isQueued(cluster));
   }
 
-  #isQueued(cluster: SimulatedCluster, isAtRest: boolean): boolean {
+  #isQueued(cluster: SimulatedCluster): boolean {
     const model = this.#model;
-    const { message, reason } = model.condition(cluster);
+    const { reason } = model.condition(cluster);
     if (reason !== 'ChangeQueued' || !isVisible(model, cluster) || !cluster.isHealthy) return false;
     const hash = model.getDesiredHash(cluster.name);
     const isSoaking = (other: SimulatedCluster) =>
       other.values === hash && model.now < (this.#finishedAt.get(other) ?? 0) + getSoakMinutes(model, other);
     if (model.getFault(hash) !== 'none' || listPeers(model, cluster).some(isSoaking)) return false;
-    const excuse = this.#findExcuse(cluster, hash);
-    // A canary's result is also hidden during every ordinary rollout.
-    if (excuse !== undefined && (isAtRest || !excuse.includes('hidden'))) this.#report(excuse, message);
-    return excuse === undefined;
+    return !this.#mustWait(cluster, hash);
   }
 
-  #findExcuse(cluster: SimulatedCluster, hash: string): Excuse | undefined {
+  /** A healthy cluster waits for an earlier wave's window, typo or outage, and for a canary that is gone or hides its result. */
+  #mustWait(cluster: SimulatedCluster, hash: string): boolean {
     const model = this.#model;
     const peers = listPeers(model, cluster);
     const earlier = peers.filter((other) => getWave(model, other) < getWave(model, cluster));
     const hasReason = (other: SimulatedCluster, reason: string) => model.condition(other).reason === reason;
     if (earlier.some((other) => hasReason(other, 'OutsideWindow') && !this.#troubles.get(other)?.isOverdue))
-      return 'a healthy cluster waits for the window of another cluster';
-    if (followsTypo(model, cluster)) return 'a healthy cluster waits for a typo in its namespace';
-    if (followsOutage(model, cluster))
-      return 'a healthy cluster waits, because all clusters with the revision are down';
-    if (peers.some((other) => hasReason(other, 'CanaryDeleted')))
-      return 'a good revision waits for a person, because its canary was deleted';
-    if (peers.some((other) => hasReason(other, 'TestAbandoned')))
-      return 'a good revision waits for a person, because its test was abandoned';
-    const isHidden = [...model.clusters.values()].some(
+      return true;
+    if (followsTypo(model, cluster)) return true;
+    if (followsOutage(model, cluster)) return true;
+    if (peers.some((other) => hasReason(other, 'CanaryDeleted'))) return true;
+    if (peers.some((other) => hasReason(other, 'TestAbandoned'))) return true;
+    return [...model.clusters.values()].some(
       (other) => model.record(other).hash === hash && this.#hidesResult(other),
     );
-    return isHidden
-      ? 'a good revision waits for a person, because the result of its canary is hidden'
-      : undefined;
   }
 
   /** Whether a cluster has an unfinished rollout, and the operator cannot rule out that the revision has broken a node. */

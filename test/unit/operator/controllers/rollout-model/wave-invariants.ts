@@ -37,14 +37,16 @@ export class WaveInvariants {
     this.#report = report;
   }
 
-  /** Soak times and deadlines follow the wall clock, so a jump moves those that are running. Later rollouts are checked again. */
-  onClockJump(): void {
-    this.#report('a clock jump ends the current order and soak checks', '');
-    this.#rollouts.clear();
-    this.#ready.clear();
-    for (const finished of this.#finished.values()) finished.since = -Infinity;
-    for (const cluster of this.#model.clusters.values())
-      this.#measureSoak(cluster, this.#finished.get(cluster)?.hash);
+  /** Soak times and deadlines follow the wall clock, so a jump forwards counts as time that has passed. */
+  onClockJump(minutes: number): void {
+    if (minutes <= 0) return;
+    for (const rollout of this.#rollouts.values())
+      if (rollout.doneAt !== undefined) rollout.doneAt -= minutes;
+    for (const [cluster, readyAt] of this.#ready) this.#ready.set(cluster, readyAt - minutes);
+    for (const [cluster, finished] of this.#finished) {
+      finished.since -= minutes;
+      this.#measureSoak(cluster, finished.hash);
+    }
   }
 
   /** Nothing has changed during the skipped minutes, so a ready cluster has stayed ready. */
@@ -74,7 +76,6 @@ export class WaveInvariants {
     if (wasReady < this.#model.now - 1) return;
     const soakMinutes = getSoakMinutes(this.#model, cluster);
     const hasSoaked = (this.#soakedMinutes.get(cluster)?.get(hash) ?? 0) >= soakMinutes;
-    if (hasSoaked && soakMinutes > 0) this.#report('a revision does not soak again', cluster.name);
     this.#rollouts.set(cluster, { hash, generation, soakMinutes, hasSoaked });
     this.#checkOrder(cluster, hash);
   }
@@ -106,7 +107,7 @@ export class WaveInvariants {
       rollout?.generation === cluster.generation &&
       !cluster.hasDrifted &&
       rollout.soakMinutes === getSoakMinutes(this.#model, cluster) &&
-      isVisible(this.#model, cluster);
+      (isVisible(this.#model, cluster) || this.#model.record(cluster).state === 'rolling');
     if (isUndisturbed) return rollout;
     if (rollout?.soakMinutes && this.#model.now < (rollout.doneAt ?? Infinity) + rollout.soakMinutes)
       this.#report('a soak time is not watched to its end', cluster.name);
@@ -170,10 +171,9 @@ export class WaveInvariants {
         model.condition(other).reason === 'Reverted';
       const isReady =
         isVisible(this.#model, other) && model.now < (this.#ready.get(other) ?? -Infinity) + DEADLINE_MINUTES;
-      if (isStopped) this.#report('an earlier wave is paused, held or overwritten', detail);
-      else if (isReady)
+      // A later wave passes a cluster that a user has stopped, or that is invisible or past its deadline.
+      if (isReady && !isStopped)
         this.#report('a cluster goes before an earlier wave that can take the revision', detail);
-      else this.#report('an earlier wave is invisible or past its deadline', detail);
     }
   }
 

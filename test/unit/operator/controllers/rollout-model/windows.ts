@@ -1,6 +1,6 @@
 import { NONE, type SimulatedCluster } from './cluster.ts';
 import type { Event } from './events.ts';
-import type { Excuse } from './excuses.ts';
+import type { Limitation } from './limitations.ts';
 import type { Violation } from './invariants.ts';
 import type { RolloutModel } from './model.ts';
 
@@ -41,35 +41,42 @@ export function evaluateWindow(
   return { isOpen: since < length, changesIn: (since < length ? length : period) - since };
 }
 
+const UNFINISHED = ['rolling', 'stuck', 'failed'];
+
+/** A window does not apply to a forced change, a restored revision, a fix, or a new, rebuilt or managed cluster. */
+function maySkipWindow(model: RolloutModel, cluster: SimulatedCluster): boolean {
+  const { isInstalled, mountedHash, name, origin, ran, traits, values } = cluster;
+  const isForced = model.deployments.get(name)?.changeNow === values;
+  const isRestored =
+    mountedHash === values || (UNFINISHED.includes(model.record(cluster, 1).state) && ran.has(values));
+  const isNew = !isInstalled || origin === 'new' || origin === 'rebuilt';
+  return isForced || isRestored || isFix(model, cluster) || isNew || traits.kind === 'managed';
+}
+
+function isFix(model: RolloutModel, cluster: SimulatedCluster): boolean {
+  const { deadNode, plane, ran } = cluster;
+  const [previous, earlier] = [model.record(cluster, 1), model.record(cluster, 2)];
+  if (previous.state === 'failed') return true;
+  if (plane.isDown && ran.has(previous.hash) && model.isHalted(previous.hash)) return true;
+  // Once a rollout has failed, its unready node counts as broken, even if that node is merely slow.
+  const hasFailedNode =
+    earlier.state === 'failed' &&
+    plane.nodes.some(({ revision, state }) => revision.hash === earlier.hash && state !== 'ready');
+  return UNFINISHED.includes(previous.state) && (plane.isDown || deadNode !== undefined || hasFailedNode);
+}
+
 /** Checks that the operator writes a cluster's values outside its window only for a documented reason. */
 export function checkWindow(
   model: RolloutModel,
   cluster: SimulatedCluster,
   before: string,
   isRestored: boolean,
-): Violation | Excuse | undefined {
+): Violation | Limitation | undefined {
   if (!model.isOperatorsTurn || evaluateWindow(model, cluster).isOpen) return undefined;
-  const { flux, name, plane, values } = cluster;
+  if (isRestored || maySkipWindow(model, cluster)) return undefined;
+  const { flux, plane } = cluster;
   const previous = model.record(cluster, 1);
-  const isUnfinished = ['rolling', 'stuck', 'failed'].includes(previous.state);
-  // Once a rollout has failed, its unready node counts as broken, even if that node is merely slow.
-  const earlier = model.record(cluster, 2);
-  const hasFailedNode =
-    earlier.state === 'failed' &&
-    plane.nodes.some(({ revision, state }) => revision.hash === earlier.hash && state !== 'ready');
-  const hasBrokenNode = plane.isDown || cluster.deadNode !== undefined || hasFailedNode;
-  if (model.deployments.get(name)?.changeNow === values) return 'a forced change skips its window';
-  if (isRestored || cluster.mountedHash === values || (isUnfinished && cluster.ran.has(values)))
-    return 'a restored revision skips its window';
-  const fellWithHalt = plane.isDown && cluster.ran.has(previous.hash) && model.isHalted(previous.hash);
-  if (previous.state === 'failed' || fellWithHalt || (isUnfinished && hasBrokenNode))
-    return 'a fix skips its window';
-  if (
-    !cluster.isInstalled ||
-    cluster.traits.kind === 'managed' ||
-    ['new', 'rebuilt'].includes(cluster.origin)
-  )
-    return 'a new, rebuilt or managed cluster skips its window';
+  const isUnfinished = UNFINISHED.includes(previous.state);
   if (before === NONE && cluster.origin === 'recreated')
     return 'a cluster without a policy skips its window, because its target looks new';
   // Without Cluster API, a failure of Flux is the only sign of a broken cluster.
