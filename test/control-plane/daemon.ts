@@ -29,6 +29,20 @@ export function startWatchdog(dir: string, remove: string | undefined): ChildPro
   return child;
 }
 
+/** Kills a child, and its process group if it is detached, when this process dies in any way. */
+export function endWithThisProcess(child: ChildProcess): void {
+  if (child.pid === undefined) return;
+  const script = 'read -r _; kill -9 "-$1" || kill -9 "$1"';
+  const watchdog = spawn('/bin/sh', ['-c', script, 'child-watchdog', String(child.pid)], {
+    cwd: '/',
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  watchdog.unref();
+  if (watchdog.stdin instanceof Socket) watchdog.stdin.unref();
+  child.once('exit', () => watchdog.kill('SIGKILL'));
+}
+
 export interface Daemon {
   readonly pid: number;
   isRunning(): boolean;

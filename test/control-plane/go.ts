@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { hasCode } from './error-code.ts';
+import { endWithThisProcess } from './daemon.ts';
 
 const formatInstallHint = (version = '1.26'): string =>
   `Install Go ${version} or newer (https://go.dev/dl/) and put it on PATH.`;
@@ -84,6 +85,7 @@ async function runGo(args: string[], options: GoOptions): Promise<GoResult> {
     env: { ...process.env, GOWORK: 'off', GOFLAGS: '', ...options.env },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
+  endWithThisProcess(child);
   const out: Buffer[] = [];
   const err: Buffer[] = [];
   child.stdout.on('data', (chunk: Buffer) => out.push(chunk));

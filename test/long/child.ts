@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { REPO_ROOT } from '../control-plane/paths.ts';
+import { endWithThisProcess } from '../control-plane/daemon.ts';
 
 /**
  * Runs Node.js from the repository root with inherited output, and stops it when this process exits.
@@ -15,6 +16,7 @@ export async function runNode(
     env: { ...process.env, ...env },
     stdio: ['ignore', 'inherit', 'inherit'],
   });
+  endWithThisProcess(child);
   const end = (signal: NodeJS.Signals): void => {
     child.kill(signal);
   };

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { renderCollectorConfig } from '../../src/logs/collectors/collector-text.ts';
 import { buildOtel } from '../collectors/ask.ts';
+import { endWithThisProcess } from '../control-plane/daemon.ts';
 
 /**
  * Reloads a real collector's filter with SIGHUP while lines arrive: `node test/long/filter-reload.ts`. Exits with 1 if an event is lost or
@@ -84,6 +85,7 @@ async function writeUntil(isDone: (found: Awaited<ReturnType<typeof readEvents>>
 
 await write('Metadata');
 const collector = spawn(program, configs, { stdio: 'inherit' });
+endWithThisProcess(collector);
 await writeUntil((found) => found.length > 0);
 for (let reload = 1; reload <= RELOADS; reload++) {
   const level = reload % 2 ? 'Request' : 'Metadata';

@@ -64,6 +64,8 @@ const {
   seed = Math.trunc(Math.random() * 2 ** 31),
 } = program.opts<{ only: Check[]; skip: boolean; seed?: number }>();
 
+// A run that is cancelled never prints its summary.
+console.log(`seed ${seed}`);
 const outcomes: Outcome[] = [];
 for (const check of only.length > 0 ? only : CHECKS) outcomes.push(await run(check, seed));
 const passed = outcomes.filter(({ status }) => status === 0).length;

@@ -8,6 +8,7 @@ import { REPO_ROOT } from '../control-plane/paths.ts';
 import { ensureTools } from '../tools/build.ts';
 import { parseShownCommands } from './shown-commands.ts';
 import { eventually } from './eventually.ts';
+import { endWithThisProcess } from '../control-plane/daemon.ts';
 
 export interface Answer {
   readonly code: number | null;
@@ -68,9 +69,11 @@ export class Reader {
     const PATH = `${join(this.#home, 'bin')}:/usr/bin:/bin`;
     const child = spawn('bash', ['-euo', 'pipefail', '-c', text], {
       cwd: REPO_ROOT,
+      detached: true,
       env: { HOME: this.#home, KUBECONFIG: this.#kubeconfig, PATH },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
+    endWithThisProcess(child);
     let out = '';
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding('utf8').on('data', (chunk: string) => (out += chunk));

@@ -1,6 +1,6 @@
 import { sharedOperatorKubeconfig } from './api.ts';
 import type { Fleet } from './fleet.ts';
-import { buildQuickProgram, OperatorProcess, unpackReleasedProgram } from './operator-process.ts';
+import { unpackQuickRelease, OperatorProcess } from './operator-process.ts';
 import type { Scenario } from './scenario.ts';
 
 export const POLL_MS = 300;
@@ -20,7 +20,7 @@ export async function runRelease(
   play: (editPolicy: EditPolicy, whileStopped: WhileStopped) => Promise<unknown>,
   args: readonly string[] = [],
 ): Promise<void> {
-  const program = buildQuickProgram(unpackReleasedProgram(version), POLL_MS);
+  const program = unpackQuickRelease(version, POLL_MS);
   const start = () => new OperatorProcess(program, sharedOperatorKubeconfig(), s.namespace, args);
   let released = start();
   const whileStopped: WhileStopped = async (act) => {

@@ -1,6 +1,8 @@
+import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { ensureBinaries } from '../../test/control-plane/build.ts';
 import { type Daemon, logPath, startDaemon } from '../../test/control-plane/daemon.ts';
 import { REPO_ROOT } from '../../test/control-plane/paths.ts';
@@ -80,6 +82,8 @@ export class Stage {
     const args = [
       program,
       'manager',
+      '--roll-deadline=30s',
+      '--configmap-retention=1m',
       `--kubeconfig=${kubeconfig}`,
       `--namespace=${OPERATOR_NAMESPACE}`,
       `--webhook-bind-address=localhost:${this.#webhookPort}`,
@@ -143,16 +147,12 @@ export class Stage {
 }
 
 /**
- * Writes a copy of the program whose minutes last a second, so that users need not wait 15 minutes for a halt.
+ * Builds a program whose minutes last a second, so that users need not wait 15 minutes for a halt.
  * @returns its path
  */
 async function writeQuickProgram(dir: string): Promise<string> {
-  const bundle = await readFile(join(REPO_ROOT, 'dist/audit-policy-operator.mjs'), 'utf8');
-  const quick = bundle.replace(/(?<=MINUTE_MS\d*=\s*)6e4(?=;\s*DEFAULT_SETTINGS=)/, '1000');
-  if (quick === bundle) throw new Error('the waiting times are not found in the bundle of the operator');
-  const path = join(dir, 'audit-policy-operator.mjs');
-  await writeFile(path, quick);
-  return path;
+  await promisify(execFile)(process.execPath, [join(REPO_ROOT, 'build.mjs'), dir, '1000']);
+  return join(dir, 'audit-policy-operator.mjs');
 }
 
 function isAlive(pid: number): boolean {

@@ -1,12 +1,13 @@
 import { OLDEST_TESTED } from '../../policy/kubernetes-version.ts';
 import type { PlanSettings } from './types.ts';
 
-const MINUTE_MS = 60_000;
+/** Tests and the demo build the program with a shorter minute (build.mjs). It applies to the durations that no flag can change. */
+const MINUTE_MS = (globalThis as { __MINUTE_MS__?: number }).__MINUTE_MS__ ?? 60_000;
 
 export const DEFAULT_SETTINGS: PlanSettings = {
   assumedVersion: OLDEST_TESTED,
-  rollDeadlineMs: 30 * MINUTE_MS,
-  configMapRetentionMs: 60 * MINUTE_MS,
+  rollDeadlineMs: 30 * 60_000,
+  configMapRetentionMs: 60 * 60_000,
   canary: true,
   rolloutScope: 'fleet',
   singleControlPlane: 'consent',

@@ -13,6 +13,7 @@ import { apiFromKubeconfig } from '../../support/api.ts';
 import { eventually } from '../../support/eventually.ts';
 import { listProcesses } from '../../support/processes.ts';
 import { auditPolicies, configMaps, secrets } from '../../support/kinds.ts';
+import { endWithThisProcess } from '../../control-plane/daemon.ts';
 
 /** A run counts as hung after this long. */
 const STEP_MS = 280_000;
@@ -49,6 +50,7 @@ function startDemo(args: string[] = [], settings: NodeJS.ProcessEnv = {}): Run {
     env,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
+  endWithThisProcess(child);
   const text = { out: '', err: '' };
   child.stdout.setEncoding('utf8').on('data', (chunk: string) => (text.out += chunk));
   child.stderr.setEncoding('utf8').on('data', (chunk: string) => (text.err += chunk));

@@ -11,6 +11,7 @@ import { eventually } from '../../support/eventually.ts';
 import { dig } from '../../support/json.ts';
 import { configMaps, namespaces, roleBindings, roles } from '../../support/kinds.ts';
 import { createNamespace, createServiceAccount, createKubeconfig } from '../../support/namespace.ts';
+import { endWithThisProcess } from '../../control-plane/daemon.ts';
 
 describe('the shared control plane', () => {
   let api: Api;
@@ -123,6 +124,7 @@ describe('a dedicated control plane', () => {
         cwd: REPO_ROOT,
         stdio: ['ignore', 'pipe', 'ignore'],
       });
+      endWithThisProcess(parent);
       try {
         const line = String((await once(parent.stdout, 'data'))[0]);
         const dir = dirname(line.trim().replace('export KUBECONFIG=', ''));
@@ -139,6 +141,16 @@ describe('a dedicated control plane', () => {
       }
     },
   );
+});
+
+test('a program exits when the test that started it is killed', async () => {
+  const script = `import { Program } from './test/support/operator-process.ts';
+    console.log(String(new Program({ home: '/tmp', path: '--eval' }, ['setTimeout(() => {}, 120_000)']).pid));`;
+  const parent = spawn(process.execPath, ['--eval', script], { cwd: REPO_ROOT });
+  const pid = Number(String((await once(parent.stdout, 'data'))[0]));
+  expect(isAlive(pid)).toBe(true);
+  parent.kill('SIGKILL');
+  await eventually(() => expect(isAlive(pid)).toBe(false));
 });
 
 function isAlive(pid: number | undefined): boolean {

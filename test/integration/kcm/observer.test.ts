@@ -14,6 +14,7 @@ import { startKcm, type RunningKcm } from '../../support/kcm-stand-in.ts';
 import { auditPolicies, auditReports, clusterDeployments, helmReleases } from '../../support/kinds.ts';
 import { createNamespace } from '../../support/namespace.ts';
 import { Scenario } from '../../support/scenario.ts';
+import { endWithThisProcess } from '../../control-plane/daemon.ts';
 
 /** A separate management cluster with KCM's CRDs, because one server cannot have these and the project's own. */
 let controlPlane: ControlPlane;
@@ -285,6 +286,7 @@ test('when KCM older than 1.10 prunes the reference, the operator recommends an 
   const older = await startControlPlane();
   const admin = await apiFromKubeconfig(older.kubeconfig);
   const operator = spawn(process.execPath, ['src/main.ts', 'manager', '--kubeconfig', older.kubeconfig]);
+  endWithThisProcess(operator);
   try {
     await installCrds(admin, 'kcm-1.9');
     const own = fleet(admin, await createNamespace(admin, 'kcm-1-9'));

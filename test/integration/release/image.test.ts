@@ -19,6 +19,7 @@ import { listProcesses } from '../../support/processes.ts';
 import { METADATA_RULES, fleet } from '../../support/fleet.ts';
 import { dig } from '../../support/json.ts';
 import { createNamespace } from '../../support/namespace.ts';
+import { endWithThisProcess } from '../../control-plane/daemon.ts';
 
 /**
  * The image's files, laid out as in the Dockerfile and started through its entry point. The folders are read-only, and TMPDIR is the only
@@ -68,6 +69,7 @@ function run(...command: string[]) {
       ...(isRoot ? { uid: IMAGE_USER, gid: IMAGE_USER } : {}),
     },
   );
+  endWithThisProcess(child);
   const seen = { out: '', err: '' };
   child.stdout.on('data', (chunk: Buffer) => (seen.out += chunk.toString()));
   child.stderr.on('data', (chunk: Buffer) => (seen.err += chunk.toString()));

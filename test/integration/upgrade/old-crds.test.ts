@@ -13,7 +13,7 @@ import { dig } from '../../support/json.ts';
 import { startKcm } from '../../support/kcm-stand-in.ts';
 import { auditPolicies, auditReports, clusterDeployments } from '../../support/kinds.ts';
 import { createNamespace } from '../../support/namespace.ts';
-import { buildQuickProgram, OperatorProcess, unpackReleasedProgram } from '../../support/operator-process.ts';
+import { unpackQuickRelease, OperatorProcess } from '../../support/operator-process.ts';
 import { Scenario } from '../../support/scenario.ts';
 
 /** Helm may upgrade the operator and leave its CRDs as they are. Their schemas prune every field that the release did not know. */
@@ -53,7 +53,7 @@ describe.each<CrdSet>(['standalone', 'kcm'])('with the CRD set %s', (set) => {
       const { kubeconfig } = controlPlane;
       const namespace = await createNamespace(api, 'old-crds');
       const f = fleet(api, namespace);
-      const program = buildQuickProgram(unpackReleasedProgram(version), 300);
+      const program = unpackQuickRelease(version, 300);
       const old = new OperatorProcess(program, kubeconfig, namespace);
       const others = [
         createFluxStandIn(api).run({ namespace, intervalMs: 50 }),

@@ -104,6 +104,7 @@ test('an idle k0s controller has no requests by people', async () =>
 
 const ANSWERS: Record<string, RegExp> = {
   'Who read this Secret?': /kubernetes-admin .* get +secrets shop\/db/,
+  'Who created it?': /kubernetes-admin .* create +secrets shop\/db/,
   'Who deleted it?': /kubernetes-admin .* delete +namespaces shop /,
   'Who changed or scaled this Deployment?': /kubernetes-admin .*deployments.apps\/scale shop\/web/,
   'Who ran which command in its pods?': /kubernetes-admin .*pods\/exec shop\/web-\S+ -- \S/,

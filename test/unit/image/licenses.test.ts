@@ -45,7 +45,9 @@ test('the licence file has the name, version and licence of each bundled package
   // Sources of the repository must come from src, because the Dockerfile copies no other code of the program.
   const own = map.sources.filter((source) => !/node_modules|^(builtin|left-out):/.test(source));
   expect(own.length).toBeGreaterThan(50);
-  expect(own.filter((source) => !resolve(folder, source).startsWith(resolve('src') + sep))).toEqual([]);
+  expect(
+    own.filter((source) => !resolve(folder, decodeURIComponent(source)).startsWith(resolve('src') + sep)),
+  ).toEqual([]);
 });
 
 test('bundled packages are also found in nested node_modules', () => {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { renderKrewManifest } from '../../../tools/release/krew.ts';
 import { buildSbom } from '../../../tools/release/sbom.ts';
+import { CHECKS } from '../../long/checks.ts';
 
 const FOLDER = '.github/workflows';
 
@@ -86,6 +87,13 @@ test('no workflow ignores a failed step, a failure in a pipe or a skipped test',
     expect(workflow).toMatchObject({ defaults: { run: { shell: 'bash' } } });
     expect(text).not.toMatch(/continue-on-error|\|\| true|test:long(?!.*--no-skip)/);
   }
+});
+
+test('the weekly matrix has every long test that needs no supplied programs, and fixes no seed', () => {
+  const job = findJob('long-tests.yml', 'test');
+  const check = CHECKS.filter(({ needsSuppliedPrograms }) => !needsSuppliedPrograms).map(({ name }) => name);
+  expect(job.strategy).toMatchObject({ matrix: { check } });
+  expect(JSON.stringify(job)).not.toContain('--seed');
 });
 
 test('running a section of a guide fails if the section is missing', () => {
