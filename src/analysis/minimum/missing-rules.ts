@@ -108,7 +108,7 @@ function chooseGroups(
   const wide = narrowPattern(own, requirement);
   if (!wide?.userGroups?.some((group) => !isWithinOwnGroups(scope, group))) return {};
   const exemptions = earlier.filter(({ level }) => levelRank(level) < levelRank(requirement.level));
-  const isHarmful = [...rules, { level: 'None' }].some((later: PolicyRule, i) => {
+  const isHarmful = [...rules, { level: 'None' }].some((later, i) => {
     const decides = (...patterns: RequestPattern[]) => exists([later, wide, ...patterns], rules.slice(0, i));
     if (i <= index || !decides()) return false;
     const steps = levelRank(later.level) - levelRank(requirement.level);

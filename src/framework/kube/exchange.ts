@@ -177,7 +177,7 @@ function connectionError(
   error: Error,
   hasResponse: boolean,
 ): KubeError {
-  const code: unknown = 'code' in error ? error.code : undefined;
+  const code = 'code' in error ? error.code : undefined;
   const broken = new KubeError({
     code: 'Network',
     message: `API server ${server.host}: ${hasResponse ? 'connection lost' : 'not reachable'} (${error.message})`,

@@ -206,7 +206,7 @@ export class Metrics {
   }
 
   #addProblems(): void {
-    const gauge: Gauge<string> = new Gauge({
+    const gauge = new Gauge<string>({
       name: 'audit_policy_cluster_problem',
       help: `1 for each cluster whose rollout has failed (problem="failed") or that does not audit (problem="unaudited"). Each problem names at most ${MAX_NAMED_CLUSTERS} clusters. One more series, without a name, counts the rest.`,
       // Prometheus setups commonly use `namespace` and `cluster` for the scraped Pod.

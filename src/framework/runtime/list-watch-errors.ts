@@ -32,8 +32,7 @@ export interface ErrorDetails {
 
 export function inspectError(error: unknown): ErrorDetails {
   const status = readNumber(error, 'status');
-  const reason: unknown =
-    typeof error === 'object' && error !== null && 'reason' in error ? error.reason : undefined;
+  const reason = typeof error === 'object' && error !== null && 'reason' in error ? error.reason : undefined;
   return {
     status,
     isExpired: status === 410 || reason === 'Expired' || reason === 'Gone',
@@ -44,6 +43,6 @@ export function inspectError(error: unknown): ErrorDetails {
 
 function readNumber(error: unknown, name: 'status' | 'retryAfterMs'): number | undefined {
   if (typeof error !== 'object' || error === null || !(name in error)) return undefined;
-  const value: unknown = (error as Partial<Record<typeof name, unknown>>)[name];
+  const value = (error as Partial<Record<typeof name, unknown>>)[name];
   return typeof value === 'number' && Number.isFinite(value) ? value : undefined;
 }

@@ -23,6 +23,6 @@ export function readRetryPolicy(error: unknown): {
 }
 
 function readRetryDelay(error: object): number {
-  const value: unknown = 'retryAfterMs' in error ? error.retryAfterMs : undefined;
+  const value = 'retryAfterMs' in error ? error.retryAfterMs : undefined;
   return typeof value === 'number' && Number.isFinite(value) && value > 0 ? value : 0;
 }

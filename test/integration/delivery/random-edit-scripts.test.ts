@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import fc from 'fast-check';
 import { ApiError } from '../../support/api.ts';
-import { readEndState, replaceName, type EndState } from '../../support/end-state.ts';
+import { readEndState, replaceName } from '../../support/end-state.ts';
 import { eventually } from '../../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES, deploymentManifest, policyManifest } from '../../support/fleet.ts';
 import { auditPolicies, clusterDeployments, configMaps, helmReleases } from '../../support/kinds.ts';
@@ -165,7 +165,7 @@ const HISTORY = new Set(['generation', 'auditpolicy.dev/changes', 'auditpolicy.d
 
 /** Returns the state of a cluster on the API server, without its second policy and the fields of HISTORY. */
 async function readState(cluster: string): Promise<unknown> {
-  const state: EndState = await readEndState(s.api, s.namespace, (name) =>
+  const state = await readEndState(s.api, s.namespace, (name) =>
     [cluster, `${cluster}-p`, `${cluster}-audit-policy`].includes(name),
   );
   return JSON.parse(JSON.stringify(replaceName(state, cluster, '<name>')), (key, value: unknown) =>

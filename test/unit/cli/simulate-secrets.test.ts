@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
-import { event, toJsonLines, type Json } from '../logs/simulate/events.ts';
+import { event, toJsonLines } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();
@@ -22,7 +22,7 @@ const sensitive = {
   nested: [{ [TOKEN]: TOKEN }],
   metadata: { name: TOKEN, managedFields: [{ manager: TOKEN }] },
 };
-const BODY_EVENT: Json = event({
+const BODY_EVENT = event({
   level: 'RequestResponse',
   verb: 'create',
   requestObject: sensitive,

@@ -13,7 +13,7 @@ import {
   findSetupEnvtestFolder,
   type Archive,
 } from '../../control-plane/envtest.ts';
-import { startServer, type Received, type TestServer } from '../../support/http-server.ts';
+import { startServer, type TestServer } from '../../support/http-server.ts';
 
 const PLATFORM = `${process.platform}-${process.arch === 'x64' ? 'amd64' : process.arch}`;
 const FILE = `envtest-v1.36.2-${PLATFORM}.tar.gz`;
@@ -55,7 +55,7 @@ afterEach(async () => {
 
 /** Starts a server for the releases, which redirects a download like GitHub. */
 async function serve(answer: (response: ServerResponse) => void): Promise<TestServer> {
-  return (server = await startServer(({ url }: Received, response) => {
+  return (server = await startServer(({ url }, response) => {
     const { pathname } = new URL(url, 'http://any');
     if (pathname === `/releases/envtest-v1.36.2/${FILE}`)
       response.writeHead(302, { location: '/asset' }).end();

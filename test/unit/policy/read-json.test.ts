@@ -13,7 +13,7 @@ function read(text: string, maxDepth = 100) {
 }
 
 test('the JSON reader parses any JSON value like JSON.parse, regardless of formatting', () => {
-  const value = fc.jsonValue({ noUnicodeString: false });
+  const value = fc.jsonValue({ stringUnit: 'binary' });
   fc.assert(
     fc.property(value, fc.constantFrom(undefined, 1, '\t'), (json, space) => {
       const text = JSON.stringify(json, null, space);

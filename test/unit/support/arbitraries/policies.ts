@@ -107,7 +107,7 @@ export function arbitraryPolicy(vocabulary: Vocabulary): fc.Arbitrary<AuditPolic
   );
 }
 
-export const plainPolicy: fc.Arbitrary<AuditPolicy> = arbitraryPolicy(plainVocabulary);
+export const plainPolicy = arbitraryPolicy(plainVocabulary);
 
 /** Requests mostly with words of `plainVocabulary`, so that rules often match them. */
 export const request: fc.Arbitrary<RequestAttributes> = fc.record({

@@ -34,7 +34,10 @@ export class LossInvariants {
     const detail = `${name}: ${reason} ${message}`;
     if (/NotConsumed|NothingRecorded/.test(reason) || message.includes('repair is unconfirmed'))
       return void this.#reported.add(cluster);
-    if (this.#reported.has(cluster)) return this.#report('a loss ends while a node does not audit', detail);
+    if (this.#reported.has(cluster)) {
+      this.#report('a loss ends while a node does not audit', detail);
+      return;
+    }
     if (!hasDrifted || model.now <= (model.unreadableUntil.get(name) ?? 0)) return;
     this.#silentMinutes.set(cluster, silentMinutes + 1);
     if (silentMinutes >= 2) this.#report('another state hides a loss', detail);
