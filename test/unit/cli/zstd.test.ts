@@ -25,7 +25,14 @@ describe.each([
     },
   );
 
-  test.each([1, 2, 4, 5, 100, frame.length - 5, frame.length - 1])(
+  test('text after the last frame is reported, and costs no event', async () => {
+    const { code, out } = await run(['filter', '-'], {
+      stdin: Buffer.concat([whole, Buffer.from('done\n')]),
+    });
+    expect({ code, out }).toEqual({ code: 1, out: first + second });
+  });
+
+  test.each([1, 2, 4, 5, 100, frame.length - 5, frame.length - 3, frame.length - 1])(
     'a zstd stream is reported as truncated if its last %i bytes are missing',
     async (missing) => {
       const { code, out, err } = await run(['filter', '-'], { stdin: whole.subarray(0, -missing) });
