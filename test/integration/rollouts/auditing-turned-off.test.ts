@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { getControlPlaneVersions } from '../../../src/operator/plan/objects/control-plane-kinds.ts';
 import { objectPath } from '../../../src/framework/kube/resources.ts';
 import { Metrics } from '../../../src/framework/observability/metrics.ts';
@@ -108,6 +109,30 @@ test('an inline policy that is replaced under the same name is reported, also wh
   const content = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: None\n';
   await editSpec(KUBEADM, 'inline', { kubeadmConfigSpec: { files: [{ path: FILE, content }] } });
   await s.waitFor('inline', 'False', 'NotConsumed', 'the content of that file is not the policy');
+});
+
+test('a hosted control plane is audited again if its edit is undone before k0smotron applies it', async () => {
+  const kind = 'K0smotronControlPlane';
+  const planes = getControlPlanes(s);
+  await s.fleet.createPolicy('undone');
+  await install(s, 'undone', { kind, policy: 'undone' });
+  await s.fleet.editPolicy('undone', [{ level: 'Request', verbs: ['delete'] }]);
+  await s.waitFor('undone', 'Unknown', 'RollingOut');
+  const release = await s.api.get(helmReleases(s.namespace, 'undone'));
+  await planes.followValues('undone', kind, release);
+  await planes.setRolledOut('undone', kind, false);
+  // Real pods need more than a second, which is the precision of the timestamps.
+  await sleep(1000);
+  await planes.setRolledOut('undone', kind, true);
+  await s.flux.settle(s.namespace, 'undone');
+  await s.waitFor('undone', 'True', 'Succeeded');
+
+  await planes.render('undone', kind, undefined);
+  await s.waitFor('undone', 'False', 'NotConsumed');
+  await planes.followValues('undone', kind, release);
+  await planes.step('undone');
+  await annotate(s, 'undone', 'wave', '1');
+  await s.waitFor('undone', 'True', 'Succeeded');
 });
 
 test('a mount of another ConfigMap is reported', async () => {

@@ -100,6 +100,8 @@ export async function repairDrift(w: World): Promise<void> {
   const message = await w.fleet.waitForReason('g', 'baseline-v2', 'NothingRecorded');
   assert.match(message, /autoscaler/);
   assert.doesNotMatch(message, /in Git/);
+  // The edit must reach the pods, so that the repair has to replace them.
+  await w.planes.step('g');
   await runPrintedCommand(message, 'driftDetection', w.kubeconfig);
   await w.fleet.waitForPolicy('baseline-v2', 'g');
 }

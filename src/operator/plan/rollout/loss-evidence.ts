@@ -62,6 +62,9 @@ export function isRepairUnseen({ controlPlane, now }: ClusterFacts, record: Roll
   if (controlPlane.isUpgrading) return true;
   const podsWrittenMs = controlPlane.nodes?.writtenMs;
   if (podsWrittenMs === undefined) return false;
+  // If k0smotron never applied the edit, the pods are still those that the operator has confirmed. The timestamp has whole seconds.
+  const confirmedMs = changes.find(({ phase }) => phase === 'done')?.sinceMs ?? 0;
+  if (podsWrittenMs > 0 && podsWrittenMs + 1000 <= confirmedMs) return false;
   const lostMs = changes.find(({ phase }) => phase === 'notConsumed')?.sinceMs ?? now;
   const noticedMs = record.phase === 'notConsumed' ? now : record.sinceMs;
   // A write that only removes a field leaves no timestamp, and a write after the repair moves the timestamp.
