@@ -14,6 +14,7 @@ const REQUEUES: Record<Requeue, (outcome: ReconcileOutcome, stage: Stage) => boo
   none: ({ outcome }) => outcome === 'done',
   'after 1m': ({ requeueAfterMs }) => requeueAfterMs === MINUTE,
   'within 1m': ({ requeueAfterMs = Infinity }) => requeueAfterMs <= MINUTE,
+  'after 3m': ({ requeueAfterMs }) => requeueAfterMs === 3 * MINUTE,
   'after 5m': ({ requeueAfterMs }) => requeueAfterMs === 5 * MINUTE,
   'at the roll deadline': ({ requeueAfterMs = 0 }, { rollDeadlineMs }) =>
     requeueAfterMs <= rollDeadlineMs && requeueAfterMs > rollDeadlineMs * 0.9,

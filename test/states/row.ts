@@ -40,6 +40,7 @@ export type Requeue =
   | 'when the window opens'
   | 'after 1m'
   | 'within 1m'
+  | 'after 3m'
   | 'after 5m'
   | 'at the roll deadline'
   | 'when the retention has passed'

@@ -121,7 +121,7 @@ export const controlPlaneRows = defineRows({ group }, [
     condition: { status: 'Unknown', reason: 'ControlPlaneUnreadable' },
     message:
       'The operator can no longer see whether the control plane reads hash <deployed>. K0sControlPlane "control-plane-gone": not found. Check whether it was deleted or moved.',
-    requeue: 'after 1m',
+    requeue: 'after 3m',
     deployed: 'desired',
   },
   {
