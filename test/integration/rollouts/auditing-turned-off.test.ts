@@ -204,8 +204,7 @@ test.each(['K0sControlPlane', 'K0smotronControlPlane', 'RKE2ControlPlane'] as co
     await s.waitFor(name, 'False', 'NothingRecorded');
     await getControlPlanes(s).step(name);
     // The times of writes have a resolution of one second, and real pods need longer than that.
-    const replacedMs = Date.now();
-    await eventually(() => expect(Date.now()).toBeGreaterThan(replacedMs + 2000));
+    await sleep(2000);
 
     await editSpec(kind, name, buildAuditSpec(kind, name, METADATA));
     await s.waitFor(name, 'False', 'NothingRecorded', 'the repair is unconfirmed');
