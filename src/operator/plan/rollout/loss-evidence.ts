@@ -40,12 +40,12 @@ export function withEarlierLoss(facts: ClusterFacts, changes: RolloutEntry[]): R
   if (finished === undefined || index === 0 || hasOpenGap(changes) || facts.record?.isDisplaced)
     return changes;
   const hashes = changes.slice(0, index + 1).map(({ hash }) => hash);
-  if (hashes.includes(NO_POLICY) || !auditsWithNoneOf(facts, hashes)) return changes;
+  if (hashes.includes(NO_POLICY) || !hasStoppedAuditing(facts, hashes)) return changes;
   if (finished.phase === 'applied' && facts.controlPlane.reportsPolicy) return changes;
   return changes.toSpliced(index, 0, { hash: finished.hash, phase: 'notConsumed', sinceMs: facts.now });
 }
 
-function auditsWithNoneOf(facts: ClusterFacts, hashes: readonly string[]): boolean {
+function hasStoppedAuditing(facts: ClusterFacts, hashes: readonly string[]): boolean {
   const { controlPlane, controlPlaneStatus } = facts;
   if (controlPlane.object === undefined) return false;
   const { hasBackend, policyFile } = controlPlane.object;
