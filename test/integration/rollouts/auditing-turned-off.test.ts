@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { parse } from 'yaml';
 import { getControlPlaneVersions } from '../../../src/operator/plan/objects/control-plane-kinds.ts';
 import { objectPath } from '../../../src/framework/kube/resources.ts';
 import { Metrics } from '../../../src/framework/observability/metrics.ts';
@@ -133,6 +134,29 @@ test('a hosted control plane is audited again if its edit is undone before k0smo
   await planes.step('undone');
   await annotate(s, 'undone', 'wave', '1');
   await s.waitFor('undone', 'True', 'Succeeded');
+});
+
+test('the printed removal of an edited flag fails if it is repeated after the repair', async () => {
+  const name = 'repeated';
+  const path = objectPath(getControlPlaneVersions(KUBEADM)[0], { namespace: s.namespace, name });
+  const setLog = (value: string) => {
+    const extraArgs = [
+      { name: 'audit-policy-file', value: FILE },
+      { name: 'audit-log-path', value },
+    ];
+    return editSpec(KUBEADM, name, {
+      kubeadmConfigSpec: { clusterConfiguration: { apiServer: { extraArgs } } },
+    });
+  };
+  await install(s, name);
+  await setLog('/dev/null');
+  const message = await s.waitFor(name, 'False', 'NothingRecorded', 'remove the edited flag');
+  const patch = parse(/--type=json -p '([^']+)'/.exec(message)![1]!) as Record<string, unknown>[];
+
+  expect(JSON.stringify((await s.api.jsonPatch(path, patch)).spec)).not.toContain('audit-log-path');
+  const repaired = await setLog('-');
+  await expect(s.api.jsonPatch(path, patch)).rejects.toThrow('422');
+  expect((await s.api.get(path)).spec).toEqual(repaired.spec);
 });
 
 test('a mount of another ConfigMap is reported', async () => {

@@ -31,15 +31,15 @@ interface Target {
   repair(): Promise<void>;
 }
 
-/** Runs a command in a shell with the real kubectl and plugin, and checks that the command succeeds. */
-type Shell = (command: string) => Promise<void>;
+/** Runs a command in a shell with the real kubectl and plugin, and checks its exit code, which is 0 by default. */
+type Shell = (command: string, exitCode?: number) => Promise<void>;
 
 export async function testAuditingOff(fleet: Fleet): Promise<void> {
   const reader = await Reader.start(fleet.management.controlPlane.kubeconfig);
-  const shell: Shell = async (command) => {
+  const shell: Shell = async (command, exitCode = 0) => {
     const { code, out } = await reader.run(command);
     fleet.record(`$ ${command}\n${out.trimEnd()}`);
-    assert.equal(code, 0, command);
+    assert.equal(code, exitCode, command);
   };
   try {
     const revision = await fleet.writePolicy('first');
@@ -115,7 +115,11 @@ async function createEditedTarget(fleet: Fleet, shell: Shell): Promise<Target> {
       const [, ...withoutRemoval] = await listCommands();
       for (const command of withoutRemoval) await shell(command);
       await until(async () => assert.match(await readMessage(), /StateError.*must be unique/));
-      for (const command of await listCommands()) await shell(command);
+      const [removal = '', ...correction] = await listCommands();
+      for (const command of [removal, ...correction]) await shell(command);
+      await waitForCondition(fleet, name, 'Succeeded');
+      // The user repeats the command, which must not remove the repaired flag.
+      await shell(removal, 1);
     },
   };
 }

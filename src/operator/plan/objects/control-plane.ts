@@ -17,8 +17,8 @@ export interface ControlPlane extends PolicyFile {
   hasBackend: boolean;
   /** Names the patch, drop-in or field that changes the audit flags of `extraArgs`. */
   overriddenBy?: string;
-  /** Where kubeadm's list of `{name, value}` has the policy flag and the log flag, or -1. */
-  flagPositions?: { policy: number; log: number; length: number };
+  /** Where kubeadm's list of `{name, value}` has the policy flag and the log flag, or -1, in this generation of the object. */
+  flagPositions?: { policy: number; log: number; length: number; generation: number };
   /** When the spec was last written, except by a write that only removed fields. */
   writtenMs?: number;
   /** The desired number of replicas. */
@@ -42,7 +42,7 @@ export function readControlPlane(raw: unknown): ControlPlane {
   const version = getShortString(raw, 'status', 'version');
   return {
     ...readAuditSettings(raw),
-    ...readFlagPositions(spec),
+    ...readFlagPositions(raw),
     ...(writtenMs > 0 && { writtenMs }),
     ...(nodes === undefined ? {} : { nodes }),
     ...(version === undefined ? {} : { version }),
@@ -68,14 +68,16 @@ function readAuditSettings(raw: unknown): ControlPlane {
   };
 }
 
-function readFlagPositions(spec: unknown): Pick<ControlPlane, 'flagPositions'> {
-  const names = getList(spec, ...KUBEADM_FLAGS).map((flag) => getString(flag, 'name'));
-  if (names.length === 0) return {};
+function readFlagPositions(raw: unknown): Pick<ControlPlane, 'flagPositions'> {
+  const names = getList(raw, 'spec', ...KUBEADM_FLAGS).map((flag) => getString(flag, 'name'));
+  const generation = getNumber(raw, 'metadata', 'generation');
+  if (names.length === 0 || generation === undefined) return {};
   return {
     flagPositions: {
       policy: names.lastIndexOf(POLICY_FLAG),
       log: names.lastIndexOf(LOG_FLAG),
       length: names.length,
+      generation,
     },
   };
 }

@@ -57,7 +57,7 @@ function suggestCorrectionStart(target: DeliveryTarget): string {
 
 /**
  * kubeadm's `extraArgs` are keyed by name and value. Flux would therefore add the chart's flag beside an edited one, which the CRD rejects.
- * The `test` operations make the command fail if the list has changed since.
+ * The `test` operations make the command fail once the spec has changed, so that repeating it cannot remove the repaired flag.
  */
 function formatFlagRemoval({
   capiCluster,
@@ -83,6 +83,7 @@ function formatFlagRemoval({
   const paths =
     edited.length === flagPositions.length ? [list] : edited.map(({ index }) => `${list}/${index}`);
   const operations = [
+    `{op: test, path: /metadata/generation, value: ${flagPositions.generation}}`,
     ...edited.map(({ flag, index }) => `{op: test, path: ${list}/${index}/name, value: ${flag}}`),
     ...paths.map((path) => `{op: remove, path: ${path}}`),
   ];
