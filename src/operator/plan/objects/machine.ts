@@ -37,53 +37,77 @@ const RKE2_CONFIG = 'controlplane.cluster.x-k8s.io/rke2-server-configuration';
 const BOOTSTRAP_ERROR = /(?<!WaitingFor)bootstrap|user.?data|custom.?data/i;
 
 export function readMachine(raw: unknown): Machine {
-  const [ready, infrastructure, deleting, upToDate] = [
-    'Ready',
-    'InfrastructureReady',
-    'Deleting',
-    'UpToDate',
-  ].map((type) => findCapiCondition(raw, type));
-  const readiness = getString(ready, 'status');
-  const isDeleting = at(raw, 'metadata', 'deletionTimestamp') !== undefined;
-  const hasNode = at(raw, 'status', 'nodeRef') !== undefined;
-  const isProvisioned =
-    at(raw, 'status', 'initialization', 'infrastructureProvisioned') ??
-    at(raw, 'status', 'infrastructureReady');
-  const hasData =
-    (at(raw, 'status', 'initialization', 'bootstrapDataSecretCreated') ??
-      at(raw, 'status', 'bootstrapReady')) === true;
-  const hasNoHost = !hasNode && isProvisioned !== true && getString(infrastructure, 'status') === 'False';
-  const isWaitingForData =
-    !hasData &&
-    (hasNoHost ||
-      (!hasNode && getString(findCapiCondition(raw, 'BootstrapConfigReady'), 'status') === 'False'));
-  // A Machine that is updated in place has the current spec, and has not proven it yet, although its UpToDate condition is False.
-  // https://github.com/kubernetes-sigs/cluster-api/blob/v1.14.2/controlplane/kubeadm/reconcilers/kubeadmcontrolplane/kubeadmcontrolplane_controller.go#L1139
-  const isUpdating = getString(upToDate, 'reason') === 'Updating';
-  const error = quoteError(
-    isDeleting ? deleting : hasNoHost ? infrastructure : isUpdating ? upToDate : ready,
-  );
-  const provisionedMs =
-    getString(infrastructure, 'status') === 'True'
-      ? Date.parse(getString(infrastructure, 'lastTransitionTime') ?? '')
-      : NaN;
+  const readiness = getConditionStatus(raw, 'Ready');
+  const provisionedMs = readProvisionedMs(raw);
+  const error = quoteError(findBlockingCondition(raw));
   const k0s = readAnnotatedPolicy(raw, K0S_CONFIG, 'K0sControlPlane', 'k0sConfigSpec');
   const rke2 = readAnnotatedPolicy(raw, RKE2_CONFIG, 'RKE2ControlPlane', 'serverConfig');
   return {
     name: getShortString(raw, 'metadata', 'name') ?? '',
     createdMs: Date.parse(getString(raw, 'metadata', 'creationTimestamp') ?? ''),
     ...(!Number.isNaN(provisionedMs) && { provisionedMs }),
-    isDeleting,
-    hasNode,
-    isProvisioning:
-      isWaitingForData ||
-      (hasNoHost && !BOOTSTRAP_ERROR.test(error ?? getString(infrastructure, 'reason') ?? '')),
-    isReady: readiness === undefined ? undefined : readiness === 'True' && !isUpdating,
-    isUpToDate: getString(upToDate, 'status') !== 'False' || isUpdating,
-    ...(error === undefined ? {} : { error: hasNoHost ? withInfrastructureHint(error, raw) : error }),
-    ...(k0s ? { k0s } : {}),
-    ...(rke2 ? { rke2 } : {}),
+    isDeleting: isDeleting(raw),
+    hasNode: hasNode(raw),
+    isProvisioning: isWaitingForBootstrapData(raw) || isWaitingForHost(raw, error),
+    isReady: readiness === undefined ? undefined : readiness === 'True' && !isUpdatingInPlace(raw),
+    isUpToDate: getConditionStatus(raw, 'UpToDate') !== 'False' || isUpdatingInPlace(raw),
+    ...(error !== undefined && { error: hasNoHost(raw) ? withInfrastructureHint(error, raw) : error }),
+    ...(k0s && { k0s }),
+    ...(rke2 && { rke2 }),
   };
+}
+
+function getConditionStatus(raw: unknown, type: string): string | undefined {
+  return getString(findCapiCondition(raw, type), 'status');
+}
+
+function isDeleting(raw: unknown): boolean {
+  return at(raw, 'metadata', 'deletionTimestamp') !== undefined;
+}
+
+function hasNode(raw: unknown): boolean {
+  return at(raw, 'status', 'nodeRef') !== undefined;
+}
+
+function isInitialized(raw: unknown, field: string, v1beta1Field: string): boolean {
+  return (at(raw, 'status', 'initialization', field) ?? at(raw, 'status', v1beta1Field)) === true;
+}
+
+function hasNoHost(raw: unknown): boolean {
+  if (hasNode(raw) || isInitialized(raw, 'infrastructureProvisioned', 'infrastructureReady')) return false;
+  return getConditionStatus(raw, 'InfrastructureReady') === 'False';
+}
+
+function isWaitingForBootstrapData(raw: unknown): boolean {
+  if (hasNode(raw) || isInitialized(raw, 'bootstrapDataSecretCreated', 'bootstrapReady')) return false;
+  return hasNoHost(raw) || getConditionStatus(raw, 'BootstrapConfigReady') === 'False';
+}
+
+function isWaitingForHost(raw: unknown, error: string | undefined): boolean {
+  if (!hasNoHost(raw)) return false;
+  const cause = error ?? getString(findCapiCondition(raw, 'InfrastructureReady'), 'reason') ?? '';
+  return !BOOTSTRAP_ERROR.test(cause);
+}
+
+/**
+ * Such a Machine has the current spec, and has not proven it yet, although its UpToDate condition is False.
+ * https://github.com/kubernetes-sigs/cluster-api/blob/v1.14.2/controlplane/kubeadm/reconcilers/kubeadmcontrolplane/kubeadmcontrolplane_controller.go#L1139
+ */
+function isUpdatingInPlace(raw: unknown): boolean {
+  return getString(findCapiCondition(raw, 'UpToDate'), 'reason') === 'Updating';
+}
+
+function findBlockingCondition(raw: unknown): unknown {
+  if (isDeleting(raw)) return findCapiCondition(raw, 'Deleting');
+  if (hasNoHost(raw)) return findCapiCondition(raw, 'InfrastructureReady');
+  if (isUpdatingInPlace(raw)) return findCapiCondition(raw, 'UpToDate');
+  return findCapiCondition(raw, 'Ready');
+}
+
+function readProvisionedMs(raw: unknown): number {
+  const infrastructure = findCapiCondition(raw, 'InfrastructureReady');
+  if (getString(infrastructure, 'status') !== 'True') return NaN;
+  return Date.parse(getString(infrastructure, 'lastTransitionTime') ?? '');
 }
 
 /** Some providers keep the cause to themselves. The AWS provider, for example, reports only a step counter to the Machine. */
