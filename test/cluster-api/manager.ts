@@ -1,7 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Daemon, logPath, startDaemon } from '../control-plane/daemon.ts';
-import { findFreePorts } from '../control-plane/ports.ts';
 import { waitUntilReady } from '../control-plane/ready.ts';
 import type { ControlPlane } from '../control-plane/start.ts';
 import type { Api } from '../support/api.ts';
@@ -25,6 +24,12 @@ export interface Manager {
 
 /** Tells Cluster API which API version of a provider's CRD fulfils which version of its contract. */
 const CONTRACT_LABELS = { 'cluster.x-k8s.io/v1beta1': 'v1beta1', 'cluster.x-k8s.io/v1beta2': 'v1beta2' };
+
+/**
+ * A manager's ports are unbound until it starts, and while it is stopped. They are therefore below the ephemeral range, from which the
+ * kernel could give them to another program. No other test shares the network namespace.
+ */
+let nextPort = 17_000;
 
 export async function startManagers(
   controlPlane: ControlPlane,
@@ -51,7 +56,7 @@ export async function installManager(
 ): Promise<Manager> {
   if (!isIsolated()) throw new Error('Cluster API listens on all addresses. Call rerunIsolated() first.');
   const name = `cluster-api-${files.name}`;
-  const [webhookPort = 0, healthPort = 0] = await findFreePorts(2);
+  const [webhookPort, healthPort] = [nextPort++, nextPort++];
   const certDir = join(dir, name);
   const caBundle = await writeCertificate(certDir);
   const clientConfig = (path: string): object => ({
