@@ -136,7 +136,7 @@ test('a hosted control plane is audited again if its edit is undone before k0smo
   await s.waitFor('undone', 'True', 'Succeeded');
 });
 
-test('the printed removal of an edited flag fails if it is repeated after the repair', async () => {
+test('the printed removal of an edited flag follows other edits, and fails if it is repeated after the repair', async () => {
   const name = 'repeated';
   const path = objectPath(getControlPlaneVersions(KUBEADM)[0], { namespace: s.namespace, name });
   const setLog = (value: string) => {
@@ -150,7 +150,14 @@ test('the printed removal of an edited flag fails if it is repeated after the re
   };
   await install(s, name);
   await setLog('/dev/null');
-  const message = await s.waitFor(name, 'False', 'NothingRecorded', 'remove the edited flag');
+  await s.waitFor(name, 'False', 'NothingRecorded', 'remove the edited flag');
+  const { metadata } = await editSpec(KUBEADM, name, { kubeadmConfigSpec: { preKubeadmCommands: ['true'] } });
+  const message = await s.waitFor(
+    name,
+    'False',
+    'NothingRecorded',
+    `generation, value: ${metadata.generation}}`,
+  );
   const patch = parse(/--type=json -p '([^']+)'/.exec(message)![1]!) as Record<string, unknown>[];
 
   expect(JSON.stringify((await s.api.jsonPatch(path, patch)).spec)).not.toContain('audit-log-path');

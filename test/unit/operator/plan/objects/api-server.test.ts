@@ -147,3 +147,14 @@ test.each([
 ])('a control plane that does not audit is reported with: %s', (text, raw) =>
   expect(findProblem(raw)).toContain(text),
 );
+
+test('flag positions are unknown without the generation that a removal command must test', () => {
+  const raw = kubeadm({ extraArgs: Object.entries(FLAGS).map(([name, value]) => ({ name, value })) });
+  expect(readControlPlane(raw).flagPositions).toBeUndefined();
+  expect(readControlPlane({ ...raw, metadata: { generation: 4 } }).flagPositions).toEqual({
+    policy: 0,
+    log: 1,
+    length: 2,
+    generation: 4,
+  });
+});
