@@ -14,6 +14,9 @@ const OLD_GENERATION_GROWTH_PERCENT = 25;
  */
 export function limitHeap(): void {
   setFlagsFromString(`--heap-growing-percent=${OLD_GENERATION_GROWTH_PERCENT}`);
+  // A large fleet has thousands of long-lived timers, so V8 would start to allocate all timers in the old generation. The timeout of each
+  // request would then keep its response alive until the next full collection.
+  setFlagsFromString('--no-allocation-site-pretenuring');
   // Clear the heap limit that the container image sets, because it would override each worker's lower limit. The main heap is unaffected.
   // https://nodejs.org/api/worker_threads.html#new-workerfilename-options
   setFlagsFromString('--max-old-space-size=0');

@@ -6,6 +6,7 @@ import { YOUNG_GENERATION_BYTES } from '../../../../src/framework/runtime/heap-l
 import { readDockerfile, parseExecForm } from '../../../support/dockerfile.ts';
 
 const MODULE = pathToFileURL('src/framework/runtime/heap-limits.ts').href;
+const CLOCK = pathToFileURL('src/framework/runtime/clock.ts').href;
 
 /** Returns a program that allocates continuously in small steps, as requests do, and prints the size of its young generation. */
 const program = (isLimited: boolean): string => `
@@ -26,7 +27,44 @@ async function measureYoungGeneration(isLimited: boolean): Promise<number> {
   return Number(stdout);
 }
 
+/** Starts many long-lived timers, and then returns the share of short-lived responses that reach the old generation. */
+async function measurePromotedShare(isLimited: boolean): Promise<number> {
+  const source = `
+    import { GCProfiler } from 'node:v8';
+    import { limitHeap } from ${JSON.stringify(MODULE)};
+    import { systemClock } from ${JSON.stringify(CLOCK)};
+    if (${String(isLimited)}) limitHeap();
+    const timers = Array.from({ length: 200_000 }, () => systemClock.setTimeout(() => {}, 60_000));
+    const [requests, responseBytes] = [20_000, 8000];
+    const profiler = new GCProfiler();
+    profiler.start();
+    for (let request = 0; request < requests; request += 1) {
+      const response = new Array(responseBytes / 8).fill(0.5);
+      timers.push(systemClock.setTimeout(() => response, 30_000));
+      timers.pop().cancel();
+    }
+    const oldBytes = (heap) => heap.heapSpaceStatistics.find(({ spaceName }) => spaceName === 'old_space').spaceUsedSize;
+    const promoted = profiler.stop().statistics.map(({ beforeGC, afterGC }) => Math.max(0, oldBytes(afterGC) - oldBytes(beforeGC)));
+    console.log(promoted.reduce((a, b) => a + b) / (requests * responseBytes));
+    for (const timer of timers) timer.cancel();`;
+  // Without a compiler thread, the result does not depend on how busy the machine is.
+  const flags = ['--min-semi-space-size=8', '--max-semi-space-size=8', '--no-concurrent-recompilation'];
+  const { stdout } = await promisify(execFile)(process.execPath, [
+    ...flags,
+    '--input-type=module',
+    '-e',
+    source,
+  ]);
+  return Number(stdout);
+}
+
 describe('limitHeap', () => {
+  test("a large fleet's timers do not move responses into the old generation", async () => {
+    const [lean, free] = await Promise.all([measurePromotedShare(true), measurePromotedShare(false)]);
+    expect(lean).toBeLessThan(0.1);
+    expect(free).toBeGreaterThan(0.5);
+  });
+
   test('limitHeap stops the young generation of the heap from growing further', async () => {
     const [lean, free] = await Promise.all([measureYoungGeneration(true), measureYoungGeneration(false)]);
     // The young generation may grow once more before `limitHeap` sees its size.
