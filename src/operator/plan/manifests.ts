@@ -32,7 +32,7 @@ import type { DeliveryTarget } from './objects/target.ts';
 import { KCM_BACKUP_LABELS, type ObjectMeta } from './objects/object-meta.ts';
 import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
 import { listOtherOwners, buildSecondOwner } from './state/deployed-state.ts';
-import type { ConfigMapWrite, RecordUpdate } from './types.ts';
+import type { ConfigMapWrite, RecordUpdate, Snapshot } from './types.ts';
 
 /** This module builds all request bodies. Objects loaded from files do not have a uid, so fields that require one are omitted. */
 
@@ -166,7 +166,7 @@ function toNullEntries(keys: readonly string[]): Record<string, null> {
 
 /** Formats the rollout state as annotations. A finished rollout is also written in the legacy format for version 0.1.0. */
 function formatRecord(record: RecordUpdate): Record<string, string> {
-  const { before, changes, isVerified, release, soaked, stateBefore } = record;
+  const { changes, isVerified, soaked, stateBefore } = record;
   const [last] = changes;
   if (last === undefined) return {};
   return {
@@ -177,6 +177,12 @@ function formatRecord(record: RecordUpdate): Record<string, string> {
     ...(isVerified && { [ANNOTATION_VERIFIED]: last.hash }),
     ...(soaked && { [ANNOTATION_SOAKED]: soaked.join(' ') }),
     ...(stateBefore && { [ANNOTATION_WAS_HEALTHY]: HEALTH_VALUES[stateBefore] }),
+    ...formatSnapshot(record),
+  };
+}
+
+export function formatSnapshot({ before, release }: Snapshot): Record<string, string> {
+  return {
     ...(before && { [ANNOTATION_PRE_UPDATE]: `${before.uid}/${before.generation}` }),
     ...(before &&
       release && {
@@ -267,10 +273,8 @@ export function buildCanaryPatch(revision: StoredRevision, canary?: Canary): obj
  * recreating a deleted HelmRelease. An optional resourceVersion acts as a precondition.
  */
 export function buildPolicyRefApply(target: DeliveryTarget, hash: string, resourceVersion?: string): object {
-  const { metadata, ...identity } = buildEmptyApply(target);
   return {
-    ...identity,
-    metadata: { ...metadata, ...(resourceVersion === undefined ? {} : { resourceVersion }) },
+    ...buildEmptyApply(target, resourceVersion),
     spec: {
       values: { audit: { policyRef: { name: configMapName(target.name), key: POLICY_KEY, hash } } },
     },
@@ -278,11 +282,11 @@ export function buildPolicyRefApply(target: DeliveryTarget, hash: string, resour
 }
 
 /** Builds an empty server-side apply body, which removes the keys owned solely by the operator. */
-export function buildEmptyApply({ name, namespace, uid }: DeliveryTarget) {
+export function buildEmptyApply({ name, namespace, uid }: DeliveryTarget, resourceVersion?: string): object {
   return {
     apiVersion: HELM_RELEASE_API_VERSION,
     kind: 'HelmRelease',
-    metadata: { name, namespace, ...(uid ? { uid } : {}) },
+    metadata: { name, namespace, ...(uid ? { uid } : {}), ...(resourceVersion && { resourceVersion }) },
   };
 }
 

@@ -6,6 +6,7 @@ import { readCapiCluster } from '../../plan/objects/capi-cluster.ts';
 import { readClusterDeployment, type ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
 import { readPolicyConfigMap } from '../../plan/objects/config-map.ts';
 import { readHelmRelease } from '../../plan/objects/helm-release.ts';
+import type { DeliveryTarget } from '../../plan/objects/target.ts';
 import type { Store, StoreItem } from '../../../framework/runtime/store.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
@@ -32,6 +33,16 @@ export async function refreshDependencies(
       ? [read(kinds.CLUSTER_AUDIT_POLICIES, cache.policies, auditPolicy, (raw) => cache.readPolicy(raw))]
       : []),
   ]);
+}
+
+export function refreshRelease(
+  client: KubeClient,
+  { helmReleases }: ClusterStore,
+  { namespace, name }: DeliveryTarget,
+  signal: AbortSignal,
+): Promise<void> {
+  const read = createReader(client, namespace, signal);
+  return read(kinds.HELM_RELEASES, helmReleases, name, readHelmRelease);
 }
 
 export function refreshDeployment(

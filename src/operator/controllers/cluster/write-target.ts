@@ -1,12 +1,12 @@
-import { HELM_RELEASES, toCapiResource } from '../../../api/kinds.ts';
+import { toCapiResource } from '../../../api/kinds.ts';
 import type { KubeClient, WriteResult } from '../../../framework/kube/client.ts';
-import { isKubeError } from '../../../framework/kube/errors.ts';
 import * as manifests from '../../plan/manifests.ts';
 import { readCapiCluster } from '../../plan/objects/capi-cluster.ts';
 import { readHelmRelease } from '../../plan/objects/helm-release.ts';
 import type { DeliveryTarget } from '../../plan/objects/target.ts';
 import type { Action } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
+import { writeRelease } from './write-release.ts';
 
 export type TargetWrite = Extract<Action, { target: DeliveryTarget }>;
 
@@ -38,38 +38,6 @@ export async function writeTarget(action: TargetWrite, options: TargetWriteOptio
   if (request.serverDryRun) return;
   if (capiCluster) cache.clusters.upsert(capiCluster);
   else if (target) cache.helmReleases.upsert(target);
-}
-
-/**
- * An apply is only forced, with a resourceVersion precondition, if KCM left the keys behind or if another field manager owns `values` or
- * `audit` as an empty map (ADR 2).
- */
-async function writeRelease(
-  action: TargetWrite,
-  { client, request }: TargetWriteOptions,
-): Promise<WriteResult> {
-  const { target } = action;
-  if (action.type === 'ReleasePolicyRef')
-    return client.apply(HELM_RELEASES, target, manifests.buildEmptyApply(target), request);
-  if (action.type === 'RemovePolicyRef')
-    return client.jsonPatch(HELM_RELEASES, target, manifests.buildPolicyRefRemoval(target), request);
-  const force = () => {
-    const body = manifests.buildPolicyRefApply(target, action.hash, target.resourceVersion);
-    return client.apply(HELM_RELEASES, target, body, { ...request, force: true });
-  };
-  if (action.overLeftBehind) return force();
-  try {
-    return await client.apply(
-      HELM_RELEASES,
-      target,
-      manifests.buildPolicyRefApply(target, action.hash),
-      request,
-    );
-  } catch (error) {
-    if (!isKubeError(error, 'Conflict') || error.conflicts.length === 0) throw error;
-    if (!error.conflicts.every(({ field }) => target.flux.emptyContainers.includes(field))) throw error;
-    return force();
-  }
 }
 
 async function writeCluster(

@@ -1,7 +1,8 @@
 import type { Assessment } from '../assess.ts';
 import { hasOpenGap, isFinished, type RolloutEntry } from '../objects/changes.ts';
+import type { DeliveryTarget } from '../objects/target.ts';
 import { isRunning } from '../state/facts.ts';
-import type { Action, RecordUpdate } from '../types.ts';
+import type { Action, RecordUpdate, Snapshot } from '../types.ts';
 import { listSoakedRevisions } from './soak.ts';
 
 /** Builds the initial rollout state for an upcoming Helm values update. */
@@ -58,8 +59,12 @@ export function assessCurrentHealth(
     : 'unhealthy';
 }
 
-/** Adds a snapshot of the HelmRelease, which later plans use to detect an interrupted write or a rollback. */
+/** Adds a snapshot of the HelmRelease, which later plans use to detect an interrupted write, a rollback or Flux's success. */
 export function withReleaseSnapshot({ target }: Assessment, changes: readonly RolloutEntry[]): RecordUpdate {
+  return { changes, ...takeSnapshot(target) };
+}
+
+export function takeSnapshot(target: DeliveryTarget | undefined): Snapshot {
   const { failure, generation = 0, settled, uid = '' } = target ?? {};
   const { deployed, hasFailedBefore, newest } = target?.flux ?? {};
   // Flux rolls back to the last successful release, which is not always the newest.
@@ -69,7 +74,7 @@ export function withReleaseSnapshot({ target }: Assessment, changes: readonly Ro
     digest: deployed?.digest ?? '',
     ...(!settled && (failure ?? hasFailedBefore) !== undefined && { wasFailing: true as const }),
   };
-  return { changes, before: { uid, generation }, release };
+  return { before: { uid, generation }, release };
 }
 
 /**

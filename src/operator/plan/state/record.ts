@@ -7,7 +7,7 @@ import {
 } from '../objects/changes.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
 import type { Halt, StoredRevision } from '../objects/revision.ts';
-import type { Observed } from '../types.ts';
+import type { Observed, Snapshot } from '../types.ts';
 import { getObservability, isInstalled, isManaged, OBSERVABILITY } from './control-plane.ts';
 import { isValuesWritePending, findDeployedRef, hasOwnHash, isObserver } from './deployed-state.ts';
 
@@ -166,7 +166,7 @@ export function isBrokenBy({ configMap, deployment, target }: Observed, halt: Ha
 }
 
 /** Returns the HelmRelease snapshot that was taken before the operator last wrote the values. */
-function readSnapshot(observed: Observed): Pick<PolicyConfigMap, 'before' | 'release'> {
+function readSnapshot(observed: Observed): Snapshot {
   return isObserver(observed) ? {} : (observed.configMap ?? {});
 }
 
