@@ -235,7 +235,7 @@ const BY_THE_OPERATOR: readonly Row[] = [
     ANNOTATION_RELEASE,
     'ConfigMap',
     '`<generation>/<version>/<digest>`',
-    "The generation of the HelmRelease and Flux' release before the values were written. A later release with this digest is a rollback. The suffix `/failing` means that the HelmRelease was already failing. For a rollout of an older operator, it has only the generation.",
+    "The generation of the HelmRelease and Flux's release before the values were written. The version includes an upgrade that was still running. A later release with this digest is a rollback. The suffix `/failing` means that the HelmRelease was already failing. For a rollout of an older operator, it has only the generation.",
   ],
   [
     ANNOTATION_CANARY,

@@ -2,6 +2,7 @@ import type { Assessment } from '../assess.ts';
 import { hasOpenGap, isFinished, type RolloutEntry } from '../objects/changes.ts';
 import type { DeliveryTarget } from '../objects/target.ts';
 import { isRunning } from '../state/facts.ts';
+import { isAttemptDeployed } from '../state/record.ts';
 import type { Action, RecordUpdate, Snapshot } from '../types.ts';
 import { listSoakedRevisions } from './soak.ts';
 
@@ -66,11 +67,13 @@ export function withReleaseSnapshot({ target }: Assessment, changes: readonly Ro
 
 export function takeSnapshot(target: DeliveryTarget | undefined): Snapshot {
   const { failure, generation = 0, settled, uid = '' } = target ?? {};
-  const { deployed, hasFailedBefore, newest } = target?.flux ?? {};
+  const { deployed, hasFailedBefore, isProgressing, newest } = target?.flux ?? {};
+  // A running attempt will add a release with the earlier values. During Helm's tests, that release is already in the history.
+  const isReleasePending = isProgressing === true && !isAttemptDeployed(target);
   // Flux rolls back to the last successful release, which is not always the newest.
   // https://github.com/fluxcd/helm-controller/blob/0f61a8607a62be64638f2f912d9487e653960a6e/api/v2/snapshot_types.go#L85
   const release = {
-    version: newest?.version ?? 0,
+    version: (newest?.version ?? 0) + (isReleasePending ? 1 : 0),
     digest: deployed?.digest ?? '',
     ...(!settled && (failure ?? hasFailedBefore) !== undefined && { wasFailing: true as const }),
   };

@@ -7,6 +7,7 @@ import {
 } from '../objects/changes.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
 import type { Halt, StoredRevision } from '../objects/revision.ts';
+import type { DeliveryTarget } from '../objects/target.ts';
 import type { Observed, Snapshot } from '../types.ts';
 import { getObservability, isInstalled, isManaged, OBSERVABILITY } from './control-plane.ts';
 import { isValuesWritePending, findDeployedRef, hasOwnHash, isObserver } from './deployed-state.ts';
@@ -170,14 +171,20 @@ function readSnapshot(observed: Observed): Snapshot {
   return isObserver(observed) ? {} : (observed.configMap ?? {});
 }
 
+/** Reports whether the latest release has succeeded, and has the values of Flux's last attempt. */
+export function isAttemptDeployed(target: DeliveryTarget | undefined): boolean {
+  const { deployed, newest } = target?.flux ?? {};
+  return newest?.isAttempt === true && newest.version === deployed?.version;
+}
+
 /** Reports whether Flux has applied the operator's last write, even if Flux is now suspended or busy with a later change. */
 export function isWriteApplied(observed: Observed): boolean {
   const { target } = observed;
   if (target === undefined || target.settled) return target !== undefined;
   const { attemptedGeneration, failure, generation, uid } = target;
-  const { deployed, newest } = target.flux;
+  const { deployed } = target.flux;
   if (deployed === undefined) return false;
-  const isDeployed = newest?.isAttempt === true && newest.version === deployed.version;
+  const isDeployed = isAttemptDeployed(target);
   if (attemptedGeneration === generation && isDeployed && failure === undefined) return true;
   const { before, release } = readSnapshot(observed);
   if (before?.uid !== uid) return false;
