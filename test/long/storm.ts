@@ -155,6 +155,7 @@ const start = () =>
     ...['--configmap-retention', '2s', '--revision-history-limit', '0'],
   ]);
 const replicas = [start(), start()];
+const stopped: OperatorProcess[] = [];
 
 const policies = new Map<string, Content>();
 const clusters: Cluster[] = [];
@@ -261,7 +262,7 @@ async function injectFault({
   const operator = replicas[replica];
   if (what === 'kill' || what === 'stop') {
     await operator?.stop(what === 'kill' ? 'SIGKILL' : 'SIGTERM');
-    replicas[replica] = start();
+    stopped.push(...replicas.splice(replica, 1, start()));
   }
   if (what === 'freeze') operator?.signal('SIGSTOP');
   if (what === 'cut') proxy.dropConnections();
@@ -422,13 +423,13 @@ try {
   console.log(`ok     all ${ROUNDS} rounds end as wished, and ${IDLE_MS / 1000} idle seconds have no write`);
 } catch (error) {
   console.log(`FAILED seed ${SEED}: ${error instanceof Error ? error.message : String(error)}`);
-  // Prints each process's log lines about the first incorrect cluster.
-  const name = /^c\w+/m.exec(String(error instanceof Error && error.message))?.[0];
-  for (const { out, err } of replicas)
-    console.log(
-      out.split('\n').filter((line) => line.includes(`/${name}"`)),
-      err,
-    );
+  // Prints each process's log lines about its watches and the incorrect clusters.
+  const names = String(error instanceof Error && error.message).match(/^c\w+/gm) ?? [];
+  const marks = ['watch interrupted', ...names.map((name) => `/${name}"`)];
+  for (const { out, err, pid } of [...stopped, ...replicas]) {
+    const lines = out.split('\n').filter((line) => marks.some((mark) => line.includes(mark)));
+    console.log([`process ${String(pid)}:`, ...lines, err].join('\n'));
+  }
   process.exitCode = 1;
 } finally {
   clearInterval(memory);
