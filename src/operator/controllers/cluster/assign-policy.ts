@@ -3,7 +3,8 @@ import { FIELD_MANAGER, K0RDENT_API_VERSION } from '../../../api/names.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { readClusterDeployment, type ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
 import { readAssignment } from '../../plan/objects/kcm-target.ts';
-import { ValuesMutatedError, type TargetWriteOptions } from './write-target.ts';
+import type { TargetWriteOptions } from './write-options.ts';
+import { ValuesMutatedError } from './write-target.ts';
 
 /**
  * Sets `spec.auditPolicy`. The apply is never forced, so a field that Git or a user has set stays as it is. The operator then gives up

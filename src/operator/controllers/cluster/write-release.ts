@@ -8,7 +8,7 @@ import type { DeliveryTarget } from '../../plan/objects/target.ts';
 import { takeSnapshot } from '../../plan/rollout/record-writes.ts';
 import { isValuesWritePending } from '../../plan/state/deployed-state.ts';
 import { refreshRelease } from './refresh.ts';
-import type { TargetWrite, TargetWriteOptions } from './write-target.ts';
+import type { TargetWrite, TargetWriteOptions } from './write-options.ts';
 
 /** After this many conflicts, the reconcile fails and is retried with back-off. */
 const MAX_CONFLICTS = 3;

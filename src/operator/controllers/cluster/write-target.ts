@@ -1,22 +1,10 @@
 import { toCapiResource } from '../../../api/kinds.ts';
-import type { KubeClient, WriteResult } from '../../../framework/kube/client.ts';
+import type { WriteResult } from '../../../framework/kube/client.ts';
 import * as manifests from '../../plan/manifests.ts';
 import { readCapiCluster } from '../../plan/objects/capi-cluster.ts';
 import { readHelmRelease } from '../../plan/objects/helm-release.ts';
-import type { DeliveryTarget } from '../../plan/objects/target.ts';
-import type { Action } from '../../plan/types.ts';
-import type { ClusterStore } from '../cluster-store.ts';
+import type { TargetWrite, TargetWriteOptions } from './write-options.ts';
 import { writeRelease } from './write-release.ts';
-
-export type TargetWrite = Extract<Action, { target: DeliveryTarget }>;
-
-export interface TargetWriteOptions {
-  client: KubeClient;
-  cache: ClusterStore;
-  request: { signal: AbortSignal; serverDryRun: boolean };
-  /** Returns the policy with this hash. */
-  readYaml: (hash: string) => Promise<string>;
-}
 
 /** Thrown when the API server accepts a write but an admission plugin changes the revision. */
 export class ValuesMutatedError extends Error {
