@@ -62,6 +62,8 @@ function isFix(model: RolloutModel, cluster: SimulatedCluster): boolean {
   const hasFailedNode =
     earlier.state === 'failed' &&
     plane.nodes.some(({ revision, state }) => revision.hash === earlier.hash && state !== 'ready');
+  // The nodes show a broken Machine even if the record was deleted.
+  if (previous.state === '') return deadNode !== undefined;
   return UNFINISHED.includes(previous.state) && (plane.isDown || deadNode !== undefined || hasFailedNode);
 }
 
