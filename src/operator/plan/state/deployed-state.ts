@@ -125,12 +125,13 @@ function hasStoredContent(configMap: PolicyConfigMap, { storedRevisions }: Obser
 }
 
 /**
- * Reports whether the content matches the rollout history. This is needed because a deleted ControllerRevision is never recreated. If the
- * policy was removed before it ever reached the values, the history has only that removal.
+ * Reports whether the content matches the rollout history. This is needed because a deleted ControllerRevision is never recreated. After a
+ * repair, the annotation can still name another revision. If the policy was removed before it ever reached the values, the history has only
+ * that removal.
  */
 function hasRecordedContent({ annotatedSha256, changes, releasedAt, sha256 }: PolicyConfigMap): boolean {
-  const isListed = changes.some(({ hash }) => sha256?.startsWith(hash));
-  return sha256 === annotatedSha256 && (isListed || (releasedAt !== undefined && changes.length > 0));
+  if (changes.some(({ hash }) => sha256?.startsWith(hash))) return true;
+  return sha256 === annotatedSha256 && releasedAt !== undefined && changes.length > 0;
 }
 
 /** Reports whether a ConfigMap contains the policy with this digest and no other keys. */
