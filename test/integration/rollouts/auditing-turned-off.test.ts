@@ -314,7 +314,7 @@ test('neither a hold nor a waiting edit hides a lost log', async () => {
   expect(await s.hash('held')).toBe(METADATA);
 });
 
-test('a control plane that never had a log has no gap, and still receives edits', async () => {
+test('a control plane that never had a log has no gap, and still receives edits, which do not end the report', async () => {
   await s.fleet.createPolicy('never');
   await s.fleet.createRelease('never');
   await s.fleet.createDeployment('never', { auditPolicy: 'never' });
@@ -334,6 +334,7 @@ test('a control plane that never had a log has no gap, and still receives edits'
   expect(await listPhases('never')).toEqual(['done']);
   await s.fleet.editPolicy('never', REQUEST_RULES);
   await s.waitForHash('never', REQUEST);
+  await s.waitFor('never', 'False', 'NothingRecorded', `(hash ${REQUEST}) is delivered`);
 });
 
 test('a lost policy is reported while a deferred upgrade keeps the topology unreconciled', async () => {

@@ -73,6 +73,26 @@ export function isRepairUnseen({ controlPlane, now }: ClusterFacts, record: Roll
   return podsWrittenMs < repairedMs - (repairedMs % 1000);
 }
 
+/** Reports whether the spec reads the last finished revision or a later one. */
+export function readsRecentRevision(
+  { controlPlane }: ClusterFacts,
+  changes: readonly RolloutEntry[],
+): boolean {
+  const recent = changes.slice(0, changes.findIndex(({ phase }) => isFinished(phase)) + 1);
+  return recent.some(({ hash }) => hash !== NO_POLICY && checkPolicyMounted(controlPlane, hash) === 'reads');
+}
+
+/**
+ * Reports whether some nodes have no backend, without relying on a gap in the history. There is no gap if the control plane never had a
+ * backend, or if the evidence was lost in a restart of the operator or with the record.
+ */
+export function isBackendMissing(facts: ClusterFacts, changes: readonly RolloutEntry[]): boolean {
+  if (!readsRecentRevision(facts, changes)) return isBackendPending(facts);
+  if (facts.controlPlane.backendProblem !== undefined) return true;
+  const isOpen = changes[0] !== undefined && !isFinished(changes[0].phase);
+  return isOpen ? findLastReport(facts)?.reason === 'NothingRecorded' : isBackendPending(facts);
+}
+
 /** A control plane that never had a backend has no gap in its history. It still records nothing until its nodes have the new backend. */
 export function isBackendPending(facts: ClusterFacts): boolean {
   const { nodes, object, reportsPolicy } = facts.controlPlane;

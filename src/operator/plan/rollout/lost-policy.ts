@@ -5,7 +5,7 @@ import { hasOpenGap, isFinished, wasLostAfterRollout } from '../objects/changes.
 import { checkPolicyMounted } from '../state/control-plane.ts';
 import { changesValues, type Plan } from '../types.ts';
 import { describeNotConsumed } from './condition.ts';
-import { findLastReport, isBackendPending } from './loss-evidence.ts';
+import { findLastReport, isBackendMissing, readsRecentRevision } from './loss-evidence.ts';
 import { describeMissingBackend, suggestRepair } from './repair-advice.ts';
 import { describeLastingReadError, describeReadError, UNREADABLE } from './unreadable.ts';
 
@@ -22,12 +22,7 @@ export function isLossReason(reason: string | undefined): boolean {
 export function findLoss(cluster: Assessment): Loss | undefined {
   const { controlPlane, deployment, record, rollout } = cluster;
   if (record === undefined || record.isDisplaced || deployment.auditPolicy === undefined) return undefined;
-  // The history cannot show a backend that was lost while the operator was down and the cluster was waiting.
-  const recordsNothing =
-    isFinished(rollout.phase) &&
-    checkPolicyMounted(controlPlane, record.hash) === 'reads' &&
-    controlPlane.backendProblem !== undefined;
-  if (!hasOpenGap(rollout.changes) && !recordsNothing && !isBackendPending(cluster)) return undefined;
+  if (!hasOpenGap(rollout.changes) && !isBackendMissing(cluster, rollout.changes)) return undefined;
   const reason = findLastReport(cluster)?.reason === 'NothingRecorded' ? 'NothingRecorded' : 'NotConsumed';
   if (controlPlane.object === undefined)
     return {
@@ -45,6 +40,7 @@ function describeLostPolicy(cluster: Assessment): string | undefined {
   const { changes, phase, spec } = cluster.rollout;
   if (spec === 'revision') return undefined;
   if (phase === 'notConsumed') return describeNotConsumed(cluster);
+  if (readsRecentRevision(cluster, changes)) return undefined;
   const finished = changes.find((entry) => isFinished(entry.phase));
   const mount = checkPolicyMounted(cluster.controlPlane, finished?.hash ?? cluster.valuesHash);
   return typeof mount === 'object' ? joinSentences(mount.finding, suggestRepair(cluster)) : undefined;
@@ -89,7 +85,6 @@ export function withLossReported(cluster: Assessment, plan: Plan): Plan {
   if (loss === undefined) return withReadErrorReported(cluster, plan);
   const repairs = plan.events.filter((event) => event.reason === 'AuditPolicyConfigMapRepaired');
   const isDelivery = plan.actions.some(changesValues);
-  if (isDelivery && !hasOpenGap(cluster.rollout.changes)) return plan;
   const stored = cluster.deployment.condition;
   if (isLossReason(stored?.reason) && cluster.controlPlaneStatus?.isUnanswered && !isDelivery)
     return { ...plan, condition: 'keep', keepsReport: true, events: repairs };

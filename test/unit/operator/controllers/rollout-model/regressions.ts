@@ -567,4 +567,39 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 138,
   },
+  'a moved ConfigMap is recognized after the repair of an interrupted write': {
+    fleet: { c1: {}, c5: {} },
+    events: [
+      [21, 'both policies get the same edit', 'c4', 0, 2, 0],
+      [23, 'the policy of the tester is held', 'c4'],
+      [28, 'an edit that breaks one kind', 'c0', 1],
+      [34, 'the operator is killed between two writes', 'c4', 2, 49],
+      [36, 'propagation', 'c3', 0, 3],
+      [56, 'suspend the canary', 'c0'],
+      [115, 'clusterctl moves a namespace', 'c3', 30, 1],
+    ],
+    minutes: 148,
+  },
+  'a rollout that Flux has not started does not hide a missing log': {
+    fleet: { c0: { hasKcm: true }, c4: {} },
+    events: [
+      [12, 'the operator is killed between two writes', 'c2', 1, 25],
+      [31, 'edit 4', 'c5', 1, 0, 2],
+      [35, 'the log flag is removed', 'c0'],
+      [45, 'clusterctl moves a namespace', 'c3', 28, 0],
+    ],
+    minutes: 156,
+  },
+  'a missing log that left no gap in the history is reported until the next rollout ends': {
+    fleet: { c1: { hasKcm: true, wave: 1 }, c2: {}, c5: {} },
+    events: [
+      [6, 'both policies get the same edit', 'c2', 1, 1, 1],
+      [7, 'the management cluster is down', 'c0', 69],
+      [24, 'the log flag is removed', 'c1'],
+      [29, 'the management cluster is down', 'c0', 30],
+      [56, 'the ConfigMap is deleted', 'c1'],
+      [73, 'clusterctl moves a namespace', 'c1', 44, 2],
+    ],
+    minutes: 139,
+  },
 };
