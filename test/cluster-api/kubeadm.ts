@@ -47,6 +47,8 @@ interface ClusterConfiguration {
 export class KubeadmStandIn {
   /** Every Machine that has booted, by name, including deleted Machines. */
   readonly nodes = new Map<string, Node>();
+  /** The clusters whose new Machines do not boot yet, like real hosts in their first minutes. */
+  readonly slowClusters = new Set<string>();
   /** The last error. Errors are normal while a workload cluster starts, so this is only used to explain a timeout. */
   lastError: unknown;
   readonly #api: Api;
@@ -99,6 +101,7 @@ export class KubeadmStandIn {
     const dataSecret = dig(spec, 'bootstrap', 'dataSecretName');
     if (typeof dataSecret !== 'string' || dig(spec, 'infrastructureRef', 'kind') !== 'DevMachine') return;
     const cluster = asString(spec?.clusterName, 'clusterName');
+    if (this.slowClusters.has(cluster)) return;
     const files = decodeFiles(parse(await this.#secret(dataSecret)) as CloudConfig);
     const initial = findClusterConfiguration(files);
     const node = buildNode(files, initial ?? (await this.#download(cluster)));

@@ -149,6 +149,8 @@ test('the printed removal of an edited flag follows other edits, and fails if it
     });
   };
   await install(s, name);
+  // Helm adds this annotation to every object of a release.
+  await s.api.mergePatch(path, { metadata: { annotations: { 'meta.helm.sh/release-name': name } } });
   await setLog('/dev/null');
   await s.waitFor(name, 'False', 'NothingRecorded', 'remove the edited flag');
   const { metadata } = await editSpec(KUBEADM, name, { kubeadmConfigSpec: { preKubeadmCommands: ['true'] } });
@@ -164,6 +166,13 @@ test('the printed removal of an edited flag follows other edits, and fails if it
   const repaired = await setLog('-');
   await expect(s.api.jsonPatch(path, patch)).rejects.toThrow('422');
   expect((await s.api.get(path)).spec).toEqual(repaired.spec);
+
+  // The removal has paused the provider, so that no Machine gets the half-repaired spec.
+  expect(repaired.metadata.annotations).toHaveProperty(['cluster.x-k8s.io/paused']);
+  const unconfirmed = await s.waitFor(name, 'False', 'NothingRecorded', 'the repair is unconfirmed');
+  expect(unconfirmed).toContain(
+    `"kubectl annotate kubeadmcontrolplane -n ${s.namespace} ${name} cluster.x-k8s.io/paused-"`,
+  );
 });
 
 test('a mount of another ConfigMap is reported', async () => {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import { ANNOTATION_CHANGES } from '../../../src/api/names.ts';
 import { CLUSTER_CONDITION, type Reason } from '../../../src/api/reasons.ts';
@@ -19,6 +20,9 @@ const SILENT_POLICY = stringify({
   kind: 'Policy',
   rules: [{ level: 'None' }],
 });
+
+/** The time that a user needs for the next command. */
+const TYPING_MS = 10_000;
 
 /** A cluster with one node, and a way to turn its auditing off and on again. */
 interface Target {
@@ -116,7 +120,16 @@ async function createEditedTarget(fleet: Fleet, shell: Shell): Promise<Target> {
       for (const command of withoutRemoval) await shell(command);
       await until(async () => assert.match(await readMessage(), /StateError.*must be unique/));
       const [removal = '', ...correction] = await listCommands();
-      for (const command of [removal, ...correction]) await shell(command);
+      // A Machine that started between two commands would get the edited files, and later join with the repaired flags.
+      fleet.kubeadm.slowClusters.add(name);
+      for (const command of [removal, ...correction]) {
+        await shell(command);
+        await sleep(TYPING_MS);
+      }
+      await until(async () => assert.match(await readMessage(), /the repair is unconfirmed/));
+      for (const command of await listCommands()) await shell(command);
+      await sleep(TYPING_MS);
+      fleet.kubeadm.slowClusters.delete(name);
       await waitForCondition(fleet, name, 'Succeeded');
       // The user repeats the command, which must not remove the repaired flag.
       await shell(removal, 1);

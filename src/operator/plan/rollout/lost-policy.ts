@@ -6,7 +6,7 @@ import { checkPolicyMounted } from '../state/control-plane.ts';
 import { changesValues, type Plan } from '../types.ts';
 import { describeNotConsumed } from './condition.ts';
 import { findLastReport, isBackendMissing, readsRecentRevision } from './loss-evidence.ts';
-import { describeMissingBackend, suggestRepair } from './repair-advice.ts';
+import { describeMissingBackend, suggestRepair, suggestUnpause } from './repair-advice.ts';
 import { describeLastingReadError, describeReadError, UNREADABLE } from './unreadable.ts';
 
 export interface Loss {
@@ -46,7 +46,8 @@ function describeLostPolicy(cluster: Assessment): string | undefined {
   return typeof mount === 'object' ? joinSentences(mount.finding, suggestRepair(cluster)) : undefined;
 }
 
-function describeUnconfirmedRepair({ controlPlane, rollout }: Assessment): string {
+function describeUnconfirmedRepair(cluster: Assessment): string {
+  const { controlPlane, rollout } = cluster;
   const { isHosted, label, nodes } = controlPlane;
   const isSetUntouched = isHosted && rollout.nodes === 'unchanged' && nodes?.hasOutdated === false;
   return joinSentences(
@@ -54,6 +55,7 @@ function describeUnconfirmedRepair({ controlPlane, rollout }: Assessment): strin
     isSetUntouched
       ? 'k0smotron has not updated its StatefulSet since. If it never applied the edit, only the next rollout can confirm the repair.'
       : undefined,
+    suggestUnpause(cluster),
   );
 }
 

@@ -1,4 +1,4 @@
-import { isObjectName } from '../../../api/names.ts';
+import { ANNOTATION_CAPI_PAUSED, isObjectName } from '../../../api/names.ts';
 import type { Assessment } from '../assess.ts';
 import { joinSentences } from '../messages.ts';
 import { LOG_FLAG, POLICY_FLAG } from '../objects/api-server/config.ts';
@@ -34,14 +34,31 @@ export function describeMissingBackend(cluster: Assessment): string | undefined 
 
 function suggestDriftCorrection(cluster: Assessment, target: DeliveryTarget): string {
   const removal = formatFlagRemoval(cluster);
-  const first = removal ? `remove the edited flag with ${removal}` : 'remove any field that the edit added';
+  const first = removal
+    ? `remove the edited flag and pause the control plane with ${removal}`
+    : 'remove any field that the edit added';
   const error = target.flux.driftError ?? target.failure ?? target.waitsFor;
   return joinSentences(
     `If the control plane was edited directly, ${first}.`,
     suggestCorrectionStart(target),
     target.flux.suspended ? describeSuspension(cluster) : undefined,
     error && `Flux corrects nothing until this error is fixed: ${error.replaceAll('"', "'")}.`,
+    suggestUnpause(cluster) ??
+      (removal && 'Then read this condition again for the command that ends the pause.'),
   );
+}
+
+/** Returns the last step of a repair that began with `formatFlagRemoval`. */
+export function suggestUnpause(cluster: Assessment): string | undefined {
+  const object = formatKubeadmControlPlane(cluster);
+  if (object === undefined || !cluster.controlPlane.object?.isPaused) return undefined;
+  return `If you paused the control plane for the repair, and Flux has corrected its spec, run "kubectl annotate ${object} ${ANNOTATION_CAPI_PAUSED}-".`;
+}
+
+function formatKubeadmControlPlane({ capiCluster, deployment }: Assessment): string | undefined {
+  const { kind, name = '' } = capiCluster?.controlPlane ?? {};
+  if (kind !== 'KubeadmControlPlane' || !isObjectName(name)) return undefined;
+  return `kubeadmcontrolplane -n ${deployment.namespace} ${name}`;
 }
 
 function suggestCorrectionStart(target: DeliveryTarget): string {
@@ -58,16 +75,16 @@ function suggestCorrectionStart(target: DeliveryTarget): string {
 /**
  * kubeadm's `extraArgs` are keyed by name and value. Flux would therefore add the chart's flag beside an edited one, which the CRD rejects.
  * The `test` operations make the command fail once the spec has changed, so that repeating it cannot remove the repaired flag.
+ *
+ * Without the pause, the removal would create a Machine with the edited files. That Machine would not start, because it joins with the
+ * flags that are in the kubeadm-config ConfigMap by then, and those reference the repaired file.
+ * https://github.com/kubernetes/kubernetes/blob/v1.36.3/cmd/kubeadm/app/util/config/cluster.go
  */
-function formatFlagRemoval({
-  capiCluster,
-  controlPlane,
-  deployment,
-  rollout,
-}: Assessment): string | undefined {
+function formatFlagRemoval(cluster: Assessment): string | undefined {
+  const { controlPlane, rollout } = cluster;
   const { flagPositions, hasBackend, overriddenBy, policyFile = '' } = controlPlane.object ?? {};
-  const name = capiCluster?.controlPlane?.name ?? '';
-  if (flagPositions === undefined || overriddenBy !== undefined || !isObjectName(name)) return undefined;
+  const object = formatKubeadmControlPlane(cluster);
+  if (flagPositions === undefined || overriddenBy !== undefined || object === undefined) return undefined;
   const isOwnFile =
     controlPlane.object?.hasPolicyFile &&
     rollout.changes.slice(0, 2).some(({ hash }) => policyFile.includes(hash));
@@ -86,6 +103,7 @@ function formatFlagRemoval({
     `{op: test, path: /metadata/generation, value: ${flagPositions.generation}}`,
     ...edited.map(({ flag, index }) => `{op: test, path: ${list}/${index}/name, value: ${flag}}`),
     ...paths.map((path) => `{op: remove, path: ${path}}`),
+    `{op: add, path: /metadata/annotations/${ANNOTATION_CAPI_PAUSED.replace('/', '~1')}, value: repair}`,
   ];
-  return `"kubectl patch kubeadmcontrolplane -n ${deployment.namespace} ${name} --type=json -p '[${operations.join(', ')}]'"`;
+  return `"kubectl patch ${object} --type=json -p '[${operations.join(', ')}]'"`;
 }
