@@ -67,13 +67,11 @@ function hasMissedDeadline(cluster: Assessment, { bootedMs = 0 }: JoiningMachine
   return waitedMs >= settings.rollDeadlineMs;
 }
 
-/** The Cluster's replica count shows an extra Machine that cannot be read. After a move or a restore, even that count is missing. */
+/** The Cluster's replica count may show an extra Machine that cannot be read. After a move or a restore, even that count is missing. */
 function machinesAreHidden(cluster: Assessment, change: Change): ClosedGate | undefined {
   const { capiCluster, controlPlane, controlPlaneStatus, record } = cluster;
   const { isUnanswered, missingPermission, nodes } = controlPlaneStatus ?? {};
-  const isUnreadable =
-    (isUnanswered ?? missingPermission) !== undefined &&
-    (capiCluster?.nodes.present ?? 1) > (controlPlane.size ?? 1);
+  const isUnreadable = (isUnanswered ?? missingPermission) !== undefined && mayHaveExtraMachine(cluster);
   // A rebuild from Git removes every trace of an earlier rollout, so a missing record proves nothing.
   const hasChanged = record ? record.stateBefore !== 'new' : cluster.isInstalled;
   if (isUnanswered && capiCluster?.nodes.present === undefined && hasChanged)
@@ -81,6 +79,12 @@ function machinesAreHidden(cluster: Assessment, change: Change): ClosedGate | un
   if (!isUnreadable && !(nodes === 'silent' && hasChanged)) return undefined;
   const why = `${describeChange(change)} waits until the Machines can be read, because ${describeRisk(cluster)} if the provider deletes one.`;
   return waitForMachines(cluster, joinSentences(why, controlPlane.readProblem));
+}
+
+/** A paused Cluster keeps its last count, which can predate the Machine of an unfinished rollout. */
+function mayHaveExtraMachine({ capiCluster, controlPlane, rollout }: Assessment): boolean {
+  if (capiCluster?.pausedBy !== undefined && !isFinished(rollout.phase)) return true;
+  return (capiCluster?.nodes.present ?? 1) > (controlPlane.size ?? 1);
 }
 
 /** Flux can apply a second change minutes after the first, by which time the provider has booted a Machine. The first change may be another writer's. */

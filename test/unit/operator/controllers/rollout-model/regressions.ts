@@ -602,4 +602,14 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 139,
   },
+  'the replica count of a paused Cluster does not rule out a starting Machine': {
+    fleet: { c2: { kind: 'other' }, c3: { kind: 'single' } },
+    events: [
+      [6, 'both policies get the same edit', 'c0', 2, 2, 1],
+      [8, 'pause the canary in Cluster API', 'c4', 0],
+      [44, 'a control plane stays unreadable', 'c3'],
+      [62, 'a single node is reverted', 'c5', 0],
+    ],
+    minutes: 135,
+  },
 };
