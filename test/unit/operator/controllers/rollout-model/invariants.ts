@@ -205,10 +205,12 @@ export class Invariants {
     this.waves.check();
     const { hotLoop } = this.#model.api;
     if (hotLoop !== undefined) this.report('the operator never comes to rest', hotLoop);
-    const inUse = [...this.#model.clusters.values()].flatMap(({ name, values }) => [
-      values,
-      this.#model.getDesiredHash(name),
-    ]);
+    // A cluster that reports an abandoned test does not ask for the revision until a user has started that test again.
+    const inUse = [...this.#model.clusters.values()].flatMap((cluster) =>
+      this.#model.condition(cluster).reason === 'TestAbandoned'
+        ? [cluster.values]
+        : [cluster.values, this.#model.getDesiredHash(cluster.name)],
+    );
     for (const hash of this.#victims.keys())
       if (!inUse.includes(hash) && !this.#model.isHalted(hash)) this.#withdrawn.add(hash);
     const changing: string[] = [];
