@@ -31,7 +31,7 @@ export interface ReflectorOptions<T extends StoreItem> {
 
 /**
  * The externally visible state of a reflector.
- * - `starting`: the first list has not completed yet.
+ * - `starting`: the first list, or the first one after `reset`, has not completed yet.
  * - `synced`: the store has been populated at least once.
  * - `notServed`: the kind's CRD is not installed. The store keeps its contents, and the reflector retries with a back-off of up to 30 s.
  */
@@ -99,7 +99,7 @@ export class Reflector<T extends StoreItem> {
     return this.#state;
   }
 
-  /** Resolves once `state` is no longer `starting`. */
+  /** Resolves when `state` leaves `starting` for the first time. */
   get ready(): Promise<void> {
     return this.#ready.promise;
   }
@@ -124,6 +124,13 @@ export class Reflector<T extends StoreItem> {
         if (retryInMs > 0) await clock.sleep(retryInMs, signal).catch(() => undefined);
       }
     }
+  }
+
+  /** Starts over after an etcd restore that another reflector has detected. Stop the current `run`, and start a new one. */
+  reset(): void {
+    this.#state = 'starting';
+    this.#resumeFrom = undefined;
+    this.#isRestored = true;
   }
 
   /** Performs one list, or runs one watch until it closes. */

@@ -62,7 +62,7 @@ const UNSYNCED_RETRY_MS = 10_000;
 const POLICY_WORKERS = 4;
 const REPORT_WORKERS = 4;
 
-/** The controllers that run during one leadership term. They start with empty state and enqueue every cached object. */
+/** The controllers that run until the leadership ends or etcd is restored. They start with empty state and enqueue every cached object. */
 export class ControllerSet {
   readonly #queues: Record<'clusters' | 'policies' | 'revisions' | 'reports', WorkQueue>;
   readonly #controllers: readonly Controller[];
@@ -200,12 +200,12 @@ export class ControllerSet {
 
   /**
    * Runs until `stop` is aborted, then lets the in-flight reconciles finish.
-   * @param lost signals the loss of leadership. It also aborts the in-flight reconciles, because another process may be the leader.
+   * @param abortNow also aborts the in-flight reconciles, because another process may be the leader, or their inputs may be lost
    */
-  async run(stop: AbortSignal, lost?: AbortSignal): Promise<void> {
+  async run(stop: AbortSignal, abortNow?: AbortSignal): Promise<void> {
     const recording = this.#recorder.run(this.#ended.signal);
     try {
-      await Promise.all(this.#controllers.map((controller) => controller.run(stop, lost)));
+      await Promise.all(this.#controllers.map((controller) => controller.run(stop, abortNow)));
     } finally {
       this.#ended.abort(new Error('the term has ended'));
       await recording;

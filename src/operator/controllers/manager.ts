@@ -85,9 +85,14 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
   const work = async (writer: KubeClient, stop: AbortSignal, leadership?: Leadership): Promise<void> => {
     if (leadership !== undefined) reflectors.takeOver(leadership.resourceVersion);
     const limits = leadership === undefined ? {} : HANDOVER_TIMEOUTS;
-    controllers = new ControllerSet({ ...options, ...limits, client: writer, cache, isCacheReady });
-    options.onStarted?.(controllers, cache);
-    await controllers.run(stop, leadership?.lost).finally(() => (controllers = undefined));
+    const lost = leadership === undefined ? [] : [leadership.lost];
+    // The controllers start over after an etcd restore, because they remember rollouts that the backup does not contain.
+    while (await reflectors.waitUntilReady(AbortSignal.any([stop, ...lost]))) {
+      controllers = new ControllerSet({ ...options, ...limits, client: writer, cache, isCacheReady });
+      options.onStarted?.(controllers, cache);
+      const abortNow = AbortSignal.any([reflectors.nextRestore, ...lost]);
+      await controllers.run(stop, abortNow).finally(() => (controllers = undefined));
+    }
   };
 
   // The watches keep running during shutdown, because the controllers still need to see their own writes.
@@ -178,12 +183,8 @@ async function waitForCacheSync(
   logger: Logger,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const aborted = new Promise<undefined>((resolve) => {
-    if (signal.aborted) resolve(undefined);
-    else signal.addEventListener('abort', () => resolve(undefined), { once: true });
-  });
-  const notServed = await Promise.race([reflectors.waitUntilReady(), aborted]);
-  if (notServed === undefined) return false;
+  if (!(await reflectors.waitUntilReady(signal))) return false;
+  const notServed = reflectors.listNotServed();
   if (notServed.length > 0) {
     logger.warn(
       { kinds: notServed },

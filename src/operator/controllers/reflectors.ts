@@ -1,3 +1,4 @@
+import { EventEmitter, once, setMaxListeners } from 'node:events';
 import * as kinds from '../../api/kinds.ts';
 import type { KubeClient } from '../../framework/kube/client.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
@@ -18,14 +19,23 @@ export interface ReflectorsOptions {
   namespaces?: readonly string[];
 }
 
-/** Keeps the cache up to date. Runs one watch per kind, or one per kind and namespace if several namespaces are configured. */
+/**
+ * Keeps the cache up to date. Runs one watch per kind, or one per kind and namespace if several namespaces are configured.
+ *
+ * When one watch detects an etcd restore, all of them start over. Until each has listed its kind again, the cache mixes restored objects
+ * with lost ones, and is not ready.
+ */
 export class Reflectors {
   readonly #cache: ClusterStore;
   readonly #options: ReflectorsOptions;
   readonly #sinks: Pick<Store<never>, 'resourceVersion'>[] = [];
   /** The namespace of each watch that currently fails with 403 Forbidden. */
   readonly #forbidden = new Map<object, string>();
-  readonly #ready = Promise.withResolvers<undefined>();
+  /** The watches that have not listed their kind since the start, or since an etcd restore. */
+  readonly #unlisted = new Set<object>();
+  #restore = new AbortController();
+  /** Emits `progress` whenever `isReady` may have become true. */
+  readonly #events = new EventEmitter();
   readonly #reflectors: {
     readonly name: string;
     /** Undefined for cluster-wide watches and cluster-scoped kinds. */
@@ -35,6 +45,7 @@ export class Reflectors {
       readonly state: ReflectorState;
       readonly lastContactAt: number | undefined;
       run(signal: AbortSignal): Promise<void>;
+      reset(): void;
     };
   }[] = [];
 
@@ -47,12 +58,27 @@ export class Reflectors {
 
   /** Watches until `signal` is aborted; never rejects. */
   async run(signal: AbortSignal): Promise<void> {
-    await Promise.all(this.#reflectors.map(({ reflector }) => reflector.run(signal)));
+    while (!signal.aborted) {
+      const until = AbortSignal.any([signal, this.nextRestore]);
+      setMaxListeners(0, until);
+      await Promise.all(this.#reflectors.map(({ reflector }) => reflector.run(until)));
+    }
   }
 
-  /** Waits until `isReady` is true, and returns the kinds that the API server does not serve. */
-  async waitUntilReady(): Promise<string[]> {
-    await this.#ready.promise;
+  /** Is aborted when the next etcd restore is detected. */
+  get nextRestore(): AbortSignal {
+    return this.#restore.signal;
+  }
+
+  /** Waits until `isReady` is true. Returns false if `signal` is aborted first. */
+  async waitUntilReady(signal: AbortSignal): Promise<boolean> {
+    while (!this.isReady && !signal.aborted)
+      await once(this.#events, 'progress', { signal }).catch(() => undefined);
+    return !signal.aborted;
+  }
+
+  /** Returns the kinds that the API server does not serve. */
+  listNotServed(): string[] {
     const notServed = this.#reflectors.filter(({ reflector }) => reflector.state === 'notServed');
     return [...new Set(notServed.map(({ name }) => name))];
   }
@@ -151,7 +177,7 @@ export class Reflectors {
     const outage = Object.is(store, cache.deployments) ? new ApiOutage(clock) : undefined;
     if (outage) cache.outages.push(outage);
     this.#sinks.push(sink);
-    let isFirst = true;
+    this.#unlisted.add(sink);
     let wasMissing = false;
     const subject = namespace === undefined ? { kind: name } : { kind: name, namespace };
     const reflector = new Reflector({
@@ -172,7 +198,7 @@ export class Reflectors {
           );
           wasMissing = isMissing;
           if (namespace !== undefined && isKubeError(error, 'Forbidden')) this.#setForbidden(sink, namespace);
-          if (this.isReady) this.#ready.resolve(undefined);
+          this.#events.emit('progress');
         },
         onSkipped: ({ key, error }) =>
           logger.error({ ...subject, key, err: error }, 'object ignored, because it cannot be read'),
@@ -182,19 +208,30 @@ export class Reflectors {
         },
         onSynced: ({ isReset }) => {
           outage?.recordSuccess();
-          if (isReset) logger.warn(subject, 'etcd was restored from a backup. Reading all objects again');
-          const { resourceVersion } = sink;
-          if ((isFirst || isReset) && resourceVersion !== undefined)
-            cache.markInitialList(sink, resourceVersion);
-          isFirst = wasMissing = false;
+          wasMissing = false;
           this.#setReadable(sink);
-          if (this.isReady) this.#ready.resolve(undefined);
+          const isFirst = this.#unlisted.delete(sink);
+          const { resourceVersion } = sink;
+          if (isFirst && resourceVersion !== undefined) cache.markInitialList(sink, resourceVersion);
+          if (isReset && !isFirst) this.#startOver(subject);
+          this.#events.emit('progress');
         },
         onListenerError: (error) =>
           logger.error({ ...subject, err: error }, 'internal error: a change was not processed completely'),
       },
     });
     this.#reflectors.push({ name, namespace, sink, reflector });
+  }
+
+  #startOver(detectedBy: object): void {
+    this.#options.logger.warn(detectedBy, 'etcd was restored from a backup. Reading all objects again');
+    for (const { reflector, sink } of this.#reflectors) {
+      reflector.reset();
+      this.#unlisted.add(sink);
+    }
+    const restore = this.#restore;
+    this.#restore = new AbortController();
+    restore.abort(new Error('etcd was restored from a backup'));
   }
 
   #setForbidden(sink: object, namespace: string): void {

@@ -4,11 +4,13 @@ import { join } from 'node:path';
 import { loadConnection } from '../../../src/framework/kube/kubeconfig.ts';
 import { HttpTransport } from '../../../src/framework/kube/http-transport.ts';
 import { createLeaseClient } from '../../../src/framework/kube/lease-client.ts';
+import { createLogger } from '../../../src/framework/observability/logger.ts';
 import { systemClock } from '../../../src/framework/runtime/clock.ts';
 import { LeaderElector } from '../../../src/framework/runtime/leader-election.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../../support/api.ts';
 import { eventually } from '../../support/eventually.ts';
+import { FaultProxy } from '../../support/fault-proxy/index.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../../support/fleet.ts';
 import { installCrds } from '../../support/install-crds.ts';
 import { installRbac, writeOperatorKubeconfig } from '../../support/install-rbac.ts';
@@ -26,6 +28,7 @@ let controlPlane: ControlPlane;
 let folder: string;
 let api: Api;
 let s: Scenario;
+let proxy: FaultProxy;
 let elector: ReturnType<typeof startLeader>;
 
 beforeAll(async () => {
@@ -37,6 +40,7 @@ beforeAll(async () => {
 });
 afterEach(async () => {
   await s.stop();
+  await proxy.close();
   await elector.stop();
 });
 afterAll(async () => {
@@ -74,15 +78,22 @@ const readLeaseVersion = async () =>
   Number((await api.get(leases('default', 'leader'))).metadata.resourceVersion);
 
 test.each([
-  ['with bumped revisions', true],
-  ['with the revisions of the backup', false],
+  ['with bumped revisions', 'configmaps', true],
+  ['with the revisions of the backup', 'helmreleases', false],
 ])(
-  'after etcd is restored %s, the operator delivers new edits and the leader renews its Lease',
-  async (_, bumpRevision) => {
+  'after etcd is restored %s, the operator waits for its list of %s, delivers new edits and renews its Lease',
+  async (_, lateKind, bumpRevision) => {
     elector = startLeader();
-    const kubeconfig = await writeOperatorKubeconfig(api, join(folder, 'operator'));
+    proxy = await FaultProxy.start(await writeOperatorKubeconfig(api, join(folder, 'operator')));
+    let writesAtDetection: number | undefined;
+    const logger = createLogger('warn', {
+      write(line) {
+        if (line.includes('etcd was restored')) writesAtDetection ??= s.operator.writes.length;
+      },
+    });
     const server = await apiFromKubeconfig(controlPlane.kubeconfig);
-    s = await Scenario.start('restore', { kubeconfig, clock: createScaledClock(10) }, server);
+    const operator = { kubeconfig: proxy.kubeconfig, clock: createScaledClock(10), logger };
+    s = await Scenario.start('restore', operator, server);
     for (const [cluster, policy] of [
       ['c', 'p'],
       ['d', 'q'],
@@ -98,8 +109,24 @@ test.each([
     for (const policy of ['p', 'q']) await s.fleet.editPolicy(policy, REQUEST_RULES);
     for (const cluster of ['c', 'd']) await s.waitFor(cluster, 'True', 'Succeeded', REQUEST);
     await s.pauseFlux();
+    await s.settledWrites();
+    const match = {
+      kind: lateKind,
+      method: 'GET',
+      also: ({ name }: { name: string | undefined }) => name === undefined,
+    };
+    const removeFault = proxy.add({ match, fault: { do: 'answer', status: 503 } });
     await controlPlane.restore({ bumpRevision });
     s.resumeFlux();
+
+    // The cache now mixes restored objects with lost ones.
+    await eventually(() => expect(writesAtDetection).toBeDefined());
+    const countAttempts = () => proxy.requests.filter(({ kind, fault }) => kind === lateKind && fault).length;
+    const attempts = countAttempts();
+    await eventually(() => expect(countAttempts()).toBeGreaterThan(attempts + 1));
+    expect(s.writesSince(writesAtDetection!)).toEqual([]);
+    removeFault();
+    for (const cluster of ['c', 'd']) await s.waitFor(cluster, 'True', 'Succeeded', METADATA);
 
     // Policy "p" gets its lost edit again. Policy "q" gets another edit, which has the same generation as its lost one.
     await s.fleet.editPolicy('p', REQUEST_RULES);
