@@ -1,9 +1,10 @@
-import { ANNOTATION_TRIAL } from '../../src/api/names.ts';
+import { ANNOTATION_PRE_UPDATE, ANNOTATION_RELEASE, ANNOTATION_TRIAL } from '../../src/api/names.ts';
 import { isKubeError } from '../../src/framework/kube/errors.ts';
 import type { WriteRequest } from '../../src/framework/kube/client.ts';
 import type { ExchangeInfo } from '../../src/framework/kube/http-transport.ts';
 import { collectionPath, objectPath } from '../../src/framework/kube/resources.ts';
 import type { ReconcileOutcome } from '../../src/framework/runtime/controller.ts';
+import { dig } from '../support/json.ts';
 import type { RunningOperator } from '../support/operator.ts';
 import type { Scenario } from '../support/scenario.ts';
 import type { World } from './world.ts';
@@ -35,12 +36,15 @@ export class Journal {
     const { writes, exchanges } = this.#s.operator;
     const seen = this.#since(exchanges, this.#exchangesFrom);
     const answered = new Set<ExchangeInfo>();
+    let hasLostToFlux = false;
     return this.#since(writes, this.#writesFrom)
       .filter((write) => this.#isAboutTheCluster(write))
       .flatMap((write) => {
         const answer = seen.find((exchange) => !answered.has(exchange) && isResponseTo(write, exchange));
         if (answer) answered.add(answer);
-        if (isCausedByTrial(write, answer)) return [];
+        const isCorrection = hasLostToFlux && isSnapshotPatch(write);
+        hasLostToFlux = isOutdatedApply(write, answer);
+        if (hasLostToFlux || isCorrection || isCausedByTrial(write, answer)) return [];
         return `${describeWrite(write)}${answer?.error === undefined ? '' : ' (refused)'}`;
       });
   }
@@ -81,6 +85,21 @@ function isCausedByTrial({ body, resource, verb }: WriteRequest, answer?: Exchan
   if (resource.kind !== 'ControllerRevision') return false;
   const isTrial = verb === 'mergePatch' && JSON.stringify(body).includes(ANNOTATION_TRIAL);
   return isTrial || isKubeError(answer?.error, 'Conflict', 'AlreadyExists');
+}
+
+/**
+ * Flux writes a HelmRelease's status at any moment. A values write that loses this race is repeated after its snapshot is corrected
+ * (ADR 20), and the table lists only the repetition.
+ */
+function isOutdatedApply({ resource, verb }: WriteRequest, answer?: ExchangeInfo): boolean {
+  const error = answer?.error;
+  const isOutdated = isKubeError(error, 'Conflict') && error.conflicts.length === 0;
+  return isOutdated && verb === 'apply' && resource.kind === 'HelmRelease';
+}
+
+function isSnapshotPatch({ body }: WriteRequest): boolean {
+  const keys = Object.keys(dig(body, 'metadata', 'annotations') ?? {});
+  return keys.length > 0 && keys.every((key) => key === ANNOTATION_PRE_UPDATE || key === ANNOTATION_RELEASE);
 }
 
 const METHODS = { create: 'POST', mergePatch: 'PATCH', jsonPatch: 'PATCH', apply: 'PATCH', delete: 'DELETE' };
