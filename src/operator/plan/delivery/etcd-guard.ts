@@ -56,14 +56,14 @@ function mayBeRevert({ rollout: { changes } }: Assessment, { hash }: Change): bo
 
 /** The time that a Machine spends waiting for a host does not count. */
 function hasMissedDeadline(cluster: Assessment, { bootedMs = 0 }: JoiningMachine): boolean {
-  const { elapsed, now, rollout, settings, target } = cluster;
+  const { controlPlane, elapsed, now, rollout, settings, target } = cluster;
   // A rollout also fails when Flux rolls it back, which says nothing about the Machine.
-  if (
+  const hasFailed =
     !target?.flux.hasRemediation &&
-    rollout.changes.some(({ phase, sinceMs }) => phase === 'failed' && sinceMs > bootedMs)
-  )
-    return true;
-  const waitedMs = rollout.phase === 'rolling' ? (elapsed?.leftoverMs ?? 0) : now - bootedMs;
+    rollout.changes.some(({ phase, sinceMs }) => phase === 'failed' && sinceMs > bootedMs);
+  // An outage fails a rollout early, but one new Machine can only cause it beside a single node.
+  if (hasFailed && (controlPlane.size ?? 1) === 1) return true;
+  const waitedMs = rollout.phase === 'rolling' && !hasFailed ? (elapsed?.leftoverMs ?? 0) : now - bootedMs;
   return waitedMs >= settings.rollDeadlineMs;
 }
 
