@@ -4,6 +4,7 @@ import { checkPolicyMounted } from '../state/control-plane.ts';
 import { appliesPolicyRef, getDesiredHash } from '../state/deployed-state.ts';
 import type { ClusterFacts } from '../state/facts.ts';
 import type { RolloutRecord } from '../state/record.ts';
+import { deriveSignals } from './signals.ts';
 
 /** What the current process remembers about a cluster, besides its last plan. */
 export interface MemberHistory {
@@ -60,7 +61,7 @@ function classifyOverdue(
 ): Standing {
   const testsRevision = record.stateBefore === 'healthy' || isRepeatedAttempt(record);
   if (!testsRevision || !mayBeBroken(facts, record.hash)) return PASSED_OVER;
-  return { phase: 'stuck', takesSlot: !isUnreachable && !isSick(facts), mayNeverEnd: true };
+  return { phase: 'stuck', takesSlot: !isUnreachable && !isSick(facts, record), mayNeverEnd: true };
 }
 
 function findLostRecordDeadline(
@@ -90,14 +91,15 @@ function mayBeBroken({ controlPlane }: ClusterFacts, hash: string): boolean {
  * Reports whether a stuck cluster shows a problem of its own, and therefore frees its slot. Without such a problem, Flux or the provider is
  * down. Freeing the slot would then queue the change on the whole fleet, and all clusters would roll together when that controller returns.
  */
-function isSick({ controlPlane, controlPlaneStatus, target }: ClusterFacts): boolean {
+function isSick(facts: ClusterFacts, record: RolloutRecord): boolean {
+  const { controlPlane, controlPlaneStatus, target } = facts;
   const { isUnanswered, missingPermission, nodes } = controlPlaneStatus ?? {};
   const { failure, isRetried, waitsFor } = target ?? {};
   const { isTimeout, suspended } = target?.flux ?? {};
   const { healthProblem, isApiServerDown, pausedObject } = controlPlane;
   const isTargetFailing = failure !== undefined && !(isRetried && isTimeout);
   return [
-    healthProblem,
+    healthProblem !== undefined && !mayBeResuming(facts, record),
     isApiServerDown,
     pausedObject,
     isUnanswered,
@@ -107,6 +109,13 @@ function isSick({ controlPlane, controlPlaneStatus, target }: ClusterFacts): boo
     waitsFor,
     isTargetFailing,
   ].some(Boolean);
+}
+
+/** When a provider returns, the Cluster shows its first new Machine as a health problem before the record is `rolling` again. */
+function mayBeResuming(facts: ClusterFacts, record: RolloutRecord): boolean {
+  if (record.phase !== 'stuck') return false;
+  const { nodes, spec } = deriveSignals(facts, record, DEFAULT_SETTINGS);
+  return spec !== 'other' && (nodes === 'unchanged' || nodes === 'changing');
 }
 
 /** Reports whether the latest rollout replaced one that was still in progress. */
