@@ -7,7 +7,7 @@ import {
   wasLostAfterRollout,
   type RolloutEntry,
 } from '../objects/changes.ts';
-import { checkPolicyMounted } from '../state/control-plane.ts';
+import { checkPolicyMounted, NO_BACKEND } from '../state/control-plane.ts';
 import { isObserver } from '../state/deployed-state.ts';
 import type { ClusterFacts } from '../state/facts.ts';
 import type { RolloutRecord } from '../state/record.ts';
@@ -90,7 +90,17 @@ export function isBackendMissing(facts: ClusterFacts, changes: readonly RolloutE
   if (!readsRecentRevision(facts, changes)) return isBackendPending(facts);
   if (facts.controlPlane.backendProblem !== undefined) return true;
   const isOpen = changes[0] !== undefined && !isFinished(changes[0].phase);
-  return isOpen ? findLastReport(facts)?.reason === 'NothingRecorded' : isBackendPending(facts);
+  return isOpen ? wasBackendMissing(facts) : isBackendPending(facts);
+}
+
+export const UNCONFIRMED_REPAIR = 'its spec enables auditing, but the repair is unconfirmed';
+
+/** `RolloutFailed` takes the place of the reason, and then only the message shows the loss. */
+function wasBackendMissing(facts: ClusterFacts): boolean {
+  const { message = '', reason } = findLastReport(facts) ?? {};
+  return (
+    reason === 'NothingRecorded' || [NO_BACKEND, UNCONFIRMED_REPAIR].some((text) => message.includes(text))
+  );
 }
 
 /** A control plane that never had a backend has no gap in its history. It still records nothing until its nodes have the new backend. */

@@ -5,7 +5,12 @@ import { hasOpenGap, isFinished, wasLostAfterRollout } from '../objects/changes.
 import { checkPolicyMounted } from '../state/control-plane.ts';
 import { changesValues, type Plan } from '../types.ts';
 import { describeNotConsumed } from './condition.ts';
-import { findLastReport, isBackendMissing, readsRecentRevision } from './loss-evidence.ts';
+import {
+  findLastReport,
+  isBackendMissing,
+  readsRecentRevision,
+  UNCONFIRMED_REPAIR,
+} from './loss-evidence.ts';
 import { describeMissingBackend, suggestRepair, suggestUnpause } from './repair-advice.ts';
 import { describeLastingReadError, describeReadError, UNREADABLE } from './unreadable.ts';
 
@@ -22,8 +27,10 @@ export function isLossReason(reason: string | undefined): boolean {
 export function findLoss(cluster: Assessment): Loss | undefined {
   const { controlPlane, deployment, record, rollout } = cluster;
   if (record === undefined || record.isDisplaced || deployment.auditPolicy === undefined) return undefined;
-  if (!hasOpenGap(rollout.changes) && !isBackendMissing(cluster, rollout.changes)) return undefined;
-  const reason = findLastReport(cluster)?.reason === 'NothingRecorded' ? 'NothingRecorded' : 'NotConsumed';
+  const hasGap = hasOpenGap(rollout.changes);
+  if (!hasGap && !isBackendMissing(cluster, rollout.changes)) return undefined;
+  const isBackend = !hasGap || findLastReport(cluster)?.reason === 'NothingRecorded';
+  const reason = isBackend ? 'NothingRecorded' : 'NotConsumed';
   if (controlPlane.object === undefined)
     return {
       reason,
@@ -51,7 +58,7 @@ function describeUnconfirmedRepair(cluster: Assessment): string {
   const { isHosted, label, nodes } = controlPlane;
   const isSetUntouched = isHosted && rollout.nodes === 'unchanged' && nodes?.hasOutdated === false;
   return joinSentences(
-    `${label}: its spec enables auditing, but the repair is unconfirmed until all ${isHosted ? 'pods' : 'nodes'} have that spec.`,
+    `${label}: ${UNCONFIRMED_REPAIR} until all ${isHosted ? 'pods' : 'nodes'} have that spec.`,
     isSetUntouched
       ? 'k0smotron has not updated its StatefulSet since. If it never applied the edit, only the next rollout can confirm the repair.'
       : undefined,

@@ -184,7 +184,7 @@ export function getControlPlaneSize(observed: ControlPlaneObjects): number | und
   );
 }
 
-const NO_BACKEND =
+export const NO_BACKEND =
   'kube-apiserver has neither audit-log-path nor audit-webhook-config-file, or logs to /dev/null.';
 
 function describeOverride({ overriddenBy }: ControlPlane): string {
