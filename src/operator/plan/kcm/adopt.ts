@@ -50,16 +50,17 @@ export function planAdoption(cluster: Assessment): Plan | undefined {
 
 /** Returns undefined if the ConfigMap's record already accounts for the policy. */
 function findHistoryToAdopt(
-  { isSoleManager, report }: Assessment,
-  { changes }: PolicyConfigMap,
+  { isSoleManager, report, target }: Assessment,
+  { before, changes }: PolicyConfigMap,
   hash: string,
 ): readonly RolloutEntry[] | undefined {
   const reported = report?.changes ?? [];
   const wasOnlyObserved = reported.length > 0 && findOwnCondition(report) === undefined;
   if (wasOnlyObserved || changes.length === 0) return reported;
   if (changes[0]?.hash === hash) return undefined;
-  // The operator records a change before it assigns the policy, and may have been interrupted in between.
-  const isInterrupted = changes[1]?.hash === hash && isSoleManager;
+  // The operator records a change before it assigns the policy, and may have been interrupted in between. A recreated cluster has
+  // its policy from its manifest instead.
+  const isInterrupted = changes[1]?.hash === hash && isSoleManager && before?.uid === target?.uid;
   return isInterrupted ? undefined : changes;
 }
 
