@@ -156,5 +156,6 @@ export const EVENTS: Readonly<Record<string, Event>> = {
     model.clock.jump(minutes * 60_000);
     invariants.waves.onClockJump(minutes);
     invariants.waits.onClockJump();
+    invariants.loss.wasClockSetBack ||= minutes < 0;
   },
 };

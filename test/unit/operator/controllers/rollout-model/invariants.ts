@@ -67,10 +67,10 @@ export class Invariants {
   readonly waves: WaveInvariants;
   readonly waits: WaitInvariants;
   readonly trials: TrialInvariants;
+  readonly loss: LossInvariants;
   readonly #model: RolloutModel;
   readonly #everyday: EverydayInvariants;
   readonly #audit: AuditInvariants;
-  readonly #loss: LossInvariants;
   readonly #etcd: EtcdInvariants;
   readonly #log: (line: string) => void;
   /** The clusters that were healthy when their values changed, and whose change was not forced by a user. */
@@ -95,7 +95,7 @@ export class Invariants {
     this.#log = log;
     this.#everyday = new EverydayInvariants(model, (what, detail) => this.report(what, detail));
     this.#audit = new AuditInvariants(model, (what, detail) => this.report(what, detail));
-    this.#loss = new LossInvariants(model, (what, detail) => this.report(what, detail));
+    this.loss = new LossInvariants(model, (what, detail) => this.report(what, detail));
     this.#etcd = new EtcdInvariants(model, (what, detail) => this.report(what, detail));
     this.trials = new TrialInvariants(model, (what, detail) => this.report(what, detail));
     this.waits = new WaitInvariants(model, (what, detail) => this.report(what, detail));
@@ -198,7 +198,7 @@ export class Invariants {
   check(): void {
     this.#everyday.check();
     this.#audit.check();
-    this.#loss.check();
+    this.loss.check();
     this.#etcd.check();
     this.trials.check();
     this.waits.check();

@@ -25,6 +25,7 @@ export const LIMITATIONS = {
   },
   'A recreated target looks new': {
     'a cluster without Cluster API skips its window, because its HelmRelease looks new': 4,
+    'a cluster without Cluster API skips the canary, because its HelmRelease looks new': 1,
     'a cluster without a policy skips its window, because its target looks new': 19,
   },
   'A withdrawn revision can return': {
@@ -44,6 +45,9 @@ export const LIMITATIONS = {
     'a health check, a rollback or another writer leaves a dead etcd member': 52,
     'a single node loses its quorum, because Flux rolled back': 6,
     'a single node loses its quorum, because another writer changed the policy back': 11,
+  },
+  'A clock that is set back can hide a loss': {
+    'the repair of a hosted control plane is confirmed early, because the clock was set back': 1,
   },
   'What the tests do not check': {
     'an unhealthy cluster breaks': 190,

@@ -4,6 +4,7 @@ import type { RolloutModel } from './model.ts';
 
 /** Checks that no state hides an edit that turns auditing off, and that the report lasts as long as any node runs that edit. */
 export class LossInvariants {
+  wasClockSetBack = false;
   readonly #model: RolloutModel;
   readonly #report: Report;
   readonly #reported = new Set<SimulatedCluster>();
@@ -35,7 +36,12 @@ export class LossInvariants {
     if (/NotConsumed|NothingRecorded/.test(reason) || message.includes('repair is unconfirmed'))
       return void this.#reported.add(cluster);
     if (this.#reported.has(cluster)) {
-      this.#report('a loss ends while a node does not audit', detail);
+      this.#report(
+        this.wasClockSetBack && cluster.traits.kind === 'hosted' && model.record(cluster).state === 'done'
+          ? 'the repair of a hosted control plane is confirmed early, because the clock was set back'
+          : 'a loss ends while a node does not audit',
+        detail,
+      );
       return;
     }
     if (!hasDrifted || model.now <= (model.unreadableUntil.get(name) ?? 0)) return;

@@ -59,14 +59,17 @@ export function followsOutage(model: RolloutModel, cluster: SimulatedCluster): b
   );
 }
 
-/** Whether an earlier wave has a typo that the owners of this cluster must fix. */
-export function followsTypo(model: RolloutModel, cluster: SimulatedCluster): boolean {
+/**
+ * Whether an earlier wave has a typo that the owners of this cluster must fix. The typo of an unreadable cluster may hold later waves, but
+ * need not, because that cluster can have missed its deadline first.
+ */
+export function followsTypo(model: RolloutModel, cluster: SimulatedCluster, orUnreadable = false): boolean {
   return listPeers(model, cluster).some((other) => {
     if (getWave(model, other) >= getWave(model, cluster)) return false;
     const isOwn = other.namespace === cluster.namespace;
-    // An unreadable cluster keeps its last condition, but is passed over at its deadline.
     const isReadable = model.now > (model.unreadableUntil.get(other.name) ?? 0);
-    if (isOwn && isReadable && model.condition(other).reason === 'InvalidWindow') return true;
+    if (isOwn && (isReadable || orUnreadable) && model.condition(other).reason === 'InvalidWindow')
+      return true;
     const hasInvalidSoak =
       Number.isNaN(getSoakMinutes(model, other)) && other.values === model.getDesiredHash(other.name);
     return hasInvalidSoak && (isOwn || Number.isNaN(getSoakMinutes(model, cluster)));

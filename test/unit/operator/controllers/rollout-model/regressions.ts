@@ -612,4 +612,45 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 135,
   },
+  'an outage of three RKE2 nodes does not make a starting Machine overdue': {
+    fleet: { c3: { kind: 'rke2', minutes: 4 }, c4: { wave: 2 }, c5: {} },
+    events: [
+      [10, 'edit 3', 'c3', 0, 0, 0],
+      [17, 'the API server fails', 'c3'],
+      [18, 'one policy is reverted', 'c5'],
+    ],
+    minutes: 159,
+  },
+  'a failed rollout does not hide a missing log that left no gap in the history': {
+    fleet: { c3: { policy: 'q' }, c4: {} },
+    events: [
+      [41, 'the log flag is removed', 'c4'],
+      [59, 'the operator is down', 'c0', 106],
+      [73, 'the ConfigMap is deleted', 'c4'],
+      [78, 'edit 2', 'c0', 0, 0, 0],
+      [126, 'the providers are idle', 'c5', 58],
+    ],
+    minutes: 141,
+  },
+  'a stuck rollout keeps its slot while its provider returns': {
+    fleet: { c1: { hasClass: true }, c2: { hasClass: true, policy: 'q' }, c5: { wave: 2 } },
+    events: [
+      [6, 'the providers are idle', 'c3', 47],
+      [6, 'an edit that breaks one kind', 'c2', 1],
+      [18, 'the tester is paused', 'c0'],
+      [26, 'both policies get the same edit', 'c0', 0, 2, 0],
+      [28, 'edit 3', 'c2', 0, 1, 1],
+    ],
+    minutes: 145,
+  },
+  'a revert that KCM applies after a move is not taken for an interrupted write': {
+    fleet: { c1: { kind: 'rke2', hasKcm: true }, c5: { wave: 1 } },
+    events: [
+      [36, 'a bad edit for a single node 2', 'c3', 0, 2],
+      [59, 'Kubernetes is upgraded on the canary', 'c5'],
+      [81, 'a single node is reverted', 'c5', 0],
+      [118, 'clusterctl moves a namespace', 'c1', 15, 0],
+    ],
+    minutes: 151,
+  },
 };

@@ -145,7 +145,7 @@ export class WaitInvariants {
     const hasReason = (other: SimulatedCluster, reason: string) => model.condition(other).reason === reason;
     if (earlier.some((other) => hasReason(other, 'OutsideWindow') && !this.#troubles.get(other)?.isOverdue))
       return true;
-    if (followsTypo(model, cluster)) return true;
+    if (followsTypo(model, cluster, true)) return true;
     if (followsOutage(model, cluster)) return true;
     if (peers.some((other) => hasReason(other, 'CanaryDeleted'))) return true;
     if (peers.some((other) => hasReason(other, 'TestAbandoned'))) return true;

@@ -190,12 +190,16 @@ export class WaveInvariants {
       cluster.ran.has(hash)
     )
       return;
+    const verdict =
+      cluster.traits.kind === 'dark' && cluster.flux.history.length === 0
+        ? 'a cluster without Cluster API skips the canary, because its HelmRelease looks new'
+        : 'a window chooses a worse canary';
     for (const other of listPeers(model, cluster)) {
       const isBetter =
         getWave(model, other) <= getWave(model, cluster) && this.#ready.get(other) === model.now - 1;
       const isStopped = model.deployments.get(other.name)?.isPaused;
       if (isBetter && !isStopped && model.condition(other).reason === 'OutsideWindow')
-        this.#report('a window chooses a worse canary', `${cluster.name} before ${other.name}`);
+        this.#report(verdict, `${cluster.name} before ${other.name}`);
     }
   }
 
