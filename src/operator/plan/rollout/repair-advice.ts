@@ -48,10 +48,11 @@ function suggestDriftCorrection(cluster: Assessment, target: DeliveryTarget): st
   );
 }
 
-/** Returns the last step of a repair that began with `formatFlagRemoval`. */
+/** Returns the last step of a repair that began with `formatFlagRemoval`, which only a HelmRelease needs. */
 export function suggestUnpause(cluster: Assessment): string | undefined {
   const object = formatKubeadmControlPlane(cluster);
-  if (object === undefined || !cluster.controlPlane.object?.isPaused) return undefined;
+  if (object === undefined || cluster.target?.cluster || !cluster.controlPlane.object?.isPaused)
+    return undefined;
   return `If you paused the control plane for the repair, and Flux has corrected its spec, run "kubectl annotate ${object} ${ANNOTATION_CAPI_PAUSED}-".`;
 }
 
