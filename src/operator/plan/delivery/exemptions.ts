@@ -93,6 +93,7 @@ function clusterIsBroken(cluster: Assessment): boolean {
 function hasNeverStarted(cluster: Assessment): boolean {
   const { capiCluster, controlPlane, rollout } = cluster;
   if (!installationIsStuck(cluster) || isSeenHealthy(cluster)) return false;
+  if ((capiCluster?.nodes.ready ?? 0) > 0) return false;
   const hasOtherCause =
     rollout.nodes === 'obstructed' ||
     capiCluster?.nodes.present === 0 ||
