@@ -32,6 +32,9 @@ export class AuditInvariants {
   check(): void {
     const model = this.#model;
     for (const cluster of model.clusters.values()) {
+      // A user can also clear a reference that the values have just lost, and the operator then records the removal.
+      if (model.getDesiredHash(cluster.name) === NONE && model.record(cluster).state === 'rolling')
+        this.onValuesChange(cluster);
       this.#checkSpec(cluster);
       this.#checkUnauditedTime(cluster);
       this.#checkWaitIsReported(cluster);

@@ -80,6 +80,9 @@ async function recover(play: Simulation): Promise<void> {
   const isMissing = (cluster: SimulatedCluster) =>
     cluster.consumesPolicy &&
     !(cluster.values === model.getDesiredHash(cluster.name) && cluster.runs(cluster.values));
+  // A cluster that ignores its policy still holds later waves while it reports an abandoned test.
+  const needsUser = (cluster: SimulatedCluster) =>
+    isMissing(cluster) || model.condition(cluster).reason === 'TestAbandoned';
   for (let steps = 1; steps < 900 && play.clusters.some(isMissing); steps += 1) {
     await play.advance();
     // A cluster that loses its quorum after the repair is restored from a snapshot.
@@ -87,7 +90,7 @@ async function recover(play: Simulation): Promise<void> {
       for (const cluster of play.clusters.filter(({ quorumLosses }) => quorumLosses.length > 0))
         cluster.isApiServerDown = false;
     if (steps % 5 === 0) for (const cluster of play.clusters) followAdvice(model, cluster);
-    if (steps % 100 === 0) chooseCanary(model, invariants, play.clusters.filter(isMissing));
+    if (steps % 100 === 0) chooseCanary(model, invariants, play.clusters.filter(needsUser));
   }
   for (const cluster of play.clusters.filter(isMissing))
     if (model.getDesiredHash(cluster.name) !== NONE || !invariants.hasLostRecord(cluster))

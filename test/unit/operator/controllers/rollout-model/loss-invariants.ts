@@ -2,6 +2,10 @@ import { NONE, type SimulatedCluster } from './cluster.ts';
 import type { Report } from './invariants.ts';
 import type { RolloutModel } from './model.ts';
 
+/** A failed rollout keeps its reason, and its message starts with the loss. */
+const LOSS_IN_MESSAGE =
+  /repair is unconfirmed|^\w+ "\S+": (it has no audit-policy-file|kube-apiserver has neither)/;
+
 /** Checks that no state hides an edit that turns auditing off, and that the report lasts as long as any node runs that edit. */
 export class LossInvariants {
   wasClockSetBack = false;
@@ -33,8 +37,13 @@ export class LossInvariants {
 
     const { message, reason } = model.condition(cluster);
     const detail = `${name}: ${reason} ${message}`;
-    if (/NotConsumed|NothingRecorded/.test(reason) || message.includes('repair is unconfirmed'))
+    if (/NotConsumed|NothingRecorded/.test(reason) || LOSS_IN_MESSAGE.test(message))
       return void this.#reported.add(cluster);
+    if (this.#reported.has(cluster) && this.#isForgotten(cluster)) {
+      this.#reported.delete(cluster);
+      this.#report('a repair is confirmed early, because only the condition showed the loss', detail);
+      return;
+    }
     if (this.#reported.has(cluster)) {
       this.#report(
         this.wasClockSetBack && cluster.traits.kind === 'hosted' && model.record(cluster).state === 'done'
@@ -47,6 +56,13 @@ export class LossInvariants {
     if (!hasDrifted || model.now <= (model.unreadableUntil.get(name) ?? 0)) return;
     this.#silentMinutes.set(cluster, silentMinutes + 1);
     if (silentMinutes >= 2) this.#report('another state hides a loss', detail);
+  }
+
+  /** A move or a restore drops the condition, and the history may have no entry for the loss. */
+  #isForgotten(cluster: SimulatedCluster): boolean {
+    const model = this.#model;
+    const hasGap = [0, 1].some((index) => model.record(cluster, index).state === 'notConsumed');
+    return cluster.origin !== 'old' && model.now <= cluster.silentUntil && !cluster.hasDrifted && !hasGap;
   }
 
   /** Only a policy that is still wanted, and whose rollout the history shows, can be reported as lost. */

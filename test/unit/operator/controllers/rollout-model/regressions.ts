@@ -653,4 +653,23 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 151,
   },
+  'a paused repair of a Cluster gets no advice about Flux': {
+    fleet: { c4: { hasClass: true, minutes: 5 } },
+    events: [
+      [17, 'the log flag is removed', 'c4'],
+      [18, 'the control plane is repaired', 'c4'],
+      [21, 'pause in Cluster API', 'c4', 2],
+    ],
+    minutes: 129,
+  },
+  'a stuck installation with a working node keeps its window': {
+    fleet: { c1: { hasDependency: true } },
+    events: [
+      [29589, 'a window has a typo', 'c5'],
+      [31575, 'a cluster with a window is created', 'c0', 2, 4],
+      [31576, 'an edit with a long soak time', 'c1', 1, 1],
+      [31577, 'the quota of the canary is exhausted', 'c1', 75],
+    ],
+    minutes: 40320,
+  },
 };

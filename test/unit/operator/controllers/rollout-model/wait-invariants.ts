@@ -160,7 +160,9 @@ export class WaitInvariants {
     return (
       !isVisible(this.#model, cluster) ||
       cluster.plane.isDown ||
-      !cluster.plane.nodes.some(({ state }) => state === 'provisioning')
+      !cluster.plane.nodes.some(
+        ({ revision, state }) => state === 'provisioning' && revision.hash === cluster.values,
+      )
     );
   }
 
