@@ -94,7 +94,7 @@ function mayBeBroken({ controlPlane }: ClusterFacts, hash: string): boolean {
 function isSick(facts: ClusterFacts, record: RolloutRecord): boolean {
   const { controlPlane, controlPlaneStatus, target } = facts;
   const { isUnanswered, missingPermission, nodes } = controlPlaneStatus ?? {};
-  const { failure, isRetried, waitsFor } = target ?? {};
+  const { failure, isAwaitingPolicy, isRetried, waitsFor } = target ?? {};
   const { isTimeout, suspended } = target?.flux ?? {};
   const { healthProblem, isApiServerDown, pausedObject } = controlPlane;
   const isTargetFailing = failure !== undefined && !(isRetried && isTimeout);
@@ -107,6 +107,7 @@ function isSick(facts: ClusterFacts, record: RolloutRecord): boolean {
     nodes === 'silent',
     suspended,
     waitsFor,
+    isAwaitingPolicy,
     isTargetFailing,
   ].some(Boolean);
 }

@@ -672,4 +672,21 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 40320,
   },
+  'a stuck cluster whose HelmRelease waits for a policy frees its slot': {
+    fleet: { c2: {}, c3: {}, c4: {}, c5: { kind: 'other', hasDependency: true, minutes: 5 } },
+    events: [
+      [7, 'a cluster hibernates', 'c3'],
+      [29, 'one policy is reverted', 'c4'],
+      [39, 'a cluster is created', 'c0', 1, 0],
+      [41, 'propagation', 'c1', 0, 3],
+      [42, 'a cluster is created', 'c5', 0, 2],
+      [47, 'edit', 'c3', 0, 4, 2],
+      [72, 'one policy is reverted', 'n42'],
+      [81, 'edit 3', 'c5', 0, 1, 2],
+      [81, 'clusterctl moves a namespace', 'c0', 2, 4],
+      [93, 'the management cluster is down', 'n42', 21],
+      [123, 'the policy of the tester is held', 'c0'],
+    ],
+    minutes: 148,
+  },
 };
