@@ -29,8 +29,12 @@ export const SCENARIOS: Record<string, (fleet: Fleet) => Promise<void>> = {
     assert.match(await f.follow('undo'), ETCD_STEP);
     await sleep(QUIET_MS);
     await f.assertMachines('a', first, 'dead');
+    // A failed rollout does not shorten the Machine's own deadline.
+    await f.waitForCondition('a', /^ControlPlaneUnwell.*missed its deadline/);
+    await f.restartOperator('--roll-deadline', '75s');
     await f.waitForCondition('a', /^ConsentNeeded.*etcd member/);
     await f.follow('etcd-member-removed');
+    await f.restartOperator();
     await f.waitForSuccess(first, clusters);
     await f.waitForSuccess(await f.writePolicy('after-undo'), clusters);
   },

@@ -120,7 +120,12 @@ export class Simulation implements History {
       if (this.#observers.trace) this.#trace(cluster);
       if (!cluster.traits.hasClass) continue;
       const { message, reason } = model.condition(cluster);
-      if (/Helm|Flux|chart/.test(reason + message) && reason !== 'ChangeHalted')
+      // A halt quotes the error of another cluster.
+      if (
+        /Helm|Flux|chart/.test(reason + message) &&
+        reason !== 'ChangeHalted' &&
+        !message.includes('is halted')
+      )
         invariants.report('the condition of a Cluster mentions Flux', `${cluster.name}: ${message}`);
     }
   }
