@@ -62,7 +62,7 @@ export class LossInvariants {
   #isForgotten(cluster: SimulatedCluster): boolean {
     const model = this.#model;
     const hasGap = [0, 1].some((index) => model.record(cluster, index).state === 'notConsumed');
-    return cluster.origin !== 'old' && model.now <= cluster.silentUntil && !cluster.hasDrifted && !hasGap;
+    return cluster.origin !== 'old' && model.now <= cluster.silentUntil + 1 && !cluster.hasDrifted && !hasGap;
   }
 
   /** Only a policy that is still wanted, and whose rollout the history shows, can be reported as lost. */
