@@ -136,6 +136,7 @@ export const EVENTS: Readonly<Record<string, Event>> = {
   },
   'the ConfigMap is deleted': ({ invariants, model }, cluster) => {
     invariants.waves.forget(cluster);
+    invariants.loss.onRecordLost(cluster);
     model.loseConfigMap(cluster);
   },
   'another writer removes the reference': removeReference,

@@ -22,7 +22,7 @@ export const LIMITATIONS = {
     'a good revision waits for a person, because the record of a broken cluster was lost': 17,
     'an audited cluster loses its policy, because its revision cannot be found after a rebuild': 80,
     'a cluster that is down skips its window, because its record was lost': 1,
-    'a repair is confirmed early, because only the condition showed the loss': 1,
+    'a repair is confirmed early, because the record of the loss was lost': 1,
   },
   'A recreated target looks new': {
     'a cluster without Cluster API skips its window, because its HelmRelease looks new': 4,

@@ -4,7 +4,7 @@ import type { RolloutModel } from './model.ts';
 
 /** A failed rollout keeps its reason, and its message starts with the loss. */
 const LOSS_IN_MESSAGE =
-  /repair is unconfirmed|^\w+ "\S+": (it has no audit-policy-file|kube-apiserver has neither)/;
+  /repair is unconfirmed|^\w+ "\S+": (it has no audit-policy-file|audit-policy-file is|kube-apiserver has neither)/;
 
 /** Checks that no state hides an edit that turns auditing off, and that the report lasts as long as any node runs that edit. */
 export class LossInvariants {
@@ -12,11 +12,17 @@ export class LossInvariants {
   readonly #model: RolloutModel;
   readonly #report: Report;
   readonly #reported = new Set<SimulatedCluster>();
+  /** The clusters whose history was deleted while their control plane did not audit. */
+  readonly #rebuilt = new Set<SimulatedCluster>();
   readonly #silentMinutes = new Map<SimulatedCluster, number>();
 
   constructor(model: RolloutModel, report: Report) {
     this.#model = model;
     this.#report = report;
+  }
+
+  onRecordLost(cluster: SimulatedCluster): void {
+    if (cluster.hasDrifted) this.#rebuilt.add(cluster);
   }
 
   check(): void {
@@ -41,7 +47,7 @@ export class LossInvariants {
       return void this.#reported.add(cluster);
     if (this.#reported.has(cluster) && this.#isForgotten(cluster)) {
       this.#reported.delete(cluster);
-      this.#report('a repair is confirmed early, because only the condition showed the loss', detail);
+      this.#report('a repair is confirmed early, because the record of the loss was lost', detail);
       return;
     }
     if (this.#reported.has(cluster)) {
@@ -58,11 +64,13 @@ export class LossInvariants {
     if (silentMinutes >= 2) this.#report('another state hides a loss', detail);
   }
 
-  /** A move or a restore drops the condition, and the history may have no entry for the loss. */
+  /** A move or a restore drops the condition, which is the only trace of a loss without an entry. A rebuilt history misdates the loss. */
   #isForgotten(cluster: SimulatedCluster): boolean {
     const model = this.#model;
+    if (cluster.hasDrifted) return false;
     const hasGap = [0, 1].some((index) => model.record(cluster, index).state === 'notConsumed');
-    return cluster.origin !== 'old' && model.now <= cluster.silentUntil + 1 && !cluster.hasDrifted && !hasGap;
+    const isRecreated = cluster.origin !== 'old' && model.now <= cluster.silentUntil + 1;
+    return (isRecreated && !hasGap) || (cluster.traits.kind === 'hosted' && this.#rebuilt.has(cluster));
   }
 
   /** Only a policy that is still wanted, and whose rollout the history shows, can be reported as lost. */
