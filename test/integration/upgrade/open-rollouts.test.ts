@@ -61,7 +61,7 @@ async function replaceFirstNode(s: Scenario, cluster: string, isBad: boolean): P
   await getControlPlanes(s).step(cluster, { steps: 4, isBad: () => isBad });
 }
 
-describe.each(['0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0'])(
+describe.each(['0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0'])(
   'an upgrade from release %s',
   (version) => {
     let s: Scenario;
