@@ -59,6 +59,8 @@ export interface PolicyContent {
    * text.
    */
   running?: AuditPolicy;
+  /** The ids in the annotation `auditpolicy.dev/accepted-gaps`, if the policy was read from a manifest. */
+  acceptedGaps?: readonly string[];
   /** Finds positions in the source text. Paths are relative to the policy. */
   locate?: Locate;
 }

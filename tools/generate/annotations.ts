@@ -1,4 +1,5 @@
 import {
+  ANNOTATION_ACCEPTED_GAPS,
   ANNOTATION_APPROVED,
   ANNOTATION_CANARY,
   ANNOTATION_CAPI_PAUSED,
@@ -107,6 +108,12 @@ const FOR_USERS: readonly Row[] = [
     'ClusterAuditPolicy',
     '`30m`, `1h30m`, `1d`',
     'The clusters of a wave run a new revision for this time before the next wave starts. Default: 0. An invalid value holds later waves.',
+  ],
+  [
+    ANNOTATION_ACCEPTED_GAPS,
+    'ClusterAuditPolicy',
+    'ids, separated by commas',
+    'Accepts [deliberate gaps](../gaps.md). Copy the value from the denial, or from `lint --fail-on denial`.',
   ],
   [
     ANNOTATION_KUBERNETES_VERSION,

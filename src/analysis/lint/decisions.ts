@@ -9,12 +9,12 @@ import type { Answer, WorkLimits } from '../request-space/solver.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 import { type Reachability, RequestSpace, type Witness } from '../request-space/space.ts';
 import { CLUSTER_SCOPED, toMatchable, NAMELESS_VERBS, needsNamespace } from './matchable.ts';
-import type { LintContext, PolicyAnalysis } from './rule.ts';
+import type { LintContext, PolicyAnalysis, SearchContext } from './rule.ts';
 import { recordsBodies } from './sensitive.ts';
 
 /** Finds a valid API request that matches the pattern and reaches the rule (-1: no rule). Calls `undecided` if the search gives up. */
 export function findWitness(
-  context: PolicyAnalysis & Pick<LintContext, 'undecided'>,
+  context: SearchContext,
   rule: number,
   pattern: RequestPattern,
   except: readonly RequestPattern[] = [],
@@ -82,7 +82,7 @@ export function isReachable(analysis: PolicyAnalysis, index: number): boolean {
 const MAX_RULES_TO_COMPARE = 500;
 
 /** Whether the policy has too many rules to compare. If so, also marks the current lint rule as undecided. */
-export function hasTooManyRules(context: LintContext): boolean {
+export function hasTooManyRules(context: SearchContext): boolean {
   if (context.rules.length <= MAX_RULES_TO_COMPARE) return false;
   context.undecided();
   return true;

@@ -7,7 +7,7 @@ import type { RequestPattern } from '../request-space/request-condition.ts';
 import type { Witness } from '../request-space/space.ts';
 import { hasTooManyRules, checkReach, findWitness } from './decisions.ts';
 import { insertRuleBefore } from './fix.ts';
-import type { LintContext, RawFinding } from './rule.ts';
+import type { LintContext, RawFinding, SearchContext } from './rule.ts';
 import { recordsBodies } from './sensitive.ts';
 
 /** Routine traffic that policies often drop on purpose, even though other rules in the policy would match it. */
@@ -26,7 +26,7 @@ export interface Gap {
 
 /** Replaces a rule's verbs or resources with `overrides`, then checks how the current policy handles the resulting requests. */
 export function findGap(
-  context: LintContext,
+  context: SearchContext,
   rule: number,
   overrides: Pick<RequestPattern, 'verbs' | 'resources'>,
   except: readonly RequestPattern[] = [],

@@ -4,6 +4,8 @@ import { formatRule } from '../../text/format.ts';
 import { formatPath } from '../../policy/decode/path.ts';
 import { OLDEST_TESTED, type KubernetesVersion } from '../../policy/kubernetes-version.ts';
 import type { Position } from '../../policy/problem.ts';
+import { findContradiction } from './enforcement/contradiction.ts';
+import { findGaps } from './enforcement/search.ts';
 import type { Minimum } from '../minimum/minimum.ts';
 import type { WorkLimits } from '../request-space/solver.ts';
 import type { Witness } from '../request-space/space.ts';
@@ -52,6 +54,8 @@ export interface Finding {
   position?: Position;
   /** The lines on which a comment can suppress the finding. Empty for validation errors. */
   ignoreLines: readonly number[];
+  /** Whether the policy's annotation accepts the gap that the finding describes. */
+  isAccepted?: true;
 }
 
 export interface LintResult {
@@ -157,10 +161,28 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
     ? LINT_RULES.filter((rule) => rule.checksComments)
     : rules.filter(({ id }) => !undecided.has(id));
   return {
-    findings: findings.sort(compareFindings),
+    findings: markAccepted(findings, content, options).sort(compareFindings),
     undecided: [...undecided],
     checked: new Set(checked.map(({ id }) => id)),
   };
+}
+
+function markAccepted(
+  findings: Finding[],
+  { accepted, acceptedGaps = [] }: PolicyContent,
+  options: LintOptions,
+): Finding[] {
+  if (accepted === undefined || acceptedGaps.length === 0 || findContradiction(accepted.policy))
+    return findings;
+  const { gaps, isUndecided } = findGaps(accepted.policy, { ...options, bounds: options.space });
+  return findings.map((finding) => {
+    const own = gaps.filter(
+      ({ kind, rule }) =>
+        kind === findRule(finding)?.gapKind && (kind === 'nothing' || rule === finding.witness?.rule),
+    );
+    const isAccepted = !isUndecided && own.length > 0 && own.every(({ id }) => acceptedGaps.includes(id));
+    return isAccepted ? { ...finding, isAccepted } : finding;
+  });
 }
 
 function createContext(

@@ -18,7 +18,7 @@ export function buildLintWarnings(content: PolicyContent, options: LintOptions =
     skipFixTrials: true,
     ...options,
   });
-  const worst = findings.filter(({ severity }) => severity !== 'info');
+  const worst = findings.filter(({ severity, isAccepted }) => severity !== 'info' && !isAccepted);
   const skipped = undecided.length > 0 ? [formatUndecided(undecided)] : [];
   const room = MAX_WARNINGS - skipped.length;
   const shown = worst.length > room ? worst.slice(0, room - 1) : worst;

@@ -69,7 +69,7 @@ function selectNamedObjects({ group = '', resources = [], resourceNames = [] }: 
 }
 
 /** Selects resources that are clearly wrong, such as `secret` or `deployments` in the core group. Other unknown names may just be new. */
-function selectWrongResources({ group = '', resources = [] }: GroupResources): GroupResources[] {
+export function selectWrongResources({ group = '', resources = [] }: GroupResources): GroupResources[] {
   if (toMatchable({ level: '', resources: [{ group }] }) === undefined) return [{ group }];
   const wrong = resources.filter((written) => {
     const name = written.replace(/\/\*$/, '');

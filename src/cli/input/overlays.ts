@@ -1,3 +1,4 @@
+import { readAcceptedGaps } from '../../analysis/lint/enforcement/acceptance.ts';
 import { readObjects, listParseErrors } from '../../analysis/embedded/objects.ts';
 import {
   applyJsonPatch,
@@ -257,14 +258,14 @@ function applyPatch(resource: Resource, patch: Patch): Resource {
  * file that set the rules, because comments in that file can suppress findings.
  */
 function readMergedPolicy(object: TracedValue<Input>): Pick<PatchedPolicy, 'source' | 'content'> {
-  const spec = at(toPlainValue(object), 'spec');
+  const manifest = toPlainValue(object);
   const rules = findNode(object, ['spec', 'policy', 'rules']);
   const read = (source: Input, fallback?: TracedValue<Input>): PolicyContent => {
     const locate: Locate = (path, part) => {
       const found = findNode(object, ['spec', ...path]);
       return (found.source === source ? found : fallback)?.locate(part);
     };
-    return readPolicySpec(spec, locate);
+    return { ...readPolicySpec(at(manifest, 'spec'), locate), acceptedGaps: readAcceptedGaps(manifest) };
   };
   const content = read(rules.source, rules);
   if (content.accepted !== undefined) return { source: rules.source, content };

@@ -7,6 +7,7 @@ import { toYaml } from './yaml.ts';
 export interface ManifestName {
   name: string;
   namespace?: string;
+  annotations?: Readonly<Record<string, string>>;
 }
 
 const LINE_BREAK = /\r\n|\r|\n/;

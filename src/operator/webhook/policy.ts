@@ -1,10 +1,13 @@
+import { readAcceptedGaps } from '../../analysis/lint/enforcement/acceptance.ts';
 import { hasConditions } from '../../analysis/lint/decisions.ts';
 import type { Profile } from '../../analysis/lint/rule.ts';
 import { buildLintWarnings } from '../../analysis/lint/warnings.ts';
 import { readClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
 import { summarize } from '../../text/format.ts';
-import { type AcceptedPolicy, getUpstreamError } from '../../policy/content.ts';
+import { type AcceptedPolicy, getUpstreamError, type PolicyContent } from '../../policy/content.ts';
 import { type Problem, formatProblemLine } from '../../policy/problem.ts';
+import { admitByGaps } from './gaps.ts';
+import type { RequestedRevision } from './known-revisions.ts';
 import {
   type AdmissionRequest,
   type AdmissionResponse,
@@ -27,6 +30,8 @@ export interface PolicyInput {
 export interface PolicyResponse extends AdmissionResponse {
   /** Present if only some Kubernetes versions accept the policy. */
   rejections?: readonly VersionRejection[];
+  /** Present if the policy is valid, and denied only for what it records. A revert or a copy is then admitted with these warnings. */
+  waivable?: RequestedRevision & { warnings: readonly string[] };
 }
 
 /** A policy with more rules than this measurably slows down every request to the API server. */
@@ -34,18 +39,34 @@ export const MAX_RULES_WITHOUT_WARNING = 1_000;
 
 const MAX_UPSTREAM_LENGTH = 2_500;
 
-/** Denies a policy that all supported Kubernetes versions reject. Otherwise returns lint warnings and the versions that reject it. */
+/** Denies a policy that is invalid or opens a gap. Also returns lint warnings, and the Kubernetes versions that reject the policy. */
 export function admitPolicy(request: AdmissionRequest, facts: PolicyInput): PolicyResponse {
   const { object } = request;
   if (isBeingDeleted(object) || !isSpecChange(request)) return allow();
-  const { accepted, problems } = readClusterAuditPolicy(object).content;
+  const { content, isManagedByKcm = false } = readClusterAuditPolicy(object);
+  const { accepted, problems } = content;
   if (accepted === undefined) return deny(formatDenial(object.spec, problems));
-  const response = allow([
+  let before: PolicyContent | undefined;
+  const readBefore = () => (before ??= readClusterAuditPolicy(request.oldObject).content).accepted;
+  const verdict = admitByGaps(
+    { object, policy: accepted.policy, readBefore: () => readBefore()?.policy },
+    facts.lint?.enforce === true ? facts.lint.profiles : undefined,
+  );
+  const pruned = facts.hasKcmSchema === true ? warnAboutDroppedFields(accepted) : [];
+  const { warnings } = allow([
+    ...verdict.warnings,
     ...warnAboutProblems(problems),
     ...warnAboutRuleCount(accepted),
-    ...(facts.hasKcmSchema === true ? warnAboutDroppedFields(accepted) : []),
-    ...(facts.lint === undefined ? [] : lintForAdmission(accepted, facts.lint)),
+    ...pruned,
+    ...(facts.lint === undefined ? [] : lintForAdmission(accepted, facts.lint, readAcceptedGaps(object))),
   ]);
+  const response: PolicyResponse = verdict.allowed
+    ? { ...verdict, warnings }
+    : {
+        ...verdict,
+        warnings: pruned,
+        waivable: { sha256: accepted.sha256, previousSha256: readBefore()?.sha256, isManagedByKcm, warnings },
+      };
   const rejections = findRejections(accepted);
   return rejections.length > 0 ? { ...response, rejections } : response;
 }
@@ -107,6 +128,8 @@ function warnAboutDroppedFields({ policy: { rules = [] } }: AcceptedPolicy): str
 
 export interface AdmissionLint {
   profiles: readonly Profile[];
+  /** Whether to deny new gaps. */
+  enforce?: boolean;
 }
 
 /** Larger policies are not linted, because linting them would delay other requests more than validation does. */
@@ -114,11 +137,15 @@ export const MAX_LINTED_VALUES = 5_000;
 export const MAX_LINTED_BYTES = 256 * 1024;
 
 /** Returns the lint warnings for a valid policy. Validation problems are reported separately. */
-export function lintForAdmission(accepted: AcceptedPolicy, { profiles }: AdmissionLint): string[] {
+export function lintForAdmission(
+  accepted: AcceptedPolicy,
+  { profiles }: AdmissionLint,
+  acceptedGaps: readonly string[] = [],
+): string[] {
   const bytes = Buffer.byteLength(accepted.yaml);
   if (bytes > MAX_LINTED_BYTES || hasMoreValuesThan(accepted.policy, MAX_LINTED_VALUES))
     return [LINT_SKIPPED];
-  return buildLintWarnings({ accepted, problems: [] }, { profiles });
+  return buildLintWarnings({ accepted, acceptedGaps, problems: [] }, { profiles });
 }
 
 const LINT_SKIPPED = `lint: skipped, because the policy has more than ${MAX_LINTED_VALUES} fields and list entries, or ${MAX_LINTED_BYTES} bytes. Run kubectl audit-policy lint.`;

@@ -1,4 +1,5 @@
 import { distance } from 'fastest-levenshtein';
+import { isGapId, parseGapIds } from '../../analysis/lint/enforcement/acceptance.ts';
 import { at, getShortString, getString, isObject } from '../../api/json.ts';
 import * as names from '../../api/names.ts';
 import { parseKubernetesVersion } from '../../policy/kubernetes-version.ts';
@@ -60,6 +61,10 @@ const SETTINGS: Readonly<Record<Key, { kind?: string; type?: 'label'; check: Che
   [names.ANNOTATION_SOAK]: {
     kind: 'ClusterAuditPolicy',
     check: expecting('a duration, such as "30m" or "1d"', (value) => parseLongDuration(value) !== undefined),
+  },
+  [names.ANNOTATION_ACCEPTED_GAPS]: {
+    kind: 'ClusterAuditPolicy',
+    check: expecting('a list of the ids that a denial prints', (value) => parseGapIds(value).every(isGapId)),
   },
   [names.ANNOTATION_PROPAGATION]: {
     kind: 'ClusterAuditPolicy',

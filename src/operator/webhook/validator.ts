@@ -10,7 +10,7 @@ export interface Validator {
   read(body: Buffer): Promise<RequestSummary | undefined>;
   /** @param body a request body that `read` has parsed successfully */
   admitPolicy(body: Buffer, facts: PolicyInput): Promise<PolicyResponse>;
-  /** @param body a request body that `admitPolicy` has allowed */
+  /** @param body a request body that `admitPolicy` has found valid */
   admitByMinimums(body: Buffer, minimums: Minimums): Promise<AdmissionResponse>;
 }
 

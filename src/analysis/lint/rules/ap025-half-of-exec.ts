@@ -11,6 +11,7 @@ import {
   type LintRule,
   type Profile,
   type RawFinding,
+  type SearchContext,
   WHOLE_CLUSTER_PROFILES,
 } from '../rule.ts';
 import { matchRequests, SYSTEM_COMPONENTS } from '../sensitive.ts';
@@ -25,6 +26,7 @@ export const rule: LintRule = {
   id: 'AP025',
   severity: 'error',
   profiles: ['allow-list', ...WHOLE_CLUSTER_PROFILES],
+  gapKind: 'dropped',
   docs: {
     title: 'kubectl exec is recorded for only one of its verbs',
     why: 'Since Kubernetes 1.31, `kubectl exec`, `attach`, `cp` and `port-forward` send a `get`. Older versions send a `create`. A rule with only one of these verbs misses the requests that use the other. If the rule does not list these subresources, the gap is reported here only under the `allow-list` profile, and as AP050 otherwise.',
@@ -98,7 +100,9 @@ function buildAdvice(
  * the whole cluster, only rules that list the streaming subresources explicitly are considered. In other cases, the problem is the rule
  * that drops the requests.
  */
-export function findStreamGap(context: LintContext): StreamGap | undefined {
+export function findStreamGap(
+  context: SearchContext & Pick<LintContext, 'isAllowList'>,
+): StreamGap | undefined {
   const { isAllowList } = context;
   for (const [rule, { level, verbs = [], resources = [] }] of context.rules.entries()) {
     const [taken, lost] = verbs.includes('create') ? ['create', 'get'] : ['get', 'create'];

@@ -1,0 +1,199 @@
+import { evaluate, type RequestAttributes } from '../../../policy/evaluate.ts';
+import { fingerprint, sha256Hex } from '../../../policy/hash.ts';
+import { joinResource, READS } from '../../../policy/kubernetes-api.ts';
+import type { AuditPolicy, GroupResources, PolicyRule } from '../../../policy/types.ts';
+import { analyzePolicy } from '../decisions.ts';
+import { type GapKind, type Profile, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
+import { listProtectedKinds } from '../rules/ap021-credentials.ts';
+import { findStreamGap } from '../rules/ap025-half-of-exec.ts';
+import { SYSTEM_COMPONENTS, UNPRIVILEGED_COMPONENTS } from '../sensitive.ts';
+import { AUTHENTICATED, makeExampleUser, suggestFullName } from '../../request-space/accounts.ts';
+import type { RequestPattern } from '../../request-space/request-condition.ts';
+import { type Answer, findFirst, Solver, type WorkLimits } from '../../request-space/solver.ts';
+import type { Witness } from '../../request-space/space.ts';
+import { type Branch, type Branches, compileBranches } from './branches.ts';
+import { EXAMPLE_REQUEST, recordsNothing } from './contradiction.ts';
+import { listExposingOperations, listRelevantOperations, type Operation } from './operations.ts';
+
+/** The harm that one rule does, with one affected request. */
+export interface Gap extends Witness {
+  /** `nothing` concerns the whole policy, and is then its only gap. */
+  kind: GapKind;
+  /** Accepts the gap when it is listed in the annotation. It changes with the affected requests. */
+  id: string;
+  /** The classes of requests, or the kind of credential. */
+  names: readonly string[];
+}
+
+export interface GapOptions {
+  /** Defaults to `baseline`. */
+  profiles?: readonly Profile[] | undefined;
+  /** Additional resources that contain credentials. */
+  credentials?: readonly GroupResources[] | undefined;
+  /** If set, a gap counts only if it harms a request that this policy did not harm. */
+  before?: AuditPolicy | undefined;
+  bounds?: WorkLimits | undefined;
+}
+
+export interface GapResult {
+  gaps: Gap[];
+  /** Whether the search reached its work limit, in which case the policy may have more gaps. */
+  isUndecided: boolean;
+}
+
+const ID_DIGITS = 8;
+
+/** Finds the rules that record credentials or drop security-relevant requests, in that order. Runs in bounded time. */
+export function findGaps(policy: AuditPolicy, options: GapOptions = {}): GapResult {
+  const { profiles = ['baseline'], credentials = [], before } = options;
+  if (recordsNothing(policy)) {
+    const { rule, level } = evaluate(policy, EXAMPLE_REQUEST);
+    const id = `drops-everything-${fingerprint(policy).slice(0, ID_DIGITS)}`;
+    const gap: Gap = { kind: 'nothing', id, names: [], rule, level, request: EXAMPLE_REQUEST };
+    return { gaps: before && recordsNothing(before) ? [] : [gap], isUndecided: false };
+  }
+  const search = new GapSearch(policy, options);
+  const kinds = profiles.every((profile) => profile === 'stig')
+    ? []
+    : listProtectedKinds({ policy, profiles: new Set(profiles), credentials });
+  const leaks = kinds.flatMap((kind) => {
+    const prefix = `records-${kind.resources[0]?.resources?.[0]?.replace('/', '-') ?? ''}`;
+    return search.find('credentials', prefix, listExposingOperations(kind));
+  });
+  const isAllowList = !WHOLE_CLUSTER_PROFILES.some((profile) => profiles.includes(profile));
+  const losses = search.find(
+    'dropped',
+    'drops',
+    isAllowList ? listMissedStreams(policy) : listRelevantOperations(),
+  );
+  return { gaps: [...leaks, ...losses], isUndecided: search.isUndecided };
+}
+
+/** An allow-list may drop anything, except one of the two verbs of a stream that it records (AP025). */
+function listMissedStreams(policy: AuditPolicy): Operation[] {
+  const missed = findStreamGap({ ...analyzePolicy(policy), isAllowList: true, undecided: () => undefined });
+  return listRelevantOperations().filter(
+    ({ request }) => request.verb === missed?.lost && missed.streams.includes(joinResource(request)),
+  );
+}
+
+/** A harmful branch, with the operation's branches before the edit. */
+interface Suspect {
+  operation: Operation;
+  branch: Branch;
+  branches: Branches;
+  previous: Branches | undefined;
+}
+
+class GapSearch {
+  isUndecided = false;
+  readonly #rules: readonly PolicyRule[];
+  readonly #isStandard: boolean;
+  readonly #solver: Solver;
+  readonly #select: (operation: Operation) => Branches;
+  readonly #selectPrevious: ((operation: Operation) => Branches) | undefined;
+
+  constructor(policy: AuditPolicy, { before, bounds = {}, profiles = [] }: GapOptions) {
+    this.#rules = policy.rules ?? [];
+    this.#isStandard = profiles.includes('cis') || profiles.includes('pci');
+    this.#solver = new Solver(bounds);
+    this.#select = compileBranches(policy);
+    this.#selectPrevious = before && compileBranches(before);
+  }
+
+  find(kind: GapKind, prefix: string, operations: readonly Operation[]): Gap[] {
+    const suspects = operations.flatMap((operation) => {
+      const branches = this.#select(operation);
+      const harmful = branches.list.filter(({ isHarmful }) => isHarmful);
+      const previous = harmful.length > 0 ? this.#selectPrevious?.(operation) : undefined;
+      return harmful.map((branch) => ({ operation, branch, branches, previous }));
+    });
+    return [...Map.groupBy(suspects, ({ branch }) => branch.rule)].flatMap(([rule, ofRule]) => {
+      const examples = this.#findExamples(ofRule);
+      const [request] = examples.values();
+      if (request === undefined) return [];
+      const harmed = ofRule.map(
+        ({ operation, branch, branches }) => `${operation.key} ${branches.digest(branch)}`,
+      );
+      const id = `${prefix}-${sha256Hex(harmed.sort().join()).slice(0, ID_DIGITS)}`;
+      return {
+        kind,
+        id,
+        names: [...examples.keys()],
+        rule,
+        level: this.#rules[rule]?.level ?? 'None',
+        request,
+      };
+    });
+  }
+
+  /** Finds one harmed request for each name. Operations with the same branches have the same answer, so only one is searched. */
+  #findExamples(suspects: readonly Suspect[]): Map<string, RequestAttributes> {
+    const examples = new Map<string, RequestAttributes>();
+    for (const [name, ofName] of Map.groupBy(suspects, ({ operation }) => operation.name)) {
+      const distinct = ofName.filter(
+        (one) =>
+          one === ofName.find(({ branch, previous }) => branch === one.branch && previous === one.previous),
+      );
+      const answer = findFirst(distinct, (suspect) => this.#findRequest(suspect, examples.size === 0));
+      if (answer === 'undecided') this.isUndecided = true;
+      else if (answer !== undefined) examples.set(name, answer);
+    }
+    return examples;
+  }
+
+  #findRequest({ operation, branch, branches, previous }: Suspect, isShown: boolean): Answer {
+    const solver = this.#solver;
+    if (solver.isExhausted) return 'undecided';
+    const rule = this.#rules[branch.rule] ?? { level: 'None' };
+    // Two branches that the edit has left in the same order cannot exchange a request.
+    const origins = previous?.list.filter(
+      (old) => !old.isHarmful && !branches.isPrecededBy(branch, old) && !previous.isPrecededBy(old, branch),
+    ) ?? [undefined];
+    solver.spend(previous?.list.length ?? 0);
+    const { request } = operation;
+    // A rule that lists resources drops unauthenticated requests only for those resources.
+    if (operation.isExact) return origins.length > 0 && !rule.resources?.length ? request : undefined;
+    const target: RequestPattern = {
+      userGroups: [AUTHENTICATED],
+      verbs: [request.verb],
+      resources: [{ group: request.apiGroup, resources: [joinResource(request)] }],
+    };
+    const compile = (patterns: RequestPattern[]) => patterns.map((pattern) => solver.compile(pattern));
+    return findFirst<Branch | undefined, RequestAttributes>(origins, (origin) => {
+      const earlier = [
+        ...branches.listEarlier(branch),
+        ...(origin && previous ? previous.listEarlier(origin) : []),
+      ];
+      return solver[isShown ? 'find' : 'findAny'](
+        compile([target, branch.pattern, ...(origin ? [origin.pattern] : [])]),
+        compile([
+          ...earlier.map(({ pattern }) => pattern),
+          ...listExcused(rule, operation, this.#isStandard),
+        ]),
+      );
+    });
+  }
+}
+
+/**
+ * Lists the accounts for which AP050 gives no warning: components that cannot make the request, misspelled names, and system accounts whose
+ * reads a rule drops. Dropping the reads of all ServiceAccounts is not excused, because that hides every application.
+ */
+function listExcused(rule: PolicyRule, { relevance }: Operation, isStandard: boolean): RequestPattern[] {
+  if (relevance === undefined) return [];
+  const { verbs = [] } = rule;
+  const isRoutine =
+    verbs.length > 0 && verbs.every((verb) => READS.includes(verb)) && !(isStandard && relevance.isRequired);
+  const users = rule.users?.filter(
+    (user) => suggestFullName(user) !== undefined || (isRoutine && user.startsWith('system:')),
+  );
+  const userGroups = rule.userGroups?.filter(
+    (group) => isRoutine && group !== 'system:serviceaccounts' && makeExampleUser(group, '') !== undefined,
+  );
+  return [
+    ...(relevance.includesComponents ? UNPRIVILEGED_COMPONENTS : SYSTEM_COMPONENTS),
+    ...(users?.length ? [{ users }] : []),
+    ...(userGroups?.length ? [{ userGroups }] : []),
+  ];
+}

@@ -1,0 +1,77 @@
+import type { ClusterStore } from '../controllers/cluster-store.ts';
+import type { RequestSummary } from './review.ts';
+
+/** The revision that a request asks for. This is plain data, so it can be posted from a worker thread. */
+export interface RequestedRevision {
+  sha256: string;
+  /** The revision that an edit replaces. */
+  previousSha256: string | undefined;
+  isManagedByKcm: boolean;
+}
+
+/**
+ * Explains why a policy is not judged for gaps: it is a revert, or KCM's copy of a policy that has been admitted. Returns undefined for any
+ * other policy. Validation and the minimum still apply.
+ */
+export function explainKnownRevision(
+  cache: ClusterStore,
+  request: RequestSummary,
+  revision: RequestedRevision,
+): string | undefined {
+  if (isKcmCopy(cache, request, revision)) return 'is a copy that KCM distributes';
+  const isRevert = wasDelivered(cache, request, revision) || isRevertOfSibling(cache, request, revision);
+  return isRevert ? `restores the stored revision ${revision.sha256.slice(0, 8)}` : undefined;
+}
+
+/** KCM does not copy annotations. The source may be in a namespace that is not watched, so KCM's account is proof too. */
+function isKcmCopy(
+  cache: ClusterStore,
+  { name, namespace, user }: RequestSummary,
+  revision: RequestedRevision,
+): boolean {
+  const { kcmNamespace, kcmPresent, policies } = cache;
+  if (!kcmPresent || !revision.isManagedByKcm || namespace === kcmNamespace) return false;
+  return (
+    user?.startsWith(`system:serviceaccount:${kcmNamespace}:`) === true ||
+    policies.get(`${kcmNamespace}/${name}`)?.content.accepted?.sha256 === revision.sha256
+  );
+}
+
+/** A policy in KCM's namespace is delivered through its copies. Where the operator only observes, the reports hold the history. */
+function wasDelivered(
+  cache: ClusterStore,
+  { namespace }: RequestSummary,
+  { sha256 }: RequestedRevision,
+): boolean {
+  const isInScope = (object: { key: string }) =>
+    object.key.startsWith(`${namespace}/`) || (cache.kcmPresent && namespace === cache.kcmNamespace);
+  return (
+    cache.revisions.list().some((stored) => stored.sha256 === sha256 && isInScope(stored)) ||
+    cache.reports
+      .list()
+      .some((report) => isInScope(report) && report.changes.some(({ hash }) => hash === sha256.slice(0, 8)))
+  );
+}
+
+/**
+ * One commit reverts a policy in many namespaces, and some of them never had a cluster with that revision. The edit counts as a revert if
+ * it is one for a policy of the same name elsewhere. A newer revision that another namespace merely received first does not count.
+ */
+function isRevertOfSibling(
+  cache: ClusterStore,
+  { name }: RequestSummary,
+  revision: RequestedRevision,
+): boolean {
+  const { previousSha256, sha256 } = revision;
+  if (previousSha256 === undefined) return false;
+  return cache.revisions.list().some((stored) => {
+    const sibling = stored.sha256 === sha256 && cache.policies.get(`${stored.namespace}/${name}`);
+    if (!sibling) return false;
+    return (
+      sibling.content.accepted?.sha256 === previousSha256 ||
+      cache.revisions
+        .byIndex('namespace', stored.namespace)
+        .some((later) => later.sha256 === previousSha256 && later.createdMs >= stored.createdMs)
+    );
+  });
+}
