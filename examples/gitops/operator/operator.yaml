@@ -36,3 +36,5 @@ spec:
       repository: registry.example.com/audit-policy-operator # Change: where you have pushed the image.
     crds:
       standaloneClusterDeployment: true # Change to false where KCM runs.
+    webhook:
+      lint: {enforce: true} # Denies a policy that drops security-relevant requests or records credentials.
