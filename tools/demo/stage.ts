@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { copyFile, mkdir, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ensureBinaries } from '../../test/control-plane/build.ts';
@@ -74,10 +74,6 @@ export class Stage {
     const { dir } = this.controlPlane;
     const kubeconfig = await writeOperatorKubeconfig(this.api, join(dir, 'operator.kubeconfig'));
     const program = await writeQuickProgram(dir);
-    // No kubelet runs here, so this folder stands in for the mounted ConfigMap with the minimum.
-    const minimumDir = join(dir, 'minimum');
-    await mkdir(minimumDir);
-    await copyFile(join(REPO_ROOT, 'examples/minimum.yaml'), join(minimumDir, 'refuse'));
     [this.#webhookPort = 0] = await findFreePorts(1);
     const args = [
       program,
@@ -85,7 +81,8 @@ export class Stage {
       `--kubeconfig=${kubeconfig}`,
       `--namespace=${OPERATOR_NAMESPACE}`,
       `--webhook-bind-address=localhost:${this.#webhookPort}`,
-      `--webhook-minimum-dir=${minimumDir}`,
+      // Add no protection that docs/install.md omits, or the demo would promise more than an installation does.
+      '--webhook-lint-enforce=true',
     ];
     // Settings in the user's shell are meant for another operator.
     for (const name of Object.keys(process.env))

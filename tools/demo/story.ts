@@ -11,7 +11,7 @@ import { GENERATE, NAMESPACE, POLICY_FILE, POLICY_NAME, prependRule } from './po
 const POLICY_PATH = auditPolicies(NAMESPACE, POLICY_NAME);
 
 const TYPO = '{ level: None, user: [system:kube-proxy] }';
-const DROP_SECRETS = '{ level: None, resources: [{ resources: [secrets] }] }';
+const HEALTH_PATHS = 'nonResourceURLs: [/healthz*, /livez*, /readyz*, /version, /openapi*]';
 const DROP_METRICS = '{ level: None, verbs: [get], nonResourceURLs: [/metrics] }';
 
 /** Plays the scenes that need the clusters. Throws at the first claim that is false. */
@@ -29,7 +29,7 @@ export async function playStory(play: Play): Promise<void> {
 export async function waitForWebhook(play: Play, policy: string): Promise<void> {
   await play.waitUntil(
     'the API server calls the webhook',
-    async () => (await applyPolicy(play.stage.api, prependRule(policy, DROP_SECRETS), true)) !== undefined,
+    async () => (await applyPolicy(play.stage.api, policy.replace(HEALTH_PATHS, ''), true)) !== undefined,
   );
 }
 
@@ -78,20 +78,21 @@ async function denyMistakes(play: Play, policy: string): Promise<void> {
   const { stage, terminal } = play;
   const before = await stage.api.get(POLICY_PATH);
   const transitions = stage.fleet.history.length;
-  const showDenial = async (rule: string, reason: RegExp): Promise<void> => {
-    terminal.addedRule(rule);
+  const showDenial = async (edited: string, reason: RegExp): Promise<void> => {
     terminal.command(`kubectl apply -f ${POLICY_FILE}`);
-    const denial = (await applyPolicy(stage.api, prependRule(policy, rule))) ?? 'accepted';
-    if (!reason.test(denial)) throw new Error(`the rule ${rule} was not denied as expected: ${denial}`);
+    const denial = (await applyPolicy(stage.api, edited)) ?? 'accepted';
+    if (!reason.test(denial)) throw new Error(`the edit was not denied as expected: ${denial}`);
     terminal.error(denial);
   };
   await terminal.scene('Mistakes are denied before they reach a cluster');
   terminal.say('Someone adds a rule with a typo, "user" for "users":');
-  await showDenial(TYPO, /unknown field.*"users"/s);
+  terminal.addedRule(TYPO);
+  await showDenial(prependRule(policy, TYPO), /unknown field.*"users"/s);
   await terminal.paragraph(
-    'examples/minimum.yaml requires that access to secrets is logged. Someone turns that off:',
+    'Someone deletes one line, so the rule that drops health checks now drops every "get":',
   );
-  await showDenial(DROP_SECRETS, /Who used a secret/);
+  terminal.deletedLine(HEALTH_PATHS);
+  await showDenial(policy.replace(HEALTH_PATHS, ''), /rule 1 drops .*accepted-gaps/s);
   const after = await stage.api.get(POLICY_PATH);
   terminal.claim(
     'The policy is unchanged, and no API server has restarted.',

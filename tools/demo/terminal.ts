@@ -79,6 +79,11 @@ export class Terminal {
     this.#print(this.#paint('yellow', `+   - ${rule}`));
   }
 
+  /** Shows a line that an edit deletes, as in a diff. */
+  deletedLine(line: string): void {
+    this.#print(this.#paint('yellow', `-     ${line}`));
+  }
+
   /** Shows the output of a command unchanged. */
   output(lines: readonly string[]): void {
     this.#print(...lines);

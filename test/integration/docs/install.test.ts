@@ -104,6 +104,14 @@ test('the documented commands deliver a first policy', async () => {
   expect(await readHash()).not.toBe('da099788');
 });
 
+test('the documented installation denies the first policy without one of its lines', async () => {
+  const { code, out } = await reader.run(
+    'kubectl audit-policy generate baseline --name baseline -n fleet | grep -v /healthz | kubectl apply -f -',
+  );
+  expect(out).toContain('denied the request: rule 1 drops ');
+  expect(code).toBe(1);
+});
+
 test('upgrading and uninstalling keep the policies and do not restart any control plane', async () => {
   const before = await readGeneration();
   await reader.follow('docs/upgrade-older.md');

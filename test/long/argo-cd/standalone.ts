@@ -173,7 +173,11 @@ async function moveToBadPolicy(m: Management, name: string, { removesOld = false
 }
 
 function addRule({ fleet }: Management, file: string, user: string): void {
-  fleet.repository.edit(file, '    rules:\n', `$&      - {level: None, users: [${user}]}\n`);
+  fleet.repository.edit(
+    file,
+    '    rules:\n',
+    `$&      - {level: Metadata, users: [${user}], nonResourceURLs: [/healthz]}\n`,
+  );
 }
 
 function waitForRollout({ api }: Management, name: string, reason: string): Promise<void> {

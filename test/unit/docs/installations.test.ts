@@ -1,0 +1,45 @@
+import { globSync, readFileSync } from 'node:fs';
+import { parseAllDocuments } from 'yaml';
+import { dig } from '../../support/json.ts';
+
+const CHART = 'charts/audit-policy-operator';
+/** A restore installs the values that the user has saved. */
+const PAGES = globSync(['README.md', 'SECURITY.md', '{charts,config,docs,examples}/**/*.md'], {
+  exclude: ['docs/runbooks/backup-restore.md'],
+});
+const LINES = PAGES.flatMap((page) => readFileSync(page, 'utf8').replaceAll('\\\n', '').split('\n'));
+const OBJECTS = globSync('examples/**/*.yaml')
+  .map((file) => readFileSync(file, 'utf8'))
+  .filter((text) => text.includes(CHART))
+  .flatMap((text) => parseAllDocuments(text).map((document): unknown => document.toJS()))
+  .filter((object) => JSON.stringify(object).includes(CHART));
+
+test.each([
+  [
+    'Helm',
+    /helm (install|upgrade [^`]*--install)[^`]*audit-policy-operator/,
+    '--set webhook.lint.enforce=true',
+  ],
+  ['a link and chart values', /install\.md\S* (installed )?with `/, 'webhook.lint.enforce=true'],
+  ['kustomize', /(kustomize|build|apply .*-k) config\/(default|beside-kcm)/, '--webhook-lint-enforce=true'],
+])('every installation with %s enforces lint', (_, pattern, setting) => {
+  const installations = LINES.filter((line) => pattern.test(line));
+  expect(installations).not.toEqual([]);
+  expect(installations.filter((line) => !line.includes(setting))).toEqual([]);
+});
+
+test('the flag that the kustomize installation replaces exists', () => {
+  const [, flag] =
+    /sed 's\|(.*)\|--webhook-lint-enforce/.exec(readFileSync('config/README.md', 'utf8')) ?? [];
+  expect(readFileSync('config/manager/deployment.yaml', 'utf8')).toContain(`- ${String(flag)}\n`);
+});
+
+test.each([
+  ['HelmRelease', ['values']],
+  ['Application', ['source', 'helm', 'valuesObject']],
+])('every example %s that installs the chart enforces lint', (kind, path) => {
+  const installations = OBJECTS.filter((object) => dig(object, 'kind') === kind);
+  expect(installations).not.toEqual([]);
+  for (const object of installations)
+    expect(dig(object, 'spec', ...path)).toMatchObject({ webhook: { lint: { enforce: true } } });
+});
