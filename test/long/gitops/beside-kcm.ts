@@ -4,6 +4,7 @@ import { installCrds } from '../../support/install-crds.ts';
 import { dig } from '../../support/json.ts';
 import { startKcm } from '../../support/kcm-stand-in.ts';
 import * as kinds from '../../support/kinds.ts';
+import { extractAcceptance } from '../acceptance.ts';
 import { findCondition, type Management, until } from './management.ts';
 import { DEADLY_USER } from './provider.ts';
 
@@ -16,7 +17,16 @@ export async function runBesideKcm(m: Management): Promise<void> {
   await installCrds(m.api, 'kcm');
   const kcm = startKcm(m.api, { namespace: 'fleet', intervalMs: 500 });
   try {
-    for (const step of [install, optIn, holdAndEdit, revertBadEdit, optOut, removeCluster, uninstall]) {
+    for (const step of [
+      install,
+      optIn,
+      holdAndEdit,
+      revertBadEdit,
+      acceptAndRevertGap,
+      optOut,
+      removeCluster,
+      uninstall,
+    ]) {
       console.log(step.name);
       await step(m);
       await m.pushUnrelated();
@@ -99,6 +109,29 @@ async function revertBadEdit(m: Management): Promise<void> {
   assert.deepEqual(await readOthers(), others);
 }
 
+/** The revert creates the deleted policy again, from exactly the files that were denied. */
+async function acceptAndRevertGap(m: Management): Promise<void> {
+  const { api, repository } = m;
+  editPolicy(m, 'gap', 'None');
+  const acceptance = extractAcceptance(await m.pushDenied('fleet', /rule 1 drops kubectl exec/));
+  repository.git('tag', 'denied');
+  repository.edit(POLICY_FILE, 'metadata:\n', `$&  annotations: {${acceptance}}\n`);
+  await m.push();
+  await waitUntilRunning(m, 'baseline-gap');
+  const withGap = await m.readHashes();
+
+  repository.git('checkout', 'denied^', 'fleet');
+  await m.push();
+  await waitUntilRunning(m, 'baseline-second');
+  assert.ok(!(await m.readHashes()).includes(withGap[0]));
+  await until(() => api.delete(kinds.auditPolicies('fleet', 'baseline-gap')));
+
+  repository.git('checkout', 'denied', 'fleet');
+  await m.push();
+  await waitUntilRunning(m, 'baseline-gap');
+  assert.deepEqual(await m.readHashes(), withGap);
+}
+
 /** One cluster gets the field back in Git, and another only loses the annotation. */
 async function optOut(m: Management): Promise<void> {
   const before = await readGenerations(m);
@@ -111,7 +144,7 @@ async function optOut(m: Management): Promise<void> {
         !findCondition(await m.api.get(kinds.auditReports('fleet', name)), 'ClusterAuditPolicyReady'),
       );
   });
-  await waitUntilRunning(m, 'baseline-second');
+  await waitUntilRunning(m, 'baseline-gap');
   assert.deepEqual(await readGenerations(m), before);
 }
 
@@ -154,10 +187,10 @@ function moveToField({ repository }: Management, name: string): void {
   repository.edit(`fleet/${name}.yaml`, / +auditpolicy.dev\/policy: (\S+)\n(.*)/s, '$2  auditPolicy: $1\n');
 }
 
-function editPolicy({ repository }: Management, user: string): void {
+function editPolicy({ repository }: Management, user: string, level = 'Metadata'): void {
   for (const file of repository.git('ls-files', 'fleet').split('\n'))
     repository.edit(file, /baseline-\w+/, `baseline-${user}`);
-  repository.edit(POLICY_FILE, '    rules:\n', `$&      - {level: None, users: [${user}]}\n`);
+  repository.edit(POLICY_FILE, '    rules:\n', `$&      - {level: ${level}, users: [${user}]}\n`);
 }
 
 /** An unchanged generation proves that a spec has not changed, not even for a moment. */

@@ -119,6 +119,23 @@ export class Management {
     assert.deepEqual(await this.readFleet(), before);
   }
 
+  /** Pushes a commit that admission must deny, and that must change nothing. Returns the denial as Flux shows it. */
+  async pushDenied(kustomization: string, cause: RegExp): Promise<string> {
+    const before = await this.readFleet();
+    const commit = this.repository.commit();
+    const denial = await until(async () => {
+      const object = await this.api.get(`${KUSTOMIZATIONS}/${kustomization}`);
+      assert.equal(object.status?.lastAttemptedRevision, `main@sha1:${commit}`);
+      const message = String(dig(findCondition(object, 'Ready'), 'message'));
+      assert.match(message, /dry-run failed \(Forbidden\).*denied the request/);
+      assert.match(message, cause);
+      return message;
+    });
+    console.log(`  ${denial.trim()}`);
+    assert.deepEqual(await this.readFleet(), before);
+    return denial;
+  }
+
   async readFleet(): Promise<unknown[]> {
     const paths = [kinds.auditPolicies, kinds.clusterDeployments, kinds.helmReleases, kinds.capiClusters];
     const objects = await Promise.all(paths.map((path) => this.api.list(path('fleet'))));

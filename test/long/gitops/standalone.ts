@@ -4,6 +4,7 @@ import { readDependencySnippet } from '../../support/dependency-snippet.ts';
 import { eventually } from '../../support/eventually.ts';
 import { dig } from '../../support/json.ts';
 import * as kinds from '../../support/kinds.ts';
+import { extractAcceptance } from '../acceptance.ts';
 import {
   rebuildRelease,
   replaceRelease,
@@ -19,6 +20,8 @@ const POLICY_FILE = 'policies/baseline.yaml';
 const POLICY = kinds.auditPolicies('fleet', 'baseline');
 /** The Kustomization that waits for the nodes. It applies nothing. */
 const ROLLOUT = 'audit-rollout';
+/** Without this line, the example's rule for health checks drops every `get`. */
+const HEALTH_PATHS = / +nonResourceURLs: .*\n/;
 const DEPENDENCY = / {2}dependsOn:.*?readyExpr.*?\n/s;
 
 /** A week of commits to examples/gitops. */
@@ -31,6 +34,8 @@ export async function runStandalone(m: Management): Promise<void> {
     annotatePlainly,
     revertBadEdit,
     forceTypos,
+    forceAndAcceptGap,
+    revertToGap,
     replaceAndRebuild,
     rebuildAfterEdit,
     removePolicy,
@@ -166,6 +171,49 @@ async function forceTypos(m: Management): Promise<void> {
     m.repository.git('revert', '--no-commit', commit);
     await m.push();
   }
+}
+
+/** `force` is still on. */
+async function forceAndAcceptGap(m: Management): Promise<void> {
+  const { repository } = m;
+  const [before] = await m.readHashes();
+  repository.git('tag', 'without-gap');
+  repository.edit(POLICY_FILE, HEALTH_PATHS, '');
+  const acceptance = extractAcceptance(await m.pushDenied('audit-policies', /rule \d+ drops kubectl exec/));
+  repository.edit(POLICY_FILE, 'metadata:\n', `$&  annotations: {${acceptance}}\n`);
+  const accepted = await m.push();
+  await waitUntilRunning(m, 4);
+  assert.ok(!(await m.readHashes()).includes(before));
+
+  // The annotation does not accept the next slip.
+  for (const [from, to, cause] of [
+    ['[get, head]', '[get, head, list]', /drops access to secrets/],
+    ['- level: Metadata', '- level: Request', /writes the content of/],
+    ['    rules:\n', '$&      - level: None\n', /records nothing/],
+  ] as const) {
+    repository.edit(POLICY_FILE, from, to);
+    await m.pushDenied('audit-policies', cause);
+    repository.git('checkout', accepted, POLICY_FILE);
+  }
+  await m.push();
+}
+
+/** The annotation goes first, so the revert brings back exactly the file that was denied. */
+async function revertToGap(m: Management): Promise<void> {
+  const { repository } = m;
+  const withGap = await m.readHashes();
+  const closeGap = async () => {
+    repository.git('checkout', 'without-gap', POLICY_FILE);
+    const commit = await m.push();
+    assert.ok(!(await m.readHashes()).includes(withGap[0]));
+    return commit;
+  };
+  repository.edit(POLICY_FILE, / {2}annotations: .*\n/, '');
+  await m.push();
+  repository.git('revert', '--no-commit', await closeGap());
+  await m.push();
+  assert.deepEqual(await m.readHashes(), withGap);
+  await closeGap();
 }
 
 async function replaceAndRebuild(m: Management): Promise<void> {

@@ -6,11 +6,11 @@ import { copyAsKcm } from '../../support/kcm-distribution.ts';
 import * as kinds from '../../support/kinds.ts';
 import { runPrintedCommand } from '../../support/printed-command.ts';
 import { until } from './fleet.ts';
+import { SYSTEM } from './manager.ts';
 import { expectUnchanged, type World } from './world.ts';
 
 /** The steps in which a rollout meets KCM's other features. They use the clusters `f` and `g`. */
 
-const SYSTEM = 'kcm-system';
 const PAIR = ['f', 'g'];
 
 async function commit({ fleet }: World, annotation: string, otherFields = {}, names = PAIR): Promise<void> {
@@ -35,7 +35,17 @@ export async function launchDraft(w: World): Promise<void> {
   await api.delete(kinds.auditPolicies('fleet', 'withdrawn'));
 }
 
-/** The hold and the soak time are set before the copy exists. The AccessManagement comes from the reference. */
+/** Applies the guide's AccessManagement with these names. */
+export async function sharePolicies(w: World, names: string[]): Promise<void> {
+  const [, manifest] =
+    /```yaml\n([^`]*kind: AccessManagement[^`]*)```/.exec(
+      readFileSync(join(REPO_ROOT, 'docs/k0rdent.md'), 'utf8'),
+    ) ?? [];
+  const edited = String(manifest).replace(/names: .*/, `names: [${names.join()}]`);
+  await w.run(`kubectl apply -f - <<'EOF'\n${edited}EOF`);
+}
+
+/** The hold and the soak time are set before the copy exists. */
 export async function distribute(w: World): Promise<void> {
   const { api, fleet } = w;
   const [old, name] = ['baseline-v1', 'baseline-v2'];
@@ -44,11 +54,7 @@ export async function distribute(w: World): Promise<void> {
     w.run(`kubectl annotate clusterauditpolicy -n ${SYSTEM} ${name} auditpolicy.dev/${change}`);
   await annotateSource('soak=24h');
   await w.run(`kubectl audit-policy hold -n ${SYSTEM} ${name}`);
-  const [, manifest] =
-    /```yaml\n([^`]*kind: AccessManagement[^`]*)```/.exec(
-      readFileSync(join(REPO_ROOT, 'docs/k0rdent.md'), 'utf8'),
-    ) ?? [];
-  await w.run(`kubectl apply -f - <<'EOF'\n${String(manifest)}EOF`);
+  await sharePolicies(w, [old, name]);
   const { apiVersion, kind, metadata, spec } = await until(() => api.get(kinds.auditPolicies('fleet', name)));
   assert.equal(metadata.annotations, undefined);
   assert.deepEqual(

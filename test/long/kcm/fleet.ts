@@ -37,7 +37,7 @@ export class Fleet {
       apiVersion: API_VERSION,
       kind: 'ClusterAuditPolicy',
       metadata: { name },
-      spec: { policy: { rules: [{ level: 'None', users: [user] }, { level: 'Metadata' }] } },
+      spec: { policy: { rules: [{ level: 'Metadata', users: [user] }, { level: 'Metadata' }] } },
     });
   }
 

@@ -67,7 +67,11 @@ export async function startManagement(dir: string, cleanup: AsyncDisposableStack
   const node = keep(new ChartNode(api, program, 500));
   const saveLog = () => appendFileSync(logPath(dir, 'operator'), node.operator?.out ?? '');
   cleanup.defer(saveLog);
-  const values = set({ 'kcmRollouts.enabled': true, 'manager.rollDeadline': '30s' });
+  const values = set({
+    'kcmRollouts.enabled': true,
+    'manager.rollDeadline': '30s',
+    'webhook.lint.enforce': true,
+  });
   await runHelm(
     ['install', RELEASE, CHART, '-n', NAMESPACE, '--create-namespace', '--wait', ...values],
     kubeconfig,

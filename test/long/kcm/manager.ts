@@ -17,7 +17,7 @@ import { runHelm } from '../../support/run-helm.ts';
 import { findReleaseFile } from './release.ts';
 
 export const API_VERSION = 'k0rdent.mirantis.com/v1beta1';
-const SYSTEM = 'kcm-system';
+export const SYSTEM = 'kcm-system';
 const PROBES = '127.0.0.1:8081';
 
 /** KCM's manager with its webhooks, run with admin permissions. */

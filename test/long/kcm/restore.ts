@@ -1,17 +1,23 @@
 import assert from 'node:assert/strict';
+import type { KubeObject } from '../../support/api.ts';
+import { NAMESPACE, RELEASE } from '../../support/chart.ts';
 import { dig } from '../../support/json.ts';
 import * as kinds from '../../support/kinds.ts';
+import { readSectionCommands } from '../../support/reader.ts';
 import { toRestored } from '../../support/velero.ts';
 import { until } from './fleet.ts';
+import { SYSTEM } from './manager.ts';
 import { ALL, type World } from './world.ts';
 
-const RESTORED_KINDS = [
+const RUNBOOK = 'docs/runbooks/backup-restore.md';
+const BACKUP_LABEL = 'k0rdent.mirantis.com/component';
+const RESTORED = [
   kinds.helmReleases,
   kinds.configMaps,
   kinds.controllerRevisions,
   kinds.auditReports,
   kinds.clusterDeployments,
-];
+].map((toPath) => toPath('fleet'));
 
 /**
  * Simulates the restore of a ManagementBackup. Objects with KCM's label return without their uid, owners and status, and the others are lost.
@@ -19,32 +25,56 @@ const RESTORED_KINDS = [
  * @param unmanaged the ClusterDeployment whose managedFields are not restored
  */
 export async function restoreBackup(w: World, unmanaged: string): Promise<void> {
-  const { api } = w;
-  const clusters = await api.list(kinds.capiClusters('fleet'));
-  await w.whileOperatorIsDown(async () => {
-    // Flux does not uninstall a suspended release.
-    for (const name of ALL)
-      await api.mergePatch(kinds.helmReleases('fleet', name), { spec: { suspend: true } });
-    await withoutKcm(w, async () => {
-      for (const { metadata } of clusters) await api.delete(kinds.capiClusters('fleet', metadata.name));
-      for (const toPath of RESTORED_KINDS)
-        for (const object of await api.list(toPath('fleet'))) {
-          const { labels, managedFields, name } = object.metadata;
-          const path = toPath('fleet', name);
-          await until(() => api.mergePatch(path, { metadata: { finalizers: null } }));
-          await api.delete(path);
-          await until(async () => assert.equal(await api.find(path), undefined));
-          if (labels?.['k0rdent.mirantis.com/component'] !== 'kcm') continue;
-          await api.create(toPath('fleet'), toRestored(object), { fieldManager: 'restore' });
-          if (name !== unmanaged) await api.mergePatch(path, { metadata: { managedFields } });
-        }
-    });
-    for (const name of ALL)
-      await until(async () =>
-        assert.ok(dig(await api.get(kinds.clusterDeployments('fleet', name)), 'status')),
-      );
-  });
+  const clusters = await w.api.list(kinds.capiClusters('fleet'));
+  await w.whileOperatorIsDown(() => restoreObjects(w, RESTORED, unmanaged));
   await w.fleet.settle();
+  await restoreClusters(w, clusters);
+}
+
+/** Like `restoreBackup`, but also restores the policies, and installs the operator last, with the runbook's commands. */
+export async function restoreByRunbook(w: World): Promise<void> {
+  const { api } = w;
+  const follow = (part: string) => {
+    const command = readSectionCommands(RUNBOOK).find((each) => each.includes(part));
+    assert.ok(command, `${RUNBOOK} has no command with ${part}`);
+    return w.run(command.replace('values.yaml', '~/values.yaml'));
+  };
+  await w.run(`kubectl label clusterauditpolicies --all -A ${BACKUP_LABEL}=kcm`);
+  await follow('helm get values');
+  const clusters = await api.list(kinds.capiClusters('fleet'));
+  await w.run(`helm uninstall ${RELEASE} -n ${NAMESPACE}`);
+  await until(async () =>
+    assert.ok(!(await api.find(kinds.leases(NAMESPACE, RELEASE)))?.spec?.holderIdentity),
+  );
+  await restoreObjects(w, [kinds.auditPolicies('fleet'), kinds.auditPolicies(SYSTEM), ...RESTORED]);
+  await restoreClusters(w, clusters);
+  for (const part of ['helm install', 'audit-policy check', 'audit-policy status']) await follow(part);
+}
+
+async function restoreObjects(w: World, collections: string[], unmanaged?: string): Promise<void> {
+  const { api } = w;
+  // Flux does not uninstall a suspended release.
+  for (const name of ALL)
+    await api.mergePatch(kinds.helmReleases('fleet', name), { spec: { suspend: true } });
+  await withoutKcm(w, async () => {
+    for (const name of ALL) await api.delete(kinds.capiClusters('fleet', name));
+    for (const collection of collections)
+      for (const object of await api.list(collection)) {
+        const { labels, managedFields, name } = object.metadata;
+        const path = `${collection}/${name}`;
+        await until(() => api.mergePatch(path, { metadata: { finalizers: null } }));
+        await api.delete(path);
+        await until(async () => assert.equal(await api.find(path), undefined));
+        if (labels?.[BACKUP_LABEL] !== 'kcm') continue;
+        await api.create(collection, toRestored(object), { fieldManager: 'restore' });
+        if (name !== unmanaged) await api.mergePatch(path, { metadata: { managedFields } });
+      }
+  });
+  for (const name of ALL)
+    await until(async () => assert.ok(dig(await api.get(kinds.clusterDeployments('fleet', name)), 'status')));
+}
+
+async function restoreClusters({ api }: World, clusters: readonly KubeObject[]): Promise<void> {
   for (const cluster of clusters) {
     const path = kinds.capiClusters('fleet', cluster.metadata.name);
     // Helm may have created the Cluster again.

@@ -8,6 +8,7 @@ import { buildWindow } from '../../support/window.ts';
 import { DEADLY_USER } from '../gitops/provider.ts';
 import { distribute, launchDraft, repairDrift, upgradeFirst } from './daily-use.ts';
 import { Fleet, until } from './fleet.ts';
+import { acceptGap, restoreGap, revertToGap } from './gaps.ts';
 import { findCondition } from '../history.ts';
 import type { Management } from './management.ts';
 import { restoreBackup } from './restore.ts';
@@ -23,6 +24,9 @@ const STEPS: Record<string, (world: World) => Promise<void>> = {
   'the revert changes only the broken cluster': revert,
   'nothing changes while KCM is down, and the rollout follows': stopKcm,
   'an altered or deleted ConfigMap is repaired': repairConfigMap,
+  'a gap is denied until it is accepted, and KCM copies the policy without its annotation': acceptGap,
+  'a revert to a revision with a gap needs no annotation': revertToGap,
+  'policies with a gap survive a restore that follows the runbook, and are still delivered': restoreGap,
   'the printed command removes a broken first policy': removeFirstPolicy,
   'a draft starts with the policy that it references last': launchDraft,
   "a distributed policy has its source's hold and soak time, and its predecessor cannot be deleted":

@@ -45,7 +45,7 @@ async function createCluster(site: Site, replicas: number): Promise<string> {
     repository.edit(`${folder}/kustomization.yaml`, /$/, `  - ${namespace}\n`);
   }
   // Equal revisions share a canary across namespaces, so each scenario needs its own rules.
-  commitRule(site, { level: 'None', users: [namespace] });
+  commitRule(site, { level: 'Metadata', users: [namespace] });
 
   const [first] = await until(async () => {
     const hosts = [...site.provider.hosts.values()];
@@ -92,7 +92,7 @@ async function breakAndRecover(site: Site, replicas: number, good: string): Prom
     site.simulated.nodes.size,
   ];
   const untouched = await readSecondCluster();
-  const commit = commitRule(site, { level: 'None', users: [FATAL] });
+  const commit = commitRule(site, { level: 'Metadata', users: [FATAL] });
   const bad = await site.waitForPolicy('ChangeHalted', good);
   const broken = [...site.provider.hosts.values()].at(-1);
   await broken?.node.run('grep -q "loading audit policy file" /var/log/pods/*kube-apiserver*/*/*.log');
@@ -156,7 +156,7 @@ async function followAdvice(site: Site, hash: string): Promise<void> {
 /** An etcd member that the recovery left behind does its damage only in the next rollout. */
 async function editAgain(site: Site, replicas: number, previous: string): Promise<void> {
   site.record('4. commit another edit');
-  commitRule(site, { level: 'None', users: ['after-recovery'] });
+  commitRule(site, { level: 'Metadata', users: ['after-recovery'] });
   await site.assertNodesRun(await site.waitForPolicy('Succeeded', previous), replicas);
   await waitForMembers(site);
   await assertSecretExists(site);
