@@ -9,13 +9,12 @@ import { findGaps, type Gap } from '../../analysis/lint/enforcement/search.ts';
 import type { Profile } from '../../analysis/lint/rule.ts';
 import { ANNOTATION_ACCEPTED_GAPS } from '../../api/names.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
-import { type AdmissionResponse, allow, deny, hasMoreValuesThan } from './review.ts';
+import { type AdmissionResponse, allow, deny } from './review.ts';
 
 /** The values of `details.causes[].reason` in the Status of a denied request. */
 export const CONTRADICTION_CAUSE = 'RecordsNothing';
 export const GAP_CAUSE = 'UnacceptedGap';
 
-export const MAX_SEARCHED_VALUES = 20_000;
 /** These bounds limit each search to about one second. */
 const SEARCH_BOUNDS = { maxTotal: 10_000_000 };
 /** The API server and Flux cut long messages. */
@@ -48,13 +47,11 @@ export function admitByGaps(
     return { ...deny(message), cause: CONTRADICTION_CAUSE };
   }
   if (profiles === undefined) return allow();
-  if (hasMoreValuesThan(policy, MAX_SEARCHED_VALUES)) return allow([SKIPPED]);
   const accepted = readAcceptedGaps(object);
   const whole = findGaps(policy, { profiles, bounds: SEARCH_BOUNDS });
   const [unaccepted] = selectUnaccepted(whole.gaps, accepted);
   if (unaccepted === undefined && !whole.isUndecided) return allow();
   const before = readBefore();
-  if (hasMoreValuesThan(before, MAX_SEARCHED_VALUES)) return allow([SKIPPED]);
   const added = before === undefined ? whole : findGaps(policy, { profiles, bounds: SEARCH_BOUNDS, before });
   const denied = selectUnaccepted(added.gaps, accepted);
   if (denied.length > 0) {

@@ -34,6 +34,7 @@ const OPT_IN = { 'auditpolicy.dev/policy': 'p' };
 const CASES: [name: string, deniedBy: string, before: Manifest, after: Manifest, user?: string][] = [
   ['invalid-policy', 'policies.auditpolicy.dev', POLICY, policyManifest('', [{ level: 'Metadta' }])],
   ['below-minimum', 'policies.auditpolicy.dev', POLICY, policyManifest('', [{ level: 'None' }])],
+  ['new-gap', 'policies.auditpolicy.dev', POLICY, policyManifest('', [{ level: 'RequestResponse' }])],
   [
     'invalid-window',
     'clusterdeployments.auditpolicy.dev',
@@ -81,7 +82,7 @@ beforeAll(async () => {
     failurePolicy: 'Fail',
     timeoutSeconds: 30,
   }));
-  replica = stage.startReplica({ minimumDir });
+  replica = stage.startReplica({ lint: { profiles: ['baseline'], enforce: true }, minimumDir });
   await waitUntilTrusted(stage, replica);
   for (const object of ADMISSION)
     await stage.api.apply(manifestPath(object), object, { fieldManager: 'helm', force: true });

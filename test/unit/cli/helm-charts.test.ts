@@ -44,18 +44,11 @@ describe.each(['validate', 'lint'])('%s', (command) => {
   test('our charts pass', async () => expect(await run([command, 'charts'])).toMatchObject({ code: 0 }));
 
   test('of our examples, only those fail that demonstrate a mistake', async () => {
-    const unsafe = [
-      'policies/openshift-like-write-request-bodies',
-      'policies/rke2-log-nothing',
-      'policies/rke2-secrets-metadata-first',
-      'policies/rke2-wrong-order',
-      'policies/sysdig-anonymous-corrected',
-      'recording/bodies',
-    ];
+    const unsafe = ['recording/bodies', 'refused/rke2-wrong-order'];
     const invalid = ['refused/article-typos', 'refused/no-rules', 'refused/user-for-users'];
-    const expected = [...(command === 'lint' ? unsafe : []), ...invalid].map(
-      (name) => `examples/${name}.yaml`,
-    );
+    const expected = [...(command === 'lint' ? unsafe : []), ...invalid]
+      .sort()
+      .map((name) => `examples/${name}.yaml`);
     expect(listFailingFiles((await run([command, 'examples'])).out)).toEqual(expected);
   });
 });

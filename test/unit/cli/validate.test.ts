@@ -13,6 +13,7 @@ describe('the examples', () => {
     [
       'policies/*',
       'recording/*',
+      'refused/rke2-wrong-order.yaml',
       'reordered/*',
       'minimum.yaml',
       'argo-cd/fleet/policy.yaml',
@@ -78,7 +79,9 @@ describe('the examples', () => {
   );
 
   test('every invalid example has a test', () => {
-    expect(readdirSync('examples/refused').sort()).toEqual(refused.map(([name]) => name).sort());
+    // The last example is valid, and only the webhook denies it.
+    const tested = [...refused.map(([name]) => name), 'rke2-wrong-order.yaml'];
+    expect(readdirSync('examples/refused').sort()).toEqual(tested.sort());
   });
 
   test('validating all examples lists each valid policy and ends with the totals', async () => {

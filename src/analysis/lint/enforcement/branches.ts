@@ -61,7 +61,7 @@ export class Branches {
 const GROUPS = 1;
 
 /** A request has one user, one namespace and one name, but several groups. */
-function mayOverlap({ conditions }: Branch, other: Branch): boolean {
+export function mayOverlap({ conditions }: Branch, other: Branch): boolean {
   return conditions.every((own, field) => {
     const others = other.conditions[field] ?? [];
     return (

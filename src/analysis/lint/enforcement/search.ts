@@ -11,7 +11,7 @@ import { AUTHENTICATED, makeExampleUser, suggestFullName } from '../../request-s
 import type { RequestPattern } from '../../request-space/request-condition.ts';
 import { type Answer, findFirst, Solver, type WorkLimits } from '../../request-space/solver.ts';
 import type { Witness } from '../../request-space/space.ts';
-import { type Branch, type Branches, compileBranches } from './branches.ts';
+import { type Branch, type Branches, compileBranches, mayOverlap } from './branches.ts';
 import { EXAMPLE_REQUEST, recordsNothing } from './contradiction.ts';
 import { listExposingOperations, listRelevantOperations, type Operation } from './operations.ts';
 
@@ -42,6 +42,9 @@ export interface GapResult {
 }
 
 const ID_DIGITS = 8;
+/** What it costs to build a branch, and to compare two, in steps of the solver. */
+const BRANCH_STEPS = 30;
+const COMPARISON_STEPS = 2;
 
 /** Finds the rules that record credentials or drop security-relevant requests, in that order. Runs in bounded time. */
 export function findGaps(policy: AuditPolicy, options: GapOptions = {}): GapResult {
@@ -103,11 +106,15 @@ class GapSearch {
 
   find(kind: GapKind, prefix: string, operations: readonly Operation[]): Gap[] {
     const suspects = operations.flatMap((operation) => {
+      // No gap is reported after this point, so no id is computed from only some operations.
+      if (this.#solver.isExhausted) return [];
       const branches = this.#select(operation);
       const harmful = branches.list.filter(({ isHarmful }) => isHarmful);
       const previous = harmful.length > 0 ? this.#selectPrevious?.(operation) : undefined;
+      this.#solver.spend(BRANCH_STEPS * (branches.list.length + (previous?.list.length ?? 0)));
       return harmful.map((branch) => ({ operation, branch, branches, previous }));
     });
+    this.isUndecided ||= this.#solver.isExhausted;
     return [...Map.groupBy(suspects, ({ branch }) => branch.rule)].flatMap(([rule, ofRule]) => {
       const examples = this.#findExamples(ofRule);
       const [request] = examples.values();
@@ -148,9 +155,13 @@ class GapSearch {
     const rule = this.#rules[branch.rule] ?? { level: 'None' };
     // Two branches that the edit has left in the same order cannot exchange a request.
     const origins = previous?.list.filter(
-      (old) => !old.isHarmful && !branches.isPrecededBy(branch, old) && !previous.isPrecededBy(old, branch),
+      (old) =>
+        !old.isHarmful &&
+        !branches.isPrecededBy(branch, old) &&
+        !previous.isPrecededBy(old, branch) &&
+        mayOverlap(old, branch),
     ) ?? [undefined];
-    solver.spend(previous?.list.length ?? 0);
+    solver.spend(COMPARISON_STEPS * (previous?.list.length ?? 0));
     const { request } = operation;
     // A rule that lists resources drops unauthenticated requests only for those resources.
     if (operation.isExact) return origins.length > 0 && !rule.resources?.length ? request : undefined;
@@ -161,14 +172,16 @@ class GapSearch {
     };
     const compile = (patterns: RequestPattern[]) => patterns.map((pattern) => solver.compile(pattern));
     return findFirst<Branch | undefined, RequestAttributes>(origins, (origin) => {
+      if (solver.isExhausted) return 'undecided';
       const earlier = [
         ...branches.listEarlier(branch),
         ...(origin && previous ? previous.listEarlier(origin) : []),
       ];
+      solver.spend(COMPARISON_STEPS * earlier.length);
       return solver[isShown ? 'find' : 'findAny'](
         compile([target, branch.pattern, ...(origin ? [origin.pattern] : [])]),
         compile([
-          ...earlier.map(({ pattern }) => pattern),
+          ...earlier.filter((other) => mayOverlap(other, branch)).map(({ pattern }) => pattern),
           ...listExcused(rule, operation, this.#isStandard),
         ]),
       );

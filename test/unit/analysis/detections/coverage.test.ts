@@ -46,7 +46,7 @@ describe('published policies', () => {
     },
   );
 
-  test.each(['rke2-log-nothing', 'rke2-wrong-order'])(
+  test.each(['rke2-log-nothing', '../refused/rke2-wrong-order'])(
     'the policy %s does not cover any detection',
     (name) => {
       expect(listByCoverage(readSample(name), 'blind')).toEqual(FALCO_DETECTIONS.map((one) => one.name));

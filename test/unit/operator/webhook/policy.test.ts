@@ -202,7 +202,10 @@ describe('lint findings', () => {
     expect(validate(SHADOWED).warnings).toEqual([]));
 
   test("at most five lint warnings are appended to the webhook's own warnings", () => {
-    const bad = { kind: 'Policy', rules: Array(20).fill({ level: 'Request', verbs: ['edit'] }) };
+    const bad = {
+      kind: 'Policy',
+      rules: [...Array<object>(20).fill({ level: 'Request', verbs: ['edit'] }), { level: 'Metadata' }],
+    };
     const { warnings } = validate(bad, LINT);
     expect(warnings).toHaveLength(6);
     expect(warnings[0]).toContain('kind is ignored');
@@ -235,7 +238,9 @@ describe('lint findings', () => {
     ['entries', users(MAX_LINTED_VALUES)],
     ['bytes', Array<string>(300).fill('a'.repeat(1000))],
   ])('linting is skipped with a warning if a policy has too many %s', (_, many) => {
-    expect(validate({ rules: [{ level: 'Request', verbs: ['edit'], users: many }] }, LINT).warnings).toEqual([
+    expect(
+      validate({ rules: [{ level: 'Request', verbs: ['edit', 'get'], users: many }] }, LINT).warnings,
+    ).toEqual([
       expect.stringContaining(
         `lint: skipped, because the policy has more than ${MAX_LINTED_VALUES} fields and list entries, or ${MAX_LINTED_BYTES} bytes`,
       ),

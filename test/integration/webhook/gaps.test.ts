@@ -1,0 +1,87 @@
+import { readFileSync } from 'node:fs';
+import { parse } from 'yaml';
+import { runOn } from '../../support/cli.ts';
+import { eventually } from '../../support/eventually.ts';
+import { deploymentManifest, policyManifest, releaseManifest } from '../../support/fleet.ts';
+import { dig } from '../../support/json.ts';
+import { auditPolicies, clusterDeployments, helmReleases } from '../../support/kinds.ts';
+import { drop, EVERYTHING, MINIMUM } from '../../support/webhook-minimum.ts';
+import { type Replica, waitUntilTrusted, WebhookStage } from '../../support/webhook.ts';
+import { TestFolder } from '../../unit/cli/run.ts';
+import { admit, readOffer } from '../../unit/operator/webhook/enforcement.ts';
+
+const GUIDE = readFileSync('docs/gaps.md', 'utf8');
+const [POLICY, ACCEPTANCE] = [...GUIDE.matchAll(/```yaml\n(.*?)```/gs)].map(
+  ([, text = '']) => parse(text) as object,
+);
+
+const minimums = new TestFolder();
+let stage: WebhookStage;
+let replica: Replica;
+
+const create = (name: string, rules: object[], annotations?: unknown) =>
+  stage.api.raw('POST', auditPolicies('default'), {
+    body: { ...policyManifest(name, rules), metadata: { name, annotations } },
+  });
+const accept = (rules: object[]) => ({
+  'auditpolicy.dev/accepted-gaps': readOffer(admit({ rules }).message),
+});
+
+beforeAll(async () => {
+  stage = await WebhookStage.start('standalone');
+  await stage.installWebhooks(stage.port, (webhook) => ({ ...webhook, timeoutSeconds: 30 }));
+  replica = stage.startReplica({
+    lint: { profiles: ['baseline'], enforce: true },
+    minimumDir: minimums.path,
+  });
+  await waitUntilTrusted(stage, replica);
+  await eventually(async () =>
+    expect((await runOn(stage.kubeconfig, ['check'])).out).toContain('denies an invalid policy and allows'),
+  );
+});
+
+afterAll(async () => {
+  await replica.stop();
+  await stage.stop();
+  minimums.remove();
+});
+
+test("the guide's policy is denied as shown, and admitted with the guide's annotation", async () => {
+  const rules = dig(POLICY, 'spec', 'policy', 'rules') as object[];
+  expect(GUIDE).toContain(`"policy.yaml": ${String(dig((await create('guide', rules)).body, 'message'))}\n`);
+  const { status, headers } = await create('guide', rules, dig(ACCEPTANCE, 'metadata', 'annotations'));
+  expect([status, headers.warning]).toEqual([201, undefined]);
+});
+
+test('undo restores a stored revision that records less, although its annotation is gone', async () => {
+  const weak = [drop('pods/attach'), EVERYTHING];
+  await create('undone', weak, accept(weak));
+  await stage.api.create(helmReleases('default'), releaseManifest('edge'));
+  await stage.api.create(
+    clusterDeployments('default'),
+    deploymentManifest('edge', { auditPolicy: 'undone' }),
+  );
+  const readHash = async () =>
+    dig(await stage.api.get(helmReleases('default', 'edge')), 'spec', 'values', 'audit', 'policyRef', 'hash');
+  await eventually(async () => expect(await readHash()).toBeDefined());
+  const hash = String(await readHash());
+  const edit = (rules: object[]) =>
+    stage.api.raw('PATCH', auditPolicies('default', 'undone'), {
+      body: { metadata: { annotations: null }, spec: { policy: { rules } } },
+      contentType: 'application/merge-patch+json',
+    });
+  expect((await edit([EVERYTHING])).status).toBe(200);
+  expect((await edit([drop('events'), ...weak])).status).toBe(403);
+  const { code, err } = await runOn(stage.kubeconfig, ['undo', '-n', 'default', 'undone', '--to', hash]);
+  expect(err).toContain(`not enforced, because the policy restores the stored revision ${hash}`);
+  expect(code).toBe(0);
+});
+
+test('the minimum denies a gap, whether or not it is accepted', async () => {
+  minimums.write('refuse', MINIMUM);
+  const rules = [drop('secrets'), EVERYTHING];
+  for (const annotations of [{}, accept(rules)])
+    expect(dig((await create('below', rules, annotations)).body, 'message')).toContain(
+      "the platform's minimum",
+    );
+});
