@@ -33,6 +33,8 @@ const QUEUE = 'audit_policy_workqueue_depth{pod="a",queue="clusters"}';
 const UNREADABLE = 'audit_policy_unreadable_namespaces{name="team"}';
 const WAIT = 'audit_policy_longest_wait_seconds{}';
 const AWAITING = 'audit_policy_clusters_awaiting_canary{}';
+const RECORDS_NOTHING =
+  'audit_policy_cluster_problem{problem="records-nothing",cluster_namespace="fleet",cluster_name="a"}';
 const MINIMUM = 'audit_policy_minimum_problems{}';
 const EXPIRY = 'audit_policy_webhook_certificate_expiry_timestamp_seconds{}';
 const LOST = 'apiserver_audit_error_total{pod="a",instance="node-1"}';
@@ -295,6 +297,24 @@ export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCa
         when: 'Cluster API applies a new policy late',
         series: { [clusters('NotConsumed')]: '0x5 1x1 0x30' },
         minutes: 30,
+      },
+    ],
+  },
+  AuditPolicyRecordsNothing: {
+    fires: [
+      {
+        when: 'a cluster references such a policy',
+        series: { [RECORDS_NOTHING]: '1x5' },
+        minutes: 1,
+        labels: { cluster_namespace: 'fleet', cluster_name: 'a' },
+      },
+    ],
+    isSilent: [
+      {
+        when: 'the policy has been fixed',
+        series: { [RECORDS_NOTHING]: '1x5 stale' },
+        minutes: 20,
+        silentFrom: 7,
       },
     ],
   },

@@ -148,6 +148,17 @@
   annotations:
     summary: The audit policy is not read, or nothing is recorded, on {{ with $labels.cluster_name }}cluster {{ $labels.cluster_namespace }}/{{ . }}{{ else }}some clusters{{ end }}.
     description: Run `kubectl audit-policy status {{ with $labels.cluster_name }}-n {{ $labels.cluster_namespace }} {{ . }}{{ else }}-A{{ end }}` to see what is missing. After a repair, the alert lasts until the nodes have it.
+- alert: AuditPolicyRecordsNothing
+  # The alert has no delay, because the policy may still be on its way to the cluster.
+  expr: |
+    max by (cluster_namespace, cluster_name) (audit_policy_cluster_problem{SELECTOR,problem="records-nothing"})
+      or max by (cluster_namespace, cluster_name) (ALERTS{alertname="AuditPolicyRecordsNothing",alertstate="firing"})
+        unless on () max(audit_policy_leader{SELECTOR}) == 1
+  labels:
+    severity: warning
+  annotations:
+    summary: The audit policy of {{ with $labels.cluster_name }}cluster {{ $labels.cluster_namespace }}/{{ . }}{{ else }}some clusters{{ end }} has a recording rule, and yet records nothing.
+    description: Run `kubectl audit-policy status {{ with $labels.cluster_name }}-n {{ $labels.cluster_namespace }} {{ . }}{{ else }}-A{{ end }}` to see the rule and the fix. Correct the policy or, beside KCM, reference the previous policy again.
 - alert: AuditPolicyMinimumIgnored
   expr: max(audit_policy_minimum_problems{SELECTOR}) > 0
   for: 15m

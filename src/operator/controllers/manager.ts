@@ -10,9 +10,11 @@ import {
   type LeaderElectorOptions,
   type Leadership,
 } from '../../framework/runtime/leader-election.ts';
+import type { AuditPolicy } from '../../policy/types.ts';
 import { countByState, listProblems, measureLongestWait } from './cluster-states.ts';
 import { ClusterStore } from './cluster-store.ts';
 import { observe } from './cluster/observe.ts';
+import { createContradictionLister } from './contradictions.ts';
 import { ControllerSet, type ControllerSettings } from './controller-set.ts';
 import { watchControlPlanes } from './control-plane-watches.ts';
 import { Reflectors } from './reflectors.ts';
@@ -29,6 +31,8 @@ export interface ManagerOptions extends ControllerSettings {
   >;
   /** The manager registers its `/readyz` checks here. */
   readiness?: Readiness;
+  /** Tells the metrics whether a policy has a recording rule, and yet records nothing. The controllers may not import the analysis. */
+  isContradictory?: (policy: AuditPolicy) => boolean;
   /** Called when the controllers start. Tests use it to wait until the operator is idle. */
   onStarted?: (controllers: ControllerSet, cache: ClusterStore) => void;
 }
@@ -72,12 +76,16 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
   readiness?.add('cache', () => reflectors.isReady);
   let controllers: ControllerSet | undefined;
   const observeAll = () => cache.deployments.keys().flatMap((key) => observe(cache, key, clock.now()) ?? []);
+  const listContradictions = createContradictionLister(options.isContradictory ?? (() => false));
   metrics?.setSources({
     queueDepths: () => controllers?.queueDepths() ?? {},
     watchAges: () => reflectors.watchAges(),
     unreadableNamespaces: () => reflectors.unreadableNamespaces(),
     clusters: () => countByState(observeAll()),
-    problems: () => listProblems(observeAll()),
+    problems: () => {
+      const clusters = observeAll();
+      return [...listProblems(clusters), ...listContradictions(clusters)];
+    },
     longestWaitSeconds: () => measureLongestWait(observeAll()),
     clustersAwaitingCanary: () => controllers?.countAwaitingCanary() ?? 0,
     isLeading: () => controllers !== undefined,

@@ -132,6 +132,7 @@ describe.each(Object.entries(ALERT_CASES))('%s', (alertname, { fires, isSilent }
 describe.each([
   ['AuditPolicyRolloutFailed', 'failed', 'RolloutFailed'],
   ['AuditPolicyNotConsumed', 'unaudited', 'NotConsumed'],
+  ['AuditPolicyRecordsNothing', 'records-nothing', 'Succeeded'],
 ])('%s names its clusters', (alertname, problem, state) => {
   const [a, b] = ['a', 'b'].map((name) => ({ cluster_namespace: 'fleet', cluster_name: name }));
   const toSeries = (labels = {}) => `audit_policy_cluster_problem${formatLabels({ problem, ...labels })}`;

@@ -339,7 +339,7 @@ describe('permissions', () => {
     expect(ended.code).toBe(1);
     expect(ended.out).not.toContain('✗');
     expect(ended.out).toMatch(
-      /\nNo check has failed, but you have no permission for these: crd\/clusterdeployments\.k0rdent\.mirantis\.com, webhook, minimum, rbac, modes, default-policy, operator\. Run this as a user who has that permission\.\n$/,
+      /\nNo check has failed, but you have no permission for these: crd\/clusterdeployments\.k0rdent\.mirantis\.com, webhook, minimum, rbac, gaps, modes, default-policy, operator\. Run this as a user who has that permission\.\n$/,
     );
     expect(
       filterLines(
@@ -587,6 +587,7 @@ describe('output', () => {
         'crd/clusterauditreports.auditpolicy.dev',
         'reference',
         'webhook',
+        'lint-enforce',
         'rbac',
         'kcm',
         'modes',

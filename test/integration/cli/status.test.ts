@@ -15,6 +15,11 @@ import { Scenario } from '../../support/scenario.ts';
 import { readShownCommands, readShownOutput, toOutputPattern } from '../../support/shown-commands.ts';
 
 /** A fleet in the middle of a rollout that has broken a cluster. The status is rendered for a 100-column terminal. */
+/** The edited policy records every request body. */
+const LEAK_WARNING: unknown = expect.stringMatching(
+  /^warning: ClusterAuditPolicy \S+: rule 1 writes the content\n( {2}.*\n)+$/,
+);
+
 let s: Scenario;
 let planes: ControlPlanes;
 const METADATA = 'da099788';
@@ -112,7 +117,7 @@ const status = (...args: string[]) => runOn(sharedKubeconfig(), ['status', '-n',
 
 test('status for the whole fleet shows the rollout progress and every cluster, and prints each message only once', async () => {
   const { code, out, err } = await status();
-  expect({ code, err }).toEqual({ code: 1, err: '' });
+  expect({ code, err }).toEqual({ code: 1, err: LEAK_WARNING });
   expect(withoutMessages(withoutAges(out)).replaceAll(s.namespace, 'fleet')).toBe(WHOLE);
   const clusters = parseOutput(await status('edge-3', 'waiting', 'typo', 'cleared', 'legacy', '-o', 'json'))
     .clusters as { message: string }[];
@@ -230,7 +235,10 @@ test('a user without access to control planes sees only what the operator has re
     expect.objectContaining({ state: 'RollingOut', consumed: 'unknown', rolledOut: 'no' }),
   ];
   const first = await runAsViewer();
-  expect(first.err).toMatch(/^note: you have no permission to read ControllerRevisions\. [^\n]*\n$/);
+  expect(first.err.split(/^(?=warning)/m)).toEqual([
+    expect.stringMatching(/^note: you have no permission to read ControllerRevisions\. [^\n]*\n$/),
+    LEAK_WARNING,
+  ]);
   expect(parseOutput(first)).toMatchObject({ clusters: facts, halts: null });
   const [rule] = role.rules;
   const resources = rule?.resources.filter((each) => each !== 'clusters');
@@ -280,7 +288,7 @@ describe('the exit code', () => {
   test('status -w --timeout exits with 0 as soon as the policy is deployed', async () => {
     const ended = status('edge-2', '-w', '--timeout', '10m');
     await planes.setRolledOut('edge-2', KIND, true);
-    expect(await ended).toMatchObject({ code: 0, err: '' });
+    expect(await ended).toMatchObject({ code: 0, err: LEAK_WARNING });
   });
 });
 

@@ -40,6 +40,7 @@ test('diff prints the edits, example requests and a summary, and exits with 1 wh
     code: 1,
     err: '',
     out: `${OLD} (revision 7b1baf20) → ${NEW} (revision 5eedc836)
+no rule records kubectl exec, kubectl attach, kubectl port-forward and more (for example, user=jane verb=get pods/exec namespace=default name=example)
 edits:
   policy   omitStages +RequestReceived
   removed  rule 4 (line 10): Metadata
@@ -55,7 +56,7 @@ requests that are recorded differently, losses first:
            user=jane verb=get events namespace=default name=example
   less     Metadata by rule 4 (line 10) → Metadata by rule 4 (line 11); no longer at RequestReceived
            user=jane groups=auditors verb=get pods namespace=default name=example
-different: 5 edits. Changes for requests: 1 lost, 3 less. The edit starts a rollout
+different: 5 edits. Drops security-relevant requests. Changes for requests: 1 lost, 3 less. The edit starts a rollout
 `,
   });
 });
@@ -158,6 +159,32 @@ test('diff prints the problems and exits with 2 if the new policy is invalid', a
   expect(err).toContain(`${typo}:3:27: error: rule 1: unknown field "user", did you mean "users"?`);
 });
 
+describe('gaps', () => {
+  const dropping = (name: string, condition: string) =>
+    file(name, `rules:\n- {level: None, ${condition}}\n- level: Metadata\n`);
+  const good = dropping('good.yaml', 'nonResourceURLs: [/healthz]');
+  const bob = dropping('bob.yaml', 'users: [bob]');
+
+  test('diff says first and last that the policy records nothing', async () => {
+    const slip = dropping('slip.yaml', '');
+    const lines = (await diff(good, slip)).out.split('\n');
+    expect(lines[1]).toMatch(/^the policy records nothing: rule 1 has level None and no condition/);
+    expect(lines.at(-2)).toBe('different: 2 edits. The policy records nothing. The edit starts a rollout');
+    expect((await diff(good, slip, '--fail-on', 'leak')).code).toBe(0);
+    expect((await diff(slip, good)).out).not.toContain('records nothing');
+  });
+
+  test('diff names the rule that drops security-relevant requests first', async () => {
+    expect((await diff(good, bob)).out.split('\n')[1]).toMatch(/^rule 1 \(line 4\) drops .*user=bob/);
+  });
+
+  test('diff does not name a gap that the edit only narrows', async () => {
+    const { out } = await diff(dropping('both.yaml', 'users: [alice, bob]'), bob);
+    expect(out.split('\n')[1]).toBe('edits:');
+    expect(out).not.toMatch(/drops/i);
+  });
+});
+
 describe('leaks', () => {
   const [secrets, bodies] = [
     '- {level: Metadata, resources: [{resources: [secrets]}]}\n',
@@ -173,9 +200,11 @@ describe('leaks', () => {
       'the content of secrets is written to the log from now on:',
       '  leak     Metadata by rule 1 (line 4) → Request by rule 1 (line 4)',
       '           user=jane verb=create secrets namespace=default',
-      'edits:',
+      expect.stringMatching(/^no rule records /),
     ]);
-    expect(out).toContain('Changes for requests: 1 leak, 1 lost.');
+    expect(out).toContain(
+      'Records credentials. Drops security-relevant requests. Changes for requests: 1 leak, 1 lost.',
+    );
     expect(JSON.parse((await diff(safe, moved, '-o', 'json')).out)).toMatchObject({
       requests: [{ kind: 'more', leak: 'secrets' }, { kind: 'lost' }],
     });

@@ -36,8 +36,9 @@ Examples:
   $ ${name} diff -f policy.yaml -n fleet baseline
 
 Lists the rules that were added, removed, moved or changed, and the requests
-that are recorded differently. Leaks are listed first: these are requests whose
-secrets or tokens would now be written to the log. Changes that have no effect
+that are recorded differently. The worst consequences come first: the policy
+records nothing, leaks secrets or tokens to the log, or drops security-relevant
+requests, whether or not that is accepted. Changes that have no effect
 are ignored, such as reordering a list or using level Request for a read. The
 old policy may be invalid, as long as kube-apiserver would start with it.
 With -f, compares the policies and ClusterDeployments in the files with those in

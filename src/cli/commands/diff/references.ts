@@ -7,8 +7,8 @@ import {
   comparisonToJson,
   formatComparison,
   isLeak,
-  formatLeaks,
   formatLines,
+  formatNewPolicy,
   NO_RULES,
   toComparedPolicy,
   type PolicyComparison,
@@ -72,7 +72,7 @@ export function formatReferenceChange(change: ReferenceChange): string {
     `${field} ${from?.name ?? '(none)'} → ${to?.name ?? '(none)'} in ${count(clusters.length, 'cluster')} of ${namespace}: ${formatNames(clusters)}`,
     ...[from, to].flatMap(explainSkippedDiff),
     ...(to === undefined ? ['no request is recorded any more'] : []),
-    ...(compared === undefined && after ? formatLeaks(NO_RULES, after, requests) : []),
+    ...(compared === undefined && after ? formatNewPolicy(after, requests) : []),
   ];
   const comparison = compared ? formatComparison(compared, { predictsRollout: false }) : '';
   return formatLines(lines) + comparison;

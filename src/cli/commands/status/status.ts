@@ -1,5 +1,7 @@
 import { Option, type Command } from 'commander';
 import { CLUSTER_DEPLOYMENTS, CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
+import { DEFAULT_KCM_NAMESPACE } from '../../../api/names.ts';
+import { formatGapWarnings } from '../../fleet/gap-warnings.ts';
 import type { ClusterState } from '../../fleet/state/cluster-state.ts';
 import { listHalts, type HaltState } from '../../fleet/halt-state.ts';
 import type { Layout } from '../../fleet/notes.ts';
@@ -56,8 +58,9 @@ With -o wide, which lists every cluster:
 --no-headers prints CLUSTER, RUNNING, DESIRED, AGE and STATE, sorted by name.
 If neither you nor the operator can see the nodes, run verify to query the API
 servers. The operator only has to be running if you can only read its reports.
-Warnings on standard error name misplaced or invalid settings, and HelmReleases
-that their dependsOn entry blocks. They do not change the exit code.
+Warnings on standard error name policies that record nothing or record
+credentials, misplaced or invalid settings, and HelmReleases that
+their dependsOn entry blocks. They do not change the exit code.
 For the fields of -o json and -o yaml, run "${name} docs cli".
 Exit code: 0 every cluster has the policy that it references, 1 a policy is not
 in place, an API server is down, a removal has not finished, a name was not
@@ -128,17 +131,23 @@ async function runStatus(names: readonly string[], options: StatusOptions, io: I
       const items = await read();
       const passes = await showMinimum(fleet, items, selection);
       await reportMissing(items);
+      io.err(await formatGapWarnings(session.client, items, namespace, fleet.cache));
       return passes;
     }
     const source = await openFleetOrReports(session, sourceOptions, io);
-    const warn = (all: readonly ClusterState[]) => io.err(formatWarnings(source, all, selection));
+    // Reports replace the fleet only beside KCM.
+    const kcm = source.fleet?.cache ?? { kcmPresent: true, kcmNamespace: DEFAULT_KCM_NAMESPACE };
+    const warn = async (all: readonly ClusterState[]) => {
+      io.err(await formatGapWarnings(session.client, all, namespace, kcm));
+      io.err(formatWarnings(source, all, selection));
+    };
     // A watch may never end, so its warnings come first.
-    if (options.watch) warn(await source.read());
+    if (options.watch) await warn(await source.read());
     const items = await showClusters(source, names, options, io);
     await reportMissing(items);
     if (options.output === 'wide' && options.headers !== false && items.length > 0)
       io.out(`\n${formatTotal(items, chooseLayout(items, options, source.clock.now()))}`);
-    if (!options.watch) warn(items);
+    if (!options.watch) await warn(items);
     return isComplete(names, items);
   });
 }

@@ -4,6 +4,7 @@ import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
 import { count, formatTime } from '../../../text/format.ts';
 import { COLUMN_GAP } from '../../output/table.ts';
 import { wrap } from '../../output/wrap.ts';
+import { formatGapWarnings } from '../../fleet/gap-warnings.ts';
 import { CLUSTERS_HINT, forEachLimit, readFleet, requireKind } from '../../fleet/read-fleet.ts';
 import {
   addOutputOption,
@@ -38,6 +39,8 @@ Checks which audit policy each API server of a cluster is running. A policy is
 enforced if every API server uses the file policy-<hash>.yaml, has a log path or
 an audit webhook, and was started after the delivery. The result is unknown if
 /readyz fails, as it does when etcd has lost its quorum.
+A warning on standard error names a policy that records nothing or records
+credentials. It does not change the exit code.
 
 Requires:
   - API servers that run as static pods, as with kubeadm; otherwise
@@ -145,6 +148,7 @@ async function verifyClusters(
   await forEachLimit(clusters.entries(), MAX_PARALLEL_CLUSTERS, async ([index, cluster]) => {
     proofs[index] = await verifyEnforcement(fleet, cluster, access);
   });
+  io.err(await formatGapWarnings(session.client, clusters, namespace, fleet.cache));
   return proofs;
 }
 

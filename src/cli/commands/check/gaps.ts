@@ -1,0 +1,91 @@
+import { ANNOTATION_ACCEPTED_GAPS, DEFAULT_KCM_NAMESPACE } from '../../../api/names.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { admitByGaps } from '../../../operator/webhook/gaps.ts';
+import { warnAboutGaps } from '../../fleet/gap-warnings.ts';
+import type { OperatorDeployment } from '../../fleet/operator.ts';
+import { listStoredPolicies, type StoredPolicy } from '../../fleet/stored-policies.ts';
+import type { CrdChecks } from './definitions.ts';
+import { info, reportSkipped, warn, type Finding } from './finding.ts';
+
+export function checkEnforcement(operator: OperatorDeployment | undefined): Finding[] {
+  if (operator === undefined || operator.enforcedProfiles !== undefined) return [];
+  const values = operator.hasWebhook ? 'value' : 'values webhook.enabled=true and';
+  return [
+    warn(
+      'lint-enforce',
+      `a policy that drops security-relevant requests or records credentials is not denied. Set the chart ${values} webhook.lint.enforce=true`,
+    ),
+  ];
+}
+
+/**
+ * Warns about policies that record nothing or record credentials, and about policies that could not be created again.
+ * @param namespaces an empty list means all namespaces
+ */
+export async function checkGaps(
+  client: KubeClient,
+  namespaces: readonly string[],
+  { hasPolicies, kcmNamespace = DEFAULT_KCM_NAMESPACE, kcmPresent }: CrdChecks,
+  operator: OperatorDeployment | undefined,
+): Promise<Finding[]> {
+  if (!hasPolicies) return [];
+  try {
+    const policies = await listStoredPolicies(client, namespaces, { kcmNamespace, kcmPresent });
+    const originals = policies.filter(({ source }) => source === undefined);
+    return [
+      ...warnAboutGaps(policies).map((warning) => warn('gaps', warning)),
+      ...checkRebuild(originals, operator),
+    ];
+  } catch (error) {
+    if (!isKubeError(error)) throw error;
+    const subject = 'gaps in policies';
+    // These checks only warn, so their errors must not change the exit code.
+    if (error.code !== 'Forbidden') return [warn('gaps', `${subject}: not checked. ${error.message}`)];
+    return [reportSkipped('gaps', subject, error.message)];
+  }
+}
+
+/** A dry run cannot tell, because the webhook admits stored revisions, which a new management cluster does not have. */
+function checkRebuild(
+  policies: readonly StoredPolicy[],
+  operator: OperatorDeployment | undefined,
+): Finding[] {
+  if (policies.length === 0 || operator?.hasWebhook === false) return [];
+  if (operator === undefined)
+    return [
+      info(
+        'rebuild',
+        "rebuild from Git: not checked, because the operator's Deployment is missing or unreadable",
+      ),
+    ];
+  const groups = Map.groupBy(
+    policies.filter(({ namespace }) => isSeenByWebhook(namespace, operator)),
+    ({ acceptedGaps, content }) => [content.accepted?.sha256, ...acceptedGaps].join(),
+  );
+  return [...groups.values()].flatMap((same) => {
+    const denial = same[0] && explainDenial(same[0], operator);
+    if (denial === undefined) return [];
+    const keys = same.map(({ key }) => key).sort();
+    return warn(
+      'rebuild',
+      `a rebuild from Git could not create ClusterAuditPolicy ${keys.join(', ')} again: ${denial}`,
+    );
+  });
+}
+
+function isSeenByWebhook(name: string, { namespace, watchedNamespaces }: OperatorDeployment): boolean {
+  return name !== namespace && (watchedNamespaces.length === 0 || watchedNamespaces.includes(name));
+}
+
+function explainDenial(
+  { acceptedGaps, content }: StoredPolicy,
+  { enforcedProfiles }: OperatorDeployment,
+): string | undefined {
+  const policy = content.accepted?.policy;
+  if (policy === undefined)
+    return 'the policy is invalid. Run "kubectl audit-policy validate" on its manifest';
+  const object = { metadata: { annotations: { [ANNOTATION_ACCEPTED_GAPS]: acceptedGaps.join() } } };
+  const response = admitByGaps({ object, policy, readBefore: () => undefined }, enforcedProfiles);
+  return response.allowed ? undefined : response.message;
+}
