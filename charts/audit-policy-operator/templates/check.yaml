@@ -44,12 +44,10 @@ rules:
   - apiGroups: [helm.toolkit.fluxcd.io]
     resources: [helmreleases]
     verbs: [list]
-  {{- if .Capabilities.APIVersions.Has "k0rdent.mirantis.com/v1beta1/Management" }}
-  # To name the policies that KCM's backup omits.
+  # To name the policies that have gaps, or that KCM's backup omits.
   - apiGroups: [k0rdent.mirantis.com]
     resources: [clusterauditpolicies]
     verbs: [list]
-  {{- end }}
   # To name the namespaces that lack the default policy.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingadmissionpolicybindings]
