@@ -88,9 +88,7 @@ async function denyMistakes(play: Play, policy: string): Promise<void> {
   terminal.say('Someone adds a rule with a typo, "user" for "users":');
   terminal.addedRule(TYPO);
   await showDenial(prependRule(policy, TYPO), /unknown field.*"users"/s);
-  await terminal.paragraph(
-    'Someone deletes one line, so the rule that drops health checks now drops every "get":',
-  );
+  terminal.say('Someone deletes one line, so the rule that drops health checks now drops every "get":');
   terminal.deletedLine(HEALTH_PATHS);
   await showDenial(policy.replace(HEALTH_PATHS, ''), /rule 1 drops .*accepted-gaps/s);
   const after = await stage.api.get(POLICY_PATH);

@@ -11,7 +11,7 @@ const LINES = PAGES.flatMap((page) => readFileSync(page, 'utf8').replaceAll('\\\
 const OBJECTS = globSync('examples/**/*.yaml')
   .map((file) => readFileSync(file, 'utf8'))
   .filter((text) => text.includes(CHART))
-  .flatMap((text) => parseAllDocuments(text).map((document): unknown => document.toJS()))
+  .flatMap((text) => parseAllDocuments(text).map((document) => document.toJS() as unknown))
   .filter((object) => JSON.stringify(object).includes(CHART));
 
 test.each([
