@@ -4,7 +4,7 @@ import type { Obstacle } from '../types.ts';
 import { isWait, WAITS, type Wait } from '../waits.ts';
 import type { Change } from './change.ts';
 import { findEtcdRisk } from './etcd-guard.ts';
-import { EXEMPTIONS } from './exemptions.ts';
+import { clusterIsBroken, EXEMPTIONS } from './exemptions.ts';
 import { ALL_GATES, GATES } from './gates.ts';
 import { isUnauditedSinceCreation } from './unaudited.ts';
 
@@ -35,9 +35,10 @@ export function evaluateChangeRules(cluster: Assessment, change: Change): Obstac
   // A closed window must not hide a problem that a user can solve before the window opens.
   const later = first === 'window' ? waits.slice(waits.indexOf(first)) : [];
   const problem = later.find((wait) => WAITS[wait].needsUser && wait !== 'consent');
-  // The limiter wakes a cluster only inside its window, and when its wave is due. An unaudited cluster can start before that.
+  // The limiter wakes a cluster only inside its window, and when its wave is due. An unaudited or broken cluster can start before that.
   const mustPoll =
     problem !== undefined ||
+    (fleet?.isTestedElsewhere === true && clusterIsBroken(cluster)) ||
     waits.some((wait) => POLLED.includes(wait)) ||
     (fleet?.wait === 'wave' && isUnauditedSinceCreation(cluster, change));
   const requeueAfterMs = Math.min(

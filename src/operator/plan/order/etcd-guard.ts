@@ -78,6 +78,7 @@ function machineIsExpected({ controlPlane, record, rollout, target }: Assessment
 export function isEtcdGuarded({ controlPlane, controlPlaneStatus }: ClusterFacts): boolean {
   const { isHosted, kind, size } = controlPlane;
   // After a restore, nothing shows the size of a control plane that cannot be read.
-  const mayBeSingle = size === 1 || (size === undefined && controlPlaneStatus?.isUnanswered === true);
+  const { isUnanswered = false, missingPermission } = controlPlaneStatus ?? {};
+  const mayBeSingle = size === 1 || (size === undefined && (isUnanswered || missingPermission !== undefined));
   return !isHosted && (mayBeSingle || kind?.leavesEtcdMemberAtRevert === true);
 }

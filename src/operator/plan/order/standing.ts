@@ -60,8 +60,14 @@ function classifyOverdue(
   { isUnreachable }: MemberHistory,
 ): Standing {
   const testsRevision = record.stateBefore === 'healthy' || isRepeatedAttempt(record);
-  if (!testsRevision || !mayBeBroken(facts, record.hash)) return PASSED_OVER;
-  return { phase: 'stuck', takesSlot: !isUnreachable && !isSick(facts, record), mayNeverEnd: true };
+  // A broken cluster stays the canary of its fix, or each attempt would break another cluster.
+  const isRepair = record.stateBefore === 'unhealthy';
+  if (!(testsRevision || isRepair) || !mayBeBroken(facts, record.hash)) return PASSED_OVER;
+  return {
+    phase: 'stuck',
+    takesSlot: testsRevision && !isUnreachable && !isSick(facts, record),
+    mayNeverEnd: true,
+  };
 }
 
 function findLostRecordDeadline(
@@ -73,7 +79,7 @@ function findLostRecordDeadline(
 }
 
 /** A cluster that returns to a revision that it has never finished may be unhealthy because of that revision. */
-export function isRepeatedAttempt({ earlier, hash }: RolloutRecord): boolean {
+function isRepeatedAttempt({ earlier, hash }: RolloutRecord): boolean {
   const attempts = earlier.filter((entry) => entry.hash === hash);
   return attempts.length > 0 && !attempts.some(({ phase }) => isFinished(phase));
 }

@@ -4,7 +4,7 @@ import { findRestoredCanary } from '../facts/restore.ts';
 import { isFinished } from '../objects/changes.ts';
 import { OTHER_NAMESPACE, type Halt } from '../objects/revision.ts';
 import { isForced } from '../order/change.ts';
-import { hasSuperseded, isRepeatedAttempt } from '../order/standing.ts';
+import { hasSuperseded } from '../order/standing.ts';
 import { isSuspect } from '../order/summary.ts';
 import { usesCanary } from '../order/turn.ts';
 import type { Assessment } from '../progress/assess.ts';
@@ -66,12 +66,11 @@ function isRevisionAtFault(
   if (phase !== 'failed') return false;
   // Another cluster has run the revision successfully since this failure.
   if (record.phase === 'failed' && record.sinceMs + SECOND_MS <= haltEndedMs) return false;
-  // The cluster was still busy with an earlier rollout, but the node that fails to start has this revision.
-  const isRepeated = !isPromoted && isRepeatedAttempt(record);
+  // The cluster may have been busy or broken before, but the node that fails to start has this revision.
   // A rollback removes that node before the operator can see it fail.
   const hasFailedNode =
     cluster.controlPlane.nodes?.waitsFor?.state === 'new' || (flux === 'rolledBack' && !isPromoted);
-  const hasBrokenNewNode = (hasSuperseded(record) || isRepeated) && hasFailedNode;
+  const hasBrokenNewNode = (hasSuperseded(record) || !isPromoted) && hasFailedNode;
   if (record.stateBefore !== 'healthy' && !hasBrokenNewNode) return false;
   // An operator older than 0.3.0 wrote these values, possibly long ago, so the node may have been created by a different change.
   const { before, release } = cluster.configMap ?? {};

@@ -58,7 +58,7 @@ export const formatName = (disturbance: string, moment: string, fleet: string): 
   `${disturbance} / ${moment} / ${fleet}`;
 
 export const CASES: readonly Case[] = DISTURBANCES.flatMap((disturbance) =>
-  Object.keys(MOMENTS).flatMap((moment) =>
+  (disturbance.moments ?? Object.keys(MOMENTS)).flatMap((moment) =>
     Object.keys(FLEETS).map((fleet) => ({
       name: formatName(disturbance.name, moment, fleet),
       fleet,
@@ -68,5 +68,5 @@ export const CASES: readonly Case[] = DISTURBANCES.flatMap((disturbance) =>
   ),
 );
 
-/** The part that CI plays. The step is a prime above the number of fleets, so that each disturbance meets other fleets and moments. */
-export const SAMPLE = CASES.filter((_, index) => index % 23 === 0);
+/** The part that CI plays. Each step is a prime, so that each disturbance meets other fleets and moments. */
+export const SAMPLE = CASES.filter(({ disturbance }, index) => index % (disturbance.moments ? 7 : 23) === 0);

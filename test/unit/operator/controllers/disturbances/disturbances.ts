@@ -13,6 +13,13 @@ export interface Disturbance {
   start: Action;
   minutes?: number;
   end?: Action | undefined;
+  /** Further production clusters. Three clusters cannot show whether an edit spreads. */
+  addedClusters?: readonly string[];
+  badEditAfterMinutes?: number;
+  /** Limits the case to these moments. */
+  moments?: readonly string[];
+  /** Before the revert, the user tries two fixes that are bad too, with or without deleting the broken Machines in between. */
+  badFixes?: 'attended' | 'unattended';
 }
 
 /** The first outlasts the deadline of 30 minutes, and the second outlasts the slowest alert. */
@@ -133,6 +140,22 @@ function last(period: Period, minutes: number): Pick<Disturbance, 'end' | 'minut
   return { start, minutes, end };
 }
 
+const ADDED = ['production-2', 'production-3', 'production-4'];
+
+/** The edit comes shortly before the outage can halt a revision, or after that. The clusters return when the edit is three minutes old. */
+function editDuringOutage(who: string, clusters: readonly string[], minutes: number): Disturbance {
+  return {
+    name: `an outage, then an edit after ${minutes} minutes (${who})`,
+    clusters,
+    addedClusters: ADDED,
+    moments: ['good-replacing', 'good-soaking', 'good-production'],
+    start: (_, cluster) => (cluster.isApiServerDown = true),
+    badEditAfterMinutes: minutes,
+    minutes: minutes + 3,
+    end: (_, cluster) => (cluster.isApiServerDown = false),
+  };
+}
+
 export const DISTURBANCES: readonly Disturbance[] = [
   ...Object.entries(FLEET_EVENTS).map(([name, start]) => ({ name, clusters: ['canary'], start })),
   ...Object.entries(CLUSTER_EVENTS).flatMap(([name, start]) =>
@@ -149,4 +172,16 @@ export const DISTURBANCES: readonly Disturbance[] = [
     ...['canary', 'production'].map((who) => ({ ...hit(who, name), ...last(period, MINUTES) })),
     { ...hit('all', `${name} for hours`), ...last(period, HOURS) },
   ]),
+  ...[3, 20].flatMap((minutes) => [
+    editDuringOutage('production', ['production', ...ADDED], minutes),
+    editDuringOutage('all', [...ALL, ...ADDED], minutes),
+  ]),
+  ...(['attended', 'unattended'] as const).map((badFixes) => ({
+    name: `a bad correction (${badFixes})`,
+    clusters: [],
+    addedClusters: ADDED,
+    moments: ['bad-halted'],
+    start: () => undefined,
+    badFixes,
+  })),
 ];

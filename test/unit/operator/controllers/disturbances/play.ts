@@ -10,6 +10,12 @@ export const SECOND_VICTIM = 'a second healthy cluster breaks';
 export const NEEDS_USER = 'the rollout waits for a user';
 const SILENT_WAIT = 'a wait raises no alert';
 
+/** These findings say only that an invariant had nothing to look at. The random histories limit how often that happens. */
+const SKIPPED_CHECKS = [
+  'a cluster is invisible, so its report is not checked',
+  'a soak time is not watched to its end',
+];
+
 /** The slowest alert takes two hours, and can follow a deadline. */
 const MAX_SILENT_MINUTES = 155;
 
@@ -21,7 +27,9 @@ export async function playCase(
   { disturbance, fleet, moment }: Case,
   observers: Observers = {},
 ): Promise<string[]> {
-  const play = new Simulation({ fleet: FLEETS[fleet]!, minutes: 0 }, observers);
+  const { addedClusters = [], badEditAfterMinutes = Infinity, badFixes } = disturbance;
+  const added = Object.fromEntries(addedClusters.map((name) => [name, FLEETS[fleet]!.production!]));
+  const play = new Simulation({ fleet: { ...FLEETS[fleet], ...added }, minutes: 0 }, observers);
   const { invariants, model } = play;
   const startsAt = MOMENTS[moment]!;
   const endsAt = Math.max(EDIT_MINUTE, startsAt + (disturbance.minutes ?? 0));
@@ -36,13 +44,26 @@ export async function playCase(
     await play.start();
     model.edit('p', { soak: '5m' });
     let haltedAt = Infinity;
+    let givesUpAt = endsAt + 90;
+    const fixes = badFixes ? ['fix-1', 'fix-2'] : [];
     while (model.now <= endsAt + 10 || (isBehind(play) && !waits.isLeftToUser(endsAt))) {
       if (model.now === EDIT_MINUTE)
         model.edit('p', { rules: 'edit' }, moment.startsWith('bad') ? 'breaks all' : 'none');
+      if (model.now === startsAt + badEditAfterMinutes) model.edit('p', { rules: 'next' }, 'breaks all');
       const hash = model.getPolicyHash('p');
       const isBad = model.getFault(hash) !== 'none';
       haltedAt = model.isHalted(hash) ? Math.min(haltedAt, model.now) : Infinity;
-      if (isBad && model.now >= Math.min(haltedAt + 7, endsAt + 90)) model.edit('p', { rules: 'rules-0' });
+      if (isBad && model.now >= Math.min(haltedAt + 7, givesUpAt)) {
+        const fix = fixes.shift();
+        if (fix === undefined) model.edit('p', { rules: 'rules-0' });
+        else {
+          model.edit('p', { rules: fix }, 'breaks all');
+          givesUpAt = model.now + 90;
+        }
+      }
+      if (badFixes === 'attended' && isBad && model.now % 5 === 0)
+        for (const cluster of play.clusters)
+          if (model.condition(cluster).reason === 'RollingOut') followAdvice(model, cluster);
       if (model.now === startsAt) trigger(disturbance.start);
       if (model.now === endsAt && disturbance.end) trigger(disturbance.end);
       if (victims.size > 0 && !isBad && model.now > 46 && model.now % 5 === 0)
@@ -60,8 +81,12 @@ export async function playCase(
   } finally {
     await model.kill();
   }
-  if ([...victims.values()].some(({ size }) => size > 1)) found.add(SECOND_VICTIM);
-  return [...found, ...invariants.found].sort();
+  // A bad edit and its bad fixes count as one edit.
+  const byEdit = badFixes
+    ? [new Set([...victims.values()].flatMap((each) => [...each]))]
+    : [...victims.values()];
+  if (byEdit.some(({ size }) => size > 1)) found.add(SECOND_VICTIM);
+  return [...found, ...invariants.found].filter((finding) => !SKIPPED_CHECKS.includes(finding)).sort();
 }
 
 function isBehind({ clusters, model }: Simulation): boolean {
@@ -70,13 +95,13 @@ function isBehind({ clusters, model }: Simulation): boolean {
   );
 }
 
-/** Collects the clusters that each revision breaks, whoever wrote their values. A cluster does not count if it was new or down by then. */
+/** Collects the clusters that each revision breaks, whoever wrote their values. Only a new cluster does not count. */
 function watchVictims({ model }: Simulation): Map<string, Set<SimulatedCluster>> {
   const victims = new Map<string, Set<SimulatedCluster>>();
   const exempt = new Set<string>();
   const { onBroken, onValues } = model;
   model.onValues = (cluster, before) => {
-    if (!cluster.isInstalled || cluster.plane.isDown) exempt.add(`${cluster.name} ${cluster.values}`);
+    if (!cluster.isInstalled) exempt.add(`${cluster.name} ${cluster.values}`);
     onValues(cluster, before);
   };
   model.onBroken = (cluster, hash) => {

@@ -13,7 +13,7 @@ test('the part that CI plays has each disturbance with a good and a bad edit, an
   const count = (keys: string[]) => new Set(keys).size;
   expect(
     count(SAMPLE.map(({ disturbance, moment }) => `${disturbance.name} ${moment.startsWith('bad')}`)),
-  ).toBe(2 * DISTURBANCES.length);
+  ).toBe(2 * DISTURBANCES.length - DISTURBANCES.filter(({ moments }) => moments).length);
   expect(count(SAMPLE.map(({ fleet, moment }) => `${fleet} ${moment}`))).toBe(
     Object.keys(FLEETS).length * Object.keys(MOMENTS).length,
   );

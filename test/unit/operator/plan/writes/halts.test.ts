@@ -51,6 +51,11 @@ describe('a failed rollout', () => {
       cluster(broken(), { ...pastDeadline, ...promoted }),
       'it has not finished in 30 minutes',
     ],
+    [
+      'an untested fix breaks a new node of an unhealthy cluster',
+      cluster(broken(), { ...pastDeadline, annotations: { well: 'false' } }),
+      'it has not finished in 30 minutes',
+    ],
     ['Flux rolls back', cluster(healthy(), { flux: FLUX.rolledBack }), 'Flux has rolled it back'],
   ])('a failed rollout halts the revision before the failure is recorded: %s', (_, given, error) =>
     expect(buildPlan(given).actions).toMatchObject([
@@ -61,8 +66,8 @@ describe('a failed rollout', () => {
 
   test.each<[string, Observed]>([
     [
-      'the cluster was already unhealthy',
-      cluster(broken(), { ...pastDeadline, annotations: { well: 'false' } }),
+      'the cluster was already unhealthy, and the revision has passed its canary',
+      cluster(broken(), { ...pastDeadline, ...promoted, annotations: { well: 'false' } }),
     ],
     ['the cluster is being installed', cluster(down(), { ...pastDeadline, annotations: { well: 'new' } })],
     ['Flux rolls back a promoted revision', cluster(healthy(), { flux: FLUX.rolledBack, ...promoted })],
