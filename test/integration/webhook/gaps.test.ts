@@ -5,6 +5,7 @@ import { eventually } from '../../support/eventually.ts';
 import { deploymentManifest, policyManifest, releaseManifest } from '../../support/fleet.ts';
 import { dig } from '../../support/json.ts';
 import { auditPolicies, clusterDeployments, helmReleases } from '../../support/kinds.ts';
+import { type RunningOperator, startOperator } from '../../support/operator.ts';
 import { drop, EVERYTHING, MINIMUM } from '../../support/webhook-minimum.ts';
 import { type Replica, waitUntilTrusted, WebhookStage } from '../../support/webhook.ts';
 import { TestFolder } from '../../unit/cli/run.ts';
@@ -18,6 +19,7 @@ const [POLICY, ACCEPTANCE] = [...GUIDE.matchAll(/```yaml\n(.*?)```/gs)].map(
 const minimums = new TestFolder();
 let stage: WebhookStage;
 let replica: Replica;
+let operator: RunningOperator;
 
 const create = (name: string, rules: object[], annotations?: unknown) =>
   stage.api.raw('POST', auditPolicies('default'), {
@@ -34,6 +36,7 @@ beforeAll(async () => {
     lint: { profiles: ['baseline'], enforce: true },
     minimumDir: minimums.path,
   });
+  operator = startOperator({ namespace: 'default', kubeconfig: stage.operatorKubeconfig });
   await waitUntilTrusted(stage, replica);
   await eventually(async () =>
     expect((await runOn(stage.kubeconfig, ['check'])).out).toContain('denies an invalid policy and allows'),
@@ -41,6 +44,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
+  await operator.stop();
   await replica.stop();
   await stage.stop();
   minimums.remove();
