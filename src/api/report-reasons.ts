@@ -1,3 +1,4 @@
+import { needsYou, waitsFor, type Display } from './display.ts';
 import { REASONS } from './reasons.ts';
 
 export const AUDIT_REPORT_GROUP = 'auditpolicy.dev';
@@ -6,6 +7,7 @@ export const REPORT_CONDITION = 'Agrees';
 
 export interface ReportReasonDoc {
   status: 'True' | 'False' | 'Unknown';
+  display: Display;
   meaning: string;
   /** The action that the user should take, or "" if none is needed. */
   remedy: string;
@@ -15,23 +17,27 @@ export interface ReportReasonDoc {
 const table = {
   Succeeded: {
     status: 'True',
+    display: REASONS.Succeeded.display,
     meaning:
       'The HelmRelease values contain the hash of the policy, and the ConfigMap has its content. If the reference was cleared, KCM has removed both.',
     remedy: '',
   },
   InvalidReference: {
     status: 'False',
+    display: REASONS.InvalidReference.display,
     meaning: '`spec.auditPolicy` is not the name of an object in the same namespace.',
     remedy: 'Reference a ClusterAuditPolicy in the same namespace.',
   },
   PolicyNotFound: {
     status: 'False',
+    display: REASONS.PolicyNotFound.display,
     meaning:
       'The namespace has no ClusterAuditPolicy of that name. Until it exists, KCM applies no change to the cluster, and does not delete it.',
     remedy: 'Create the policy, or correct `spec.auditPolicy`.',
   },
   PolicyRefused: {
     status: 'False',
+    display: REASONS.PolicyRefused.display,
     meaning:
       'kube-apiserver would not start with the policy, or would read it differently. KCM does not check all of this and may have written the policy.',
     remedy:
@@ -39,23 +45,27 @@ const table = {
   },
   PolicyUnfit: {
     status: 'False',
+    display: REASONS.PolicyUnfit.display,
     meaning: "This cluster's kube-apiserver is too old for the policy. KCM does not check for that.",
     remedy: 'Reference another policy, or upgrade the cluster first.',
   },
   NotWritten: {
     status: 'False',
+    display: waitsFor('KCM'),
     meaning:
       'The HelmRelease values do not reference a policy yet. KCM has not reached the cluster, has failed, or is older than 1.10.',
     remedy: "If this persists, check the conditions of the ClusterDeployment and KCM's log.",
   },
   OtherContent: {
     status: 'False',
+    display: waitsFor('KCM'),
     meaning: 'The HelmRelease values reference the wrong hash or the wrong ConfigMap.',
     remedy:
       'KCM may be about to fix the values. If the problem persists, find the other writer of the values.',
   },
   ConfigMapNotFound: {
     status: 'False',
+    display: needsYou('ConfigMapNotFound'),
     meaning:
       'The HelmRelease values reference a ConfigMap that does not exist. Control-plane nodes that start now cannot mount it.',
     remedy:
@@ -63,6 +73,7 @@ const table = {
   },
   ConfigMapDiffers: {
     status: 'False',
+    display: needsYou('ConfigMapDiffers'),
     meaning:
       'The values contain the expected hash, but the ConfigMap has different content. New control-plane nodes would read a different policy from the running nodes.',
     remedy:
@@ -70,6 +81,7 @@ const table = {
   },
   LeftBehind: {
     status: 'False',
+    display: waitsFor('KCM'),
     meaning:
       'The cluster does not reference a policy, but the previous policy is still in the values or the ConfigMap.',
     remedy:
@@ -77,21 +89,25 @@ const table = {
   },
   NotConsumed: {
     status: 'False',
+    display: REASONS.NotConsumed.display,
     meaning: 'KCM has delivered the policy, but the control plane does not read it.',
     remedy: REASONS.NotConsumed.remedy,
   },
   NothingRecorded: {
     status: 'False',
+    display: REASONS.NothingRecorded.display,
     meaning: REASONS.NothingRecorded.meaning,
     remedy: REASONS.NothingRecorded.remedy,
   },
   RemoteTarget: {
     status: 'Unknown',
+    display: needsYou('RemoteTarget'),
     meaning: 'The values contain the expected hash. The ConfigMap is in another cluster and is not checked.',
     remedy: '',
   },
   Forbidden: {
     status: 'Unknown',
+    display: REASONS.Forbidden.display,
     meaning: 'The API server does not allow the operator to read the ConfigMap.',
     remedy: 'Grant the verb that the message names.',
   },

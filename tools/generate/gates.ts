@@ -1,4 +1,4 @@
-import { WAITS, type Delay, type Wait } from '../../src/operator/plan/waits.ts';
+import { isInGroups, WAITS, type Delay, type GateGroup, type Wait } from '../../src/operator/plan/waits.ts';
 import { EXEMPTIONS } from '../../src/operator/plan/order/exemptions.ts';
 import { ALL_GATES } from '../../src/operator/plan/order/gates.ts';
 import { code, page, table } from './markdown.ts';
@@ -38,12 +38,16 @@ const EXEMPTION_TEXTS: Record<keyof typeof EXEMPTIONS, string> = {
 
 /** Related waits, which the table of exemptions lists under one name. */
 const GROUPS: Record<string, readonly Wait[]> = {
-  'the etcd guard': ['etcdJoin', 'etcdMember', 'etcd'],
-  'the readiness checks': ['busy', 'readable', 'ignored', 'lost', 'health', 'capiPause', 'pending', 'target'],
-  'the window': ['invalidWindow', 'window'],
-  'the waves': ['windowTypo', 'soakTypo', 'retest', 'abandoned', 'wave', 'commit'],
-  'the canary': ['canary', 'stuckCanary', 'lostCanary'],
+  'the etcd guard': listGates('etcd'),
+  'the readiness checks': listGates('readable', 'readiness'),
+  'the window': listGates('window'),
+  'the waves': listGates('waves'),
+  'the canary': listGates('canary'),
 };
+
+function listGates(...groups: GateGroup[]): Wait[] {
+  return ALL_GATES.filter((gate) => isInGroups(gate, groups));
+}
 
 function formatWaits(waits: readonly Wait[]): string {
   const groups = Object.entries(GROUPS).filter(([, group]) => group.every((wait) => waits.includes(wait)));
@@ -54,9 +58,8 @@ function formatWaits(waits: readonly Wait[]): string {
 /** Generates docs/reference/gates.md. */
 export function renderGatesPage(): string {
   const rows = Object.entries(EXEMPTIONS).map(([name, { obeys }]) => {
-    const obeyed = new Set<Wait>(obeys);
     const [kept, skipped] = [true, false].map((isObeyed) =>
-      ALL_GATES.filter((gate) => obeyed.has(gate) === isObeyed),
+      ALL_GATES.filter((gate) => isInGroups(gate, obeys) === isObeyed),
     ) as [Wait[], Wait[]];
     const skips = skipped.length > kept.length ? `all except ${formatWaits(kept)}` : formatWaits(skipped);
     return [EXEMPTION_TEXTS[name as keyof typeof EXEMPTIONS], skips];

@@ -1,9 +1,11 @@
-import type { Reason } from '../../api/reasons.ts';
-import type { ReportReason } from '../../api/report-reasons.ts';
+import { inProgress, needsYou, waitsFor, type Display } from '../../api/display.ts';
+import { REASONS } from '../../api/reasons.ts';
+import { REPORT_REASONS } from '../../api/report-reasons.ts';
 import type { ClusterState } from './state/cluster-state.ts';
 import { formatState } from './state/state-names.ts';
 import { isScheduled } from './state/outlook.ts';
 import type { ReportedWait } from '../../operator/plan/reports/cluster/stored-wait.ts';
+import { isWait, WAITS, type Wait } from '../../operator/plan/waits.ts';
 import { formatNumber, formatTime } from '../../text/format.ts';
 import { CROSS, INFO_MARK, TICK, WAIT_MARK } from '../output/terminal.ts';
 
@@ -20,89 +22,37 @@ export const MARKS: Readonly<Record<Group, string>> = {
 };
 
 /** What a cluster is doing, in the words that `status` prints. */
-export interface Activity {
+export interface Activity extends Omit<Display, 'group'> {
   group: Group;
-  /** A few words. For a waiting cluster, they complete "waiting for". */
-  detail: string;
   /** When the wait or the soak time ends (RFC 3339). */
   until?: string | null;
-  /** `step` if a user has to follow the cluster's message, `maybe` if only the message can tell, and `none` if no user has to act. */
-  advice: 'step' | 'maybe' | 'none';
 }
 
-const needsYou = (detail: string): Activity => ({ group: 'Needs you', detail, advice: 'step' });
-const inProgress = (detail: string): Activity => ({ group: 'In progress', detail, advice: 'maybe' });
-const waitsFor = (detail: string, advice: Activity['advice'] = 'maybe'): Activity => ({
-  group: 'Waiting',
-  detail,
-  advice,
-});
+/** The reasons, and the states that only the plugin reports. Any other state needs a user, and is shown by its name. */
+const BY_STATE = new Map<string, Activity>([
+  ...Object.entries({ ...REPORT_REASONS, ...REASONS }).map(
+    ([reason, { display }]) => [reason, display] as const,
+  ),
+  ['Clearing', inProgress('removing the policy')],
+  ['Deleting', inProgress('being deleted')],
+  ['Pending', waitsFor('the operator')],
+  ['NoPolicy', needsYou('no policy')],
+]);
 
-/** Any other state needs a user, and is shown by its name. */
-const BY_STATE = new Map<string, Activity>(
-  Object.entries({
-    RollingOut: inProgress('updating'),
-    RollInProgress: inProgress('an earlier update'),
-    Clearing: inProgress('removing the policy'),
-    Deleting: inProgress('being deleted'),
-    ClusterDeleting: inProgress('being deleted'),
-    HelmReleaseDeleting: inProgress('being deleted'),
-
-    ChangeQueued: waitsFor('its turn'),
-    OutsideWindow: waitsFor('its window'),
-    Pending: waitsFor('the operator'),
-    HelmReleaseNotFound: waitsFor('its HelmRelease'),
-    HelmReleasePending: waitsFor('its HelmRelease'),
-    TopologyPending: waitsFor('Cluster API'),
-    NotWritten: waitsFor('KCM'),
-    OtherContent: waitsFor('KCM'),
-    LeftBehind: waitsFor('KCM'),
-    // A user has chosen these waits, so they are no problems. But they do not end on their own.
-    ChangeHeld: waitsFor('the hold to end', 'step'),
-    Paused: waitsFor('the pause to end', 'step'),
-    DryRun: waitsFor('the dry run to end', 'step'),
-    ControlPlanePaused: waitsFor('its Cluster API pause to end', 'step'),
-    HelmReleaseSuspended: waitsFor('its suspended HelmRelease', 'step'),
-
-    RolloutFailed: needsYou('update failed'),
-    ChangeHalted: needsYou('rollout halted'),
-    CanaryDeleted: needsYou('canary deleted'),
-    TestAbandoned: needsYou('test abandoned'),
-    ConsentNeeded: needsYou('consent to an etcd risk'),
-    NotConsumed: needsYou('policy not in use'),
-    NothingRecorded: needsYou('nothing is recorded'),
-    ControlPlaneUnwell: needsYou('control plane not ready'),
-    ControlPlaneUnreadable: needsYou('control plane unreadable'),
-    PolicyNotFound: needsYou('policy not found'),
-    PolicyRefused: needsYou('invalid policy'),
-    PolicyUnfit: needsYou('policy not supported'),
-    InvalidReference: needsYou('invalid reference'),
-    NoPolicy: needsYou('no policy'),
-    InvalidWindow: needsYou('invalid window'),
-  } satisfies Partial<
-    Record<Reason | ReportReason | 'Clearing' | 'Deleting' | 'NoPolicy' | 'Pending', Activity>
-  >),
-);
-
-/** The waits that a cluster's state does not show. */
-const WAIT_DETAILS: Partial<Record<ReportedWait['for'], string>> = {
-  canary: 'the canary',
-  wave: 'an earlier wave',
-  limit: 'other updates',
+/** What delays the wave ahead. A running update is not reported. */
+const WAVE_DETAILS: Record<Exclude<ReportedWait['for'], Wait>, string | null> = {
+  waveUpdate: null,
   waveSoak: 'the soak time',
   waveWindow: "another cluster's window",
   waveRecovery: 'an unready earlier wave',
   waveConsent: 'consent in an earlier wave',
   waveTypo: 'a typo in an earlier wave',
-
-  stuckCanary: 'canary blocked',
   waveNewCanary: 'canary blocked',
-  outage: 'outage in an earlier wave',
-  windowTypo: 'invalid window in an earlier wave',
-  soakTypo: 'invalid soak time',
-  source: 'source policy unreadable',
-  etcdMember: 'remove an etcd member',
 };
+
+function findWaitDetail({ for: name }: ReportedWait): string | null {
+  return isWait(name) ? WAITS[name].detail : WAVE_DETAILS[name];
+}
 
 /**
  * Says what the queued clusters of one revision wait for, as far as the other clusters show it. The operator does not report that, because
@@ -133,7 +83,7 @@ export function describeActivity(cluster: ClusterState): Activity {
   if (ok && policy === null) return { group: 'No policy', detail: '', advice: 'none' };
   if (ok) return { group: 'Done', detail: soaksUntil ? 'soaking' : '', until: soaksUntil, advice: 'none' };
   const activity = obstacle === 'upgrade' ? waitsFor('a Kubernetes upgrade') : describeState(state);
-  const detail = (wait && WAIT_DETAILS[wait.for]) ?? activity.detail;
+  const detail = (wait && findWaitDetail(wait)) ?? activity.detail;
   if (activity.group === 'Needs you' || wait?.needsUser) return needsYou(detail);
   if (changes[0]?.state === 'stuck' || obstacle === 'needsUser') return needsYou('update stuck');
   const isExplained = obstacle === 'none' && (wait !== null || !isScheduled(state));

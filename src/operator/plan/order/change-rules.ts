@@ -1,7 +1,7 @@
 import { evaluateWindows } from '../objects/window/schedule.ts';
 import type { Assessment } from '../progress/assess.ts';
 import type { Obstacle } from '../types.ts';
-import { isWait, WAITS, type Wait } from '../waits.ts';
+import { isInGroups, isWait, WAITS, type Wait } from '../waits.ts';
 import type { Change } from './change.ts';
 import { findEtcdRisk } from './etcd-guard.ts';
 import { clusterIsBroken, EXEMPTIONS } from './exemptions.ts';
@@ -10,19 +10,6 @@ import { isUnauditedSinceCreation } from './unaudited.ts';
 
 /** How often a cluster that waits for its window looks for other problems. */
 const WINDOW_POLL_MS = 3_600_000;
-/** No watch event ends these waits. A typo is polled too, because a queued cluster would delay the later waves of all namespaces. */
-const POLLED: readonly Wait[] = [
-  'etcdJoin',
-  'etcd',
-  'class',
-  'restore',
-  'readable',
-  'health',
-  'capiPause',
-  'target',
-  'windowTypo',
-  'soakTypo',
-];
 /** These gates decide when a change starts. The earlier gates describe the cluster, so they count even if an exemption skips them. */
 const SCHEDULE = ALL_GATES.slice(ALL_GATES.indexOf('invalidWindow'));
 
@@ -39,7 +26,7 @@ export function evaluateChangeRules(cluster: Assessment, change: Change): Obstac
   const mustPoll =
     problem !== undefined ||
     (fleet?.isTestedElsewhere === true && clusterIsBroken(cluster)) ||
-    waits.some((wait) => POLLED.includes(wait)) ||
+    waits.some((wait) => WAITS[wait].isPolled) ||
     (fleet?.wait === 'wave' && isUnauditedSinceCreation(cluster, change));
   const requeueAfterMs = Math.min(
     (waits.includes('commit') ? fleet?.commitWaitMs : undefined) ?? Infinity,
@@ -56,7 +43,7 @@ function findFirstWait(cluster: Assessment, change: Change, waits: readonly Wait
   if (risk !== undefined && isWait(risk)) return risk;
   // The removal of an unused policy is exempt from the health gates, so it must not report them.
   const { applies, obeys } = EXEMPTIONS.unusedRemoval;
-  return applies(cluster, change) ? waits.find((wait) => obeys.some((gate) => gate === wait)) : first;
+  return applies(cluster, change) ? waits.find((wait) => isInGroups(wait, obeys)) : first;
 }
 
 /** Returns the closed gates, without those parts of the schedule that the most favourable exemption skips. */
@@ -64,7 +51,7 @@ function listWaits(cluster: Assessment, change: Change): Wait[] {
   const closed = ALL_GATES.filter((wait) => GATES[wait](cluster, change));
   const obeyed = Object.values(EXEMPTIONS)
     .filter(({ applies }) => applies(cluster, change))
-    .map(({ obeys }) => closed.filter((wait) => obeys.some((gate) => gate === wait)))
+    .map(({ obeys }) => closed.filter((wait) => isInGroups(wait, obeys)))
     .reduce((fewest, waits) => (waits.length < fewest.length ? waits : fewest), closed);
   return obeyed.length === 0
     ? []

@@ -5,12 +5,12 @@ import type { DeliveryTarget } from '../objects/target.ts';
 import { isOutsideWindows } from '../objects/window/schedule.ts';
 import type { Assessment } from '../progress/assess.ts';
 import type { PlanSettings } from '../types.ts';
-import { isWait, type Wait } from '../waits.ts';
+import { isWait, WAITS, type Gate } from '../waits.ts';
 import type { Change } from './change.ts';
 import { findEtcdRisk, type EtcdRisk } from './etcd-guard.ts';
 import { isSuspect } from './summary.ts';
 
-/** The test for each wait that an exemption can skip. A gate is closed if its test is true. The order only decides which wait is reported. */
+/** The test for each wait that an exemption can skip. A gate is closed if its test is true. */
 export const GATES = {
   etcdJoin: (cluster, change) => awaitsRunningUpdate(cluster, findEtcdRisk(cluster, change)),
   etcdMember: (cluster, change) => findEtcdRisk(cluster, change) === 'deadMember',
@@ -46,9 +46,9 @@ export const GATES = {
   consent: quorumRiskNeedsConsent, // This reason fires an alert, so it is reported last but one.
   limit: ({ fleet, settings }) =>
     fleet !== undefined && fleet.changing >= getConcurrencyLimit(settings, fleet.clusters),
-} satisfies Partial<Record<Wait, (cluster: Assessment, change: Change) => boolean>>;
+} satisfies Record<Gate, (cluster: Assessment, change: Change) => boolean>;
 
-export const ALL_GATES = Object.keys(GATES) as (keyof typeof GATES)[];
+export const ALL_GATES = Object.keys(WAITS).filter((wait): wait is Gate => wait in GATES);
 
 /** This gate stays closed beside `etcdMember`, so that its deadline continues. */
 function revertWaitsForRecovery(cluster: Assessment, change: Change): boolean {
