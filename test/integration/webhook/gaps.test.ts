@@ -77,7 +77,9 @@ test('undo restores a stored revision that records less, although its annotation
   expect((await edit([EVERYTHING])).status).toBe(200);
   expect((await edit([drop('events'), ...weak])).status).toBe(403);
   const { code, err } = await runOn(stage.kubeconfig, ['undo', '-n', 'default', 'undone', '--to', hash]);
-  expect(err).toContain(`not enforced, because the policy restores the stored revision ${hash}`);
+  expect(err.replaceAll('\n', ' ')).toContain(
+    `not enforced, because the policy restores the stored revision ${hash}`,
+  );
   expect(code).toBe(0);
 });
 
