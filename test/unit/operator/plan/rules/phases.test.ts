@@ -1,7 +1,10 @@
 import { describeProgress } from './cluster-situations.ts';
 
-/** The edge cases of each rule: a cluster, and the history that results, newest first. Each row needs a condition that the other tests do not. */
-const RULES = {
+/**
+ * Recorded behaviour: a cluster, and the history that results, newest first.
+ * A search chose these rows and recorded the results, so a row detects a change but may itself be wrong. Do not generate more.
+ */
+const RECORDED = {
   'a control plane that has run its policy and log can lose them': {
     'B confirmed, spec has no log, reference removed': 'B done < A done, verified',
     'B being repaired, nodes have no log': 'B notConsumed < B rolling < B notConsumed < B done, saved',
@@ -65,7 +68,7 @@ const RULES = {
   },
 };
 
-describe.each(Object.entries(RULES))('%s', (_, rows) => {
+describe.each(Object.entries(RECORDED))('recorded behaviour: %s', (_, rows) => {
   test.each(Object.entries(rows))('%s: %s', (situation, expected) =>
     expect(describeProgress(situation)).toBe(expected),
   );

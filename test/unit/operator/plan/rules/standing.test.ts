@@ -1,7 +1,10 @@
 import { describeStanding } from './cluster-situations.ts';
 
-/** The edge cases of each rule: a cluster, and how the other clusters see it. Each row needs a condition that the other tests do not. */
-const RULES = {
+/**
+ * Recorded behaviour: a cluster, and how the other clusters see it.
+ * A search chose these rows and recorded the results, so a row detects a change but may itself be wrong. Do not generate more.
+ */
+const RECORDED = {
   'an update takes a slot if it replaces healthy nodes': {
     'was new': 'ended',
     'schema error': 'ended',
@@ -32,7 +35,7 @@ const RULES = {
   },
 };
 
-describe.each(Object.entries(RULES))('%s', (_, rows) => {
+describe.each(Object.entries(RECORDED))('recorded behaviour: %s', (_, rows) => {
   test.each(Object.entries(rows))('%s: %s', (situation, expected) =>
     expect(describeStanding(situation)).toBe(expected),
   );

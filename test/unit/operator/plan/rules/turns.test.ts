@@ -1,7 +1,10 @@
 import { describeTurn } from './fleet-situations.ts';
 
-/** The edge cases of each rule: a fleet, and what its first cluster waits for. Each row needs a condition that the other tests do not. */
-const RULES = {
+/**
+ * Recorded behaviour: a fleet, and what its first cluster waits for.
+ * A search chose these rows and recorded the results, so a row detects a change but may itself be wrong. Do not generate more.
+ */
+const RECORDED = {
   'a removal, or a return to a proven revision, needs no test': {
     'invalid policy | waiting': 'starts',
     'wants none, wave 1 | down without a policy': 'starts',
@@ -49,7 +52,7 @@ const RULES = {
   },
 };
 
-describe.each(Object.entries(RULES))('%s', (_, rows) => {
+describe.each(Object.entries(RECORDED))('recorded behaviour: %s', (_, rows) => {
   test.each(Object.entries(rows))('%s: %s', (situation, expected) =>
     expect(describeTurn(situation)).toBe(expected),
   );
