@@ -22,6 +22,8 @@ import { type Layout, listNotes } from './notes.ts';
 export interface Rollout {
   clusters: readonly ClusterState[];
   halts: readonly HaltState[];
+  /** The unreachable clusters of all rollouts, because an outage is not confined to one revision. */
+  unreachable: readonly ClusterState[];
 }
 
 /** The operator needs a moment to report that a wait has ended. */
@@ -35,9 +37,20 @@ export function formatHeading(rollout: Rollout, layout: Layout, printed = new Se
     formatParagraphs('Policy:  ', [describeSubject(rollout, layout)]),
     formatParagraphs('Status:  ', wrapLines(describeStatus(rollout), FLEET_COLUMNS - 'Status:  '.length)),
     formatParagraphs('Why:     ', why, printed),
-    formatParagraphs('Next:    ', next, printed),
+    formatParagraphs('Next:    ', [...suggestNetworkCheck(rollout, layout), ...next], printed),
     formatParagraphs('Details: ', listNotes(remarks, layout), printed),
   ].join('');
+}
+
+export function isUnreachable(cluster: ClusterState): boolean {
+  return cluster.isUnreachable === true && !cluster.ok;
+}
+
+function suggestNetworkCheck({ clusters, unreachable }: Rollout, { isAcrossNamespaces }: Layout): string[] {
+  if (unreachable.length < 2 || !clusters.some(isUnreachable)) return [];
+  return [
+    `Check the network first: the API servers of ${listNames(unreachable, isAcrossNamespaces)} are unreachable. A revert restarts control planes, so continue only if the network works.`,
+  ];
 }
 
 export function isHalted({ clusters, halts }: Rollout): boolean {

@@ -122,6 +122,7 @@ export function deriveReportedState(
     wave,
     wait: isCurrent ? readWait(findOwnCondition(report)) : null,
     ...findWindowWait(verdict.state, { deployment, now }),
+    ...(verdict === API_SERVER_DOWN && { isUnreachable: true }),
     ...(isScheduled(verdict.state) && keepsQuorum(deployment) && { obstacle: 'none' }),
   };
 }

@@ -120,6 +120,15 @@ describe('the order of the updates', () => {
     expect(formatOrder([later, forecast({ ...edited, ...parts })!], false).join()).toMatch(text),
   );
 
+  test.each([
+    ['another revision', { wanted: '11111111' }, true],
+    ['the same revision', {}, false],
+    ['a revision that updates no cluster', { wanted: '11111111', willRoll: false }, false],
+  ])('warns about separate rollouts only if they exist: a second policy with %s', (_, parts, isWarned) => {
+    const text = formatOrder([later, { ...later, name: 'd', policy: 'q', ...parts }], false).join();
+    expect(text.includes('These 2 rollouts share no canary and no waves')).toBe(isWarned);
+  });
+
   test('folds 1,000 clusters, and promises no time', () => {
     const [text = ''] = formatOrder(
       Array.from({ length: 1000 }, (_, index) => ({ ...later, name: `c${index}` })),

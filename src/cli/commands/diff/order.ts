@@ -19,7 +19,7 @@ const NOT_UPDATED = Infinity;
 export function formatOrder(clusters: readonly EditImpact[], isAcrossNamespaces: boolean): string[] {
   const printed = new Set<string>();
   const revisions = Map.groupBy(clusters, ({ policy, wanted }) => policy && (wanted ?? `/${policy}`));
-  return [...revisions.values()].map((group) => {
+  const orders = [...revisions.values()].map((group) => {
     const steps = [...Map.groupBy(group, getStep)].sort(([a], [b]) => a - b);
     const lastWave = steps.findLast(([step]) => step !== NOT_UPDATED)?.[0];
     const sections = steps.map(([step, members]) => ({
@@ -32,6 +32,18 @@ export function formatOrder(clusters: readonly EditImpact[], isAcrossNamespaces:
       formatParagraphs('Note: ', listRemarks(group, isAcrossNamespaces), printed).replace(/^./, '\n$&'),
     ].join('');
   });
+  return [...orders, ...warnAboutSeparateRollouts(clusters)];
+}
+
+function warnAboutSeparateRollouts(clusters: readonly EditImpact[]): string[] {
+  const updated = clusters.filter((cluster) => getStep(cluster) !== NOT_UPDATED);
+  const { size } = new Set(updated.flatMap(({ wanted }) => wanted ?? []));
+  if (size < 2) return [];
+  return [
+    formatParagraphs('Note: ', [
+      `These ${count(size, 'rollout')} share no canary and no waves, because their revisions differ. The same mistake can break a cluster in each. To test it once, change one policy first.`,
+    ]),
+  ];
 }
 
 function getStep({ reason, schedule, willRoll }: EditImpact): number {

@@ -1,7 +1,9 @@
 import { joinSentences } from '../../../../text/format.ts';
 import { findPolicyName } from '../../facts/deployed-state.ts';
+import { isBrokenBy } from '../../facts/record.ts';
 import { isFinished, isInProgress, NO_POLICY } from '../../objects/changes.ts';
 import { getReferenceField } from '../../objects/cluster-deployment.ts';
+import { isSuspect } from '../../order/summary.ts';
 import type { Assessment } from '../../progress/assess.ts';
 
 /** This module advises how to get away from a bad revision. With KCM's CRD, policies are immutable and cannot simply be edited. */
@@ -10,7 +12,7 @@ import type { Assessment } from '../../progress/assess.ts';
 export function suggestWayBack(cluster: Assessment): string {
   const { assignable, deployment, isObserver, record } = cluster;
   if (!isObserver && assignable === undefined)
-    return `${suggestPolicyFix(cluster)} This cluster gets the fix first.`;
+    return `${suggestPolicyFix(cluster)} ${describeFixOrder(cluster)}`;
   const previous =
     record?.earlier.find(({ hash, phase }) => hash !== record.hash && isFinished(phase))?.hash ?? NO_POLICY;
   if (isObserver)
@@ -24,11 +26,27 @@ export function suggestWayBack(cluster: Assessment): string {
   if (previous !== NO_POLICY)
     return `${suggestReference(cluster, previous)} This cluster gets that change first.`;
   return joinSentences(
-    `Reference a working policy in ${getReferenceField(deployment)}. This cluster gets that change first.`,
+    `Reference a working policy in ${getReferenceField(deployment)}.`,
+    describeFixOrder(cluster, 'that change'),
     'Removing the annotation keeps this policy.',
     warnAboutEtcd(cluster),
     `To go back to no policy, remove the annotation, in Git if it is set there, and then run "kubectl patch clusterdeployment -n ${deployment.namespace} ${deployment.name} --type=merge -p 'spec: {auditPolicy: null}'".`,
   );
+}
+
+/** Among the clusters that a revision has broken, only the one that its halt names is sure to go first. */
+function describeFixOrder(cluster: Assessment, fix = 'the fix'): string {
+  const recorded = cluster.fleet?.recorded;
+  const isFirst = recorded?.halt ? isBrokenBy(cluster, recorded.halt) : isSuspect(recorded);
+  return isFirst ? `This cluster gets ${fix} first.` : 'Another cluster may have to test a fix first.';
+}
+
+/** Reports whether the API server is unreachable, and no new node is seen to have failed. */
+export function mayBeNetworkOutage({ controlPlane }: Assessment): boolean {
+  const { isApiServerDown, isHosted, mayHaveFailedNode, nodes } = controlPlane;
+  // An outage also makes Machines unready that have replaced all old Machines, and so have started before.
+  const haveAllStarted = !isHosted && nodes?.hasOutdated === false && nodes.joining === undefined;
+  return isApiServerDown && (nodes === undefined || !mayHaveFailedNode || haveAllStarted);
 }
 
 /** Advises a cluster that a halt keeps on its current revision. That revision is not named, because the cluster may be several edits behind. */

@@ -294,3 +294,10 @@ test.each([
   expect(planReason(given)).toBe('NotConsumed');
   expect(planMessage(given)).toContain(sentence);
 });
+
+test('only the cluster that a halt names is promised the fix', () => {
+  const describeHaltedBy = (key: string) =>
+    planMessage(cluster(broken(), { ...pastDeadline, fleet: fleet({ recorded: haltedBy(key) }) }));
+  expect(describeHaltedBy('ns/c')).toContain(FIRST);
+  expect(describeHaltedBy('ns/a')).toMatch(/policy\. Another cluster may have to test a fix first\.$/);
+});

@@ -1,0 +1,48 @@
+import { at, getString } from '../../../../../src/api/json.ts';
+import { listHalts } from '../../../../../src/cli/fleet/halt-state.ts';
+import { formatOverview } from '../../../../../src/cli/fleet/overview.ts';
+import { readFleet } from '../../../../../src/cli/fleet/read-fleet.ts';
+import { selectClusters } from '../../../../../src/cli/fleet/selection.ts';
+import { buildForecastSettings, type Session } from '../../../../../src/cli/fleet/session.ts';
+import { KubeClient } from '../../../../../src/framework/kube/client.ts';
+import { KubeError } from '../../../../../src/framework/kube/errors.ts';
+import type { RolloutModel } from './model.ts';
+
+const LISTED =
+  /\/(clusterdeployments|clusterauditpolicies|helmreleases|clusters|configmaps|controllerrevisions|clusterauditreports)$/;
+
+/** Returns what `status -A` prints for the model's objects. */
+export async function printStatus(model: RolloutModel): Promise<string> {
+  const fleet = await readFleet(connect(model), { namespace: undefined, isReadOnly: true });
+  const settings = buildForecastSettings({ assumeKubernetesVersion: { major: 1, minor: 34 } });
+  const clusters = await selectClusters(fleet, { namespace: undefined, names: [] }, settings);
+  const layout = { size: 'listed', isAcrossNamespaces: true, nowMs: model.clock.now() } as const;
+  return formatOverview(clusters, (await listHalts(fleet, clusters)) ?? [], layout);
+}
+
+function connect(model: RolloutModel): Session {
+  const client = new KubeClient({
+    fieldManager: 'plugin',
+    transport: {
+      request: ({ path, query }) => {
+        const body = read(model, path, getString(query, 'labelSelector') ?? '');
+        if (body === undefined) throw new KubeError({ code: 'NotFound', message: path });
+        return Promise.resolve({ status: 200, headers: {}, body });
+      },
+    } as ConstructorParameters<typeof KubeClient>[0]['transport'],
+  });
+  return { client, clock: model.clock, address: 'model', namespace: 'ns' };
+}
+
+function read({ api, hasKcm }: RolloutModel, path: string, selector: string): unknown {
+  if (path.endsWith('/customresourcedefinitions')) throw new KubeError({ code: 'Forbidden', message: path });
+  const served = ['clusterdeployments', 'clusterauditpolicies', ...(hasKcm ? ['managements'] : [])];
+  if (/^\/apis\/[^/]+\/[^/]+$/.test(path)) return { resources: served.map((name) => ({ name })) };
+  const [, plural] = LISTED.exec(path) ?? [];
+  if (plural === undefined) return api.objects.get(path) ?? api.read(path, selector);
+  const items = [...api.objects]
+    .filter(([key]) => !api.pending.has(key) && key.split('/').at(-2) === plural)
+    .map(([, object]) => object)
+    .filter((object) => selector === '' || at(object, 'metadata', 'labels') !== undefined);
+  return { metadata: { resourceVersion: '1' }, items };
+}
