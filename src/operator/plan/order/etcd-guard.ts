@@ -54,6 +54,8 @@ function findHiddenMachines(cluster: Assessment): EtcdRisk | undefined {
   // A rebuild from Git removes every trace of an earlier rollout, so a missing record proves nothing.
   const hasChanged = record ? record.stateBefore !== 'new' : cluster.isInstalled;
   if (isUnanswered && capiCluster?.nodes.present === undefined && hasChanged) return 'readable';
+  const isUncounted = missingPermission !== undefined && capiCluster?.nodes.present === undefined;
+  if (isUncounted && hasChanged && !isFinished(cluster.rollout.phase)) return 'hidden';
   return isUnreadable || (nodes === 'silent' && hasChanged) ? 'hidden' : undefined;
 }
 

@@ -82,7 +82,10 @@ export function chooseCanary(
       ['nobody saw what broke the cluster', reason === 'ControlPlaneUnwell' && !cluster.isObservable],
     ] as const;
     const [cause] = causes.find(([, isTrue]) => isTrue) ?? [];
-    if (cause === undefined && !ASKS_FOR_CANARY.includes(reason)) continue;
+    // A broken cluster reports its health as the reason, and the lost test in its message.
+    const asksForCanary =
+      ASKS_FOR_CANARY.includes(reason) || message.includes('its test on another cluster cannot finish');
+    if (cause === undefined && !asksForCanary) continue;
     if (cause !== undefined)
       invariants.report(
         `a good revision waits for a person, because ${cause}`,

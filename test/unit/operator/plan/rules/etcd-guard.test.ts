@@ -74,6 +74,11 @@ const PAIRS: Record<string, Record<string, Pair>> = {
     },
   },
   'Machines that cannot be read': {
+    'without a permission or a count, an unfinished update may have left a Machine': {
+      both: 'B failed, wants A, one node, forbidden',
+      stricter: ['no counts', 'etcd readable, polled'],
+      milder: ['', 'starts'],
+    },
     'the count of the Cluster reveals an extra Machine': {
       both: 'B failed, wants A, RKE2, unreadable',
       stricter: ['dead node', 'etcd readable health, polled'],
