@@ -35,6 +35,8 @@ const WAIT = 'audit_policy_longest_wait_seconds{}';
 const AWAITING = 'audit_policy_clusters_awaiting_canary{}';
 const RECORDS_NOTHING =
   'audit_policy_cluster_problem{problem="records-nothing",cluster_namespace="fleet",cluster_name="a"}';
+const STUCK = RECORDS_NOTHING.replace('records-nothing', 'stuck');
+const STARTED = 'process_start_time_seconds{}';
 const MINIMUM = 'audit_policy_minimum_problems{}';
 const EXPIRY = 'audit_policy_webhook_certificate_expiry_timestamp_seconds{}';
 const LOST = 'apiserver_audit_error_total{pod="a",instance="node-1"}';
@@ -136,8 +138,30 @@ export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCa
     ],
   },
   AuditPolicyOperatorDown: {
-    fires: [{ when: 'no replica is up', series: OPERATOR_GONE, minutes: 25 }],
+    fires: [
+      { when: 'no replica is up', series: OPERATOR_GONE, minutes: 25 },
+      {
+        when: 'both replicas answer only between back-offs',
+        series: { 'up{}': '1 0x4 '.repeat(9).trim() },
+        minutes: 30,
+      },
+      {
+        when: 'both replicas keep restarting between two scrapes',
+        series: { [STARTED]: '1x11 2x11 3x11 4x11' },
+        minutes: 47,
+      },
+    ],
     isSilent: [
+      {
+        when: 'the operator is upgraded, and then rolled back',
+        series: { 'up{}': '1x5 0 stale', 'up{pod="c"}': '_x4 0 1x6 0 stale', 'up{pod="d"}': '_x10 0x2 1x60' },
+        minutes: 60,
+      },
+      {
+        when: 'both replicas restart once',
+        series: { 'up{}': '1x5 0 1x60', [STARTED]: '1x6 2x60' },
+        minutes: 60,
+      },
       { when: 'one replica is up', series: { 'up{}': '_x200', 'up{pod="c"}': '1x30' }, minutes: 30 },
       { when: 'the outage is short', series: { 'up{}': '0x8 1x30' }, minutes: 30 },
     ],
@@ -252,6 +276,19 @@ export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCa
   AuditPolicyRolloutStalled: {
     fires: [
       { when: 'no cluster finishes', series: { [clusters('RollingOut')]: '1x130' }, minutes: 121 },
+      ...Object.entries({
+        'one cluster is created': '50x110 51x90',
+        'others keep finishing': '50+1x200',
+      }).map(([event, succeeded]) => ({
+        when: `an update is stuck while ${event}`,
+        series: {
+          [clusters('RollingOut')]: '1x200',
+          [STUCK]: '_x30 1x170',
+          [clusters('Succeeded')]: succeeded,
+        },
+        minutes: 150,
+        labels: { cluster_namespace: 'fleet', cluster_name: 'a' },
+      })),
       {
         when: 'one cluster cannot start while others come and go',
         series: { [clusters('ControlPlaneUnwell')]: '1x150', [clusters('Succeeded')]: '1x50 2x50 1x50' },

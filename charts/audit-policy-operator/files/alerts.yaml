@@ -1,13 +1,19 @@
-# The template replaces SELECTOR by the labels of this release's metrics.
+# The template replaces SELECTOR by the labels of this release's metrics, and adds the label namespace to each alert.
 # Every replica exports the gauges, so the rules take their maximum, not their sum.
 - alert: AuditPolicyOperatorDown
-  expr: absent(up{SELECTOR} == 1)
+  # A Pod in a crash loop answers now and then, so it does not count. An upgrade creates new Pods, which have new series.
+  expr: |
+    absent(
+      up{SELECTOR} == 1
+        unless changes(up{SELECTOR}[30m]) > 3
+        unless changes(process_start_time_seconds{SELECTOR}[1h]) > 2
+    )
   for: 10m
   labels:
     severity: warning
   annotations:
-    summary: audit-policy-operator does not answer.
-    description: Clusters keep their audit policies, but the operator delivers, repairs and reports nothing. Beside KCM, policies can be neither created nor changed. Run `kubectl audit-policy check`, and check the Pods of Deployment audit-policy-operator.
+    summary: audit-policy-operator does not answer, or keeps restarting.
+    description: Clusters keep their audit policies, but the operator delivers, repairs and reports nothing. Beside KCM, policies can be neither created nor changed. Run `kubectl audit-policy check`, and check the Pods of Deployment audit-policy-operator. After a crash loop, the alert can last for another hour.
 - alert: AuditPolicyOperatorNoLeader
   expr: sum(audit_policy_leader{SELECTOR}) < 1
   for: 5m
@@ -81,28 +87,31 @@
     description: Run `kubectl audit-policy status -A` to see the writer and the next step.
 - alert: AuditPolicyRolloutFailed
   # The second term covers a halt whose broken cluster is gone. The third keeps an alert firing while the operator has no leader.
+  # With the shorter "or on ()", VictoriaMetrics pages again for a cluster that has just been repaired.
   expr: |
     max by (cluster_namespace, cluster_name) (audit_policy_cluster_problem{SELECTOR,problem="failed"})
-      or on () max(audit_policy_clusters{SELECTOR,state=~"RolloutFailed|ChangeHalted"}) > 0
+      or max(audit_policy_clusters{SELECTOR,state=~"RolloutFailed|ChangeHalted"}) > 0
+        unless on () max(audit_policy_cluster_problem{SELECTOR,problem="failed"})
       or max by (cluster_namespace, cluster_name) (ALERTS{alertname="AuditPolicyRolloutFailed",alertstate="firing"})
         unless on () max(audit_policy_leader{SELECTOR}) == 1
   labels:
     severity: critical
   annotations:
     summary: The rollout of an audit policy has failed on {{ with $labels.cluster_name }}cluster {{ $labels.cluster_namespace }}/{{ . }}{{ else }}some clusters{{ end }}.
-    description: A control plane may be down. Run `kubectl audit-policy status {{ with $labels.cluster_name }}-n {{ $labels.cluster_namespace }} {{ . }}{{ else }}-A{{ end }}` to see the error and the next step. Usually that is to correct the policy or, beside KCM, to reference the previous policy again.
+    description: A control plane may be down, or an unrelated problem, such as a cloud quota, blocks its update. Run `kubectl audit-policy status {{ with $labels.cluster_name }}-n {{ $labels.cluster_namespace }} {{ . }}{{ else }}-A{{ end }}` to see the cause and the next step.
 - alert: AuditPolicyRolloutStalled
   # A large fleet always has a cluster in progress, so a rollout counts as stalled only while no cluster finishes.
-  # A change that cannot start counts in any case, or short-lived clusters would hide it.
+  # A stuck update and a change that cannot start count in any case, or other clusters would hide them.
   expr: |
-    max(audit_policy_clusters{SELECTOR,state=~"RollingOut|RollInProgress"}) > 0
-      and max(changes(audit_policy_clusters{SELECTOR,state="Succeeded"}[5m])) == 0
+    max by (cluster_namespace, cluster_name) (audit_policy_cluster_problem{SELECTOR,problem="stuck"})
+      or max(audit_policy_clusters{SELECTOR,state=~"RollingOut|RollInProgress"}) > 0
+        and max(changes(audit_policy_clusters{SELECTOR,state="Succeeded"}[5m])) == 0
       or max(audit_policy_clusters{SELECTOR,state=~"TopologyPending|HelmReleasePending|HelmReleaseSuspended|ControlPlanePaused|ControlPlaneUnwell"}) > 0
   for: 2h
   labels:
     severity: warning
   annotations:
-    summary: A change of an audit policy has made no progress for two hours.
+    summary: A change of an audit policy has made no progress for two hours on {{ with $labels.cluster_name }}cluster {{ $labels.cluster_namespace }}/{{ . }}{{ else }}some clusters{{ end }}.
     description: Run `kubectl get clusterdeployments -A` or, beside KCM, `kubectl get clusterauditreports -A` to find the clusters. `kubectl audit-policy status -A` shows what they wait for, such as a Machine, a paused cluster or Flux.
 - alert: AuditPolicyCanaryBlocked
   expr: max(audit_policy_clusters_awaiting_canary{SELECTOR}) > 0
@@ -139,7 +148,8 @@
   # The second term covers an operator older than 0.7.0.
   expr: |
     max by (cluster_namespace, cluster_name) (audit_policy_cluster_problem{SELECTOR,problem="unaudited"})
-      or on () max(audit_policy_clusters{SELECTOR,state=~"NotConsumed|NothingRecorded"}) > 0
+      or max(audit_policy_clusters{SELECTOR,state=~"NotConsumed|NothingRecorded"}) > 0
+        unless on () max(audit_policy_cluster_problem{SELECTOR,problem="unaudited"})
       or max by (cluster_namespace, cluster_name) (ALERTS{alertname="AuditPolicyNotConsumed",alertstate="firing"})
         unless on () max(audit_policy_leader{SELECTOR}) == 1
   for: 2m

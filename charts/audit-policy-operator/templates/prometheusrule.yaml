@@ -17,11 +17,7 @@ spec:
   groups:
     - name: audit-policy-operator
       rules:
-        {{- $selector := printf "{namespace=%q,service=%q" .Release.Namespace (printf "%s-metrics" $fullname) }}
-        {{- /* Flux is optional for a fleet that uses ClusterClasses. */}}
-        {{- $targets := ternary `kind="clusters"` `kind="helmreleases"` (eq (.Values.clusterClass).enabled true) }}
-        {{- $maxWait := printf "> %v * 86400" ($rule.maxWaitDays | default 15) }}
-        {{- .Files.Get "files/alerts.yaml" | replace "{SELECTOR" $selector | replace `kind="helmreleases"` $targets | replace "> 15 * 86400" $maxWait | nindent 8 }}
+        {{- include "audit-policy-operator.alertRules" . | nindent 8 }}
 {{- end }}
 {{- end }}
 {{- end }}

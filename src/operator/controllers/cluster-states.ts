@@ -3,6 +3,7 @@ import { REASONS } from '../../api/reasons.ts';
 import { REPORT_CONDITION, REPORT_REASONS } from '../../api/report-reasons.ts';
 import { ROLLED_OUT } from '../../api/rolled-out.ts';
 import { hasOpenGap, isFinished, type RolloutEntry } from '../plan/objects/changes.ts';
+import { DEFAULT_SETTINGS } from '../plan/defaults.ts';
 import { isManaged } from '../plan/facts/control-plane.ts';
 import { getDesiredHash, isObserver } from '../plan/facts/deployed-state.ts';
 import { isLossReason } from '../plan/facts/last-report.ts';
@@ -35,17 +36,25 @@ export function countByState(clusters: Iterable<Cluster>): Map<string, number> {
   return counts;
 }
 
-/** Lists the clusters that have failed or stopped auditing. A cluster whose repair fails has both problems. */
-export function listProblems(clusters: readonly Cluster[]): ClusterProblem[] {
+/** Lists the clusters that have failed, are stuck or have stopped auditing. A cluster can have two of these problems. */
+export function listProblems(clusters: readonly Cluster[], now: number): ClusterProblem[] {
   return clusters.flatMap((cluster) => {
     const { auditPolicy, deleting, name, namespace } = cluster.deployment;
     const state = readState(cluster);
     const hasGap = auditPolicy !== undefined && !deleting && hasOpenGap(readHistory(cluster));
     const problems: ClusterProblem[] = [];
     if (state === 'RolloutFailed') problems.push({ problem: 'failed', namespace, name });
+    if (!deleting && isStuck(state, readHistory(cluster), now))
+      problems.push({ problem: 'stuck', namespace, name });
     if (isLossReason(state) || hasGap) problems.push({ problem: 'unaudited', namespace, name });
     return problems;
   });
+}
+
+/** The age of an update counts too, because its deadline grows with each node, and starts again with each operator process. */
+function isStuck(state: string, [last]: readonly RolloutEntry[], now: number): boolean {
+  if (state !== 'RollingOut' && state !== 'RollInProgress') return false;
+  return last?.phase !== 'rolling' || now - last.sinceMs >= DEFAULT_SETTINGS.rollDeadlineMs;
 }
 
 /**

@@ -84,7 +84,7 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
     clusters: () => countByState(observeAll()),
     problems: () => {
       const clusters = observeAll();
-      return [...listProblems(clusters), ...listContradictions(clusters)];
+      return [...listProblems(clusters, clock.now()), ...listContradictions(clusters)];
     },
     longestWaitSeconds: () => measureLongestWait(observeAll()),
     clustersAwaitingCanary: () => controllers?.countAwaitingCanary() ?? 0,

@@ -16,9 +16,13 @@ import {
 import { NAMESPACE, findOnly, RELEASE, set, renderChart } from '../../support/chart.ts';
 import { asArray, dig } from '../../support/json.ts';
 import { ensurePromtool } from '../../tools/promtool.ts';
+import { CASES } from '../../unit/operator/controllers/disturbances/cases.ts';
+import { playCase } from '../../unit/operator/controllers/disturbances/play.ts';
+import { Alerts } from '../../unit/operator/controllers/rollout-model/alerts.ts';
 
 interface Rule {
   alert: string;
+  labels: Record<string, string>;
   annotations: Record<string, string>;
 }
 
@@ -117,6 +121,16 @@ test('alert annotations use only labels that the alert has', () => {
   }
 });
 
+test("every alert of the chart has the operator's namespace, by which Alertmanager routes", async () => {
+  expect(rules.filter(({ labels }) => labels.namespace !== NAMESPACE).map(({ alert }) => alert)).toEqual([
+    'AuditEventsLost',
+  ]);
+  const failed = { series: { [clusters('RolloutFailed')]: '1x5' }, minutes: 5 };
+  expect(await runPromtool(failed, 'count by (namespace) (ALERTS)', [{ namespace: NAMESPACE }])).toBe(
+    'SUCCESS',
+  );
+});
+
 describe.each(Object.entries(ALERT_CASES))('%s', (alertname, { fires, isSilent }) => {
   test.each(fires)('the alert fires when $when', async (each) => {
     expect(await runPromtool(each, FIRING, [{ alertname, ...each.labels }])).toBe('SUCCESS');
@@ -184,6 +198,63 @@ describe('cluster states', () => {
       CLUSTER_STATES.map((state) => [clusters(state), state in SILENT_STATES ? '1x200' : '0x200']),
     );
     expect(await runPromtool({ series, minutes: 180 }, buildFiringQuery(180), [], '5m')).toBe('SUCCESS');
+  });
+});
+
+describe.each([
+  ['a quiet fleet', false],
+  ['a fleet that keeps changing', true],
+])('the model and promtool agree about %s', (_, isBusy) => {
+  const MODELLED = [...Object.keys(ALERTED_STATES), 'AuditPolicyCanaryBlocked'];
+
+  /** Plays a case. Returns its metrics, and the model's own answer as the series `expected`. */
+  async function recordCase(name: string): Promise<Pick<AlertCase, 'series' | 'minutes'>> {
+    const samples: Map<string, number>[] = [];
+    let alerts: Alerts | undefined;
+    await playCase(
+      CASES.find((each) => each.name === name)!,
+      {
+        onMinute: ({ model }) => {
+          alerts ??= new Alerts(model, { isBusy });
+          const sample = new Map([
+            ['audit_policy_clusters_awaiting_canary{}', model.clustersAwaitingCanary ?? 0],
+            ['audit_policy_leader{pod="a"}', 1],
+          ]);
+          for (const [state, count] of model.clustersByState)
+            sample.set(clusters(state), count + (isBusy && state === 'Succeeded' ? 10 * samples.length : 0));
+          for (const { name, namespace, problem } of model.problems)
+            sample.set(
+              `audit_policy_cluster_problem${formatLabels({ problem, cluster_namespace: namespace, cluster_name: name })}`,
+              1,
+            );
+          for (const alertname of alerts.evaluate()) sample.set(`expected${formatLabels({ alertname })}`, 1);
+          samples.push(sample);
+        },
+      },
+    );
+    const names = [...new Set(samples.flatMap((sample) => [...sample.keys()]))];
+    const series = names.map(
+      (key) => [key, samples.map((sample) => sample.get(key) ?? 'stale').join(' ')] as const,
+    );
+    return { series: Object.fromEntries(series), minutes: samples.length - 1 };
+  }
+
+  test.each([
+    ['nothing / bad-before / kcm-k0s', 'RolloutFailed'],
+    ['Machines get no host (canary) / good-written / flux-kubeadm', 'RolloutFailed'],
+    ['the Cluster is paused for hours (all) / good-production / flux-kubeadm', 'RolloutStalled'],
+    ['the control plane is unreadable for hours (all) / good-before / class-kubeadm', 'RolloutStalled'],
+    ['the providers are idle for hours / good-written / flux-hosted', 'CanaryBlocked'],
+    ['the audit flags are removed (canary) / good-soaking / flux-kubeadm', 'NotConsumed'],
+    ['the window of the canary is invalid / good-before / flux-rke2', 'NotDelivered'],
+  ])('%s raises AuditPolicy%s', async (name, alert) => {
+    const history = await recordCase(name);
+    expect(Object.keys(history.series)).toContain(`expected{alertname="AuditPolicy${alert}"}`);
+    const real = `group by (alertname) (ALERTS{alertstate="firing",alertname=~"${MODELLED.join('|')}"})`;
+    const modelled = 'group by (alertname) (expected)';
+    // Prometheus 3 leaves the oldest sample out of a range, which moves one alert by a minute.
+    const differing = `count_over_time(((${real} unless ${modelled}) or (${modelled} unless ${real}))[${history.minutes}m:1m]) > 1`;
+    expect(await runPromtool(history, differing, [])).toBe('SUCCESS');
   });
 });
 

@@ -25,7 +25,7 @@ const MAX_SILENT_MINUTES = 155;
  */
 export async function playCase(
   { disturbance, fleet, moment }: Case,
-  observers: Observers = {},
+  observers: Observers & { onMinute?: (play: Simulation) => void } = {},
 ): Promise<string[]> {
   const { addedClusters = [], badEditAfterMinutes = Infinity, badFixes } = disturbance;
   const added = Object.fromEntries(addedClusters.map((name) => [name, FLEETS[fleet]!.production!]));
@@ -69,6 +69,7 @@ export async function playCase(
       if (victims.size > 0 && !isBad && model.now > 46 && model.now % 5 === 0)
         for (const cluster of play.clusters) followAdvice(model, cluster);
       await play.advanceMinute();
+      observers.onMinute?.(play);
       if (waits.isSilent()) found.add(SILENT_WAIT);
     }
     if (isBehind(play)) {
@@ -122,7 +123,7 @@ class WaitWatcher {
 
   constructor(play: Simulation) {
     this.#play = play;
-    this.#alerts = new Alerts(play.model);
+    this.#alerts = new Alerts(play.model, { isBusy: true });
   }
 
   /** Call this once per minute. A hold or pause needs no alert, and a missing operator has its own. */
