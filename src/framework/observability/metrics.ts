@@ -236,6 +236,11 @@ export class Metrics {
       registers: [this.#registry],
       collect: () => memory.set(process.memoryUsage.rss()),
     });
+    new Gauge({
+      name: 'process_start_time_seconds',
+      help: 'When the process started, in seconds since the epoch.',
+      registers: [this.#registry],
+    }).set(Math.round(performance.timeOrigin / 1000));
     const lag: Gauge = new Gauge({
       name: 'nodejs_eventloop_lag_seconds',
       help: 'Delay of the event loop, measured at the scrape.',

@@ -104,6 +104,7 @@ describe('metrics and logs', () => {
       'audit_policy_watch_age_seconds{kind="configmaps"}',
       'audit_policy_watch_age_seconds{kind="customresourcedefinitions"}',
       'process_resident_memory_bytes',
+      'process_start_time_seconds',
     ])
       expect([series, (await readMetric(process, series)) > 0]).toEqual([series, true]);
     const { text } = await process.get('metrics', '/metrics');

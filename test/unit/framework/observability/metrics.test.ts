@@ -220,6 +220,7 @@ test('counters are exported, and the certificate expiry metric appears only once
     'audit_policy_webhook_certificate_expiry_timestamp_seconds 1798761600',
   ])
     expect(text).toContain(`\n${line}\n`);
+  expect(text).toMatch(/\nprocess_start_time_seconds \d{10}\n/);
   expect(text).toMatch(/\nprocess_resident_memory_bytes \d{7,}\n/);
 });
 
