@@ -43,9 +43,8 @@ export async function restoreByRunbook(w: World): Promise<void> {
   await follow('helm get values');
   const clusters = await api.list(kinds.capiClusters('fleet'));
   await w.run(`helm uninstall ${RELEASE} -n ${NAMESPACE}`);
-  await until(async () =>
-    assert.ok(!(await api.find(kinds.leases(NAMESPACE, RELEASE)))?.spec?.holderIdentity),
-  );
+  // Without its Role, the operator cannot release its Lease.
+  await api.delete(kinds.leases(NAMESPACE, RELEASE));
   await restoreObjects(w, [kinds.auditPolicies('fleet'), kinds.auditPolicies(SYSTEM), ...RESTORED]);
   await restoreClusters(w, clusters);
   for (const part of ['helm install', 'audit-policy check', 'audit-policy status']) await follow(part);
