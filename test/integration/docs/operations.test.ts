@@ -46,6 +46,7 @@ test('docs/operations.md lists every alert of the chart with its severity', asyn
   const page = await readFile(PAGE, 'utf8');
   for (const { alert, labels } of parse(rules) as { alert: string; labels: { severity: string } }[])
     expect(page).toMatch(new RegExp(`\`${alert}\`[^|\n]*\\| ${labels.severity} `));
+  expect(page).toContain(`Expect \`${(parse(rules) as unknown[]).length}\`, the number of rules.`);
 });
 
 test('the values in docs/operations.md add the ServiceMonitor, the alerts and the dashboard', async () => {
