@@ -6,6 +6,7 @@ import { resemblesOurPrefix, type Setting } from '../../operator/webhook/setting
 import type { Position } from '../../policy/problem.ts';
 import type { PositionMapper } from '../../policy/yaml/text-location.ts';
 import type { Path } from '../../policy/yaml/tree.ts';
+import { hasEncryptedValue } from './encryption.ts';
 import { readSettingOwner, type SettingOwner } from './setting-owners.ts';
 import { isPlaceholder } from './templates.ts';
 
@@ -17,6 +18,8 @@ export interface AnnotationSite extends Setting {
   isRemoved?: boolean;
   /** True if another tool interprets the key and the value, which may be patterns. */
   isForeign?: boolean;
+  /** True in `clusterAnnotations`, which cluster charts put on the Cluster. */
+  isPassedToCluster?: boolean;
   /** Undefined in a patch, and in fields such as `commonAnnotations`. */
   owner?: SettingOwner | undefined;
   position: Position | undefined;
@@ -146,6 +149,7 @@ function readEntry(
       ...readValue(scope, value, path),
       kind: scope.kind,
       owner: scope.owner,
+      isPassedToCluster: path.at(-2) === 'clusterAnnotations' && path.at(-3) === 'config',
       isForeign: scope.context !== 'manifest' || KYVERNO_ANCHOR.test(key),
       position: locate(scope, path),
     },
@@ -160,7 +164,7 @@ function readValue(
 ): Pick<AnnotationSite, 'value' | 'isRemoved' | 'isUnquoted'> {
   if (value === null) return { value: undefined, isRemoved: true };
   if (value === undefined || isPlaceholder(value)) return { value: undefined };
-  if (typeof value === 'string') return { value };
+  if (typeof value === 'string') return { value: hasEncryptedValue(value) ? undefined : value };
   const { column = 1, line = 0 } = object.findPosition(path, 'value') ?? {};
   const written = /^[\w.+-]+/.exec(lines[line - 1]?.slice(column - 1) ?? '')?.[0];
   return {

@@ -3,6 +3,7 @@ import {
   checkSetting,
   isMisplaced,
   isUserKey,
+  listKinds,
   type SettingProblem,
 } from '../../operator/webhook/settings.ts';
 import { withPosition, type Problem } from '../../policy/problem.ts';
@@ -31,7 +32,7 @@ export function checkAnnotations(inputs: readonly Input[]): CheckedAnnotations[]
     ),
   );
   const toProblems = (site: AnnotationSite): Problem[] => {
-    const problem = checkSetting(site) ?? checkQuotes(site);
+    const problem = checkSetting(site) ?? checkEffect(site) ?? checkQuotes(site);
     if (problem === undefined || site.isForeign) return [];
     const severity = harmless.has(site) ? 'warning' : problem.severity;
     return [
@@ -66,6 +67,18 @@ function listHarmless(sites: readonly AnnotationSite[], inputs: readonly Input[]
       isPatchedIn(site) ||
       isSetForAll(site, clusters.get(site.owner?.id ?? '')) !== false,
   );
+}
+
+/** Nothing inherits a setting from these two places. They may be used for other tools too, so this is only a warning. */
+function checkEffect({ isPassedToCluster, key, kind, type }: AnnotationSite): SettingProblem | undefined {
+  const kinds = listKinds(key);
+  const isIgnored = isPassedToCluster ? !kinds.includes('Cluster') : kind === 'Namespace';
+  if (!isUserKey(key) || !isIgnored) return undefined;
+  const place = isPassedToCluster ? 'in spec.config.clusterAnnotations' : 'on a Namespace';
+  return {
+    severity: 'warning',
+    message: `${type} ${quoted(key)} has no effect ${place}. Move it to the metadata of the ${kinds.join(' or ')}`,
+  };
 }
 
 function checkQuotes({ isUnquoted, key, type, value = '' }: AnnotationSite): SettingProblem | undefined {

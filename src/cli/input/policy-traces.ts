@@ -44,11 +44,6 @@ export function mayHoldPolicy(text: string, start = 0, end = text.length, depth 
   });
 }
 
-/** SOPS encrypts even the kind, but leaves the keys of a policy readable. */
-export function hasEncryptedRules(text: string): boolean {
-  return /\brules"?:/.test(text) && /(?:- level|"level"): "?ENC\[/.test(text);
-}
-
 /** Returns undefined for gzip data that cannot be unpacked. */
 function decodeBase64(encoded: string): string | undefined {
   const bytes = Buffer.from(encoded, 'base64');

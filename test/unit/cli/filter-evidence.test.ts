@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { gzipSync } from 'node:zlib';
 import { run, TestFolder } from './run.ts';
 
@@ -82,5 +83,69 @@ describe('the table', () => {
     ['bob', ['system:serviceaccounts:a'], 'pods (as group system:serviceaccounts:a)\n'],
   ])('shows the groups that were added to %s (%#)', async (username, groups, object) => {
     expect(await formatTable({ impersonatedUser: { username, groups } })).toContain(object);
+  });
+
+  const EXEC = '/api/v1/namespaces/shop/pods/web/exec';
+  const DIRECTORY = Array.from(
+    { length: 8 },
+    (_, i) => `activedirectory_group://CN=Team ${i},OU=Groups,DC=example`,
+  );
+
+  test.each([
+    [['system:cattle:authenticated'], 'shop/web -- id\n'],
+    [['a', 'b', 'c'], 'shop/web -- id (as group a, b and 1 more)\n'],
+    [DIRECTORY, 'shop/web -- id (as 8 groups)\n'],
+    [['a', ...DIRECTORY, 'system:masters'], 'shop/web (as group system:masters, a and 8 more) -- id\n'],
+  ])('keeps the command readable beside groups (%#)', async (groups, end) => {
+    expect(
+      await formatTable({ requestURI: `${EXEC}?command=id`, impersonatedUser: { username: 'bob', groups } }),
+    ).toContain(end);
+  });
+
+  const POSE = 'x) through y (dry run)';
+
+  test.each([
+    ['user', { user: { username: POSE } }],
+    ['impersonated user', { impersonatedUser: { username: POSE } }],
+    ['group', { impersonatedUser: { username: 'bob', groups: [POSE] } }],
+    ['address', { sourceIPs: [POSE] }],
+    ['verb', { verb: POSE }],
+    ...Object.entries({
+      URL: `/${POSE}`,
+      resource: `/api/v1/${POSE}`,
+      namespace: `/api/v1/namespaces/${POSE}/pods`,
+      name: `/apis/rbac.authorization.k8s.io/v1/clusterroles/${POSE}`,
+      'proxied path': `/api/v1/nodes/n/proxy/${POSE}`,
+      command: `${EXEC}?command=(dry&command=run)`,
+    }).map(([name, uri]): [string, object] => [name, { requestURI: encodeURI(uri) }]),
+    ['failure', { responseStatus: { code: 500, message: POSE } }],
+  ])('quotes a %s that poses as a mark', async (_, fields) => {
+    const table = await formatTable(fields);
+    expect(table).toContain('(dry');
+    expect(table.replaceAll(/"[^"]*"/g, '')).not.toMatch(/dry|through y/);
+  });
+});
+
+describe.each(['filter', 'simulate'])('%s', (command) => {
+  test('names a file without an event beside a readable log, and passes', async () => {
+    const other = folder.write('older.csv', 'user,verb\nbob,delete\n');
+    const { code, err } = await run([command, folder.write('newer.log', toLine({})), other]);
+    expect(err).toContain(`No audit event found in ${other}.`);
+    expect(code).toBe(0);
+  });
+
+  test("keeps a support bundle's list short, and starts with the likeliest audit log", async () => {
+    folder.write('bundle/audit.log', toLine({}));
+    for (let index = 0; index < 30; index += 1) folder.write(`bundle/a-pod-${index}.log`, 'started\n');
+    folder.write('bundle/audit-1.log.age', 'age\n');
+    expect((await run([command, `${folder.path}/bundle`])).err).toMatch(
+      /found in \S+audit-1\.log\.age, .* and 26 more files/,
+    );
+  });
+
+  test('says how to read a gzip stream that text follows', async () => {
+    const file = folder.write('appended.gz', Buffer.concat([gzipSync(toLine({})), Buffer.from('copied\n')]));
+    expect((await run([command, file])).err).toContain('"gzip -dcf FILE | … -"');
+    expect((await run([command, '-'], { stdin: execFileSync('gzip', ['-dcf', file]) })).code).toBe(0);
   });
 });

@@ -84,3 +84,12 @@ test('--fix says why it does not apply an uncertain suggestion', async () => {
   const { out } = await lintRules('- {level: Metadata, namespaceNames: [a]}', '--fix', '--dry-run');
   expect(out).toContain('not fixed, because the fix is only a guess');
 });
+
+test.each([
+  ['exec', 'exec'],
+  ['attach', 'attach'],
+  ['portforward', 'port-forward'],
+])('AP025 names the command that uses pods/%s', async (subresource, command) => {
+  const stdin = `apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- {level: Metadata, verbs: [create], resources: [{resources: [pods/${subresource}]}]}\n`;
+  expect((await run(['lint', '-'], { stdin })).out).toContain(`records kubectl ${command} only as create`);
+});

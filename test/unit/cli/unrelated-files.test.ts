@@ -38,7 +38,6 @@ test.each([
   ['gzip.yaml', 2, toSecret(gzipSync(RULES))],
   ['annotation.yaml', 2, toUtf16('annotations: {auditpolicy.dev/wave: first}')],
   ['patch.yaml', 2, toUtf16('- {op: remove, path: /spec/policy/rules/0}')],
-  ['sops.yaml', 2, 'kind: ENC[AES256_GCM,data:a]\nrules:\n    - level: ENC[AES256_GCM,data:b]\n'],
   ['at-the-end.yaml', 2, ' '.repeat(32 * MIB - 12) + RULES],
   ['large-document.yaml', 1, `a: ${'-'.repeat(MIB)}\naudit: {rules: [{level: Metadata}]}`],
 ])('%s may hold a policy, so validate exits with %i', async (name, expected, content) => {
@@ -68,4 +67,20 @@ test.each([
   `apiVersion: kustomize.toolkit.fluxcd.io/v1\nspec: {${METADATA.replace('m', 'commonM')}}`,
 ])('an annotation that another tool sets is checked: %s', async (text) => {
   expect((await runBesidePolicy('validate', 'set.yaml', text)).code).toBe(1);
+});
+
+test.each([
+  ['on a Namespace', 'apiVersion: v1\nkind: Namespace\nmetadata: {name: a, annotations: SETTINGS}'],
+  [
+    'in spec.config.clusterAnnotations',
+    'apiVersion: k0rdent.mirantis.com/v1beta1\nkind: ClusterDeployment\nspec: {config: {clusterAnnotations: SETTINGS}}',
+  ],
+])('validate warns about a setting %s, and passes', async (place, text) => {
+  const { code, out } = await runBesidePolicy(
+    'validate',
+    `${place}.yaml`,
+    text.replace('SETTINGS', '{auditpolicy.dev/wave: "1"}'),
+  );
+  expect(out).toContain(`warning: annotation "auditpolicy.dev/wave" has no effect ${place}`);
+  expect(code).toBe(0);
 });

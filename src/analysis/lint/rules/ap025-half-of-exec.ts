@@ -52,7 +52,7 @@ export const rule: LintRule = {
         at: ['rules', rule],
         alsoAt: [['rules', rule, 'verbs']],
         severity: isRequired ? 'error' : 'warning',
-        message: `this rule records kubectl exec only as ${taken}, but ${lost === 'get' ? 'since Kubernetes 1.31 it is a get' : 'before Kubernetes 1.31 it is a create'}`,
+        message: `this rule records kubectl ${witness.request.subresource.replace('portforward', 'port-forward')} only as ${taken}, but ${lost === 'get' ? 'since Kubernetes 1.31 it is a get' : 'before Kubernetes 1.31 it is a create'}`,
         witness,
         ...buildAdvice(context, streamGap),
       },

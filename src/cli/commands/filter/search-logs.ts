@@ -5,7 +5,7 @@ import { formatEventLine } from '../../../logs/search/written-event.ts';
 import { toRecordedEvent } from '../../../logs/simulate/count/read-event.ts';
 import { count } from '../../../text/format.ts';
 import { readEvents, type EventReader } from '../../input/log-events.ts';
-import type { LogFile } from '../../input/log-files.ts';
+import { formatFilesWithoutEvents, type LogFile } from '../../input/log-files.ts';
 import { EXIT, type ExitCode, type Io } from '../../io.ts';
 import { Progress } from '../../output/progress.ts';
 import { Table } from '../../output/table.ts';
@@ -47,12 +47,13 @@ export async function searchLogs(files: readonly LogFile[], query: Query, io: Io
     afterLines,
   };
   try {
-    const others = await readEvents(files, reader, io).finally(async () => {
+    const { others, withoutEvents } = await readEvents(files, reader, io).finally(async () => {
       progress.clear();
       search.rows.end();
       await afterLines();
       for await (const rows of timeline?.read() ?? []) await output.flush(rows);
     });
+    io.err(formatFilesWithoutEvents(withoutEvents));
     if (others > 0) io.err(`${count(others, 'line')} without an audit event skipped.\n`);
   } catch (error) {
     // The downstream process has closed the pipe, as `head` does.
