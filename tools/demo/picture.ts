@@ -9,8 +9,8 @@ const SIZE = { font: 13, column: 7.9, line: 19, margin: 20 };
 const HIGHLIGHTS = [
   [/(?<=^\$ |^ +)kubectl .*/, '#79c0ff'],
   [/✗ (?:Halted|.*failed)/, '#ff7b72'],
-  [/✗ .*rollout halted/, '#e3b341'],
-  [/^✓.*/, '#7ee787'],
+  [/○ Waiting.*/, '#e3b341'],
+  [/\S.* keep revision .*/, '#7ee787'],
   [/^(?:\w+:|CLUSTER .*|Wave .*)/, '#9198a1'],
 ] as const;
 
@@ -22,7 +22,10 @@ export function drawHalt(output: string): string {
   const scene = output.split(/^(?=\$ )/m).find((part) => part.includes('✗ Halted'));
   if (scene === undefined) throw new Error(`the demo shows no halted rollout:\n${output}`);
   const all = scene.split('\n');
-  const lines = all.slice(0, all.findIndex((line) => line.startsWith('✓')) + 1);
+  const lines = all.slice(
+    0,
+    all.findIndex((line) => line.startsWith('✓')),
+  );
   const width = Math.ceil(Math.max(...lines.map(({ length }) => length)) * SIZE.column) + 2 * SIZE.margin;
   const height = lines.length * SIZE.line + 2 * SIZE.margin;
   return [

@@ -85,6 +85,7 @@ export function describeActivity(cluster: ClusterState): Activity {
   const activity = obstacle === 'upgrade' ? waitsFor('a Kubernetes upgrade') : describeState(state);
   const detail = (wait && findWaitDetail(wait)) ?? activity.detail;
   if (activity.group === 'Needs you' || wait?.needsUser) return needsYou(detail);
+  if (state === 'HelmReleasePending' && obstacle === 'needsUser') return needsYou('HelmRelease failed');
   if (changes[0]?.state === 'stuck' || obstacle === 'needsUser') return needsYou('update stuck');
   const isExplained = obstacle === 'none' && (wait !== null || !isScheduled(state));
   const advice = obstacle === 'consent' ? 'step' : isExplained ? 'none' : activity.advice;

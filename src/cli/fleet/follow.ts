@@ -21,7 +21,8 @@ export type ChangeHandler<T> = (changed: readonly T[], all: readonly T[]) => voi
 /**
  * Keeps the cached fleet objects up to date until `signal` is aborted, and reports the items that are new or have changed.
  * @param known the items that were already reported
- * @param onChange receives the changed items, followed by the full list
+ * @param onChange receives the changed items, followed by the full list. It is also called if no item has changed, because a halt or the
+ * operator's health may have.
  */
 export async function follow<T extends NamespacedName>(
   fleet: Fleet,
@@ -50,9 +51,7 @@ export async function follow<T extends NamespacedName>(
     const change = new Promise<void>((resolve) => (wake = resolve));
     try {
       const items = await readItems(fleet);
-      const changed = listChanged(before, items);
-      const isSmaller = items.length < before.length;
-      if (changed.length > 0 || isSmaller) await onChange(changed, items);
+      await onChange(listChanged(before, items), items);
       before = items;
     } catch (error) {
       // Retry after an API error, as the watches do.

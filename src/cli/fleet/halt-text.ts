@@ -1,15 +1,37 @@
 import { isObjectName } from '../../api/names.ts';
+import { NO_POLICY } from '../../operator/plan/objects/changes.ts';
 import { HIDDEN_CLUSTER } from '../../operator/plan/objects/revision.ts';
 import { formatTime } from '../../text/format.ts';
 import type { Paragraph } from '../output/paragraphs.ts';
 import type { HaltState } from './halt-state.ts';
-import { MAX_NAMES, qualifyName } from './names.ts';
+import { listNames, MAX_NAMES, qualifyName } from './names.ts';
 import type { Layout } from './notes.ts';
+import type { ClusterState } from './state/cluster-state.ts';
 
 export function describeHaltCause({ broke }: HaltState, { isAcrossNamespaces }: Layout): string {
   const cluster =
     broke && `cluster ${quote(qualifyName(broke, isAcrossNamespaces))} (${replaceQuotes(broke.error)})`;
   return `The revision broke ${cluster ?? HIDDEN_CLUSTER}.`;
+}
+
+/** Shortens a broken cluster's message by the cause and the advice that the heading of its halt already has. */
+export function omitHaltCause(cluster: ClusterState, halts: readonly HaltState[]): ClusterState {
+  const { message, name, namespace, policy } = cluster;
+  const halt = halts.find(({ broke }) => broke?.name === name && broke.namespace === namespace);
+  if (!halt?.broke || !policy) return cluster;
+  const cause = `Policy "${policy.name}" (revision ${halt.hash}): the update has failed (${halt.broke.error}). `;
+  return { ...cluster, message: message.replace(cause, '').replace('Revert or fix the policy. ', '') };
+}
+
+/** Names the waiting clusters that are known to run another revision than the halted revision. */
+export function describeProtected(waiting: readonly ClusterState[], { isAcrossNamespaces }: Layout): string {
+  const kept = waiting.filter(
+    ({ policy, running }) => running?.hash && running.hash !== NO_POLICY && running.hash !== policy?.hash,
+  );
+  const [hash, other] = new Set(kept.map(({ running }) => running?.hash));
+  if (!hash) return '';
+  const revision = other ? 'their revisions' : `revision ${hash}`;
+  return `${listNames(kept, isAcrossNamespaces)} ${kept.length === 1 ? 'keeps' : 'keep'} ${revision}.`;
 }
 
 /**

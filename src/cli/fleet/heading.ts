@@ -14,7 +14,14 @@ import {
   MARKS,
 } from './activity.ts';
 import type { HaltState } from './halt-state.ts';
-import { describeHaltCause, formatSince, suggestHaltEnd, suggestRevert } from './halt-text.ts';
+import {
+  describeHaltCause,
+  describeProtected,
+  formatSince,
+  omitHaltCause,
+  suggestHaltEnd,
+  suggestRevert,
+} from './halt-text.ts';
 import { listNames, MAX_NAMES } from './names.ts';
 import { type Layout, listNotes } from './notes.ts';
 
@@ -35,9 +42,20 @@ export function formatHeading(rollout: Rollout, layout: Layout, printed = new Se
   const remarks = [...selectByAdvice(rollout.clusters, 'maybe'), ...rollout.clusters.filter(({ ok }) => ok)];
   return [
     formatParagraphs('Policy:  ', [describeSubject(rollout, layout)]),
-    formatParagraphs('Status:  ', wrapLines(describeStatus(rollout), FLEET_COLUMNS - 'Status:  '.length)),
+    formatParagraphs('Status:  ', [
+      ...wrapLines(describeStatus(rollout), FLEET_COLUMNS - 'Status:  '.length),
+      describeProtected(rollout.clusters.filter(waitsForHalt), layout),
+    ]),
     formatParagraphs('Why:     ', why, printed),
-    formatParagraphs('Next:    ', [...suggestNetworkCheck(rollout, layout), ...next], printed),
+    formatParagraphs(
+      'Next:    ',
+      [
+        layout.isOperatorDown ? 'Get the operator running again.' : '',
+        ...suggestNetworkCheck(rollout, layout),
+        ...next,
+      ],
+      printed,
+    ),
     formatParagraphs('Details: ', listNotes(remarks, layout), printed),
   ].join('');
 }
@@ -59,6 +77,16 @@ export function isHalted({ clusters, halts }: Rollout): boolean {
 
 function waitsForHalt({ state }: ClusterState): boolean {
   return state === 'ChangeHalted';
+}
+
+/** A revert or a fix is not to blame for a cluster that was already broken. */
+export function isBrokenByDesired({ changes: [last, previous], policy, state }: ClusterState): boolean {
+  return (
+    state === FAILED_STATE &&
+    last?.state === 'failed' &&
+    last.hash === policy?.hash &&
+    previous?.state !== 'failed'
+  );
 }
 
 export function findRolloutGroup(rollout: Rollout): Group {
@@ -99,11 +127,15 @@ function explainHalt({ clusters, halts }: Rollout, layout: Layout): Explanation 
   const others = clusters.filter((cluster) => !waitsForHalt(cluster) && cluster.state !== FAILED_STATE);
   const unaudited = halted.filter((cluster) => !getTargetState(cluster)?.hash);
   const shown = layout.size === 'all' ? halts : halts.slice(0, MAX_NAMES);
+  // Without the halt and the broken cluster, only the messages of the halted clusters have the cause.
+  const hasCause = halts.length > 0 || failed.some(isBrokenByDesired);
   return {
     why: [
       ...shown.map((halt) => describeHaltCause(halt, layout)),
-      // Without the halt, only the messages of the halted clusters have its cause.
-      ...listNotes([...failed, ...(halts.length === 0 ? halted : [])], layout),
+      ...listNotes(
+        [...failed.map((cluster) => omitHaltCause(cluster, shown)), ...(hasCause ? [] : halted)],
+        layout,
+      ),
       unaudited.length > 0
         ? `${listNames(unaudited, layout.isAcrossNamespaces)}: no policy is deployed, so auditing may be off.`
         : '',
@@ -122,11 +154,14 @@ function explainProgress({ clusters }: Rollout, layout: Layout): Explanation {
     ({ state, wait }) =>
       wait?.for === 'stuckCanary' || state === 'CanaryDeleted' || state === 'TestAbandoned',
   );
-  const advised = clusters.filter(({ wait }) => !hasCanaryStep || wait?.for !== 'waveNewCanary');
+  const advised = clusters
+    .filter(({ wait }) => !hasCanaryStep || wait?.for !== 'waveNewCanary')
+    // A stopped operator has not seen the revert, so its last message still asks for one.
+    .filter(({ delivered, state }) => !(layout.isOperatorDown && state === FAILED_STATE && !delivered));
   const steps = listNotes(selectByAdvice(advised, 'step'), layout);
   return {
     why: describeCauses(clusters, layout),
-    next: steps.length > 0 ? steps : describeNoStep(clusters, layout),
+    next: steps.length > 0 || layout.isOperatorDown ? steps : describeNoStep(clusters, layout),
   };
 }
 

@@ -12,6 +12,7 @@ export interface Layout {
   size: 'folded' | 'listed' | 'all';
   isAcrossNamespaces?: boolean | undefined;
   nowMs: number;
+  isOperatorDown?: boolean;
 }
 
 /** Clusters that share a policy and one of these states usually have the same root cause, so only the first message is printed. */

@@ -93,8 +93,7 @@ function formatOthers(rollouts: readonly Rollout[], layout: Layout): string {
 /** A terminal shows the end of a long output, so the total names the clusters that need a user. Those that only wait for one come last. */
 export function formatTotal(clusters: readonly ClusterState[], { isAcrossNamespaces, size }: Layout): string {
   if (clusters.length === 0) return '';
-  const isFollower = ({ state }: ClusterState) =>
-    Number(state === 'ChangeHalted' || state === 'ChangeQueued');
+  const isFollower = ({ state }: ClusterState) => Number(state === 'ChangeQueued');
   const urgent = clusters
     .filter((cluster) => describeActivity(cluster).group === 'Needs you')
     .sort((a, b) => isFollower(a) - isFollower(b));

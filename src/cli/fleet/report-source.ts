@@ -75,8 +75,7 @@ export function createReportSource(
           if (!isKubeError(error)) throw error;
           return before;
         });
-        const changed = listChanged(before, all);
-        if (changed.length > 0 || all.length < before.length) await onChange(changed, all);
+        await onChange(listChanged(before, all), all);
         before = all;
       }
     },

@@ -2,9 +2,15 @@ import { displayWidth, printableLine } from './terminal.ts';
 
 /** The maximum line width. Only a long cluster name or command can exceed it. */
 export const MAX_COLUMNS = 80;
+const MAX_FLEET_COLUMNS = 100;
 /** The width of `status`, `get` and `diff`, and of their `-o wide`. */
-export const FLEET_COLUMNS = 100;
+export let FLEET_COLUMNS = MAX_FLEET_COLUMNS;
 export const WIDE_COLUMNS = 160;
+
+/** Narrows `FLEET_COLUMNS` for the whole process. A pipe has no width, and some terminals report 0. */
+export function fitToTerminal(columns = 0): void {
+  FLEET_COLUMNS = Math.min(MAX_FLEET_COLUMNS, columns > 0 ? columns : Infinity);
+}
 
 /** Matches what is never wrapped: a quoted command, because users copy it, and a time. */
 const UNBROKEN = /("kubectl [^"]*"|\d{4}-\d\d-\d\d \d\d:\d\d UTC)/;

@@ -284,7 +284,7 @@ test('status fits a halted fleet of three clusters in 20 lines, with its cause a
   skippedMs += 5 * 60_000;
   const out = await eventually(async () => {
     const status = await canary.run('status');
-    expect(status.out).toContain('0 of 3 clusters done, 3 need you');
+    expect(status.out).toContain('0 of 3 clusters done, 1 needs you, 2 waiting');
     return status.out;
   });
   expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(20);
@@ -292,6 +292,39 @@ test('status fits a halted fleet of three clusters in 20 lines, with its cause a
   expect(out).not.toContain('change-now');
   await runPrintedCommand(out, 'kubectl');
   await eventually(async () => expect(await canary.hash()).toBe(good));
+});
+
+test("the wait for a bad edit fails at the halt, and the revert's wait, which starts during the halt, succeeds", async () => {
+  const [c] = await start('c');
+  const startWait = async (...flags: string[]) => {
+    const started = Promise.withResolvers<string>();
+    const args = ['status', '-n', c.namespace, '--watch', '--timeout', '10m', ...flags];
+    const ended = runOn(sharedKubeconfig(), args, { onOut: started.resolve });
+    return { firstOutput: await started.promise, ended };
+  };
+  const bad = await c.apply(() => c.fleet.editPolicy('p', buildRules('pipeline')));
+  const isBad = (hash: string | undefined) => hash === bad;
+  const jobs = [await startWait(), await startWait('-o', 'json')];
+  await c.planes.step('c', { isBad });
+  await waitForCondition(c, 'The provider has been waiting for Machine');
+  skippedMs += 31 * 60_000;
+  for (const { ended } of jobs) {
+    const { code, err } = await ended;
+    expect([code, err]).toEqual([
+      1,
+      expect.stringContaining(`error: revision ${String(bad)} broke a cluster`),
+    ]);
+  }
+
+  const revert = await startWait();
+  expect(revert.firstOutput).toContain('✗ Halted');
+  await c.apply(() => c.fleet.editPolicy('p', buildRules('first')));
+  await c.planes.step('c', { isBad });
+  await waitForStatus(c, 'RollingOut', 'kubectl delete');
+  const [, machine = ''] = /kubectl delete machine -n \S+ (\S+)/.exec((await c.run('status')).out) ?? [];
+  await c.planes.deleteNode('c', machine);
+  await c.planes.step('c', { isBad });
+  expect((await revert.ended).code).toBe(0);
 });
 
 test('status and release say so if an API server goes down after its rollout', async () => {

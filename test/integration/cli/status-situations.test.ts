@@ -9,7 +9,7 @@ import { eventually } from '../../support/eventually.ts';
 import { deploymentManifest, METADATA_RULES, NONE_FOR_BOB, REQUEST_RULES } from '../../support/fleet.ts';
 import { installCrdFiles, installCrds } from '../../support/install-crds.ts';
 import { startKcm, type RunningKcm } from '../../support/kcm-stand-in.ts';
-import { auditPolicies, clusterDeployments, namespaces } from '../../support/kinds.ts';
+import { auditPolicies, clusterDeployments, leases, namespaces } from '../../support/kinds.ts';
 import { createKubeconfig } from '../../support/namespace.ts';
 import { Reader } from '../../support/reader.ts';
 import * as steps from '../../support/rollout-steps.ts';
@@ -154,6 +154,45 @@ test('a soak time', async () => {
   ]);
 });
 
+test('an expired Lease is reported first, and only to users who may read it', async () => {
+  const [namespace, name] = ['audit-policy-system', 'audit-policy-operator'];
+  await s.api.create(namespaces(), { metadata: { name: namespace } });
+  await s.api.create(leases(namespace), { metadata: { name } });
+  const status = (user: string, ...args: string[]) => runOn(user, ['status', '-n', 'fleet', ...args]);
+  const withLease = async (holderIdentity: string, ageSeconds: number, leaseDurationSeconds = 15) => {
+    const renewTime = new Date(Date.now() - ageSeconds * 1000).toISOString().replace('Z', '000Z');
+    await s.api.mergePatch(leases(namespace, name), {
+      spec: { holderIdentity, leaseDurationSeconds, renewTime },
+    });
+    return (await status(controlPlane.kubeconfig)).out;
+  };
+  // A hand-over, a long lease duration, and a clock that is ahead.
+  for (const out of [await withLease('', 0), await withLease('a', 120, 3600), await withLease('a', -600)])
+    expect(out).toMatch(/^Policy: [^]*Nothing to do/);
+  for (const holder of ['a', '']) {
+    const out = await withLease(holder, 120);
+    expect(out).toMatch(/^✗ The operator is not running[^]*\n +kubectl audit-policy check\n/);
+    expect(out).not.toContain('Nothing to do');
+  }
+  const watch = await status(controlPlane.kubeconfig, '--watch', '--timeout', '1s');
+  expect(watch.out.match(/is not running|Nothing to do/g)).toEqual(['is not running']);
+  const json = await status(controlPlane.kubeconfig, '-o', 'json');
+  expect([json.out[0], json.err]).toEqual(['{', expect.stringContaining('is not running')]);
+  const { code, err, out } = await status(tenant);
+  expect(code).toBe(1);
+  expect(out + err).not.toMatch(/lease\b|error/i);
+  await s.api.delete(leases(namespace, name));
+});
+
+test("status names the right command for a policy's name", async () => {
+  for (const user of [controlPlane.kubeconfig, tenant]) {
+    const { err } = await runOn(user, ['status', '-n', 'fleet', 'v2', 'typo']);
+    expect(err.match(/.* is a policy.*/g)).toEqual([
+      '"v2" is a policy. To see its rollout, run "audit-policy-operator status -n fleet".',
+    ]);
+  }
+});
+
 test('a window', async () => {
   await steps.annotate(s, 'prod', 'window', buildWindow(OPENS_AT_MS)['auditpolicy.dev/window']);
   await s.settledWrites();
@@ -188,10 +227,17 @@ test('a blocked canary', async () => {
 });
 
 test('a halt', async () => {
+  const started = Promise.withResolvers<string>();
+  const wait = runOn(tenant, ['status', '-n', 'fleet', 'staging-1', '--watch', '--timeout', '10m'], {
+    onOut: started.resolve,
+  });
+  await started.promise;
   await planes.pause('staging-1', undefined);
+  const { code, err } = await wait;
+  expect([code, err]).toEqual([1, expect.stringContaining(`error: revision ${BAD} broke a cluster`)]);
   await expectStatus(/✗ Halted[^]*Why: [^]*staging-1[^]*Next: /, [
     'update failed',
-    'rollout halted',
-    'rollout halted',
+    'Waiting for the halt to end',
+    'Waiting for the halt to end',
   ]);
 });

@@ -119,9 +119,16 @@ test('status for the whole fleet shows the rollout progress and every cluster, a
   const { code, out, err } = await status();
   expect({ code, err }).toEqual({ code: 1, err: LEAK_WARNING });
   expect(withoutMessages(withoutAges(out)).replaceAll(s.namespace, 'fleet')).toBe(WHOLE);
-  const clusters = parseOutput(await status('edge-3', 'waiting', 'typo', 'cleared', 'legacy', '-o', 'json'))
+  const clusters = parseOutput(await status('waiting', 'typo', 'cleared', 'legacy', '-o', 'json'))
     .clusters as { message: string }[];
-  for (const { message } of clusters) expect(out.replaceAll(/\s+/g, ' ').split(message)).toHaveLength(2);
+  const ofBroken = [
+    'its API server has not answered',
+    'waiting for Machine "edge-3-',
+    'Revert ',
+    'gets the fix first',
+  ];
+  for (const text of [...ofBroken, ...clusters.map(({ message }) => message)])
+    expect(out.replaceAll(/\s+/g, ' ').split(text)).toHaveLength(2);
   expect(out.split('\n').filter((line) => line.length > 100)).toEqual([]);
 });
 
@@ -130,7 +137,7 @@ test.each([
   ['a terminal with NO_COLOR', true, { NO_COLOR: '1' }, false],
   ['a pipe', false, {}, false],
 ])('status has the same words in %s, with or without colour', async (_, isTerminal, env, hasColors) => {
-  const terminal = `import tty from 'node:tty'; Object.assign(process.stdout, { isTTY: ${isTerminal}, hasColors: tty.WriteStream.prototype.hasColors })`;
+  const terminal = `import tty from 'node:tty'; Object.assign(process.stdout, { isTTY: ${isTerminal}, columns: 200, hasColors: tty.WriteStream.prototype.hasColors })`;
   const args = [
     '--import',
     `data:text/javascript,${terminal}`,
@@ -277,10 +284,11 @@ describe('the exit code', () => {
     }));
 
   test('status -w --timeout exits with 1 when the timeout expires, and reports the reason', async () => {
-    const { code, out } = await status('edge-3', '-w', '--timeout', '1s');
+    const { code, err, out } = await status('edge-3', '-w', '--timeout', '1s');
+    expect(err).toMatch(/^error: timed out .*\n$/m);
     expect(code).toBe(1);
     expect(out.replaceAll(/\s+/g, ' ')).toMatch(
-      /edge-3 \(RolloutFailed\): .*API server has not answered since /,
+      /broke cluster "edge-3" \(its API server has not answered since .* edge-3 \(RolloutFailed\): /,
     );
     expect(out).not.toContain('RollOutFailed');
   });
@@ -294,7 +302,8 @@ describe('the exit code', () => {
 
 const WHOLE = `Policy:  baseline, revision 61d03756
 Status:  ✗ Halted since 2026-01-01 00:00 UTC.
-         1 of 8 clusters done, 5 need you, 1 in progress, 1 waiting.
+         1 of 8 clusters done, 1 needs you, 1 in progress, 5 waiting.
+         edge-4 and edge-5 keep revision da099788.
 Why:     The revision broke cluster "edge-3" (its API server has not answered since
          2026-01-01 00:00 UTC).
          edge-3 (RolloutFailed): …
@@ -305,16 +314,16 @@ Next:    Revert the edit in Git. If the policy is not in Git, run:
 Details: waiting (HelmReleaseNotFound): …
 
 CLUSTER    RUNNING            AGE  STATUS
-Wave 0: 1 of 6 done, 3 need you, 1 in progress, 1 waiting
+Wave 0: 1 of 6 done, 1 needs you, 1 in progress, 3 waiting
   edge-1   61d03756           now  ✔ Done
   edge-2   da099788→61d03756  now  ► In progress: updating
   edge-3   da099788→61d03756  now  ✗ Needs you: update failed
-  deaf     unknown            now  ✗ Needs you: rollout halted
-  single   -                  -    ✗ Needs you: rollout halted
+  deaf     unknown            now  ○ Waiting for the halt to end
+  single   -                  -    ○ Waiting for the halt to end
   waiting  -                  -    ○ Waiting for its HelmRelease
-Wave 1: 0 of 2 done, 2 need you
-  edge-4   da099788           now  ✗ Needs you: rollout halted
-  edge-5   da099788           now  ✗ Needs you: rollout halted
+Wave 1: 0 of 2 done, 2 waiting
+  edge-4   da099788           now  ○ Waiting for the halt to end
+  edge-5   da099788           now  ○ Waiting for the halt to end
 
 Policy:  (none)
 Status:  ✗ Needs you. 4 clusters without a reference.
@@ -329,6 +338,6 @@ unnamed    -                  -    - No policy
 legacy     -                  -    - No policy
 typo       -                  -    ✗ Needs you: invalid reference
 
-Total:   1 of 12 clusters done, 6 need you, 1 in progress, 1 waiting, 3 without a policy.
-         Needs you: edge-3, typo, deaf and 3 more.
+Total:   1 of 12 clusters done, 2 need you, 1 in progress, 5 waiting, 3 without a policy.
+         Needs you: edge-3 and typo.
 `;

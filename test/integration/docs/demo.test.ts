@@ -141,10 +141,11 @@ test('without Go or kubectl, the demo output matches the README, and --keep leav
     /^Next: +Nothing to do/,
     /^ +shop-1 \(canary\) +\w{8}→\w{8} .* In progress: updating$/,
     /^Status: +✗ Halted since /,
+    /^ +shop-2 and shop-3 keep revision \w{8}\.$/,
     /^Why: +The revision broke cluster "shop-1"/,
     /^ +kubectl audit-policy undo -n fleet shops --to \w{8}$/,
-    /^ +shop-2 +\w{8} .* rollout halted$/,
-    /^ +shop-3 +\w{8} .* rollout halted$/,
+    /^ +shop-2 +\w{8} .* Waiting for the halt to end$/,
+    /^ +shop-3 +\w{8} .* Waiting for the halt to end$/,
     /^… ClusterAuditPolicy "shops" is restored to revision \w{8}\.$/,
     /^✓ All three clusters are healthy, and log new requests/,
   ]);

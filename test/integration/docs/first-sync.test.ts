@@ -115,7 +115,7 @@ test('the first sync of examples/gitops succeeds even if policies and clusters a
     await operator.stop();
   }
   const reader = await Reader.start(controlPlane.kubeconfig);
-  const [sources = '', status = '', ...more] = readSectionCommands('docs/flux.md');
+  const [sources = '', status = '', ...more] = readSectionCommands('docs/flux.md', 'Set up the repository');
   expect(more).toEqual([]);
   expect((await reader.run(sources)).out).toMatch(/^audit-policies /m);
   expect((await reader.run(status)).out).toMatch(

@@ -4,6 +4,7 @@ import { readDependencySnippet } from '../../support/dependency-snippet.ts';
 import { eventually } from '../../support/eventually.ts';
 import { dig } from '../../support/json.ts';
 import * as kinds from '../../support/kinds.ts';
+import { readSectionCommands } from '../../support/reader.ts';
 import { extractAcceptance } from '../acceptance.ts';
 import {
   rebuildRelease,
@@ -74,10 +75,12 @@ async function addClusters(m: Management): Promise<void> {
 async function editPolicy(m: Management): Promise<void> {
   const [before] = await m.readHashes();
   addRule(m, 'first');
-  await m.push();
+  const commit = await m.push();
   // Flux has waited for the rollout.
   assert.ok(!(await m.readHashes()).includes(before));
   await waitUntilRunning(m, 3);
+  for (const command of readSectionCommands('docs/flux.md', 'Wait in a pipeline'))
+    await m.run(`COMMIT=${commit}; ${command}`);
 }
 
 async function holdAndLift(m: Management): Promise<void> {

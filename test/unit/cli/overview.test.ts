@@ -152,6 +152,7 @@ test.each<[string, ClusterState, string]>([
     cluster('a', { helmRelease: { name: 'a', hash: '11111111', rollOut: 'underWay', dependencyError: 'x' } }),
     'Flux is blocked',
   ],
+  ['a halt in a hidden namespace', halted('a'), 'Next: Revert the edit'],
   ['a hold', queued('a', { state: 'ChangeHeld' }), 'Next: a (ChangeHeld)'],
   ['a wait that is overdue', queued('a', waiting('waveSoak', '2026-11-01T11:00:00Z')), 'audit-policy check'],
   ['an operator that has not acted', queued('a', { state: 'Pending' }), 'audit-policy check'],
@@ -233,7 +234,8 @@ describe('a halt', () => {
   test('says what happened, why, and what to do, with the etcd step before the revert', () =>
     expect(format([halted('a'), failed('b')], [{ ...HALT, etcdStep: 'Keep Machine "m".' }]).split('\n\n')[0])
       .toBe(`Policy:  p, revision 11111111
-Status:  ✗ Halted since 2026-11-01 12:00 UTC. 0 of 2 clusters done, 2 need you.
+Status:  ✗ Halted since 2026-11-01 12:00 UTC. 0 of 2 clusters done, 1 needs you, 1 waiting.
+         a keeps revision 00000000.
 Why:     The revision broke cluster "b" (it is down).
          b (RolloutFailed): Error of b.
 Next:    Keep Machine "m".
@@ -349,7 +351,18 @@ describe('--watch', () => {
     expect(view.formatChanges([queued('a'), failed('b')], [HALT], LAYOUT)).toMatch(
       /^b .* update failed\n\nPolicy: [^]*Error of b[^]* undo /,
     );
-    expect(view.formatChanges([halted('a'), failed('b')], [HALT], LAYOUT)).toMatch(/^a .* rollout halted\n$/);
+    expect(view.formatChanges([halted('a'), failed('b')], [HALT], LAYOUT)).toMatch(
+      /^a .* the halt to end\n$/,
+    );
+  });
+
+  test('prints a command that appears later, once', () => {
+    const command = 'kubectl delete pod -n fleet b-0';
+    const stuck = (message: string) => [updating('b', { obstacle: 'needsUser', message })];
+    const view = new WatchView();
+    view.formatStart(stuck('It waits.'), [], LAYOUT);
+    expect(listCommands(view.formatChanges(stuck(`Run "${command}".`), [], LAYOUT))).toEqual([command]);
+    expect(view.formatChanges(stuck(`Now run "${command}".`), [], LAYOUT)).toBe('');
   });
 
   test('starts with the errors, and ends with the result unless nothing has changed', () => {

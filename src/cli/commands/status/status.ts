@@ -1,6 +1,8 @@
 import { Option, type Command } from 'commander';
 import { CLUSTER_DEPLOYMENTS, CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
 import { DEFAULT_KCM_NAMESPACE } from '../../../api/names.ts';
+import { listAll } from '../../../framework/kube/list-all.ts';
+import { readClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
 import { formatGapWarnings } from '../../fleet/gap-warnings.ts';
 import type { ClusterState } from '../../fleet/state/cluster-state.ts';
 import { listHalts, type HaltState } from '../../fleet/halt-state.ts';
@@ -16,16 +18,18 @@ import {
 import type { Fleet } from '../../fleet/read-fleet.ts';
 import { listRollouts } from '../../fleet/rollout-state.ts';
 import { suggestOtherNamespaces, listMissingNames } from '../../fleet/selection.ts';
-import { buildForecastSettings, resolveNamespace, withSession } from '../../fleet/session.ts';
+import { buildForecastSettings, resolveNamespace, withSession, type Session } from '../../fleet/session.ts';
 import { addShowOptions, show, watchItems } from '../../fleet/show.ts';
 import { parseDuration } from '../../input/options.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';
 import { COLUMN_GAP } from '../../output/table.ts';
 import { listColumns } from './columns.ts';
 import { prepareMinimum, type MinimumOptions } from './minimum.ts';
+import { createOperatorProbe } from './operator-health.ts';
 import { openFleet, openFleetOrReports, type SourceOptions, type StatusSource } from './source.ts';
 import { summarize } from './summary.ts';
 import { formatTrees } from './tree.ts';
+import { HaltDetector } from './wait.ts';
 import { formatWarnings } from './warnings.ts';
 import { WatchView } from './watch.ts';
 
@@ -66,6 +70,8 @@ Exit code: 0 every cluster has the policy that it references, 1 a policy is not
 in place, an API server is down, a removal has not finished, a name was not
 found, or there are no clusters, 2 usage error, or the management cluster cannot
 be read.
+--watch --timeout exits with 1 as soon as a revision that it waits for halts. If
+the revision is already halted, a revert has about a minute to arrive.
 --minimum checks the policy that each cluster is running, or both policies
 during an update. The exit code is 1 if a cluster is "Fail" or "Not verified",
 unless the only reason is that its nodes are not visible. If you omit the file,
@@ -87,7 +93,7 @@ export function addStatus(program: Command, io: Io, finish: Finish): void {
   )
     .option(
       '--timeout <duration>',
-      'with --watch: stop when every cluster has its policy, or after this time',
+      'with --watch: stop when every cluster has its policy, at a halt, or after this time',
       parseDuration,
     )
     .option('--require-policy', 'fail if a cluster references no policy')
@@ -97,7 +103,7 @@ export function addStatus(program: Command, io: Io, finish: Finish): void {
         'show which clusters meet this minimum (default: ConfigMap audit-policy-minimum)',
       ).conflicts(['watch', 'headers']),
     )
-    .addOption(createOperatorNamespaceOption('with --minimum: read the ConfigMap'))
+    .addOption(createOperatorNamespaceOption('read the Lease, and the ConfigMap of --minimum,'))
     .option('--report <file>', 'with --minimum: also write an HTML report')
     .addHelpText('after', help(io.programName))
     .action(async (names: string[], options: StatusOptions) => {
@@ -120,9 +126,15 @@ async function runStatus(names: readonly string[], options: StatusOptions, io: I
       hasStrays: options.output !== 'name',
       adjust: (state) => (options.requirePolicy && state.policy === null ? { ...state, ok: false } : state),
     };
-    const reportMissing = async (items: readonly ClusterState[]): Promise<void> => {
+    const reportMissing = async (items: readonly ClusterState[], fleet?: Fleet): Promise<void> => {
       const where = namespace === undefined ? 'any namespace' : `namespace "${namespace}"`;
-      for (const name of listMissingNames(names, items)) io.err(`cluster "${name}" not found in ${where}\n`);
+      for (const name of listMissingNames(names, items)) {
+        io.err(`cluster "${name}" not found in ${where}\n`);
+        if (await isPolicyName(session, { name, namespace }, fleet))
+          io.err(
+            `"${name}" is a policy. To see its rollout, run "${io.programName} status ${namespace === undefined ? '-A' : `-n ${namespace}`}".\n`,
+          );
+      }
       if (items.length === 0 && names.length === 0) io.err(`no cluster in ${where}\n`);
       io.err(await suggestOtherNamespaces(session, CLUSTER_DEPLOYMENTS, selection, items));
     };
@@ -130,7 +142,7 @@ async function runStatus(names: readonly string[], options: StatusOptions, io: I
       const { fleet, read } = await openFleet(session, sourceOptions, io);
       const items = await read();
       const passes = await showMinimum(fleet, items, selection);
-      await reportMissing(items);
+      await reportMissing(items, fleet);
       io.err(await formatGapWarnings(session.client, items, namespace, fleet.cache));
       return passes;
     }
@@ -141,36 +153,71 @@ async function runStatus(names: readonly string[], options: StatusOptions, io: I
       io.err(await formatGapWarnings(session.client, all, namespace, kcm));
       io.err(formatWarnings(source, all, selection));
     };
+    const isForUsers = (options.output ?? 'wide') === 'wide' && options.headers !== false;
+    const isOperatorDown = createOperatorProbe(session, options, (text) =>
+      isForUsers ? io.out(text) : io.err(text),
+    );
+    await isOperatorDown();
     // A watch may never end, so its warnings come first.
     if (options.watch) await warn(await source.read());
-    const items = await showClusters(source, names, options, io);
-    await reportMissing(items);
+    const { failure, items } = await showClusters({ ...source, isOperatorDown }, names, options, io);
+    await reportMissing(items, source.fleet);
     if (options.output === 'wide' && options.headers !== false && items.length > 0)
       io.out(`\n${formatTotal(items, chooseLayout(items, options, source.clock.now()))}`);
     if (!options.watch) await warn(items);
-    return isComplete(names, items);
+    if (isComplete(names, items)) return true;
+    if (failure !== undefined) io.err(`error: ${failure}\n`);
+    return false;
   });
+}
+
+/** A tenant who reads only reports knows a policy by the clusters that reference it. */
+async function isPolicyName(
+  { client }: Session,
+  { name, namespace }: { name: string; namespace: string | undefined },
+  fleet: Fleet | undefined,
+): Promise<boolean> {
+  if (fleet) return fleet.cache.policies.list().some((policy) => policy.name === name);
+  const deployments = await listAll(client, CLUSTER_DEPLOYMENTS, { namespace }, readClusterDeployment);
+  return deployments.some(({ auditPolicy }) => auditPolicy === name);
 }
 
 function isComplete(names: readonly string[], items: readonly ClusterState[]): boolean {
   return items.length > 0 && listMissingNames(names, items).length === 0 && items.every(({ ok }) => ok);
 }
 
-/** Prints the clusters as an overview, as trees, or in the format selected by `-o` and `--watch`. Returns their final states. */
+/** Prints the clusters as an overview, as trees, or as `-o` and `--watch` select. Returns their final states, and why a wait failed. */
 async function showClusters(
-  source: StatusSource,
+  source: StatusSource & { isOperatorDown: () => Promise<boolean> },
   names: readonly string[],
   options: StatusOptions,
   io: Io,
-): Promise<readonly ClusterState[]> {
+): Promise<{ items: readonly ClusterState[]; failure: string | undefined }> {
   const { headers = true, output, timeout, watch = false } = options;
-  const { clock, fleet } = source;
+  const { clock, fleet, isOperatorDown } = source;
   if (fleet?.unreadable.includes(CONTROLLER_REVISIONS.plural)) io.err(MISSING_HALTS_NOTE);
   const readHalts = (all: readonly ClusterState[]) =>
     selectHalts(fleet, all, names.length > 0 || options.selector !== undefined);
   const prepare = async (all: readonly ClusterState[]) =>
-    [all, (await readHalts(all)) ?? [], chooseLayout(all, options, clock.now())] as const;
-  const hasEnded = (all: readonly ClusterState[]) => timeout !== undefined && isComplete(names, all);
+    [
+      all,
+      (await readHalts(all)) ?? [],
+      { ...chooseLayout(all, options, clock.now()), isOperatorDown: await isOperatorDown() },
+    ] as const;
+  const detector = new HaltDetector();
+  let failure: string | undefined;
+  const ending = {
+    isComplete: async (all: readonly ClusterState[]) => {
+      await isOperatorDown();
+      if (timeout === undefined) return false;
+      const halted = detector.observe(all, await readHalts(all), clock.monotonic());
+      if (halted) failure = `revision ${halted} broke a cluster. Revert the edit, or repair the cluster.`;
+      return halted !== undefined || isComplete(names, all);
+    },
+    onTimeout: () => {
+      failure ??= 'timed out before every cluster had its policy. The rollout is not cancelled.';
+    },
+  };
 
   if (output !== undefined || !headers) {
     const columns = listColumns(output === 'wide', () => clock.now());
@@ -182,28 +229,35 @@ async function showClusters(
     };
     const readByTurn = async () =>
       groupByRevision(await source.read(), []).flatMap(({ clusters }) => clusters);
-    return show(view, output === 'wide' ? { ...source, read: readByTurn } : source, options, io, {
-      summary: async (all) => ({
-        summary: summarize(all),
-        rollouts: listRollouts(all),
-        halts: await readHalts(all),
-      }),
-      heading: async (all) => formatHeadings(...(await prepare(all))),
-      isComplete: hasEnded,
-    });
+    const items = await show(
+      view,
+      output === 'wide' ? { ...source, read: readByTurn } : source,
+      options,
+      io,
+      {
+        summary: async (all) => ({
+          summary: summarize(all),
+          rollouts: listRollouts(all),
+          halts: await readHalts(all),
+        }),
+        heading: async (all) => formatHeadings(...(await prepare(all))),
+        ...ending,
+      },
+    );
+    return { items, failure };
   }
   const first = await source.read();
   if (!watch) {
     io.out((names.length === 0 ? formatOverview : formatTrees)(...(await prepare(first))));
-    return first;
+    return { items: first, failure };
   }
   const view = new WatchView();
   io.out(view.formatStart(...(await prepare(first))));
-  const last = await watchItems(source, first, { ...options, isComplete: hasEnded }, io, async (_, all) =>
+  const last = await watchItems(source, first, { ...options, ...ending }, io, async (_, all) =>
     io.out(view.formatChanges(...(await prepare(all)))),
   );
   if (timeout !== undefined) io.out(view.formatEnd(...(await prepare(last))));
-  return last;
+  return { items: last, failure };
 }
 
 function chooseLayout(

@@ -17,6 +17,7 @@ export class WatchView {
   readonly #selectChanged = createChangeFilter(identifyRow);
   readonly #headings = new Map<string, string>();
   #situations = new Set<string>();
+  #commands = new Set<string>();
 
   formatStart(clusters: readonly ClusterState[], halts: readonly HaltState[], layout: Layout): string {
     this.formatChanges(clusters, halts, layout);
@@ -24,14 +25,19 @@ export class WatchView {
     return `${formatOverview(clusters, halts, layout, this.#table)}\n`;
   }
 
-  /** Formats the rows that have changed, and the heading of each rollout that is new or asks for another step. */
+  /** Formats the rows that have changed, and the heading of each rollout that is new or asks for another step or command. */
   formatChanges(clusters: readonly ClusterState[], halts: readonly HaltState[], layout: Layout): string {
     const rollouts = groupByRevision(clusters, halts);
     const headings = this.#formatHeadings(
-      rollouts.filter((rollout) => !this.#situations.has(identifySituation(rollout))),
+      rollouts.filter(
+        (rollout) =>
+          !this.#situations.has(identifySituation(rollout)) ||
+          listCommands(rollout, layout).some((command) => !this.#commands.has(command)),
+      ),
       layout,
     );
     this.#situations = new Set(rollouts.map(identifySituation));
+    this.#commands = new Set(rollouts.flatMap((rollout) => listCommands(rollout, layout)));
     const rows = this.#selectChanged(rollouts.flatMap((rollout) => rollout.clusters)).map((cluster) =>
       toRow(cluster, layout),
     );
@@ -58,6 +64,16 @@ function identifyRow(cluster: ClusterState): string[] {
   const activity = describeActivity(cluster);
   const isQueued = cluster.state === 'ChangeQueued' && activity.group === 'Waiting' && !activity.until;
   return [formatRunningCell(cluster), isQueued ? '' : formatActivity(activity)];
+}
+
+/** Lists the heading's commands that come from a message or a halt. General hints, such as `check`, come and go in every rollout. */
+function listCommands(rollout: Rollout, layout: Layout): string[] {
+  const commands = new Set<string>();
+  formatHeading(rollout, layout, commands);
+  return [...commands].filter(
+    (command) =>
+      rollout.halts.length > 0 || rollout.clusters.some(({ message }) => message.includes(command)),
+  );
 }
 
 function identifySituation({ clusters, halts }: Rollout): string {

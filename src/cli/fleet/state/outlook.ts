@@ -6,7 +6,7 @@ import type { Assessment } from '../../../operator/plan/progress/assess.ts';
 import { isLeftoverBroken } from '../../../operator/plan/progress/failure-cause.ts';
 import type { ReportedWait } from '../../../operator/plan/reports/cluster/stored-wait.ts';
 
-/** `needsUser` stops a running update. `consent` will stop a scheduled update when its turn comes. An `upgrade` ends by itself. */
+/** `needsUser` stops an update until a user acts. `consent` will stop a scheduled update when its turn comes. An `upgrade` ends by itself. */
 export type UpdateObstacle = 'none' | 'needsUser' | 'consent' | 'upgrade';
 
 export function isScheduled(state: string): boolean {
@@ -31,7 +31,8 @@ export function findWindowWait(
 }
 
 export function findUpdateObstacle(state: string, cluster: Assessment): UpdateObstacle | undefined {
-  const { controlPlane, desired, policy, unread } = cluster;
+  const { controlPlane, desired, policy, target, unread } = cluster;
+  if (state === 'HelmReleasePending' && target?.failure && !target.isRetried) return 'needsUser';
   if (unread?.includes('controlPlane')) return undefined;
   if (state === 'RollingOut') return findRunningObstacle(cluster);
   if (state === 'ControlPlaneUnwell' && controlPlane.isUpgrading && !controlPlane.isApiServerLost)

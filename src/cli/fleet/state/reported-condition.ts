@@ -14,9 +14,18 @@ import type { Observed } from '../../../operator/plan/types.ts';
 export function findReportedCondition(cluster: Assessment): Condition | undefined {
   const { deployed, deployment, isDelivered, rollout } = cluster;
   const condition = cluster.isObserver ? findReportedProblem(cluster) : findOwnProblem(cluster);
-  if (condition === undefined) return undefined;
+  if (condition === undefined || isAboutEarlierHalt(cluster, condition)) return undefined;
   const hasValues = deployment.auditPolicy === undefined ? deployed === undefined : isDelivered;
   return hasValues && rollout.isVerified && UNFINISHED_REASONS.has(condition.reason) ? undefined : condition;
+}
+
+/** An edit of the policy leaves the ClusterDeployment's generation unchanged, so the condition can still describe the previous revision. */
+function isAboutEarlierHalt(
+  { desired, fleet, isDelivered }: Assessment,
+  { message, reason }: Condition,
+): boolean {
+  if (reason !== 'ChangeHalted' || desired === undefined || fleet?.desired?.halt) return false;
+  return isDelivered || !message.includes(desired.hash);
 }
 
 const UNFINISHED_REASONS: ReadonlySet<string> = new Set<Reason>(['RollingOut', 'RolloutFailed']);

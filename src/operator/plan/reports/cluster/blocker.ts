@@ -126,12 +126,17 @@ export function suggestVerify({ controlPlane, deployment }: Assessment): string 
   return `To rule out a lost etcd quorum, run "kubectl audit-policy verify -n ${deployment.namespace} ${deployment.name}".`;
 }
 
+/** A provider that has noticed an update starts it well within this time. */
+const MAX_PROVIDER_DELAY_MS = 5 * 60_000;
+
 /**
  * k0smotron does not watch the Cluster API Cluster, so it misses the end of a pause. Changing any annotation triggers a reconcile.
  * https://github.com/k0sproject/k0smotron/blob/3897bbe645698acbe9974449bb771e949dedb77e/internal/controller/controlplane/k0smotron_controlplane_controller.go#L877
  */
 function suggestWakeUp(cluster: Assessment): string | undefined {
-  const { capiCluster, controlPlane, deployment, fleet, target } = cluster;
+  const { capiCluster, controlPlane, deployment, elapsed, fleet, rollout, target } = cluster;
+  const isOverdue = rollout.phase !== 'rolling' || (elapsed?.rolloutMs ?? 0) >= MAX_PROVIDER_DELAY_MS;
+  if (!isOverdue && target?.failure === undefined) return undefined;
   const { kind = '', name = '' } = capiCluster?.controlPlane ?? {};
   const { halt } = fleet?.recorded ?? {};
   const isHaltedElsewhere = halt !== undefined && !isBrokenBy(cluster, halt);

@@ -12,11 +12,16 @@ const LISTED =
   /\/(clusterdeployments|clusterauditpolicies|helmreleases|clusters|configmaps|controllerrevisions|clusterauditreports)$/;
 
 /** Returns what `status -A` prints for the model's objects. */
-export async function printStatus(model: RolloutModel): Promise<string> {
+export async function printStatus(model: RolloutModel, isOperatorDown = false): Promise<string> {
   const fleet = await readFleet(connect(model), { namespace: undefined, isReadOnly: true });
   const settings = buildForecastSettings({ assumeKubernetesVersion: { major: 1, minor: 34 } });
   const clusters = await selectClusters(fleet, { namespace: undefined, names: [] }, settings);
-  const layout = { size: 'listed', isAcrossNamespaces: true, nowMs: model.clock.now() } as const;
+  const layout = {
+    size: 'listed',
+    isAcrossNamespaces: true,
+    isOperatorDown,
+    nowMs: model.clock.now(),
+  } as const;
   return formatOverview(clusters, (await listHalts(fleet, clusters)) ?? [], layout);
 }
 

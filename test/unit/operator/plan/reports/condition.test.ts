@@ -149,11 +149,16 @@ test.each([FLUX.settled, FLUX.timedOut])(
   'the message explains how to trigger a reconcile if k0smotron has not noticed that the cluster was unpaused (%#)',
   (flux) => {
     const plane = atRest({ ...withPolicy({ ...healthy(HOSTED), pause: 'spec' }), pause: undefined });
-    expect(planMessage(cluster(plane, { flux }))).toContain(
+    expect(planMessage(cluster(plane, { flux, minutes: 5 }))).toContain(
       '"kubectl annotate --overwrite k0smotroncontrolplane -n ns c auditpolicy.dev/wake=2"',
     );
   },
 );
+
+test('the message suggests no reconcile before the update is overdue', () => {
+  const plane = atRest({ ...withPolicy({ ...healthy(HOSTED), pause: 'spec' }), pause: undefined });
+  expect(planMessage(cluster(plane, { minutes: 4 }))).not.toContain('auditpolicy.dev/wake');
+});
 
 describe.each([
   [KUBEADM, 'machine', 'c-m3'],
