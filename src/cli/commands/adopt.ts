@@ -18,6 +18,7 @@ import {
 import { addAssumedVersionOption, type AssumedVersionOption, collect } from '../input/options.ts';
 import { orDash, Printer, type View } from '../fleet/printer.ts';
 import { suggestOtherNamespaces } from '../fleet/selection.ts';
+import { LiveObjects } from '../fleet/live-objects.ts';
 import { readInputs } from '../input/files.ts';
 import { readManifests, type Manifests } from '../input/manifests.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../io.ts';
@@ -121,9 +122,11 @@ interface Forecast {
 async function forecast(session: Session, options: Options, io: Io): Promise<Forecast> {
   const namespace = resolveNamespace(options, session);
   const inputs = options.filename === undefined ? [] : await readInputs(options.filename, io);
-  const manifests = readManifests(inputs, namespace ?? session.namespace);
-  const invalid = warnIgnoredObjects(manifests, io);
-  const fleet = await readFleet(session, { namespace });
+  const own = namespace ?? session.namespace;
+  const invalid = warnIgnoredObjects(readManifests(inputs, own), io);
+  const live = new LiveObjects();
+  const fleet = await readFleet(session, { namespace, onObject: live.add });
+  const manifests = readManifests(inputs, own, live.merge);
   const { cache } = fleet;
   const deployments = [...manifests.deployments.values()];
   if (deployments.length === 0)

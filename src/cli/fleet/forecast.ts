@@ -10,8 +10,9 @@ import { classifyPlan, type PlanEffect } from './state/plan-impact.ts';
 import { decide } from '../../operator/plan/writes/decide.ts';
 import { joinSentences } from '../../text/format.ts';
 import type { OptionalInput, Plan, PlanSettings } from '../../operator/plan/types.ts';
+import type { ClusterInFleet } from './fleet-state.ts';
 import type { ObservedCluster } from './read-fleet.ts';
-import { forecastSchedule, type Schedule } from './schedule.ts';
+import { assumeTurn, forecastSchedule, type Schedule } from './schedule.ts';
 
 /** The predicted effect of the current or proposed policies on one cluster, as printed by `-o json`. */
 export interface ClusterImpact {
@@ -36,6 +37,8 @@ export interface ForecastOptions {
   isReferencePruned: boolean;
   /** True if the input files change the cluster's policy or policy reference. If KCM manages the cluster, KCM would then update it. */
   isChanged: boolean;
+  /** Why the operator would write nothing. */
+  inactivity?: string;
 }
 
 type ForecastEffect = Pick<ClusterImpact, 'outlook' | 'willRoll' | 'reason' | 'message'>;
@@ -75,7 +78,7 @@ export function forecastImpact(
 
 function forecastEffect(
   cluster: Assessment,
-  { isChanged, isReferencePruned }: ForecastOptions,
+  { inactivity, isChanged, isReferencePruned }: ForecastOptions,
 ): ForecastEffect | undefined {
   const hasReference = cluster.deployment.auditPolicy !== undefined;
   if (isReferencePruned) return hasReference ? PRUNED_FIELD_EFFECT : undefined;
@@ -85,6 +88,8 @@ function forecastEffect(
   const isRemovalHeld = cluster.deployed !== undefined && typeof plan.condition !== 'string';
   if (!hasReference && plan.actions.length === 0 && !isRemovalHeld) return undefined;
   const { outlook, willRoll, reason = null, message, warning } = classifyPlan(cluster, plan);
+  if (willRoll && inactivity !== undefined)
+    return { outlook: 'impossible', willRoll: false, reason: null, message: inactivity };
   const description = message ?? DEFAULT_MESSAGES[outlook] ?? `Would ${describeActions(plan.actions)}.`;
   // The message for a suspended HelmRelease already includes the warning.
   const needsWarning = warning !== undefined && reason !== 'HelmReleaseSuspended';
@@ -136,20 +141,24 @@ export interface EditImpact extends ClusterImpact {
   isRisky: boolean;
   /** True if KCM would deliver a policy that is invalid, or too new for the cluster. */
   isUnsupported: boolean;
+  /** True if the schedule can depend on namespaces that the user may not read. */
+  isFleetHidden: boolean;
   schedule: Schedule;
 }
 
 export function forecastEditImpact(
-  observed: ObservedCluster,
+  observed: ClusterInFleet,
   options: ForecastOptions,
 ): EditImpact | undefined {
-  const impact = forecastImpact(observed, options);
+  const cluster = assessCluster(observed, options.settings);
+  const impact = forecastImpact({ ...observed, fleet: assumeTurn(cluster) }, options);
   return (
     impact && {
       ...impact,
       nodes: getControlPlaneSize(observed) ?? null,
       isRisky: impact.willRoll && describeQuorumRisk(observed) !== undefined,
-      isUnsupported: impact.willRoll && isUnsupportedByCluster(assessCluster(observed, options.settings)),
+      isUnsupported: impact.willRoll && isUnsupportedByCluster(cluster),
+      isFleetHidden: observed.isFleetHidden === true,
       schedule: forecastSchedule(observed, options.settings),
     }
   );

@@ -1,10 +1,11 @@
 import { evaluateWindows } from '../../operator/plan/objects/window/schedule.ts';
 import { evaluateChangeRules } from '../../operator/plan/order/change-rules.ts';
+import { clusterIsBroken } from '../../operator/plan/order/exemptions.ts';
 import { assessCluster, type Assessment } from '../../operator/plan/progress/assess.ts';
 import { listSoakedRevisions } from '../../operator/plan/progress/soak.ts';
 import { withHalts } from './state/halts.ts';
 import { NO_POLICY } from '../../operator/plan/objects/changes.ts';
-import type { Observed, PlanSettings } from '../../operator/plan/types.ts';
+import type { FleetState, Observed, PlanSettings } from '../../operator/plan/types.ts';
 
 /** What decides when a cluster is updated, as printed by `diff -o json`. */
 export interface Schedule {
@@ -16,6 +17,10 @@ export interface Schedule {
   window: { isOpen: boolean; until: string } | null;
   needsConsent: boolean;
   isHalted: boolean;
+  /** True if the cluster would receive the revision although the revision is halted. */
+  isRetry: boolean;
+  /** True if the cluster is broken, and receives the revision once another cluster has tested it. */
+  awaitsTest: boolean;
 }
 
 const UNSCHEDULED: Schedule = {
@@ -24,16 +29,22 @@ const UNSCHEDULED: Schedule = {
   window: null,
   needsConsent: false,
   isHalted: false,
+  isRetry: false,
+  awaitsTest: false,
 };
 
 /** Asks the planner what an update would wait for while an earlier wave is unfinished, so that all exemptions apply. */
 export function forecastSchedule(observed: Observed, settings: PlanSettings): Schedule {
-  const fleet = { clusters: 1, changing: 0, ...withHalts(observed).fleet, wait: 'wave' } as const;
-  const cluster = assessCluster({ ...observed, fleet }, settings);
-  const { deployment, desired, isObserver, now, policy } = cluster;
+  const cluster = assessCluster(observed.fleet ? observed : withHalts(observed), settings);
+  const { deployment, desired, fleet, isObserver, now, policy, valuesHash } = cluster;
   if (isObserver) return UNSCHEDULED;
   const hash = desired?.hash ?? NO_POLICY;
-  const waits = evaluateChangeRules(cluster, { hash, ...(policy && { policy }) })?.waits ?? [];
+  const listWaits = (state: FleetState | undefined) =>
+    evaluateChangeRules({ ...cluster, fleet: state }, { hash, ...(policy && { policy }) })?.waits ?? [];
+  const queued = { ...assumeTurn(cluster), wait: 'wave' } as const;
+  const waits = listWaits(queued);
+  // Whether a halted revision is tried again depends on the real waves.
+  const isHalted = listWaits(fleet).includes('halt');
   const { isOpen, untilMs } = evaluateWindows(deployment.schedule?.windows ?? [], now);
   const hasWindow = Number.isFinite(untilMs) && (isOpen ? waits.includes('wave') : waits.includes('window'));
   return {
@@ -41,7 +52,21 @@ export function forecastSchedule(observed: Observed, settings: PlanSettings): Sc
     soakSeconds: findSoakSeconds(cluster, hash),
     window: hasWindow ? { isOpen, until: new Date(untilMs).toISOString() } : null,
     needsConsent: waits.includes('consent'),
-    isHalted: waits.includes('halt'),
+    isHalted,
+    isRetry: fleet?.desired?.halt !== undefined && !isHalted && hash !== valuesHash,
+    awaitsTest: listWaits({ ...queued, isTestedElsewhere: fleet?.isTestedElsewhere }).length > waits.length,
+  };
+}
+
+/** Returns the state of the fleet without the waits that a `Schedule` describes. */
+export function assumeTurn(cluster: Assessment): FleetState {
+  const { desired, isTestedElsewhere, recorded } = cluster.fleet ?? {};
+  return {
+    clusters: 1,
+    changing: 0,
+    isTestedElsewhere: isTestedElsewhere === true && !clusterIsBroken(cluster),
+    ...(desired && { desired: cluster.areValuesCurrent ? desired : { ...desired, halt: undefined } }),
+    ...(recorded && { recorded }),
   };
 }
 

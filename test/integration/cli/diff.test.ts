@@ -1,3 +1,4 @@
+import { LiveObjects } from '../../../src/cli/fleet/live-objects.ts';
 import { sharedKubeconfig } from '../../support/api.ts';
 import { parseOutput, parseTable, runOn } from '../../support/cli.ts';
 import { ControlPlanes } from '../../support/control-planes.ts';
@@ -286,4 +287,37 @@ test('diff reads files with aliases outside the policy', async () => {
   const policy = manifest('p', '[{level: Metadata}]');
   const release = `apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: &app web}\nspec: {releaseName: *app}\n`;
   expect(await diffInNamespace(`${policy}\n---\n${release}`)).toMatchObject({ code: 0, err: '' });
+});
+
+test("without -n, diff uses the file's own namespace", async () => {
+  const { code, out } = await diff(manifest('p', NONE_FOR_BOB));
+  expect(code).toBe(1);
+  expect(out).toContain('4 clusters: 3 would be updated');
+});
+
+test('the merged object has the annotations and the spec that a server-side apply produces', async () => {
+  const path = clusterDeployments(other, 'merged');
+  const git = { fieldManager: 'git', force: true };
+  const first = deploymentManifest(
+    'merged',
+    { auditPolicy: 'p' },
+    { removed: '1', changed: '1', shared: '1' },
+  );
+  await s.api.apply(path, first, git);
+  const { apiVersion, kind } = first;
+  await s.api.apply(
+    path,
+    { apiVersion, kind, metadata: { name: 'merged', annotations: { shared: '1' } } },
+    { fieldManager: 'plugin' },
+  );
+  await s.api.mergePatch(path, { metadata: { annotations: { annotated: '1' } }, spec: { dryRun: true } });
+  const live = new LiveObjects();
+  live.add(await s.api.get(path), 'ClusterDeployment');
+  const metadata = { name: 'merged', namespace: other, annotations: { changed: '2', added: '2' } };
+  const commit = { ...deploymentManifest('merged'), metadata };
+  const merged = live.merge(commit, 'ClusterDeployment');
+  const applied = await s.api.apply(path, commit, git);
+  expect(applied.metadata.annotations).toEqual({ added: '2', annotated: '1', changed: '2', shared: '1' });
+  expect(dig(merged, 'metadata', 'annotations')).toEqual(applied.metadata.annotations);
+  expect(dig(merged, 'spec')).toEqual(dig(applied, 'spec'));
 });

@@ -46,8 +46,9 @@ the management cluster. If a reference changes, the old and new policies
 are compared. The output lists the clusters that would be updated, wave by wave,
 with soak times, the next maintenance window, any consent that is needed, and
 the risk to etcd's quorum. It cannot know how long an update takes, or which
-cluster becomes the canary. A policy file without a soak time or a hold keeps
-the deployed one. The command is read-only.
+cluster becomes the canary. An annotation that a file omits is removed if an
+earlier apply set it. The operator's settings, including the assumed version,
+come from its Deployment if you can read it. The command is read-only.
 Exit code: 0 the policies are equivalent, 1 they differ, or with -f a cluster
 would be updated or the API server would reject an edit, 2 usage error, an
 invalid new policy, or the management cluster cannot be read. With --fail-on
@@ -70,7 +71,7 @@ export function addDiff(program: Command, io: Io, finish: Finish): void {
         )
         .option(
           '-n, --namespace <name>',
-          'compare policies in this namespace (default: the namespace of the context)',
+          'compare policies in this namespace (default: the namespace in the file, then that of the context)',
           parseNamespace,
         )
         .option('--all', 'compare policies in all namespaces'),

@@ -1,11 +1,14 @@
+import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
 import { NO_POLICY } from '../../../operator/plan/objects/changes.ts';
 import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
+import { usesCanary } from '../../../operator/plan/order/turn.ts';
 import { formatApproveCommand } from '../../../operator/plan/reports/cluster/commands.ts';
 import { count, formatDuration, formatList, formatTime } from '../../../text/format.ts';
 import { describeState } from '../../fleet/activity.ts';
 import type { EditImpact } from '../../fleet/forecast.ts';
 import { formatWave, listNames, MAX_NAMES } from '../../fleet/names.ts';
 import { quoteFirstMessage } from '../../fleet/notes.ts';
+import type { OperatorSettings } from '../../fleet/operator-settings.ts';
 import { MAX_LISTED_CLUSTERS } from '../../fleet/overview.ts';
 import { orDash } from '../../fleet/printer.ts';
 import { formatParagraphs, type Paragraph } from '../../output/paragraphs.ts';
@@ -13,23 +16,43 @@ import { COLUMN_GAP, Table } from '../../output/table.ts';
 import { FLEET_COLUMNS } from '../../output/wrap.ts';
 
 const WITHOUT_WAVE = -Infinity;
+const AFTER_TEST = -Number.MAX_VALUE;
 const NOT_UPDATED = Infinity;
+const ASSUMED: OperatorSettings = { settings: DEFAULT_SETTINGS, isAssumed: true };
+
+export type SettingsByNamespace = ReadonlyMap<string, OperatorSettings>;
 
 /** Shows, for each revision, which control planes would restart and in which order. The only times that are known are those of windows. */
-export function formatOrder(clusters: readonly EditImpact[], isAcrossNamespaces: boolean): string[] {
+export function formatOrder(
+  clusters: readonly EditImpact[],
+  isAcrossNamespaces: boolean,
+  settings?: SettingsByNamespace,
+): string[] {
   const printed = new Set<string>();
-  const revisions = Map.groupBy(clusters, ({ policy, wanted }) => policy && (wanted ?? `/${policy}`));
+  const getOperator = (namespace = '') => settings?.get(namespace) ?? ASSUMED;
+  const revisions = Map.groupBy(clusters, ({ namespace, policy, wanted }) => {
+    const scope = getOperator(namespace).settings.rolloutScope === 'fleet' ? '' : namespace;
+    return [scope, policy && (wanted ?? `/${policy}`)].join();
+  });
   const orders = [...revisions.values()].map((group) => {
     const steps = [...Map.groupBy(group, getStep)].sort(([a], [b]) => a - b);
     const lastWave = steps.findLast(([step]) => step !== NOT_UPDATED)?.[0];
     const sections = steps.map(([step, members]) => ({
-      title: `${describeStep(step)}: ${count(members.length, 'cluster')}${Number.isFinite(step) && step !== lastWave ? describeSoak(members) : ''}`,
+      title: `${describeStep(step)}: ${count(members.length, 'cluster')}${isWave(step) && step !== lastWave ? describeSoak(members) : ''}`,
       rows: listRows(members, isAcrossNamespaces, clusters.length > MAX_LISTED_CLUSTERS),
     }));
     return [
       formatParagraphs('', [describeRollout(group)]),
       new Table(['CLUSTER', 'DEPLOYED', 'NODES', 'UPDATE'], COLUMN_GAP, FLEET_COLUMNS).withSections(sections),
-      formatParagraphs('Note: ', listRemarks(group, isAcrossNamespaces), printed).replace(/^./, '\n$&'),
+      formatParagraphs('Warning: ', warnAboutRetry(group, isAcrossNamespaces)).replace(/^./, '\n$&'),
+      formatParagraphs(
+        'Note: ',
+        [
+          ...describeSettings(group, getOperator(group[0]?.namespace)),
+          ...listRemarks(group, isAcrossNamespaces),
+        ],
+        printed,
+      ).replace(/^./, '\n$&'),
     ].join('');
   });
   return [...orders, ...warnAboutSeparateRollouts(clusters)];
@@ -47,11 +70,17 @@ function warnAboutSeparateRollouts(clusters: readonly EditImpact[]): string[] {
 }
 
 function getStep({ reason, schedule, willRoll }: EditImpact): number {
-  return willRoll || reason === 'ConsentNeeded' ? (schedule.wave ?? WITHOUT_WAVE) : NOT_UPDATED;
+  if (!willRoll && reason !== 'ConsentNeeded') return NOT_UPDATED;
+  return schedule.wave ?? (schedule.awaitsTest ? AFTER_TEST : WITHOUT_WAVE);
+}
+
+function isWave(step: number): boolean {
+  return step > AFTER_TEST && step < NOT_UPDATED;
 }
 
 function describeStep(step: number): string {
   if (step === NOT_UPDATED) return 'Not updated';
+  if (step === AFTER_TEST) return 'Broken, and not the first to try the fix';
   return step === WITHOUT_WAVE ? 'Without waiting for a canary or a wave' : formatWave(step);
 }
 
@@ -88,23 +117,25 @@ function listRows(
 
 function describeUpdate(cluster: EditImpact): string {
   const { outlook, reason, schedule } = cluster;
-  const { isHalted, needsConsent, wave, window } = schedule;
+  const { awaitsTest, isHalted, isRetry, needsConsent, wave, window } = schedule;
   if (getStep(cluster) === NOT_UPDATED) return reason === null ? 'none' : describeReason(reason);
   const conditions = [
     isHalted && 'after the halt ends',
+    awaitsTest && 'after another cluster has tested it',
     hasOtherObstacle(cluster) && describeReason(reason ?? ''),
     needsConsent && 'after your consent',
     window &&
       `in its window (${window.isOpen ? 'open until' : 'next:'} ${formatTime(Date.parse(window.until))})`,
   ].filter((condition) => typeof condition === 'string');
-  if (conditions.length > 0) return conditions.join(', ');
-  if (wave !== null) return 'in its turn';
-  return outlook === 'observer' ? 'immediately, by KCM' : 'immediately';
+  if (conditions.length === 0) conditions.push(wave === null ? 'immediately' : 'in its turn');
+  if (outlook === 'observer') conditions.push('by KCM');
+  if (isRetry) conditions.push('despite the halt');
+  return conditions.join(', ');
 }
 
 function describeReason(reason: string): string {
   const { detail, group } = describeState(reason);
-  return `${group === 'Waiting' ? 'waits for' : 'blocked:'} ${detail}`;
+  return `${group === 'Waiting' || reason === 'RollInProgress' ? 'waits for' : 'blocked:'} ${detail}`;
 }
 
 /** Reports whether the cluster's reason is one that the schedule does not cover. */
@@ -114,8 +145,44 @@ function hasOtherObstacle({ reason, schedule }: EditImpact): boolean {
   );
 }
 
+function warnAboutRetry(clusters: readonly EditImpact[], isAcrossNamespaces: boolean): string[] {
+  const retried = clusters.filter((cluster) => getStep(cluster) !== NOT_UPDATED && cluster.schedule.isRetry);
+  if (retried.length === 0) return [];
+  return [
+    `Revision ${retried[0]?.wanted ?? NO_POLICY} is halted, because it broke a cluster. The operator would try it again on ${listNames(retried, isAcrossNamespaces)}. Correct the policy first, unless the failure had another cause.`,
+  ];
+}
+
+function describeSettings(
+  clusters: readonly EditImpact[],
+  { isAssumed, settings }: OperatorSettings,
+): string[] {
+  const { maxConcurrentChanges: limit = 0, rolloutScope } = settings;
+  const ordered = clusters.filter((cluster) => isWave(getStep(cluster)) && !cluster.schedule.isHalted);
+  const waves = [...Map.groupBy(ordered, getStep).values()];
+  // A broken or forced cluster starts before the first wave.
+  const startsInWave = !clusters.some(
+    (cluster) => getStep(cluster) === WITHOUT_WAVE && cluster.outlook !== 'observer',
+  );
+  const canary = usesCanary(settings)
+    ? `${isAssumed ? 'By default, an' : 'An'} untested revision starts on one cluster of the first wave: the canary.`
+    : 'The operator runs without a canary, so the clusters of a wave start together.';
+  return [
+    ordered.length > 1 && ordered[0]?.wanted !== null && (startsInWave || !usesCanary(settings)) && canary,
+    limit > 0 &&
+      waves.some(({ length }) => length > limit) &&
+      `The operator updates at most ${count(limit, 'cluster')} at a time.`,
+    rolloutScope === 'namespace' &&
+      ordered.length > 0 &&
+      'This rollout does not wait for other namespaces (--rollout-scope=namespace).',
+    isAssumed &&
+      clusters.some(({ outlook }) => outlook !== 'observer') &&
+      "The operator's Deployment cannot be read, so its default settings are assumed.",
+  ].filter((remark) => typeof remark === 'string');
+}
+
 function listRemarks(clusters: readonly EditImpact[], isAcrossNamespaces: boolean): Paragraph[] {
-  const ordered = clusters.filter((cluster) => Number.isFinite(getStep(cluster)) && cluster.wanted !== null);
+  const uncertain = clusters.filter(({ isFleetHidden }) => isFleetHidden);
   const explained = clusters.filter(
     (cluster) => hasOtherObstacle(cluster) || cluster.isUnsupported || cluster.outlook === 'impossible',
   );
@@ -128,9 +195,6 @@ function listRemarks(clusters: readonly EditImpact[], isAcrossNamespaces: boolea
     ),
   );
   return [
-    ordered.length > 1
-      ? 'By default, an untested revision starts on one cluster of the first wave: the canary.'
-      : '',
     ...[...Map.groupBy(explained, ({ reason }) => reason).values()].flatMap((members) =>
       quoteFirstMessage(members, isAcrossNamespaces),
     ),
@@ -138,6 +202,9 @@ function listRemarks(clusters: readonly EditImpact[], isAcrossNamespaces: boolea
       clusters.filter((cluster) => getStep(cluster) !== NOT_UPDATED && cluster.schedule.needsConsent),
       isAcrossNamespaces,
     ),
+    uncertain.length > 0
+      ? `${listNames(uncertain, isAcrossNamespaces)}: The update may start earlier or later, because that depends on namespaces that you cannot read.`
+      : '',
     unread.length > 0
       ? `${listNames(unread, isAcrossNamespaces)}: This forecast may be wrong, because ${formatList([...parts])} could not be read.`
       : '',

@@ -1,0 +1,109 @@
+import { observe } from '../../operator/controllers/cluster/observe.ts';
+import { RevisionIndex } from '../../operator/controllers/cluster/revision-index.ts';
+import { getDesiredHash } from '../../operator/plan/facts/deployed-state.ts';
+import { readRolloutRecord } from '../../operator/plan/facts/record.ts';
+import { isFinished } from '../../operator/plan/objects/changes.ts';
+import { clusterIsBroken } from '../../operator/plan/order/exemptions.ts';
+import { toFleetMember } from '../../operator/plan/order/member.ts';
+import { getStateByKind } from '../../operator/plan/order/summary.ts';
+import { findFleetWait, isTestedElsewhere, usesCanary } from '../../operator/plan/order/turn.ts';
+import { advanceDeadlines } from '../../operator/plan/order/wave-delay.ts';
+import { assessCluster } from '../../operator/plan/progress/assess.ts';
+import {
+  changesValues,
+  type FleetState,
+  type Observed,
+  type PlanSettings,
+} from '../../operator/plan/types.ts';
+import { decide } from '../../operator/plan/writes/decide.ts';
+import { readFleet, type Fleet, type ObservedCluster } from './read-fleet.ts';
+import { withHalts } from './state/halts.ts';
+
+export interface ClusterInFleet extends ObservedCluster {
+  /** True if the cluster's turn can depend on namespaces that the user may not read. */
+  isFleetHidden?: boolean;
+}
+
+/** Observes clusters together with the state of the rest of the fleet, which is derived as a new leader would derive it. */
+export async function observeInFleet(
+  fleet: Fleet,
+  keys: readonly string[],
+  settings: PlanSettings,
+): Promise<ClusterInFleet[]> {
+  const clusters = await fleet.observe(keys);
+  const needsOthers =
+    fleet.namespace !== undefined && settings.rolloutScope === 'fleet' && clusters.some(isUnsettled);
+  const whole = needsOthers
+    ? await readFleet(fleet.session, { namespace: undefined, isPartial: true })
+    : fleet;
+  const isPartial = needsOthers && whole.unreadable.length > fleet.unreadable.length;
+  const visible = isPartial ? fleet : whole;
+  const all = new Map(
+    [...observeCached(visible), ...observeCached(fleet), ...clusters].map((each) => [
+      each.deployment.key,
+      each,
+    ]),
+  );
+  const index = new RevisionIndex(visible.cache.revisions, settings);
+  const withFleet = <T extends Observed>(observed: T): T => ({
+    ...observed,
+    fleet: summarizeFleet(observed, index, settings, isPartial),
+  });
+  for (const [key, observed] of all) index.set(key, toFleetMember(observed));
+  for (const [key, observed] of all) index.set(key, planMember(withFleet(observed), settings));
+  return clusters.map((observed) => ({
+    ...withFleet(observed),
+    ...(isPartial && isUnsettled(observed) && { isFleetHidden: true }),
+  }));
+}
+
+/** Only the forecast of such a cluster depends on the results of other clusters. */
+function isUnsettled(observed: Observed): boolean {
+  const { desired, recorded } = withHalts(observed).fleet ?? {};
+  const record = readRolloutRecord(observed);
+  if (record === undefined || record.hash === getDesiredHash(observed)) return false;
+  return !isFinished(record.phase) || (desired?.halt ?? recorded?.halt) !== undefined;
+}
+
+function observeCached({ cache, session }: Fleet): Observed[] {
+  return cache.deployments.keys().flatMap((key) => observe(cache, key, session.clock.now()) ?? []);
+}
+
+/** Returns a cluster's entry after its first reconcile. A broken cluster that starts its update takes the test of the revision. */
+function planMember(observed: Observed, settings: PlanSettings) {
+  const cluster = assessCluster(observed, settings);
+  const { actions, waits = [] } = decide(cluster);
+  const desired = getDesiredHash(observed);
+  const { rollDeadlineMs } = settings;
+  const plan = advanceDeadlines(undefined, desired, waits, observed.now + rollDeadlineMs);
+  const member = toFleetMember(observed, plan, { rollDeadlineMs });
+  const isStarting = desired !== undefined && actions.some(changesValues) && clusterIsBroken(cluster);
+  return member && isStarting ? { ...member, starting: desired } : member;
+}
+
+function summarizeFleet(
+  observed: Observed,
+  index: RevisionIndex,
+  settings: PlanSettings,
+  isPartial: boolean,
+): FleetState {
+  const { key, namespace } = observed.deployment;
+  const member = index.getMember(key);
+  const [desired, recorded] = [getDesiredHash(observed), readRolloutRecord(observed)?.hash];
+  const getState = (hash: string) => {
+    const summary = index.summary(namespace, hash);
+    // A revision that arrived without a canary in this namespace has normally passed its canary in another.
+    const isPromoted =
+      isPartial && hash === recorded && usesCanary(settings) && summary.canaries.length === 0;
+    return { ...getStateByKind(summary, member?.kind), ...(isPromoted && { isPromoted }) };
+  };
+  return {
+    // The limit on concurrent updates only delays a cluster's turn.
+    clusters: 1,
+    changing: 0,
+    wait: member && findFleetWait(member, index, settings),
+    isTestedElsewhere: member && isTestedElsewhere(member, index, settings),
+    ...(desired !== undefined && { desired: getState(desired) }),
+    ...(recorded !== undefined && { recorded: getState(recorded) }),
+  };
+}
