@@ -23,6 +23,8 @@ export interface Node {
   readonly files: Readonly<Record<string, string>>;
   /** The extra flags of kube-apiserver, as `--name=value`. */
   readonly flags: readonly string[];
+  /** The extra volumes of kube-apiserver. */
+  readonly volumes: readonly { hostPath: string; mountPath: string }[];
   /** The content of the file passed to `--audit-policy-file`. */
   readonly policy: string | undefined;
   /** The reason why kube-apiserver does not start, if any. */
@@ -158,12 +160,13 @@ function findClusterConfiguration(files: Node['files']): ClusterConfiguration | 
 function buildNode(files: Node['files'], { apiServer = {} }: ClusterConfiguration): Node {
   const { extraArgs = [], extraVolumes = [] } = apiServer;
   const flags = extraArgs.map(({ name, value }) => `--${name}=${value}`);
+  const node = { files, flags, volumes: extraVolumes };
   const path = extraArgs.findLast(({ name }) => name === 'audit-policy-file')?.value;
-  if (path === undefined) return { files, flags, policy: undefined, fault: undefined };
+  if (path === undefined) return { ...node, policy: undefined, fault: undefined };
   const volume = extraVolumes.find(({ mountPath }) => path.startsWith(`${mountPath}/`));
   const policy = volume && files[volume.hostPath + path.slice(volume.mountPath.length)];
-  if (policy === undefined) return { files, flags, policy, fault: `its container has no file ${path}` };
-  return { files, flags, policy, fault: policy.includes(FATAL) ? `its policy is "${FATAL}"` : undefined };
+  if (policy === undefined) return { ...node, policy, fault: `its container has no file ${path}` };
+  return { ...node, policy, fault: policy.includes(FATAL) ? `its policy is "${FATAL}"` : undefined };
 }
 
 function decodeBase64(base64: string): string {

@@ -12,7 +12,7 @@ import { ensureTools } from '../tools/build.ts';
 import { ensureClusterApi, type ManagerName } from './build.ts';
 import { type Manager, startManagers } from './manager.ts';
 
-const FLUX_CRDS = join(REPO_ROOT, 'test/crds-flux.lock');
+export const FLUX_CRDS = join(REPO_ROOT, 'test/crds-flux.lock');
 
 /** kube-apiserver, Cluster API and helm-controller, with the operator's CRDs, RBAC and admission policy. */
 export interface ManagementCluster {

@@ -12,6 +12,7 @@ import {
 } from '../cluster-api/management-cluster.ts';
 import { isIsolated, rerunIsolated, findIsolationProblem } from '../cluster-api/network-namespace.ts';
 import { Fleet } from './cluster-api/fleet.ts';
+import { testMigration } from './cluster-api/migrate/steps.ts';
 import { type Scenario, SCENARIOS } from './cluster-api/scenarios.ts';
 import { testFaultyClass } from './cluster-api/without-flux/faulty-class.ts';
 import { testMove } from './cluster-api/without-flux/move.ts';
@@ -70,13 +71,14 @@ async function runAll(management: ManagementCluster, scenarios: readonly Scenari
 }
 
 /** Each of these scenarios gets a management cluster of its own. */
-const WITHOUT_FLUX = {
+const STANDALONE = {
   'without-flux': testWithoutFlux,
   'class-shapes': testShapes,
   'faulty-class': testFaultyClass,
   move: testMove,
+  migrate: testMigration,
 };
-const names = [...SCENARIOS.map(({ name }) => name), ...Object.keys(WITHOUT_FLUX)];
+const names = [...SCENARIOS.map(({ name }) => name), ...Object.keys(STANDALONE)];
 const { scenario: chosen = names } = new Command('node test/long/cluster-api.ts')
   .addOption(new Option('--scenario <name...>', 'run only these scenarios').choices(names))
   .parse()
@@ -104,7 +106,7 @@ if (scenarios.length > 0) {
   const management = await startManagementCluster(dir);
   failed.push(...(await runAll(management, scenarios).finally(() => management.stop())));
 }
-for (const [name, test] of Object.entries(WITHOUT_FLUX).filter(([each]) => chosen.includes(each))) {
+for (const [name, test] of Object.entries(STANDALONE).filter(([each]) => chosen.includes(each))) {
   console.log(`\n-- ${name}`);
   await withPlatform(join(dir, name), test).catch((error: unknown) => {
     console.log(error);

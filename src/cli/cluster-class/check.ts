@@ -1,8 +1,15 @@
 import { posix } from 'node:path';
 import type { ClusterClass } from './class.ts';
-import { alwaysSetsFlag, listCollisions } from './collisions.ts';
+import {
+  alwaysSetsFlag,
+  BACKEND_FLAGS,
+  hasPolicySwitch,
+  keepsOwnBackend,
+  listCollisions,
+} from './collisions.ts';
 import { contains, findPresence } from './fields.ts';
 import { formatField, listLists } from './layouts.ts';
+import { SWITCH_DIR } from './templates.ts';
 
 /** Returns the first reason why the audit patch of a class does not fit, or undefined if none is known. */
 export function findPatchProblem(clusterClass: ClusterClass): string | undefined {
@@ -13,6 +20,7 @@ export function findPatchProblem(clusterClass: ClusterClass): string | undefined
   );
   const lists = listLists(reference.layout);
   const unfilled = new Set(lists);
+  if (hasPolicySwitch(clusterClass)) unfilled.delete(reference.layout.flags);
   for (const [index, { condition, isOurs, name, operations }] of steps.entries()) {
     const path = operations[0]?.path;
     if (!isOurs || path === undefined) continue;
@@ -30,13 +38,16 @@ export function findPatchProblem(clusterClass: ClusterClass): string | undefined
     if (later) return `patch "${later.name}" would overwrite the audit settings in ${formatField(field)}`;
     unfilled.delete(field);
   }
-  if (unfilled.size > 0) return 'the audit patch is missing';
   const ours = patches.flatMap(({ isOurs, operations }) => (isOurs ? operations : []));
+  if (JSON.stringify(ours).includes(SWITCH_DIR) && !hasPolicySwitch(clusterClass))
+    return "audit-policy-file no longer switches to the operator's policy";
+  if (unfilled.size > 0) return 'the audit patch is missing';
   const [collision] = listCollisions(clusterClass, ours);
   if (collision !== undefined) return `the audit patch repeats ${collision}`;
   const hasBackend =
     JSON.stringify(ours).includes('audit-log-path') ||
-    ['audit-log-path', 'audit-webhook-config-file'].some((flag) => alwaysSetsFlag(clusterClass, flag));
+    keepsOwnBackend(clusterClass) ||
+    BACKEND_FLAGS.some((flag) => alwaysSetsFlag(clusterClass, flag));
   return hasBackend ? undefined : 'neither the class nor the audit patch sets audit-log-path';
 }
 

@@ -3,9 +3,11 @@ import { getString } from '../../api/json.ts';
 import type { ClusterClass, Operation } from './class.ts';
 import { contains, followPatches, getField, overlaps } from './fields.ts';
 import { SPEC } from './layouts.ts';
-import { hasComputedStructure, outline } from './templates.ts';
+import { hasComputedStructure, outline, POLICY_SWITCH } from './templates.ts';
 
 /** Finds the flags and volumes that a class has of its own. Those that come from a variable or a Runtime Extension are invisible. */
+
+export const BACKEND_FLAGS = ['audit-log-path', 'audit-webhook-config-file'];
 
 const POLICY_SECRET = `${SPEC}/serverConfig/auditPolicySecret`;
 
@@ -45,6 +47,32 @@ export function alwaysSetsFlag({ patches, reference, template }: ClusterClass, f
     return hasComputedStructure(getString(last.valueFrom, 'template') ?? '') ? 'varies' : 'present';
   });
   return presence === 'present';
+}
+
+/**
+ * Reports whether the class's own `audit-policy-file` switches to the operator's policy. The audit patch cannot replace that flag,
+ * because Cluster API allows neither a repeated flag nor a patch of one list item.
+ */
+export function hasPolicySwitch(clusterClass: ClusterClass): boolean {
+  const { flags, formatFlag } = clusterClass.reference.layout;
+  const [inTemplate = [], ...inPatches] = listSources(clusterClass, flags).map(([, operations]) =>
+    operations.filter((each) => listFlags(each).includes('audit-policy-file')),
+  );
+  const [first] = inPatches.flat();
+  if (first === undefined) return false;
+  const isRepeated = inTemplate.length > 0 && formatFlag !== undefined && !contains(first.path, flags);
+  return (
+    !isRepeated &&
+    inPatches.flat().every(({ valueFrom }) => getString(valueFrom, 'template')?.includes(POLICY_SWITCH))
+  );
+}
+
+/** Reports whether a class with a policy switch has a log or an audit webhook, which may be as optional as its policy. */
+export function keepsOwnBackend(clusterClass: ClusterClass): boolean {
+  const own = listFlags(
+    listSources(clusterClass, clusterClass.reference.layout.flags).map(([, operations]) => operations),
+  );
+  return hasPolicySwitch(clusterClass) && BACKEND_FLAGS.some((flag) => own.includes(flag));
 }
 
 function listVolumes(value: unknown): { name: string; mountPath: string }[] {

@@ -31,7 +31,7 @@ export function generatePatches(clusterClass: ClusterClass, log: LogSettings): G
   const collisions = listCollisions(clusterClass, settings);
   if (collisions.length > 0)
     throw new UsageError(
-      `${subject}: already sets ${collisions.join(' and ')}. Use a copy of the class without these settings: see "kubectl audit-policy docs cluster-class".`,
+      `${subject}: already sets ${collisions.join(' and ')}. If the class has a policy of its own, follow "kubectl audit-policy docs migrate". Otherwise use a copy of the class without these settings: see "kubectl audit-policy docs cluster-class".`,
     );
   const { entries, patches } = placeEntries(clusterClass, settings);
   const patched = { ...clusterClass, patches };

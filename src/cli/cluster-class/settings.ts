@@ -2,8 +2,8 @@ import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { FIELD_MANAGER } from '../../api/names.ts';
 import type { ClusterClass, Operation } from './class.ts';
-import { alwaysSetsFlag } from './collisions.ts';
-import { inlinePolicy } from './templates.ts';
+import { alwaysSetsFlag, hasPolicySwitch, keepsOwnBackend } from './collisions.ts';
+import { inlinePolicy, SWITCH_DIR } from './templates.ts';
 
 export interface LogSettings {
   logPath: string;
@@ -18,6 +18,7 @@ export function selectLogFlags(
   log: LogSettings,
 ): { name: string; value: string; isSetByClass: boolean }[] {
   const isFile = log.logPath !== '-';
+  if (!isFile && keepsOwnBackend(clusterClass)) return [];
   const rotation = isFile && { maxage: log.logMaxAge, maxbackup: log.logMaxBackup, maxsize: log.logMaxSize };
   return Object.entries({ path: log.logPath, ...rotation }).map(([key, value]) => {
     const name = `audit-log-${key}`;
@@ -31,7 +32,10 @@ export function selectLogFlags(
 
 /** Builds the operations that add the policy's file, the flags and the volumes. */
 export function buildSettings(clusterClass: ClusterClass, log: LogSettings): Operation[] {
-  const { files, flags, formatFlag, policyDir, volumes } = clusterClass.reference.layout;
+  const { layout } = clusterClass.reference;
+  const { files, flags, formatFlag, volumes } = layout;
+  const hasSwitch = hasPolicySwitch(clusterClass);
+  const policyDir = hasSwitch ? SWITCH_DIR : layout.policyDir;
   const append = (list: string, value: unknown): Operation => ({ op: 'add', path: `${list}/-`, value });
   const addFlag = (name: string, value: string): Operation =>
     formatFlag ? append(flags, formatFlag(name, value)) : { op: 'add', path: `${flags}/${name}`, value };
@@ -42,8 +46,10 @@ export function buildSettings(clusterClass: ClusterClass, log: LogSettings): Ope
   });
   const path = `${policyDir}/policy-{{ sha256sum $policy | trunc 8 }}.yaml`;
   const logDir = posix.dirname(log.logPath);
-  // Nutanix's extension has a volume "audit-policy" too. Other classes keep the released names, because a new name replaces the nodes.
-  const prefix = clusterClass.patches.some(({ isExternal }) => isExternal) ? FIELD_MANAGER : 'audit';
+  // Nutanix's extension and classes that already audit have a volume "audit-policy" too.
+  // Other classes keep the released names, because a new name replaces the nodes.
+  const prefix =
+    hasSwitch || clusterClass.patches.some(({ isExternal }) => isExternal) ? FIELD_MANAGER : 'audit';
   const mounts = [
     {
       name: `${prefix}-policy`,
@@ -60,7 +66,7 @@ export function buildSettings(clusterClass: ClusterClass, log: LogSettings): Ope
     compute(
       append(files, { path, permissions: '0600', encoding: 'base64', content: '{{ b64enc $policy }}' }),
     ),
-    compute(addFlag('audit-policy-file', path)),
+    ...(hasSwitch ? [] : [compute(addFlag('audit-policy-file', path))]),
     ...selectLogFlags(clusterClass, log).flatMap(({ isSetByClass, name, value }) =>
       isSetByClass ? [] : addFlag(name, value),
     ),

@@ -24,8 +24,9 @@ Examples:
 Reads a ClusterClass and its kubeadm or RKE2 control-plane template, and prints
 the entry for spec.patches that passes a Cluster's policy to kube-apiserver.
 Run it again whenever you change the template or the other patches.
-Exit code: 0 success, 2 usage error, unusable input, or a class that already
-sets an audit policy or cannot be patched safely.`;
+If the class already sets a policy, see "${name} docs migrate".
+Exit code: 0 success, 2 usage error, unusable input, or a class that cannot be
+patched safely.`;
 
 export function addClassPatch(program: Command, io: Io, finish: Finish): void {
   addConnectionOptions(

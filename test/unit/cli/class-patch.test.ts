@@ -261,3 +261,37 @@ test('a patch from version 0.5.0 still fits, and generating it again warns only 
     /^warning: .* replaces the control-plane nodes/,
   );
 });
+
+describe('a class with the policy switch from docs/migrate.md', () => {
+  const [path = ''] = /\{\{ with dig.*/.exec(readFileSync('docs/migrate.md', 'utf8')) ?? [];
+  const setFlag = (value: string) =>
+    patch(`${SERVER}/extraArgs/-`, { valueFrom: { template: `name: audit-policy-file\nvalue: ${value}` } });
+  const withFlag = (name: string) =>
+    withServer({
+      extraArgs: [{ name }],
+      extraVolumes: [{ name: 'audit-policy', mountPath: '/etc/kubernetes/audit' }],
+    });
+
+  test.each(['audit-log-path', 'audit-webhook-config-file'])(
+    'gets no flag beside its own %s',
+    async (flag) => {
+      const spec = withFlag(flag);
+      const { err, out } = await generate(build(spec, [setFlag(path)]));
+      const entries = parseDocuments(out).flat();
+      expect(err).toBe('');
+      expect(out).not.toContain('extraArgs');
+      expect(check(spec, [setFlag(path), ...entries])).toBeUndefined();
+      expect(check(spec, [setFlag(path)])).toBe('the audit patch is missing');
+      expect(check(spec, [setFlag('/old.yaml'), ...entries])).toContain('no longer switches');
+      expect(check(withFlag('v'), [setFlag(path), ...entries])).toContain('neither the class nor');
+    },
+  );
+
+  test.each([
+    ['the switch is mistyped', 'v', [setFlag(path.replace('trunc 8', 'trunc 9'))]],
+    ['another patch sets the flag without it', 'v', [setFlag(path), setFlag('/old.yaml')]],
+    ["it repeats the template's flag", 'audit-policy-file', [setFlag(path)]],
+  ])('is rejected if %s', async (_, flag, own) => {
+    expect((await generate(build(withFlag(flag), own))).err).toContain('already sets audit-policy-file');
+  });
+});
