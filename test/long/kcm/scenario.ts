@@ -83,6 +83,12 @@ async function correctName(w: World): Promise<void> {
   assert.deepEqual(w.history.list('d', 'values'), w.history.list('a', 'values'));
 }
 
+/** Any cluster of the lowest wave can become the canary, so `b` must not compete with `a`. `stopKcm` covers that race. */
+async function startWithFirstCluster(w: World, policy: string): Promise<void> {
+  await annotate(w, policy, ['a', 'c']);
+  await expectAssigned(w, policy, ['a']);
+}
+
 /** An idle provider keeps a cluster's rollout open, so the order does not depend on speed. */
 async function edit(w: World): Promise<void> {
   const { api, fleet, history, planes } = w;
@@ -91,7 +97,8 @@ async function edit(w: World): Promise<void> {
   await fleet.settle();
   const readiness = history.list('d', 'ready');
   for (const name of ['a', 'b']) await planes.setIdle(name);
-  await annotate(w, 'v2', ['a', 'b', 'c']);
+  await startWithFirstCluster(w, 'v2');
+  await annotate(w, 'v2', ['b']);
   await annotate(w, 'v2', ['d'], buildWindow(Date.now() + 12 * 3_600_000));
   await expectAssigned(w, 'v2', ['a']);
   await planes.setIdle('a', false);
@@ -123,6 +130,7 @@ async function halt(w: World): Promise<void> {
   const { fleet } = w;
   await expectUnchanged(w, ['b', 'c', 'd'], ['field', 'generation', 'data', 'ready'], async () => {
     await fleet.createPolicy('bad', DEADLY_USER);
+    await startWithFirstCluster(w, 'bad');
     await annotate(w, 'bad');
     await expectAssigned(w, 'bad', ['a']);
     await w.whileOperatorIsDown(() => annotate(w, 'bad'));
