@@ -62,7 +62,7 @@ function listFaults(name: string, diff: FleetDiff, text: string, writes: Writes)
   const getSoakMinutes = ({ schedule }: EditImpact) => (schedule.soakSeconds ?? 0) / 60;
   const isTooEarly = earlier.some(
     (other) =>
-      /^in its/.test(readRow(other.name)) &&
+      readRow(other.name).startsWith('in its') &&
       minute <= (writes[other.name] ?? MAX_MINUTES) + getSoakMinutes(other),
   );
   const mayWait = earlier.some(
