@@ -708,4 +708,13 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 148,
   },
+  'a cluster that KCM is still creating does not count as broken': {
+    fleet: { c4: { hasKcm: true } },
+    events: [
+      [22806, 'both policies get the same edit', 'c3', 1, 1, 0],
+      [22806, 'a cluster with a window is created', 'c2', 0, 3],
+      [22807, 'a good edit', 'w22806', 1],
+    ],
+    minutes: 40320,
+  },
 };
