@@ -29,15 +29,27 @@ test('the cluster tree marks the first failed step with a cross and later steps 
   const tree = formatTree({
     ...good,
     ok: false,
+    state: 'FieldConflict',
+    message: 'Why it waits.',
+    configMap: { name: 'c-audit-policy', hash: '22222222' },
+    helmRelease: { name: 'c', hash: '22222222', rollOut: 'underWay' },
+  });
+  expect(tree.match(/[✔✗►]/g)).toEqual(['✗', '✔', '✗', '►', '►', '►']);
+});
+
+test('the tree of a cluster that a halt protects has no cross', () => {
+  const tree = formatTree({
+    ...good,
+    ok: false,
     state: 'ChangeHalted',
     message: 'Why it waits.',
     configMap: { name: 'c-audit-policy', hash: '22222222' },
     helmRelease: { name: 'c', hash: '22222222', rollOut: 'underWay' },
   });
   expect(tree.split('\n')).toEqual([
-    '✗ ns/c: ChangeHalted (managed by the operator, checked for Kubernetes 1.34)',
+    '► ns/c: ChangeHalted (managed by the operator, checked for Kubernetes 1.34)',
     '├─ ✔ ClusterAuditPolicy p: revision 11111111',
-    '├─ ✗ ConfigMap c-audit-policy: revision 22222222',
+    '├─ ► ConfigMap c-audit-policy: revision 22222222',
     '├─ ► HelmRelease c: revision 22222222 in the values',
     '├─ ► upgrade: in progress',
     '└─ ► control plane: reads revision 22222222, on all nodes',
