@@ -8,7 +8,7 @@ import { helmReleases } from '../../../support/kinds.ts';
 import { MACHINE_TEMPLATE } from '../fleet.ts';
 import { until } from '../until.ts';
 import { readCommands, readEdit, type Team } from './guide.ts';
-import { buildObject, CLUSTERS, OLD_POLICY, type Templates, VERSION } from './starting-point.ts';
+import { buildObject, CLUSTERS, countNodes, OLD_POLICY, type Templates, VERSION } from './starting-point.ts';
 
 const FILE = 'chart/templates/cluster.yaml';
 
@@ -26,7 +26,7 @@ kind: KubeadmControlPlane
 metadata:
   name: {{ .Release.Name }}
 spec:
-  replicas: 1
+  replicas: {{ .Values.replicas }}
   version: {{ .Values.version }}
   machineTemplate:
     spec:
@@ -37,14 +37,14 @@ spec:
 export function createChart(team: Team, api: Api, servers: ChartServer[]): Templates {
   const { files, namespace } = team;
   const [before, after] = readEdit('3a');
-  const values = { version: VERSION };
+  const buildValues = (name: string) => ({ version: VERSION, replicas: countNodes(name) });
   const publish = async (version: string): Promise<void> => {
     files.write('chart/Chart.yaml', `apiVersion: v2\nname: own\nversion: ${version}\n`);
     const server = await serveChart(join(files.dir, 'chart'));
     servers.push(server);
     const chartRef = { kind: 'HelmChart', name: `own-${version}` };
     await server.publish(api, namespace, chartRef.name);
-    await team.apply(...CLUSTERS.map((name) => releaseManifest(name, values, { chartRef })));
+    await team.apply(...CLUSTERS.map((name) => releaseManifest(name, buildValues(name), { chartRef })));
     await until(async () => {
       for (const { status } of await api.list(helmReleases(namespace))) {
         const latest = ['chartVersion', 'status'].map((key) => dig(status, 'history', 0, key));
@@ -56,7 +56,7 @@ export function createChart(team: Team, api: Api, servers: ChartServer[]): Templ
     async createClusters() {
       files.write(FILE, HEAD + before);
       files.write('chart/files/rules.yaml', OLD_POLICY);
-      files.write('values.yaml', JSON.stringify(values));
+      files.write('values.yaml', JSON.stringify(buildValues(CLUSTERS[0])));
       await team.apply(
         ...CLUSTERS.map((name) => buildObject('DevCluster', name, { backend: { inMemory: {} } })),
       );

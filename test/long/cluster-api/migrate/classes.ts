@@ -7,6 +7,7 @@ import {
   BACKEND_FLAGS,
   buildObject,
   CLUSTERS,
+  countNodes,
   OLD_PATH,
   OLD_POLICY,
   type Templates,
@@ -77,12 +78,13 @@ export function createClasses(team: Team): Templates {
       await applyOriginals();
       const topology = {
         version: VERSION,
-        controlPlane: { replicas: 1 },
         variables: [{ name: 'auditDays', value: '90' }],
       };
       await team.apply(
         ...CLUSTERS.map((name) =>
-          buildObject('Cluster', name, { topology: { ...topology, classRef: { name } } }),
+          buildObject('Cluster', name, {
+            topology: { ...topology, classRef: { name }, controlPlane: { replicas: countNodes(name) } },
+          }),
         ),
       );
     },

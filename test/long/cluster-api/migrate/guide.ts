@@ -55,8 +55,7 @@ export class Team {
     for (const { command, output } of commands) {
       this.followed.add(command);
       out = await this.run(command.replace('--timeout 60m', '--timeout 10m'), expectedCode);
-      // kubectl prints the webhook's lint warnings first, which the page omits.
-      if (output !== '') assert.match(out.replaceAll(/^Warning: .*\n/gm, ''), toOutputPattern(output));
+      if (output !== '') assert.match(out, toOutputPattern(output));
     }
     return out;
   }

@@ -11,6 +11,7 @@ import { QUIET_MS } from '../until.ts';
 import {
   BACKEND_FLAGS,
   CLUSTERS,
+  countNodes,
   OLD_PATH,
   OLD_POLICY,
   VOLUMES,
@@ -38,15 +39,20 @@ export class Machines {
     });
   }
 
-  /** Checks every Machine that has ever booted, and that only the last one is left. `expected` has "old" or a hash for each. */
+  /** Checks every Machine that has ever booted, and that only the last set is left. `expected` has "old" or a hash for each set. */
   async assertHistory(expected: readonly string[], clusters: readonly string[] = CLUSTERS): Promise<void> {
     for (const cluster of clusters) {
+      const size = countNodes(cluster);
       const boots = [...this.kubeadm.nodes].filter(([name]) => name.startsWith(`${cluster}-`));
       const nodes = boots.map(([, node]) => node);
-      assert.deepEqual(nodes.map(identifyPolicy), expected, `the Machines of ${cluster}`);
+      assert.deepEqual(
+        nodes.map(identifyPolicy),
+        expected.flatMap((each) => Array<string>(size).fill(each)),
+        `the Machines of ${cluster}`,
+      );
       for (const node of nodes) assertKeepsLog(node, nodes[0]);
       const present = (await this.list('Machine', cluster)).map(({ metadata }) => metadata.name);
-      assert.deepEqual(present, [boots.at(-1)?.[0]]);
+      assert.deepEqual(new Set(present), new Set(boots.slice(-size).map(([name]) => name)));
       for (const [name, { flags }] of boots) console.log(`  ${this.#namespace}/${name}  ${flags.join(' ')}`);
     }
   }

@@ -31,6 +31,10 @@ export const VOLUMES = [
   { name: 'audit-log', hostPath: '/var/log/apiserver', mountPath: '/var/log/apiserver' },
 ];
 
+export function countNodes(cluster: string): number {
+  return cluster === CLUSTERS[0] ? 3 : 1;
+}
+
 /** A team's chart or classes. */
 export interface Templates {
   createClusters(): Promise<void>;

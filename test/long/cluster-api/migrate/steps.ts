@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
-import { WAITING_MACHINE } from '../../../cluster-api/kubeadm.ts';
+import { FATAL, WAITING_MACHINE } from '../../../cluster-api/kubeadm.ts';
 import { FLUX_CRDS } from '../../../cluster-api/management-cluster.ts';
 import { fetchUpstreamCrds } from '../../../control-plane/crds.ts';
 import { CHART, NAMESPACE, RELEASE } from '../../../support/chart.ts';
 import type { ChartServer } from '../../../support/flux-charts.ts';
 import { startHelmController } from '../../../support/flux-controller.ts';
 import { installCrdFiles } from '../../../support/install-crds.ts';
+import { asString } from '../../../support/json.ts';
 import { Reader } from '../../../support/reader.ts';
 import { parseShownCommands } from '../../../support/shown-commands.ts';
 import { MACHINE_TEMPLATE } from '../fleet.ts';
@@ -15,7 +16,7 @@ import { createChart } from './chart.ts';
 import { createClasses } from './classes.ts';
 import { PAGE, readBlock, readCommands, readEdit, Team } from './guide.ts';
 import { Machines } from './machines.ts';
-import { buildObject, CLUSTERS, type Templates, WEBHOOK_CONFIG } from './starting-point.ts';
+import { buildObject, CLUSTERS, countNodes, type Templates, WEBHOOK_CONFIG } from './starting-point.ts';
 
 const [CANARY, OTHER] = CLUSTERS;
 
@@ -46,7 +47,7 @@ export async function testMigration({ api, controlPlane }: Platform): Promise<vo
       `helm install ${RELEASE} ${CHART} -n ${NAMESPACE} --create-namespace --wait --set ${VALUES}`,
     );
     assert.equal(code, 0, out);
-    for (const step of [createClusters, prepare, switchClusters, goBack]) {
+    for (const step of [createClusters, prepare, breakCanary, switchClusters, goBack]) {
       console.log(`\n== ${step.name}`);
       await Promise.all(migrations.map(step));
     }
@@ -92,12 +93,33 @@ async function prepare({ machines, team, templates }: Migration): Promise<void> 
   await machines.assertHistory(['old']);
 }
 
+/** A first attempt fails. Taking it back must remove the broken Machine, and replace no other. */
+async function breakCanary({ machines, team }: Migration): Promise<void> {
+  const { nodes } = machines.kubeadm;
+  await team.run(
+    `sed 's/- level: Metadata/- {level: Metadata, users: [${FATAL}]}\\n      &/' policy.yaml | kubectl apply -f -`,
+  );
+  await team.follow(readCommands('5').slice(0, 1));
+  const broken = await until(() => {
+    const [name] = [...nodes].find(([, { fault }]) => fault !== undefined) ?? [];
+    return asString(name, 'a broken Machine');
+  });
+  assert.ok(broken.startsWith(CANARY), broken);
+  await team.follow(readCommands('If the canary breaks'));
+  await team.run(`kubectl wait -n fleet machine/${broken} --for=delete --timeout=10m`);
+  nodes.delete(broken);
+  await machines.assertHistory(['old']);
+  await team.run('kubectl apply -f policy.yaml');
+}
+
 async function switchClusters({ machines, team }: Migration): Promise<void> {
   const commands = readCommands('5');
   machines.kubeadm.slowClusters.add(CANARY);
   await machines.assertUnchangedBy(async () => {
     await team.follow(commands.slice(0, 1));
-    await until(async () => assert.equal((await machines.list('Machine', CANARY)).length, 2));
+    await until(async () =>
+      assert.equal((await machines.list('Machine', CANARY)).length, countNodes(CANARY) + 1),
+    );
   }, [OTHER]);
   machines.kubeadm.slowClusters.clear();
   await team.follow(commands.slice(1));
