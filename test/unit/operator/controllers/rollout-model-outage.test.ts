@@ -66,8 +66,17 @@ describe.each(['flux-kubeadm', 'flux-single', 'flux-hosted', 'kcm-k0s', 'class-r
         await s.pass(40);
         const tried = listWritten(s, 'C');
         s.edit('D', 'breaks all');
-        await s.pass(10);
+        await s.pass(60);
         expect(listWritten(s, 'D')).toEqual(tried);
+      }));
+
+    test('a revert also reaches the cluster that is still trying a fix', () =>
+      playOutage(async (s) => {
+        s.edit('C');
+        await s.pass(15);
+        s.edit('A');
+        await s.pass(1);
+        expect(listWritten(s, 'A')).toEqual(expect.arrayContaining(PRODUCTION));
       }));
 
     test('if the first broken clusters are paused, another one tries the fix', () =>
