@@ -3,7 +3,8 @@ import { type Minimum, toMinimum, readMinimum } from '../../analysis/minimum/min
 import { formatErrors } from '../../policy/problem.ts';
 import { type Io, UsageError } from '../io.ts';
 import { printableLine } from '../output/terminal.ts';
-import { type CheckedPolicy, readPolicies } from './policies.ts';
+import type { CheckedPolicy } from './policies.ts';
+import { readPolicies } from './read-policies.ts';
 
 /** Reads minimum policies from a policy file or from each key of the `audit-policy-minimum` ConfigMap. Throws if any is invalid. */
 export async function readMinimums(path: string, io: Io): Promise<Minimum[]> {

@@ -11,7 +11,8 @@ import {
   createVersionOption,
   parseNamespace,
 } from '../../input/options.ts';
-import { type CheckedPolicy, readSinglePolicy } from '../../input/policies.ts';
+import type { CheckedPolicy } from '../../input/policies.ts';
+import { readSinglePolicy } from '../../input/read-policies.ts';
 import { resolveRunningPolicy } from '../../input/running-policy.ts';
 import { EXIT, UsageError, type ExitCode, type Finish, type Io } from '../../io.ts';
 import { formatProblems } from '../../output/problems.ts';

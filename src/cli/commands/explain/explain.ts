@@ -3,7 +3,8 @@ import { explain } from '../../../analysis/explain.ts';
 import type { RequestSpec } from '../../../analysis/request-parsing/request-spec.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import { collect, createOutputOption, createVersionOption } from '../../input/options.ts';
-import { readPolicies, type CheckedPolicy } from '../../input/policies.ts';
+import type { CheckedPolicy } from '../../input/policies.ts';
+import { readPolicies } from '../../input/read-policies.ts';
 import {
   withUsageErrors,
   readSpecRequest,

@@ -8,7 +8,7 @@ import {
 import { formatFlag, type Selectors } from '../../../logs/search/selectors.ts';
 import { findLogs } from '../../input/log-files.ts';
 import { collect } from '../../input/options.ts';
-import { readPolicies } from '../../input/policies.ts';
+import { readPolicies } from '../../input/read-policies.ts';
 import { addSelectorOptions, checkTimeRange } from '../../input/selectors.ts';
 import { EXIT, UsageError, type ExitCode, type Finish, type Io } from '../../io.ts';
 import { formatProblems } from '../../output/problems.ts';
