@@ -20,6 +20,12 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [lint, core, rest, disturbances, gitops]
+    env:
+      STAGE: ${{ matrix.stage }}
     permissions:
       contents: read
     steps:
@@ -34,8 +40,19 @@ jobs:
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
           go-version: '1.26'
-          cache-dependency-path: test/**/go.sum
-      - run: .ci/run
+          cache: false # all jobs would share one key, and the quickest compiles nothing
+      - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
+        with:
+          path: |
+            ~/.cache/audit-policy-operator
+            ~/go/pkg/mod
+          key: tools-${{ matrix.stage }}-${{ hashFiles('test/**/go.sum', 'test/**/*.lock', 'test/fixtures/released/trees.json') }}
+      - if: matrix.stage != 'gitops'
+        run: .ci/run "$STAGE"
+      - if: matrix.stage == 'gitops'
+        run: |
+          npm ci --no-progress
+          npm run test:long -- --only gitops --no-skip
 
   macos:
     runs-on: macos-15

@@ -37,7 +37,7 @@ jobs:
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
           go-version: '1.26'
-          cache-dependency-path: test/**/go.sum
+          cache: false # a release must pass with empty caches
       - name: The tag is the version of program and chart
         id: version
         run: |
@@ -51,6 +51,11 @@ jobs:
             echo "charts=ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/charts"
           } >> "$GITHUB_OUTPUT"
       - run: .ci/run
+
+  long-tests:
+    uses: ./.github/workflows/long-tests.yml
+    permissions:
+      contents: read
 
   # Each platform builds and tries its own executable. Node.js does not support single executables on Intel Macs.
   executable:
@@ -112,7 +117,7 @@ jobs:
 
   # The only job that can write. It builds nothing, and can be run again after a failure.
   publish:
-    needs: [check, build]
+    needs: [check, long-tests, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

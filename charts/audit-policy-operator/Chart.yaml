@@ -38,8 +38,3 @@ annotations:
         policy:
           rules:
             - level: Metadata
-  artifacthub.io/changes: |
-    - kind: security
-      description: Policies that cloud-init would run as template code are rejected
-    - kind: fixed
-      description: The chart starts a pinned older image

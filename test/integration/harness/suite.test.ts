@@ -16,7 +16,9 @@ const core = listTests('test');
 test('each test file belongs to exactly one part of the suite, and CI runs both parts', () => {
   const files = globSync('{bench,src,test,tools}/**/*.test.*', { exclude: ['test/long/**'] });
   expect([...core, ...listTests('test:rest')].sort()).toEqual(files.sort());
-  expect(readFileSync('.ci/run', 'utf8')).toMatch(/^npm test .*\nnpm run test:rest /m);
+  expect(readFileSync('.ci/run', 'utf8')).toMatch(
+    /^if runs core; then npm test .*\nif runs rest; then npm run test:rest /m,
+  );
 });
 
 test('no file of npm test uses Helm, kubectl, Flux or promtool', async () => {

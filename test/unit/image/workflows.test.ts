@@ -14,6 +14,8 @@ interface Step {
   with?: Record<string, unknown>;
 }
 interface Job {
+  /** Set instead of `steps` if the job calls another workflow. */
+  uses?: string;
   needs?: string | string[];
   permissions?: Record<string, string>;
   'timeout-minutes'?: number;
@@ -33,7 +35,8 @@ const workflows = readdirSync(FOLDER).map((file) => {
 const jobs = workflows.flatMap(({ file, workflow }) =>
   Object.entries(workflow.jobs).map(([name, job]) => ({ at: `${file}: ${name}`, job })),
 );
-const steps = jobs.flatMap(({ at, job }) => job.steps.map((step) => ({ at, step })));
+const runningJobs = jobs.filter(({ job }) => job.uses === undefined);
+const steps = runningJobs.flatMap(({ at, job }) => job.steps.map((step) => ({ at, step })));
 const findJob = (file: string, name: string): Job => {
   const job = workflows.find((one) => one.file === file)?.workflow.jobs[name];
   if (job === undefined) throw new Error(`no job ${name} in ${file}`);
@@ -64,7 +67,7 @@ test('workflow scripts do not contain expressions, and workflows do not read eve
 test('every action is pinned to one full commit hash, with the version noted next to it', () => {
   const versions = new Map<string, Set<string>>();
   for (const { text } of workflows) {
-    for (const line of text.split('\n').filter((each) => /^\s*(- )?uses:/.test(each))) {
+    for (const line of text.split('\n').filter((each) => /^\s*(- )?uses: (?!\.\/)/.test(each))) {
       const [, action = '', pin = ''] = /uses: ([\w./-]+)@([0-9a-f]{40} # v\d+\.\d+\.\d+)$/.exec(line) ?? [];
       expect([line, action]).not.toEqual([line, '']);
       versions.set(action, (versions.get(action) ?? new Set()).add(pin));
@@ -75,7 +78,7 @@ test('every action is pinned to one full commit hash, with the version noted nex
 });
 
 test('every job has a timeout, and checkout steps do not persist credentials', () => {
-  for (const { at, job } of jobs) {
+  for (const { at, job } of runningJobs) {
     expect([at, job['timeout-minutes']]).toEqual([at, expect.any(Number)]);
     for (const step of findSteps(job, 'actions/checkout'))
       expect([at, step.with?.['persist-credentials']]).toEqual([at, false]);
@@ -113,12 +116,31 @@ test('running a section of a guide fails if the section is missing', () => {
   expect(stderr).toContain('docs/install.md has no commands under "Gone"');
 });
 
+test('GitHub runs every stage that .ci/run names for an unknown stage, and gitops', () => {
+  const { status, stderr } = spawnSync('.ci/run', ['unknown'], { encoding: 'utf8' });
+  expect(status).toBe(2);
+  const stages = /\[([a-z |]+)\]/.exec(stderr)?.[1]?.split(' | ') ?? [];
+  expect(findJob('ci.yml', 'test').strategy).toMatchObject({ matrix: { stage: [...stages, 'gitops'] } });
+});
+
 describe('a release', () => {
+  test('a release runs all stages with empty caches, and a workflow or a maintainer runs each long test', () => {
+    const check = findJob('release.yml', 'check');
+    expect(check.steps.at(-1)?.run).toBe('.ci/run');
+    expect(findSteps(check, 'actions/setup-go')).toMatchObject([{ with: { cache: false } }]);
+    expect(findJob('release.yml', 'long-tests').uses).toBe(`./${FOLDER}/long-tests.yml`);
+    const [step] = /^Before you tag .*/m.exec(readFileSync('CONTRIBUTING.md', 'utf8')) ?? [];
+    for (const { name } of CHECKS.filter(({ needsSuppliedPrograms }) => needsSuppliedPrograms))
+      expect(step).toContain(`\`${name}\``);
+  });
+
   test('only one job can publish, and it starts after everything is built', () => {
     const writers = jobs.filter(
       ({ at, job }) => at.startsWith('release') && Object.values(job.permissions ?? {}).includes('write'),
     );
-    expect(writers).toMatchObject([{ at: 'release.yml: publish', job: { needs: ['check', 'build'] } }]);
+    expect(writers).toMatchObject([
+      { at: 'release.yml: publish', job: { needs: ['check', 'long-tests', 'build'] } },
+    ]);
     expect(findJob('release.yml', 'build').needs).toContain('executable');
   });
 
@@ -130,7 +152,7 @@ describe('a release', () => {
   });
 
   test('jobs download only the artifacts that they name', () => {
-    const downloads = jobs.flatMap(({ job }) => findSteps(job, 'actions/download-artifact'));
+    const downloads = runningJobs.flatMap(({ job }) => findSteps(job, 'actions/download-artifact'));
     expect(downloads.map((step) => step.with?.name ?? step.with?.pattern)).toEqual([
       'executable-*',
       'release',
