@@ -29,6 +29,12 @@ const accept = (rules: object[]) => ({
   'auditpolicy.dev/accepted-gaps': readOffer(admit({ rules }).message),
 });
 
+function waitForWebhook(): Promise<void> {
+  return eventually(async () =>
+    expect((await runOn(stage.kubeconfig, ['check'])).out).toContain('denies an invalid policy and allows'),
+  );
+}
+
 beforeAll(async () => {
   stage = await WebhookStage.start('standalone');
   await stage.installWebhooks(stage.port, (webhook) => ({ ...webhook, timeoutSeconds: 30 }));
@@ -38,9 +44,7 @@ beforeAll(async () => {
   });
   operator = startOperator({ namespace: 'default', kubeconfig: stage.operatorKubeconfig });
   await waitUntilTrusted(stage, replica);
-  await eventually(async () =>
-    expect((await runOn(stage.kubeconfig, ['check'])).out).toContain('denies an invalid policy and allows'),
-  );
+  await waitForWebhook();
 });
 
 afterAll(async () => {

@@ -51,7 +51,7 @@ describe('with enforcement', () => {
     );
   });
 
-  test.each([
+  test.each<[string, boolean, object]>([
     ['a namespace', false, { ...NONE, namespaces: ['kube-system'] }],
     ['one Secret', false, { ...NONE, resources: [{ resources: ['secrets'], resourceNames: ['a'] }] }],
     [
