@@ -32,7 +32,9 @@ describe.each(['validate', 'render', 'lint'])('%s with unusable input', (command
     const file = folder.write(`${what}.yaml`, content);
     expect(await run([command, good, file])).toEqual({
       code: 2,
-      out: '',
+      out: expect.stringMatching(
+        command === 'validate' ? /1 policy checked \(1 file unreadable\)/ : /^$/,
+      ) as string,
       err: `error: ${file}: ${message}\n`,
     });
   });
