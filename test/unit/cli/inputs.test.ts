@@ -33,7 +33,7 @@ describe.each(['validate', 'render', 'lint'])('%s with unusable input', (command
     expect(await run([command, good, file])).toEqual({
       code: 2,
       out: expect.stringMatching(
-        command === 'validate' ? /1 policy checked \(1 file unreadable\)/ : /^$/,
+        { validate: /1 policy checked \(1 file unreadable\)/, lint: /1 policy linted/ }[command] ?? /^$/,
       ) as string,
       err: `error: ${file}: ${message}\n`,
     });
