@@ -90,15 +90,15 @@ test.each([
   },
 );
 
-test("KCM's CRD prunes a misspelled field before the webhook runs, and the warning explains the cause", async () => {
+test("KCM's CRD prunes a misspelled field before the webhook runs, and a warning explains the denial", async () => {
   const body = policyManifest('typo', [{ level: 'None', user: ['bob'] }, { level: 'Metadata' }]);
   const send = (fieldValidation: string) =>
     api.raw('POST', auditPolicies(namespace), { body, query: { ...DRY_RUN, fieldValidation } });
-  await expectWarning(
-    () => send('Ignore'),
-    "With --validate=false, KCM's CRD silently drops a misspelt field",
-  );
-  expect(dig((await send('Ignore')).body, 'spec', 'policy', 'rules', 0)).toEqual({ level: 'None' });
+  await eventually(async () => {
+    const { body: denial, headers } = await send('Ignore');
+    expect(dig(denial, 'message')).toContain('records nothing: rule 1 has level None and no condition');
+    expect(headers.warning).toContain("With --validate=false, KCM's CRD silently drops a misspelt field");
+  });
   expect((await send('Strict')).status).toBe(400);
 });
 
