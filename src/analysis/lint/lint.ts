@@ -4,8 +4,6 @@ import { formatRule } from '../../text/format.ts';
 import { formatPath } from '../../policy/decode/path.ts';
 import { OLDEST_TESTED, type KubernetesVersion } from '../../policy/kubernetes-version.ts';
 import type { Position } from '../../policy/problem.ts';
-import { findContradiction } from './enforcement/contradiction.ts';
-import { findGaps } from './enforcement/search.ts';
 import type { Minimum } from '../minimum/minimum.ts';
 import type { WorkLimits } from '../request-space/solver.ts';
 import type { Witness } from '../request-space/space.ts';
@@ -88,6 +86,8 @@ export interface LintOptions {
   defersFixTrials?: boolean;
   /** If set, only the lint rules with these ids run. */
   onlyIds?: ReadonlySet<string>;
+  /** Applies the annotation that accepts gaps. The browser page reads no annotations, and so need not bundle that search. */
+  markAccepted?: (findings: Finding[], content: PolicyContent, options: LintOptions) => Finding[];
 }
 
 /** The maximum number of fixes to test. Users are unlikely to act on more hints than this in one pass. */
@@ -161,28 +161,10 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
     ? LINT_RULES.filter((rule) => rule.checksComments)
     : rules.filter(({ id }) => !undecided.has(id));
   return {
-    findings: markAccepted(findings, content, options).sort(compareFindings),
+    findings: (options.markAccepted?.(findings, content, options) ?? findings).sort(compareFindings),
     undecided: [...undecided],
     checked: new Set(checked.map(({ id }) => id)),
   };
-}
-
-function markAccepted(
-  findings: Finding[],
-  { accepted, acceptedGaps = [] }: PolicyContent,
-  options: LintOptions,
-): Finding[] {
-  if (accepted === undefined || acceptedGaps.length === 0 || findContradiction(accepted.policy))
-    return findings;
-  const { gaps, isUndecided } = findGaps(accepted.policy, { ...options, bounds: options.space });
-  return findings.map((finding) => {
-    const own = gaps.filter(
-      ({ kind, rule }) =>
-        kind === findRule(finding)?.gapKind && (kind === 'nothing' || rule === finding.witness?.rule),
-    );
-    const isAccepted = !isUndecided && own.length > 0 && own.every(({ id }) => acceptedGaps.includes(id));
-    return isAccepted ? { ...finding, isAccepted } : finding;
-  });
 }
 
 function createContext(

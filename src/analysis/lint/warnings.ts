@@ -1,6 +1,7 @@
 import type { PolicyContent } from '../../policy/content.ts';
 import { formatRulePath } from '../../policy/problem.ts';
 import { describeWitness } from '../request-space/describe.ts';
+import { markAccepted } from './enforcement/accepted-findings.ts';
 import { lintPolicy, type Finding, type LintOptions } from './lint.ts';
 
 /** kubectl prints one warning per line, and users rarely read more than a few. */
@@ -16,6 +17,7 @@ export function buildLintWarnings(content: PolicyContent, options: LintOptions =
   const { findings, undecided } = lintPolicy(content, {
     space: WORK_LIMITS,
     skipFixTrials: true,
+    markAccepted,
     ...options,
   });
   const worst = findings.filter(({ severity, isAccepted }) => severity !== 'info' && !isAccepted);

@@ -38,9 +38,7 @@ export function lintAllProfiles(file: string): string {
 
 function lintWithProfile(file: string, profile: Profile): string {
   const source = { name: basename(file), text: readFileSync(file, 'utf8'), isNamed: true };
-  const policies = checkInput(source, { version: NEWEST_TESTED, isChosen: false })
-    // The golden files also cover the findings that an example accepts.
-    .map((policy) => ({ ...policy, acceptedGaps: [] }));
+  const policies = checkInput(source, { version: NEWEST_TESTED, isChosen: false });
   const lines = lintInput(policies, { profiles: [profile] }).flatMap(({ findings, ignored, undecided }) => [
     ...findings.map(({ id, severity, path, position, message, witness }) => {
       const place = position ? `${position.line}:${position.column}` : '-';
