@@ -97,7 +97,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0', '0
               'c',
               'Unknown',
               'RollingOut',
-              `its provider has not ${version === '0.3.0' ? 'begun' : 'started the rollout'}`,
+              `its provider has not ${version === '0.3.0' ? 'begun' : `started the ${version >= '0.8.0' ? 'update' : 'rollout'}`}`,
             );
           else await waitForRecord(s, 'c', 'done', METADATA);
         });
