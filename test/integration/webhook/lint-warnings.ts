@@ -14,7 +14,10 @@ export function describeLintWarnings(getStage: () => WebhookStage): void {
     { level: 'Metadata' },
     { level: 'Request', verbs: ['create'] },
   ];
-  const VERY_POOR = Array(50).fill({ level: 'Request', verbs: ['edit'], users: ['*'] }) as unknown[];
+  const VERY_POOR = [
+    ...Array<object>(50).fill({ level: 'Request', verbs: ['edit'], users: ['*'] }),
+    { level: 'Metadata' },
+  ];
 
   let stage: WebhookStage;
   let replica: Replica;

@@ -37,19 +37,13 @@ a later wave goes first, because the failed writes of an earlier wave are retrie
     - good-booting / flux-single flux-hosted class-single mixed
     - good-replacing / flux-single kcm-k0s class-single mixed
     - good-promoted / kcm-k0s
-a second cluster breaks, because the records of the canary were lost:
-  a rebuild from Git (canary):
-    - bad-written / kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted
-    - bad-booting / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted remediation
-    - bad-broken / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted
 a second healthy cluster breaks:
   a rebuild from Git (canary):
-    - bad-written / kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed
-    - bad-booting / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted remediation mixed
-    - bad-broken / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed
+    - bad-written bad-booting bad-broken / kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed
     - bad-halted / kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed
   a rebuild from Git (production):
-    - bad-written bad-booting bad-broken bad-halted / kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted
+    - bad-written bad-booting bad-broken / kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted
+    - bad-halted / kcm-single kcm-rke2 kcm-k0s kcm-hosted
   a move (canary):
     - bad-written bad-booting bad-broken / kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed
   a move (production):
@@ -76,21 +70,18 @@ an unhealthy cluster breaks:
     - bad-halted / kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed
     - bad-reverted / flux-hosted
   a rebuild from Git (production):
-    - bad-written bad-booting bad-broken bad-halted / kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted
+    - bad-written bad-booting bad-broken / kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted
+    - bad-halted / kcm-single kcm-rke2 kcm-k0s kcm-hosted
   a move (canary):
     - bad-written bad-booting bad-broken / kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed
   a move (production):
     - bad-written bad-booting bad-broken / kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted
-  the first wave is down:
-    - bad-before / flux-kubeadm flux-rke2 kcm-kubeadm kcm-rke2 class-kubeadm class-rke2 remediation mixed
-  the first wave is down for hours:
-    - bad-before / flux-kubeadm flux-rke2 kcm-kubeadm kcm-rke2 class-kubeadm class-rke2 remediation mixed
-  the API server is down (canary):
-    - bad-before / flux-kubeadm flux-rke2 kcm-kubeadm kcm-rke2 class-kubeadm class-rke2 remediation
-  the API server is down (production):
-    - bad-before / flux-kubeadm flux-rke2 kcm-kubeadm kcm-rke2 class-kubeadm class-rke2 remediation
-  the API server is down for hours (all):
-    - bad-before / flux-kubeadm flux-rke2 kcm-kubeadm kcm-rke2 class-kubeadm class-rke2 remediation mixed
+  an outage, then an edit after 3 minutes (production):
+    - good-replacing / flux-k0s kcm-k0s
+  a bad correction (attended):
+    - bad-halted / all
+  a bad correction (unattended):
+    - bad-halted / remediation
 the rollout waits for a user:
   the edit is undone in one namespace:
     - good-written good-booting good-replacing good-promoted / all
