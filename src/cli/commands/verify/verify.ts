@@ -39,7 +39,7 @@ Checks which audit policy each API server of a cluster is running. A policy is
 enforced if every API server uses the file policy-<hash>.yaml, has a log path or
 an audit webhook, and was started after the delivery. The result is unknown if
 /readyz fails, as it does when etcd has lost its quorum.
-A warning on standard error names a policy that records nothing or records
+A warning on standard error reports a policy that records nothing or records
 credentials. It does not change the exit code.
 
 Requires:
