@@ -3,7 +3,7 @@ import { RevisionIndex } from '../../operator/controllers/cluster/revision-index
 import { getDesiredHash } from '../../operator/plan/facts/deployed-state.ts';
 import { readRolloutRecord } from '../../operator/plan/facts/record.ts';
 import { isFinished } from '../../operator/plan/objects/changes.ts';
-import { clusterIsBroken } from '../../operator/plan/order/exemptions.ts';
+import { clusterIsBroken } from '../../operator/plan/order/broken.ts';
 import { toFleetMember } from '../../operator/plan/order/member.ts';
 import { getStateByKind } from '../../operator/plan/order/summary.ts';
 import { findFleetWait, isTestedElsewhere, usesCanary } from '../../operator/plan/order/turn.ts';

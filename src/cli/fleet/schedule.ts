@@ -1,6 +1,6 @@
 import { evaluateWindows } from '../../operator/plan/objects/window/schedule.ts';
 import { evaluateChangeRules } from '../../operator/plan/order/change-rules.ts';
-import { clusterIsBroken } from '../../operator/plan/order/exemptions.ts';
+import { clusterIsBroken } from '../../operator/plan/order/broken.ts';
 import { assessCluster, type Assessment } from '../../operator/plan/progress/assess.ts';
 import { listSoakedRevisions } from '../../operator/plan/progress/soak.ts';
 import { withHalts } from './state/halts.ts';

@@ -2,9 +2,10 @@ import { evaluateWindows } from '../objects/window/schedule.ts';
 import type { Assessment } from '../progress/assess.ts';
 import type { Obstacle } from '../types.ts';
 import { isInGroups, isWait, WAITS, type Wait } from '../waits.ts';
+import { clusterIsBroken } from './broken.ts';
 import type { Change } from './change.ts';
 import { findEtcdRisk } from './etcd-guard.ts';
-import { clusterIsBroken, EXEMPTIONS } from './exemptions.ts';
+import { EXEMPTIONS } from './exemptions.ts';
 import { ALL_GATES, GATES } from './gates.ts';
 import { isUnauditedSinceCreation } from './unaudited.ts';
 

@@ -1,6 +1,6 @@
 import { joinSentences } from '../../../../text/format.ts';
 import { isFinished } from '../../objects/changes.ts';
-import { clusterIsBroken } from '../../order/exemptions.ts';
+import { clusterIsBroken } from '../../order/broken.ts';
 import type { Assessment } from '../../progress/assess.ts';
 import { isTestBlocked } from '../../waits.ts';
 import { formatChangeNowCommand } from './commands.ts';
