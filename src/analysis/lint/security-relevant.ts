@@ -1,6 +1,8 @@
-import { RESOURCE_VERBS, WRITES } from '../../policy/kubernetes-api.ts';
+import { READS, RESOURCE_VERBS, WRITES } from '../../policy/kubernetes-api.ts';
+import type { PolicyRule } from '../../policy/types.ts';
+import { suggestFullName } from '../request-space/accounts.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
-import { RBAC_OBJECTS } from './sensitive.ts';
+import { RBAC_OBJECTS, SYSTEM_COMPONENTS, UNPRIVILEGED_COMPONENTS } from './sensitive.ts';
 
 /** A class of requests that a security investigation relies on. */
 export interface RelevantRequests {
@@ -94,3 +96,20 @@ export const SECURITY_RELEVANT: readonly RelevantRequests[] = [
     },
   },
 ];
+
+/** Lists the accounts that do not make these requests: cluster components, and the rule's user names that AP015 reports as probably wrong. */
+export function listIrrelevantAccounts(
+  rule: PolicyRule | undefined,
+  { includesComponents }: RelevantRequests,
+): RequestPattern[] {
+  const users = rule?.users?.filter((user) => suggestFullName(user) !== undefined) ?? [];
+  return [
+    ...(includesComponents ? UNPRIVILEGED_COMPONENTS : SYSTEM_COMPONENTS),
+    ...(users.length > 0 ? [{ users }] : []),
+  ];
+}
+
+export function matchesOnlyReads(rule: PolicyRule | undefined): boolean {
+  const verbs = rule?.verbs ?? [];
+  return verbs.length > 0 && verbs.every((verb) => READS.includes(verb));
+}

@@ -17,6 +17,7 @@ export const EXAMPLE_REQUEST: RequestAttributes = {
 /** The operator's main thread asks too, so a search gives up after about 0.1 s. The policy then counts as recording. */
 const WORK_LIMITS = { maxTotal: 1_000_000 };
 
+/** This can deny a policy, so unlike lint's AP014, it counts a rule that records only streams or a resource that may be new. */
 export function recordsNothing(policy: AuditPolicy): boolean {
   return (
     (policy.rules ?? []).every(({ level }) => level === 'None') || findContradiction(policy) !== undefined

@@ -1,13 +1,13 @@
 import { evaluate, type RequestAttributes } from '../../../policy/evaluate.ts';
 import { fingerprint, sha256Hex } from '../../../policy/hash.ts';
-import { joinResource, READS } from '../../../policy/kubernetes-api.ts';
+import { joinResource } from '../../../policy/kubernetes-api.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from '../../../policy/types.ts';
 import { analyzePolicy } from '../decisions.ts';
 import { type GapKind, type Profile, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
 import { listProtectedKinds } from '../rules/ap021-credentials.ts';
 import { findStreamGap } from '../rules/ap025-half-of-exec.ts';
-import { SYSTEM_COMPONENTS, UNPRIVILEGED_COMPONENTS } from '../sensitive.ts';
-import { AUTHENTICATED, makeExampleUser, suggestFullName } from '../../request-space/accounts.ts';
+import { listIrrelevantAccounts, matchesOnlyReads } from '../security-relevant.ts';
+import { AUTHENTICATED, makeExampleUser } from '../../request-space/accounts.ts';
 import type { RequestPattern } from '../../request-space/request-condition.ts';
 import { type Answer, findFirst, Solver, type WorkLimits } from '../../request-space/solver.ts';
 import type { Witness } from '../../request-space/space.ts';
@@ -195,17 +195,14 @@ class GapSearch {
  */
 function listExcused(rule: PolicyRule, { relevance }: Operation, isStandard: boolean): RequestPattern[] {
   if (relevance === undefined) return [];
-  const { verbs = [] } = rule;
-  const isRoutine =
-    verbs.length > 0 && verbs.every((verb) => READS.includes(verb)) && !(isStandard && relevance.isRequired);
-  const users = rule.users?.filter(
-    (user) => suggestFullName(user) !== undefined || (isRoutine && user.startsWith('system:')),
-  );
+  const irrelevant = listIrrelevantAccounts(rule, relevance);
+  if (!matchesOnlyReads(rule) || (isStandard && relevance.isRequired)) return irrelevant;
+  const users = rule.users?.filter((user) => user.startsWith('system:'));
   const userGroups = rule.userGroups?.filter(
-    (group) => isRoutine && group !== 'system:serviceaccounts' && makeExampleUser(group, '') !== undefined,
+    (group) => group !== 'system:serviceaccounts' && makeExampleUser(group, '') !== undefined,
   );
   return [
-    ...(relevance.includesComponents ? UNPRIVILEGED_COMPONENTS : SYSTEM_COMPONENTS),
+    ...irrelevant,
     ...(users?.length ? [{ users }] : []),
     ...(userGroups?.length ? [{ userGroups }] : []),
   ];
