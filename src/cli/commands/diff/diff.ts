@@ -18,7 +18,8 @@ import { EXIT, UsageError, type ExitCode, type Finish, type Io } from '../../io.
 import { formatProblems } from '../../output/problems.ts';
 import { toJson } from '../../output/terminal.ts';
 import { compare, comparisonToJson, formatComparison, isLeak, toComparedPolicy } from './comparison.ts';
-import { diffFleet, fleetDiffToJson, formatFleetDiff, isDifferent } from './fleet.ts';
+import { diffFleet, isDifferent } from './fleet.ts';
+import { fleetDiffToJson, formatFleetDiff } from './fleet-output.ts';
 
 interface Options extends ConnectionOptions, AssumedVersionOption {
   filename?: string[];

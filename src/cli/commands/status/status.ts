@@ -1,37 +1,23 @@
 import { Option, type Command } from 'commander';
-import { CLUSTER_DEPLOYMENTS, CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
+import { CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
 import { DEFAULT_KCM_NAMESPACE } from '../../../api/names.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
 import { readClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
 import { formatGapWarnings } from '../../fleet/gap-warnings.ts';
 import type { ClusterState } from '../../fleet/state/cluster-state.ts';
-import { listHalts, type HaltState } from '../../fleet/halt-state.ts';
-import type { Layout } from '../../fleet/notes.ts';
 import { createOperatorNamespaceOption } from '../../fleet/operator.ts';
-import {
-  formatHeadings,
-  formatOverview,
-  formatTotal,
-  groupByRevision,
-  MAX_LISTED_CLUSTERS,
-} from '../../fleet/overview.ts';
+import { formatTotal, MAX_LISTED_CLUSTERS } from '../../fleet/overview.ts';
 import type { Fleet } from '../../fleet/read-fleet.ts';
-import { listRollouts } from '../../fleet/rollout-state.ts';
 import { suggestOtherNamespaces, listMissingNames } from '../../fleet/selection.ts';
 import { buildForecastSettings, resolveNamespace, withSession, type Session } from '../../fleet/session.ts';
-import { addShowOptions, show, watchItems } from '../../fleet/show.ts';
+import { addShowOptions } from '../../fleet/show.ts';
 import { parseDuration } from '../../input/options.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';
-import { COLUMN_GAP } from '../../output/table.ts';
-import { listColumns } from './columns.ts';
 import { prepareMinimum, type MinimumOptions } from './minimum.ts';
 import { createOperatorProbe } from './operator-health.ts';
-import { openFleet, openFleetOrReports, type SourceOptions, type StatusSource } from './source.ts';
-import { summarize } from './summary.ts';
-import { formatTrees } from './tree.ts';
-import { HaltDetector } from './wait.ts';
+import { chooseLayout, isComplete, showClusters } from './show-clusters.ts';
+import { openFleet, openFleetOrReports, type SourceOptions } from './source.ts';
 import { formatWarnings } from './warnings.ts';
-import { WatchView } from './watch.ts';
 
 const help = (name: string) => `
 Examples:
@@ -76,9 +62,6 @@ the revision is already halted, a revert has about a minute to arrive.
 during an update. The exit code is 1 if a cluster is "Fail" or "Not verified",
 unless the only reason is that its nodes are not visible. If you omit the file,
 put cluster names before --minimum.`;
-
-const MISSING_HALTS_NOTE =
-  'note: you have no permission to read ControllerRevisions. A halt is shown only if it blocks a cluster.\n';
 
 interface StatusOptions extends MinimumOptions {
   requirePolicy?: boolean;
@@ -180,102 +163,4 @@ async function isPolicyName(
   if (fleet) return fleet.cache.policies.list().some((policy) => policy.name === name);
   const deployments = await listAll(client, CLUSTER_DEPLOYMENTS, { namespace }, readClusterDeployment);
   return deployments.some(({ auditPolicy }) => auditPolicy === name);
-}
-
-function isComplete(names: readonly string[], items: readonly ClusterState[]): boolean {
-  return items.length > 0 && listMissingNames(names, items).length === 0 && items.every(({ ok }) => ok);
-}
-
-/** Prints the clusters as an overview, as trees, or as `-o` and `--watch` select. Returns their final states, and why a wait failed. */
-async function showClusters(
-  source: StatusSource & { isOperatorDown: () => Promise<boolean> },
-  names: readonly string[],
-  options: StatusOptions,
-  io: Io,
-): Promise<{ items: readonly ClusterState[]; failure: string | undefined }> {
-  const { headers = true, output, timeout, watch = false } = options;
-  const { clock, fleet, isOperatorDown } = source;
-  if (fleet?.unreadable.includes(CONTROLLER_REVISIONS.plural)) io.err(MISSING_HALTS_NOTE);
-  const readHalts = (all: readonly ClusterState[]) =>
-    selectHalts(fleet, all, names.length > 0 || options.selector !== undefined);
-  const prepare = async (all: readonly ClusterState[]) =>
-    [
-      all,
-      (await readHalts(all)) ?? [],
-      { ...chooseLayout(all, options, clock.now()), isOperatorDown: await isOperatorDown() },
-    ] as const;
-  const detector = new HaltDetector();
-  let failure: string | undefined;
-  const ending = {
-    isComplete: async (all: readonly ClusterState[]) => {
-      await isOperatorDown();
-      if (timeout === undefined) return false;
-      const halted = detector.observe(all, await readHalts(all), clock.monotonic());
-      if (halted) failure = `revision ${halted} broke a cluster. Revert the edit, or repair the cluster.`;
-      return halted !== undefined || isComplete(names, all);
-    },
-    onTimeout: () => {
-      failure ??= 'timed out before every cluster had its policy. The rollout is not cancelled.';
-    },
-  };
-
-  if (output !== undefined || !headers) {
-    const columns = listColumns(output === 'wide', () => clock.now());
-    const view = {
-      list: 'clusters',
-      resource: 'clusterdeployment.k0rdent.mirantis.com',
-      gap: COLUMN_GAP,
-      columns,
-    };
-    const readByTurn = async () =>
-      groupByRevision(await source.read(), []).flatMap(({ clusters }) => clusters);
-    const items = await show(
-      view,
-      output === 'wide' ? { ...source, read: readByTurn } : source,
-      options,
-      io,
-      {
-        summary: async (all) => ({
-          summary: summarize(all),
-          rollouts: listRollouts(all),
-          halts: await readHalts(all),
-        }),
-        heading: async (all) => formatHeadings(...(await prepare(all))),
-        ...ending,
-      },
-    );
-    return { items, failure };
-  }
-  const first = await source.read();
-  if (!watch) {
-    io.out((names.length === 0 ? formatOverview : formatTrees)(...(await prepare(first))));
-    return { items: first, failure };
-  }
-  const view = new WatchView();
-  io.out(view.formatStart(...(await prepare(first))));
-  const last = await watchItems(source, first, { ...options, ...ending }, io, async (_, all) =>
-    io.out(view.formatChanges(...(await prepare(all)))),
-  );
-  if (timeout !== undefined) io.out(view.formatEnd(...(await prepare(last))));
-  return { items: last, failure };
-}
-
-function chooseLayout(
-  all: readonly ClusterState[],
-  { allNamespaces, output }: StatusOptions,
-  nowMs: number,
-): Layout {
-  const size = output === 'wide' ? 'all' : all.length > MAX_LISTED_CLUSTERS ? 'folded' : 'listed';
-  return { size, isAcrossNamespaces: allNamespaces, nowMs };
-}
-
-/** Returns the halted rollouts, or null if they cannot be read. With `isSelection`, only the given clusters' policies are considered. */
-async function selectHalts(
-  fleet: Fleet | undefined,
-  clusters: readonly ClusterState[],
-  isSelection: boolean,
-): Promise<HaltState[] | null> {
-  const halts = fleet && (await listHalts(fleet, clusters));
-  const hashes = new Set(clusters.map(({ policy }) => policy?.hash));
-  return halts?.filter(({ hash }) => !isSelection || hashes.has(hash)) ?? null;
 }

@@ -1,4 +1,5 @@
-import { formatFleetDiff, isDifferent, type FleetDiff } from '../../../../src/cli/commands/diff/fleet.ts';
+import { formatFleetDiff } from '../../../../src/cli/commands/diff/fleet-output.ts';
+import { isDifferent, type FleetDiff } from '../../../../src/cli/commands/diff/fleet.ts';
 import type { EditImpact } from '../../../../src/cli/fleet/forecast.ts';
 import type { Commit, Site, View } from './site.ts';
 

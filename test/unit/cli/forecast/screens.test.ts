@@ -1,4 +1,4 @@
-import { fleetDiffToJson, formatFleetDiff } from '../../../../src/cli/commands/diff/fleet.ts';
+import { fleetDiffToJson, formatFleetDiff } from '../../../../src/cli/commands/diff/fleet-output.ts';
 import { expectGolden } from '../../../support/golden.ts';
 import { expectTrueForecast } from './compare.ts';
 import { getHash, withSite, type Commit, type SiteOptions, type View } from './site.ts';
