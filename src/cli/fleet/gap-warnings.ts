@@ -5,11 +5,12 @@ import { findGaps } from '../../analysis/lint/enforcement/search.ts';
 import { ANNOTATION_ACCEPTED_GAPS } from '../../api/names.ts';
 import type { KubeClient } from '../../framework/kube/client.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
+import type { KcmLocation } from '../../operator/controllers/policy/copies.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { count, formatList } from '../../text/format.ts';
 import { wrap } from '../output/wrap.ts';
 import type { ClusterState } from './state/cluster-state.ts';
-import { listStoredPolicies, type KcmLocation, type StoredPolicy } from './stored-policies.ts';
+import { listStoredPolicies, type StoredPolicy } from './stored-policies.ts';
 
 const MAX_WARNINGS = 10;
 const UNDECIDED = 'the policy is too large to rule out that it records credentials. Merge or remove rules';

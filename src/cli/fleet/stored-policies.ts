@@ -4,13 +4,8 @@ import { CLUSTER_AUDIT_POLICIES } from '../../api/kinds.ts';
 import type { KubeClient } from '../../framework/kube/client.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
 import { listAll } from '../../framework/kube/list-all.ts';
-import { getSourceKey } from '../../operator/controllers/policy/copies.ts';
+import { getSourceKey, type KcmLocation } from '../../operator/controllers/policy/copies.ts';
 import { readClusterAuditPolicy, type ClusterAuditPolicy } from '../../operator/plan/objects/audit-policy.ts';
-
-export interface KcmLocation {
-  kcmPresent: boolean;
-  kcmNamespace: string;
-}
 
 export interface StoredPolicy extends ClusterAuditPolicy {
   /** KCM does not copy annotations, so a copy has the accepted gaps of its source. */

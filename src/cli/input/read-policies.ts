@@ -81,13 +81,11 @@ export async function readPolicies(
   ])
     io.err(`skipped ${title}: a program generates part of this audit policy. Check the generated policy\n`);
   for (const message of overlays.skipped) io.err(`skipped ${message}\n`);
-  if (checked.length === 0 && !allowsNone) unreadable?.throwIfAny();
-  if (
-    checked.length === 0 &&
-    !allowsNone &&
-    !(allowsOnlyPatches && overlays.patches.length + found.length > 0)
-  )
-    throw new UsageError(`${paths.join(', ')}: no audit policy found (kind Policy or ClusterAuditPolicy).`);
+  if (checked.length === 0 && !allowsNone) {
+    unreadable?.throwIfAny();
+    if (!allowsOnlyPatches || overlays.patches.length + found.length === 0)
+      throw new UsageError(`${paths.join(', ')}: no audit policy found (kind Policy or ClusterAuditPolicy).`);
+  }
   const skipped = results.filter(
     ({ input, isReported }) => !isReported && !sources.has(input) && !generated.includes(input),
   ).length;

@@ -1,8 +1,4 @@
-import {
-  formatAcceptance,
-  readAcceptedGaps,
-  selectUnaccepted,
-} from '../../analysis/lint/enforcement/acceptance.ts';
+import { formatAcceptance, selectUnaccepted } from '../../analysis/lint/enforcement/acceptance.ts';
 import { findContradiction } from '../../analysis/lint/enforcement/contradiction.ts';
 import { describeGap, explainGaps } from '../../analysis/lint/enforcement/describe.ts';
 import { findGaps, type Gap } from '../../analysis/lint/enforcement/search.ts';
@@ -24,8 +20,7 @@ const LINT_COMMAND = 'kubectl audit-policy lint --fail-on denial';
 const SKIPPED = `lint: not enforced completely, because the policy is too large. It may drop security-relevant requests or record credentials. Run ${LINT_COMMAND}.`;
 
 export interface PolicyChange {
-  /** The new ClusterAuditPolicy. */
-  object: unknown;
+  acceptedGaps: readonly string[];
   policy: AuditPolicy;
   /** Returns undefined for a new policy, and if the earlier one was invalid. */
   readBefore: () => AuditPolicy | undefined;
@@ -36,10 +31,9 @@ export interface PolicyChange {
  * @param profiles the lint profiles to enforce. Without them, only a contradiction is denied.
  */
 export function admitByGaps(
-  change: PolicyChange,
+  { acceptedGaps, policy, readBefore }: PolicyChange,
   profiles: readonly Profile[] | undefined,
 ): AdmissionResponse {
-  const { object, policy, readBefore } = change;
   const contradiction = findContradiction(policy);
   if (contradiction !== undefined) {
     if (findContradiction(readBefore() ?? {}) !== undefined) return allow();
@@ -47,15 +41,14 @@ export function admitByGaps(
     return { ...deny(message), cause: CONTRADICTION_CAUSE };
   }
   if (profiles === undefined) return allow();
-  const accepted = readAcceptedGaps(object);
   const whole = findGaps(policy, { profiles, bounds: SEARCH_BOUNDS });
-  const [unaccepted] = selectUnaccepted(whole.gaps, accepted);
+  const [unaccepted] = selectUnaccepted(whole.gaps, acceptedGaps);
   if (unaccepted === undefined && !whole.isUndecided) return allow();
   const before = readBefore();
   const added = before === undefined ? whole : findGaps(policy, { profiles, bounds: SEARCH_BOUNDS, before });
-  const denied = selectUnaccepted(added.gaps, accepted);
+  const denied = selectUnaccepted(added.gaps, acceptedGaps);
   if (denied.length > 0) {
-    const kept = whole.gaps.filter(({ id }) => accepted.includes(id));
+    const kept = whole.gaps.filter(({ id }) => acceptedGaps.includes(id));
     return { ...deny(`${explainGaps(denied)} ${offerAcceptance([...kept, ...denied])}`), cause: GAP_CAUSE };
   }
   if (added.isUndecided || unaccepted === undefined) return allow([SKIPPED]);

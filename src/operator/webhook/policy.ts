@@ -48,8 +48,9 @@ export function admitPolicy(request: AdmissionRequest, facts: PolicyInput): Poli
   if (accepted === undefined) return deny(formatDenial(object.spec, problems));
   let before: PolicyContent | undefined;
   const readBefore = () => (before ??= readClusterAuditPolicy(request.oldObject).content).accepted;
+  const acceptedGaps = readAcceptedGaps(object);
   const verdict = admitByGaps(
-    { object, policy: accepted.policy, readBefore: () => readBefore()?.policy },
+    { acceptedGaps, policy: accepted.policy, readBefore: () => readBefore()?.policy },
     facts.lint?.enforce === true ? facts.lint.profiles : undefined,
   );
   const pruned = facts.hasKcmSchema === true ? warnAboutDroppedFields(accepted) : [];
@@ -58,7 +59,7 @@ export function admitPolicy(request: AdmissionRequest, facts: PolicyInput): Poli
     ...warnAboutProblems(problems),
     ...warnAboutRuleCount(accepted),
     ...pruned,
-    ...(facts.lint === undefined ? [] : lintForAdmission(accepted, facts.lint, readAcceptedGaps(object))),
+    ...(facts.lint === undefined ? [] : lintForAdmission(accepted, facts.lint, acceptedGaps)),
   ]);
   const response: PolicyResponse = verdict.allowed
     ? { ...verdict, warnings }

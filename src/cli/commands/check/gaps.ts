@@ -1,9 +1,9 @@
-import { ANNOTATION_ACCEPTED_GAPS, DEFAULT_KCM_NAMESPACE } from '../../../api/names.ts';
+import { DEFAULT_KCM_NAMESPACE } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { admitByGaps } from '../../../operator/webhook/gaps.ts';
 import { warnAboutGaps } from '../../fleet/gap-warnings.ts';
-import type { OperatorDeployment } from '../../fleet/operator.ts';
+import type { OperatorDeployment } from '../../fleet/operator-deployment.ts';
 import { listStoredPolicies, type StoredPolicy } from '../../fleet/stored-policies.ts';
 import type { CrdChecks } from './definitions.ts';
 import { info, reportSkipped, warn, type Finding } from './finding.ts';
@@ -85,7 +85,6 @@ function explainDenial(
   const policy = content.accepted?.policy;
   if (policy === undefined)
     return 'the policy is invalid. Run "kubectl audit-policy validate" on its manifest';
-  const object = { metadata: { annotations: { [ANNOTATION_ACCEPTED_GAPS]: acceptedGaps.join() } } };
-  const response = admitByGaps({ object, policy, readBefore: () => undefined }, enforcedProfiles);
+  const response = admitByGaps({ acceptedGaps, policy, readBefore: () => undefined }, enforcedProfiles);
   return response.allowed ? undefined : response.message;
 }

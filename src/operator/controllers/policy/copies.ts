@@ -2,9 +2,11 @@ import { inheritDelays } from '../../plan/objects/distribution.ts';
 import type { ClusterAuditPolicy } from '../../plan/objects/audit-policy.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
+export type KcmLocation = Pick<ClusterStore, 'kcmNamespace' | 'kcmPresent'>;
+
 /** Returns the key of the policy from which KCM has copied this policy, or undefined if the policy is not a copy. */
 export function getSourceKey(
-  cache: Pick<ClusterStore, 'kcmNamespace' | 'kcmPresent'>,
+  cache: KcmLocation,
   { isManagedByKcm, name, namespace }: ClusterAuditPolicy,
 ): string | undefined {
   const isCopy = isManagedByKcm && cache.kcmPresent && namespace !== cache.kcmNamespace;

@@ -1,4 +1,5 @@
 import { parse } from 'yaml';
+import { readAcceptedGaps } from '../../../../src/analysis/lint/enforcement/acceptance.ts';
 import { lintPolicy } from '../../../../src/analysis/lint/lint.ts';
 import { PRESETS } from '../../../../src/analysis/presets/all.ts';
 import { admitByGaps } from '../../../../src/operator/webhook/gaps.ts';
@@ -44,10 +45,15 @@ describe.each(PRESETS)('the preset $name', ({ name, parameters, profile }) => {
     object = parse((await run(['generate', name, '--name', 'p', ...options])).out) as typeof object;
   });
   const isAdmitted = (policy: AuditPolicy, before?: AuditPolicy) =>
-    admitByGaps({ object, policy, readBefore: () => before }, ['baseline']).allowed;
+    admitByGaps({ acceptedGaps: readAcceptedGaps(object), policy, readBefore: () => before }, ['baseline'])
+      .allowed;
 
   test('is admitted as generate prints it, also under its own profile', () => {
-    const change = { object, policy: object.spec.policy, readBefore: () => undefined };
+    const change = {
+      acceptedGaps: readAcceptedGaps(object),
+      policy: object.spec.policy,
+      readBefore: () => undefined,
+    };
     for (const each of ['baseline', profile] as const)
       expect(admitByGaps(change, [each])).toEqual({ allowed: true, warnings: [] });
   });
