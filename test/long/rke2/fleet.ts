@@ -130,11 +130,11 @@ export class Fleet {
     );
   }
 
-  /** Runs a shell command, checks its exit code, and returns its output on one line. */
+  /** Runs a shell command, checks its exit code, and returns its output. */
   async shell(command: string, expected = 0): Promise<string> {
     const { code, out } = await this.#management.reader.run(command);
     assert.equal(code, expected, `${command}\n${out}`);
-    return out.replaceAll(/\s+/g, ' ');
+    return out;
   }
 
   readFailingStatus(): Promise<string> {
