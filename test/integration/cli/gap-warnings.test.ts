@@ -160,6 +160,14 @@ test('the annotation that check prints takes a policy off the rebuild list', asy
   expect(await check('rebuild')).toEqual(others);
 });
 
+test('an invalid policy is on the rebuild list, even if lint is not enforced', async () => {
+  await configure({ args: [WEBHOOK] });
+  await fleet(api, 'b').createPolicy('invalid', [{ level: 'Metdata' }]);
+  expect(await check('rebuild', '-n b')).toEqual([
+    expect.stringContaining('b/invalid again: the policy is invalid'),
+  ]);
+});
+
 test.each(['good', 'new'])(
   'diff -f says right below the title that policy %s would record nothing',
   async (name) => {

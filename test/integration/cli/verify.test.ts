@@ -2,6 +2,7 @@ import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { renderKubeconfig } from '../../control-plane/credentials.ts';
 import type { ApiserverOptions } from '../../control-plane/flags.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
@@ -36,6 +37,8 @@ import type { RunResult } from '../../unit/cli/run.ts';
 const METADATA = 'da099788';
 const REQUEST = '61d03756';
 const AUDITOR = { token: 'token-of-the-auditor', name: 'auditor', groups: [] };
+/** Linux's boot time and the Date header have whole seconds, so a server can seem to have started this much earlier. */
+const START_TIME_ERROR_MS = 2_000;
 
 let s: Scenario;
 let child: Api;
@@ -76,6 +79,7 @@ beforeAll(async () => {
   await s.deliver('edge-1', 'baseline');
   const { data } = await s.api.get(configMaps(s.namespace, 'edge-1-audit-policy'));
   for (const hash of [METADATA, REQUEST]) await writeFile(policyFile(hash), String(data?.policy));
+  await sleep(START_TIME_ERROR_MS);
   right = await startControlPlane({ auditPolicyFile: policyFile(METADATA), users: [AUDITOR] });
   child = await apiFromKubeconfig(right.kubeconfig);
   [old, silent] = await Promise.all([
@@ -135,6 +139,15 @@ describe('a cluster with one API server', () => {
       result: 'unknown',
       reason: expect.stringContaining('started before the revision was written') as string,
     });
+  });
+
+  test('a warning about recorded credentials does not change the exit code of verify', async () => {
+    await sleep(START_TIME_ERROR_MS);
+    await restart(old, {});
+    const { code, err, out } = await verify('late');
+    expect(out).toMatch(/late +.* enforced/);
+    expect(err).toMatch(/^warning: ClusterAuditPolicy \S+\/requests:/);
+    expect(code).toBe(0);
   });
 
   test('verify reports a policy without an audit backend as not enforced', async () => {
