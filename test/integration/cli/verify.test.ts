@@ -145,7 +145,7 @@ describe('a cluster with one API server', () => {
     await sleep(START_TIME_ERROR_MS);
     await restart(old, {});
     const { code, err, out } = await verify('late');
-    expect(out).toMatch(/late +.* enforced/);
+    expect(out).toMatch(/^late .* 1 of 1 +enforced$/m);
     expect(err).toMatch(/^warning: ClusterAuditPolicy \S+\/requests:/);
     expect(code).toBe(0);
   });
