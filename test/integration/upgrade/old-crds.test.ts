@@ -14,6 +14,7 @@ import { startKcm } from '../../support/kcm-stand-in.ts';
 import { auditPolicies, auditReports, clusterDeployments } from '../../support/kinds.ts';
 import { createNamespace } from '../../support/namespace.ts';
 import { unpackQuickRelease, OperatorProcess } from '../../support/operator-process.ts';
+import { compareReleases } from '../../support/release-order.ts';
 import { Scenario } from '../../support/scenario.ts';
 
 /** Helm may upgrade the operator and leave its CRDs as they are. Their schemas prune every field that the release did not know. */
@@ -68,7 +69,7 @@ describe.each<CrdSet>(['standalone', 'kcm'])('with the CRD set %s', (set) => {
         await f.createDeployment('c', { auditPolicy: 'p' });
         const cluster = isKcm ? auditReports(namespace, 'c') : clusterDeployments(namespace, 'c');
         // Since 0.4.0, a report also has RolledOut.
-        const conditionCount = isKcm && version >= '0.4.0' ? 2 : 1;
+        const conditionCount = isKcm && compareReleases(version, '0.4.0') >= 0 ? 2 : 1;
         await eventually(async () =>
           expect(await conditions(cluster)).toMatchObject(
             Array(conditionCount).fill({ reason: 'Succeeded' }),

@@ -2,6 +2,7 @@ import { sharedApi } from '../../support/api.ts';
 import { eventually } from '../../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../../support/fleet.ts';
 import { createNamespace } from '../../support/namespace.ts';
+import { compareReleases } from '../../support/release-order.ts';
 import {
   annotate,
   apply,
@@ -92,12 +93,12 @@ describe.each(['0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0', '0
           await s.waitForHash('c', METADATA);
           // The provider is idle, so its old conditions stay True. Releases before 0.3.0 mistake that for a finished rollout.
           await apply(s, 'c', METADATA);
-          if (version >= '0.3.0')
+          if (compareReleases(version, '0.3.0') >= 0)
             await s.waitFor(
               'c',
               'Unknown',
               'RollingOut',
-              `its provider has not ${version === '0.3.0' ? 'begun' : `started the ${version >= '0.8.0' ? 'update' : 'rollout'}`}`,
+              `its provider has not ${version === '0.3.0' ? 'begun' : `started the ${compareReleases(version, '0.8.0') >= 0 ? 'update' : 'rollout'}`}`,
             );
           else await waitForRecord(s, 'c', 'done', METADATA);
         });

@@ -27,6 +27,7 @@ import {
   withSecondOwners,
   type Saved,
 } from '../../support/previous-version/saved.ts';
+import { compareReleases } from '../../support/release-order.ts';
 import { Scenario } from '../../support/scenario.ts';
 
 /**
@@ -35,7 +36,7 @@ import { Scenario } from '../../support/scenario.ts';
  */
 
 const RELEASES = globSync(join(REPO_ROOT, 'test/fixtures/released/state/*.json'))
-  .sort()
+  .sort(compareReleases)
   .map((file) => JSON.parse(readFileSync(file, 'utf8')) as Saved);
 const LATEST = RELEASES.at(-1)?.version ?? '';
 

@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { digestOf, readDigests } from '../../fixtures/released/record.ts';
+import { compareReleases } from '../../support/release-order.ts';
 
 const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
 
 test('the version in package.json is bumped if and only if the sources have changed since the last release', () => {
   const [released = '', digest] = Object.entries(readDigests()).at(-1) ?? [];
-  const order = version.localeCompare(released, 'en', { numeric: true });
+  const order = compareReleases(version, released);
   expect(order).toBe(digestOf('.') === digest ? 0 : 1);
 });
 
