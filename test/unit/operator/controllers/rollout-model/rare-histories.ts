@@ -4,7 +4,7 @@ const LOSS: Violation = 'an audited cluster loses its policy';
 const FALSE_SUCCESS: Violation = 'success is reported although the control plane does not have the revision';
 
 /**
- * The fixed seeds that violate an invariant, but get no planner code under the rule in CONTRIBUTING.md. A change to the model's events gives
+ * The seeds that violate an invariant, but get no planner code under the rule in CONTRIBUTING.md. A change to the model's events gives
  * each seed another history. `test/long/rollout-model.ts --seed N --count 1` prints the events that matter.
  */
 export const RARE_HISTORIES: Readonly<Record<number, { violations: Violation[]; why: string }>> = {
@@ -17,4 +17,29 @@ export const RARE_HISTORIES: Readonly<Record<number, { violations: Violation[]; 
   1507: { violations: [LOSS], why: 'A move during a restore.' },
   1669: { violations: [FALSE_SUCCESS], why: 'A rebuild from Git, a move and a restore.' },
   1729: { violations: [FALSE_SUCCESS], why: 'A move of a KCM cluster during a restore.' },
+  731204: {
+    violations: [FALSE_SUCCESS, 'a write of the operator costs a cluster its quorum'],
+    why: 'A rebuild from Git and then a restore, while the update of a single node is broken.',
+  },
+  731229: { violations: [LOSS], why: 'A restore during a move.' },
+  731656: { violations: [LOSS], why: 'A move during a restore.' },
+  732212: {
+    violations: ['a change starts outside its window'],
+    why: 'A move gives a paused KCM cluster a halted revision. The fix then skips the window.',
+  },
+  732370: { violations: [FALSE_SUCCESS], why: 'A rebuild from Git, then a restore.' },
+  732539: {
+    violations: ['a sick cluster stops a healthy cluster'],
+    why: 'The fix waits for a canary of an unknown kind, which reports RolloutFailed until a user repairs it.',
+  },
+  732580: { violations: [LOSS], why: 'A move during a restore.' },
+  732778: { violations: [FALSE_SUCCESS], why: 'A rebuild from Git during a restore.' },
+  732808: {
+    violations: ['a good revision is halted although none of its nodes failed'],
+    why: 'A cluster is restored before it is installed, so its installation looks like an outage until it finishes.',
+  },
+  732872: {
+    violations: ['a good revision never arrives'],
+    why: 'Another writer turns off the log of a hosted cluster, which is then moved. It reports NothingRecorded.',
+  },
 };
