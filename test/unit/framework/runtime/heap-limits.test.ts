@@ -35,6 +35,9 @@ async function measurePromotedShare(isLimited: boolean): Promise<number> {
     import { systemClock } from ${JSON.stringify(CLOCK)};
     if (${String(isLimited)}) limitHeap();
     const timers = Array.from({ length: 200_000 }, () => systemClock.setTimeout(() => {}, 60_000));
+    // Two collections promote the last of these timers, which would otherwise count as responses.
+    gc({ type: 'minor' });
+    gc({ type: 'minor' });
     const [requests, responseBytes] = [20_000, 8000];
     const profiler = new GCProfiler();
     profiler.start();
@@ -51,6 +54,7 @@ async function measurePromotedShare(isLimited: boolean): Promise<number> {
   const flags = ['--min-semi-space-size=8', '--max-semi-space-size=8', '--no-concurrent-recompilation'];
   const { stdout } = await promisify(execFile)(process.execPath, [
     ...flags,
+    '--expose-gc',
     '--input-type=module',
     '-e',
     source,
