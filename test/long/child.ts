@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { constants } from 'node:os';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { endWithThisProcess } from '../control-plane/daemon.ts';
 
@@ -18,6 +19,8 @@ export async function runNode(
   });
   endWithThisProcess(child);
   const end = (signal: NodeJS.Signals): void => {
+    // The caller would otherwise treat the cancellation as a failure, and start its next test.
+    child.once('exit', () => process.exit(128 + constants.signals[signal]));
     child.kill(signal);
   };
   process.on('SIGTERM', end).on('SIGINT', end);
