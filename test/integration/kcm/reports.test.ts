@@ -176,6 +176,9 @@ test('unrelated updates by KCM do not cause the operator to write anything or to
 
 test('when a cluster switches policy, KCM delivers it and the operator only updates the report', async () => {
   await s.fleet.createPolicy('request', [{ level: 'Request' }]);
+  // A timer left by an earlier test, for a batch or a refresh, could fire between KCM's writes and add a report.
+  await s.restartOperator();
+  await s.settledWrites();
   await countWritesWhenQuiet();
   const from = s.operator.writes.length;
   const startedAt = performance.now();
