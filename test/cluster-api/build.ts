@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fillCache } from '../control-plane/cache.ts';
-import { go, goBuild } from '../control-plane/go.ts';
+import { go, goBuild, QUICK_BUILD_FLAGS } from '../control-plane/go.ts';
 
 const MODULE = import.meta.dirname;
 
@@ -13,9 +13,6 @@ const PACKAGES = {
   'control-plane': 'sigs.k8s.io/cluster-api/controlplane/kubeadm',
   infrastructure: 'sigs.k8s.io/cluster-api/test/infrastructure/docker',
 };
-
-/** Without inlining and debug data, Go compiles faster. The standard library keeps its default flags. */
-const FLAGS = ['-mod=readonly', '-gcflags=all=-l -dwarf=false', '-gcflags=std=', '-ldflags=-s -w'];
 
 export type ManagerName = keyof typeof PACKAGES;
 
@@ -57,7 +54,7 @@ export async function ensureClusterApiTools(
   const packages = ['sigs.k8s.io/cluster-api/cmd/clusterctl', 'sigs.k8s.io/cluster-api/test/extension'];
   const dir = await fillCache(
     await findCacheFolder('cluster-api-tools'),
-    (target) => goBuild({ packages, module: MODULE, target, flags: FLAGS, log }),
+    (target) => goBuild({ packages, module: MODULE, target, flags: QUICK_BUILD_FLAGS, log }),
     () => log('waiting for another process that compiles clusterctl'),
   );
   return { clusterctl: join(dir, 'clusterctl'), extension: join(dir, 'extension') };
@@ -71,7 +68,7 @@ async function findCacheFolder(name: string): Promise<string> {
 
 async function build(path: string, target: string, log: (line: string) => void): Promise<void> {
   await mkdir(join(target, 'crds'), { recursive: true });
-  await goBuild({ packages: [path], module: MODULE, target, flags: FLAGS, log });
+  await goBuild({ packages: [path], module: MODULE, target, flags: QUICK_BUILD_FLAGS, log });
   await rename(join(target, basename(path)), join(target, 'manager'));
   const config = join((await go(['list', '-f', '{{.Dir}}', path], { cwd: MODULE })).trim(), 'config');
   // `copyFile` would keep the read-only mode of Go's module cache.

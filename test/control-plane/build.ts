@@ -137,7 +137,12 @@ function buildFlags(version: string): string[] {
     gitTreeState: 'clean',
   });
   const ldflags = stamp.map(([name, value]) => `-X k8s.io/component-base/version.${name}=${value ?? ''}`);
-  return [isPinned(version) ? '-mod=readonly' : '-mod=mod', `-ldflags=-s -w ${ldflags.join(' ')}`];
+  return [
+    isPinned(version) ? '-mod=readonly' : '-mod=mod',
+    '-gcflags=all=-dwarf=false',
+    '-gcflags=std=',
+    `-ldflags=-s -w ${ldflags.join(' ')}`,
+  ];
 }
 
 async function hashFolders(dirs: string[], salt: string): Promise<string> {

@@ -7,6 +7,14 @@ const formatInstallHint = (version = '1.26'): string =>
   `Install Go ${version} or newer (https://go.dev/dl/) and put it on PATH.`;
 const PROGRESS_MS = 30_000;
 
+/** For programs whose speed no test needs: without inlining and debug data, Go compiles faster. The standard library keeps its default flags. */
+export const QUICK_BUILD_FLAGS = [
+  '-mod=readonly',
+  '-gcflags=all=-l -dwarf=false',
+  '-gcflags=std=',
+  '-ldflags=-s -w',
+];
+
 /** Reports that Go is missing or too old. The message says what to install. */
 export class GoMissingError extends Error {
   override name = 'GoMissingError';
@@ -35,7 +43,8 @@ export interface GoBuild {
 
 /** Compiles programs at the lowest priority, and logs progress periodically. Rejects with the same errors as `go`. */
 export async function goBuild({ packages, module, target, flags = [], log }: GoBuild): Promise<void> {
-  const options = { cwd: module, nice: true, env: { CGO_ENABLED: '0' } };
+  // With the default GOGC, the compiler spends much of its time collecting garbage.
+  const options = { cwd: module, nice: true, env: { CGO_ENABLED: '0', GOGC: process.env.GOGC ?? '400' } };
   const mod = flags.filter((flag) => flag.startsWith('-mod'));
   const total = (await go(['list', '-deps', ...mod, ...packages], options)).trim().split('\n').length;
   let compiled = 0;

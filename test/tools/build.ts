@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { cp, readFile, rename, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fillCache } from '../control-plane/cache.ts';
-import { goBuild } from '../control-plane/go.ts';
+import { goBuild, QUICK_BUILD_FLAGS } from '../control-plane/go.ts';
 import { downloadTools } from './download.ts';
 
 const MODULE = join(import.meta.dirname, 'go');
@@ -43,9 +43,8 @@ export async function ensureTools(log: (line: string) => void = toStderr): Promi
       log(`compiling ${missing.map(([name]) => name).join(', ')}, once: up to 4 minutes on two idle cores`);
       // Go calls both versions of Helm "helm", so it cannot write them to one folder.
       const output = join(module, 'bin');
-      const flags = ['-mod=readonly', '-ldflags=-s -w'];
       for (const [name, path] of missing) {
-        await goBuild({ packages: [path], module, target: output, flags, log });
+        await goBuild({ packages: [path], module, target: output, flags: QUICK_BUILD_FLAGS, log });
         await rename(join(output, basename(path)), join(dir, name));
       }
       await rm(module, { recursive: true });

@@ -4,7 +4,7 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fillCache } from '../../control-plane/cache.ts';
 import { startDaemon } from '../../control-plane/daemon.ts';
-import { go, goBuild } from '../../control-plane/go.ts';
+import { go, goBuild, QUICK_BUILD_FLAGS } from '../../control-plane/go.ts';
 import { findFreePorts } from '../../control-plane/ports.ts';
 import type { ControlPlane } from '../../control-plane/start.ts';
 import type { Api } from '../../support/api.ts';
@@ -19,10 +19,10 @@ async function ensureControllers(): Promise<string> {
   const hash = createHash('sha256')
     .update(await readFile(join(MODULE, 'go.sum')))
     .digest('hex');
-  const flags = ['-mod=readonly', '-ldflags=-s -w'];
   return await fillCache(
     join('bin', `flux-${process.platform}-${process.arch}-${hash.slice(0, 12)}`),
-    (target) => goBuild({ packages: PACKAGES, module: MODULE, target, flags, log: console.error }),
+    (target) =>
+      goBuild({ packages: PACKAGES, module: MODULE, target, flags: QUICK_BUILD_FLAGS, log: console.error }),
   );
 }
 
