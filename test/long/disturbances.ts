@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
+import { Worker } from 'node:worker_threads';
 import { CASES, SAMPLE } from '../unit/operator/controllers/disturbances/cases.ts';
 import { playCase } from '../unit/operator/controllers/disturbances/play.ts';
 import {
@@ -11,7 +14,7 @@ import {
 } from '../unit/operator/controllers/disturbances/tolerated.ts';
 
 /**
- * Plays every single disturbance, and fails unless each case has exactly the findings in tolerated.yaml.
+ * Plays every single disturbance, on all cores, and fails unless each case has exactly the findings in tolerated.yaml.
  *
  *   --sample     play only the fixed part for CI
  *   --only TEXT  play the cases whose name contains this text. A single case prints its history.
@@ -25,13 +28,13 @@ const { values } = parseArgs({
   },
 });
 const cases = (values.sample ? SAMPLE : CASES).filter(({ name }) => name.includes(values.only));
-assert.ok(cases.length > 0, `no case has "${values.only}" in its name`);
+const [first] = cases;
+assert.ok(first, `no case has "${values.only}" in its name`);
 
 const tolerated = readTolerated();
-let failed = 0;
-for (const each of cases) {
-  const { name } = each;
-  const found = await playCase(each, { trace: cases.length === 1 ? console.log : undefined });
+const results = { failed: 0, passed: 0 };
+
+function judge(name: string, found: string[]): void {
   if (values.update) tolerated.set(name, found);
   const listed = (tolerated.get(name) ?? []).filter((finding) => isTolerable(name, finding));
   const problems = [
@@ -40,10 +43,25 @@ for (const each of cases) {
       .filter((finding) => !found.includes(finding))
       .map((finding) => `listed, but not found: ${finding}`),
   ];
-  if (problems.length === 0) continue;
-  console.log(`${name}: ${problems.join('; ')}`);
-  failed += 1;
+  if (problems.length > 0) console.log(`${name}: ${problems.join('; ')}`);
+  results[problems.length > 0 ? 'failed' : 'passed'] += 1;
 }
+
+/** All threads take their cases from this iterator. */
+const unplayed = cases.values();
+
+async function playInThread(): Promise<void> {
+  const worker = new Worker(new URL('disturbances-worker.ts', import.meta.url));
+  for (const { name } of unplayed) {
+    worker.postMessage(name);
+    const [found] = (await once(worker, 'message')) as [string[]];
+    judge(name, found);
+  }
+  await worker.terminate();
+}
+
+if (cases.length === 1) judge(first.name, await playCase(first, { trace: console.log }));
+else await Promise.all(Array.from({ length: availableParallelism() }, playInThread));
 if (values.update) writeFileSync(TOLERATED_FILE, formatTolerated(tolerated));
-console.log(`Tests: ${failed} failed, ${cases.length - failed} passed`);
-process.exitCode = failed > 0 ? 1 : 0;
+console.log(`Tests: ${results.failed} failed, ${results.passed} passed`);
+process.exitCode = results.failed > 0 ? 1 : 0;
