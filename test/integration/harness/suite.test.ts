@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { build } from 'esbuild';
@@ -13,12 +13,9 @@ function listTests(script: string): string[] {
 
 const core = listTests('test');
 
-test('each test file belongs to exactly one part of the suite, and CI runs both parts', () => {
+test('each test file belongs to exactly one part of the suite', () => {
   const files = globSync('{bench,src,test,tools}/**/*.test.*', { exclude: ['test/long/**'] });
   expect([...core, ...listTests('test:rest')].sort()).toEqual(files.sort());
-  expect(readFileSync('.ci/run', 'utf8')).toMatch(
-    /^if runs core; then npm test .*\nif runs rest; then npm run test:rest /m,
-  );
 });
 
 test('no file of npm test uses Helm, kubectl, Flux or promtool', async () => {

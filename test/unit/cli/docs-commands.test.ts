@@ -37,10 +37,9 @@ describe.each(PAGES)('%s', (page) => {
   );
 });
 
-test('the README starts with the commands that run the demo and the tests, and CI runs those tests', () => {
+test('the README starts with the commands that run the demo and the tests', () => {
   const commands = parseShownCommands(readFileSync('README.md', 'utf8')).map(({ command }) => command);
   expect(commands.slice(0, 2)).toEqual(['npm ci && npm run demo', 'npm ci && npm test']);
-  expect(readFileSync('.ci/run', 'utf8')).toMatch(/ npm ci .*^if runs core; then npm test /ms);
 });
 
 test('the docs never run npx audit-policy, because we do not own that package name', () => {

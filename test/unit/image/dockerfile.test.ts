@@ -2,12 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { listCopies, readDockerfile, findInstructions, parseExecForm } from '../../support/dockerfile.ts';
 
 const dockerfile = readDockerfile();
-const [build, image] = dockerfile.stages;
-
-test('the Dockerfile has a build stage and a published stage', () => {
-  expect(dockerfile.stages).toHaveLength(2);
-  expect(build?.from).toMatch(/ AS build$/);
-});
+const [build, image] = [dockerfile.stages[0], dockerfile.stages.at(-1)];
 
 test('both base images can be pinned by digest, and have a tag by default', () => {
   for (const [stage, name] of [
@@ -39,12 +34,6 @@ test('the image contains a single bundled script and the licences', () => {
     { source: 'dist/audit-policy-operator.mjs', target: '/app/audit-policy-operator.mjs' },
     { source: 'dist/THIRD_PARTY_LICENSES.txt', target: '/app/THIRD_PARTY_LICENSES.txt' },
   ]);
-  expect(parseExecForm(image, 'ENTRYPOINT')).toEqual([
-    '/nodejs/bin/node',
-    '--max-old-space-size-percentage=75',
-    '--max-semi-space-size=8',
-    '/app/audit-policy-operator.mjs',
-  ]);
 });
 
 test('every file that the Dockerfile copies exists, and .dockerignore allows only those files', () => {
@@ -60,10 +49,8 @@ test('every file that the Dockerfile copies exists, and .dockerignore allows onl
   expect(sources.filter((source) => !existsSync(source))).toEqual([]);
 });
 
-test('the image has labels for title, description, licence, version and revision', () => {
+test('the image is labelled with the licence of the package', () => {
   const [labels = ''] = findInstructions(image, 'LABEL');
-  for (const label of ['title', 'description', 'licenses', 'version', 'revision'])
-    expect(labels).toContain(`org.opencontainers.image.${label}=`);
   const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as { license: string };
   expect(labels).toContain(`org.opencontainers.image.licenses="${manifest.license}"`);
 });

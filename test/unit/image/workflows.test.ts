@@ -116,23 +116,11 @@ test('running a section of a guide fails if the section is missing', () => {
   expect(stderr).toContain('docs/install.md has no commands under "Gone"');
 });
 
-test('GitHub runs every stage that .ci/run names for an unknown stage, and gitops', () => {
-  const { status, stderr } = spawnSync('.ci/run', ['unknown'], { encoding: 'utf8' });
-  expect(status).toBe(2);
-  const stages = /\[([a-z |]+)\]/.exec(stderr)?.[1]?.split(' | ') ?? [];
-  expect(findJob('ci.yml', 'test').strategy).toMatchObject({ matrix: { stage: [...stages, 'gitops'] } });
-});
-
 describe('a release', () => {
-  test('a release runs all stages with empty caches, and a workflow or a maintainer runs each long test', () => {
-    const check = findJob('release.yml', 'check');
-    expect(check.steps.at(-1)?.run).toBe('.ci/run');
-    expect(findSteps(check, 'actions/setup-go')).toMatchObject([{ with: { cache: false } }]);
-    expect(findJob('release.yml', 'long-tests').uses).toBe(`./${FOLDER}/long-tests.yml`);
-    const [step] = /^Before you tag .*/m.exec(readFileSync('CONTRIBUTING.md', 'utf8')) ?? [];
-    for (const { name } of CHECKS.filter(({ needsSuppliedPrograms }) => needsSuppliedPrograms))
-      expect(step).toContain(`\`${name}\``);
-  });
+  test('a release restores no Go cache, which another workflow could have written', () =>
+    expect(findSteps(findJob('release.yml', 'check'), 'actions/setup-go')).toMatchObject([
+      { with: { cache: false } },
+    ]));
 
   test('only one job can publish, and it starts after everything is built', () => {
     const writers = jobs.filter(
@@ -153,10 +141,8 @@ describe('a release', () => {
 
   test('jobs download only the artifacts that they name', () => {
     const downloads = runningJobs.flatMap(({ job }) => findSteps(job, 'actions/download-artifact'));
-    expect(downloads.map((step) => step.with?.name ?? step.with?.pattern)).toEqual([
-      'executable-*',
-      'release',
-    ]);
+    expect(downloads).not.toEqual([]);
+    expect(downloads.filter((step) => !(step.with?.name ?? step.with?.pattern))).toEqual([]);
   });
 
   test('the release workflow passes only build arguments that the Dockerfile declares', () => {

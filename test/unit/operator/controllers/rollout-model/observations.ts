@@ -75,3 +75,8 @@ export function followsTypo(model: RolloutModel, cluster: SimulatedCluster, orUn
     return hasInvalidSoak && (isOwn || Number.isNaN(getSoakMinutes(model, cluster)));
   });
 }
+
+/** Returns the node that a printed command deletes. Only the command is matched, so that the text around it can change. */
+export function findAdvisedDeletion(message: string): string | undefined {
+  return /kubectl delete \w+ -n \S+ ([\w-]+)/.exec(message)?.[1];
+}

@@ -1,6 +1,7 @@
 import { wake } from '../../../../support/provider/model.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { RolloutModel } from './model.ts';
+import { findAdvisedDeletion } from './observations.ts';
 import type { Invariants } from './invariants.ts';
 
 /** Follows every step in a cluster's condition, but heeds the warning on `change-now`. */
@@ -13,7 +14,7 @@ export function runPrintedCommands(model: RolloutModel, cluster: SimulatedCluste
     if (!plane.nodes.some((node) => node.name === member && node.state !== 'ready')) return;
     cluster.removeEtcdMember(member);
   }
-  const [, advised] = /kubectl delete \w+ -n \S+ ([^"]+)"/.exec(message) ?? [];
+  const advised = findAdvisedDeletion(message);
   if (plane.nodes.some((node) => node.name === advised)) cluster.deleteNode(advised ?? '');
   else if (deadNode && message.includes('kubectl get pods')) cluster.deleteNode(deadNode.name);
   if (message.includes('auditpolicy.dev/wake=')) cluster.plane = wake(cluster.plane);
