@@ -1,5 +1,5 @@
 /**
- * Returns the size of a sweep: a fixed sample in `npm test`, and the full size in `npm run test:long -- --only full-sweeps`.
+ * Returns the size of a sweep: a fixed sample in `npm test`, and the full size in the long tests `full-sweeps` and `releases`.
  */
 export function sampleOrFull<T>(sample: T, full: T): T {
   return process.env.AUDIT_POLICY_TEST_FULL === '1' ? full : sample;

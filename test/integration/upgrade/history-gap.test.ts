@@ -1,3 +1,4 @@
+import { listTestedReleases } from '../../fixtures/released/programs.ts';
 import { sharedKubeconfig, sharedOperatorKubeconfig } from '../../support/api.ts';
 import { asArray, dig } from '../../support/json.ts';
 import { OperatorProcess, Program, unpackReleasedProgram } from '../../support/operator-process.ts';
@@ -24,7 +25,7 @@ afterAll(() => s.stop());
 
 const readHistory = async () => (await s.configMap('c'))?.metadata.annotations?.['auditpolicy.dev/changes'];
 
-test.each(['0.8.0', '0.7.0', '0.6.0', '0.5.0', '0.4.0', '0.3.0', '0.2.0', '0.1.0'])(
+test.each(listTestedReleases())(
   'release %s reads a history with a gap, keeps that history, and starts no rollout',
   async (version) => {
     const history = await readHistory();

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
-import { readDigests } from '../../fixtures/released/record.ts';
+import { listTestedReleases } from '../../fixtures/released/programs.ts';
 import { apiFromKubeconfig, type Api } from '../../support/api.ts';
 import { ControlPlanes, installControlPlaneCrds } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -20,7 +20,7 @@ import { Scenario } from '../../support/scenario.ts';
 /** Helm may upgrade the operator and leave its CRDs as they are. Their schemas prune every field that the release did not know. */
 
 const HASH = 'da099788';
-const VERSIONS = Object.keys(readDigests());
+const VERSIONS = listTestedReleases();
 
 describe.each<CrdSet>(['standalone', 'kcm'])('with the CRD set %s', (set) => {
   const isKcm = set === 'kcm';

@@ -1,8 +1,9 @@
-import { globSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
+import { listTestedReleases } from '../../fixtures/released/programs.ts';
 import { apiFromKubeconfig, type Api } from '../../support/api.ts';
 import { readEndState } from '../../support/end-state.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -27,7 +28,6 @@ import {
   withSecondOwners,
   type Saved,
 } from '../../support/previous-version/saved.ts';
-import { compareReleases } from '../../support/release-order.ts';
 import { Scenario } from '../../support/scenario.ts';
 
 /**
@@ -35,8 +35,8 @@ import { Scenario } from '../../support/scenario.ts';
  * objects, and must find nothing to do in the old objects.
  */
 
-const RELEASES = globSync(join(REPO_ROOT, 'test/fixtures/released/state/*.json'))
-  .sort(compareReleases)
+const RELEASES = listTestedReleases()
+  .map((version) => join(REPO_ROOT, `test/fixtures/released/state/${version}.json`))
   .map((file) => JSON.parse(readFileSync(file, 'utf8')) as Saved);
 const LATEST = RELEASES.at(-1)?.version ?? '';
 
