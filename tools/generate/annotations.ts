@@ -3,6 +3,7 @@ import {
   ANNOTATION_APPROVED,
   ANNOTATION_CANARY,
   ANNOTATION_CAPI_PAUSED,
+  ANNOTATION_HELM_RELEASE,
   ANNOTATION_CHANGES,
   ANNOTATION_CHANGE_NOW,
   ANNOTATION_CLASS_ERROR,
@@ -319,6 +320,12 @@ const BY_OTHERS: readonly Row[] = [
   [ANNOTATION_CAPI_PAUSED, 'Cluster API Cluster, control plane', 'any', 'No change starts on this cluster.'],
   [LABEL_CAPI_CLUSTER, 'Machine', 'a name', 'The Cluster that the Machine belongs to.'],
   [LABEL_CAPI_CONTROL_PLANE, 'Machine', 'any', 'The Machine is a node of the control plane.'],
+  [
+    ANNOTATION_HELM_RELEASE,
+    'Cluster API Cluster',
+    'a name',
+    'Links the Cluster to a HelmRelease until Flux has labelled it.',
+  ],
   [LABEL_FLUX_NAME, 'Cluster API Cluster', 'a name', 'The ClusterDeployment that the Cluster belongs to.'],
   [LABEL_FLUX_NAMESPACE, 'Cluster API Cluster', 'a namespace', 'The namespace of that ClusterDeployment.'],
 ];

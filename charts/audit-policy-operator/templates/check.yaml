@@ -48,6 +48,11 @@ rules:
   - apiGroups: [k0rdent.mirantis.com]
     resources: [clusterauditpolicies]
     verbs: [list]
+  # To warn while requirePolicy is off.
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingadmissionpolicybindings]
+    resourceNames: [{{ $fullname }}-required]
+    verbs: [get]
   # To name the namespaces that lack the default policy.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingadmissionpolicybindings]

@@ -7,6 +7,7 @@ clusterNetwork: {}
 clusterLabels: {}
 clusterAnnotations: {}
 
+# Changing these settings restarts the control plane without a canary. Make one commit for each wave.
 audit:
   # "-" is the standard output of kube-apiserver, a path is a file on the node, and '' is no log (then a webhook is needed).
   # The patches also take logMaxAge, logMaxBackup, logMaxSize, webhook.secretName and webhook.secretKey.

@@ -26,6 +26,7 @@ controlPlane: {}
 # If this is not set, a new cluster gets true, and an existing cluster switches with its next change of the policy or of audit.
 # inlinePolicy: true
 
+# Changing these settings restarts the control plane without a canary. Make one commit for each wave.
 audit:
   # "-" is the standard output of kube-apiserver, a path is a file on the node, and '' is no log (then a webhook is needed).
   # values.schema.json describes the other settings. The operator adds policyRef.

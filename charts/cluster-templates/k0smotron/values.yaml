@@ -16,6 +16,7 @@ controlPlane: {}
 #    service: {type: NodePort} # A new cluster gets LoadBalancer, unless it has an externalAddress or an ingress.
 #    externalAddress: edge-1.example.com
 
+# Changing these settings restarts the control plane without a canary. Make one commit for each wave.
 audit:
   # "-" is the standard output of kube-apiserver, a path is a file on the node, and '' is no log (then a webhook is needed).
   # values.schema.json describes the other settings. The operator adds policyRef.

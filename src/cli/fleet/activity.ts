@@ -39,8 +39,9 @@ const BY_STATE = new Map<string, Activity>([
   ['NoPolicy', needsYou('no policy')],
 ]);
 
-/** What delays the wave ahead. A running update is not reported. */
-const WAVE_DETAILS: Record<Exclude<ReportedWait['for'], Wait>, string | null> = {
+/** A missing target, or what delays the wave ahead. A running update is not reported. */
+const OTHER_DETAILS: Record<Exclude<ReportedWait['for'], Wait>, string | null> = {
+  noTarget: 'cannot deliver',
   waveUpdate: null,
   waveSoak: 'the soak time',
   waveWindow: "another cluster's window",
@@ -51,7 +52,7 @@ const WAVE_DETAILS: Record<Exclude<ReportedWait['for'], Wait>, string | null> = 
 };
 
 function findWaitDetail({ for: name }: ReportedWait): string | null {
-  return isWait(name) ? WAITS[name].detail : WAVE_DETAILS[name];
+  return isWait(name) ? WAITS[name].detail : OTHER_DETAILS[name];
 }
 
 /**

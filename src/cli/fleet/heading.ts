@@ -1,4 +1,6 @@
+import { ANNOTATION_PAUSED } from '../../api/names.ts';
 import { getTargetState, type ClusterState } from './state/cluster-state.ts';
+import { isScheduled } from './state/outlook.ts';
 import { FAILED_STATE } from './state/state-names.ts';
 import { count } from '../../text/format.ts';
 import { formatParagraphs, type Paragraph } from '../output/paragraphs.ts';
@@ -53,6 +55,7 @@ export function formatHeading(rollout: Rollout, layout: Layout, printed = new Se
         layout.isOperatorDown ? 'Get the operator running again.' : '',
         ...suggestNetworkCheck(rollout, layout),
         ...next,
+        ...suggestPause(rollout, layout),
       ],
       printed,
     ),
@@ -68,6 +71,21 @@ function suggestNetworkCheck({ clusters, unreachable }: Rollout, { isAcrossNames
   if (unreachable.length < 2 || !clusters.some(isUnreachable)) return [];
   return [
     `Check the network first: the API servers of ${listNames(unreachable, isAcrossNamespaces)} are unreachable. A revert restarts control planes, so continue only if the network works.`,
+  ];
+}
+
+/** A cluster that went down during an update would be the canary of the next edit, and stall that rollout too. */
+function suggestPause({ clusters }: Rollout, { isAcrossNamespaces }: Layout): string[] {
+  const isStalled = clusters.some(({ state, wait }) => state === 'ChangeQueued' && wait?.needsUser);
+  if (!isStalled && !clusters.some(waitsForHalt)) return [];
+  // A cluster that the revision has visibly broken needs its revert, which a pause would stop.
+  const down = clusters.filter(
+    (cluster) =>
+      isUnreachable(cluster) && cluster.state !== 'Paused' && (isStalled || cluster.mayBeSwitchedOff),
+  );
+  if (down.length === 0) return [];
+  return [
+    `If ${down.length > 1 ? 'one of ' : ''}${listNames(down, isAcrossNamespaces)} is switched off or gone, pause it, or it can block the next edit too: annotate its ClusterDeployment with ${ANNOTATION_PAUSED}=true, in Git if it is defined there.`,
   ];
 }
 
@@ -121,6 +139,15 @@ interface Explanation {
   next: Paragraph[];
 }
 
+const TAKE_BACK = [
+  'To take a first policy back instead, see:',
+  { command: 'kubectl audit-policy docs adoption' },
+];
+
+function hasFirstPolicy({ changes, helmRelease, mode }: ClusterState): boolean {
+  return mode === 'writer' && helmRelease !== null && changes.length === 1;
+}
+
 function explainHalt({ clusters, halts }: Rollout, layout: Layout): Explanation {
   const halted = clusters.filter(waitsForHalt);
   const failed = clusters.filter(({ state }) => state === FAILED_STATE);
@@ -142,6 +169,7 @@ function explainHalt({ clusters, halts }: Rollout, layout: Layout): Explanation 
     ],
     next: [
       ...suggestRevert(halts, layout),
+      ...(failed.some(hasFirstPolicy) ? TAKE_BACK : []),
       ...shown.flatMap((halt) => suggestHaltEnd(halt, layout)),
       ...listNotes(selectByAdvice(others, 'step'), layout),
     ],
@@ -187,10 +215,15 @@ function describeCauses(clusters: readonly ClusterState[], { isAcrossNamespaces 
     .map(([cause, members]) => `${listNames(members, isAcrossNamespaces)}: ${cause}.`);
 }
 
+/** Flux is meant to wait while a first policy waits for its turn. */
+function isFluxBlocked(cluster: ClusterState): boolean {
+  const { dependencyError, hash } = getTargetState(cluster) ?? {};
+  return Boolean(dependencyError) && (Boolean(hash) || !isScheduled(cluster.state));
+}
+
 /** Says "Nothing to do" without a condition only if every cluster is known to be done, or to continue on its own. */
 function describeNoStep(clusters: readonly ClusterState[], { nowMs }: Layout): Paragraph[] {
-  if (clusters.some((cluster) => getTargetState(cluster)?.dependencyError))
-    return ['Flux is blocked. Follow the warning about its dependency.'];
+  if (clusters.some(isFluxBlocked)) return ['Flux is blocked. Follow the warning about its dependency.'];
   const isOverdue = ({ wait }: ClusterState) => Date.parse(wait?.until ?? '') + MAX_OVERDUE_MS < nowMs;
   if (clusters.some((cluster) => cluster.state === 'Pending' || isOverdue(cluster)))
     return [

@@ -73,7 +73,8 @@ export function quoteFirstMessage(
 /** A waiting cluster is not audited if its Helm values do not contain a policy, so such a cluster gets a separate note. */
 function identifyCause(cluster: ClusterState): string {
   const { message, policy, state, wait } = cluster;
-  if (!SHARED_CAUSE_STATES.has(state) || cluster.obstacle === 'consent') return message;
+  if (!SHARED_CAUSE_STATES.has(state) || cluster.obstacle === 'consent' || wait?.for === 'noTarget')
+    return message;
   return JSON.stringify([
     policy,
     Boolean(getTargetState(cluster)?.hash),

@@ -2,7 +2,7 @@ import { formatMessage } from '../../text/escape.ts';
 import { joinSentences } from '../../text/format.ts';
 import type { Assessment } from './progress/assess.ts';
 import { planEventOnChange } from './reports/cluster/events.ts';
-import { buildClusterCondition } from './reports/cluster/messages.ts';
+import { buildClusterCondition, describeFluxWait } from './reports/cluster/messages.ts';
 import type { Observed, Plan } from './types.ts';
 import { repairInPlace } from './writes/repair.ts';
 
@@ -39,10 +39,16 @@ export function planFailure(cluster: Assessment, failure: WriteFailure): Plan {
 /** Reports requests that keep failing with a server error, as they do while an admission webhook is down. */
 export function planServerError(observed: Observed, error: string): Plan {
   const message = `ClusterDeployment "${observed.deployment.name}": requests for this cluster keep failing, and the operator retries them. ${error}`;
+  const wait = describeFluxWait(observed.target);
   return {
     actions: [],
     events: [],
-    condition: buildClusterCondition(observed, 'False', 'WriteRefused', message),
+    condition: buildClusterCondition(
+      observed,
+      'False',
+      'WriteRefused',
+      wait ? `${message}. ${wait}` : message,
+    ),
   };
 }
 

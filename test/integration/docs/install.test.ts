@@ -112,6 +112,15 @@ test('the documented installation denies the first policy without one of its lin
   expect(code).toBe(1);
 });
 
+test('check warns until the last step, which denies the removal of a reference', async () => {
+  const check = async () => (await reader.run('kubectl audit-policy check')).out;
+  expect(await check()).toContain('requirePolicy=true');
+  await reader.follow(PAGE, 'Require a policy');
+  expect(await check()).toContain('requirePolicy: on');
+  const clear = `kubectl patch clusterdeployment -n fleet edge-1 --dry-run=server --type merge -p 'spec: {auditPolicy: null}'`;
+  await eventually(async () => expect((await reader.run(clear)).out).toContain('needs an audit policy'));
+});
+
 test('upgrading and uninstalling keep the policies and do not restart any control plane', async () => {
   const before = await readGeneration();
   await reader.follow('docs/upgrade-older.md');

@@ -87,7 +87,9 @@ export function buildObject(kind: Kind, name: string, spec: object): object {
 }
 
 function buildDeployment(name: string, annotations = {}): object {
-  return { ...deploymentManifest(name, {}, annotations), spec: { auditPolicy: 'baseline' } };
+  // The example sets requirePolicy, and the last step removes the policy.
+  const optedOut = { ...annotations, 'auditpolicy.dev/default': 'false' };
+  return { ...deploymentManifest(name, {}, optedOut), spec: { auditPolicy: 'baseline' } };
 }
 
 function buildRelease(name: string, provider: 'Node' | 'Dev', values: object): object {

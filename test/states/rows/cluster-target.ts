@@ -87,7 +87,7 @@ export const clusterTargetRows = defineRows({ group: 'The target is a Cluster' }
     act: reference,
     condition: { status: 'False', reason: 'HelmReleaseNotFound' },
     message:
-      '… Without Flux, Cluster "unlabelled" needs a ClusterClass and the label auditpolicy.dev/delivery=annotation: see "kubectl audit-policy docs cluster-class".',
+      'Cluster "unlabelled": no policy can be delivered. … Patch its ClusterClass, and then add the label auditpolicy.dev/delivery=annotation: see "kubectl audit-policy docs cluster-class".',
   },
   {
     id: 'too-large-for-class',

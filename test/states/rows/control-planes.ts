@@ -105,7 +105,7 @@ export const controlPlaneRows = defineRows({ group }, [
     writes: ENDED,
     condition: { status: 'False', reason: 'NothingRecorded' },
     message:
-      'Policy "nothing-recorded-policy" (revision <deployed>) is in use, but nothing is recorded. K0sControlPlane "nothing-recorded": kube-apiserver has neither audit-log-path nor audit-webhook-config-file, or logs to /dev/null. Set audit.logPath in the values of the cluster\'s chart, for example to "-". See "kubectl audit-policy docs control-planes". If it had a log before, the control plane was changed. … The repair replaces the control-plane nodes.',
+      'Policy "nothing-recorded-policy" (revision <deployed>) is in use, but nothing is recorded. K0sControlPlane "nothing-recorded": kube-apiserver has neither audit-log-path nor audit-webhook-config-file, or logs to /dev/null. Set audit.logPath in the values of the cluster\'s chart, for example to "-". That has no canary, so change one wave at a time. See "kubectl audit-policy docs control-planes". If it had a log before, the control plane was changed. … The repair replaces the control-plane nodes.',
     events: ['Warning PolicyNotConsumed'],
     deployed: 'desired',
   },
@@ -256,6 +256,21 @@ export const controlPlaneRows = defineRows({ group }, [
     message:
       'HelmRelease "status-lost": Flux has not attempted its current values. Revision <hash> waits for that attempt. This cluster still runs <deployed>.',
     requeue: 'after 1m',
+  },
+  {
+    id: 'install-remediation',
+    given:
+      'A running cluster gets a policy before Flux has installed its HelmRelease, which has install remediation.',
+    arrange: async (w) => {
+      w.pauseFlux();
+      await w.createPolicy();
+      await w.createRelease({}, { install: { remediation: { retries: 3 } } });
+      await w.planes.create(w.name, 'K0sControlPlane', 3);
+    },
+    act: (w) => w.createDeployment(),
+    condition: { status: 'False', reason: 'HelmReleasePending' },
+    message: '… Remove spec.install.remediation from the HelmRelease, in Git if it is set there.',
+    deployed: 'nothing',
   },
   {
     id: 'no-permission',

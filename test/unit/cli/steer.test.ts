@@ -1,4 +1,4 @@
-import { findAnnotationOwner, findGitOpsOwner } from '../../../src/cli/commands/steer/gitops.ts';
+import { findAnnotationOwner, findGitOpsOwner } from '../../../src/operator/plan/objects/gitops-owner.ts';
 import { findPreviousRevisions } from '../../../src/cli/fleet/previous-revision.ts';
 import type { Phase } from '../../../src/operator/plan/objects/changes.ts';
 import { run } from './run.ts';

@@ -1,14 +1,12 @@
-import { CAPI_CLUSTER_VERSIONS } from '../../../api/kinds.ts';
 import { CAPI_GROUP, LABEL_DELIVERY } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
-import { listAll } from '../../../framework/kube/list-all.ts';
-import { readClassKey } from '../../../operator/plan/objects/capi-cluster.ts';
 import { describeExtension, describePermanentField, findPatchProblem } from '../../cluster-class/check.ts';
 import { fetchClusterClass } from '../../cluster-class/read.ts';
 import { UsageError } from '../../io.ts';
 import { failed, info, ok, reportSkipped, warn, type Finding } from './finding.ts';
 import { checkAccess, type Account } from './permissions.ts';
+import { ignoreForbidden, listClusters } from './targets.ts';
 
 const CHECK = 'classes';
 
@@ -61,26 +59,9 @@ async function checkClassAccess(
   return findings;
 }
 
-function ignoreForbidden(error: unknown): undefined {
-  if (!isKubeError(error, 'Forbidden')) throw error;
-}
-
 async function listClassKeys(client: KubeClient, scope: object): Promise<string[]> {
-  for (const kind of CAPI_CLUSTER_VERSIONS) {
-    try {
-      return (
-        await listAll(
-          client,
-          kind,
-          { ...scope, labelSelector: `${LABEL_DELIVERY}=annotation` },
-          (raw) => readClassKey(raw) ?? [],
-        )
-      ).flat();
-    } catch (error) {
-      if (!isKubeError(error, 'NotFound')) throw error;
-    }
-  }
-  return [];
+  const clusters = await listClusters(client, { ...scope, labelSelector: `${LABEL_DELIVERY}=annotation` });
+  return clusters.flatMap(({ classKey }) => classKey ?? []);
 }
 
 async function checkClass(client: KubeClient, key: string): Promise<Finding> {

@@ -22,7 +22,7 @@ import {
 import { parseNamespace, parseObjectName } from '../../input/options.ts';
 import { UsageError, type Io } from '../../io.ts';
 import { wrap } from '../../output/wrap.ts';
-import { findAnnotationOwner } from './gitops.ts';
+import { findAnnotationOwner } from '../../../operator/plan/objects/gitops-owner.ts';
 
 export interface SubjectOptions extends ConnectionOptions {
   namespace?: string;

@@ -35,6 +35,7 @@ export function findUpdateObstacle(state: string, cluster: Assessment): UpdateOb
   if (state === 'HelmReleasePending' && target?.failure && !target.isRetried) return 'needsUser';
   if (unread?.includes('controlPlane')) return undefined;
   if (state === 'RollingOut') return findRunningObstacle(cluster);
+  if (state === 'Clearing' && findRunningObstacle(cluster) === 'needsUser') return 'needsUser';
   if (state === 'ControlPlaneUnwell' && controlPlane.isUpgrading && !controlPlane.isApiServerLost)
     return 'upgrade';
   if (!isScheduled(state)) return undefined;

@@ -5,6 +5,7 @@ import type { Observed, PlanSettings } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import { isEquivalentPolicy } from '../enqueue.ts';
 import { hasFailedFor } from './failure-streak.ts';
+import { listDeploymentKeys } from './find-cluster.ts';
 import type { ClusterMemory, ControllerMemory } from './memory.ts';
 import type { RevisionIndex } from './revision-index.ts';
 import type { RolloutQueue } from './rollout-queue.ts';
@@ -43,7 +44,7 @@ export class FleetTracker {
       if (cluster !== undefined && after !== undefined) this.#update([cluster]);
     }, until);
     cache.clusters.follow(({ before, after }) => {
-      this.#update([before, after].flatMap((item) => (item?.deploymentKey ? [item.deploymentKey] : [])));
+      this.#update(listDeploymentKeys(cache, before, after));
     }, until);
     cache.policies.follow(({ key, before, after }) => {
       if (isEquivalentPolicy(before, after)) return;

@@ -14,6 +14,7 @@ import type { ObservedOwner, Owner, PolicyConfigMap } from '../objects/config-ma
 import type { PolicyRefOwner } from '../objects/managed-fields.ts';
 import type { DeliveryTarget, PolicyRef } from '../objects/target.ts';
 import type { ConfigMapContent, Observed } from '../types.ts';
+import { isLabelledFor } from './takeover.ts';
 
 /** Helpers that derive the state of the ConfigMap and the Helm values. The planner reads the results from `ClusterFacts`. */
 
@@ -150,7 +151,8 @@ export function isValuesWritePending({ configMap, target }: Pick<Observed, 'conf
 
 /** Returns the object that mounts the ConfigMap. That object must own the ConfigMap, so that both have the same lifetime. */
 export function chooseOwner({ capiCluster, deployment, target }: Observed): Owner {
-  return capiCluster
+  // A Cluster that was found by its name may be another cluster, whose deletion must not take the ConfigMap along.
+  return capiCluster && isLabelledFor(capiCluster, deployment.key)
     ? { apiVersion: capiCluster.apiVersion, kind: 'Cluster', name: capiCluster.name, uid: capiCluster.uid }
     : {
         apiVersion: HELM_RELEASE_API_VERSION,

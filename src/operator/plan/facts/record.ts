@@ -12,6 +12,7 @@ import type { Observed, Snapshot } from '../types.ts';
 import { getObservability, isInstalled, isManaged, OBSERVABILITY } from './control-plane.ts';
 import { isValuesWritePending, findDeployedRef, hasOwnHash, isObserver } from './deployed-state.ts';
 import { isRestored } from './restore.ts';
+import { wasMistakenForRunning } from './takeover.ts';
 
 /** The revision last written to a cluster, and the progress of its rollout. Fleet-wide decisions are based only on this state. */
 export interface RolloutRecord extends RolloutEntry {
@@ -70,6 +71,7 @@ function findStateBefore(
   if (wasLostAfterRollout(changes)) return 'unhealthy';
   const [, previous] = changes;
   if (isObserver(observed)) return inferStateBefore(observed, previous);
+  if (previous === undefined && wasMistakenForRunning(observed) && !isRestored(observed)) return 'new';
 
   // A fix has made the cluster healthy, so an outage during its soak time counts against it.
   const stored = observed.configMap?.stateBefore;

@@ -1,7 +1,7 @@
 import { isFinished } from '../objects/changes.ts';
 import type { Observed } from '../types.ts';
 import { checkPolicyMounted, type ControlPlaneState } from './control-plane.ts';
-import type { Ownership } from './deployed-state.ts';
+import { isValuesWritePending, type Ownership } from './deployed-state.ts';
 
 /**
  * A HelmRelease from Git has no `audit.policyRef`. If it is recreated for a running cluster, as after `clusterctl move`, Flux removes the
@@ -26,11 +26,16 @@ export function findLostRevision(
   const isRecreated = configMap?.before?.uid !== target.uid;
   // Until Flux has attempted a release, the control plane is unchanged, even if the reference was restored and lost again.
   const wasInUse =
-    (isRecreated || target.attemptedGeneration === 0) &&
+    (isRecreated || (target.attemptedGeneration === 0 && !wasNeverWritten(observed))) &&
     last &&
     last.phase !== 'failed' &&
     delivered?.startsWith(last.hash);
   return running ?? (wasInUse ? delivered : findFallback(observed, ownership, controlPlane));
+}
+
+/** A first policy that has reached only the ConfigMap is not lost. Restoring it would skip the canary. */
+function wasNeverWritten(observed: Observed): boolean {
+  return isValuesWritePending(observed) && observed.configMap?.reverts === undefined;
 }
 
 /** If Flux has already removed the policy, the cluster returns to the last revision that worked. */

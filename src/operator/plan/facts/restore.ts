@@ -24,8 +24,10 @@ export function isAwaitingCluster(observed: Objects): boolean {
   const phases = readHistory(observed).map(({ phase }) => phase);
   // Only a cluster with a Cluster can have a confirmed rollout, or be recorded as a canary.
   if (phases.includes('done') || findRestoredCanary(observed) !== undefined) return true;
+  // The first update of an adopted or rebuilt cluster leaves no trace of its Cluster until that update is done.
+  const isFirstUpdate = phases.length === 1 && observed.configMap?.stateBefore !== 'new';
   // These are the usual phases without Cluster API. Otherwise nothing shows whether there was a Cluster, so the wait must end.
-  if (phases.includes('applied') || phases[0] === 'rolling') return false;
+  if (phases.includes('applied') || (phases[0] === 'rolling' && !isFirstUpdate)) return false;
   return now < (target?.createdMs ?? now) + DEFAULT_SETTINGS.rollDeadlineMs;
 }
 
@@ -49,7 +51,9 @@ function hasRestoreLabel({ configMap, deployment, target }: Objects): boolean {
   // A draft has no cluster yet.
   if (!deployment?.hasRestoreLabel || deployment.dryRun) return false;
   // KCM's backup omits the HelmRelease, and a Git sync can create a HelmRelease before Velero does.
-  return target === undefined || target.flux.managedByKcm || configMap?.hasRestoreLabel === true;
+  if (target === undefined || target.flux.managedByKcm || configMap?.hasRestoreLabel) return true;
+  // A cluster that awaits its first policy has no ConfigMap, so only the time links its HelmRelease to the restore.
+  return (target.createdMs ?? Infinity) < (deployment.createdMs ?? 0) + DEFAULT_SETTINGS.rollDeadlineMs;
 }
 
 function readHistory({ configMap, report }: Objects): readonly RolloutEntry[] {

@@ -1,7 +1,13 @@
 import { at, getShortString, getList, getNumber, getString } from '../../../api/json.ts';
-import { ANNOTATION_CAPI_PAUSED, LABEL_FLUX_NAME, LABEL_FLUX_NAMESPACE } from '../../../api/names.ts';
+import {
+  ANNOTATION_CAPI_PAUSED,
+  ANNOTATION_HELM_RELEASE,
+  LABEL_FLUX_NAME,
+  LABEL_FLUX_NAMESPACE,
+} from '../../../api/names.ts';
 import { readClusterTarget } from './cluster-target.ts';
-import { getLabel, omitUndefined, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import { findApplier } from './gitops-owner.ts';
+import { getAnnotation, getLabel, omitUndefined, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 import type { DeliveryTarget } from './target.ts';
 
 /** A Cluster API Cluster. It is the preferred owner of the ConfigMap, because the Cluster's control plane mounts the policy. */
@@ -9,6 +15,11 @@ export interface CapiCluster extends ObjectMeta {
   apiVersion: string;
   /** The `namespace/name` of the ClusterDeployment whose Helm release created the Cluster, or "" if the Flux label is missing. */
   deploymentKey: string;
+  /** The `namespace/name` in Flux's labels, if that HelmRelease is in another namespace. */
+  remoteRelease?: string;
+  /** The release in Helm's annotation, and the tool that applies the Cluster. Both are read only while no label gives the Cluster a target. */
+  helmRelease?: string;
+  appliedBy?: string;
   /** Set if the Cluster has opted in to delivery by annotation. It then belongs to the ClusterDeployment with the same name. */
   target?: DeliveryTarget;
   /** The `namespace/name` of its ClusterClass. */
@@ -24,6 +35,8 @@ export interface CapiCluster extends ObjectMeta {
   apiServerLost?: { sinceMs?: number };
   /** True if the control plane has not been initialized yet. */
   isInitializing?: true;
+  /** True if the Cluster was applied before its control-plane object. */
+  isEmpty?: true;
   /** `spec.paused` stops all controllers for the cluster. The pause annotation does not stop the provider from replacing nodes. */
   pausedBy?: 'spec' | 'annotation';
   /** True if the Cluster uses a ClusterClass and its current topology has not been applied to the control plane yet. */
@@ -54,8 +67,6 @@ export type ControlPlaneConditions = Readonly<Partial<Record<ControlPlaneConditi
 
 export function readCapiCluster(raw: unknown): CapiCluster {
   const meta = readObjectMeta(raw);
-  const release = getLabel(raw, LABEL_FLUX_NAME);
-  const isSameNamespace = (getLabel(raw, LABEL_FLUX_NAMESPACE) ?? meta.namespace) === meta.namespace;
   const kind = getShortString(raw, 'spec', 'controlPlaneRef', 'kind');
   const name = getShortString(raw, 'spec', 'controlPlaneRef', 'name');
   const pausedBy = at(raw, 'spec', 'paused') === true ? 'spec' : hasPauseAnnotation(raw) && 'annotation';
@@ -72,18 +83,40 @@ export function readCapiCluster(raw: unknown): CapiCluster {
     ...(target && { target }),
     ...(classKey && { classKey }),
     apiVersion: getString(raw, 'apiVersion') ?? '',
-    deploymentKey: release && isSameNamespace ? `${meta.namespace}/${release}` : '',
+    ...readOrigin(raw, meta.namespace, target !== undefined),
     ...(kind && name ? { controlPlane: { kind, name } } : {}),
     nodes,
     ...readHealth(raw),
     ...(isInitializing && { isInitializing }),
+    ...(isEmpty(raw) && { isEmpty: true }),
     ...(pausedBy ? { pausedBy } : {}),
     ...(isTopologyPending(raw) ? { isTopologyPending: true } : {}),
   };
 }
 
+function readOrigin(
+  raw: unknown,
+  namespace: string,
+  hasTarget: boolean,
+): Pick<CapiCluster, 'appliedBy' | 'deploymentKey' | 'helmRelease' | 'remoteRelease'> {
+  const release = getLabel(raw, LABEL_FLUX_NAME);
+  if (release) {
+    const key = `${getLabel(raw, LABEL_FLUX_NAMESPACE) ?? namespace}/${release}`;
+    return key.startsWith(`${namespace}/`)
+      ? { deploymentKey: key }
+      : { deploymentKey: '', remoteRelease: key };
+  }
+  if (hasTarget) return { deploymentKey: '' };
+  const helmRelease = getAnnotation(raw, ANNOTATION_HELM_RELEASE);
+  return { deploymentKey: '', ...omitUndefined({ helmRelease, appliedBy: findApplier(raw) }) };
+}
+
+function isEmpty(raw: unknown): boolean {
+  return getString(findCapiCondition(raw, 'ControlPlaneInitialized'), 'reason') === 'ObjectDoesNotExist';
+}
+
 /** In v1beta1, the fields of `classRef` are called `class` and `classNamespace`. */
-export function readClassKey(raw: unknown): string | undefined {
+function readClassKey(raw: unknown): string | undefined {
   const topology = at(raw, 'spec', 'topology');
   const name = getShortString(topology, 'classRef', 'name') ?? getShortString(topology, 'class');
   const namespace =

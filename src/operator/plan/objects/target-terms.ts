@@ -39,7 +39,7 @@ export const HELM_RELEASE_TERMS: TargetTerms = {
   requirement: 'dependsOn entry for audit.policyRef',
   clearAdvice: 'Clear spec.auditPolicy',
   unusedCause: 'The cluster chart does not use audit.policyRef.',
-  logAdvice: `Set audit.logPath in the values of the cluster's chart, for example to "-".`,
+  logAdvice: `Set audit.logPath in the values of the cluster's chart, for example to "-". That has no canary, so change one wave at a time.`,
   revertAdvice: 'If the chart, its values or a ClusterClass changed, revert that change.',
   guide: 'See "kubectl audit-policy docs control-planes".',
   pendingReason: 'HelmReleasePending',
@@ -49,7 +49,7 @@ export const HELM_RELEASE_TERMS: TargetTerms = {
 export const KCM_RELEASE_TERMS: TargetTerms = {
   ...HELM_RELEASE_TERMS,
   logAdvice:
-    'Set audit.logPath in spec.config of the ClusterDeployment, for example to "-". Hosted templates ignore that value, and set the flag themselves.',
+    'Set audit.logPath in spec.config of the ClusterDeployment, for example to "-". That has no canary, so change one wave at a time. Hosted templates ignore that value, and set the flag themselves.',
   revertAdvice: 'If spec.template or spec.config changed, revert that change.',
 };
 

@@ -3,6 +3,7 @@ import { checkPolicyMounted } from '../facts/control-plane.ts';
 import { canDeliver, findContent, hasExactContent, hasOwnHash } from '../facts/deployed-state.ts';
 import { isRunning } from '../facts/facts.ts';
 import { findAnnotatedRevision } from '../facts/record.ts';
+import { failureWouldUninstall } from '../facts/takeover.ts';
 import { isFinished } from '../objects/changes.ts';
 import type { DeliveryTarget } from '../objects/target.ts';
 import type { Assessment } from '../progress/assess.ts';
@@ -34,7 +35,7 @@ function mayRestore(cluster: Assessment, target: DeliveryTarget, sha256: string,
   const isUnchanged = target.attemptedGeneration === 0 || target.isAwaitingPolicy === true;
   const isInUse = mount === 'reads' || (mount === 'unknown' && isUnchanged);
   const isHarmless = target.policyRef === undefined && isInUse;
-  if (!isHarmless && (!mayRoll || target.flux.suspended || findEtcdRisk(cluster, { hash }))) return false;
+  if (!isHarmless && (!mayRoll || isUnsafeToRoll(cluster, hash))) return false;
   const isRecreated = isHarmless && target.attemptedGeneration === 0;
   if (hasFailed(cluster, hash) && !isRecreated && !isRunning(cluster, hash)) return false;
   if (findContent(hash, cluster)?.sha256 === sha256) return true;
@@ -42,6 +43,11 @@ function mayRestore(cluster: Assessment, target: DeliveryTarget, sha256: string,
   // it is only trusted if the control plane references its hash.
   // https://github.com/kubernetes-sigs/cluster-api/blob/ae7ff047db499ac3858ade268ba38db8c9f128bb/cmd/clusterctl/client/cluster/objectgraph.go#L345
   return configMap !== undefined && hasExactContent(configMap, sha256) && mount === 'reads';
+}
+
+function isUnsafeToRoll(cluster: Assessment, hash: string): boolean {
+  if (cluster.target?.flux.suspended || failureWouldUninstall(cluster)) return true;
+  return findEtcdRisk(cluster, { hash }) !== undefined;
 }
 
 /** Reports whether the revision's last rollout on this cluster failed, or was halted before it finished. */

@@ -1,10 +1,8 @@
+import { MAX_NEW_CLUSTER_AGE_MS } from '../facts/takeover.ts';
 import { NO_POLICY } from '../objects/changes.ts';
 import type { Assessment } from '../progress/assess.ts';
 import type { Change } from './change.ts';
 import { findRestorableRevision } from './restorable.ts';
-
-/** A policy that is referenced later than this after a cluster's creation is a change to a running cluster. */
-const MAX_NEW_CLUSTER_AGE_MS = 3_600_000;
 
 /**
  * Reports whether a running cluster has no policy only because its target was applied before the operator could write one. That happens to
@@ -22,7 +20,7 @@ export function isUnauditedSinceCreation(cluster: Assessment, { hash }: Change):
   return (wasLostWithTarget || wasReferencedAtCreation(cluster)) && !findRestorableRevision(cluster, true);
 }
 
-function wasReferencedAtCreation({ deployment, now, target }: Assessment): boolean {
+function wasReferencedAtCreation({ capiCluster, deployment, now, target }: Assessment): boolean {
   const { condition, createdMs = now, generation } = deployment;
   if (target?.createdMs === undefined) return false;
   const waitingSinceMs = condition?.status === 'False' ? Date.parse(condition.lastTransitionTime) : now;
@@ -30,5 +28,7 @@ function wasReferencedAtCreation({ deployment, now, target }: Assessment): boole
   const hasWindow = condition?.reason === 'OutsideWindow' || condition?.reason === 'InvalidWindow';
   if (hasWindow && waitingSinceMs >= target.createdMs) return false;
   const referencedMs = generation === 1 ? createdMs : waitingSinceMs;
-  return referencedMs <= target.createdMs + MAX_NEW_CLUSTER_AGE_MS;
+  // A new HelmRelease can take over an old Cluster.
+  const clusterCreatedMs = capiCluster ? (capiCluster.createdMs ?? 0) : Infinity;
+  return referencedMs <= Math.min(target.createdMs, clusterCreatedMs) + MAX_NEW_CLUSTER_AGE_MS;
 }

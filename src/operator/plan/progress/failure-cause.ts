@@ -27,7 +27,8 @@ export function isLeftoverBroken(cluster: Assessment): boolean {
   const { elapsed, record, settings } = cluster;
   const [previous] = record?.earlier ?? [];
   // A rollout also fails when Flux rolls it back, which says nothing about its node.
-  const hasFailed = previous?.phase === 'failed' && cluster.configMap?.release?.wasFailing !== true;
+  const mayBeRollback = cluster.target?.flux.hasRemediation && cluster.configMap?.release?.wasFailing;
+  const hasFailed = previous?.phase === 'failed' && !mayBeRollback;
   // A later node may come from another spec, for example the one without a policy after the reference was lost.
   const { createdMs = 0 } = cluster.controlPlane.nodes?.waitsFor ?? {};
   return (

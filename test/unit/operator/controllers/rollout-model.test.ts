@@ -13,6 +13,11 @@ test.each(SEEDS)('random history %i violates no rollout invariant', async (seed)
   expect(listViolations((await playHistory(seed)).found)).toEqual([]),
 );
 
+test.each(SEEDS.slice(0, sampleOrFull(10, 100)))(
+  'random adoption -%i violates no rollout invariant',
+  async (seed) => expect(listViolations((await playHistory(-seed)).found)).toEqual([]),
+);
+
 test.each(Object.entries(REGRESSIONS))('%s', async (_, list) =>
   expect(listViolations(await playEventList(list))).toEqual([]),
 );

@@ -7,7 +7,7 @@ import { changesValues, type Decision, type Observed, type Plan } from '../../ty
 import { describeDelivery } from './delivery.ts';
 import { listWriteEvents, planEventOnChange } from './events.ts';
 import { addLoss } from './lost-policy.ts';
-import { buildClusterCondition, type Description } from './messages.ts';
+import { describeFluxWait, buildClusterCondition, type Description } from './messages.ts';
 import { describeObstacle } from './obstacle.ts';
 import { describeFieldConflict } from './problems.ts';
 import { describeRollout, REMOVAL_IN_PROGRESS, toRollingOut } from './progress.ts';
@@ -62,13 +62,13 @@ function describeStep(cluster: Assessment, decision: Decision): Description {
 
 /** Says that Flux waits for a policy (ADR 18), whatever keeps the operator from delivering one. */
 function addFluxWait({ target }: Assessment, found: Description): Description {
-  if (!target?.isAwaitingPolicy || target.deleting || found === 'keep') return found;
+  const wait = describeFluxWait(target);
+  if (wait === undefined || found === 'keep') return found;
   const unreferenced = {
     reason: 'PolicyRequired',
     message: 'Reference a policy in spec.auditPolicy.',
   } as const;
   const cause = found === 'remove' ? unreferenced : found;
-  const wait = `Flux waits for a policy, and until then neither installs nor upgrades HelmRelease "${target.name}". To run the cluster without auditing instead, remove the ${target.terms.requirement}, in Git if it is set there.`;
   return { ...cause, status: 'False', message: joinSentences(cause.message, wait), isKept: false };
 }
 

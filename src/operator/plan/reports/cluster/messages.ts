@@ -115,3 +115,8 @@ export interface Finding {
 }
 
 export type Description = Finding | 'keep' | 'remove';
+
+export function describeFluxWait(target: Observed['target']): string | undefined {
+  if (!target?.isAwaitingPolicy || target.deleting) return undefined;
+  return `Flux waits for a policy, and until then neither installs nor upgrades HelmRelease "${target.name}". To run the cluster without auditing instead, remove the ${target.terms.requirement}, in Git if it is set there.`;
+}

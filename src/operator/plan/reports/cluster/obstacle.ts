@@ -8,7 +8,7 @@ import { findSchemaError, isDeployedInUse, toReason } from '../../writes/decide.
 import { describeRepair } from './events.ts';
 import type { Finding } from './messages.ts';
 import { PROBLEMS } from './problems.ts';
-import { formatWait } from './stored-wait.ts';
+import { formatWait, NO_TARGET } from './stored-wait.ts';
 import { describeWait } from './waits.ts';
 
 const WARNINGS: Partial<Record<Reason, EventReason>> = {
@@ -38,7 +38,7 @@ export function describeObstacle(cluster: Assessment, decision: Decision & { ste
       : joinSentences(PROBLEMS[cause](cluster), running);
   if (reason === 'Paused' || reason === 'DryRun')
     return { status: isDelivered ? 'True' : 'False', reason, message: describeReadOnly(cluster, explain()) };
-  const wait = isWait(cause) ? formatWait(cause, cluster.fleet?.blocker) : undefined;
+  const wait = nameWait(cluster, cause);
   const found = { status: 'False', reason, wait, isKept: keepsStoredCondition(cluster, cause) } as const;
   if (deployment.auditPolicy === undefined && cause !== 'TargetConflict') {
     const left = `${terms.kind} "${deployment.name}": hash ${target?.policyRef?.hash ?? '(none)'} is still in the ${terms.place}.`;
@@ -51,6 +51,11 @@ export function describeObstacle(cluster: Assessment, decision: Decision & { ste
   );
   const isLargeEtcd = cause === 'etcdMember' && controlPlane.size !== 1;
   return { ...found, message, event: isLargeEtcd ? undefined : WARNINGS[reason] };
+}
+
+function nameWait({ fleet, targetProblem }: Assessment, cause: Obstacle['cause']): Finding['wait'] {
+  if (isWait(cause)) return formatWait(cause, fleet?.blocker);
+  return cause === 'HelmReleaseNotFound' && targetProblem ? NO_TARGET : undefined;
 }
 
 /** Only a provider's confirmation shows what the nodes run. */

@@ -11,6 +11,7 @@ export interface Case {
 }
 
 const TARGETS = { flux: { hasDependency: true }, kcm: { hasKcm: true }, class: { hasClass: true } };
+const ADOPTED = { ...TARGETS.flux, adoption: 'one commit' } as const;
 
 function buildFleet(canary: Partial<Traits>, staging = canary, production = canary): Fleet {
   return { canary, staging, production: { ...production, wave: 1, namespace: 'b' } };
@@ -33,6 +34,9 @@ export const FLEETS: Record<string, Fleet> = {
   // Helm waits for the nodes. Flux rolls back after five minutes, and tries once more.
   remediation: buildFleet({ ...TARGETS.flux, minutes: 1, waits: true, rollbacks: 2 }),
   mixed: buildFleet({ ...TARGETS.kcm, kind: 'k0s' }, TARGETS.class, { ...TARGETS.flux, kind: 'hosted' }),
+  // The clusters run without a policy, and the edit is their first policy.
+  'adopt-at-once': buildFleet(ADOPTED, { ...ADOPTED, hasSuffix: true }),
+  'adopt-in-steps': buildFleet({ ...ADOPTED, adoption: 'two commits' }),
 };
 
 export const EDIT_MINUTE = 8;

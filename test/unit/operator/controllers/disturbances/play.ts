@@ -1,3 +1,4 @@
+import { commitAdoption } from '../rollout-model/adoption.ts';
 import { Alerts } from '../rollout-model/alerts.ts';
 import { NONE, type SimulatedCluster } from '../rollout-model/cluster.ts';
 import { endHistory } from '../rollout-model/ending.ts';
@@ -47,8 +48,10 @@ export async function playCase(
     let givesUpAt = endsAt + 90;
     const fixes = badFixes ? ['fix-1', 'fix-2'] : [];
     while (model.now <= endsAt + 10 || (isBehind(play) && !waits.isLeftToUser(endsAt))) {
-      if (model.now === EDIT_MINUTE)
+      if (model.now === EDIT_MINUTE) {
         model.edit('p', { rules: 'edit' }, moment.startsWith('bad') ? 'breaks all' : 'none');
+        commitAdoption(model);
+      }
       if (model.now === startsAt + badEditAfterMinutes) model.edit('p', { rules: 'next' }, 'breaks all');
       const hash = model.getPolicyHash('p');
       const isBad = model.getFault(hash) !== 'none';

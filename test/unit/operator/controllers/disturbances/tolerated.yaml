@@ -4,23 +4,23 @@ a cluster loses its quorum, because a health check deleted its Machine:
     - bad-broken bad-halted bad-reverted / flux-single kcm-single class-single
 a good revision is halted, because nobody could see which node failed:
   the providers are idle:
-    - good-booting / flux-kubeadm flux-single flux-rke2 flux-k0s kcm-kubeadm kcm-single kcm-rke2 kcm-k0s class-kubeadm class-single class-rke2 mixed
+    - good-booting / flux-kubeadm flux-single flux-rke2 flux-k0s kcm-kubeadm kcm-single kcm-rke2 kcm-k0s class-kubeadm class-single class-rke2 mixed adopt-at-once adopt-in-steps
     - good-replacing / flux-single kcm-single class-single
     - good-production / flux-single flux-k0s kcm-single kcm-k0s class-single
   the providers are idle for hours:
-    - good-booting good-replacing / flux-kubeadm flux-single flux-rke2 flux-k0s kcm-kubeadm kcm-single kcm-rke2 kcm-k0s class-kubeadm class-single class-rke2 mixed
+    - good-booting good-replacing / flux-kubeadm flux-single flux-rke2 flux-k0s kcm-kubeadm kcm-single kcm-rke2 kcm-k0s class-kubeadm class-single class-rke2 mixed adopt-at-once adopt-in-steps
     - good-promoted good-soaking / flux-k0s kcm-k0s
-    - good-production / flux-kubeadm flux-single flux-rke2 flux-k0s kcm-kubeadm kcm-single kcm-rke2 kcm-k0s class-kubeadm class-single class-rke2
+    - good-production / flux-kubeadm flux-single flux-rke2 flux-k0s kcm-kubeadm kcm-single kcm-rke2 kcm-k0s class-kubeadm class-single class-rke2 adopt-at-once adopt-in-steps
   Cluster API is down:
-    - good-booting / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 mixed
+    - good-booting / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 mixed adopt-at-once adopt-in-steps
     - good-replacing / flux-single kcm-single class-single
     - good-production / flux-single flux-k0s kcm-single kcm-k0s class-single mixed
   Cluster API is down for hours:
-    - good-booting good-replacing good-production / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 mixed
+    - good-booting good-replacing good-production / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 mixed adopt-at-once adopt-in-steps
     - good-promoted good-soaking / flux-k0s kcm-k0s
 a good revision waits for a person, because the record of a broken cluster was lost:
   a rebuild from Git (canary):
-    - bad-reverted / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted
+    - bad-reverted / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted adopt-at-once adopt-in-steps
 a health check, a rollback or another writer leaves a dead etcd member:
   a health check replaces a Machine:
     - bad-broken bad-halted bad-reverted / flux-rke2 flux-k0s kcm-rke2 kcm-k0s class-rke2
@@ -57,13 +57,14 @@ an unhealthy cluster breaks:
   a good edit follows:
     - bad-before / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 remediation mixed
   a bad edit follows:
-    - good-written good-booting / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 remediation mixed
-    - good-replacing / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 mixed
+    - good-written good-booting / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 remediation mixed adopt-at-once adopt-in-steps
+    - good-replacing / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 mixed adopt-at-once adopt-in-steps
     - good-promoted / mixed
     - bad-before bad-written bad-booting bad-broken / remediation
   a cluster is created:
+    - bad-before / adopt-at-once adopt-in-steps
     - bad-written bad-booting / all
-    - bad-broken / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 mixed
+    - bad-broken / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 mixed adopt-at-once adopt-in-steps
     - bad-halted / kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed
   a rebuild from Git (canary):
     - bad-written bad-booting bad-broken / kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed
@@ -84,25 +85,28 @@ an unhealthy cluster breaks:
     - bad-halted / remediation
 the rollout waits for a user:
   the edit is undone in one namespace:
-    - good-written good-booting good-replacing good-promoted / all
+    - good-written good-booting good-replacing good-promoted / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 remediation mixed
     - good-soaking / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 mixed
   the reference of the canary is cleared:
-    - good-written good-booting / flux-kubeadm flux-k0s flux-hosted class-kubeadm remediation
-    - good-replacing / flux-kubeadm flux-k0s flux-hosted class-kubeadm
+    - good-written good-booting / flux-kubeadm flux-k0s flux-hosted class-kubeadm remediation adopt-at-once adopt-in-steps
+    - good-replacing / flux-kubeadm flux-k0s flux-hosted class-kubeadm adopt-at-once adopt-in-steps
+    - bad-reverted / adopt-at-once adopt-in-steps
   a health check replaces a Machine:
     - bad-broken bad-halted bad-reverted / flux-single kcm-single class-single
   a backup is restored, over hours:
     - bad-written / flux-single flux-rke2 kcm-single kcm-rke2
     - bad-booting bad-broken / flux-single flux-rke2 kcm-single kcm-rke2 class-single class-rke2
   another policy is referenced (canary):
-    - good-written good-booting / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 remediation
-    - good-replacing / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2
+    - good-written good-booting / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 remediation adopt-at-once adopt-in-steps
+    - good-replacing / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 adopt-at-once adopt-in-steps
+    - bad-reverted / adopt-at-once adopt-in-steps
   the cluster is deleted (canary):
-    - good-written good-booting good-replacing / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 remediation
+    - good-written good-booting good-replacing / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 remediation adopt-at-once adopt-in-steps
     - good-promoted / flux-k0s kcm-k0s
+    - bad-reverted / adopt-at-once adopt-in-steps
   a rebuild from Git (canary):
-    - good-written / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted remediation
-    - bad-reverted / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-single
+    - good-written / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted remediation adopt-at-once adopt-in-steps
+    - bad-reverted / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-single adopt-at-once adopt-in-steps
   a move (canary):
     - bad-reverted / kcm-single
   the first wave is down:
@@ -148,21 +152,21 @@ the rollout waits for a user:
   the API server is down for hours (all):
     - good-before good-written good-booting good-replacing good-promoted good-soaking / remediation
   a webhook denies the upgrade (canary):
-    - good-before good-written / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted remediation mixed
+    - good-before good-written / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted remediation mixed adopt-at-once adopt-in-steps
     - good-booting good-replacing good-promoted / mixed
   a webhook denies the upgrade (production):
-    - good-before good-written good-booting good-replacing good-promoted / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted remediation mixed
-    - good-soaking / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed
+    - good-before good-written good-booting good-replacing good-promoted / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted remediation mixed adopt-at-once adopt-in-steps
+    - good-soaking / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed adopt-at-once adopt-in-steps
   a webhook denies the upgrade for hours (all):
-    - good-before good-written / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted remediation
-    - good-booting good-replacing good-promoted / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted remediation mixed
-    - good-soaking / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed
+    - good-before good-written / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted remediation adopt-at-once adopt-in-steps
+    - good-booting good-replacing good-promoted / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted remediation mixed adopt-at-once adopt-in-steps
+    - good-soaking / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed adopt-at-once adopt-in-steps
   other values make the upgrade fail (canary):
-    - good-before good-written / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted remediation mixed
+    - good-before good-written / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted remediation mixed adopt-at-once adopt-in-steps
     - good-booting good-replacing good-promoted / mixed
   other values make the upgrade fail (production):
-    - good-before good-written good-booting good-replacing good-promoted / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted remediation mixed
-    - good-soaking / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed
+    - good-before good-written good-booting good-replacing good-promoted / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted remediation mixed adopt-at-once adopt-in-steps
+    - good-soaking / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed adopt-at-once adopt-in-steps
   other values make the upgrade fail for hours (all):
-    - good-before good-written good-booting good-replacing good-promoted / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted remediation mixed
-    - good-soaking / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed
+    - good-before good-written good-booting good-replacing good-promoted / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted remediation mixed adopt-at-once adopt-in-steps
+    - good-soaking / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed adopt-at-once adopt-in-steps

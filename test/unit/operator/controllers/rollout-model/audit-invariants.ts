@@ -112,6 +112,7 @@ export class AuditInvariants {
     const { message } = model.condition(cluster);
     const isSilent =
       cluster.isAwaitingPolicy &&
+      model.hasTarget(cluster) &&
       model.isUp &&
       !model.isOutOfReach(cluster) &&
       !message.includes('Flux waits for a policy');

@@ -1,5 +1,6 @@
 import { at } from '../../../../../src/api/json.ts';
 import { toRestored } from '../../../../support/velero.ts';
+import { SUFFIX } from './cluster.ts';
 import { mergePatch } from './memory-api.ts';
 import type { RolloutModel } from './model.ts';
 
@@ -26,7 +27,7 @@ export function restoreBackup(model: RolloutModel, restore: Restore = {}): void 
   );
   if (isReversed) clusters.reverse();
   const getArrival = (plural: string, name: string): number | undefined => {
-    const delay = gapMinutes * clusters.findIndex((each) => each.name === name);
+    const delay = gapMinutes * clusters.findIndex((each) => each.name === name.replace(SUFFIX, ''));
     return { controllerrevisions: 1.5, helmreleases: 2 + delay, clusters: 6 + delay }[plural];
   };
 

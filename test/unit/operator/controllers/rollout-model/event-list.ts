@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { ADOPTION_EVENTS } from './adoption.ts';
 import { CALENDAR_EVENTS } from './calendar.ts';
 import { DRIFT_EVENTS } from './drift.ts';
 import { endHistory } from './ending.ts';
@@ -19,6 +20,7 @@ export const ALL_EVENTS = {
   ...ETCD_EVENTS,
   ...CALENDAR_EVENTS,
   ...REACTION_EVENTS,
+  ...ADOPTION_EVENTS,
 };
 
 /** A history that does not depend on the random generator. `choices` are the results of the event's calls to `upTo` and `pick`. */

@@ -1,4 +1,5 @@
 import { createRandom } from '../../../../support/random.ts';
+import { ADOPTION_EVENTS, generateAdoption } from './adoption.ts';
 import { CALENDAR_EVENTS, CALENDAR_WINDOWS, FOUR_WEEKS } from './calendar.ts';
 import { DEFAULT_TRAITS, KINDS, type Kind } from './cluster.ts';
 import { DRIFT_EVENTS } from './drift.ts';
@@ -13,8 +14,11 @@ import { WAVE_EVENTS } from './wave-events.ts';
 import { DAY, WINDOW_EVENTS } from './windows.ts';
 
 /** The seed decides which subjects a history has. */
-function chooseSubjects(seed: number) {
+function chooseSubjects(signedSeed: number) {
+  const seed = Math.abs(signedSeed);
   return {
+    /** Most clusters with a HelmRelease start without a policy, and are adopted. */
+    hasAdoption: signedSeed < 0,
     /** The history spans four weeks instead of three hours. */
     hasCalendar: seed % 10 === 2,
     hasWaveEvents: seed % 4 === 0,
@@ -75,6 +79,8 @@ function generateFleet(
       namespace: namespaces[id % namespaces.length],
       window: subjects.hasCalendar && chance(0.6) && pick(CALENDAR_WINDOWS),
     };
+    if (subjects.hasAdoption && !hasClass && !all.hasKcm && kind !== 'dark' && chance(0.85))
+      Object.assign(all, generateAdoption(chance));
     const own = Object.entries(all).filter(([key, value]) => value && value !== defaults[key]);
     return [`c${id}`, Object.fromEntries(own)] as const;
   });
@@ -111,6 +117,7 @@ export async function playHistory(
 
   try {
     await play.start();
+    if (subjects.hasAdoption) triggerEvent(ADOPTION_EVENTS);
     while (model.now < list.minutes) {
       if (chance(0.14)) triggerEvent(EVENTS);
       if (chance(0.06)) triggerEvent(EVERYDAY_EVENTS);

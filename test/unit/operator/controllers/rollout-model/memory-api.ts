@@ -88,7 +88,14 @@ export class MemoryApi implements Transport {
       if (this.pending.delete(name)) this.objects.delete(name);
       if (this.objects.has(name)) throw new KubeError({ code: 'AlreadyExists', message: name });
       const created = body as JsonObject;
-      return respond(this.put(name, mergePatch(created, { metadata: { uid: name } })));
+      return respond(
+        this.put(
+          name,
+          mergePatch(created, {
+            metadata: { uid: name, creationTimestamp: new Date(this.#now()).toISOString() },
+          }),
+        ),
+      );
     }
     if (found === undefined) throw new KubeError({ code: 'NotFound', message: path });
     const version =

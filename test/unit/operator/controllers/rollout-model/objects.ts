@@ -50,7 +50,7 @@ export function buildCapiCluster(cluster: SimulatedCluster, isSilent: boolean): 
   const { name, plane, traits } = cluster;
   if (traits.hasClass) return buildClassCluster(cluster, isSilent);
   if (traits.kind === 'dark' || !cluster.isInstalled) return undefined;
-  const labels = { 'helm.toolkit.fluxcd.io/name': name };
+  const labels = cluster.hasFluxLabel ? { 'helm.toolkit.fluxcd.io/name': name } : {};
   return {
     apiVersion: 'cluster.x-k8s.io/v1beta2',
     metadata: { labels, annotations: plane.pause === 'cluster-annotation' ? PAUSED : null },

@@ -10,7 +10,6 @@ const FALSE_SUCCESS: Violation = 'success is reported although the control plane
 export const RARE_HISTORIES: Readonly<Record<number, { violations: Violation[]; why: string }>> = {
   213: { violations: [LOSS], why: 'A move during a restore.' },
   421: { violations: [LOSS], why: 'A move during a restore.' },
-  533: { violations: [FALSE_SUCCESS], why: 'A rebuild from Git, then a restore during a move.' },
   679: { violations: [LOSS], why: 'A move during a restore.' },
   931: { violations: [LOSS], why: 'A move, then a restore during which a HelmRelease is recreated.' },
   1031: { violations: [LOSS], why: 'A move, then a restore during which a HelmRelease is recreated.' },
@@ -18,7 +17,7 @@ export const RARE_HISTORIES: Readonly<Record<number, { violations: Violation[]; 
   1669: { violations: [FALSE_SUCCESS], why: 'A rebuild from Git, a move and a restore.' },
   1729: { violations: [FALSE_SUCCESS], why: 'A move of a KCM cluster during a restore.' },
   731204: {
-    violations: [FALSE_SUCCESS, 'a write of the operator costs a cluster its quorum'],
+    violations: ['a write of the operator costs a cluster its quorum'],
     why: 'A rebuild from Git and then a restore, while the update of a single node is broken.',
   },
   731229: { violations: [LOSS], why: 'A restore during a move.' },
@@ -27,7 +26,6 @@ export const RARE_HISTORIES: Readonly<Record<number, { violations: Violation[]; 
     violations: ['a change starts outside its window'],
     why: 'A move gives a paused KCM cluster a halted revision. The fix then skips the window.',
   },
-  732370: { violations: [FALSE_SUCCESS], why: 'A rebuild from Git, then a restore.' },
   732539: {
     violations: ['a sick cluster stops a healthy cluster'],
     why: 'The fix waits for a canary of an unknown kind, which reports RolloutFailed until a user repairs it.',

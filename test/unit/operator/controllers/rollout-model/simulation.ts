@@ -57,7 +57,7 @@ export class Simulation implements History {
     this.#observers.trace?.(`${this.model.now} ${line}`);
   }
 
-  /** A history begins with a healthy fleet that runs its policies. The first deliveries are forced and quick. */
+  /** A history begins with a healthy fleet that runs its policies, except for the clusters that it adopts. The first deliveries are forced and quick. */
   async start(): Promise<void> {
     const { model } = this;
     model.edit('p', { rules: 'rules-0' });
@@ -65,11 +65,11 @@ export class Simulation implements History {
     const added = Object.entries(this.#fleet).map(
       ([name, { namespace = 'a', policy = 'p', wave = 0, window, ...own }]) => {
         const traits = { ...DEFAULT_TRAITS, ...own };
-        const changeNow = traits.kind === 'managed' ? '' : model.getPolicyHash(policy);
+        const changeNow = traits.kind === 'managed' || traits.adoption ? '' : model.getPolicyHash(policy);
         const cluster = model.add(
           name,
           { ...traits, ...QUICK },
-          { policy, wave, isPaused: false, changeNow },
+          { policy: traits.adoption ? undefined : policy, wave, isPaused: false, changeNow },
           namespace,
         );
         return { cluster, traits, window };

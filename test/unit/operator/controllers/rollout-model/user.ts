@@ -18,6 +18,8 @@ export function runPrintedCommands(model: RolloutModel, cluster: SimulatedCluste
   if (plane.nodes.some((node) => node.name === advised)) cluster.deleteNode(advised ?? '');
   else if (deadNode && message.includes('kubectl get pods')) cluster.deleteNode(deadNode.name);
   if (message.includes('auditpolicy.dev/wake=')) cluster.plane = wake(cluster.plane);
+  if (message.includes('spec.install.remediation'))
+    cluster.traits = { ...cluster.traits, hasInstallRemediation: false };
   if (message.includes('resetAt=')) cluster.reset();
   if (message.includes('suspend: false') && !message.includes('Do not resume')) cluster.isSuspended = false;
   const [, etcdMemberRemoved] = /etcd-member-removed=(\S+)/.exec(message) ?? [];

@@ -226,7 +226,12 @@ describe('hasDesiredMetadata', () => {
     const cluster = { apiVersion: 'cluster.x-k8s.io/v1beta2', kind: 'Cluster', name: 'c', uid: 'capi-uid' };
     const capiCluster = readCapiCluster({
       ...cluster,
-      metadata: { name: 'c', namespace: 'ns', uid: cluster.uid },
+      metadata: {
+        name: 'c',
+        namespace: 'ns',
+        uid: cluster.uid,
+        labels: { 'helm.toolkit.fluxcd.io/name': 'c' },
+      },
     });
     const checkWithCluster = (...ownerReferences: object[]) =>
       hasDesiredMetadata(

@@ -107,7 +107,14 @@ export function buildCapiCluster(plane: Plane, parts: Json = {}): CapiCluster {
   const annotations = plane.pause === 'cluster-annotation' ? { 'cluster.x-k8s.io/paused': '' } : {};
   return readCapiCluster({
     apiVersion: 'cluster.x-k8s.io/v1beta2',
-    metadata: { name: 'c', namespace: 'ns', uid: 'capi-uid', generation: 1, annotations },
+    metadata: {
+      name: 'c',
+      namespace: 'ns',
+      uid: 'capi-uid',
+      generation: 1,
+      annotations,
+      labels: { 'helm.toolkit.fluxcd.io/name': 'c' },
+    },
     spec: { controlPlaneRef: { kind: plane.kind, name: 'c' }, paused: plane.pause === 'spec' },
     status: buildClusterStatus(plane),
     ...parts,

@@ -1,6 +1,6 @@
-import { at, getList, getString } from '../../../api/json.ts';
-import { LABEL_FLUX_NAME, LABEL_FLUX_NAMESPACE } from '../../../api/names.ts';
-import { getAnnotation, getLabel } from '../../../operator/plan/objects/object-meta.ts';
+import { at, getList, getShortString, getString } from '../../../api/json.ts';
+import { ANNOTATION_HELM_RELEASE, LABEL_FLUX_NAME, LABEL_FLUX_NAMESPACE } from '../../../api/names.ts';
+import { getAnnotation, getLabel } from './object-meta.ts';
 
 const KUSTOMIZE_GROUP = 'kustomize.toolkit.fluxcd.io';
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
@@ -21,6 +21,17 @@ export function findGitOpsOwner(raw: unknown): string | undefined {
     getLabel(raw, 'argocd.argoproj.io/instance') ??
     (isOwnedBy(raw, ARGO_MANAGERS, 'f:spec') ? getLabel(raw, 'app.kubernetes.io/instance') : undefined);
   return application === undefined ? undefined : `Argo CD application ${application}`;
+}
+
+/** Names the tool that applies an object, for a message. Users write these fields, so nothing stays that could pass for a quoted command. */
+export function findApplier(raw: unknown): string | undefined {
+  const release = getAnnotation(raw, ANNOTATION_HELM_RELEASE);
+  // Cluster API's controllers, which fill in the spec, are all called "manager".
+  const writer = getList(raw, 'metadata', 'managedFields').find(
+    (entry) => at(entry, 'fieldsV1', 'f:spec') !== undefined && !/^(?:manager$|capi-)/.test(getString(entry, 'manager') ?? ''),
+  );
+  const manager = getShortString(writer, 'manager')?.replace(/^kubectl-.*/, 'kubectl');
+  return (findGitOpsOwner(raw) ?? (release ? `Helm release ${release}` : manager))?.replace(/[^\w ./-]/g, '?');
 }
 
 /** Like `findGitOpsOwner`, but only if Git sets this annotation. */
