@@ -10,7 +10,7 @@ import { deploymentManifest, releaseManifest } from '../../support/fleet.ts';
 import { asArray, asString, dig } from '../../support/json.ts';
 import { clusterDeployments, configMaps, helmReleases } from '../../support/kinds.ts';
 import { CLASS } from './cluster-class.ts';
-import { type Chart, type Fleet, MACHINE_TEMPLATE, POLICY, type Revision } from './fleet.ts';
+import { type Chart, CHARTS, type Fleet, MACHINE_TEMPLATE, POLICY, type Revision } from './fleet.ts';
 import { until } from './until.ts';
 
 export interface ClusterOptions {
@@ -76,6 +76,33 @@ export class Cluster {
       await until(async () => assert.ok(await cluster.readValuesHash(), 'no policy in the values'));
     await cluster.#patchRelease({ chartRef: { name: chart } });
     return cluster;
+  }
+
+  /** Creates a cluster that has neither a HelmRelease nor a ClusterDeployment. */
+  static async installWithoutFlux(
+    fleet: Fleet,
+    name: string,
+    tool: 'helm' | 'kubectl',
+    options: ClusterOptions,
+  ): Promise<Cluster> {
+    const cluster = new Cluster(fleet, name, options);
+    await fleet.apply('DevCluster', name, { backend: { inMemory: {} } });
+    const args = [
+      name,
+      CHARTS[cluster.#options.chart],
+      '-f',
+      fleet.writeFile(`${name}.json`, cluster.#values()),
+    ];
+    const output = await fleet.runTool('helm', tool === 'helm' ? 'install' : 'template', ...args);
+    if (tool === 'kubectl') await fleet.runTool(tool, 'apply', '-f', fleet.writeFile(`${name}.yaml`, output));
+    return cluster;
+  }
+
+  buildRelease(spec: object): object {
+    return releaseManifest(this.name, this.#values(), {
+      chartRef: { kind: 'HelmChart', name: this.#options.chart },
+      ...spec,
+    });
   }
 
   async setPolicy(): Promise<void> {

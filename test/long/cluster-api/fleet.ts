@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { dirname } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { ANNOTATION_CHANGE_NOW } from '../../../src/api/names.ts';
 import { type Kind, resourcePath, buildReference } from '../../cluster-api/kinds.ts';
@@ -18,7 +19,7 @@ import { STEP_TIMEOUT_SECONDS, until } from './until.ts';
 export const POLICY = 'baseline';
 export const MACHINE_TEMPLATE = buildReference('DevMachineTemplate', 'machines');
 
-const CHARTS = {
+export const CHARTS = {
   kubeadm: 'charts/cluster-templates/kubeadm',
   'kubeadm-0.2.0': 'test/long/cluster-api/kubeadm-0.2.0',
   clusterclass: 'charts/cluster-templates/clusterclass',
@@ -103,6 +104,23 @@ export class Fleet {
     });
     this.record(`write revision "${name}" of the policy (hash ${hash})`);
     return { name, hash, rules };
+  }
+
+  /** Saves YAML documents or objects, and returns the file's path. */
+  writeFile(name: string, ...documents: (string | object)[]): string {
+    const path = join(this.management.controlPlane.dir, `${this.namespace}-${name}`);
+    writeFileSync(
+      path,
+      documents.map((each) => (typeof each === 'string' ? each : JSON.stringify(each))).join('\n---\n'),
+    );
+    return path;
+  }
+
+  async runTool(tool: 'helm' | 'kubectl', ...args: string[]): Promise<string> {
+    const { dir, kubeconfig } = this.management.controlPlane;
+    const env = { HOME: dir, KUBECONFIG: kubeconfig };
+    return (await promisify(execFile)((await ensureTools())[tool], [...args, '-n', this.namespace], { env }))
+      .stdout;
   }
 
   /** Runs a command of the kubectl plugin in this namespace. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FATAL } from '../../cluster-api/kubeadm.ts';
+import { testBadAdoption, testGoodAdoption } from './adoption.ts';
 import { testAuditingOff } from './auditing-off.ts';
 import { Cluster } from './cluster.ts';
 import { applyClass } from './cluster-class.ts';
@@ -76,6 +77,20 @@ export const SCENARIOS: readonly Scenario[] = [
     what: 'a control plane that stops auditing is reported and can be repaired, with a HelmRelease and with the annotation',
     run: testAuditingOff,
   },
+  ...(['one commit', 'two commits'] as const).flatMap((commits, index): Scenario[] => [
+    {
+      name: `adopt-bad-${index + 1}`,
+      what: `running clusters are adopted in ${commits}, and a bad first policy breaks only the canary`,
+      operator: { minuteSeconds: 20, args: ['--roll-deadline', '2m'] },
+      run: (fleet) => testBadAdoption(fleet, commits),
+    },
+    {
+      name: `adopt-good-${index + 1}`,
+      what: `running clusters are adopted in ${commits} with install remediation, and keep their windows`,
+      operator: { minuteSeconds: 20, args: ['--roll-deadline', '24h'] },
+      run: (fleet) => testGoodAdoption(fleet, commits),
+    },
+  ]),
 ];
 
 async function testLifecycle(fleet: Fleet, chart: Chart): Promise<void> {

@@ -6,6 +6,7 @@ import { dig } from '../../support/json.ts';
 import * as kinds from '../../support/kinds.ts';
 import { readSectionCommands } from '../../support/reader.ts';
 import { extractAcceptance } from '../acceptance.ts';
+import { adoptCluster } from './adoption.ts';
 import {
   rebuildRelease,
   replaceRelease,
@@ -29,6 +30,7 @@ const DEPENDENCY = / {2}dependsOn:.*?readyExpr.*?\n/s;
 export async function runStandalone(m: Management): Promise<void> {
   const steps = [
     install,
+    adoptCluster,
     addClusters,
     editPolicy,
     holdAndLift,
@@ -254,6 +256,13 @@ async function rebuildAfterEdit(m: Management): Promise<void> {
 async function removePolicy(m: Management): Promise<void> {
   const { repository } = m;
   repository.edit('clusters/new.yaml', 'auditPolicy: baseline', "auditPolicy: ''");
+  repository.commit();
+  await m.waitForFlux('clusters', /every cluster needs an audit policy/);
+  repository.edit(
+    'clusters/new.yaml',
+    'metadata:\n',
+    "$&  annotations: {auditpolicy.dev/default: 'false'}\n",
+  );
   await m.push('audit-rollout');
   assert.match(await waitForCluster(m, 'new', 'PolicyRequired'), /First remove its dependsOn entry/);
   await assert.rejects(
