@@ -28,10 +28,15 @@ export function findApplier(raw: unknown): string | undefined {
   const release = getAnnotation(raw, ANNOTATION_HELM_RELEASE);
   // Cluster API's controllers, which fill in the spec, are all called "manager".
   const writer = getList(raw, 'metadata', 'managedFields').find(
-    (entry) => at(entry, 'fieldsV1', 'f:spec') !== undefined && !/^(?:manager$|capi-)/.test(getString(entry, 'manager') ?? ''),
+    (entry) =>
+      at(entry, 'fieldsV1', 'f:spec') !== undefined &&
+      !/^(?:manager$|capi-)/.test(getString(entry, 'manager') ?? ''),
   );
   const manager = getShortString(writer, 'manager')?.replace(/^kubectl-.*/, 'kubectl');
-  return (findGitOpsOwner(raw) ?? (release ? `Helm release ${release}` : manager))?.replace(/[^\w ./-]/g, '?');
+  return (findGitOpsOwner(raw) ?? (release ? `Helm release ${release}` : manager))?.replace(
+    /[^\w ./-]/g,
+    '?',
+  );
 }
 
 /** Like `findGitOpsOwner`, but only if Git sets this annotation. */
