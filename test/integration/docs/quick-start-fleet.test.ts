@@ -255,8 +255,7 @@ describe('Cluster API, with the real helm-controller', () => {
     };
     const file = join(management.dir, 'values.yaml');
     const reader = await Reader.start(management.kubeconfig, {
-      NAMESPACE: 'fleet',
-      'NAME CHART -f VALUES': `old ${CHART} -f ${file}`,
+      'staging chart -f values.yaml': `old ${CHART} -f ${file}`,
     });
     cleanups.push(() => reader.stop());
     const paths = [kinds.capiClusters('fleet', 'old'), planePath(KIND, 'old')];
@@ -264,14 +263,16 @@ describe('Cluster API, with the real helm-controller', () => {
       Promise.all(paths.map(async (path) => dig(await api.get(path), ...field)));
 
     await writeFile(file, stringify(before));
-    const applied = await reader.run('helm template NAME CHART -f VALUES | kubectl apply -n NAMESPACE -f -');
-    expect(applied).toMatchObject({ code: 0 });
+    const apply = 'helm template staging chart -f values.yaml | kubectl apply -n fleet -f -';
+    expect(await reader.run(apply)).toMatchObject({ code: 0 });
     const uids = await read('metadata', 'uid');
 
     await writeFile(file, stringify(values));
-    const [, diff = ''] = /`(helm template .*?)`/.exec(await readFile(PAGE, 'utf8')) ?? [];
-    const added = '+    helm.sh/resource-policy: keep';
-    expect((await reader.run(diff)).out.match(/^[+-] .*/gm)).toEqual([added, added]);
+    const [, diff = ''] = /\$ (helm template .*)/.exec(await readFile('docs/adoption.md', 'utf8')) ?? [];
+    // The chart differs from the cluster until the guide's first step has added the annotation.
+    expect((await reader.run(diff)).out).toContain('+    helm.sh/resource-policy: keep');
+    expect(await reader.run(apply)).toMatchObject({ code: 0 });
+    expect(await reader.run(diff)).toEqual({ code: 0, out: '' });
 
     await api.create(kinds.helmReleases('fleet'), {
       ...release,
