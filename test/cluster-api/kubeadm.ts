@@ -4,11 +4,13 @@ import { type Api, createApi, type KubeObject } from '../support/api.ts';
 import { asString, dig } from '../support/json.ts';
 import { configMaps, secrets } from '../support/kinds.ts';
 import { resourcePath } from './kinds.ts';
+import { type ApiServerConfiguration, buildStaticPod, type Volume } from './static-pod.ts';
 
 /** A policy that contains this word stops kube-apiserver from starting. It represents any fault that validation cannot detect. */
 export const FATAL = 'fatal';
 
 const POLL_MS = 500;
+const POLICY_FLAG = '--audit-policy-file=';
 const KUBEADM_CONFIG = configMaps('kube-system', 'kubeadm-config');
 
 /** A startup duration that outlasts every test. */
@@ -21,11 +23,11 @@ export const WAITING_MACHINE = buildMachineSpec({ node: NEVER, apiServer: NEVER 
 export interface Node {
   /** File contents by path, from the bootstrap data. */
   readonly files: Readonly<Record<string, string>>;
-  /** The extra flags of kube-apiserver, as `--name=value`. */
+  /** The extra flags of kube-apiserver after kubeadm's patches, as `--name=value`. */
   readonly flags: readonly string[];
   /** The extra volumes of kube-apiserver. */
-  readonly volumes: readonly { hostPath: string; mountPath: string }[];
-  /** The content of the file passed to `--audit-policy-file`. */
+  readonly volumes: readonly Volume[];
+  /** The content of the file passed to the last `--audit-policy-file`. */
   readonly policy: string | undefined;
   /** The reason why kube-apiserver does not start, if any. */
   readonly fault: string | undefined;
@@ -36,10 +38,7 @@ interface CloudConfig {
 }
 
 interface ClusterConfiguration {
-  apiServer?: {
-    extraArgs?: { name: string; value: string }[];
-    extraVolumes?: { hostPath: string; mountPath: string }[];
-  };
+  apiServer?: ApiServerConfiguration;
 }
 
 /**
@@ -97,7 +96,7 @@ export class KubeadmStandIn {
 
   /**
    * `kubeadm init` takes the flags from the bootstrap data, and uploads them to the ConfigMap kubeadm-config.
-   * `kubeadm join` reads them from there. Both take the files from the bootstrap data.
+   * `kubeadm join` reads them from there. Both take the files and patches from the bootstrap data.
    */
   async #boot({ metadata, spec }: KubeObject): Promise<void> {
     const dataSecret = dig(spec, 'bootstrap', 'dataSecretName');
@@ -105,7 +104,7 @@ export class KubeadmStandIn {
     const cluster = asString(spec?.clusterName, 'clusterName');
     if (this.slowClusters.has(cluster)) return;
     const files = decodeFiles(parse(await this.#secret(dataSecret)) as CloudConfig);
-    const initial = findClusterConfiguration(files);
+    const initial = findConfiguration(files, 'ClusterConfiguration') as ClusterConfiguration | undefined;
     const node = buildNode(files, initial ?? (await this.#download(cluster)));
     if (node.fault === undefined) {
       const devMachine = asString(dig(spec, 'infrastructureRef', 'name'), 'infrastructureRef.name');
@@ -150,20 +149,31 @@ function decodeFiles({ write_files: files }: CloudConfig): Node['files'] {
   );
 }
 
-/** Returns the configuration for `kubeadm init`, which only the first Machine of a cluster has. */
-function findClusterConfiguration(files: Node['files']): ClusterConfiguration | undefined {
-  return parseAllDocuments(files['/run/kubeadm/kubeadm.yaml'] ?? '')
-    .find((document) => document.get('kind') === 'ClusterConfiguration')
-    ?.toJS() as ClusterConfiguration | undefined;
+/** Returns a document of kubeadm's configuration. Only the first Machine of a cluster has the documents for `kubeadm init`. */
+function findConfiguration(files: Node['files'], kind: string): unknown {
+  return parseAllDocuments(
+    files['/run/kubeadm/kubeadm.yaml'] ?? files['/run/kubeadm/kubeadm-join-config.yaml'] ?? '',
+  )
+    .find((document) => document.get('kind') === kind)
+    ?.toJS();
 }
 
 function buildNode(files: Node['files'], { apiServer = {} }: ClusterConfiguration): Node {
-  const { extraArgs = [], extraVolumes = [] } = apiServer;
-  const flags = extraArgs.map(({ name, value }) => `--${name}=${value}`);
-  const node = { files, flags, volumes: extraVolumes };
-  const path = extraArgs.findLast(({ name }) => name === 'audit-policy-file')?.value;
+  const configuration =
+    findConfiguration(files, 'InitConfiguration') ?? findConfiguration(files, 'JoinConfiguration');
+  const directory = dig(configuration, 'patches', 'directory') as string | undefined;
+  try {
+    return loadPolicy({ files, ...buildStaticPod(apiServer, files, directory) });
+  } catch (error) {
+    return { files, flags: [], volumes: [], policy: undefined, fault: (error as Error).message };
+  }
+}
+
+function loadPolicy(node: Omit<Node, 'policy' | 'fault'>): Node {
+  const { files, flags, volumes } = node;
+  const path = flags.findLast((flag) => flag.startsWith(POLICY_FLAG))?.slice(POLICY_FLAG.length);
   if (path === undefined) return { ...node, policy: undefined, fault: undefined };
-  const volume = extraVolumes.find(({ mountPath }) => path.startsWith(`${mountPath}/`));
+  const volume = volumes.find(({ mountPath }) => `${path}/`.startsWith(`${mountPath}/`));
   const policy = volume && files[volume.hostPath + path.slice(volume.mountPath.length)];
   if (policy === undefined) return { ...node, policy, fault: `its container has no file ${path}` };
   return { ...node, policy, fault: policy.includes(FATAL) ? `its policy is "${FATAL}"` : undefined };
