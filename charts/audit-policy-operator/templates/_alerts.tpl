@@ -1,8 +1,8 @@
 {{- /* The rules of files/alerts.yaml for this release, as a YAML list. */}}
 {{- define "audit-policy-operator.alertRules" -}}
 {{- $selector := printf "{namespace=%q,service=%q" .Release.Namespace (printf "%s-metrics" (include "audit-policy-operator.fullname" .)) }}
-{{- /* Flux is optional for a fleet that uses ClusterClasses. */}}
-{{- $targets := ternary `kind="clusters"` `kind="helmreleases"` (eq (.Values.clusterClass).enabled true) }}
+{{- /* Flux is optional for a fleet that uses ClusterClasses or injection. */}}
+{{- $targets := ternary `kind="clusters"` `kind="helmreleases"` (or (eq (.Values.clusterClass).enabled true) (eq (.Values.injection).enabled true)) }}
 {{- $maxWait := printf "> %v * 86400" (.Values.metrics.prometheusRule.maxWaitDays | default 15) }}
 {{- /* An AlertmanagerConfig receives only the alerts of its own namespace, and the expressions drop that label. */}}
 {{- $labels := printf "\n  labels:\n    namespace: %q" .Release.Namespace }}

@@ -52,6 +52,7 @@ function readPlanSettings(container: unknown): Partial<PlanSettings> {
     configMapRetentionMs: parseGoDuration(read('configmap-retention')),
     maxConcurrentChanges: /^\d+$/.test(limit) ? Number(limit) : undefined,
     canary: read('canary') === '' ? undefined : isEnabled(container, 'canary'),
+    injection: isEnabled(container, 'injection'),
     rolloutScope: (['fleet', 'namespace'] as const).find((scope) => scope === read('rollout-scope')),
     singleControlPlane: (['consent', 'warn'] as const).find((rule) => rule === read('single-control-plane')),
   });

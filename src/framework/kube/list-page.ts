@@ -11,7 +11,7 @@ export interface ListScope {
   readonly labelSelector?: string | undefined;
   readonly fieldSelector?: string | undefined;
   /** If true, the API server sends only the metadata of each object. */
-  readonly isMetadataOnly?: true;
+  readonly isMetadataOnly?: true | undefined;
 }
 
 /** Returns the Accept header for https://kubernetes.io/docs/reference/using-api/api-concepts/#metadata-only-fetches */

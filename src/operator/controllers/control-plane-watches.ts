@@ -2,9 +2,12 @@ import { isKubeError } from '../../framework/kube/errors.ts';
 import { Reflector } from '../../framework/runtime/reflector.ts';
 import { Store } from '../../framework/runtime/store.ts';
 import { getControlPlaneVersions, SUPPORTED_KINDS } from '../plan/objects/control-plane-kinds.ts';
+import { hasInjectionLabel } from '../plan/objects/injection-target.ts';
 import { readObjectMeta, type ObjectMeta } from '../plan/objects/object-meta.ts';
 import { getControlPlaneKey, type ClusterStore } from './cluster-store.ts';
 import { watchServedVersion, type ReflectorsOptions } from './reflectors.ts';
+
+type ControlPlaneMeta = ObjectMeta & { isLabelled?: boolean };
 
 /**
  * Watches the metadata of control planes, whose generation shows that a spec has changed. The watch of a kind starts when the first Cluster
@@ -29,9 +32,9 @@ export async function watchControlPlanes(
 }
 
 /** Copies a control plane's metadata into the cache, unless only its status has changed. */
-export function recordControlPlane(cache: ClusterStore, kind: string, meta: ObjectMeta): void {
+export function recordControlPlane(cache: ClusterStore, kind: string, meta: ControlPlaneMeta): void {
   const key = toKey(kind, meta);
-  const specVersion = `${meta.uid}/${meta.generation}`;
+  const specVersion = `${meta.uid}/${meta.generation}${meta.isLabelled ? '/labelled' : ''}`;
   if (cache.controlPlanes.get(key)?.specVersion !== specVersion)
     cache.controlPlanes.set({ key, resourceVersion: meta.resourceVersion, specVersion });
 }
@@ -45,14 +48,14 @@ function createReflector(
   { client, clock, logger, random }: ReflectorsOptions,
   kind: string,
   namespace: string | undefined,
-): Reflector<ObjectMeta> {
+): Reflector<ControlPlaneMeta> {
   const [newest, ...older] = getControlPlaneVersions(kind);
   const scope = { namespace, isMetadataOnly: true } as const;
-  const sink = new Store<ObjectMeta>();
+  const sink = new Store<ControlPlaneMeta>();
   // A role may allow `list` but not `watch`, so a control plane counts as covered only once a watch has opened.
   let isCovered = false;
   let hasWarned = false;
-  const publish = (meta: ObjectMeta, exists: boolean): void => {
+  const publish = (meta: ControlPlaneMeta, exists: boolean): void => {
     if (exists && isCovered) recordControlPlane(cache, kind, meta);
     else cache.controlPlanes.remove(toKey(kind, meta));
   };
@@ -72,7 +75,7 @@ function createReflector(
       ...older.map((version) => client.listWatcher(version, scope)),
     ]),
     sink,
-    project: readObjectMeta,
+    project: (raw) => ({ ...readObjectMeta(raw), ...(hasInjectionLabel(raw) && { isLabelled: true }) }),
     clock,
     random,
     hooks: {

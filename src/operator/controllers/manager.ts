@@ -71,7 +71,7 @@ const HANDOVER_TIMEOUTS = { drainTimeoutMs: 600, flushTimeoutMs: 300 };
 export async function runManager(options: ManagerOptions, signal: AbortSignal): Promise<void> {
   const { client, clock, random, logger, metrics, readiness } = options;
   const cache = new ClusterStore();
-  const reflectors = new Reflectors(cache, options);
+  const reflectors = new Reflectors(cache, { ...options, injection: options.settings.injection });
   const isCacheReady = (namespace: string): boolean => reflectors.isSynced(namespace);
   readiness?.add('cache', () => reflectors.isReady);
   let controllers: ControllerSet | undefined;

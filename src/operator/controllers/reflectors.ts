@@ -17,6 +17,8 @@ export interface ReflectorsOptions {
   logger: Logger;
   /** The namespaces to watch. Defaults to all namespaces. */
   namespaces?: readonly string[];
+  /** Whether to watch the control planes that are labelled for injection. */
+  injection?: boolean | undefined;
 }
 
 /**
@@ -132,11 +134,13 @@ export class Reflectors {
     store: Store<T>,
     project: (raw: unknown) => T,
     labelSelector?: string,
+    isMetadataOnly?: true,
   ): void {
-    const { client, namespaces = [] } = this.#options;
+    const { client, injection, namespaces = [] } = this.#options;
+    if (versions[0] === kinds.KUBEADM_CONTROL_PLANES && !injection) return;
     const name = versions[0].plural;
     const watch = (namespace: string | undefined): ListWatcher => {
-      const scope = { namespace, ...(labelSelector === undefined ? {} : { labelSelector }) };
+      const scope = { namespace, labelSelector, isMetadataOnly };
       const [newest, ...older] = versions;
       return watchServedVersion([
         client.listWatcher(newest, scope),

@@ -5,6 +5,7 @@ import { readCapiCluster } from '../plan/objects/capi-cluster.ts';
 import { readClusterDeployment } from '../plan/objects/cluster-deployment.ts';
 import { readPolicyConfigMap } from '../plan/objects/config-map.ts';
 import { readHelmRelease } from '../plan/objects/helm-release.ts';
+import { INJECTION_SELECTOR, readLabelledControlPlane } from '../plan/objects/injection-target.ts';
 import { readStoredRevision } from '../plan/objects/revision.ts';
 import type { Store, StoreItem } from '../../framework/runtime/store.ts';
 import type { ClusterStore } from './cluster-store.ts';
@@ -17,6 +18,7 @@ type KindVisitor<R> = <T extends StoreItem>(
   store: Store<T>,
   project: (raw: unknown) => T,
   labelSelector?: string,
+  isMetadataOnly?: true,
 ) => R;
 
 /** Calls `visit` for each kind that the cluster planner reads, and returns the results. */
@@ -37,6 +39,13 @@ export function mapObservedKinds<R>(cache: ClusterStore, visit: KindVisitor<R>):
   return [
     ...mapPlannedKinds(cache, visit),
     visit([kinds.CLUSTER_AUDIT_REPORTS], cache.reports, readClusterAuditReport),
+    visit(
+      [kinds.KUBEADM_CONTROL_PLANES],
+      cache.labelledControlPlanes,
+      readLabelledControlPlane,
+      INJECTION_SELECTOR,
+      true,
+    ),
   ];
 }
 

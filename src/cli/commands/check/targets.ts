@@ -57,7 +57,7 @@ function findProblem(
     return condition?.reason === 'HelmReleaseNotFound' ? condition.message : undefined;
   const cluster = clusters.get(key);
   if (cluster === undefined) return NO_OBJECT;
-  return cluster.target ? undefined : describeMissingTarget(cluster);
+  return cluster.target ? undefined : describeMissingTarget(cluster, {});
 }
 
 /** Policies with other names can have the same rules, so any later wave counts, but only an earlier wave of the same policy. */

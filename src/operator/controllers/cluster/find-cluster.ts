@@ -1,9 +1,12 @@
 import { isNamedAfter, listPossibleReleases, mayBeRunning } from '../../plan/facts/takeover.ts';
 import type { CapiCluster } from '../../plan/objects/capi-cluster.ts';
+import { withInjectionTarget } from '../../plan/objects/injection-target.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
 /** Finds the Cluster API Cluster for a ClusterDeployment. If several are labelled, the first by name wins, to keep the choice stable. */
 export function findCapiCluster(cache: ClusterStore, key: string): CapiCluster | undefined {
+  const [named, target] = [cache.clusters.get(key), cache.targets.get(key)];
+  if (named && target?.injection) return withInjectionTarget(named, target);
   return cache.clusters.byIndex('deployment', key).sort(compareNames)[0] ?? findUnlabelledCluster(cache, key);
 }
 

@@ -6,6 +6,7 @@ import { readCapiCluster } from '../../plan/objects/capi-cluster.ts';
 import { readClusterDeployment, type ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
 import { readPolicyConfigMap } from '../../plan/objects/config-map.ts';
 import { readHelmRelease } from '../../plan/objects/helm-release.ts';
+import { hasInjectionLabel, readLabelledControlPlane } from '../../plan/objects/injection-target.ts';
 import type { DeliveryTarget } from '../../plan/objects/target.ts';
 import type { Store, StoreItem } from '../../../framework/runtime/store.ts';
 import type { ClusterStore } from '../cluster-store.ts';
@@ -20,11 +21,8 @@ export async function refreshDependencies(
   signal: AbortSignal,
 ): Promise<void> {
   const read = createReader(client, namespace, signal);
-  const { cluster } = cache.targets.get(`${namespace}/${name}`) ?? {};
   await Promise.all([
-    cluster
-      ? read(kinds.toCapiResource({ ...cluster, kind: 'Cluster' }), cache.clusters, name, readCapiCluster)
-      : read(kinds.HELM_RELEASES, cache.helmReleases, name, readHelmRelease),
+    refreshTarget(client, cache, { namespace, name }, signal),
     read(kinds.CONFIG_MAPS, cache.configMaps, configMapName(name), (raw) => {
       const configMap = readPolicyConfigMap(raw);
       return configMap.labelled ? configMap : undefined;
@@ -35,14 +33,21 @@ export async function refreshDependencies(
   ]);
 }
 
-export function refreshRelease(
+export function refreshTarget(
   client: KubeClient,
-  { helmReleases }: ClusterStore,
-  { namespace, name }: DeliveryTarget,
+  cache: ClusterStore,
+  { namespace, name }: Pick<DeliveryTarget, 'name' | 'namespace'>,
   signal: AbortSignal,
 ): Promise<void> {
   const read = createReader(client, namespace, signal);
-  return read(kinds.HELM_RELEASES, helmReleases, name, readHelmRelease);
+  const { cluster, injection } = cache.targets.get(`${namespace}/${name}`) ?? {};
+  if (injection)
+    return read(kinds.KUBEADM_CONTROL_PLANES, cache.labelledControlPlanes, injection.controlPlane, (raw) =>
+      hasInjectionLabel(raw) ? readLabelledControlPlane(raw) : undefined,
+    );
+  return cluster
+    ? read(kinds.toCapiResource({ ...cluster, kind: 'Cluster' }), cache.clusters, name, readCapiCluster)
+    : read(kinds.HELM_RELEASES, cache.helmReleases, name, readHelmRelease);
 }
 
 export function refreshDeployment(

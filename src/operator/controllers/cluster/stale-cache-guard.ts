@@ -15,7 +15,7 @@ export function dependsOnInitialList(
   observed: Observed,
   { actions }: Plan,
 ): boolean {
-  const { configMap, deployment, target, policy } = observed;
+  const { configMap, deployment, policy } = observed;
   const isDeployed = configMap !== undefined || findDeployedRef(observed) !== undefined;
   if (actions.length === 0 || !isDeployed) return false;
   const confirmed = memory.find(deployment.key)?.confirmed;
@@ -24,11 +24,16 @@ export function dependsOnInitialList(
   return (
     cache.isFromInitialList(cache.deployments, deployment) ||
     cache.isFromInitialList(cache.policies, policy) ||
-    (target?.cluster
-      ? cache.isFromInitialList(cache.clusters, observed.capiCluster)
-      : cache.isFromInitialList(cache.helmReleases, target)) ||
+    isTargetFromInitialList(cache, observed) ||
     cache.isFromInitialList(cache.configMaps, configMap)
   );
+}
+
+function isTargetFromInitialList(cache: ClusterStore, { capiCluster, target }: Observed): boolean {
+  if (target?.cluster) return cache.isFromInitialList(cache.clusters, capiCluster);
+  if (!target?.injection) return cache.isFromInitialList(cache.helmReleases, target);
+  const store = cache.labelledControlPlanes;
+  return cache.isFromInitialList(store, store.get(`${target.namespace}/${target.injection.controlPlane}`));
 }
 
 /** Refreshes the cluster's objects in the cache with GET requests, which are served from etcd and cannot be stale. */

@@ -7,7 +7,7 @@ import { readPolicyConfigMap } from '../../plan/objects/config-map.ts';
 import type { DeliveryTarget } from '../../plan/objects/target.ts';
 import { isValuesWritePending } from '../../plan/facts/deployed-state.ts';
 import { takeSnapshot } from '../../plan/writes/record.ts';
-import { refreshRelease } from './refresh.ts';
+import { refreshTarget } from './refresh.ts';
 import type { TargetWrite, TargetWriteOptions } from './write-options.ts';
 
 /** After this many conflicts, the reconcile fails and is retried with back-off. */
@@ -36,7 +36,7 @@ export async function writeRelease(action: TargetWrite, options: TargetWriteOpti
       return await applyValues(target, hash, target.resourceVersion, options);
     } catch (error) {
       if (!isKubeError(error, 'Conflict') || error.conflicts.length > 0) throw error;
-      await refreshRelease(client, cache, target, request.signal);
+      await refreshTarget(client, cache, target, request.signal);
       const current = cache.helmReleases.get(target.key);
       // The HelmRelease was replaced, or an earlier write has succeeded although its response was lost.
       if (current?.uid !== target.uid || current.policyRef?.hash === hash) throw error;

@@ -1,8 +1,11 @@
-import { toCapiResource } from '../../../api/kinds.ts';
+import { KUBEADM_CONTROL_PLANES, toCapiResource } from '../../../api/kinds.ts';
 import type { WriteResult } from '../../../framework/kube/client.ts';
 import * as manifests from '../../plan/writes/manifests.ts';
+import { INJECTED_FOLDER } from '../../plan/objects/api-server/kubeadm.ts';
 import { readCapiCluster } from '../../plan/objects/capi-cluster.ts';
+import { readControlPlane } from '../../plan/objects/control-plane.ts';
 import { readHelmRelease } from '../../plan/objects/helm-release.ts';
+import { readLabelledControlPlane } from '../../plan/objects/injection-target.ts';
 import type { TargetWrite, TargetWriteOptions } from './write-options.ts';
 import { writeRelease } from './write-release.ts';
 
@@ -11,10 +14,11 @@ export class ValuesMutatedError extends Error {
   override readonly name = 'ValuesMutatedError';
 }
 
-/** Writes a revision to a HelmRelease or Cluster, or removes it, and caches the response. */
+/** Writes a revision to its target, or removes it, and caches the response. */
 export async function writeTarget(action: TargetWrite, options: TargetWriteOptions): Promise<void> {
   const { cache, request } = options;
-  const { cluster, terms } = action.target;
+  const { cluster, injection, terms } = action.target;
+  if (injection) return writeControlPlane(action, injection.controlPlane, options);
   const { sent, object } = await (cluster
     ? writeCluster(action, cluster.apiVersion, options)
     : writeRelease(action, options));
@@ -39,4 +43,29 @@ async function writeCluster(
       ? manifests.buildContentPatch(target, await readYaml(action.hash))
       : manifests.buildContentRemoval(target);
   return client.mergePatch(toCapiResource({ apiVersion, kind: 'Cluster' }), target, patch, request);
+}
+
+async function writeControlPlane(
+  action: TargetWrite,
+  name: string,
+  { cache, client, readYaml, request }: TargetWriteOptions,
+): Promise<void> {
+  const { namespace, terms } = action.target;
+  const policy =
+    action.type === 'SetPolicyRef' ? { hash: action.hash, yaml: await readYaml(action.hash) } : undefined;
+  const patch = manifests.buildInjectionPatch(action.target, policy);
+  const { sent, object } = await client.mergePatch(
+    KUBEADM_CONTROL_PLANES,
+    { namespace, name },
+    patch,
+    request,
+  );
+  if (!sent) return;
+  const controlPlane = readLabelledControlPlane(object);
+  if (controlPlane.hash !== policy?.hash)
+    throw new ValuesMutatedError(`A mutating webhook or admission policy changes ${terms.field}.`);
+  // Without this check in the dry run, the annotation would wait for the admission policies, and then restart the cluster at any time.
+  if (policy && !readControlPlane(object).policyFile?.startsWith(`${INJECTED_FOLDER}policy-${policy.hash}`))
+    throw new ValuesMutatedError(`The control plane would not read the policy. ${terms.unusedCause}`);
+  if (!request.serverDryRun) cache.labelledControlPlanes.upsert(controlPlane);
 }

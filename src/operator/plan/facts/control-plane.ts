@@ -1,5 +1,6 @@
 import { configMapName, POLICY_KEY } from '../../../api/names.ts';
 import { quoted } from '../../../text/escape.ts';
+import { INJECTED_FOLDER } from '../objects/api-server/kubeadm.ts';
 import { findControlPlaneKind, type ControlPlaneKind } from '../objects/control-plane-kinds.ts';
 import type { ControlPlane } from '../objects/control-plane.ts';
 import type { NodeSummary } from '../objects/nodes.ts';
@@ -23,6 +24,7 @@ export interface ControlPlaneState {
   /** The name of the ConfigMap that holds the cluster's policy. */
   configMapName: string | undefined;
   namespace: string | undefined;
+  isInjected: boolean;
   /** The control-plane object, if it was read. */
   object: ControlPlane | undefined;
   /** The desired number of nodes. */
@@ -67,6 +69,7 @@ export function deriveControlPlaneState(observed: ControlPlaneObjects): ControlP
     kind: getControlPlaneKind(observed),
     configMapName: observed.deployment && configMapName(observed.deployment.name),
     namespace: capiCluster?.namespace,
+    isInjected: observed.target?.injection !== undefined,
     object,
     size: getControlPlaneSize(observed),
     isAdopted: isAdopted(observed),
@@ -220,13 +223,19 @@ export function checkPolicyMounted(controlPlane: ControlPlaneState, hash: string
   if (object.policyFile === undefined)
     return found(`it has no audit-policy-file.${describeOverride(object)}`, unusedCause);
   const flag = `audit-policy-file is ${quoted(object.policyFile)}`;
-  if (!object.policyFile.includes(hash))
+  if (!usesFileOf(controlPlane, hash))
     return found(
       `${flag}, which is not the file of hash ${hash}.${describeOverride(object)}`,
       `Another setting overrides the ${template}.`,
     );
   const problem = describeFileProblem(controlPlane, object, hash);
   return problem === undefined ? 'reads' : found(`${flag}, but ${problem}.`);
+}
+
+/** An owner's own file can have the same hash in its name, but injecting that policy still replaces the nodes. */
+export function usesFileOf({ isInjected, object }: ControlPlaneState, hash: string): boolean {
+  const { policyFile = '' } = object ?? {};
+  return policyFile.includes(hash) && (!isInjected || policyFile.startsWith(INJECTED_FOLDER));
 }
 
 function describeFileProblem(

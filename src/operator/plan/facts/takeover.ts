@@ -53,7 +53,11 @@ export function findAdoptionTime({
   target,
 }: Observed): number | undefined {
   if (capiCluster === undefined || configMap !== undefined) return undefined;
-  const adoptedMs = Math.max(deployment.createdMs ?? 0, target?.createdMs ?? 0);
+  const adoptedMs = Math.max(
+    deployment.createdMs ?? 0,
+    target?.createdMs ?? 0,
+    target?.injection?.labelledMs ?? 0,
+  );
   const isOld = (capiCluster.createdMs ?? 0) + MAX_NEW_CLUSTER_AGE_MS < adoptedMs;
   return isOld || !isLabelledFor(capiCluster, deployment.key) ? adoptedMs : undefined;
 }

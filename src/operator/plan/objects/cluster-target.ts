@@ -1,4 +1,4 @@
-import { at, getList, getNumber, getString, isObject } from '../../../api/json.ts';
+import { at, getNumber, getString, isObject } from '../../../api/json.ts';
 import {
   ANNOTATION_CONTENT,
   ANNOTATION_REQUEST,
@@ -10,7 +10,7 @@ import {
 } from '../../../api/names.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
 import { quoteCondition } from './condition-text.ts';
-import type { PolicyRefOwner } from './managed-fields.ts';
+import { readMetadataWriteMs } from './managed-fields.ts';
 import { getAnnotation, getLabel, readObjectMeta } from './object-meta.ts';
 import { CLUSTER_TERMS } from './target-terms.ts';
 import type { DeliveryTarget, FluxState } from './target.ts';
@@ -22,7 +22,7 @@ export const GUARD_ERROR = 'waiting for the audit policy';
 export const MARKER_PATH = ['controlPlane', 'metadata', 'annotations', ANNOTATION_REQUEST];
 
 /** A file in a KubeadmControlPlane has at most 10,240 characters, and the patch encodes the policy in base64. */
-const MAX_KUBEADM_POLICY_BYTES = 7_680;
+export const MAX_KUBEADM_POLICY_BYTES = 7_680;
 /** RKE2 has no limit of its own, but all annotations of a Cluster must fit into 256 KiB. */
 const MAX_RKE2_POLICY_BYTES = 131_072;
 
@@ -36,7 +36,7 @@ const DELETE_FOR_MOVE = 'clusterctl.cluster.x-k8s.io/delete-for-move';
 const TRANSIENT_ERROR =
   /failed calling webhook|conversion webhook|http call failed|connection refused|deadline exceeded|etcdserver:|has been modified/;
 
-const WITHOUT_FLUX: FluxState = { managedByKcm: false, suspended: false, emptyContainers: [] };
+export const WITHOUT_FLUX: FluxState = { managedByKcm: false, suspended: false, emptyContainers: [] };
 
 /**
  * Parses a Cluster that has opted in to delivery by annotation (ADR 16). Returns undefined for any other Cluster.
@@ -51,9 +51,8 @@ export function readClusterTarget(
   const topology = at(raw, 'spec', 'topology');
   if (getLabel(raw, LABEL_DELIVERY) !== 'annotation' || topology === undefined) return undefined;
   const meta = readObjectMeta(raw);
-  const yaml = getString(raw, 'metadata', 'annotations', ANNOTATION_CONTENT);
   // The patch also computes the hash from the content, so the two cannot disagree.
-  const hash = yaml && sha256Hex(yaml).slice(0, 8);
+  const hash = hashContent(getString(raw, 'metadata', 'annotations', ANNOTATION_CONTENT));
   const attemptedGeneration = getNumber(condition, 'observedGeneration') ?? 0;
   const result = attemptedGeneration === meta.generation ? condition : undefined;
   // The guard waits for the operator, so the operator must not wait for the guard.
@@ -65,8 +64,7 @@ export function readClusterTarget(
     ...meta,
     deleting: meta.deleting || getAnnotation(raw, DELETE_FOR_MOVE) !== undefined,
     terms: CLUSTER_TERMS,
-    ...(hash && { policyRef: { name: configMapName(meta.name), key: POLICY_KEY, hash, isComplete: true } }),
-    policyRefOwners: hash ? [readOwner(raw)] : [],
+    ...buildReservedRef(meta.name, hash, readMetadataWriteMs(raw, 'annotations', ANNOTATION_CONTENT)),
     attemptedGeneration,
     settled: getString(result, 'status') === 'True' || isGuarded,
     ...(hasFailed && { failure: quoteCondition('ReconcileFailed', result), isRetried: true }),
@@ -80,12 +78,20 @@ export function readClusterTarget(
 }
 
 /** An admission policy reserves the annotation, so it is the operator's even if a restore has given it another field manager. */
-function readOwner(raw: unknown): PolicyRefOwner {
-  const entry = getList(raw, 'metadata', 'managedFields').find((each) =>
-    at(each, 'fieldsV1', 'f:metadata', 'f:annotations', `f:${ANNOTATION_CONTENT}`),
-  );
-  const timeMs = Date.parse(getString(entry, 'time') ?? '') || 0;
-  return { manager: FIELD_MANAGER, applies: true, keys: ['name', 'key', 'hash'], timeMs };
+export function buildReservedRef(
+  cluster: string,
+  hash: string | undefined,
+  timeMs: number,
+): Pick<DeliveryTarget, 'policyRef' | 'policyRefOwners'> {
+  if (hash === undefined) return { policyRefOwners: [] };
+  return {
+    policyRef: { name: configMapName(cluster), key: POLICY_KEY, hash, isComplete: true },
+    policyRefOwners: [{ manager: FIELD_MANAGER, applies: true, keys: ['name', 'key', 'hash'], timeMs }],
+  };
+}
+
+export function hashContent(yaml: string | undefined): string | undefined {
+  return yaml ? sha256Hex(yaml).slice(0, 8) : undefined;
 }
 
 /** Returns undefined if there is no marker. */

@@ -5,6 +5,7 @@ import { findControlPlaneKind } from './control-plane-kinds.ts';
 import { findFlag, hasAuditBackend, LOG_FLAG, POLICY_FLAG } from './api-server/config.ts';
 import { KUBEADM_FLAGS } from './api-server/kubeadm.ts';
 import type { PolicyFile } from './api-server/policy-file.ts';
+import { hasInjectionLabel } from './injection-target.ts';
 import { readSpecWriteMs } from './managed-fields.ts';
 
 /** The control-plane fields that show whether the policy is in use. Nothing else is cached, because specs can contain passwords. */
@@ -28,6 +29,7 @@ export interface ControlPlane extends PolicyFile {
   /** True if `spec.version` differs from the Kubernetes version of the oldest node. */
   isUpgrading?: true;
   isPaused?: true;
+  hasInjectionLabel?: true;
   /** True if the Machines do not run a kubelet (k0s without `--enable-worker`), in which case they never become ready. */
   isWithoutKubelet?: true;
   /** True if the pods run in another cluster, where the operator cannot observe them. */
@@ -48,6 +50,7 @@ export function readControlPlane(raw: unknown): ControlPlane {
     ...(version === undefined ? {} : { version }),
     ...(isUpgrading(getString(spec, 'version'), version) ? { isUpgrading: true } : {}),
     ...(hasPauseAnnotation(raw) ? { isPaused: true } : {}),
+    ...(hasInjectionLabel(raw) && { hasInjectionLabel: true }),
     ...(isWithoutKubelet(spec) ? { isWithoutKubelet: true } : {}),
     ...((at(spec, 'remoteHostCluster') ?? at(spec, 'kubeconfigRef')) ? { isRemote: true } : {}),
   };

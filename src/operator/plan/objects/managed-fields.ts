@@ -58,3 +58,11 @@ export function readSpecWriteMs(raw: unknown, counts: (manager: string) => boole
     .filter((entry) => counts(getString(entry, 'manager') ?? ''))
     .reduce<number>((latest, entry) => Math.max(latest, Date.parse(getString(entry, 'time') ?? '') || 0), 0);
 }
+
+/** Returns when the field manager of a label or annotation last changed the object, or 0. */
+export function readMetadataWriteMs(raw: unknown, map: 'annotations' | 'labels', key: string): number {
+  const entry = getList(raw, 'metadata', 'managedFields').find((each) =>
+    at(each, 'fieldsV1', 'f:metadata', `f:${map}`, `f:${key}`),
+  );
+  return Date.parse(getString(entry, 'time') ?? '') || 0;
+}

@@ -1,4 +1,9 @@
-import { ANNOTATION_CONTENT, ANNOTATION_POLICY, ANNOTATION_REQUIRED } from '../../../api/names.ts';
+import {
+  ANNOTATION_CONTENT,
+  ANNOTATION_INJECTED,
+  ANNOTATION_POLICY,
+  ANNOTATION_REQUIRED,
+} from '../../../api/names.ts';
 import type { Reason } from '../../../api/reasons.ts';
 
 /** The words and reasons with which messages describe a target, so that no rule has to ask which kind it has. */
@@ -24,6 +29,8 @@ export interface TargetTerms {
   /** How to undo a change at the source of a control plane that has lost its policy. */
   revertAdvice: string;
   guide: string;
+  /** The chart value that lets the operator write the target. */
+  chartValue?: string;
   pendingReason: Reason;
   deletingReason: Extract<Reason, `${string}Deleting`>;
 }
@@ -75,8 +82,24 @@ export const CLUSTER_TERMS: TargetTerms = {
   revertAdvice:
     'Revert the edit of its ClusterClass or the move to another class, or generate the audit patch again with "kubectl audit-policy class-patch".',
   guide: 'See "kubectl audit-policy docs cluster-class".',
+  chartValue: 'clusterClass.enabled',
   pendingReason: 'TopologyPending',
   deletingReason: 'ClusterDeleting',
+};
+
+export const INJECTION_TERMS: TargetTerms = {
+  ...CLUSTER_TERMS,
+  process: 'capi-kubeadm-control-plane-controller-manager',
+  place: 'control-plane annotations',
+  field: `annotation ${ANNOTATION_INJECTED} of its control plane`,
+  input: 'control plane',
+  template: 'injected patch',
+  unusedCause: 'The admission policies for injection may be missing. Run "kubectl audit-policy check".',
+  logAdvice: 'Correct or remove audit-log-path in the source of the control plane.',
+  revertAdvice:
+    'If the source of the control plane changed, revert that change. If the injected files are missing, follow "Repair a control plane" in "kubectl audit-policy docs injection".',
+  guide: 'See "kubectl audit-policy docs injection".',
+  chartValue: 'injection.enabled',
 };
 
 /** A cluster without a target is waiting for a HelmRelease, which is the default. */

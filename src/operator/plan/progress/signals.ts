@@ -1,5 +1,10 @@
 import { API_SERVER_DOWN_MS, SINGLE_NODE_DOWN_MS } from '../defaults.ts';
-import { checkPolicyMounted, reportsDefiniteOutage, type ControlPlaneState } from '../facts/control-plane.ts';
+import {
+  checkPolicyMounted,
+  reportsDefiniteOutage,
+  usesFileOf,
+  type ControlPlaneState,
+} from '../facts/control-plane.ts';
 import type { ClusterFacts } from '../facts/facts.ts';
 import type { RolloutRecord } from '../facts/record.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
@@ -45,12 +50,11 @@ function deriveSpecSignal(
     const mount = checkPolicyMounted(facts.controlPlane, hash);
     return mount === 'unknown' ? mount : mount === 'reads' ? 'revision' : 'other';
   }
-  const { object } = facts.controlPlane;
-  if (object === undefined) return 'unknown';
+  if (facts.controlPlane.object === undefined) return 'unknown';
   // After a removal, the chart may fall back to its own default policy.
   const delivered = [facts.configMap?.sha256?.slice(0, 8), ...earlier.map((entry) => entry.hash)];
   const isReferenced = (candidateHash?: string) =>
-    candidateHash && candidateHash !== NO_POLICY && object.policyFile?.includes(candidateHash);
+    candidateHash && candidateHash !== NO_POLICY && usesFileOf(facts.controlPlane, candidateHash);
   return delivered.some(isReferenced) ? 'other' : 'revision';
 }
 

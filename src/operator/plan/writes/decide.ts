@@ -37,8 +37,7 @@ function chooseStep(cluster: Assessment): Decision {
   const { auditPolicy, dryRun, name } = deployment;
   if (deployment.paused || policy?.paused)
     return (auditPolicy ?? deployed) ? { ...stop('pause'), waits: ['pause'] } : NO_POLICY_STEP;
-  if (cluster.targetProblem === 'both')
-    return stop('TargetConflict', dryRun ? [] : repairInPlace(cluster).actions);
+  if (hasTargetConflict(cluster)) return stop('TargetConflict', dryRun ? [] : repairInPlace(cluster).actions);
   const revert = planClassError(cluster) ?? planRevert(cluster);
   if (revert !== undefined) return revert;
   if (auditPolicy === undefined) return planClear(cluster);
@@ -56,6 +55,13 @@ function chooseStep(cluster: Assessment): Decision {
   if (schemaError) return stop('ValuesRefused', removeRejectedValues(deliverable, schemaError.chart));
   const obstacle = findObstacle(deliverable);
   return obstacle === undefined ? planDelivery(deliverable) : keepDeployed(cluster, obstacle);
+}
+
+/** Clearing the policy is how a cluster leaves another target for injection, so the control plane's label does not stop that. */
+function hasTargetConflict({ controlPlane, deployment, target, targetProblem }: Assessment): boolean {
+  if (targetProblem === 'both') return true;
+  const usesOtherTarget = target !== undefined && !target.injection && deployment.auditPolicy !== undefined;
+  return usesOtherTarget && controlPlane.object?.hasInjectionLabel === true;
 }
 
 function stop(cause: Obstacle['cause'], actions: readonly Action[] = []): Decision {

@@ -22,7 +22,7 @@ export function planDelivery(cluster: DeliverableCluster): Decision {
 
 /** The delivery checks have already established that the ConfigMap does not belong to someone else. */
 function planConfigMapWrites(cluster: DeliverableCluster): Action[] {
-  const { areValuesCurrent, configMap, desired, desiredReverts, owner, policy } = cluster;
+  const { areValuesCurrent, configMap, desired, desiredReverts, policy } = cluster;
   const { sha256, yaml } = desired;
   const isSameData = configMap !== undefined && hasExactContent(configMap, sha256);
   const isRecorded = areValuesCurrent || cluster.isValuesWritePending;
@@ -31,9 +31,8 @@ function planConfigMapWrites(cluster: DeliverableCluster): Action[] {
   // Tie the revert count to the delivered revision, so that it survives if someone edits the ConfigMap data before the Helm values.
   const counted = configMap?.annotatedSha256 === sha256 ? configMap.reverts : undefined;
   const reverts = desiredReverts ?? counted;
-  return writeConfigMap(configMap, isSameData, {
+  return writeConfigMap(cluster, isSameData, {
     content: { sha256, yaml },
-    owner,
     policy: policy.name,
     ...(areValuesCurrent ? continueRecord(cluster) : startRecord(cluster, desired.hash)),
     ...(reverts ? { reverts } : {}),

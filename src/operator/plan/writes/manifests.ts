@@ -1,3 +1,4 @@
+import { KUBEADM_CONTROL_PLANES } from '../../../api/kinds.ts';
 import {
   ANNOTATION_CANARY,
   ANNOTATION_CHANGES,
@@ -5,6 +6,7 @@ import {
   ANNOTATION_DEPLOYMENT_UID,
   ANNOTATION_FAILURE,
   ANNOTATION_HALTED_AT,
+  ANNOTATION_INJECTED,
   ANNOTATION_LAST_ROLLOUT,
   ANNOTATION_POLICY,
   ANNOTATION_PRE_UPDATE,
@@ -20,6 +22,7 @@ import {
   configMapName,
   FIELD_MANAGER,
   HELM_RELEASE_API_VERSION,
+  LABEL_DELIVERY,
   LABEL_HASH,
   LABEL_MANAGED_BY,
   POLICY_KEY,
@@ -79,6 +82,7 @@ export function buildConfigMapPatch(
       annotations: {
         [ANNOTATION_RELEASED_AT]: null,
         [ANNOTATION_REVERTED]: null,
+        ...(configMap.isInjected && { [LABEL_DELIVERY]: null }),
         // A new rollout is starting, so an earlier schema validation error no longer applies.
         ...(desired.stateBefore === undefined ? {} : { [ANNOTATION_REFUSED_BY]: null }),
         ...clearOldRecord(configMap, desired),
@@ -136,6 +140,7 @@ function buildMetadata(
     annotations: {
       ...(deployment.uid ? { [ANNOTATION_DEPLOYMENT_UID]: deployment.uid } : {}),
       ...(policy === undefined ? {} : { [ANNOTATION_POLICY]: policy }),
+      ...(desired.isInjected && { [LABEL_DELIVERY]: 'injection' }),
       ...formatReverts(desired),
       ...formatRecord(desired),
       [ANNOTATION_SHA256]: delivered ?? sha256,
@@ -327,6 +332,25 @@ export function buildContentRemoval({ cluster, resourceVersion }: DeliveryTarget
   return {
     metadata,
     spec: { topology: nest(MARKER_PATH.slice(0, MARKER_PATH.length - cluster.emptyLevels), null) },
+  };
+}
+
+/** Builds the merge patch that writes a policy to a control plane. Without `policy`, the patch removes the annotation. */
+export function buildInjectionPatch(
+  { injection, namespace, uid }: DeliveryTarget,
+  policy?: { hash: string; yaml: string },
+): object {
+  const value = policy ? `${policy.hash} ${Buffer.from(policy.yaml).toString('base64')}` : null;
+  const { group, kind, version } = KUBEADM_CONTROL_PLANES;
+  return {
+    apiVersion: `${group}/${version}`,
+    kind,
+    metadata: {
+      name: injection?.controlPlane,
+      namespace,
+      ...(uid && { uid }),
+      annotations: { [ANNOTATION_INJECTED]: value },
+    },
   };
 }
 

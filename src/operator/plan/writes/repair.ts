@@ -10,7 +10,7 @@ import { continueRecord, startRecord } from './record.ts';
  * node that starts now must read the same policy as the other nodes.
  */
 export function repairInPlace(cluster: Assessment): { actions: Action[]; repair?: Repair } {
-  const { configMap, deployed, target, owner, ownership, replaced } = cluster;
+  const { configMap, deployed, target, ownership, replaced } = cluster;
   if (target === undefined || target.deleting || deployed === undefined) return { actions: [] };
   if (configMap !== undefined && ownership !== 'ours') return { actions: [] };
   const { hash } = deployed;
@@ -25,9 +25,8 @@ export function repairInPlace(cluster: Assessment): { actions: Action[]; repair?
   const isCounted = configMap?.reverts?.targetUid === target.uid;
   const delivered = replaced ?? (isCounted ? configMap.annotatedSha256 : undefined);
   return {
-    actions: writeConfigMap(configMap, hasContent, {
+    actions: writeConfigMap(cluster, hasContent, {
       content,
-      owner,
       ...continueRecord(cluster),
       ...(delivered === undefined ? {} : { delivered }),
       ...(configMap?.reverts ? { reverts: configMap.reverts } : {}),
@@ -42,17 +41,18 @@ function restoreOwner(
   configMap: PolicyConfigMap,
   content: ConfigMapContent | undefined,
 ): Action[] {
-  const { isAwaitingCluster, isRestored, owner } = cluster;
+  const { isAwaitingCluster, isRestored } = cluster;
   if (!isRestored || isAwaitingCluster || configMap.owners.length > 0 || content === undefined) return [];
-  return writeConfigMap(configMap, true, { content, owner, ...continueRecord(cluster) });
+  return writeConfigMap(cluster, true, { content, ...continueRecord(cluster) });
 }
 
 /** Creates or patches the ConfigMap. An immutable ConfigMap has to be recreated if its data changes. */
 export function writeConfigMap(
-  configMap: PolicyConfigMap | undefined,
+  { configMap, owner, target }: Assessment,
   isSameData: boolean,
-  write: ConfigMapWrite,
+  fields: Omit<ConfigMapWrite, 'isInjected' | 'owner'>,
 ): Action[] {
+  const write: ConfigMapWrite = { ...fields, owner, ...(target?.injection && { isInjected: true }) };
   if (configMap === undefined) return [{ type: 'CreateConfigMap', ...write }];
   if (isSameData || !configMap.immutable) return [{ type: 'PatchConfigMap', configMap, ...write }];
   return [
@@ -63,7 +63,7 @@ export function writeConfigMap(
 
 /** Writes the revision that `findRestorableRevision` allows to the values again. */
 export function restoreReference(cluster: Assessment, mayRoll: boolean): Action[] | undefined {
-  const { configMap, overwritten, owner, target } = cluster;
+  const { configMap, overwritten, target } = cluster;
   const sha256 = findRestorableRevision(cluster, mayRoll);
   if (sha256 === undefined || target === undefined || overwritten === undefined) return undefined;
   const hash = sha256.slice(0, 8);
@@ -73,5 +73,5 @@ export function restoreReference(cluster: Assessment, mayRoll: boolean): Action[
   if (content?.sha256 !== sha256) return configMap && [{ type: 'MarkChange', configMap, ...write }, values];
   const hasBytes = configMap !== undefined && hasExactContent(configMap, sha256);
   const policy = configMap?.policy === undefined ? {} : { policy: configMap.policy };
-  return [...writeConfigMap(configMap, hasBytes, { content, owner, ...policy, ...write }), values];
+  return [...writeConfigMap(cluster, hasBytes, { content, ...policy, ...write }), values];
 }

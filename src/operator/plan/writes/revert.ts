@@ -38,7 +38,7 @@ function isRevertSafe(
 }
 
 function planRevertWrites(cluster: Assessment, { earlier, hash }: RolloutRecord): Action[] | undefined {
-  const { configMap, controlPlane, target, now, owner } = cluster;
+  const { configMap, controlPlane, target, now } = cluster;
   if (configMap === undefined || target === undefined) return undefined;
   const withoutPolicy = controlPlane.reportsPolicy ? 'done' : 'applied';
   const previous: RolloutEntry = earlier[0] ?? { hash: NO_POLICY, phase: withoutPolicy, sinceMs: now };
@@ -54,7 +54,7 @@ function planRevertWrites(cluster: Assessment, { earlier, hash }: RolloutRecord)
   const content = findContent(previous.hash, cluster);
   return (
     content && [
-      ...writeConfigMap(configMap, false, { content, owner, ...record }),
+      ...writeConfigMap(cluster, false, { content, ...record }),
       { type: 'SetPolicyRef', target, hash: previous.hash, overLeftBehind: false },
     ]
   );

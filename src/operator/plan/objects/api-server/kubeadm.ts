@@ -7,6 +7,10 @@ import { findInlineFile, readConfigFiles } from './policy-file.ts';
 /** The lists of the static pod that decide what kube-apiserver reads. */
 type PodLists = Record<'command' | 'args' | 'volumeMounts' | 'volumes', readonly unknown[]>;
 
+/** The chart's _injection.tpl defines these names. */
+export const INJECTED_FOLDER = '/etc/kubernetes/audit-policy-operator/';
+const INJECTED_PATCH = '/kube-apiserverzz-audit+json.json';
+
 export const KUBEADM_FLAGS = ['kubeadmConfigSpec', 'clusterConfiguration', 'apiServer', 'extraArgs'];
 
 /**
@@ -27,7 +31,8 @@ export function readKubeadmApiServer(spec: unknown): ApiServerConfig {
   let overriddenBy: string | undefined;
   for (const { documents, path } of readConfigFiles(files, directory, /^kube-apiserver.*\.(?:json|yaml)$/)) {
     const patched = documents.reduce(applyPatch, pod);
-    if (!hasSameAuditFlags(listArgs(pod), listArgs(patched))) overriddenBy = path;
+    if (!hasSameAuditFlags(listArgs(pod), listArgs(patched)) && !path.endsWith(INJECTED_PATCH))
+      overriddenBy = path;
     pod = patched;
   }
   const mounts = [
@@ -78,11 +83,15 @@ function applyPatch(pod: PodLists, patch: unknown): PodLists {
 }
 
 const LIST_PATH = /^\/spec\/(?:containers\/0\/)?(command|args|volumeMounts|volumes)(\/-)?$/;
+const FIRST_FLAG_PATH = '/spec/containers/0/command/1';
 
-/** Ignores an operation with an index, because the positions of kubeadm's own entries depend on its version. */
+/** Ignores an operation with any other index, because the positions of kubeadm's own entries depend on its version. */
 function applyOperation(pod: PodLists, operation: unknown): PodLists {
-  const [, name, end] = LIST_PATH.exec(getString(operation, 'path') ?? '') ?? [];
-  if (name === undefined || !['add', 'replace'].includes(getString(operation, 'op') ?? '')) return pod;
+  const [op = '', path = ''] = [getString(operation, 'op'), getString(operation, 'path')];
+  if (op === 'add' && path === FIRST_FLAG_PATH)
+    return { ...pod, command: [at(operation, 'value'), ...pod.command] };
+  const [, name, end] = LIST_PATH.exec(path) ?? [];
+  if (name === undefined || !['add', 'replace'].includes(op)) return pod;
   const list = end ? [...pod[name as keyof PodLists], at(operation, 'value')] : getList(operation, 'value');
   return { ...pod, [name]: list };
 }

@@ -15,7 +15,7 @@ export function suggestRepair(cluster: Assessment): string {
   return joinSentences(
     isEtcdAtRisk ? 'Repair it only while no Machine is starting, or etcd can keep a dead member.' : undefined,
     terms.revertAdvice,
-    target && !target.cluster ? suggestDriftCorrection(cluster, target) : undefined,
+    target?.terms.kind === 'HelmRelease' ? suggestDriftCorrection(cluster, target) : undefined,
     `The repair replaces the control-plane ${isHosted ? 'pods' : 'nodes'}.`,
   );
 }
@@ -51,7 +51,7 @@ function suggestDriftCorrection(cluster: Assessment, target: DeliveryTarget): st
 /** Returns the last step of a repair that began with `formatFlagRemoval`, which only a HelmRelease needs. */
 export function suggestUnpause(cluster: Assessment): string | undefined {
   const object = formatKubeadmControlPlane(cluster);
-  if (object === undefined || cluster.target?.cluster || !cluster.controlPlane.object?.isPaused)
+  if (object === undefined || cluster.terms.kind !== 'HelmRelease' || !cluster.controlPlane.object?.isPaused)
     return undefined;
   return `If you paused the control plane for the repair, and Flux has corrected its spec, run "kubectl annotate ${object} ${ANNOTATION_CAPI_PAUSED}-".`;
 }
