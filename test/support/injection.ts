@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 
-/** A stand-in for the chart's mutation. test/integration/chart/injection.test.ts compares it with the real API server. */
+/** A stand-in for the chart's mutation. test/integration/charts/injection.test.ts compares it with the real API server. */
 
 interface File {
   path: string;

@@ -13,6 +13,7 @@ import {
   ANNOTATION_ETCD_MEMBER_REMOVED,
   ANNOTATION_FAILURE,
   ANNOTATION_HALTED_AT,
+  ANNOTATION_INJECTED,
   ANNOTATION_KUBERNETES_VERSION,
   ANNOTATION_LAST_ROLLOUT,
   ANNOTATION_OUTAGE,
@@ -136,9 +137,9 @@ const FOR_USERS: readonly Row[] = [
   ],
   [
     LABEL_DELIVERY,
-    'Cluster API Cluster',
-    '`annotation`',
-    'A label. The operator delivers the policy [through the ClusterClass](../cluster-class.md), without Flux.',
+    'KubeadmControlPlane, Cluster API Cluster',
+    '`injection`, `annotation`',
+    'A label. With `injection` on a control plane, the policy is [injected](../injection.md), which the operator records in an annotation of the same name on the ConfigMap. With `annotation` on a Cluster, it is delivered [through the ClusterClass](../cluster-class.md).',
   ],
   [
     ANNOTATION_REQUIRED,
@@ -149,6 +150,12 @@ const FOR_USERS: readonly Row[] = [
 ];
 
 const BY_THE_OPERATOR: readonly Row[] = [
+  [
+    ANNOTATION_INJECTED,
+    'KubeadmControlPlane',
+    '`<hash> <base64>`',
+    'The policy, which an admission policy turns into files.',
+  ],
   [
     ANNOTATION_CONTENT,
     'Cluster API Cluster',

@@ -52,7 +52,8 @@ const STATES: Readonly<Record<string, string>> = {
     'Flux has applied the values, but you cannot read the control plane, and the operator has not confirmed the rollout or can no longer read it.',
   Deleting: 'The ClusterDeployment is being deleted.',
   Impossible: 'KCM is older than 1.10 and drops the reference.',
-  NoClusterDeployment: 'A HelmRelease has installed the cluster, and nothing can reference a policy.',
+  NoClusterDeployment:
+    'The cluster has a HelmRelease or a delivery label, but nothing can reference a policy.',
 };
 
 const COMMANDS = await loadCommands();
@@ -84,7 +85,7 @@ export function renderCliPage(): string {
     ),
     '`running` is the revision on the control-plane nodes, and is null if the cluster never had a policy. Its `hash` is set only after a finished rollout, and is `none` after a removal. While a rollout is unfinished or has failed, `confidence` is `changing`, `to` is its revision, and `from` is the previous revision if all nodes ran that.',
     "`helmRelease.dependencyError` has Flux's reason while [the `dependsOn` entry](flux-dependency.md) blocks the HelmRelease, and is otherwise absent.",
-    'If the policy is [delivered through a ClusterClass](../cluster-class.md), `helmRelease` is null, and the key `cluster` has the same fields.',
+    'If the policy is [delivered through a ClusterClass](../cluster-class.md), `helmRelease` is null, and the key `cluster` has the same fields. If it is [injected](../injection.md), that key is `injection`.',
     'The mode is `writer` if the operator delivers the policy, `observer` if KCM does, and `kcm` if the operator [rolls it out through KCM](kcm.md#opt-in). Beside KCM, a user who may not list HelmReleases gets `status` from the ClusterDeployments and their reports. `halts` and `helmRelease.rollOut` are then null, and `--minimum` does not work.',
     `In ${code('rollouts')}, ${code('wave')} is null only when all clusters are done. ${code('heldUpBy')} names the clusters that have failed, need manual action or are changing, in this order. It has two more states: ${code('stuck')} after the deadline, and ${code('soaks')}.`,
     `${code('halts')} has every halt in the namespaces that were read, even if no cluster waits for it. With cluster names or a selector, it has only the halts of their policies. It is null if you may not read ControllerRevisions. ${code('broke')} is null if the namespace of the broken cluster was not read, or is deleted. A halt alone does not change the exit code.`,

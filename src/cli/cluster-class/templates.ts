@@ -27,7 +27,7 @@ export function readInnerCondition(enabledIf: string): string {
 /** A class that already audits has often mounted the usual folder, so the operator's policy gets another one. */
 export const SWITCH_DIR = '/etc/kubernetes/audit-policy-operator';
 
-/** With this text before its own path, a class switches `audit-policy-file` to the operator's policy (docs/migrate.md). */
+/** With this text before its own path, a class switches `audit-policy-file` to the operator's policy (docs/reference/migrate.md). */
 export const POLICY_SWITCH = `{{ with ${readAnnotation(ANNOTATION_CONTENT)} }}${SWITCH_DIR}/policy-{{ sha256sum . | trunc 8 }}.yaml{{ else }}`;
 
 /** Replaces the variable `$policy` with its value. Version 0.5.0 declared that variable in the first line. */

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { CLUSTER_DEPLOYMENTS } from '../../api/kinds.ts';
 import { formatInvalidPolicy } from '../../policy/problem.ts';
 import { count } from '../../text/format.ts';
-import { addNewReleases } from '../fleet/added-releases.ts';
+import { addNewTargets } from '../fleet/added-targets.ts';
 import { listPolicyObjects, applyOverlay } from '../fleet/overlay.ts';
 import { readFleet, requireKind, listSelectedKeys, CLUSTERS_HINT } from '../fleet/read-fleet.ts';
 import { forecastImpact, formatRolloutCell, type ClusterImpact } from '../fleet/forecast.ts';
@@ -84,7 +84,7 @@ export function addAdopt(program: Command, io: Io, finish: Finish): void {
         .option('--check', 'only forecast (required)')
         .option(
           '-f, --filename <path>',
-          'treat the policies, ClusterDeployments and new HelmReleases in this file as applied; can be repeated',
+          'treat the policies, ClusterDeployments, new HelmReleases and injection labels in this file as applied; can be repeated',
           collect,
         ),
       ['wide', 'json', 'yaml'],
@@ -132,7 +132,7 @@ async function forecast(session: Session, options: Options, io: Io): Promise<For
   const deployments = [...manifests.deployments.values()];
   if (deployments.length === 0)
     requireKind(fleet, CLUSTER_DEPLOYMENTS, `${CLUSTERS_HINT}. Or give ClusterDeployments with -f`);
-  addNewReleases(fleet, manifests, io);
+  addNewTargets(fleet, manifests, io);
   const { changed, references, rejected } = applyOverlay(fleet, listPolicyObjects(manifests), deployments);
   for (const why of rejected.values()) io.err(`${printableLine(why)}\n`);
   const keys = await listSelectedKeys(session, CLUSTER_DEPLOYMENTS, namespace, options.selector);

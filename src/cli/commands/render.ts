@@ -8,10 +8,12 @@ import { determineTargetVersion } from '../../operator/plan/facts/version.ts';
 import {
   buildConfigMap,
   buildContentPatch,
+  buildInjectionPatch,
   buildPolicyRefApply,
 } from '../../operator/plan/writes/manifests.ts';
 import type { ClusterDeployment } from '../../operator/plan/objects/cluster-deployment.ts';
 import { readHelmRelease } from '../../operator/plan/objects/helm-release.ts';
+import { toInjectionTarget } from '../../operator/plan/objects/injection-target.ts';
 import type { DeliveryTarget } from '../../operator/plan/objects/target.ts';
 import { DEFAULT_SETTINGS } from '../../operator/plan/defaults.ts';
 import type { Observed, Plan } from '../../operator/plan/types.ts';
@@ -51,9 +53,10 @@ Examples:
 Prints the ConfigMap and the server-side apply patch for the HelmRelease values
 of each ClusterDeployment that references a policy. The command works offline
 and assumes that each cluster has a HelmRelease. If the files contain a Cluster
-with the label auditpolicy.dev/delivery, it prints the merge patch for that
-Cluster instead. With the annotation auditpolicy.dev/policy, it prints the patch
-for the ClusterDeployment, which KCM passes on. Notes go to standard error.
+or KubeadmControlPlane with the label auditpolicy.dev/delivery, it prints the
+merge patch for that object instead. With the annotation auditpolicy.dev/policy,
+it prints the patch for the ClusterDeployment, which KCM passes on. Notes go to
+standard error.
 Exit code: 0 success, 1 a policy is missing or invalid (a note identifies the
 cluster), 2 usage error or unusable input.`;
 
@@ -181,11 +184,12 @@ function renderCluster(
     auditPolicy === undefined ? undefined : manifests.policies.get(`${namespace}/${auditPolicy}`);
   const release = manifests.helmReleases.get(key);
   const cluster = manifests.clusters.get(key);
+  const controlPlane = manifests.controlPlanes.get(key);
+  const labelled = controlPlane
+    ? toInjectionTarget(controlPlane, { ...deployment, nodes: {} })
+    : cluster?.target;
   // A file does not show whether a Cluster is ready for a change, so plan as for a new one.
-  const target = withAssumedOwner(
-    deployment,
-    cluster?.target ? { ...cluster.target, installed: false } : release,
-  );
+  const target = withAssumedOwner(deployment, labelled ? { ...labelled, installed: false } : release);
   const observed: Observed = {
     now: 0,
     kcmPresent: false,
@@ -238,18 +242,23 @@ function buildDocuments(observed: Observed, target: DeliveryTarget): object[] {
   if (desired === undefined) return [];
   const { policy } = observed;
   const owner = chooseOwner(observed);
-  const { yaml, sha256, hash } = desired;
-  const patch = target.cluster ? buildContentPatch(target, yaml) : buildPolicyRefApply(target, hash);
+  const { yaml, sha256 } = desired;
   return [
     buildConfigMap(observed.deployment, {
       yaml,
       sha256,
       owner,
       changes: [],
+      ...(target.injection && { isInjected: true }),
       ...(policy === undefined ? {} : { policy: policy.name }),
     }),
-    observed.deployment.assignment ? buildAssignment(observed.deployment) : patch,
+    observed.deployment.assignment ? buildAssignment(observed.deployment) : buildPatch(target, desired),
   ];
+}
+
+function buildPatch(target: DeliveryTarget, policy: { hash: string; yaml: string }): object {
+  if (target.injection) return buildInjectionPatch(target, policy);
+  return target.cluster ? buildContentPatch(target, policy.yaml) : buildPolicyRefApply(target, policy.hash);
 }
 
 function buildAssignment({ auditPolicy, name, namespace }: ClusterDeployment): object {

@@ -1,4 +1,3 @@
-import { observe } from '../../operator/controllers/cluster/observe.ts';
 import { RevisionIndex } from '../../operator/controllers/cluster/revision-index.ts';
 import { getDesiredHash } from '../../operator/plan/facts/deployed-state.ts';
 import { readRolloutRecord } from '../../operator/plan/facts/record.ts';
@@ -65,8 +64,8 @@ function isUnsettled(observed: Observed): boolean {
   return !isFinished(record.phase) || (desired?.halt ?? recorded?.halt) !== undefined;
 }
 
-function observeCached({ cache, session }: Fleet): Observed[] {
-  return cache.deployments.keys().flatMap((key) => observe(cache, key, session.clock.now()) ?? []);
+function observeCached(fleet: Fleet): Observed[] {
+  return fleet.cache.deployments.keys().flatMap((key) => fleet.observeCache(key) ?? []);
 }
 
 /** Returns a cluster's entry after its first reconcile. A broken cluster that starts its update takes the test of the revision. */

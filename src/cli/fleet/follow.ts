@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { KUBEADM_CONTROL_PLANES } from '../../api/kinds.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
 import { Reflectors } from '../../operator/controllers/reflectors.ts';
 import { mapObservedKinds } from '../../operator/controllers/watched-kinds.ts';
@@ -42,6 +43,7 @@ export async function follow<T extends NamespacedName>(
     client: session.client,
     clock: session.clock,
     random: Math.random,
+    injection: !fleet.areControlPlanesHidden,
     logger: createLogger('silent'),
     ...(namespace === undefined ? {} : { namespaces: [namespace] }),
   });
@@ -70,6 +72,7 @@ export async function follow<T extends NamespacedName>(
 /** Waits until the cache of every readable kind has synced, so that an up-to-date HelmRelease is never paired with a stale Cluster. */
 async function waitForInitialSync(fleet: Fleet, signal: AbortSignal): Promise<void> {
   const skipped = [...fleet.notServed, ...fleet.unreadable];
+  if (fleet.areControlPlanesHidden) skipped.push(KUBEADM_CONTROL_PLANES.plural);
   const isPending = (): boolean =>
     mapObservedKinds(
       fleet.cache,

@@ -43,6 +43,9 @@ export interface ForecastOptions {
 
 type ForecastEffect = Pick<ClusterImpact, 'outlook' | 'willRoll' | 'reason' | 'message'>;
 
+const INJECTION_IS_OFF =
+  'Injection is turned off, so the update starts only after you set the chart value injection.enabled.';
+
 const PRUNED_FIELD_EFFECT: ForecastEffect = {
   outlook: 'impossible',
   willRoll: false,
@@ -88,8 +91,10 @@ function forecastEffect(
   const isRemovalHeld = cluster.deployed !== undefined && typeof plan.condition !== 'string';
   if (!hasReference && plan.actions.length === 0 && !isRemovalHeld) return undefined;
   const { outlook, willRoll, reason = null, message, warning } = classifyPlan(cluster, plan);
-  if (willRoll && inactivity !== undefined)
-    return { outlook: 'impossible', willRoll: false, reason: null, message: inactivity };
+  const idle =
+    cluster.target?.injection && cluster.settings.injection === false ? INJECTION_IS_OFF : inactivity;
+  if (willRoll && idle !== undefined)
+    return { outlook: 'impossible', willRoll: false, reason: null, message: idle };
   const description = message ?? DEFAULT_MESSAGES[outlook] ?? `Would ${describeActions(plan.actions)}.`;
   // The message for a suspended HelmRelease already includes the warning.
   const needsWarning = warning !== undefined && reason !== 'HelmReleaseSuspended';

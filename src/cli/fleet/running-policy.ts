@@ -76,7 +76,7 @@ export function determineRunningPolicy(
   const target = getTargetState(cluster);
   const { kind, place } = getStateTerms(cluster);
   const hash = target?.hash ?? null;
-  if (policy !== null && target === null) return running('unknown', 'its HelmRelease was not found');
+  if (policy !== null && target === null) return running('unknown', 'it has no target');
   if (hash === null)
     return running('none', policy === null ? '' : `policy ${policy.name} is not delivered (${state})`);
   if (consumed === null) return running('unknown', 'its policy does not come from a ClusterAuditPolicy');

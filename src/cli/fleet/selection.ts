@@ -53,11 +53,13 @@ function withWrittenConfigMap({ cache }: Fleet, state: ClusterState): ClusterSta
 export function selectOrphans({ cache }: Fleet, selection: Selection): ClusterState[] {
   // A label selector only applies to ClusterDeployments.
   if (selection.selector !== undefined) return [];
+  // The HelmRelease of an injected cluster can have another name, and needs no ClusterDeployment.
+  const hasCluster = (key: string) =>
+    cache.clusters.byIndex('deployment', key).some((cluster) => !cache.targets.get(cluster.key)?.injection);
   return cache.targets
     .list()
     .filter(
-      ({ key }) =>
-        cache.clusters.byIndex('deployment', key).length > 0 && cache.deployments.get(key) === undefined,
+      ({ injection, key }) => (injection ?? hasCluster(key)) && cache.deployments.get(key) === undefined,
     )
     .filter(isSelected(selection, undefined))
     .sort(compareByKey)

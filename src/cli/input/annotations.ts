@@ -70,8 +70,14 @@ function listHarmless(sites: readonly AnnotationSite[], inputs: readonly Input[]
 }
 
 /** Nothing inherits a setting from these two places. They may be used for other tools too, so this is only a warning. */
-function checkEffect({ isPassedToCluster, key, kind, type }: AnnotationSite): SettingProblem | undefined {
-  const kinds = listKinds(key);
+function checkEffect({
+  isPassedToCluster,
+  key,
+  kind,
+  type,
+  value,
+}: AnnotationSite): SettingProblem | undefined {
+  const kinds = listKinds({ key, value });
   const isIgnored = isPassedToCluster ? !kinds.includes('Cluster') : kind === 'Namespace';
   if (!isUserKey(key) || !isIgnored) return undefined;
   const place = isPassedToCluster ? 'in spec.config.clusterAnnotations' : 'on a Namespace';

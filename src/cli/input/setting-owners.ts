@@ -71,7 +71,7 @@ export function isSetForAll(
   clusters: readonly ClusterObjects[] = [],
 ): boolean | undefined {
   const values = clusters
-    .filter(({ objects }) => objects.some(({ kind }) => listKinds(key).includes(kind)))
+    .filter(({ objects }) => objects.some(({ kind }) => listKinds({ key, value }).includes(kind)))
     .map(({ objects }) =>
       objects.flatMap(({ settings }) => settings.filter((other) => other.key === key && isRead(other))),
     );

@@ -43,7 +43,7 @@ const SETTINGS: Readonly<Record<Key, { kind?: string; type?: 'label'; check: Che
   [names.LABEL_DELIVERY]: {
     kind: 'Cluster',
     type: 'label',
-    check: expecting('"annotation"', (value) => value === 'annotation' || value === ''),
+    check: expecting('"annotation" or "injection"', (value) => /^(?:annotation|injection|)$/.test(value)),
   },
   [names.ANNOTATION_PAUSED]: { check: checkBoolean },
   [names.ANNOTATION_CHANGE_NOW]: { check: checkHash },
@@ -103,16 +103,21 @@ export function isUserKey(key: string): key is Key {
   return Object.hasOwn(SETTINGS, key);
 }
 
-/** Returns the kinds on which the operator reads a key. */
-export function listKinds(key: string): string[] {
+/** Returns the kinds on which the operator reads a setting. */
+export function listKinds({ key, value }: Pick<Setting, 'key' | 'value'>): string[] {
   if (!isUserKey(key)) return [];
+  if (key === names.LABEL_DELIVERY && value === 'injection') return ['KubeadmControlPlane'];
   const { kind } = SETTINGS[key];
   return kind ? [kind] : ['ClusterDeployment', 'ClusterAuditPolicy'];
 }
 
 /** Whether the operator reads a setting where it is. A setting of an unknown kind, as in `commonAnnotations`, can reach any object. */
-export function isRead({ key, kind, type }: Setting): boolean {
-  return isUserKey(key) && type === getType(key) && (kind === undefined || listKinds(key).includes(kind));
+export function isRead({ key, kind, type, value }: Setting): boolean {
+  return (
+    isUserKey(key) &&
+    type === getType(key) &&
+    (kind === undefined || listKinds({ key, value }).includes(kind))
+  );
 }
 
 export function isMisplaced(setting: Setting): boolean {
@@ -147,9 +152,9 @@ function checkUnknownKey({ key, type }: Setting): Verdict {
   return ['warning', 'is unknown, and has no effect. See "kubectl audit-policy docs annotations"'];
 }
 
-function describePlace(key: Key, { type }: Setting): Verdict {
+function describePlace(key: Key, { type, value }: Setting): Verdict {
   const field = type === getType(key) ? '' : `${getType(key)}s of the `;
-  return ['error', `has no effect here. Move it to the ${field}${listKinds(key).join(' or ')}`];
+  return ['error', `has no effect here. Move it to the ${field}${listKinds({ key, value }).join(' or ')}`];
 }
 
 function checkValue(key: Key, value: string | undefined): Verdict {

@@ -8,6 +8,7 @@ import { TestFolder } from '../../unit/cli/run.ts';
 /** What the commands say about running Clusters that have no target yet. */
 
 const CLASS = { classRef: { name: 'standard' }, version: 'v1.34.3' };
+const KUBEADM = 'KubeadmControlPlane';
 const byFlux = (controller: string, namespace: string | undefined, name: string) => ({
   labels: {
     [`${controller}.toolkit.fluxcd.io/name`]: name,
@@ -31,7 +32,7 @@ afterAll(async () => {
 
 const run = (...args: string[]) => runOn(sharedKubeconfig(), [...args, '-n', s.namespace]);
 
-async function createCluster(name: string, metadata = {}, kind = 'KubeadmControlPlane', topology?: object) {
+async function createCluster(name: string, metadata = {}, kind = 'RKE2ControlPlane', topology?: object) {
   const spec = { controlPlaneRef: { apiGroup: 'controlplane.cluster.x-k8s.io', kind, name }, topology };
   const cluster = {
     apiVersion: 'cluster.x-k8s.io/v1beta2',
@@ -86,7 +87,26 @@ test.each([
     topology: CLASS,
     advice: /KamajiControlPlane is not supported.*plain policy/,
   },
-  { name: 'kubeadm-class', topology: CLASS, advice: /delivery=annotation.*docs cluster-class/ },
+  { name: 'rke2-class', topology: CLASS, advice: /delivery=annotation.*docs cluster-class/ },
+  {
+    name: 'kubeadm-class',
+    kind: KUBEADM,
+    topology: CLASS,
+    advice: /kubectl label kubeadmcontrolplane.*delivery=injection/,
+  },
+  { name: 'kubeadm-argo', kind: KUBEADM, metadata: byArgo('sites'), advice: /ServerSideDiff.*kubectl label/ },
+  {
+    name: 'kubeadm-flux',
+    kind: KUBEADM,
+    metadata: byFlux('kustomize', 'flux', 'sites'),
+    advice: /kubectl label.*flux-client-side-apply/,
+  },
+  {
+    name: 'kubeadm-remote',
+    kind: KUBEADM,
+    metadata: byFlux('helm', 'releases', 'a'),
+    advice: /kubectl label/,
+  },
 ])(
   'status and check give the step for the layout $name',
   async ({ advice, kind, metadata, name, topology }) => {
@@ -124,7 +144,7 @@ test.each([
   ['installs', {}],
   ['remediates', { install: { remediation: { retries: 1 } } }],
 ])('both forecasts count the update of a cluster whose new HelmRelease %s', async (name, spec) => {
-  await createCluster(name);
+  await createCluster(name, {}, KUBEADM);
   const objects = [deploymentManifest(name, { auditPolicy: 'p' }), releaseManifest(name, {}, spec)];
   const file = folder.write('commit.yaml', objects.map((each) => JSON.stringify(each)).join('\n---\n'));
   for (const command of [['diff'], ['adopt', '--check']]) {

@@ -268,7 +268,8 @@ describe('Cluster API, with the real helm-controller', () => {
     const uids = await read('metadata', 'uid');
 
     await writeFile(file, stringify(values));
-    const [, diff = ''] = /\$ (helm template .*)/.exec(await readFile('docs/adoption.md', 'utf8')) ?? [];
+    const [, diff = ''] =
+      /\$ (helm template .*)/.exec(await readFile('docs/reference/adoption.md', 'utf8')) ?? [];
     // The chart differs from the cluster until the guide's first step has added the annotation.
     expect((await reader.run(diff)).out).toContain('+    helm.sh/resource-policy: keep');
     expect(await reader.run(apply)).toMatchObject({ code: 0 });

@@ -20,7 +20,7 @@ interface Member {
 const FIRST_WAVE = { 'auditpolicy.dev/wave': '-1' };
 const REMEDIATION = { install: { remediation: { retries: 3 } } };
 
-/** A first policy breaks only the canary. After one commit, the policy is then taken back as docs/adoption.md says. */
+/** A first policy breaks only the canary. After one commit, the policy is then taken back as docs/reference/adoption.md says. */
 export async function testBadAdoption(fleet: Fleet, commits: Commits): Promise<void> {
   const [staging, ...production] = await Promise.all([
     startOldCluster(fleet, 'staging', 'kubectl', commits === 'one commit' ? 3 : 1),

@@ -8,7 +8,7 @@ import * as kinds from '../../support/kinds.ts';
 import { readSectionCommands } from '../../support/reader.ts';
 import type { Management } from './management.ts';
 
-const GUIDE = 'docs/adoption.md';
+const GUIDE = 'docs/reference/adoption.md';
 const CHART = 'charts/cluster-templates/k0smotron';
 const FILE = 'clusters/staging.yaml';
 

@@ -47,7 +47,8 @@ export async function restoreByRunbook(w: World): Promise<void> {
   await api.delete(kinds.leases(NAMESPACE, RELEASE));
   await restoreObjects(w, [kinds.auditPolicies('fleet'), kinds.auditPolicies(SYSTEM), ...RESTORED]);
   await restoreClusters(w, clusters);
-  for (const part of ['helm install', 'audit-policy check', 'audit-policy status']) await follow(part);
+  for (const part of ['helm upgrade --install', 'audit-policy check', 'audit-policy status'])
+    await follow(part);
 }
 
 async function restoreObjects(w: World, collections: string[], unmanaged?: string): Promise<void> {

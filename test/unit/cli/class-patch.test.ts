@@ -262,8 +262,8 @@ test('a patch from version 0.5.0 still fits, and generating it again warns only 
   );
 });
 
-describe('a class with the policy switch from docs/migrate.md', () => {
-  const [path = ''] = /\{\{ with dig.*/.exec(readFileSync('docs/migrate.md', 'utf8')) ?? [];
+describe('a class with the policy switch from docs/reference/migrate.md', () => {
+  const [path = ''] = /\{\{ with dig.*/.exec(readFileSync('docs/reference/migrate.md', 'utf8')) ?? [];
   const setFlag = (value: string) =>
     patch(`${SERVER}/extraArgs/-`, { valueFrom: { template: `name: audit-policy-file\nvalue: ${value}` } });
   const withFlag = (name: string) =>

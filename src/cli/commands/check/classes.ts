@@ -4,9 +4,9 @@ import { isKubeError } from '../../../framework/kube/errors.ts';
 import { describeExtension, describePermanentField, findPatchProblem } from '../../cluster-class/check.ts';
 import { fetchClusterClass } from '../../cluster-class/read.ts';
 import { UsageError } from '../../io.ts';
+import type { ClusterApiObjects } from './cluster-api.ts';
 import { failed, info, ok, reportSkipped, warn, type Finding } from './finding.ts';
 import { checkAccess, type Account } from './permissions.ts';
-import { ignoreForbidden, listClusters } from './targets.ts';
 
 const CHECK = 'classes';
 
@@ -18,14 +18,15 @@ export async function checkClasses(
   client: KubeClient,
   namespaces: readonly string[],
   account: Account | undefined,
+  { clusters }: ClusterApiObjects,
 ): Promise<Finding[]> {
   const scopes = namespaces.length === 0 ? [{}] : namespaces.map((namespace) => ({ namespace }));
   const attributes = { group: CAPI_GROUP, resource: 'clusters', verb: 'patch', ...scopes[0] };
   const isEnabled = await checkAccess(client, attributes, account).catch(ignoreForbidden);
-  const keys = await Promise.all(scopes.map((scope) => listClassKeys(client, scope))).catch(ignoreForbidden);
-  if (keys === undefined)
+  if (clusters === undefined)
     return isEnabled ? [reportSkipped(CHECK, 'ClusterClasses', 'You may not list Clusters')] : [];
-  const classes = [...new Set(keys.flat())].sort();
+  const keys = [...clusters.values()].flatMap(({ classKey, target }) => (target && classKey) ?? []);
+  const classes = [...new Set(keys)].sort();
   const findings = await Promise.all(classes.map((key) => checkClass(client, key)));
   if (isEnabled && findings.length === 0)
     return [info(CHECK, `ClusterClasses: no Cluster has the label ${LABEL_DELIVERY}=annotation yet`)];
@@ -59,9 +60,8 @@ async function checkClassAccess(
   return findings;
 }
 
-async function listClassKeys(client: KubeClient, scope: object): Promise<string[]> {
-  const clusters = await listClusters(client, { ...scope, labelSelector: `${LABEL_DELIVERY}=annotation` });
-  return clusters.flatMap(({ classKey }) => classKey ?? []);
+function ignoreForbidden(error: unknown): undefined {
+  if (!isKubeError(error, 'Forbidden')) throw error;
 }
 
 async function checkClass(client: KubeClient, key: string): Promise<Finding> {

@@ -52,7 +52,7 @@ export async function checkDefinitions(client: KubeClient, acceptsOldKcm = false
     }),
     check(kinds.HELM_RELEASES, {
       isRequired: true,
-      hint: "Install Flux's helm-controller, or set the chart value clusterClass.enabled",
+      hint: "Install Flux's helm-controller, or set the chart value injection.enabled or clusterClass.enabled",
     }),
     check(kinds.CLUSTER_AUDIT_REPORTS, {
       isRequired: false,

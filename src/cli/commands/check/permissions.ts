@@ -36,6 +36,7 @@ export interface PermissionsOptions {
   operator: OperatorLocation;
   /** The namespaces that the operator watches. An empty list means all namespaces. */
   namespaces: readonly string[];
+  injection?: boolean | undefined;
 }
 
 export async function checkPermissions(client: KubeClient, options: PermissionsOptions): Promise<Finding> {
@@ -70,7 +71,8 @@ export async function checkPermissions(client: KubeClient, options: PermissionsO
         `${title}: has none of the permissions that the operator needs. Install the operator, or use --operator-name`,
       );
     const message = `${title}: is missing ${missing.join(', ')}`;
-    if (locked.length > 0 || !denied.every(isControlPlaneWatch)) return failed(CHECK, message);
+    if (locked.length > 0 || options.injection || !denied.every(isControlPlaneWatch))
+      return failed(CHECK, message);
     return warn(
       CHECK,
       `${message}. The operator polls these control planes every three minutes instead, so it notices later when a cluster stops auditing. Add the permissions to its role`,
@@ -86,9 +88,10 @@ function isControlPlaneWatch({ resource, verb }: ResourceAttributes): boolean {
   return verb !== 'get' && CONTROL_PLANES.some(({ plural }) => plural === resource);
 }
 
-function buildAccessReviews({ namespaces, operator }: PermissionsOptions): ResourceAttributes[] {
+function buildAccessReviews({ injection, namespaces, operator }: PermissionsOptions): ResourceAttributes[] {
   const places = namespaces.length === 0 ? [{}] : namespaces.map((namespace) => ({ namespace }));
-  const work = NAMESPACE_PERMISSIONS.flatMap((permission) =>
+  const optional = injection ? [{ kind: kinds.KUBEADM_CONTROL_PLANES, verbs: ['patch'] }] : [];
+  const work = [...NAMESPACE_PERMISSIONS, ...optional].flatMap((permission) =>
     expandPermission(permission).flatMap((attributes) =>
       places.map((place) => ({ ...attributes, ...place })),
     ),

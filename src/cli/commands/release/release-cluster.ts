@@ -13,6 +13,7 @@ import { describeActions } from '../../fleet/state/cluster-state.ts';
 import { isRecordUpdate, type Action, type Observed } from '../../../operator/plan/types.ts';
 import { planCluster } from '../../../operator/plan/cluster.ts';
 import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
+import { holdsInjectedPolicy } from '../../../operator/plan/objects/config-map.ts';
 import { getTerms } from '../../../operator/plan/objects/target-terms.ts';
 import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
 import type { Fleet } from '../../fleet/read-fleet.ts';
@@ -189,6 +190,11 @@ export function planRelease(observed: Observed): ReleaseStep {
   if (observed.deployment.dryRun) {
     return { type: 'left', why: 'spec.dryRun is true, so nothing is written' };
   }
+  if (holdsInjectedPolicy(observed.configMap) && (!observed.target || observed.unread?.includes('cluster')))
+    return {
+      type: 'left',
+      why: 'its policy is injected, but its labelled control plane is missing, or you may not list control planes',
+    };
   const cleared = withoutReference(observed);
   const { configMap, target } = cleared;
   const { actions: planned, condition } = planCluster(cleared, SETTINGS);

@@ -42,9 +42,10 @@ Examples:
       --replicas=0
   $ ${name} release --all -A
 
-Removes the policy from the HelmRelease or Cluster, waits for the update, and
-deletes the ConfigMap. The API servers then have no audit policy and stop
-auditing. Stop the operator first, or it will restore the policies. The command
+Removes the policy from the HelmRelease, Cluster or control plane, waits for the
+update, and deletes the ConfigMap. The API servers then stop auditing, unless an
+injected control plane has a policy of its own.
+Stop the operator first, or it will restore the policies. The command
 does not start while an operator is running, unless the clusters are paused or
 reference no policy. After a failed update, no further clusters are started.
 It is safe to interrupt the command and run it again. Clusters managed by KCM

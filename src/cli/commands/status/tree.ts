@@ -145,7 +145,7 @@ function describeControlPlane(cluster: ClusterState): DeliveryStep {
 function describeUpgrade(cluster: ClusterState): DeliveryStep[] {
   const { dependencyError, rollOut } = getTargetState(cluster) ?? {};
   if (dependencyError) return [{ isOk: false, text: 'upgrade: blocked by the dependsOn entry' }];
-  if (!rollOut) return [];
+  if (!rollOut || cluster.injection) return [];
   const controller = rollOut === 'done' ? ` ${getStateTerms(cluster).controller}` : '';
   const text = `${cluster.cluster ? 'topology' : 'upgrade'}: ${ROLLOUT_LABELS[rollOut]}${controller}`;
   return [{ isOk: rollOut === 'underWay' ? undefined : rollOut === 'done', text }];
@@ -176,7 +176,7 @@ function listSteps(cluster: ClusterState): DeliveryStep[] {
       isOk: policy === null ? (target?.hash ?? null) === null : isDesired(target?.hash),
       text:
         target === null
-          ? `HelmRelease ${name}: does not exist`
+          ? 'target: no HelmRelease, labelled Cluster or labelled control plane'
           : `${kind} ${target.name}: ${describeHash(target.hash)} in the ${place}`,
     },
     ...describeUpgrade(cluster),

@@ -61,7 +61,7 @@ export function evaluateApiServer(
     return notEnforced(
       startedMs < writtenMs
         ? '--audit-policy-file is not set, and the server is older than the policy. Run "status" to see the rollout.'
-        : '--audit-policy-file is not set. The chart or ClusterClass must pass the policy on: see "kubectl audit-policy docs control-planes".',
+        : '--audit-policy-file is not set. Run "status" to see why the control plane does not pass the policy on.',
     );
   if (!keepsEvents(auditLogPath) && auditWebhookConfigFile === '')
     return notEnforced(
@@ -73,7 +73,7 @@ export function evaluateApiServer(
           `the policy file is ${quoted(file)}, not "policy-${hash}.yaml". Run "status" to see the rollout.`,
         )
       : unknown(
-          `the policy file is ${quoted(file)}, which has no hash. See "kubectl audit-policy docs control-planes".`,
+          `the policy file is ${quoted(file)}, which has no hash. Run "status" to see the rollout, or see "kubectl audit-policy docs control-planes".`,
         );
   }
   // A server that started during a reverted edit may have read the edit under this file name.

@@ -34,7 +34,13 @@ export function readLabelledControlPlane(raw: unknown): LabelledControlPlane {
 /** The target has the name of its Cluster. It is always settled, because admission changes the spec in the operator's own request. */
 export function toInjectionTarget(
   { hash, injectedMs, labelledMs, ...controlPlane }: LabelledControlPlane,
-  { deleting, isInitializing, key, name, nodes }: CapiCluster,
+  {
+    deleting,
+    isInitializing,
+    key,
+    name,
+    nodes,
+  }: Pick<CapiCluster, 'deleting' | 'isInitializing' | 'key' | 'name' | 'nodes'>,
 ): DeliveryTarget {
   return {
     ...controlPlane,

@@ -11,8 +11,12 @@ import { findRestorableRevision } from './restorable.ts';
 export function isUnauditedSinceCreation(cluster: Assessment, { hash }: Change): boolean {
   const { configMap, deployed, record, target } = cluster;
   if (hash === NO_POLICY || deployed !== undefined || cluster.isRestored) return false;
-  // Flux has left the earlier revision in place.
-  if (target?.isAwaitingPolicy && cluster.controlPlane.object?.policyFile !== undefined) return false;
+  // Flux has left the earlier revision in place, or the owner has a policy of its own.
+  if (
+    (target?.isAwaitingPolicy ?? target?.injection) &&
+    cluster.controlPlane.object?.policyFile !== undefined
+  )
+    return false;
   if (cluster.capiCluster?.isInitializing && record === undefined) return true;
   const { before, releasedAt } = configMap ?? {};
   const wasLostWithTarget =
@@ -27,7 +31,10 @@ function wasReferencedAtCreation({ capiCluster, deployment, now, target }: Asses
   // Version 0.5.0 has promised this cluster its window, and upgrading the operator must not start a rollout.
   const hasWindow = condition?.reason === 'OutsideWindow' || condition?.reason === 'InvalidWindow';
   if (hasWindow && waitingSinceMs >= target.createdMs) return false;
-  const referencedMs = generation === 1 ? createdMs : waitingSinceMs;
+  const referencedMs = Math.max(
+    generation === 1 ? createdMs : waitingSinceMs,
+    target.injection?.labelledMs ?? 0,
+  );
   // A new HelmRelease can take over an old Cluster.
   const clusterCreatedMs = capiCluster ? (capiCluster.createdMs ?? 0) : Infinity;
   return referencedMs <= Math.min(target.createdMs, clusterCreatedMs) + MAX_NEW_CLUSTER_AGE_MS;

@@ -6,7 +6,7 @@ import type { Reader } from '../../../support/reader.ts';
 import { parseShownCommands, type ShownCommand, toOutputPattern } from '../../../support/shown-commands.ts';
 import { Repository } from '../../gitops/git.ts';
 
-export const PAGE = readFileSync(join(REPO_ROOT, 'docs/migrate.md'), 'utf8');
+export const PAGE = readFileSync(join(REPO_ROOT, 'docs/reference/migrate.md'), 'utf8');
 
 /** Returns a code block from the section whose heading starts with `step`. */
 export function readBlock(step: string, language: string, index = 0): string {

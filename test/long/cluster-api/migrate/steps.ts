@@ -30,7 +30,7 @@ interface Migration {
   machines: Machines;
 }
 
-/** Follows docs/migrate.md with a chart and with ClusterClasses, side by side. */
+/** Follows docs/reference/migrate.md with a chart and with ClusterClasses, side by side. */
 export async function testMigration({ api, controlPlane }: Platform): Promise<void> {
   const releaseCrds = (await fetchUpstreamCrds()).filter((file) => file.includes('helmreleases'));
   await installCrdFiles(api, [...releaseCrds, ...(await fetchUpstreamCrds(FLUX_CRDS))]);

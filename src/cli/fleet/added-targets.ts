@@ -6,10 +6,25 @@ import { printableLine } from '../output/terminal.ts';
 import type { Fleet } from './read-fleet.ts';
 
 /**
- * Puts the HelmReleases that the files would create into a fleet, and returns the keys of those that belong to a cluster. A HelmRelease
- * that exists stays as it is deployed.
+ * Puts the targets that the files would create into a fleet, and returns the keys of their clusters. A target that exists stays as it is
+ * deployed.
  */
-export function addNewReleases(
+export function addNewTargets(fleet: Fleet, manifests: Manifests, io: Pick<Io, 'err'>): string[] {
+  return [...addLabels(fleet, manifests), ...addReleases(fleet, manifests, io)];
+}
+
+function addLabels(
+  { areControlPlanesHidden, cache, session }: Fleet,
+  { controlPlanes }: Manifests,
+): string[] {
+  if (areControlPlanesHidden) return [];
+  const added = [...controlPlanes.values()].filter(({ key }) => !cache.labelledControlPlanes.get(key));
+  for (const controlPlane of added)
+    cache.labelledControlPlanes.upsert({ ...controlPlane, labelledMs: session.clock.now() });
+  return added.flatMap((controlPlane) => cache.listClustersOf(controlPlane)).map(({ key }) => key);
+}
+
+function addReleases(
   { cache, namespace, session }: Fleet,
   { deployments, helmReleases }: Manifests,
   io: Pick<Io, 'err'>,

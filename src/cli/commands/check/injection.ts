@@ -1,0 +1,70 @@
+import * as kinds from '../../../api/kinds.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { count, formatList } from '../../../text/format.ts';
+import type { ClusterApiObjects } from './cluster-api.ts';
+import { failed, info, ok, reportSkipped, warn, type Finding } from './finding.ts';
+
+const CHECK = 'injection';
+const VALIDATING = [kinds.VALIDATING_ADMISSION_POLICIES, kinds.VALIDATING_ADMISSION_POLICY_BINDINGS];
+const MUTATING = [kinds.MUTATING_ADMISSION_POLICIES, kinds.MUTATING_ADMISSION_POLICY_BINDINGS];
+
+/**
+ * Checks what the chart value `injection.enabled` installs. Returns no finding unless that value is set or a control plane has opted in.
+ * @param isEnabled undefined if the operator's Deployment was not found
+ */
+export async function checkInjection(
+  client: KubeClient,
+  operatorName: string,
+  isEnabled: boolean | undefined,
+  { controlPlanes }: ClusterApiObjects,
+): Promise<Finding[]> {
+  const labelled = [...(controlPlanes?.values() ?? [])];
+  if (!isEnabled && labelled.length === 0) return [];
+  const injected = labelled.filter(({ hash }) => hash).map(({ key }) => key);
+  const summary = `injection: ${count(labelled.length, 'labelled control plane')}, ${injected.length} with a policy`;
+  const findings =
+    isEnabled === false
+      ? [
+          warn(
+            CHECK,
+            `${summary}, but the operator does not watch them. Set the chart value injection.enabled, which needs Kubernetes 1.36`,
+          ),
+        ]
+      : [
+          controlPlanes
+            ? info(CHECK, summary)
+            : reportSkipped(CHECK, 'injection', 'You may not list control planes'),
+        ];
+  if (isEnabled || injected.length > 0)
+    findings.push(await checkAdmission(client, `${operatorName}-injection-v1`, injected));
+  return findings;
+}
+
+async function checkAdmission(
+  client: KubeClient,
+  name: string,
+  injected: readonly string[],
+): Promise<Finding> {
+  const required = [
+    ...[...MUTATING, ...VALIDATING].map((kind) => ({ kind, name })),
+    ...VALIDATING.map((kind) => ({ kind, name: `${name}-operator` })),
+  ];
+  const missing: string[] = [];
+  try {
+    for (const { kind, name } of required)
+      if ((await client.find(kind, { name })) === undefined) missing.push(`${kind.kind} "${name}"`);
+  } catch (error) {
+    if (!isKubeError(error, 'Forbidden')) throw error;
+    return reportSkipped(CHECK, 'admission policies for injection', error.message);
+  }
+  if (missing.length === 0) return ok(CHECK, 'injection: its admission policies are installed');
+  const risk =
+    injected.length > 0
+      ? ` The next write to ${formatList(injected)} can be denied, or drop the policy and replace the nodes.`
+      : '';
+  return failed(
+    CHECK,
+    `injection: missing ${formatList(missing)}.${risk} Install or upgrade the chart with injection.enabled`,
+  );
+}
