@@ -25,7 +25,9 @@ function planConfigMapWrites(cluster: DeliverableCluster): Action[] {
   const { areValuesCurrent, configMap, desired, desiredReverts, policy } = cluster;
   const { sha256, yaml } = desired;
   const isSameData = configMap !== undefined && hasExactContent(configMap, sha256);
-  const isRecorded = areValuesCurrent || cluster.isValuesWritePending;
+  // A new cluster can start without its policy while the write is interrupted. The write then replaces running nodes.
+  const hasStartedSince = configMap?.stateBefore === 'new' && cluster.isInstalled;
+  const isRecorded = areValuesCurrent || (cluster.isValuesWritePending && !hasStartedSince);
   if (isSameData && isRecorded && hasDesiredMetadata(cluster, sha256) && desiredReverts === undefined)
     return [];
   // Tie the revert count to the delivered revision, so that it survives if someone edits the ConfigMap data before the Helm values.
