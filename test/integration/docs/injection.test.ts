@@ -243,12 +243,12 @@ test('without the admission policies, check fails and the lost files are reporte
 
 test('clearing and release take the policies back, and then nothing is left', async () => {
   const finishAll = (...names: string[]) => names.map((name) => finishWhen(name, false));
-  await Promise.all([reader.follow(GUIDE, 'Take the policy back'), ...finishAll('staging', 'edge-1')]);
+  await Promise.all([reader.follow(GUIDE, 'Take the policy back'), ...finishAll('edge-1')]);
   await s.operator.stop();
   await server.release.uninstall();
   const [released] = await Promise.all([
     run('release', '--all', '--yes'),
-    ...finishAll('early', 'plain', 'late'),
+    ...finishAll('staging', 'early', 'plain', 'late'),
   ]);
   expect(released).toMatchObject({
     code: 0,
