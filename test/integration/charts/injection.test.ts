@@ -127,7 +127,7 @@ describe("the operator's token", () => {
     { spec: { replicas: 1 } },
     { spec: { replicas: null } },
     setConfig({ preKubeadmCommands: ['id'] }),
-    setConfig({ files: null }),
+    setConfig({ files: [OWN_FILE, { path: '/etc/cron.d/a', content: 'a' }] }),
     setConfig({ files: [{ ...OWN_FILE, content: 'other' }] }),
     setConfig({ clusterConfiguration: { imageRepository: 'example.com' } }),
     setConfig({ joinConfiguration: { patches: { directory: '/etc/cron.d' } } }),

@@ -172,14 +172,6 @@ test.each([
   expect(diff.out).toContain('edge-1');
   expect(status.out + diff.out).not.toMatch(/HelmRelease|Flux|topology|ClusterClass/);
   expect((await run('check', ...user)).out).not.toMatch(/dependsOn|has no target/);
-  if (process.env.SHOW)
-    console.log(
-      status.out,
-      status.err,
-      diff.out,
-      (await run('check', ...user)).out,
-      (await run('status', ...user)).out,
-    );
 });
 
 test('with injection turned off, the HelmRelease of a labelled control plane gets no policy', async () => {
