@@ -1,4 +1,4 @@
-import { at, getString, type JsonObject } from '../../../../src/api/json.ts';
+import { getString, type JsonObject } from '../../../../src/api/json.ts';
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS, type Resource } from '../../../../src/api/kinds.ts';
 import {
   diffInputs,
@@ -13,14 +13,20 @@ import { readClusterAuditPolicy } from '../../../../src/operator/plan/objects/au
 import type { PlanSettings } from '../../../../src/operator/plan/types.ts';
 import { createRandom } from '../../../support/random.ts';
 import { DEFAULT_TRAITS, type Traits } from '../../operator/controllers/rollout-model/cluster.ts';
-import { mergePatch } from '../../operator/controllers/rollout-model/memory-api.ts';
+import { isSelected, mergePatch } from '../../operator/controllers/rollout-model/memory-api.ts';
 import { RolloutModel } from '../../operator/controllers/rollout-model/model.ts';
 
 const NAMESPACES = { canary: 'test', staging: 'test', production: 'live' };
 type ClusterName = keyof typeof NAMESPACES;
+/** An injected site has one cluster of each shape. */
+const INJECTED: Record<string, Partial<Traits>> = {
+  canary: { injection: 'vendor HelmRelease', hasOwnPolicy: true },
+  staging: { injection: 'no HelmRelease', labelMinutes: 2 },
+  production: { injection: 'unrelated HelmRelease' },
+};
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 const LIST =
-  /(?:\/namespaces\/([^/]+))?\/(clusterdeployments|clusterauditpolicies|helmreleases|clusters|configmaps|controllerrevisions|clusterauditreports)$/;
+  /(?:\/namespaces\/([^/]+))?\/(clusterdeployments|clusterauditpolicies|helmreleases|clusters|kubeadmcontrolplanes|configmaps|controllerrevisions|clusterauditreports)$/;
 
 /** `bad` breaks every node, and `recent` needs Kubernetes 1.36. */
 export type Rules = 'first' | 'edit' | 'next' | 'bad' | 'recent';
@@ -70,14 +76,15 @@ export class Site {
   async start(): Promise<void> {
     const { model } = this;
     const traits = { ...DEFAULT_TRAITS, minutes: 2, ...this.#options.traits };
+    const getTraits = (name: string) => ({ ...traits, ...(traits.injection && INJECTED[name]) });
     model.edit('q', { rules: 'bad' }, 'breaks all');
     model.edit('p', { rules: 'first' });
     const forced = { policy: 'p', wave: 0, isPaused: false, changeNow: getHash('first') } as const;
     for (const [name, namespace] of Object.entries(NAMESPACES))
-      model.add(name, { ...traits, minutes: 0, waits: false }, forced, namespace);
+      model.add(name, { ...getTraits(name), minutes: 0, waits: false }, forced, namespace);
     model.start();
     await this.pass(6);
-    for (const cluster of model.clusters.values()) cluster.traits = traits;
+    for (const cluster of model.clusters.values()) cluster.traits = getTraits(cluster.name);
     await this.apply({});
   }
 
@@ -161,16 +168,24 @@ export class Site {
       return toList([
         {
           metadata: { name: 'operator' },
-          spec: { template: { spec: { containers: [{ args: this.#options.args }] } } },
+          spec: {
+            template: {
+              spec: {
+                containers: [
+                  { args: this.#options.args ?? (this.#options.traits?.injection && ['--injection']) },
+                ],
+              },
+            },
+          },
         },
       ]);
     const [, namespace, plural] = LIST.exec(path) ?? [];
-    if (plural === undefined) return api.objects.get(path) ?? api.read(path, selector);
+    if (plural === undefined) return api.get(path, selector);
     return toList(
       [...api.objects]
         .filter(([key]) => key.includes(`${namespace ?? ''}/${plural}/`))
         .map(([, object]) => object)
-        .filter((object) => selector === '' || at(object, 'metadata', 'labels') !== undefined),
+        .filter((object) => isSelected(object, selector)),
     );
   }
 }

@@ -1,11 +1,16 @@
 import { sampleOrFull } from '../../../support/sample-size.ts';
 import { FakeClock } from '../../../support/fake-clock.ts';
 import { buildWindow } from '../../../support/window.ts';
-import type { Kind } from '../../operator/controllers/rollout-model/cluster.ts';
+import type { Kind, Traits } from '../../operator/controllers/rollout-model/cluster.ts';
 import { expectTrueForecast } from './compare.ts';
 import { getHash, withSite, type Commit, type Rules } from './site.ts';
 
-const PATHS = { Flux: { hasDependency: true }, KCM: { hasKcm: true }, 'a ClusterClass': { hasClass: true } };
+const PATHS: Record<string, Partial<Traits>> = {
+  Flux: { hasDependency: true },
+  KCM: { hasKcm: true },
+  'a ClusterClass': { hasClass: true },
+  injection: { injection: 'no HelmRelease' },
+};
 const [OPEN = '', CLOSED = ''] = [0, 6].map(
   (hours) => buildWindow(new FakeClock().now() + hours * 3_600_000)['auditpolicy.dev/window'],
 );
@@ -60,9 +65,9 @@ const HISTORIES: Record<string, (Commit | number)[]> = {
 };
 
 describe.each(Object.entries(PATHS))('through %s, the operator does what diff -f says', (_, path) => {
-  // A ClusterClass needs Cluster API, and supports neither k0s nor hosted control planes.
+  // A ClusterClass needs Cluster API, and supports neither k0s nor hosted control planes. Injection supports only kubeadm.
   const isPossible = (kind: Kind = 'kubeadm') =>
-    !('hasClass' in path) || ['kubeadm', 'single', 'rke2'].includes(kind);
+    ['kubeadm', 'single'].includes(kind) || (!path.injection && (!path.hasClass || kind === 'rke2'));
 
   describe.each(SETTINGS.filter(({ kind }) => isPossible(kind)))(
     'for $key on $on',
@@ -91,15 +96,19 @@ describe.each(Object.entries(PATHS))('through %s, the operator does what diff -f
   );
 
   test.each(listTransitions('dead', 'other'))('if a revert %s etcd-member-removed', (_, before, after) =>
-    withSite({ traits: { ...path, kind: 'rke2' } }, [{ rules: 'bad' }, 36], async (site) => {
-      const dead = site.model.clusters.get('canary')!.plane.nodes.at(-1)!.name;
-      const set = (value: string | null) => ({
-        canary: { 'etcd-member-removed': value === 'dead' ? dead : value },
-      });
-      await site.apply(set(before));
-      const { writes } = await expectTrueForecast(site, { rules: 'first', ...set(after) });
-      expect('canary' in writes).toBe(after === 'dead');
-    }),
+    withSite(
+      { traits: { ...path, kind: path.injection ? 'single' : 'rke2' } },
+      [{ rules: 'bad' }, 36],
+      async (site) => {
+        const dead = site.model.clusters.get('canary')!.plane.nodes.at(-1)!.name;
+        const set = (value: string | null) => ({
+          canary: { 'etcd-member-removed': value === 'dead' ? dead : value },
+        });
+        await site.apply(set(before));
+        const { writes } = await expectTrueForecast(site, { rules: 'first', ...set(after) });
+        expect('canary' in writes).toBe(after === 'dead');
+      },
+    ),
   );
 
   describe.each(

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { sampleOrFull } from '../../../support/sample-size.ts';
 import { playEventList } from './rollout-model/event-list.ts';
 import { CEILINGS, countAllowed, isLimitation, LIMITATIONS } from './rollout-model/limitations.ts';
-import { playHistory } from './rollout-model/history.ts';
+import { FIRST_INJECTION_SEED, playHistory } from './rollout-model/history.ts';
 import { REGRESSIONS } from './rollout-model/regressions.ts';
 
 /** `npm run test:long -- --only rollout-model` runs many more histories, and can print a single history. */
@@ -16,6 +16,11 @@ test.each(SEEDS)('random history %i violates no rollout invariant', async (seed)
 test.each(SEEDS.slice(0, sampleOrFull(10, 100)))(
   'random adoption -%i violates no rollout invariant',
   async (seed) => expect(listViolations((await playHistory(-seed)).found)).toEqual([]),
+);
+
+test.each(SEEDS.slice(0, sampleOrFull(4, 100)).map((seed) => FIRST_INJECTION_SEED + seed))(
+  'random history %i of injected clusters violates no rollout invariant',
+  async (seed) => expect(listViolations((await playHistory(seed)).found)).toEqual([]),
 );
 
 test.each(Object.entries(REGRESSIONS))('%s', async (_, list) =>

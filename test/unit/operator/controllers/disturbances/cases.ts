@@ -37,6 +37,11 @@ export const FLEETS: Record<string, Fleet> = {
   // The clusters run without a policy, and the edit is their first policy.
   'adopt-at-once': buildFleet(ADOPTED, { ...ADOPTED, hasSuffix: true }),
   'adopt-in-steps': buildFleet({ ...ADOPTED, adoption: 'two commits' }),
+  injected: buildFleet(
+    { injection: 'vendor HelmRelease', hasOwnPolicy: true },
+    { injection: 'no HelmRelease', labelMinutes: 2 },
+    { injection: 'unrelated HelmRelease' },
+  ),
 };
 
 export const EDIT_MINUTE = 8;

@@ -4,19 +4,19 @@ a cluster loses its quorum, because a health check deleted its Machine:
     - bad-broken bad-halted bad-reverted / flux-single kcm-single class-single
 a good revision is halted, because nobody could see which node failed:
   the providers are idle:
-    - good-booting / flux-kubeadm flux-single flux-rke2 flux-k0s kcm-kubeadm kcm-single kcm-rke2 kcm-k0s class-kubeadm class-single class-rke2 mixed adopt-at-once adopt-in-steps
+    - good-booting / flux-kubeadm flux-single flux-rke2 flux-k0s kcm-kubeadm kcm-single kcm-rke2 kcm-k0s class-kubeadm class-single class-rke2 mixed adopt-at-once adopt-in-steps injected
     - good-replacing / flux-single kcm-single class-single
     - good-production / flux-single flux-k0s kcm-single kcm-k0s class-single
   the providers are idle for hours:
-    - good-booting good-replacing / flux-kubeadm flux-single flux-rke2 flux-k0s kcm-kubeadm kcm-single kcm-rke2 kcm-k0s class-kubeadm class-single class-rke2 mixed adopt-at-once adopt-in-steps
+    - good-booting good-replacing / flux-kubeadm flux-single flux-rke2 flux-k0s kcm-kubeadm kcm-single kcm-rke2 kcm-k0s class-kubeadm class-single class-rke2 mixed adopt-at-once adopt-in-steps injected
     - good-promoted good-soaking / flux-k0s kcm-k0s
-    - good-production / flux-kubeadm flux-single flux-rke2 flux-k0s kcm-kubeadm kcm-single kcm-rke2 kcm-k0s class-kubeadm class-single class-rke2 adopt-at-once adopt-in-steps
+    - good-production / flux-kubeadm flux-single flux-rke2 flux-k0s kcm-kubeadm kcm-single kcm-rke2 kcm-k0s class-kubeadm class-single class-rke2 adopt-at-once adopt-in-steps injected
   Cluster API is down:
-    - good-booting / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 mixed adopt-at-once adopt-in-steps
+    - good-booting / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 mixed adopt-at-once adopt-in-steps injected
     - good-replacing / flux-single kcm-single class-single
     - good-production / flux-single flux-k0s kcm-single kcm-k0s class-single mixed
   Cluster API is down for hours:
-    - good-booting good-replacing good-production / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 mixed adopt-at-once adopt-in-steps
+    - good-booting good-replacing good-production / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 mixed adopt-at-once adopt-in-steps injected
     - good-promoted good-soaking / flux-k0s kcm-k0s
 a good revision waits for a person, because the record of a broken cluster was lost:
   a rebuild from Git (canary):
@@ -33,7 +33,7 @@ a later wave goes first, because the failed writes of an earlier wave are retrie
     - good-before / remediation
   writes fail for hours (all):
     - good-before bad-before / flux-kubeadm flux-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 remediation mixed
-    - good-written / flux-k0s kcm-k0s class-single mixed
+    - good-written / flux-k0s kcm-kubeadm kcm-k0s class-single mixed
     - good-booting / flux-single flux-hosted class-single mixed
     - good-replacing / flux-single kcm-k0s class-single mixed
     - good-promoted / kcm-k0s
@@ -55,16 +55,16 @@ a single node loses its quorum, because another writer changed the policy back:
     - bad-reverted / kcm-single
 an unhealthy cluster breaks:
   a good edit follows:
-    - bad-before / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 remediation mixed
+    - bad-before / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 remediation mixed injected
   a bad edit follows:
-    - good-written good-booting / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 remediation mixed adopt-at-once adopt-in-steps
-    - good-replacing / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 mixed adopt-at-once adopt-in-steps
+    - good-written good-booting / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 remediation mixed adopt-at-once adopt-in-steps injected
+    - good-replacing / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 mixed adopt-at-once adopt-in-steps injected
     - good-promoted / mixed
     - bad-before bad-written bad-booting bad-broken / remediation
   a cluster is created:
     - bad-before / adopt-at-once adopt-in-steps
     - bad-written bad-booting / all
-    - bad-broken / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 mixed adopt-at-once adopt-in-steps
+    - bad-broken / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 mixed adopt-at-once adopt-in-steps injected
     - bad-halted / kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed
   a rebuild from Git (canary):
     - bad-written bad-booting bad-broken / kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed
@@ -85,11 +85,11 @@ an unhealthy cluster breaks:
     - bad-halted / remediation
 the rollout waits for a user:
   the edit is undone in one namespace:
-    - good-written good-booting good-replacing good-promoted / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 remediation mixed
-    - good-soaking / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 mixed
+    - good-written good-booting good-replacing good-promoted / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 remediation mixed injected
+    - good-soaking / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 mixed injected
   the reference of the canary is cleared:
-    - good-written good-booting / flux-kubeadm flux-k0s flux-hosted class-kubeadm remediation adopt-at-once adopt-in-steps
-    - good-replacing / flux-kubeadm flux-k0s flux-hosted class-kubeadm adopt-at-once adopt-in-steps
+    - good-written good-booting / flux-kubeadm flux-k0s flux-hosted class-kubeadm remediation adopt-at-once adopt-in-steps injected
+    - good-replacing / flux-kubeadm flux-k0s flux-hosted class-kubeadm adopt-at-once adopt-in-steps injected
     - bad-reverted / adopt-at-once adopt-in-steps
   a health check replaces a Machine:
     - bad-broken bad-halted bad-reverted / flux-single kcm-single class-single
@@ -97,11 +97,11 @@ the rollout waits for a user:
     - bad-written / flux-single flux-rke2 kcm-single kcm-rke2
     - bad-booting bad-broken / flux-single flux-rke2 kcm-single kcm-rke2 class-single class-rke2
   another policy is referenced (canary):
-    - good-written good-booting / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 remediation adopt-at-once adopt-in-steps
-    - good-replacing / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 adopt-at-once adopt-in-steps
+    - good-written good-booting / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 remediation adopt-at-once adopt-in-steps injected
+    - good-replacing / flux-kubeadm flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 adopt-at-once adopt-in-steps injected
     - bad-reverted / adopt-at-once adopt-in-steps
   the cluster is deleted (canary):
-    - good-written good-booting good-replacing / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 remediation adopt-at-once adopt-in-steps
+    - good-written good-booting good-replacing / flux-kubeadm flux-single flux-rke2 flux-k0s flux-hosted kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted class-kubeadm class-single class-rke2 remediation adopt-at-once adopt-in-steps injected
     - good-promoted / flux-k0s kcm-k0s
     - bad-reverted / adopt-at-once adopt-in-steps
   a rebuild from Git (canary):

@@ -53,12 +53,15 @@ export class AuditInvariants {
         this.#audited.set(cluster, mountedHash);
     } else if (hash !== undefined) {
       this.#losses.set(cluster, { hash, minutes: 0 });
-      this.#report(
-        isPolicyRequired
-          ? 'a cluster loses its policy although Flux should wait'
-          : 'a cluster without the dependsOn entry loses its policy',
-        name,
-      );
+      // No limitation of Flux excuses an injected cluster.
+      if (cluster.traits.injection) this.#report('an audited cluster loses its policy', name);
+      else
+        this.#report(
+          isPolicyRequired
+            ? 'a cluster loses its policy although Flux should wait'
+            : 'a cluster without the dependsOn entry loses its policy',
+          name,
+        );
     }
   }
 

@@ -17,7 +17,8 @@ export interface Restore {
 
 /**
  * Restores a backup that has just been taken, in Velero's order: the ConfigMaps, policies, reports and ClusterDeployments, then the
- * ControllerRevisions, the HelmReleases, and the Clusters last. Flux can finish before the Clusters exist. Restart the operator afterwards.
+ * ControllerRevisions, the HelmReleases, the control planes, and the Clusters last. Flux can finish before the Clusters exist.
+ * Restart the operator afterwards.
  */
 export function restoreBackup(model: RolloutModel, restore: Restore = {}): void {
   const { api, clock } = model;
@@ -28,7 +29,12 @@ export function restoreBackup(model: RolloutModel, restore: Restore = {}): void 
   if (isReversed) clusters.reverse();
   const getArrival = (plural: string, name: string): number | undefined => {
     const delay = gapMinutes * clusters.findIndex((each) => each.name === name.replace(SUFFIX, ''));
-    return { controllerrevisions: 1.5, helmreleases: 2 + delay, clusters: 6 + delay }[plural];
+    return {
+      controllerrevisions: 1.5,
+      helmreleases: 2 + delay,
+      kubeadmcontrolplanes: 4 + delay,
+      clusters: 6 + delay,
+    }[plural];
   };
 
   for (const [path, object] of [...api.objects]) {

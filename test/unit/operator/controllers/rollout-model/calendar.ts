@@ -69,7 +69,13 @@ export class QuietHours {
     const ends = [blackoutUntil, downUntil, model.frozenUntil, ...model.unreadableUntil.values()];
     let minutes = 360;
     for (const cluster of model.clusters.values()) {
-      const state = [cluster.plane, cluster.generation, cluster.flux.generation, cluster.isApiServerDown];
+      const state = [
+        cluster.plane,
+        cluster.generation,
+        cluster.flux.generation,
+        cluster.isApiServerDown,
+        cluster.minutesUntilLabel,
+      ];
       if (state.some((part, index) => part !== this.#seen.get(cluster)?.[index])) this.interrupt();
       this.#seen.set(cluster, state);
       ends.push(cluster.resumesAt, cluster.cannotDrainUntil, cluster.noQuotaUntil, cluster.nodeFailsUntil);

@@ -1,7 +1,7 @@
 import { createRandom } from '../../../../support/random.ts';
 import { ADOPTION_EVENTS, generateAdoption } from './adoption.ts';
 import { CALENDAR_EVENTS, CALENDAR_WINDOWS, FOUR_WEEKS } from './calendar.ts';
-import { DEFAULT_TRAITS, KINDS, type Kind } from './cluster.ts';
+import { DEFAULT_TRAITS, KINDS, type Kind, type Traits } from './cluster.ts';
 import { DRIFT_EVENTS } from './drift.ts';
 import { endHistory } from './ending.ts';
 import { ETCD_EVENTS } from './etcd-events.ts';
@@ -13,12 +13,18 @@ import { Simulation, type Fleet, type Observers } from './simulation.ts';
 import { WAVE_EVENTS } from './wave-events.ts';
 import { DAY, WINDOW_EVENTS } from './windows.ts';
 
+/** The million seeds from this one have injected clusters. */
+export const FIRST_INJECTION_SEED = 1_000_000;
+
 /** The seed decides which subjects a history has. */
 function chooseSubjects(signedSeed: number) {
   const seed = Math.abs(signedSeed);
+  const hasInjection = Math.floor(signedSeed / FIRST_INJECTION_SEED) === 1;
   return {
-    /** Most clusters with a HelmRelease start without a policy, and are adopted. */
-    hasAdoption: signedSeed < 0,
+    /** Most clusters are injected. */
+    hasInjection,
+    /** Most clusters with a HelmRelease or injection start without a policy, and are adopted. */
+    hasAdoption: signedSeed < 0 || (hasInjection && (seed % 29) % 2 === 1),
     /** The history spans four weeks instead of three hours. */
     hasCalendar: seed % 10 === 2,
     hasWaveEvents: seed % 4 === 0,
@@ -48,10 +54,36 @@ function createDice(seed: number) {
   };
 }
 
-function generateFleet(
+function generateInjection(
   { chance, pick, upTo }: ReturnType<typeof createDice>,
+  { hasAdoption, hasEtcdEvents }: ReturnType<typeof chooseSubjects>,
+): Partial<Traits> {
+  const injection = pick([
+    'no HelmRelease',
+    'no HelmRelease',
+    'vendor HelmRelease',
+    'unrelated HelmRelease',
+  ] as const);
+  const isAdopted = hasAdoption && chance(0.85);
+  return {
+    injection,
+    kind: chance(hasEtcdEvents ? 0.7 : 0.25) ? 'single' : 'kubeadm',
+    hasClass: false,
+    hasKcm: false,
+    hasDependency: false,
+    hasTwoNodes: false,
+    hasOwnPolicy: chance(0.5),
+    ...(isAdopted && { adoption: 'one commit' }),
+    // A HelmRelease with the cluster's name is the target until the label arrives, so there the label must come first.
+    labelMinutes: isAdopted && injection === 'no HelmRelease' && chance(0.6) ? 2 + upTo(40) : 0,
+  };
+}
+
+function generateFleet(
+  dice: ReturnType<typeof createDice>,
   subjects: ReturnType<typeof chooseSubjects>,
 ): Fleet {
+  const { chance, pick, upTo } = dice;
   const namespaces = chance(0.5) ? ['a', 'b', 'c'] : ['a'];
   const defaults: Record<string, unknown> = { ...DEFAULT_TRAITS, policy: 'p', namespace: 'a' };
   const clusters = Array.from({ length: 6 }, (_, id) => {
@@ -79,7 +111,8 @@ function generateFleet(
       namespace: namespaces[id % namespaces.length],
       window: subjects.hasCalendar && chance(0.6) && pick(CALENDAR_WINDOWS),
     };
-    if (subjects.hasAdoption && !hasClass && !all.hasKcm && kind !== 'dark' && chance(0.85))
+    if (subjects.hasInjection && chance(0.8)) Object.assign(all, generateInjection(dice, subjects));
+    else if (subjects.hasAdoption && !hasClass && !all.hasKcm && kind !== 'dark' && chance(0.85))
       Object.assign(all, generateAdoption(chance));
     const own = Object.entries(all).filter(([key, value]) => value && value !== defaults[key]);
     return [`c${id}`, Object.fromEntries(own)] as const;

@@ -11,8 +11,10 @@ export class MemoryApi implements Transport {
   writesLeft = Infinity;
   /** All of the operator's writes, except for Events. */
   readonly writes: { path: string; body: unknown }[] = [];
-  /** Serves objects that are not stored in `objects`, and returns undefined for any other path. May throw. */
+  /** Serves the objects of the providers, and returns undefined for any other path. May throw. */
   read: (path: string, labelSelector: string) => JsonObject | undefined = () => undefined;
+  /** Mutates an object before it is stored. */
+  admit: (path: string, object: JsonObject) => JsonObject = (_, object) => object;
   /** Whether a write fails with 500, as it does while an admission webhook is down. */
   isWriteFailing: (path: string) => boolean = () => false;
   onChange: (path: string, object: JsonObject | undefined) => void = () => undefined;
@@ -28,7 +30,8 @@ export class MemoryApi implements Transport {
   }
 
   /** Stores an object, and increments its generation only if the spec has changed. */
-  put(path: string, object: JsonObject): JsonObject {
+  put(path: string, sent: JsonObject): JsonObject {
+    const object = this.admit(path, sent);
     this.#version += 1;
     const before = this.objects.get(path);
     // A report has no status subresource.
@@ -47,6 +50,13 @@ export class MemoryApi implements Transport {
   reveal(path: string): void {
     const object = this.objects.get(path);
     if (this.pending.delete(path) && object) this.put(path, object);
+  }
+
+  /** A control plane is stored without its status, which `read` adds. */
+  get(path: string, labelSelector: string): JsonObject | undefined {
+    if (this.pending.has(path) && this.objects.has(path)) return undefined;
+    const stored = path.includes('controlplanes/') ? undefined : this.objects.get(path);
+    return stored ?? this.read(path, labelSelector);
   }
 
   #find(path: string): JsonObject | undefined {
@@ -70,9 +80,10 @@ export class MemoryApi implements Transport {
         metadata: { resourceVersion: '1' },
         items: [this.#find(`${path}/${selected}`)].filter(Boolean),
       });
-    const found = this.objects.has(path)
-      ? this.#find(path)
-      : this.read(path, String(query?.labelSelector ?? ''));
+    const found =
+      method !== 'GET' && this.objects.has(path)
+        ? this.#find(path)
+        : this.get(path, String(query?.labelSelector ?? ''));
     if (method === 'GET') {
       if (found === undefined) throw new KubeError({ code: 'NotFound', message: path });
       return respond(found);
@@ -129,7 +140,7 @@ export class MemoryApi implements Transport {
 
   /** Only `policyRef` gets an owner, because no other manager applies anything here. */
   #apply(path: string, found: JsonObject, body: unknown): JsonObject {
-    if (!path.includes('/helmreleases/')) return mergePatch(found, body);
+    if (!path.includes('/helmreleases/')) return this.admit(path, mergePatch(found, body));
     const policyRef = at(body, 'spec', 'values', 'audit', 'policyRef');
     const fieldsV1 = { 'f:spec': { 'f:values': { 'f:audit': { 'f:policyRef': { 'f:hash': {} } } } } };
     const time = new Date(this.#now()).toISOString();
@@ -147,6 +158,12 @@ export class MemoryApi implements Transport {
   close(): void {
     // There is no connection to close.
   }
+}
+
+/** Evaluates a label selector that is empty or has the form `key=value`. */
+export function isSelected(object: JsonObject, selector = ''): boolean {
+  const [key = '', value] = selector.split('=');
+  return key === '' || at(object, 'metadata', 'labels', key) === value;
 }
 
 /** Returns the target after a JSON merge patch (RFC 7386). */

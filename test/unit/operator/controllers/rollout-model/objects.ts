@@ -12,8 +12,14 @@ import type { SimulatedCluster } from './cluster.ts';
 /** Builds the objects through which Flux and the providers report the state of a simulated cluster. */
 
 const PAUSED = { 'cluster.x-k8s.io/paused': '' };
+const UNINITIALIZED = {
+  conditions: [{ type: 'ControlPlaneInitialized', status: 'False', reason: 'NotInitialized' }],
+};
 
-export function buildFluxStatus({ flux, generation }: SimulatedCluster): JsonObject {
+export function buildFluxStatus({
+  flux,
+  generation,
+}: Pick<SimulatedCluster, 'flux' | 'generation'>): JsonObject {
   if (flux.generation === 0) return {};
   const condition = (type: string, status: string, reason: string, message = '') => {
     return { type, status, reason, message, observedGeneration: generation };
@@ -49,13 +55,15 @@ export function buildFluxStatus({ flux, generation }: SimulatedCluster): JsonObj
 export function buildCapiCluster(cluster: SimulatedCluster, isSilent: boolean): JsonObject | undefined {
   const { name, plane, traits } = cluster;
   if (traits.hasClass) return buildClassCluster(cluster, isSilent);
-  if (traits.kind === 'dark' || !cluster.isInstalled) return undefined;
-  const labels = cluster.hasFluxLabel ? { 'helm.toolkit.fluxcd.io/name': name } : {};
+  if (traits.kind === 'dark' || !(cluster.isInstalled || traits.injection)) return undefined;
+  const hasFluxLabel = traits.injection ? traits.injection === 'vendor HelmRelease' : cluster.hasFluxLabel;
+  const status = cluster.isInstalled ? buildClusterStatus(plane) : UNINITIALIZED;
+  const labels = hasFluxLabel ? { 'helm.toolkit.fluxcd.io/name': name } : {};
   return {
     apiVersion: 'cluster.x-k8s.io/v1beta2',
     metadata: { labels, annotations: plane.pause === 'cluster-annotation' ? PAUSED : null },
     spec: { controlPlaneRef: { kind: plane.kind, name }, paused: plane.pause === 'spec' },
-    status: isSilent || traits.kind === 'managed' ? {} : buildClusterStatus(plane),
+    status: isSilent || traits.kind === 'managed' ? {} : status,
   };
 }
 

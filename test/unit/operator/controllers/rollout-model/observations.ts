@@ -13,6 +13,7 @@ export function isVisible(model: RolloutModel, cluster: SimulatedCluster): boole
   return (
     model.isUp &&
     cluster.isObservable &&
+    cluster.isLabelled &&
     model.now > hiddenUntil &&
     !model.isOutOfReach(cluster) &&
     cluster.plane.pause === undefined

@@ -118,7 +118,7 @@ export class Simulation implements History {
     for (const cluster of model.clusters.values()) {
       if (model.findGuardedMachine(cluster)) this.#observers.onEtcdGuard?.();
       if (this.#observers.trace) this.#trace(cluster);
-      if (!cluster.traits.hasClass) continue;
+      if (!cluster.traits.hasClass && !(cluster.traits.injection && cluster.isLabelled)) continue;
       const { message, reason } = model.condition(cluster);
       // While a restore has yet to create the Cluster, nothing shows which target the cluster has.
       if (
@@ -126,12 +126,10 @@ export class Simulation implements History {
         (model.isBeingRestored(cluster) || !model.isUp || model.isOutOfReach(cluster))
       )
         continue;
+      // The advice for an injected cluster may name the operator's own chart.
+      const words = cluster.traits.injection ? /HelmRelease|Flux/ : /Helm|Flux|chart/;
       // A halt quotes the error of another cluster.
-      if (
-        /Helm|Flux|chart/.test(reason + message) &&
-        reason !== 'ChangeHalted' &&
-        !message.includes('is halted')
-      )
+      if (words.test(reason + message) && reason !== 'ChangeHalted' && !message.includes('is halted'))
         invariants.report('the condition of a Cluster mentions Flux', `${cluster.name}: ${message}`);
     }
   }

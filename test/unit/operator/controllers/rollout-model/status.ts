@@ -1,4 +1,4 @@
-import { at, getString } from '../../../../../src/api/json.ts';
+import { getString } from '../../../../../src/api/json.ts';
 import { listHalts } from '../../../../../src/cli/fleet/halt-state.ts';
 import { formatOverview } from '../../../../../src/cli/fleet/overview.ts';
 import { readFleet } from '../../../../../src/cli/fleet/read-fleet.ts';
@@ -6,10 +6,11 @@ import { selectClusters } from '../../../../../src/cli/fleet/selection.ts';
 import { buildForecastSettings, type Session } from '../../../../../src/cli/fleet/session.ts';
 import { KubeClient } from '../../../../../src/framework/kube/client.ts';
 import { KubeError } from '../../../../../src/framework/kube/errors.ts';
+import { isSelected } from './memory-api.ts';
 import type { RolloutModel } from './model.ts';
 
 const LISTED =
-  /\/(clusterdeployments|clusterauditpolicies|helmreleases|clusters|configmaps|controllerrevisions|clusterauditreports)$/;
+  /\/(clusterdeployments|clusterauditpolicies|helmreleases|clusters|kubeadmcontrolplanes|configmaps|controllerrevisions|clusterauditreports)$/;
 
 /** Returns what `status -A` prints for the model's objects. */
 export async function printStatus(model: RolloutModel, isOperatorDown = false): Promise<string> {
@@ -44,10 +45,10 @@ function read({ api, hasKcm }: RolloutModel, path: string, selector: string): un
   const served = ['clusterdeployments', 'clusterauditpolicies', ...(hasKcm ? ['managements'] : [])];
   if (/^\/apis\/[^/]+\/[^/]+$/.test(path)) return { resources: served.map((name) => ({ name })) };
   const [, plural] = LISTED.exec(path) ?? [];
-  if (plural === undefined) return api.objects.get(path) ?? api.read(path, selector);
+  if (plural === undefined) return api.get(path, selector);
   const items = [...api.objects]
     .filter(([key]) => !api.pending.has(key) && key.split('/').at(-2) === plural)
     .map(([, object]) => object)
-    .filter((object) => selector === '' || at(object, 'metadata', 'labels') !== undefined);
+    .filter((object) => isSelected(object, selector));
   return { metadata: { resourceVersion: '1' }, items };
 }
