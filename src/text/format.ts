@@ -109,8 +109,12 @@ function toThreeDigits(number: number): string {
 const MAX_LIST_ITEMS = 10;
 
 /** Joins items as `a, b and c`. A long list is truncated, and ends with the number of omitted items. */
-export function formatList(items: readonly string[], last: 'and' | 'or' = 'and'): string {
-  const shown = items.slice(0, MAX_LIST_ITEMS);
+export function formatList(
+  items: readonly string[],
+  last: 'and' | 'or' = 'and',
+  maxItems = MAX_LIST_ITEMS,
+): string {
+  const shown = items.slice(0, maxItems);
   const more = items.length - shown.length;
   // Intl.ListFormat would load its locale data at every start.
   const end = more > 0 ? `${more} more` : (shown.pop() ?? '');

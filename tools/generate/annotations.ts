@@ -115,7 +115,7 @@ const FOR_USERS: readonly Row[] = [
     ANNOTATION_ACCEPTED_GAPS,
     'ClusterAuditPolicy',
     'ids, separated by commas',
-    'Accepts [deliberate gaps](../gaps.md). Copy the value from the denial, or from `lint --fail-on denial`.',
+    'Accepts [deliberate gaps](../gaps.md). Copy the value from the denial, or from `lint --fail-on error,denial`.',
   ],
   [
     ANNOTATION_KUBERNETES_VERSION,

@@ -106,7 +106,7 @@ export function listRuleStages({ decisions }: PolicyAnalysis, rule: number, kind
   return decision ? listRecordedStages(decision, kind).filter((stage) => stage !== 'Panic') : [];
 }
 
-function recordsNothing(context: PolicyAnalysis): boolean {
+function recordsNoOrdinaryRequest(context: PolicyAnalysis): boolean {
   return context.rules.every(
     (_, index) =>
       listRuleStages(context, index, 'plain').length === 0 ||
@@ -138,7 +138,7 @@ export function analyzePolicy(policy: AuditPolicy, bounds?: WorkLimits): PolicyA
       const { rule, level } = decide(request);
       return { request, rule, level };
     },
-    recordsNothing: () => (isSilent ??= recordsNothing(analysis)),
+    recordsNoOrdinaryRequest: () => (isSilent ??= recordsNoOrdinaryRequest(analysis)),
   };
   return analysis;
 }

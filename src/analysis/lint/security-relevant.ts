@@ -68,7 +68,7 @@ export const SECURITY_RELEVANT: readonly RelevantRequests[] = [
   {
     recordedAs: 'changes',
     parts: {
-      'changes to webhooks or namespaces': {
+      'changes to cluster settings (such as webhooks or network policies)': {
         verbs: CHANGE_VERBS,
         resources: [
           { group: 'admissionregistration.k8s.io' },

@@ -144,3 +144,8 @@ export function withImpliedGroups(user: string, groups: readonly string[]): Requ
   ];
   return { user, groups: [...new Set([...groups, ...implied])] };
 }
+
+/** Reports whether a user name belongs to a program. In k3s, RKE2 and OpenShift, system:admin is a person. */
+export function isSystemAccount(user: string): boolean {
+  return user.startsWith('system:') && user !== 'system:admin';
+}

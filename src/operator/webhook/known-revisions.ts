@@ -1,6 +1,8 @@
 import type { ClusterStore } from '../controllers/cluster-store.ts';
 import type { RequestSummary } from './review.ts';
 
+type Requester = Pick<RequestSummary, 'name' | 'namespace'> & { user?: string | undefined };
+
 /** The revision that a request asks for. This is plain data, so it can be posted from a worker thread. */
 export interface RequestedRevision {
   sha256: string;
@@ -15,7 +17,7 @@ export interface RequestedRevision {
  */
 export function explainKnownRevision(
   cache: ClusterStore,
-  request: RequestSummary,
+  request: Requester,
   revision: RequestedRevision,
 ): string | undefined {
   if (isKcmCopy(cache, request, revision)) return 'is a copy that KCM distributes';
@@ -26,7 +28,7 @@ export function explainKnownRevision(
 /** KCM does not copy annotations. The source may be in a namespace that is not watched, so KCM's account is proof too. */
 function isKcmCopy(
   cache: ClusterStore,
-  { name, namespace, user }: RequestSummary,
+  { name, namespace, user }: Requester,
   revision: RequestedRevision,
 ): boolean {
   const { kcmNamespace, kcmPresent, policies } = cache;
@@ -38,11 +40,7 @@ function isKcmCopy(
 }
 
 /** A policy in KCM's namespace is delivered through its copies. Where the operator only observes, the reports hold the history. */
-function wasDelivered(
-  cache: ClusterStore,
-  { namespace }: RequestSummary,
-  { sha256 }: RequestedRevision,
-): boolean {
+function wasDelivered(cache: ClusterStore, { namespace }: Requester, { sha256 }: RequestedRevision): boolean {
   const isInScope = (object: { key: string }) =>
     object.key.startsWith(`${namespace}/`) || (cache.kcmPresent && namespace === cache.kcmNamespace);
   return (
@@ -57,11 +55,7 @@ function wasDelivered(
  * One commit reverts a policy in many namespaces, and some of them never had a cluster with that revision. The edit counts as a revert if
  * it is one for a policy of the same name elsewhere. A newer revision that another namespace merely received first does not count.
  */
-function isRevertOfSibling(
-  cache: ClusterStore,
-  { name }: RequestSummary,
-  revision: RequestedRevision,
-): boolean {
+function isRevertOfSibling(cache: ClusterStore, { name }: Requester, revision: RequestedRevision): boolean {
   const { previousSha256, sha256 } = revision;
   if (previousSha256 === undefined) return false;
   return cache.revisions.list().some((stored) => {

@@ -1,3 +1,4 @@
+import type { PolicyChange } from '../../analysis/lint/enforcement/verdict.ts';
 import { type Minimum, MINIMUM_KEYS, readMinimumKey } from '../../analysis/minimum/minimum.ts';
 import { checkMinimum, type Shortfall, describeShortfall } from '../../analysis/minimum/search.ts';
 import { MINIMUM_CONFIG_MAP } from '../../api/names.ts';
@@ -55,13 +56,21 @@ const MAX_REQUIREMENT_WARNINGS = 5;
 export function admitByMinimums(request: AdmissionRequest, minimums: Minimums): AdmissionResponse {
   if (isBeingDeleted(request.object) || !isSpecChange(request)) return allow();
   const policy = readValidPolicy(request.object);
-  if (policy === undefined) return allow();
+  return policy
+    ? compareWithMinimums({ policy, readBefore: () => readValidPolicy(request.oldObject) }, minimums)
+    : allow();
+}
+
+export function compareWithMinimums(
+  { policy, readBefore }: PolicyChange,
+  minimums: Minimums,
+): AdmissionResponse {
   const search = (minimum: Minimum | undefined, before?: AuditPolicy) =>
     minimum === undefined
       ? { shortfalls: [], isUndecided: false }
       : checkMinimum(minimum, policy, { bounds: SEARCH_BOUNDS, before });
   const enforced = search(minimums.refuse);
-  const before = enforced.shortfalls.length > 0 ? readValidPolicy(request.oldObject) : undefined;
+  const before = enforced.shortfalls.length > 0 ? readBefore?.() : undefined;
   const added = before === undefined ? enforced : search(minimums.refuse, before);
   const [first, ...others] = dedupeByReason(added.shortfalls);
   if (first !== undefined) {

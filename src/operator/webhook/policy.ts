@@ -1,4 +1,5 @@
 import { readAcceptedGaps } from '../../analysis/lint/enforcement/acceptance.ts';
+import type { Predecessor } from '../../analysis/lint/enforcement/verdict.ts';
 import { hasConditions } from '../../analysis/lint/decisions.ts';
 import type { Profile } from '../../analysis/lint/rule.ts';
 import { buildLintWarnings } from '../../analysis/lint/warnings.ts';
@@ -25,6 +26,7 @@ export interface PolicyInput {
   hasKcmSchema?: boolean;
   /** Omit to disable linting. */
   lint?: AdmissionLint | undefined;
+  predecessor?: Predecessor | undefined;
 }
 
 export interface PolicyResponse extends AdmissionResponse {
@@ -50,7 +52,12 @@ export function admitPolicy(request: AdmissionRequest, facts: PolicyInput): Poli
   const readBefore = () => (before ??= readClusterAuditPolicy(request.oldObject).content).accepted;
   const acceptedGaps = readAcceptedGaps(object);
   const verdict = admitByGaps(
-    { acceptedGaps, policy: accepted.policy, readBefore: () => readBefore()?.policy },
+    {
+      acceptedGaps,
+      policy: accepted.policy,
+      predecessor: facts.predecessor,
+      readBefore: () => readBefore()?.policy,
+    },
     facts.lint?.enforce === true ? facts.lint.profiles : undefined,
   );
   const pruned = facts.hasKcmSchema === true ? warnAboutDroppedFields(accepted) : [];

@@ -64,7 +64,9 @@ const SETTINGS: Readonly<Record<Key, { kind?: string; type?: 'label'; check: Che
   },
   [names.ANNOTATION_ACCEPTED_GAPS]: {
     kind: 'ClusterAuditPolicy',
-    check: expecting('a list of the ids that a denial prints', (value) => parseGapIds(value).every(isGapId)),
+    check: expecting('one string with the ids that a denial prints, separated by commas', (value) =>
+      parseGapIds(value).every(isGapId),
+    ),
   },
   [names.ANNOTATION_PROPAGATION]: {
     kind: 'ClusterAuditPolicy',

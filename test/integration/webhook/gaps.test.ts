@@ -4,7 +4,13 @@ import { runOn } from '../../support/cli.ts';
 import { eventually } from '../../support/eventually.ts';
 import { deploymentManifest, policyManifest, releaseManifest } from '../../support/fleet.ts';
 import { dig } from '../../support/json.ts';
-import { auditPolicies, clusterDeployments, helmReleases } from '../../support/kinds.ts';
+import {
+  auditPolicies,
+  clusterDeployments,
+  configMaps,
+  deployments,
+  helmReleases,
+} from '../../support/kinds.ts';
 import { type RunningOperator, startOperator } from '../../support/operator.ts';
 import { drop, EVERYTHING, MINIMUM } from '../../support/webhook-minimum.ts';
 import { type Replica, waitUntilTrusted, WebhookStage } from '../../support/webhook.ts';
@@ -85,6 +91,63 @@ test('undo restores a stored revision that records less, although its annotation
     `not enforced, because the policy restores the stored revision ${hash}`,
   );
   expect(code).toBe(0);
+});
+
+const dropIn = (...namespaces: string[]) => [{ level: 'None', namespaces }, EVERYTHING];
+
+test("a successor with its predecessor's id is denied with what is new", async () => {
+  const annotations = accept(dropIn('ci', 'dev'));
+  await create('v1', dropIn('ci', 'dev'), annotations);
+  const explain = async (rules: object[]) => dig((await create('v2', rules, annotations)).body, 'message');
+  await eventually(async () => expect(await explain(dropIn('ci'))).toMatch(/nothing more is lost .*"v1"/));
+  expect(await explain(dropIn('ci', 'dev', 'production'))).toMatch(
+    /"v1", rule 1 drops .*namespace=production/,
+  );
+});
+
+test("diff -f predicts the webhook's answer, in the same words", async () => {
+  const labels = { 'app.kubernetes.io/name': 'audit-policy-operator' };
+  const args = ['--webhook-bind-address=:9443', '--webhook-lint-enforce'];
+  const template = { metadata: { labels }, spec: { containers: [{ name: 'manager', image: 'a', args }] } };
+  const diff = (manifest: object) =>
+    runOn(stage.kubeconfig, ['diff', '-n', 'default', '-f', '-'], { stdin: JSON.stringify(manifest) });
+  expect((await diff(policyManifest('v2', dropIn('ci')))).err).toMatch(/if\swebhook.lint.enforce\sis\son/);
+  await stage.api.create(deployments('audit-policy-system'), {
+    metadata: { name: 'audit-policy-operator', labels },
+    spec: { selector: { matchLabels: labels }, template },
+  });
+  await stage.api.mergePatch(auditPolicies('default', 'undone'), {
+    spec: { policy: { rules: [EVERYTHING] } },
+  });
+
+  for (const [name, rules, annotations, isDenied] of [
+    ['undone', dropIn('ci'), {}, true],
+    ['undone', dropIn('ci'), accept(dropIn('ci')), false],
+    ['undone', dropIn(), {}, true],
+    ['undone', [drop('pods/attach'), EVERYTHING], {}, false],
+    ['v1', dropIn('ci'), {}, false],
+    ['v2', dropIn('ci'), accept(dropIn('ci', 'dev')), true],
+  ] as const) {
+    const manifest = policyManifest(name, rules, annotations);
+    const answer = await stage.api
+      .apply(auditPolicies('default', name), manifest, { fieldManager: 'test', force: true, dryRun: true })
+      .then(() => '', String);
+    const { out } = await diff(manifest);
+    const [, predicted] =
+      /will deny this change: (.*?) 1 policy: 1 rejected.* 0 would be updated/.exec(
+        out.replaceAll(/\s+/g, ' '),
+      ) ?? [];
+    expect([answer !== '', predicted !== undefined]).toEqual([isDenied, isDenied]);
+    expect(answer).toContain(predicted ?? '');
+  }
+
+  await stage.api.create(configMaps('audit-policy-system'), {
+    metadata: { name: 'audit-policy-minimum' },
+    data: { refuse: MINIMUM },
+  });
+  expect((await diff(policyManifest('undone', dropIn('ci'), accept(dropIn('ci'))))).out).toMatch(
+    /platform's\sminimum/,
+  );
 });
 
 test('the minimum denies a gap, whether or not it is accepted', async () => {

@@ -22,6 +22,8 @@ test.each<[string, string, RegExp, RegExp]>([
   ],
   ['a-list-reads-the-secret', '--resource secrets -n shop', /omar.*lena/s, /noor/],
   ['a-list-reads-the-secret', '--resource secrets --name db --no-related', /ida/, /omar|lena/],
+  ['a-reason-full-of-backslashes', '--failed --resource pods', /\(container "app" must not/, /\\/],
+  ['a-reason-full-of-backslashes', '--failed --resource secrets', /the name is taken/, /\(dry run\)$/m],
   ['who-scaled-it', '--resource deployments --name web --verb update,patch', /ida.*omar.*\/scale/s, /noor/],
   [
     'who-scaled-it',

@@ -71,3 +71,55 @@ test.each([
   expect(added.length).toBeGreaterThan(0);
   expect(admit({ rules: [...added, { level: 'Metadata' }] }).allowed).toBe(true);
 });
+
+test.each<[string, string, number, RegExp]>([
+  ['errors-pass-the-recommended-check/policy.yaml', 'lint --fail-on error,denial', 1, /AP008/],
+  ['errors-pass-the-recommended-check/policy.yaml', 'lint --fail-on denial', 0, /AP008/],
+  ['errors-pass-the-recommended-check/policy.yaml', 'lint --fail-on error,never', 2, /on its own/],
+  ['errors-pass-the-recommended-check/policy.yaml', 'lint --fail-on error,denied', 2, /Allowed choices/],
+  [
+    'errors-pass-the-recommended-check/accepted.yaml',
+    'lint --fail-on error,denial',
+    0,
+    /accepted id drops-de355360/,
+  ],
+  [
+    'a-denial-says-to-record-everything/policy.yaml',
+    'lint --profile allow-list --fail-on denial',
+    1,
+    /denied: .*Add get to the verbs of rule 2/,
+  ],
+  ['a-policy-that-no-webhook-sees/repo', 'lint --fail-on error,denial', 1, /check only the folders/],
+  ['accepted-in-common-annotations/ci', 'lint --fail-on denial', 1, /kubectl kustomize/],
+  ['ids-as-a-list/policy.yaml', 'validate', 1, /one string.*commas/],
+])('%s: %s exits with %d', async (path, command, code, advice) => {
+  const result = await run([...command.split(' '), `test/corpus/cases/policies/${path}`]);
+  expect(result.out + result.err).toMatch(advice);
+  expect(result.code).toBe(code);
+});
+
+test('lint says what an id accepts, and for whom', async () => {
+  const accepted = await accept('{level: None, users: [a, b], resources: [{resources: [secrets]}]}');
+  expect((await lint(accepted)).out).toMatch(
+    /accepted id drops-\w+: rule 1 \(line 9\) drops access to secrets.*users: \[a, b\]/,
+  );
+  expect(JSON.parse((await lint(accepted, '-o', 'json')).out)).toMatchObject({
+    policies: [
+      {
+        acceptedGaps: [
+          { id: readOffer(accepted), state: 'accepted', ruleIndex: 0, requests: ['access to secrets'] },
+        ],
+      },
+    ],
+  });
+});
+
+test('an id that has outlived its gap is reported, but is no finding', async () => {
+  const closed = LEAK.replace('Request', 'Metadata');
+  const [stale, clean] = [
+    await lint(manifest(closed, readOffer(await accept(LEAK)))),
+    await lint(manifest(closed)),
+  ];
+  expect(stale.out).toContain('unused id records-secrets-');
+  expect({ ...stale, out: stale.out.replace(/.*unused id.*\n/, '') }).toEqual(clean);
+});

@@ -22,10 +22,13 @@ export interface Operation {
   isHarmedBy: (decision: Decision) => boolean;
 }
 
-/** Lists the operations that a policy must record, most important first. */
+/** Lists the operations that a policy must record. Those that even programs perform come first, so that a gap's example is a likely request. */
 export function listRelevantOperations(): Operation[] {
+  const classes = SECURITY_RELEVANT.toSorted(
+    (a, b) => Number(!a.includesComponents) - Number(!b.includesComponents),
+  );
   return [
-    ...SECURITY_RELEVANT.flatMap((relevance) =>
+    ...classes.flatMap((relevance) =>
       Object.entries(relevance.parts).flatMap(([name, pattern]) =>
         expandPattern(pattern).map((operation) => ({ ...operation, name, relevance })),
       ),

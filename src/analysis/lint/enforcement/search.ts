@@ -5,14 +5,15 @@ import type { AuditPolicy, GroupResources, PolicyRule } from '../../../policy/ty
 import { analyzePolicy } from '../decisions.ts';
 import { type GapKind, type Profile, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
 import { listProtectedKinds } from '../rules/ap021-credentials.ts';
-import { findStreamGap } from '../rules/ap025-half-of-exec.ts';
+import { findStreamOmission } from '../rules/ap025-half-of-exec.ts';
 import { listIrrelevantAccounts, matchesOnlyReads } from '../security-relevant.ts';
-import { AUTHENTICATED, makeExampleUser } from '../../request-space/accounts.ts';
+import { AUTHENTICATED, isSystemAccount, makeExampleUser } from '../../request-space/accounts.ts';
 import type { RequestPattern } from '../../request-space/request-condition.ts';
 import { type Answer, findFirst, Solver, type WorkLimits } from '../../request-space/solver.ts';
 import type { Witness } from '../../request-space/space.ts';
 import { type Branch, type Branches, compileBranches, mayOverlap } from './branches.ts';
 import { EXAMPLE_REQUEST, recordsNothing } from './contradiction.ts';
+import { findMissingVerbs, type MissingVerbs } from './missing-verbs.ts';
 import { listExposingOperations, listRelevantOperations, type Operation } from './operations.ts';
 
 /** The harm that one rule does, with one affected request. */
@@ -23,6 +24,7 @@ export interface Gap extends Witness {
   id: string;
   /** The classes of requests, or the kind of credential. */
   names: readonly string[];
+  missingVerbs?: MissingVerbs | undefined;
 }
 
 export interface GapOptions {
@@ -74,7 +76,11 @@ export function findGaps(policy: AuditPolicy, options: GapOptions = {}): GapResu
 
 /** An allow-list may drop anything, except one of the two verbs of a stream that it records (AP025). */
 function listMissedStreams(policy: AuditPolicy): Operation[] {
-  const missed = findStreamGap({ ...analyzePolicy(policy), isAllowList: true, undecided: () => undefined });
+  const missed = findStreamOmission({
+    ...analyzePolicy(policy),
+    isAllowList: true,
+    undecided: () => undefined,
+  });
   return listRelevantOperations().filter(
     ({ request }) => request.verb === missed?.lost && missed.streams.includes(joinResource(request)),
   );
@@ -130,6 +136,15 @@ class GapSearch {
         rule,
         level: this.#rules[rule]?.level ?? 'None',
         request,
+        missingVerbs:
+          kind === 'dropped'
+            ? findMissingVerbs(
+                this.#rules,
+                rule,
+                [...examples.values()],
+                ofRule.map(({ operation }) => operation),
+              )
+            : undefined,
       };
     });
   }
@@ -197,7 +212,7 @@ function listExcused(rule: PolicyRule, { relevance }: Operation, isStandard: boo
   if (relevance === undefined) return [];
   const irrelevant = listIrrelevantAccounts(rule, relevance);
   if (!matchesOnlyReads(rule) || (isStandard && relevance.isRequired)) return irrelevant;
-  const users = rule.users?.filter((user) => user.startsWith('system:'));
+  const users = rule.users?.filter(isSystemAccount);
   const userGroups = rule.userGroups?.filter(
     (group) => group !== 'system:serviceaccounts' && makeExampleUser(group, '') !== undefined,
   );

@@ -4,7 +4,7 @@ import { narrowPattern } from '../../request-space/narrow.ts';
 import type { Witness } from '../../request-space/space.ts';
 import { findWitness } from '../decisions.ts';
 import { appendItems } from '../fix.ts';
-import { type Gap, findGap, listLaterExamples } from '../gaps.ts';
+import { type Omission, findOmission, listLaterExamples } from '../omissions.ts';
 import { toMatchable } from '../matchable.ts';
 import {
   type LintContext,
@@ -29,7 +29,7 @@ export const rule: LintRule = {
   gapKind: 'dropped',
   docs: {
     title: 'kubectl exec is recorded for only one of its verbs',
-    why: 'Since Kubernetes 1.31, `kubectl exec`, `attach`, `cp` and `port-forward` send a `get`. Older versions send a `create`. A rule with only one of these verbs misses the requests that use the other. If the rule does not list these subresources, the gap is reported here only under the `allow-list` profile, and as AP050 otherwise.',
+    why: 'Since Kubernetes 1.31, `kubectl exec`, `attach`, `cp` and `port-forward` send a `get`. Older versions send a `create`. A rule with only one of these verbs misses the requests that use the other. If the rule does not list these subresources, the omission is reported here only under the `allow-list` profile, and as AP050 otherwise.',
     fix: 'Record `pods/exec`, `pods/attach` and `pods/portforward` in a rule without verbs.',
     bad: `rules:
 - level: Metadata
@@ -43,7 +43,7 @@ export const rule: LintRule = {
 - level: None`,
   },
   check: (context) => {
-    const streamGap = findStreamGap(context);
+    const streamGap = findStreamOmission(context);
     if (streamGap === undefined) return [];
     const { rule, taken, lost, witness } = streamGap;
     const isRequired = STRICT_PROFILES.some((profile) => context.profiles.has(profile));
@@ -60,7 +60,7 @@ export const rule: LintRule = {
   },
 };
 
-interface StreamGap extends Gap {
+interface StreamOmission extends Omission {
   taken: string;
   lost: string;
   /** The streaming subresources that the rule matches. */
@@ -71,7 +71,7 @@ interface StreamGap extends Gap {
 /** Suggests adding the missing verb only if the rule matches just streaming subresources. A broader rule could start logging all reads. */
 function buildAdvice(
   { rules, formatRule }: LintContext,
-  { rule, lost, pattern, witness }: StreamGap,
+  { rule, lost, pattern, witness }: StreamOmission,
 ): Pick<RawFinding, 'hint' | 'fix'> {
   const policyRule = rules[rule] ?? { level: 'None' };
   const { verbs = [], omitStages } = policyRule;
@@ -100,9 +100,9 @@ function buildAdvice(
  * the whole cluster, only rules that list the streaming subresources explicitly are considered. In other cases, the problem is the rule
  * that drops the requests.
  */
-export function findStreamGap(
+export function findStreamOmission(
   context: SearchContext & Pick<LintContext, 'isAllowList'>,
-): StreamGap | undefined {
+): StreamOmission | undefined {
   const { isAllowList } = context;
   for (const [rule, { level, verbs = [], resources = [] }] of context.rules.entries()) {
     const [taken, lost] = verbs.includes('create') ? ['create', 'get'] : ['get', 'create'];
@@ -113,14 +113,14 @@ export function findStreamGap(
     const all = matchRequests([{ resources: streams }], [taken]);
     if (findWitness(context, rule, all, SYSTEM_COMPONENTS) === undefined) continue;
     const own = narrowPattern({ resources }, all)?.resources ?? [];
-    const gap = findGap(context, rule, { resources: own, verbs: [lost] }, SYSTEM_COMPONENTS);
-    if (gap === undefined || gap.examples.some((example) => example.level !== 'None')) continue;
+    const omission = findOmission(context, rule, { resources: own, verbs: [lost] }, SYSTEM_COMPONENTS);
+    if (omission === undefined || omission.examples.some((example) => example.level !== 'None')) continue;
     // If an earlier rule lists resources, assume that it drops these requests on purpose.
     const isAccidental = (example: Witness) => isAllowList && !context.rules[example.rule]?.resources?.length;
-    const witness = gap.examples.find(
-      (example) => isAccidental(example) || listLaterExamples(gap).includes(example),
+    const witness = omission.examples.find(
+      (example) => isAccidental(example) || listLaterExamples(omission).includes(example),
     );
-    if (witness !== undefined) return { ...gap, taken, lost, streams, witness };
+    if (witness !== undefined) return { ...omission, taken, lost, streams, witness };
   }
   return undefined;
 }

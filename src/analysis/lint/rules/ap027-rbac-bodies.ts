@@ -1,7 +1,7 @@
 import { replaceAt } from '../../../policy/change.ts';
 import { AUTHENTICATED } from '../../request-space/accounts.ts';
 import { findWitness } from '../decisions.ts';
-import { insertRecordingRule } from '../gaps.ts';
+import { insertRecordingRule } from '../omissions.ts';
 import { type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
 import { RBAC_OBJECTS, buildRbacRule, matchRequests, SYSTEM_COMPONENTS } from '../sensitive.ts';
 
@@ -29,7 +29,7 @@ rules:
 - level: Metadata`,
   },
   check: (context) => {
-    if (context.recordsNothing()) return [];
+    if (context.recordsNoOrdinaryRequest()) return [];
     return context.rules.flatMap(({ level }, index) => {
       const witness =
         level === 'Metadata' ? findWitness(context, index, GRANTS, SYSTEM_COMPONENTS) : undefined;

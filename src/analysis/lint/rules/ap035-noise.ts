@@ -39,7 +39,7 @@ export const rule: LintRule = {
 - level: Metadata`,
   },
   check: (context) => {
-    if (context.recordsNothing()) return [];
+    if (context.recordsNoOrdinaryRequest()) return [];
     const recorded = NOISE.map(([name, request]) => ({ name, witness: context.decide(request) }))
       .filter(({ witness }) => witness.level !== 'None')
       .sort((a, b) => a.witness.rule - b.witness.rule);

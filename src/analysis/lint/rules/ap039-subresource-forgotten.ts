@@ -2,7 +2,7 @@ import { KNOWN_RESOURCES, type KnownResource, joinResource } from '../../../poli
 import type { GroupResources } from '../../../policy/types.ts';
 import { formatList } from '../../../text/format.ts';
 import { appendItems } from '../fix.ts';
-import { suggestGapFix, findGap, listLaterExamples } from '../gaps.ts';
+import { suggestOmissionFix, findOmission, listLaterExamples } from '../omissions.ts';
 import { type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
 import { recordsBodies } from '../sensitive.ts';
 
@@ -43,12 +43,12 @@ export const rule: LintRule = {
       }));
       const missing = added.filter((entry) => entry.resources.length > 0);
       if (!recordsBodies(level) || changing.length === 0 || missing.length === 0) return [];
-      const gap = findGap(context, index, { resources: missing, verbs: changing });
+      const omission = findOmission(context, index, { resources: missing, verbs: changing });
       // AP050 reports requests that are not logged at all.
-      const witness = gap && listLaterExamples(gap).find((example) => example.level === 'Metadata');
-      if (gap === undefined || witness === undefined) return [];
+      const witness = omission && listLaterExamples(omission).find((example) => example.level === 'Metadata');
+      if (omission === undefined || witness === undefined) return [];
       // The extended rule would also match reads of these subresources.
-      const { examples = [] } = findGap(context, index, { resources: missing }) ?? {};
+      const { examples = [] } = findOmission(context, index, { resources: missing }) ?? {};
       const name = formatList([...new Set(missing.flatMap((entry) => entry.resources))]);
       const changes = added.flatMap((entry, i) =>
         entry.resources.length === 0
@@ -66,7 +66,7 @@ export const rule: LintRule = {
             names.map((_, i) => ['rules', index, 'resources', entry, 'resources', i]),
           ),
           message: `changes through ${name} are recorded without a body, by ${context.formatRule(witness.rule)}`,
-          ...suggestGapFix(context, { ...gap, examples }, witness, {
+          ...suggestOmissionFix(context, { ...omission, examples }, witness, {
             name,
             hint: `add ${name} to this rule`,
             changes,

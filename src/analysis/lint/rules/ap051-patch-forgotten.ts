@@ -1,7 +1,7 @@
 import type { PolicyRule } from '../../../policy/types.ts';
 import { WITHOUT_BODIES } from '../../recorded-bodies.ts';
 import { appendItems } from '../fix.ts';
-import { suggestGapFix, findGap, listLaterExamples } from '../gaps.ts';
+import { suggestOmissionFix, findOmission, listLaterExamples } from '../omissions.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
 import { recordsBodies } from '../sensitive.ts';
 import { listProtectedKinds } from './ap021-credentials.ts';
@@ -32,14 +32,15 @@ export const rule: LintRule = {
       if (!verbs.includes('update') || verbs.includes('patch') || isForApprovals(policyRule)) return [];
       // Ignore requests that have no body or whose body contains credentials. It is fine for a later rule to log those at Metadata.
       const credentials = listProtectedKinds(context).map(({ resources }) => ({ resources: [...resources] }));
-      const gap = findGap(
+      const omission = findOmission(
         context,
         index,
         { verbs: ['patch'] },
         recordsBodies(policyRule.level) ? [...credentials, ...WITHOUT_BODIES] : [],
       );
-      const witness = gap && listLaterExamples(gap).find(({ level }) => recordsLess(level, policyRule.level));
-      if (gap === undefined || witness === undefined) return [];
+      const witness =
+        omission && listLaterExamples(omission).find(({ level }) => recordsLess(level, policyRule.level));
+      if (omission === undefined || witness === undefined) return [];
       const at = ['rules', index, 'verbs'];
       const advice = {
         name: 'patch',
@@ -51,7 +52,7 @@ export const rule: LintRule = {
           at,
           part: 'key' as const,
           message: 'kubectl apply and edit send patch, which this rule does not match',
-          ...suggestGapFix(context, gap, witness, advice),
+          ...suggestOmissionFix(context, omission, witness, advice),
         },
       ];
     }),

@@ -1,7 +1,7 @@
 import { isVerbSupported } from '../../../policy/kubernetes-api.ts';
 import type { GroupResources } from '../../../policy/types.ts';
 import { appendItems } from '../fix.ts';
-import { suggestGapFix, findGap, listLaterExamples } from '../gaps.ts';
+import { suggestOmissionFix, findOmission, listLaterExamples } from '../omissions.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
 
 const VERB = 'deletecollection';
@@ -31,9 +31,9 @@ export const rule: LintRule = {
       if (!verbs.includes('delete') || verbs.includes(VERB)) return [];
       const collections = resources.flatMap(selectCollections);
       if (resources.length > 0 && collections.length === 0) return [];
-      const gap = findGap(context, index, { resources: collections, verbs: [VERB] });
-      const witness = gap && listLaterExamples(gap).find(({ level }) => level === 'None');
-      if (gap === undefined || witness?.request.subresource !== '') return [];
+      const omission = findOmission(context, index, { resources: collections, verbs: [VERB] });
+      const witness = omission && listLaterExamples(omission).find(({ level }) => level === 'None');
+      if (omission === undefined || witness?.request.subresource !== '') return [];
       const at = ['rules', index, 'verbs'];
       const advice = {
         name: VERB,
@@ -45,7 +45,7 @@ export const rule: LintRule = {
           at,
           part: 'key' as const,
           message: `a request that deletes all ${witness.request.resource} at once has the verb ${VERB}, which no rule records`,
-          ...suggestGapFix(context, gap, witness, advice),
+          ...suggestOmissionFix(context, omission, witness, advice),
         },
       ];
     }),

@@ -2,6 +2,7 @@ import { DEFAULT_KCM_NAMESPACE } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { admitByGaps } from '../../../operator/webhook/gaps.ts';
+import { isSeenByWebhook } from '../../fleet/admission.ts';
 import { warnAboutGaps } from '../../fleet/gap-warnings.ts';
 import type { OperatorDeployment } from '../../fleet/operator-deployment.ts';
 import { listStoredPolicies, type StoredPolicy } from '../../fleet/stored-policies.ts';
@@ -74,10 +75,6 @@ function checkRebuild(
   });
 }
 
-function isSeenByWebhook(name: string, { namespace, watchedNamespaces }: OperatorDeployment): boolean {
-  return name !== namespace && (watchedNamespaces.length === 0 || watchedNamespaces.includes(name));
-}
-
 function explainDenial(
   { acceptedGaps, content }: StoredPolicy,
   { enforcedProfiles }: OperatorDeployment,
@@ -85,6 +82,6 @@ function explainDenial(
   const policy = content.accepted?.policy;
   if (policy === undefined)
     return 'the policy is invalid. Run "kubectl audit-policy validate" on its manifest';
-  const response = admitByGaps({ acceptedGaps, policy, readBefore: () => undefined }, enforcedProfiles);
+  const response = admitByGaps({ acceptedGaps, policy }, enforcedProfiles);
   return response.allowed ? undefined : response.message;
 }

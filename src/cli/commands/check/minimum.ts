@@ -1,11 +1,8 @@
 import { MINIMUM_KEYS } from '../../../analysis/minimum/minimum.ts';
-import { at, isObject } from '../../../api/json.ts';
-import { CONFIG_MAPS } from '../../../api/kinds.ts';
-import { MINIMUM_CONFIG_MAP } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { count } from '../../../text/format.ts';
-import { readMinimums } from '../../../operator/webhook/minimum.ts';
+import { fetchMinimums } from '../../fleet/admission.ts';
 import { ok, reportSkipped, warn, type Finding } from './finding.ts';
 
 /**
@@ -14,8 +11,7 @@ import { ok, reportSkipped, warn, type Finding } from './finding.ts';
  */
 export async function checkMinimum(client: KubeClient, namespace: string): Promise<Finding[]> {
   try {
-    const data = at(await client.get(CONFIG_MAPS, { namespace, name: MINIMUM_CONFIG_MAP }), 'data');
-    const minimums = readMinimums(isObject(data) ? (data as Record<string, string>) : {});
+    const minimums = await fetchMinimums(client, namespace);
     const usable = MINIMUM_KEYS.flatMap((key) => {
       const rules = minimums[key]?.reasons.length;
       return rules === undefined
@@ -24,7 +20,6 @@ export async function checkMinimum(client: KubeClient, namespace: string): Promi
     });
     return [...usable, ...minimums.problems.map((problem) => warn('minimum', problem))];
   } catch (error) {
-    if (isKubeError(error, 'NotFound')) return [];
     if (!isKubeError(error, 'Forbidden')) throw error;
     return [reportSkipped('minimum', 'minimum', error.message)];
   }

@@ -1,10 +1,13 @@
 import { findContradiction } from '../../../analysis/lint/enforcement/contradiction.ts';
-import { describeGap, mergeByRule } from '../../../analysis/lint/enforcement/describe.ts';
+import {
+  describeWithExample,
+  mergeByRule,
+  summarizeOthers,
+} from '../../../analysis/lint/enforcement/describe.ts';
 import { findGaps, type GapResult } from '../../../analysis/lint/enforcement/search.ts';
-import { describeRequest } from '../../../analysis/request-space/describe.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
 import type { AuditPolicy } from '../../../policy/types.ts';
-import { count, formatRule } from '../../../text/format.ts';
+import { formatRule } from '../../../text/format.ts';
 
 const MAX_SHOWN_RULES = 10;
 
@@ -27,17 +30,12 @@ export function formatGaps(
 ): string[] {
   if (gaps[0]?.kind === 'nothing')
     return [`the policy records nothing: ${findContradiction(policy) ?? 'every rule has level None'}`];
-  const lines = mergeByRule(gaps)
-    .filter(({ kind }) => kind === 'dropped' || leaks.length === 0)
-    .map(
-      (gap) =>
-        `${describeGap(gap, (rule) => formatRule(rule, findLine(rule)))} (for example, ${describeRequest(gap.request)})`,
-    );
-  const more = lines.splice(MAX_SHOWN_RULES).length;
+  const shown = mergeByRule(gaps).filter(({ kind }) => kind === 'dropped' || leaks.length === 0);
+  const others = shown.splice(MAX_SHOWN_RULES);
   return [
     ...leaks,
-    ...lines,
-    ...(more > 0 ? [`there are gaps in ${count(more, 'more rule')}`] : []),
+    ...shown.map((gap) => describeWithExample(gap, (rule) => formatRule(rule, findLine(rule)))),
+    ...(others.length > 0 ? [summarizeOthers(others)] : []),
     ...(isUndecided
       ? [
           'the policy is too large to rule out that it drops security-relevant requests or records credentials',

@@ -1,29 +1,60 @@
-import { formatAcceptance, selectUnaccepted } from '../../../analysis/lint/enforcement/acceptance.ts';
-import { findContradiction } from '../../../analysis/lint/enforcement/contradiction.ts';
-import { explainGaps } from '../../../analysis/lint/enforcement/describe.ts';
-import { findGaps } from '../../../analysis/lint/enforcement/search.ts';
+import { formatAcceptance } from '../../../analysis/lint/enforcement/acceptance.ts';
+import type { Gap } from '../../../analysis/lint/enforcement/search.ts';
+import { judgePolicy, type Verdict } from '../../../analysis/lint/enforcement/verdict.ts';
 import { findRule } from '../../../analysis/lint/registry.ts';
 import type { Profile } from '../../../analysis/lint/rule.ts';
 import { formatRule } from '../../../text/format.ts';
 import type { LintedPolicy } from '../../input/linted-policy.ts';
-import { findRuleLine } from '../../input/policies.ts';
+import { findRuleLine, type CheckedPolicy } from '../../input/policies.ts';
+import type { Io } from '../../io.ts';
+import { printableLine } from '../../output/terminal.ts';
 
-/** Explains why a webhook with `webhook.lint.enforce` would deny this policy as a new one. Comments do not reach that webhook. */
-export function explainDenial(
-  { policy, findings }: LintedPolicy,
-  profiles: readonly Profile[] | undefined,
-): string | undefined {
+const KUSTOMIZE_NOTE =
+  'note: lint does not apply commonAnnotations. If you set the annotation there, check the output of "kubectl kustomize" instead.\n';
+
+/** Prints what a webhook with `webhook.lint.enforce` would say to each policy as a new one. Returns whether it would deny any. */
+export function reportDenials(
+  linted: readonly LintedPolicy[],
+  profiles: readonly Profile[],
+  io: Io,
+): boolean {
+  const results = linted.map((each) => ({ policy: each.policy, ...judge(each, profiles) }));
+  for (const result of results) {
+    const text = result.isDenied
+      ? `denied: ${result.message}${offerAcceptance(result.policy, result.acceptable)}`
+      : result.warning && `warning: ${result.warning}`;
+    if (text) io.err(`${result.policy.title}: ${printableLine(text)}\n`);
+  }
+  const denied = results.filter((result) => result.isDenied);
+  if (
+    denied.some(
+      ({ acceptable, policy }) => acceptable && policy.name && (policy.patchedBy ?? !policy.source.isNamed),
+    )
+  )
+    io.err(KUSTOMIZE_NOTE);
+  return denied.length > 0;
+}
+
+function judge({ findings, policy }: LintedPolicy, profiles: readonly Profile[]): Verdict {
   const { accepted, acceptedGaps, isMinimum } = policy;
-  if (accepted === undefined) return 'the policy is invalid. Correct its errors.';
-  if (isMinimum) return undefined;
+  if (accepted === undefined)
+    return { isDenied: true, message: 'the policy is invalid. Correct its errors.' };
+  if (isMinimum) return { isDenied: false };
   if (findings.some((finding) => findRule(finding)?.isMandatory && finding.severity === 'error'))
-    return 'the policy records less than the minimum. Add the rules that the minimum requires.';
-  const contradiction = findContradiction(accepted.policy);
-  if (contradiction !== undefined) return `the policy records nothing: ${contradiction}.`;
-  const { gaps, isUndecided } = findGaps(accepted.policy, { profiles });
-  const unaccepted = selectUnaccepted(gaps, acceptedGaps);
-  if (unaccepted.length === 0)
-    return isUndecided ? 'the policy is too large to check. Merge or remove rules.' : undefined;
-  const explanation = explainGaps(unaccepted, (rule) => formatRule(rule, findRuleLine(policy, rule)));
-  return `${explanation} If this is deliberate, set this annotation on the ClusterAuditPolicy: ${formatAcceptance(gaps)}`;
+    return {
+      isDenied: true,
+      message: 'the policy records less than the minimum. Add the rules that the minimum requires.',
+    };
+  return judgePolicy({ acceptedGaps, policy: accepted.policy }, profiles, (rule) =>
+    formatRule(rule, findRuleLine(policy, rule)),
+  );
+}
+
+function offerAcceptance({ name }: CheckedPolicy, gaps: readonly Gap[] | undefined): string {
+  if (gaps === undefined) return '';
+  const advice =
+    name === undefined
+      ? 'This is a plain policy, which no webhook sees and which takes no annotation, so check only the folders of your ClusterAuditPolicies. If you convert it and the gap is deliberate, set'
+      : 'If this is deliberate, set this annotation on the ClusterAuditPolicy';
+  return ` ${advice}: ${formatAcceptance(gaps)}`;
 }

@@ -1,4 +1,4 @@
-import { ANONYMOUS } from '../../../analysis/request-space/accounts.ts';
+import { ANONYMOUS, isSystemAccount } from '../../../analysis/request-space/accounts.ts';
 import { NO_USER_LABEL } from '../../../analysis/request-space/describe.ts';
 import type { EventKind } from './recorded-event.ts';
 import type { Requester } from './result.ts';
@@ -25,8 +25,7 @@ export function classifyUser(user: string | null): { who: string; requester: Req
   if (user === ANONYMOUS) return { who: user, requester: 'unauthenticated' };
   if (user.startsWith(NODE_PREFIX)) return { who: 'system:nodes', requester: 'node' };
   if (user.startsWith('system:serviceaccount:')) return { who: user, requester: 'workload' };
-  // In k3s and OpenShift, system:admin is a human administrator.
-  return /^system:(?!admin$)/.test(user) || PROVIDER_ACCOUNT.test(user)
+  return isSystemAccount(user) || PROVIDER_ACCOUNT.test(user)
     ? { who: user, requester: 'control-plane' }
     : { who: user, requester: 'person' };
 }

@@ -150,3 +150,31 @@ describe('with enforcement', () => {
     );
   });
 });
+
+describe('what a denial says', () => {
+  test('silencing an application names every lost class, and its Secrets first', () => {
+    const { message } = admit(first({ ...NONE, users: ['system:serviceaccount:cert-manager:cert-manager'] }));
+    expect(message).toMatch(
+      /^rule 1 drops access to secrets, .*RBAC.* and changes to workloads \(for example, .* secrets/,
+    );
+    expect(message).not.toContain('more');
+  });
+
+  test('the rules that are only counted still have their losses named', () => {
+    const rules = ['pods/exec', 'pods/attach', 'pods/portforward', 'nodes/proxy'].map((name) => drop(name));
+    expect(admit(first(...rules)).message).toContain('1 more rule, dropping requests through the API proxy');
+  });
+
+  test.each([
+    ['verbs', only(record('secrets', { verbs: ['get'] })), /Add list, watch, .* to the verbs of rule 1/],
+    ['a resource', only(record('pods')), /Add a rule that records these requests\./],
+  ])('an allow-list that loses %s is not told to record everything', (_, policy, advice) => {
+    expect(admit(policy, { before: only(record('secrets')) }).message).toMatch(advice);
+  });
+});
+
+test('dropping the reads of system:admin is a gap, but a stored policy that does so stays editable', () => {
+  const rule = { ...NONE, users: ['system:admin'], verbs: READS };
+  expect(admit(first(rule), { before: first() }).allowed).toBe(false);
+  expect(admit(first(drop('events'), rule), { before: first(rule) }).allowed).toBe(true);
+});

@@ -17,7 +17,7 @@ const NOISE: readonly RequestPattern[] = [
 ];
 
 /** The requests that a rule misses because it does not list a verb or a subresource. */
-export interface Gap {
+export interface Omission {
   rule: number;
   pattern: RequestPattern;
   /** One example request for each rule that currently handles some of these requests, in rule order. */
@@ -25,12 +25,12 @@ export interface Gap {
 }
 
 /** Replaces a rule's verbs or resources with `overrides`, then checks how the current policy handles the resulting requests. */
-export function findGap(
+export function findOmission(
   context: SearchContext,
   rule: number,
   overrides: Pick<RequestPattern, 'verbs' | 'resources'>,
   except: readonly RequestPattern[] = [],
-): Gap | undefined {
+): Omission | undefined {
   const policyRule = context.rules[rule];
   if (policyRule === undefined || policyRule.level === 'None' || policyRule.nonResourceURLs?.length)
     return undefined;
@@ -45,7 +45,7 @@ export function findGap(
 }
 
 /** Returns the examples that currently fall through to a later rule or match no rule. Extending this rule would capture them. */
-export function listLaterExamples({ rule, examples }: Gap): Witness[] {
+export function listLaterExamples({ rule, examples }: Omission): Witness[] {
   return examples.filter((example) => example.rule < 0 || example.rule > rule);
 }
 
@@ -53,16 +53,16 @@ export function listLaterExamples({ rule, examples }: Gap): Witness[] {
  * Recommends extending the rule, unless that would log some requests in less detail than a later rule does. In that case, recommends
  * inserting a new rule before the one that handles the example. `name` is how the hint refers to the requests.
  */
-export function suggestGapFix(
+export function suggestOmissionFix(
   { rules, formatRule }: LintContext,
-  gap: Gap,
+  omission: Omission,
   witness: Witness,
   { name, hint, changes }: { name: string; hint: string; changes: readonly Change[] },
 ): Pick<RawFinding, 'witness' | 'hint' | 'fix'> {
-  const { level = 'None', omitManagedFields } = rules[gap.rule] ?? {};
-  if (listLaterExamples(gap).every((example) => levelRank(example.level) <= levelRank(level)))
+  const { level = 'None', omitManagedFields } = rules[omission.rule] ?? {};
+  if (listLaterExamples(omission).every((example) => levelRank(example.level) <= levelRank(level)))
     return { witness, hint, fix: { changes } };
-  const rule = { level, ...gap.pattern, ...(omitManagedFields !== undefined && { omitManagedFields }) };
+  const rule = { level, ...omission.pattern, ...(omitManagedFields !== undefined && { omitManagedFields }) };
   return {
     witness,
     hint: `record ${name} at ${level} in a rule ${witness.rule < 0 ? 'at the end' : `before ${formatRule(witness.rule)}`}`,
@@ -79,7 +79,7 @@ export function suggestGapFix(
 
 /**
  * Inserts a rule that logs requests before the rule at `index`. The new rule normally does not inherit the existing rule's verbs, because
- * that would leave another gap. It inherits them only if a later rule lists some of the same resources or logs their bodies.
+ * that would leave another omission. It inherits them only if a later rule lists some of the same resources or logs their bodies.
  */
 export function insertRecordingRule(
   context: LintContext,

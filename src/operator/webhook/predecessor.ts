@@ -1,0 +1,23 @@
+import { parseGapIds } from '../../analysis/lint/enforcement/acceptance.ts';
+import type { Predecessor } from '../../analysis/lint/enforcement/verdict.ts';
+import type { ClusterStore } from '../controllers/cluster-store.ts';
+
+/**
+ * With KCM, an edit is a new policy that starts as a copy, including the annotation. Finds the newest stored policy in the namespace that has
+ * one of these ids. Other namespaces must not count, because the denial names that policy.
+ */
+export function findPredecessor(
+  { policies }: ClusterStore,
+  namespace: string,
+  ids: readonly string[],
+): Predecessor | undefined {
+  const carried = new Set(ids);
+  const [newest] = policies
+    .byIndex('namespace', namespace)
+    .filter(
+      ({ content, gapAnnotation }) =>
+        content.accepted && parseGapIds(gapAnnotation).some((id) => carried.has(id)),
+    )
+    .sort((a, b) => (b.createdMs ?? 0) - (a.createdMs ?? 0));
+  return newest?.content.accepted && { name: newest.name, policy: newest.content.accepted.policy };
+}
