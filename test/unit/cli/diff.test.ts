@@ -40,7 +40,7 @@ test('diff prints the edits, example requests and a summary, and exits with 1 wh
     code: 1,
     err: '',
     out: `${OLD} (revision 7b1baf20) → ${NEW} (revision 5eedc836)
-no rule records kubectl exec, kubectl attach, kubectl port-forward and more (for example, user=jane verb=get pods/exec namespace=default name=example)
+no rule records new ServiceAccount tokens, kubectl exec, kubectl attach, kubectl port-forward, changes to RBAC, debug containers, requests through the API proxy, changes to cluster settings (such as webhooks or network policies), changes to workloads, failed logins (401) and anonymous requests (for example, user=jane verb=create serviceaccounts/token namespace=default name=example)
 edits:
   policy   omitStages +RequestReceived
   removed  rule 4 (line 10): Metadata
