@@ -4,20 +4,23 @@ ARG NODE_DIGEST=
 ARG BASE_TAG=nonroot
 ARG BASE_DIGEST=
 
-# JavaScript is the same everywhere: it is built where the build runs, once for all platforms.
+FROM gcr.io/distroless/nodejs24-debian13:${BASE_TAG}${BASE_DIGEST:+@${BASE_DIGEST}} AS base
+
+# JavaScript is the same everywhere, so it is built without an emulator. This line needs buildx.
 FROM --platform=$BUILDPLATFORM docker.io/library/node:${NODE_TAG}${NODE_DIGEST:+@${NODE_DIGEST}} AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
 COPY tools/node/package.json tools/node/
 RUN npm ci --ignore-scripts --no-progress
 COPY build.mjs ./
-COPY tools/third-party-licenses.mjs tools/
+COPY tools/sbom.mjs tools/third-party-licenses.mjs tools/
 COPY src src
 COPY docs docs
-RUN node build.mjs
+COPY --from=base /nodejs/bin/node /base-node
+RUN SBOM_NODE=/base-node node build.mjs
 
 # No shell, no package manager, no node_modules: Node.js and one file.
-FROM gcr.io/distroless/nodejs24-debian13:${BASE_TAG}${BASE_DIGEST:+@${BASE_DIGEST}}
+FROM base
 ARG VERSION=
 ARG REVISION=
 LABEL org.opencontainers.image.title="audit-policy-operator" \
@@ -27,7 +30,7 @@ LABEL org.opencontainers.image.title="audit-policy-operator" \
       org.opencontainers.image.revision="${REVISION}"
 WORKDIR /app
 COPY LICENSE ./
-COPY --from=build /src/dist/audit-policy-operator.mjs /src/dist/THIRD_PARTY_LICENSES.txt ./
+COPY --from=build /src/dist/audit-policy-operator.mjs /src/dist/THIRD_PARTY_LICENSES.txt /src/dist/sbom.spdx.json ./
 USER 65532:65532
 # By default, V8 limits the heap to half of the container's memory limit. The option is in the image and not in the Deployment,
 # because it would remove the memory limit of the webhook's validator in an older image. See src/framework/runtime/heap-limits.ts.

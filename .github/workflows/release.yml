@@ -78,7 +78,7 @@ jobs:
         with:
           node-version-file: .nvmrc
       - run: npm ci --ignore-scripts --no-progress
-      - run: tools/release/build.sh "$RUNNER_TEMP/release" executable
+      - run: OFFICIAL_NODE=$(command -v node) tools/release/build.sh "$RUNNER_TEMP/release" executable
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: executable-${{ matrix.platform }}
@@ -108,7 +108,7 @@ jobs:
           pattern: executable-*
           path: ${{ runner.temp }}/release/files
           merge-multiple: true
-      - run: tools/release/build.sh "$RUNNER_TEMP/release" image packages charts index
+      - run: OFFICIAL_NODE=$(command -v node) tools/release/build.sh "$RUNNER_TEMP/release" image packages charts index
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: release

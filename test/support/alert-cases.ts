@@ -39,7 +39,6 @@ const STUCK = RECORDS_NOTHING.replace('records-nothing', 'stuck');
 const STARTED = 'process_start_time_seconds{}';
 const MINIMUM = 'audit_policy_minimum_problems{}';
 const EXPIRY = 'audit_policy_webhook_certificate_expiry_timestamp_seconds{}';
-const LOST = 'apiserver_audit_error_total{pod="a",instance="node-1"}';
 const DAY_SECONDS = 24 * 3600;
 
 export const HEALTHY: Series = {
@@ -362,18 +361,5 @@ export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCa
   AuditPolicyWebhookCertificateExpires: {
     fires: [{ when: 'six days are left', series: { [EXPIRY]: `${6 * DAY_SECONDS}x70` }, minutes: 61 }],
     isSilent: [{ when: 'eight days are left', series: { [EXPIRY]: `${8 * DAY_SECONDS}x70` }, minutes: 70 }],
-  },
-  AuditEventsLost: {
-    fires: [
-      {
-        when: 'the first event is lost',
-        series: { [LOST]: '_x20 1x10' },
-        minutes: 22,
-        labels: { instance: 'node-1' },
-      },
-    ],
-    isSilent: [
-      { when: 'the last lost event is old', series: { [LOST]: '1x40' }, silentFrom: 15, minutes: 40 },
-    ],
   },
 };

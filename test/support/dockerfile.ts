@@ -69,7 +69,7 @@ export interface Copied {
 export function listCopies({ stages }: Dockerfile): Copied[] {
   const last = stages.at(-1);
   const [workdir = '/'] = findInstructions(last, 'WORKDIR');
-  const [buildDir = '/'] = findInstructions(stages[0], 'WORKDIR');
+  const [buildDir = '/'] = findInstructions(stages.at(-2), 'WORKDIR');
   return findInstructions(last, 'COPY').flatMap((text) => {
     const words = text.split(/\s+/);
     const sources = words.filter((word) => !word.startsWith('--')).slice(0, -1);

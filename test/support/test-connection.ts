@@ -5,7 +5,7 @@ import { type Clock, systemClock } from '../../src/framework/runtime/clock.ts';
 export class TestConnection implements Connection {
   readonly server: URL;
   readonly namespace = undefined;
-  current: Credentials = { headers: {}, tls: {}, proxyAgent: undefined };
+  current: Credentials = { headers: {}, tls: {}, proxyUrl: undefined };
   failure: Error | undefined;
   /** For each request for credentials, whether the previous credentials were rejected. */
   readonly asked: boolean[] = [];

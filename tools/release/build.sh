@@ -8,12 +8,13 @@
 #   index       the release notes, the krew manifest and the checksums of FOLDER/files
 #
 # IMAGE is the repository that the image will be pushed to, and RELEASES is the address of the releases page.
+# OFFICIAL_NODE is the Node.js for the executable and the SBOM. The default is npm's repackaging, which must not be published.
 set -euo pipefail
 mkdir -p "${1:?Usage: tools/release/build.sh FOLDER [PART...]}/files"
 out=$(cd "$1" && pwd)
 shift
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-PATH=$PWD/node_modules/.bin:$PATH
+PATH=${OFFICIAL_NODE:+${OFFICIAL_NODE%/*}:}$PWD/node_modules/.bin:$PATH
 version=$(node --print 'require("./package.json").version')
 prefix=$out/files/audit-policy-operator-$version
 work=$(mktemp -d)
@@ -59,7 +60,7 @@ build_packages() {
     -c bin dist/audit-policy-operator.mjs dist/THIRD_PARTY_LICENSES.txt LICENSE | gzip -n > "$prefix.tar.gz"
   node tools/build-page.mjs "$work"
   mv "$work/page.html" "$out/files/audit-policy-page-$version.html"
-  node tools/release/sbom.ts "$version" "$work/dist/THIRD_PARTY_LICENSES.txt" > "$prefix.spdx.json"
+  cp "$work/dist/sbom.spdx.json" "$prefix.spdx.json"
 }
 
 build_charts() {

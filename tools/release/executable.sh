@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # The machine's own Node.js may be too old for the program.
-PATH=$PWD/node_modules/.bin:$PATH
+PATH=${OFFICIAL_NODE:+${OFFICIAL_NODE%/*}:}$PWD/node_modules/.bin:$PATH
 file=$1
 node=${2:-$(node --print process.execPath)}
 blob=$(mktemp)

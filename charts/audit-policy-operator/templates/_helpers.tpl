@@ -58,11 +58,9 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 {{- end }}
 
-{{/* Satisfies the Pod Security level "restricted". 65532 is the user of distroless images. */}}
+{{/* Satisfies the Pod Security level "restricted". The image sets the user, because OpenShift rejects a Pod that chooses its own. */}}
 {{- define "audit-policy-operator.podSecurityContext" -}}
 runAsNonRoot: true
-runAsUser: 65532
-runAsGroup: 65532
 seccompProfile:
   type: RuntimeDefault
 {{- end }}

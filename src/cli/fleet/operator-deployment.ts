@@ -16,6 +16,7 @@ export interface OperatorDeployment {
   /** The values of `--watch-namespace`. An empty list means all namespaces. */
   watchedNamespaces: readonly string[];
   isDryRun: boolean;
+  electsLeader: boolean;
   /** The options that affect planning. */
   settings: Partial<PlanSettings>;
   hasWebhook: boolean;
@@ -36,6 +37,7 @@ export function readDeployment(raw: unknown): OperatorDeployment {
     serviceAccount: getString(pod, 'serviceAccountName') ?? 'default',
     watchedNamespaces: readOptionValues(container, 'watch-namespace').flatMap((value) => value.split(',')),
     isDryRun: isEnabled(container, 'dry-run'),
+    electsLeader: isEnabled(container, 'leader-elect'),
     settings: readPlanSettings(container),
     hasWebhook,
     enforcedProfiles:

@@ -4,6 +4,7 @@ import { FIELD_MANAGER } from '../../api/names.ts';
 import { KubeClient } from '../../framework/kube/client.ts';
 import { type Connection, withImpersonation } from '../../framework/kube/connection.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
+import { findProxy } from '../../framework/kube/proxy.ts';
 import type { ConfigOverrides } from '../../framework/kube/kubeconfig.ts';
 import { type Clock, ServerClock, systemClock } from '../../framework/runtime/clock.ts';
 import { DEFAULT_SETTINGS } from '../../operator/plan/defaults.ts';
@@ -138,7 +139,8 @@ export async function withSession<T>(
       throw new UsageError(
         `the API server at ${address} rejects the credentials. Renew them, or check --kubeconfig and --context.`,
       );
-    const advice = error.status === undefined ? ' Check --kubeconfig and --context.' : '';
+    const proxy = findProxy(connection.server, io.env) ? ', and HTTPS_PROXY and NO_PROXY' : '';
+    const advice = error.status === undefined ? ` Check --kubeconfig and --context${proxy}.` : '';
     throw new UsageError(`${error.message.replace(/\.$/, '')}.${advice}`);
   } finally {
     transport.close();
@@ -148,13 +150,17 @@ export async function withSession<T>(
 /** Finds the API server in the same way as kubectl. @throws UsageError if the kubeconfig or a file that it references is unreadable */
 export async function connect(
   { kubeconfig, context, ...overrides }: KubeconfigOptions & ConfigOverrides,
-  { env }: Pick<Io, 'env'>,
+  io: Io,
+  { isOperator = false } = {},
 ): Promise<Connection> {
   // Import lazily, because the kubeconfig modules are the slowest to load and `--help` does not need them.
   const { KubeConfigError, loadConnection } = await import('../../framework/kube/kubeconfig.ts');
   try {
-    const connection = loadConnection({ path: kubeconfig, context, env, overrides });
-    await requireCredentials(connection);
+    const terminal = isOperator
+      ? undefined
+      : { isInteractive: io.isInteractive === true, print: (text: string) => io.err(text) };
+    const connection = loadConnection({ path: kubeconfig, context, env: io.env, overrides, terminal });
+    await requireCredentials(connection, isOperator);
     return connection;
   } catch (error) {
     if (error instanceof KubeConfigError) throw new UsageError(`${error.message}.`);
@@ -162,8 +168,8 @@ export async function connect(
   }
 }
 
-/** Throws only if a credential file is unreadable or an exec plugin is not allowed. Other errors may be transient and are retried later. */
-async function requireCredentials(connection: Connection): Promise<void> {
+/** The operator retries errors that may be transient. A command stops, so that its user is not asked to log in again and again. */
+async function requireCredentials(connection: Connection, isOperator: boolean): Promise<void> {
   try {
     await connection.credentials(false);
   } catch (error) {
@@ -171,10 +177,13 @@ async function requireCredentials(connection: Connection): Promise<void> {
       throw new UsageError(
         `kuberc: ${getString(error, 'message') ?? ''}. Allow the program there, or use another context.`,
       );
-    if (!['ENOENT', 'EACCES', 'EISDIR'].includes(getString(error, 'code') ?? '')) return;
-    throw new UsageError(
-      `the kubeconfig's credentials cannot be read: ${getString(error, 'message') ?? ''}.`,
-    );
+    const message = getString(error, 'message')?.trim() ?? '';
+    if (['ENOENT', 'EACCES', 'EISDIR'].includes(getString(error, 'code') ?? ''))
+      throw new UsageError(`the kubeconfig's credentials cannot be read: ${message}.`);
+    if (!isOperator)
+      throw new UsageError(
+        `the login has failed${message.replace(/^(?:.*\n)*(.+)$/, ' ($1)')}. Run the command again.`,
+      );
   }
 }
 

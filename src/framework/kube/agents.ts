@@ -1,6 +1,9 @@
 import { Agent as HttpAgent } from 'node:http';
-import { Agent as HttpsAgent } from 'node:https';
+import { Agent as HttpsAgent, type AgentOptions } from 'node:https';
 import { createSecureContext } from 'node:tls';
+
+import { HttpProxyAgent, HttpsProxyAgent } from 'hpagent';
+import { SocksProxyAgent } from 'socks-proxy-agent';
 
 import { type Connection, type Credentials, isSameTls } from './connection.ts';
 import { KubeError } from './errors.ts';
@@ -76,10 +79,11 @@ export class AgentCache {
   }
 
   async #credentialsWithTimeout(isRejected: boolean): Promise<Credentials> {
+    const { loginTimeoutMs = CREDENTIALS_TIMEOUT_MS } = this.#connection;
     const timeout = Promise.withResolvers<never>();
     const timer = this.#clock.setTimeout(
-      () => timeout.reject(new Error(`no answer within ${CREDENTIALS_TIMEOUT_MS} ms`)),
-      CREDENTIALS_TIMEOUT_MS,
+      () => timeout.reject(new Error(`no answer within ${loginTimeoutMs} ms`)),
+      loginTimeoutMs,
     );
     try {
       return await Promise.race([this.#connection.credentials(isRejected), timeout.promise]);
@@ -100,24 +104,25 @@ export class AgentCache {
     this.#access = this.#createAgents(credentials);
   }
 
-  #createAgents({ headers, proxyAgent, tls }: Credentials): HttpAgents {
+  #createAgents({ headers, proxyUrl, tls }: Credentials): HttpAgents {
     const poolOptions = { keepAlive: true, maxSockets: this.#maxSockets, timeout: IDLE_SOCKET_MS };
-    if (proxyAgent !== undefined) {
-      proxyAgent.maxSockets = Number.POSITIVE_INFINITY;
-      return { headers, requests: proxyAgent, streams: proxyAgent };
-    }
-    if (this.#connection.server.protocol === 'http:') {
-      return { headers, requests: new HttpAgent(poolOptions), streams: new HttpAgent() };
-    }
+    const isHttps = this.#connection.server.protocol === 'https:';
     const { ca, cert, key, ...checks } = tls;
     // Share one TLS context. Otherwise the agent would build a context per connection, and compare the PEM data on every request.
-    const secure = { ...checks, secureContext: createSecureContext({ ca, cert, key }) };
+    const secure = isHttps ? { ...checks, secureContext: createSecureContext({ ca, cert, key }) } : {};
     return {
       headers,
-      requests: new HttpsAgent({ ...secure, ...poolOptions }),
-      streams: new HttpsAgent(secure),
+      requests: createAgent(isHttps, proxyUrl, { ...secure, ...poolOptions }),
+      streams: createAgent(isHttps, proxyUrl, secure),
     };
   }
+}
+
+function createAgent(isHttps: boolean, proxy: string | undefined, options: AgentOptions): HttpAgent {
+  if (proxy === undefined) return new (isHttps ? HttpsAgent : HttpAgent)(options);
+  // kubectl lets a SOCKS proxy resolve the name, which the library does only for socks5h.
+  if (proxy.startsWith('socks')) return new SocksProxyAgent(proxy.replace('socks5:', 'socks5h:'), options);
+  return new (isHttps ? HttpsProxyAgent : HttpProxyAgent)({ ...options, proxy });
 }
 
 /** Closes idle connections immediately, and busy connections once they become idle. */

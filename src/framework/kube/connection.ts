@@ -1,11 +1,11 @@
-import type { Agent } from 'node:https';
-
 /** The address of an API server, and a source of credentials for it. */
 export interface Connection {
   /** If the URL has a path, that path is prepended to every request. */
   readonly server: URL;
   /** The default namespace from the kubeconfig context or the ServiceAccount, if any. */
   readonly namespace: string | undefined;
+  /** How long `credentials` may take, if a user has to log in. */
+  readonly loginTimeoutMs?: number;
   /**
    * Loads the current credentials. This is cheap enough to call every few seconds, but not on every request.
    * @param isRejected true if the server rejected the previous credentials, in which case all caches are bypassed
@@ -18,8 +18,7 @@ export interface Credentials {
   /** A header with several values is sent once for each value. */
   readonly headers: Readonly<Record<string, string | string[]>>;
   readonly tls: TlsSettings;
-  /** Set only if the kubeconfig has a `proxy-url`. */
-  readonly proxyAgent: Agent | undefined;
+  readonly proxyUrl: string | undefined;
 }
 
 export interface TlsSettings {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { Agent, type RequestOptions } from 'node:https';
+import type { RequestOptions } from 'node:https';
 import { delimiter, dirname, join, resolve } from 'node:path';
 
 // Import the module directly, because the package index would load all generated API models.
@@ -11,6 +11,8 @@ import { parse } from 'yaml';
 import { at, getList, getString } from '../../api/json.ts';
 import type { Connection, Credentials, TlsSettings } from './connection.ts';
 import { findKuberc, readCredentialPolicy } from './kuberc.ts';
+import { attachTerminal, LOGIN_TIMEOUT_MS, type Terminal } from './login.ts';
+import { findProxy } from './proxy.ts';
 
 /** Thrown when a kubeconfig cannot be used. The message includes the file name and can be shown to users. */
 export class KubeConfigError extends Error {
@@ -40,8 +42,11 @@ export interface KubeConfigSource {
   /** The environment from which KUBECONFIG, KUBERC, KUBERNETES_SERVICE_HOST and HOME are read. */
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly overrides?: ConfigOverrides;
+  /** Set for a user's command, which shows login prompts and obeys HTTPS_PROXY. The operator does neither. */
+  readonly terminal?: Terminal | undefined;
 }
 
+const IN_POD = 'the ServiceAccount of this Pod';
 const SERVICE_ACCOUNT_TOKEN_FILE = '/var/run/secrets/kubernetes.io/serviceaccount/token';
 
 /**
@@ -51,19 +56,29 @@ const SERVICE_ACCOUNT_TOKEN_FILE = '/var/run/secrets/kubernetes.io/serviceaccoun
  */
 export function loadConnection(source: KubeConfigSource): Connection {
   const load = selectLoader(source);
-  const read = (): KubeConfig =>
-    restrictExecPlugins(load.read(), findKuberc(source.overrides?.kuberc, source.env));
+  const { env, overrides, terminal } = source;
+  const read = (): KubeConfig => {
+    const restricted = restrictExecPlugins(load.read(), findKuberc(overrides?.kuberc, env));
+    if (terminal) attachTerminal(restricted, terminal);
+    return restricted;
+  };
   let fingerprint = load.fingerprint();
   let config = read();
   const server = parseServerUrl(config, load.description);
+  // Proxy variables that are injected into a Pod are meant for the internet.
+  const fromEnv = terminal && load.description !== IN_POD ? findProxy(server, env) : undefined;
+  const proxyUrl = [config.getCurrentCluster()?.proxyUrl, fromEnv].find(Boolean);
+  if (proxyUrl && !URL.canParse(proxyUrl))
+    throw new KubeConfigError('the proxy is not a URL. Correct proxy-url in the kubeconfig, or HTTPS_PROXY');
   return {
     server,
+    ...(terminal && { loginTimeoutMs: LOGIN_TIMEOUT_MS }),
     namespace: config.getContextObject(config.getCurrentContext())?.namespace,
     credentials: async (isRejected) => {
       const now = load.fingerprint();
       if (isRejected || now !== fingerprint) config = read();
       fingerprint = now;
-      return readCredentials(config);
+      return { ...(await readCredentials(config)), proxyUrl };
     },
   };
 }
@@ -85,7 +100,7 @@ function selectLoader(source: KubeConfigSource): Loader {
   const isPod = env.KUBERNETES_SERVICE_HOST !== undefined && existsSync(SERVICE_ACCOUNT_TOKEN_FILE);
   // The ServiceAccount token must not be sent to a different server.
   if (isPod && server === undefined) {
-    return configLoader('the ServiceAccount of this Pod', source, (config) => config.loadFromCluster());
+    return configLoader(IN_POD, source, (config) => config.loadFromCluster());
   }
   const home = env.HOME === undefined ? undefined : join(env.HOME, '.kube', 'config');
   if (home !== undefined && existsSync(home)) return fileLoader([home], source);
@@ -281,7 +296,7 @@ function parseServerUrl(config: KubeConfig, description: string): URL {
   return url;
 }
 
-async function readCredentials(config: KubeConfig): Promise<Credentials> {
+async function readCredentials(config: KubeConfig): Promise<Omit<Credentials, 'proxyUrl'>> {
   const options: RequestOptions = {};
   await config.applyToHTTPSOptions(options);
   const headers: Record<string, string> = {};
@@ -292,12 +307,7 @@ async function readCredentials(config: KubeConfig): Promise<Credentials> {
   if (typeof options.auth === 'string') {
     headers.authorization = `Basic ${Buffer.from(options.auth).toString('base64')}`;
   }
-  const usesProxy = Boolean(config.getCurrentCluster()?.proxyUrl);
-  return {
-    headers,
-    tls: toTlsSettings(options),
-    proxyAgent: usesProxy && options.agent instanceof Agent ? options.agent : undefined,
-  };
+  return { headers, tls: toTlsSettings(options) };
 }
 
 function toTlsSettings({ ca, cert, key, servername, rejectUnauthorized }: RequestOptions): TlsSettings {

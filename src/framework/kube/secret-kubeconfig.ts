@@ -2,6 +2,7 @@ import { parse } from 'yaml';
 import { at, getList, getString } from '../../api/json.ts';
 import type { Connection, Credentials } from './connection.ts';
 import { KubeError } from './errors.ts';
+import { findProxy } from './proxy.ts';
 
 /** The kubeconfig fields that an attacker could use to access this machine or to spoof the server. */
 const FORBIDDEN_FIELDS: Readonly<Record<string, string>> = {
@@ -20,7 +21,11 @@ const FORBIDDEN_FIELDS: Readonly<Record<string, string>> = {
  * @param source identifies the kubeconfig in error messages. Errors never quote the kubeconfig, because it contains a private key.
  * @throws KubeError InvalidResponse
  */
-export function loadSecretConnection(text: string, source: string): Connection {
+export function loadSecretConnection(
+  text: string,
+  source: string,
+  env: Readonly<Record<string, string | undefined>> = {},
+): Connection {
   const invalid = (why: string): KubeError =>
     new KubeError({ code: 'InvalidResponse', message: `${source}: ${why}. Use --child-kubeconfig` });
   const config = parseYaml(text);
@@ -50,7 +55,7 @@ export function loadSecretConnection(text: string, source: string): Connection {
       ...(servername ? { servername } : {}),
       rejectUnauthorized: true,
     },
-    proxyAgent: undefined,
+    proxyUrl: findProxy(server, env),
   };
   return { server, namespace: undefined, credentials: () => Promise.resolve(credentials) };
 }

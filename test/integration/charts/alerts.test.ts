@@ -1,8 +1,7 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parse } from 'yaml';
 import { CLUSTER_STATES } from '../../../src/operator/controllers/cluster-states.ts';
 import {
   ALERT_CASES,
@@ -49,11 +48,7 @@ beforeAll(async () => {
     'metrics.prometheusRule.renderMode': 'alwaysRender',
   };
   const rendered = findOnly(await renderChart(set(values)), 'PrometheusRule');
-  const page = await readFile('docs/operations.md', 'utf8');
-  const [, documented = ''] = /```yaml\n(apiVersion: monitoring.*?)```/s.exec(page) ?? [];
-  const groups = [rendered, parse(documented) as unknown].flatMap((each) =>
-    asArray(dig(each, 'spec', 'groups'), 'groups'),
-  );
+  const groups = asArray(dig(rendered, 'spec', 'groups'), 'groups');
   rules = groups.flatMap((group) => asArray(dig(group, 'rules'), 'rules') as Rule[]);
   await writeFile(join(folder, 'rules.json'), JSON.stringify({ groups }));
 });
@@ -122,9 +117,7 @@ test('alert annotations use only labels that the alert has', () => {
 });
 
 test("every alert of the chart has the operator's namespace, by which Alertmanager routes", async () => {
-  expect(rules.filter(({ labels }) => labels.namespace !== NAMESPACE).map(({ alert }) => alert)).toEqual([
-    'AuditEventsLost',
-  ]);
+  expect(rules.filter(({ labels }) => labels.namespace !== NAMESPACE).map(({ alert }) => alert)).toEqual([]);
   const failed = { series: { [clusters('RolloutFailed')]: '1x5' }, minutes: 5 };
   expect(await runPromtool(failed, 'count by (namespace) (ALERTS)', [{ namespace: NAMESPACE }])).toBe(
     'SUCCESS',

@@ -94,6 +94,7 @@ test('check mentions the alerts only once the CRDs of the Prometheus operator ex
     files.filter((file) => file.includes('monitoring.coreos.com')),
   );
   await eventually(async () => expect(await checkWith([])).toMatch(/^► .* are not installed/));
+  expect(await checkWith([STACK])).toMatch(/^⚠ .* are not installed, although/);
 });
 
 test('a ServiceMonitor alone gets a warning beside a Prometheus, but none with KOF, which has no such object', async () => {

@@ -9,7 +9,7 @@ import { eventually } from '../../support/eventually.ts';
 import { deploymentManifest, METADATA_RULES, NONE_FOR_BOB, REQUEST_RULES } from '../../support/fleet.ts';
 import { installCrdFiles, installCrds } from '../../support/install-crds.ts';
 import { startKcm, type RunningKcm } from '../../support/kcm-stand-in.ts';
-import { auditPolicies, clusterDeployments, leases, namespaces } from '../../support/kinds.ts';
+import { auditPolicies, clusterDeployments, deployments, leases, namespaces } from '../../support/kinds.ts';
 import { createKubeconfig } from '../../support/namespace.ts';
 import { Reader } from '../../support/reader.ts';
 import * as steps from '../../support/rollout-steps.ts';
@@ -181,6 +181,20 @@ test('an expired Lease is reported first, and only to users who may read it', as
   const { code, err, out } = await status(tenant);
   expect(code).toBe(1);
   expect(out + err).not.toMatch(/lease\b|error/i);
+
+  // Leader election is turned off, and its Lease stays behind.
+  const labels = { 'app.kubernetes.io/name': name };
+  const template = { metadata: { labels }, spec: { containers: [{ name: 'manager', image: 'a' }] } };
+  await s.api.create(deployments(namespace), {
+    metadata: { name, labels },
+    spec: { selector: { matchLabels: labels }, template },
+  });
+  expect(await withLease('a', 120)).toContain('is not running');
+  await s.api.mergePatch(`${deployments(namespace, name)}/status`, {
+    status: { replicas: 1, readyReplicas: 1, availableReplicas: 1 },
+  });
+  expect(await withLease('a', 120)).not.toContain('is not running');
+  await s.api.delete(deployments(namespace, name));
   await s.api.delete(leases(namespace, name));
 });
 

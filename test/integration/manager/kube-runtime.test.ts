@@ -189,7 +189,7 @@ describe('the client on a real API server', () => {
         Promise.resolve({
           headers: { authorization: 'Bearer nobody' },
           tls: { ca: api.ca },
-          proxyAgent: undefined,
+          proxyUrl: undefined,
         }),
     };
     const transport = new HttpTransport({

@@ -134,9 +134,10 @@ test("diff -f predicts the webhook's answer, in the same words", async () => {
       .then(() => '', String);
     const { out } = await diff(manifest);
     const [, predicted] =
-      /will deny this change: (.*?) 1 policy: 1 rejected(?!.* [1-9]\d* would be updated)/.exec(
+      /will deny this change: (.*?) 1 policy: 1 rejected.* 0 would be updated/.exec(
         out.replaceAll(/\s+/g, ' '),
       ) ?? [];
+    expect(out).toMatch(isDenied ? /will\sdeny[^]* 0 would be updated/ : /^(?![^]*deny)/);
     expect([answer !== '', predicted !== undefined]).toEqual([isDenied, isDenied]);
     expect(answer).toContain(predicted ?? '');
   }

@@ -46,7 +46,7 @@ function lease(ageSeconds: number): object {
 
 function inspect(ca = authority.ca, signal = new AbortController().signal): Promise<ApiServerReport> {
   const connection = new TestConnection(server.url);
-  connection.current = { headers: {}, tls: { ca }, proxyAgent: undefined };
+  connection.current = { headers: {}, tls: { ca }, proxyUrl: undefined };
   return inspectApiServers(connection, 'test', () => NOW, signal);
 }
 

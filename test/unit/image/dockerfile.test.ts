@@ -2,12 +2,12 @@ import { existsSync, readFileSync } from 'node:fs';
 import { listCopies, readDockerfile, findInstructions, parseExecForm } from '../../support/dockerfile.ts';
 
 const dockerfile = readDockerfile();
-const [build, image] = [dockerfile.stages[0], dockerfile.stages.at(-1)];
+const [base, build, image] = dockerfile.stages;
 
 test('both base images can be pinned by digest, and have a tag by default', () => {
   for (const [stage, name] of [
     [build, 'NODE'],
-    [image, 'BASE'],
+    [base, 'BASE'],
   ] as const) {
     expect(stage?.from).toContain(`:\${${name}_TAG}\${${name}_DIGEST:+@\${${name}_DIGEST}}`);
     expect(dockerfile.args.get(`${name}_TAG`)).not.toBe('');
@@ -17,7 +17,7 @@ test('both base images can be pinned by digest, and have a tag by default', () =
 
 test('the image uses the Node.js major version from .nvmrc', () => {
   const major = readFileSync('.nvmrc', 'utf8').trim().split('.')[0] ?? '';
-  expect(image?.from).toMatch(new RegExp(`^gcr\\.io/distroless/nodejs${major}-`));
+  expect(base?.from).toMatch(new RegExp(`^gcr\\.io/distroless/nodejs${major}-`));
   expect(dockerfile.args.get('NODE_TAG')).toMatch(new RegExp(`^${major}-`));
 });
 
@@ -28,11 +28,12 @@ test('the image runs as a non-root user, without a shell', () => {
   expect(parseExecForm(image, 'CMD')).toEqual(['manager']);
 });
 
-test('the image contains a single bundled script and the licences', () => {
+test('the image contains a single bundled script, the licences and the SBOM', () => {
   expect(listCopies(dockerfile)).toEqual([
     { source: 'LICENSE', target: '/app/LICENSE' },
     { source: 'dist/audit-policy-operator.mjs', target: '/app/audit-policy-operator.mjs' },
     { source: 'dist/THIRD_PARTY_LICENSES.txt', target: '/app/THIRD_PARTY_LICENSES.txt' },
+    { source: 'dist/sbom.spdx.json', target: '/app/sbom.spdx.json' },
   ]);
 });
 

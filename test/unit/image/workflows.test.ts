@@ -3,7 +3,7 @@ import { globSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { renderKrewManifest } from '../../../tools/release/krew.ts';
-import { buildSbom } from '../../../tools/release/sbom.ts';
+import { buildSbom, readNodeVersion } from '../../../tools/sbom.mjs';
 import { CHECKS } from '../../long/checks.ts';
 
 const FOLDER = '.github/workflows';
@@ -157,13 +157,17 @@ describe('a release', () => {
   test('the SBOM lists exactly the bundled packages', () => {
     const licenses =
       'Contains:\n\n@s/a 1.2.3 (MIT)\n\nText (c) 2020 (X)\n\n---\n\nb 2.0.0-rc.1 (0BSD)\n\nText\n';
-    const document = buildSbom('9.9.9', licenses) as { packages: object[]; relationships: object[] };
+    const document = buildSbom('9.9.9', licenses, readNodeVersion(process.execPath)) as {
+      packages: object[];
+      relationships: object[];
+    };
     expect(document.packages).toMatchObject([
       { name: 'audit-policy-operator', versionInfo: '9.9.9' },
       { name: '@s/a', externalRefs: [{ referenceLocator: 'pkg:npm/%40s/a@1.2.3' }], licenseDeclared: 'MIT' },
       { name: 'b', versionInfo: '2.0.0-rc.1' },
+      { name: 'node', versionInfo: process.versions.node },
     ]);
-    expect(document.relationships).toHaveLength(3);
+    expect(document.relationships).toHaveLength(4);
   });
 
   test('the krew manifest has a binary for each platform', () => {

@@ -31,15 +31,18 @@ export async function checkAlerts(client: KubeClient, operator: OperatorLocation
 async function checkSelection(client: KubeClient, operator: OperatorLocation): Promise<Finding> {
   const monitor = await client.find(SERVICE_MONITORS, operator);
   const rules = await client.find(PROMETHEUS_RULES, operator);
-  if (monitor === undefined && rules === undefined)
-    return info(
-      CHECK,
-      `alerts: the chart's ServiceMonitor and PrometheusRule are not installed. See ${GUIDE}`,
-    );
-
   const servers = (await isServed(client, PROMETHEUSES))
     ? await listAll(client, PROMETHEUSES, {}, (raw) => raw)
     : [];
+  if (monitor === undefined && rules === undefined) {
+    const missing = "alerts: the chart's ServiceMonitor and PrometheusRule are not installed";
+    return servers.length === 0
+      ? info(CHECK, `${missing}. See ${GUIDE}`)
+      : warn(
+          CHECK,
+          `${missing}, although a Prometheus exists. Enable them as in ${GUIDE}. If the operator was installed before the monitoring, upgrade its release`,
+        );
+  }
   if (servers.length === 0) {
     // KOF reads the ServiceMonitor without a Prometheus object, but ignores the PrometheusRule.
     const advice = `Confirm that your monitoring loads the alerts. ${KOF_ADVICE}`;

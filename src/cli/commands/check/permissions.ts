@@ -37,6 +37,7 @@ export interface PermissionsOptions {
   /** The namespaces that the operator watches. An empty list means all namespaces. */
   namespaces: readonly string[];
   injection?: boolean | undefined;
+  electsLeader?: boolean | undefined;
 }
 
 export async function checkPermissions(client: KubeClient, options: PermissionsOptions): Promise<Finding> {
@@ -88,7 +89,12 @@ function isControlPlaneWatch({ resource, verb }: ResourceAttributes): boolean {
   return verb !== 'get' && CONTROL_PLANES.some(({ plural }) => plural === resource);
 }
 
-function buildAccessReviews({ injection, namespaces, operator }: PermissionsOptions): ResourceAttributes[] {
+function buildAccessReviews({
+  electsLeader = true,
+  injection,
+  namespaces,
+  operator,
+}: PermissionsOptions): ResourceAttributes[] {
   const places = namespaces.length === 0 ? [{}] : namespaces.map((namespace) => ({ namespace }));
   const optional = injection ? [{ kind: kinds.KUBEADM_CONTROL_PLANES, verbs: ['patch'] }] : [];
   const work = [...NAMESPACE_PERMISSIONS, ...optional].flatMap((permission) =>
@@ -105,7 +111,7 @@ function buildAccessReviews({ injection, namespaces, operator }: PermissionsOpti
     namespace,
     ...(attributes.verb === 'create' ? {} : { name }),
   }));
-  return [...work, ...definitions, ...leases];
+  return [...work, ...definitions, ...(electsLeader ? leases : [])];
 }
 
 function expandPermission({ kind: { group, plural }, subresource, verbs }: Permission): ResourceAttributes[] {

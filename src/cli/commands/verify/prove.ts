@@ -12,7 +12,7 @@ import type { Observed } from '../../../operator/plan/types.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
 import type { Fleet } from '../../fleet/read-fleet.ts';
 import { formatAddress } from '../../fleet/session.ts';
-import { VERSION } from '../../io.ts';
+import { VERSION, type Io } from '../../io.ts';
 import { inspectApiServers, type ApiServerReport } from './api-servers.ts';
 import { findEarlierPeriods } from './earlier-periods.ts';
 import { evaluateApiServer, evaluateCluster, type ApiServer, type Verdict } from './verdict.ts';
@@ -52,6 +52,7 @@ const TIMEOUT_SECONDS = 30;
 export async function verifyEnforcement(
   fleet: Fleet,
   cluster: ClusterState,
+  env: Io['env'],
   access?: ClusterAccess,
 ): Promise<Verification> {
   const { client, clock } = fleet.session;
@@ -80,7 +81,7 @@ export async function verifyEnforcement(
   try {
     const writtenMs = await findWriteTime(client, cluster, accepted.hash);
     if (Number.isFinite(writtenMs)) proof.writtenAt = new Date(writtenMs).toISOString();
-    const { connection, kubeconfig } = access ?? (await readKubeconfigSecret(client, observed));
+    const { connection, kubeconfig } = access ?? (await readKubeconfigSecret(client, observed, env));
     Object.assign(proof, { kubeconfig, server: formatAddress(connection) });
     const { method, live, apiServers } = await inspectApiServers(
       connection,
@@ -119,7 +120,11 @@ async function findWriteTime(client: KubeClient, cluster: ClusterState, hash: st
 }
 
 /** Reads the kubeconfig that Cluster API stores in a Secret. */
-async function readKubeconfigSecret(client: KubeClient, observed: Observed): Promise<ClusterAccess> {
+async function readKubeconfigSecret(
+  client: KubeClient,
+  observed: Observed,
+  env: Io['env'],
+): Promise<ClusterAccess> {
   const { namespace, name } = observed.deployment;
   const secret = { namespace, name: `${observed.capiCluster?.name ?? name}-kubeconfig` };
   const kubeconfig = `Secret "${namespace}/${secret.name}"`;
@@ -131,7 +136,7 @@ async function readKubeconfigSecret(client: KubeClient, observed: Observed): Pro
     throw new KubeError({ code: 'NotFound', message: `${kubeconfig}: ${problem}. Use --child-kubeconfig` });
   }
   return {
-    connection: loadSecretConnection(Buffer.from(value, 'base64').toString(), kubeconfig),
+    connection: loadSecretConnection(Buffer.from(value, 'base64').toString(), kubeconfig, env),
     kubeconfig,
   };
 }

@@ -146,7 +146,7 @@ async function verifyClusters(
     );
   const proofs: Verification[] = [];
   await forEachLimit(clusters.entries(), MAX_PARALLEL_CLUSTERS, async ([index, cluster]) => {
-    proofs[index] = await verifyEnforcement(fleet, cluster, access);
+    proofs[index] = await verifyEnforcement(fleet, cluster, io.env, access);
   });
   io.err(await formatGapWarnings(session.client, clusters, namespace, fleet.cache));
   return proofs;

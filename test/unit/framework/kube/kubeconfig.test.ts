@@ -63,7 +63,7 @@ describe('loadConnection', () => {
     );
     const connection = loadConnection({ path, env: {} });
     expect([connection.server.href, connection.namespace]).toEqual(['https://one.example:6443/', 'n-one']);
-    const { headers, proxyAgent, tls } = await connection.credentials(false);
+    const { headers, proxyUrl, tls } = await connection.credentials(false);
     expect(headers).toEqual({ authorization: 'Bearer secret' });
     expect(Object.fromEntries(Object.entries(tls).map(([name, value]) => [name, String(value)]))).toEqual({
       ca: 'CA',
@@ -71,7 +71,7 @@ describe('loadConnection', () => {
       key: 'KEY',
       servername: 'kubernetes',
     });
-    expect(proxyAgent).toBeUndefined();
+    expect(proxyUrl).toBeUndefined();
   });
 
   test('loadConnection supports basic auth, tokens with impersonation, and anonymous access', async () => {
@@ -131,9 +131,9 @@ describe('loadConnection', () => {
     expect((await connection.credentials(true)).headers).toEqual({ authorization: 'Bearer new' });
   });
 
-  test('loadConnection returns a proxy agent if proxy-url is set', async () => {
+  test('loadConnection returns the proxy if proxy-url is set', async () => {
     const path = await file('config', kubeconfig({ cluster: { 'proxy-url': 'http://proxy.example:3128' } }));
-    expect((await loadConnection({ path, env: {} }).credentials(false)).proxyAgent).toBeDefined();
+    expect((await loadConnection({ path, env: {} }).credentials(false)).proxyUrl).toBeDefined();
   });
 
   test('loadConnection accepts a server without TLS, such as kubectl proxy', async () => {

@@ -37,7 +37,7 @@ test('authenticates with a client certificate, and verifies the server certifica
       key: Buffer.from('key'),
       rejectUnauthorized: true,
     },
-    proxyAgent: undefined,
+    proxyUrl: undefined,
   });
 });
 

@@ -53,7 +53,7 @@ describe('TLS', () => {
 
   function trust(authority: Authority, client?: string): void {
     const tls = { ca: authority.ca, ...(client === undefined ? {} : first.issue(client)) };
-    connection.current = { headers: {}, tls, proxyAgent: undefined };
+    connection.current = { headers: {}, tls, proxyUrl: undefined };
   }
 
   test('rejects a server certificate from an untrusted CA with a certificate error', async () => {
@@ -111,7 +111,7 @@ describe('TLS', () => {
     );
     const underWay = own.request(get);
     while (slow.received.length === 0) await new Promise((resolve) => setImmediate(resolve));
-    slowConnection.current = { headers: {}, tls: { ca: first.ca + second.ca }, proxyAgent: undefined };
+    slowConnection.current = { headers: {}, tls: { ca: first.ca + second.ca }, proxyUrl: undefined };
     clock.skewMs += 11_000;
     expect((await own.request(get)).body).toBe('soon');
     answer?.();
@@ -127,7 +127,7 @@ describe('TLS', () => {
     connection.current = {
       headers: {},
       tls: { ca: first.ca, servername: 'kubernetes.default' },
-      proxyAgent: undefined,
+      proxyUrl: undefined,
     };
     clock.skewMs += 11_000;
     await expect(transport.request(get)).resolves.toMatchObject({ status: 200 });

@@ -1,0 +1,40 @@
+import { spawn, type SpawnOptions } from 'node:child_process';
+import type { KubeConfig } from '@kubernetes/client-node/dist/config.js';
+import { at } from '../../api/json.ts';
+
+/** Where a credential plugin meets the user. */
+export interface Terminal {
+  readonly isInteractive: boolean;
+  readonly print: (text: string) => void;
+}
+
+/** Device codes usually expire after this time. */
+export const LOGIN_TIMEOUT_MS = 15 * 60_000;
+
+/**
+ * Runs a credential plugin as kubectl does, so that it can show a device code or ask for a password. client-node has no option for that,
+ * so this replaces its private `execFn`.
+ * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#input-and-output-formats
+ */
+export function attachTerminal(config: KubeConfig, { isInteractive, print }: Terminal): void {
+  const exec = at(config.getCurrentUser(), 'exec');
+  const interactive = isInteractive && at(exec, 'interactiveMode') !== 'Never';
+  const { caData, server } = config.getCurrentCluster() ?? {};
+  const cluster =
+    at(exec, 'provideClusterInfo') === true ? { server, 'certificate-authority-data': caData } : undefined;
+  const info = { apiVersion: at(exec, 'apiVersion'), kind: 'ExecCredential', spec: { interactive, cluster } };
+  const { authenticators } = config as unknown as { authenticators: { execFn?: unknown }[] };
+  for (const authenticator of authenticators.filter((each) => 'execFn' in each))
+    authenticator.execFn = (
+      command: string,
+      args: string[] | null | undefined,
+      { env = process.env }: SpawnOptions,
+    ) => {
+      const child = spawn(command, args ?? [], {
+        env: { ...env, KUBERNETES_EXEC_INFO: JSON.stringify(info) },
+        stdio: [interactive ? 'inherit' : 'ignore', 'pipe', 'pipe'],
+      });
+      child.stderr.setEncoding('utf8').on('data', print);
+      return child;
+    };
+}
