@@ -87,7 +87,7 @@ jobs:
       - name: Try it on kind, by the commands of docs/install.md
         run: tools/run-guide.sh docs/install.md 'Try it on kind'
 
-  # Publishes the page that checks a policy in the browser. CONTRIBUTING.md lists the repository setting that this needs.
+  # Publishes the page that checks a policy in the browser. tools/release/README.md lists the repository setting that this needs.
   page:
     needs: [test, image]
     if: github.event_name == 'push' && github.ref == 'refs/heads/main'

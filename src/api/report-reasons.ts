@@ -85,7 +85,7 @@ const table = {
     meaning:
       'The cluster does not reference a policy, but the previous policy is still in the values or the ConfigMap.',
     remedy:
-      "If the problem persists, KCM is probably 1.11.0 to 1.11.4, which has no permission to delete ConfigMaps, and applies no further changes to the cluster. Upgrade it to 1.12, or grant the permission: see `kubectl audit-policy docs operations`. With other versions, check KCM's log.",
+      "If the problem persists, KCM is probably 1.11.0 to 1.11.4, which has no permission to delete ConfigMaps, and applies no further changes to the cluster. Upgrade it to 1.12, or grant the permission: see `kubectl audit-policy docs kcm`. With other versions, check KCM's log.",
   },
   NotConsumed: {
     status: 'False',

@@ -223,7 +223,7 @@ const BY_THE_OPERATOR: readonly Row[] = [
     ANNOTATION_LAST_ROLLOUT,
     'ConfigMap',
     '`<hash>/<RFC 3339>`',
-    'The revision that all control-plane nodes run, and since when. Only version 0.1.0 reads it.',
+    'The revision that all control-plane nodes run, and since when. It is kept for a rollback of the operator.',
   ],
   [
     ANNOTATION_CHANGES,

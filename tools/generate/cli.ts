@@ -1,4 +1,5 @@
 import { Command } from 'commander';
+import { addConnectionOptions } from '../../src/cli/fleet/session.ts';
 import { EXIT, type Io } from '../../src/cli/io.ts';
 import { loadCommands, MIN_HELP_COLUMNS } from '../../src/cli/program.ts';
 import { code, page, table } from './markdown.ts';
@@ -68,6 +69,12 @@ export function renderCliPage(): string {
     table(
       ['Command', 'Purpose'],
       commands.map((command) => [`[${code(command.name())}](#${command.name()})`, command.description()]),
+    ),
+    '## Connection options',
+    'Every command whose help has the line `Connection` accepts these options of kubectl.',
+    table(
+      ['Option', 'Purpose'],
+      addConnectionOptions(new Command()).options.map(({ description, flags }) => [code(flags), description]),
     ),
     ...commands.map((command) => `## ${command.name()}\n\n\`\`\`text\n${renderHelp(command.name())}\n\`\`\``),
     '## As a kubectl plugin',

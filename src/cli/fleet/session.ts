@@ -35,8 +35,19 @@ export interface ScopeOptions extends ConnectionOptions {
 
 export type OutputFormat = 'table' | 'wide' | 'json' | 'yaml' | 'name';
 
+const CONNECTION_HEADING = 'Connection, as in kubectl:';
+
+/** The help gives these options one line, and the CLI reference describes them once. */
 export function addConnectionOptions(command: Command): Command {
-  return addKubeconfigOptions(command.optionsGroup('Connection, as in kubectl:'))
+  const plain = command.createHelp();
+  command.configureHelp({
+    ...command.configureHelp(),
+    formatItemList: (heading, items, helper) =>
+      heading === CONNECTION_HEADING
+        ? [`${heading} --kubeconfig, --context and more (see "docs cli").`, '']
+        : plain.formatItemList(heading, items, helper),
+  });
+  return addKubeconfigOptions(command.optionsGroup(CONNECTION_HEADING))
     .option('--cluster <name>', 'use this cluster of the kubeconfig')
     .option('--user <name>', 'use this user of the kubeconfig')
     .option('-s, --server <url>', 'use the API server at this address')

@@ -112,7 +112,9 @@ describe('alongside KCM 1.10 or newer', () => {
 
   test('the check command detects that KCM 1.11 has been granted the documented permission', async () => {
     await runInShell(
-      readSectionCommands('docs/operations.md').filter((command) => command.includes('kcm-clear-policies')),
+      readSectionCommands('docs/reference/kcm.md').filter((command) =>
+        command.includes('kcm-clear-policies'),
+      ),
     );
     await eventually(async () =>
       expect((await run('check')).out).toContain('has been granted the permission to delete ConfigMaps\n'),

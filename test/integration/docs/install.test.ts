@@ -123,7 +123,6 @@ test('check warns until the last step, which denies the removal of a reference',
 
 test('upgrading and uninstalling keep the policies and do not restart any control plane', async () => {
   const before = await readGeneration();
-  await reader.follow('docs/upgrade-older.md');
   await reader.follow('docs/upgrade.md');
   const [uninstall = '', deleteNamespace = '', release = '', clean = '', ...more] = readSectionCommands(
     PAGE,

@@ -32,7 +32,7 @@ test('the documented command grants KCM 1.11 the missing permission to clear a p
     'kubectl auth can-i delete configmaps --as system:serviceaccount:kcm-system:kcm-controller-manager -n default';
   try {
     expect((await reader.run(mayClear)).out).toContain('no');
-    for (const command of readSectionCommands(PAGE).filter((each) => each.startsWith('kubectl create')))
+    for (const command of readSectionCommands('docs/reference/kcm.md', 'Let KCM 1.11 clear a policy'))
       expect(await reader.run(command)).toMatchObject({ code: 0 });
     await eventually(async () => expect((await reader.run(mayClear)).code).toBe(0));
   } finally {

@@ -134,10 +134,12 @@ test("diff -f predicts the webhook's answer, in the same words", async () => {
       .then(() => '', String);
     const { out } = await diff(manifest);
     const [, predicted] =
-      /will deny this change: (.*?) 1 policy: 1 rejected.* 0 would be updated/.exec(
+      /will deny this change: (.*?) (?:Policy undone .*)?1 policy: 1 rejected/.exec(
         out.replaceAll(/\s+/g, ' '),
       ) ?? [];
-    expect(out).toMatch(isDenied ? /will\sdeny[^]* 0 would be updated/ : /^(?![^]*deny)/);
+    // The deployed revision is still rolling out, but a denied one must not.
+    const [, revision] = /(?:→ .*|new) \(revision (\w+)/.exec(out) ?? [];
+    expect(out.includes(`(revision ${revision}) would restart`)).toBe(!isDenied && name === 'undone');
     expect([answer !== '', predicted !== undefined]).toEqual([isDenied, isDenied]);
     expect(answer).toContain(predicted ?? '');
   }

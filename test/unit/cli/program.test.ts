@@ -57,6 +57,12 @@ describe('help', () => {
     for (const part of [...parts, 'Exit code: 0']) expect(text).toContain(part);
   });
 
+  test('the connection options take one line of the help, and are still suggested', async () => {
+    const { out } = await run(['hold', '--help']);
+    expect(out.split('\n').filter((line) => /--(?:kubeconfig|context|token)/.test(line))).toHaveLength(1);
+    expect((await run(['hold', 'a', '--tokn', 'b'])).err).toContain('Did you mean --token?');
+  });
+
   test.each(['', ...Object.keys(COMMANDS)])('the output of %s --help fits in 80 columns', async (command) => {
     const { out } = await run([...(command === '' ? [] : [command]), '--help']);
     expect(out.split('\n').filter((line) => line.length > 80)).toEqual([]);

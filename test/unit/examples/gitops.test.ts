@@ -51,7 +51,7 @@ test('each cluster references an existing policy and an existing chart', () => {
   }
 });
 
-test.each([`${ROOT}/clusters/edge-1.yaml`, 'docs/quick-start/cluster-api.md', 'docs/gitops.md'])("%s has the guide's dependsOn entry", (path) => {
+test.each([`${ROOT}/clusters/edge-1.yaml`, 'docs/quick-start/cluster-api.md'])("%s has the guide's dependsOn entry", (path) => {
   const normalize = (text: string) => text.replace(/#.*/g, '').replace(/\s+/g, ' ');
   expect(normalize(readFileSync(path, 'utf8'))).toContain(normalize(readDependencySnippet('docs/flux.md', 'edge-1')));
 });

@@ -43,9 +43,9 @@ export const rule: LintRule = {
 - level: None`,
   },
   check: (context) => {
-    const streamGap = findStreamOmission(context);
-    if (streamGap === undefined) return [];
-    const { rule, taken, lost, witness } = streamGap;
+    const omission = findStreamOmission(context);
+    if (omission === undefined) return [];
+    const { rule, taken, lost, witness } = omission;
     const isRequired = STRICT_PROFILES.some((profile) => context.profiles.has(profile));
     return [
       {
@@ -54,7 +54,7 @@ export const rule: LintRule = {
         severity: isRequired ? 'error' : 'warning',
         message: `this rule records kubectl ${witness.request.subresource.replace('portforward', 'port-forward')} only as ${taken}, but ${lost === 'get' ? 'since Kubernetes 1.31 it is a get' : 'before Kubernetes 1.31 it is a create'}`,
         witness,
-        ...buildAdvice(context, streamGap),
+        ...buildAdvice(context, omission),
       },
     ];
   },

@@ -224,7 +224,7 @@ const BUGGY_KCM_VERSIONS = /^v?1\.11\.[0-4]$/;
 /** The ServiceAccount used by a default KCM installation. */
 const KCM_ACCOUNT = { namespace: 'kcm-system', name: 'kcm-controller-manager' };
 const KCM_BUG_ADVICE =
-  'Without that permission, KCM cannot clear a policy, and then applies no further changes to that cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations"';
+  'Without that permission, KCM cannot clear a policy, and then applies no further changes to that cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs kcm"';
 
 /** Reports the KCM version, which is read from the Release that the Management object references. */
 export async function checkKcm(client: KubeClient, { hasManagements }: CrdChecks): Promise<Finding> {

@@ -87,6 +87,8 @@ export const CLUSTER_TERMS: TargetTerms = {
   deletingReason: 'ClusterDeleting',
 };
 
+export const INJECTION_REPAIR_GUIDE = '"Repair a control plane" in "kubectl audit-policy docs injection"';
+
 export const INJECTION_TERMS: TargetTerms = {
   ...CLUSTER_TERMS,
   process: 'capi-kubeadm-control-plane-controller-manager',
@@ -96,8 +98,7 @@ export const INJECTION_TERMS: TargetTerms = {
   template: 'injected patch',
   unusedCause: 'The admission policies for injection may be missing. Run "kubectl audit-policy check".',
   logAdvice: 'Correct or remove audit-log-path in the source of the control plane.',
-  revertAdvice:
-    'If the source of the control plane changed, revert that change. If the injected files are missing, follow "Repair a control plane" in "kubectl audit-policy docs injection".',
+  revertAdvice: `If the source of the control plane changed, revert that change. If the injected files are missing, follow ${INJECTION_REPAIR_GUIDE}.`,
   guide: 'See "kubectl audit-policy docs injection".',
   chartValue: 'injection.enabled',
 };

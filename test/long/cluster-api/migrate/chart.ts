@@ -65,7 +65,8 @@ export function createChart(team: Team, api: Api, servers: ChartServer[]): Templ
     async prepare() {
       await team.follow(readCommands('3a'));
       files.write(FILE, HEAD + after);
-      await team.follow(readCommands('3a', 1));
+      files.write('chart/Chart.yaml', 'apiVersion: v2\nname: own\nversion: 1.1.0\n');
+      await team.follow([...readCommands('3a', 1), ...readCommands('3a', 2)]);
       await publish('1.1.0');
     },
     async revert() {

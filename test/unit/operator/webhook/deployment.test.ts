@@ -129,7 +129,7 @@ test.each([
         { ...FACTS, policy: GOOD, capiCluster },
         { ...WITH_REFERENCE, template, config: { controlPlaneNumber } },
       );
-    expect(warn(1)).toEqual([expect.stringContaining('without an API for about 75 seconds')]);
+    expect(warn(1)).toEqual([expect.stringContaining('without an API for over a minute')]);
     expect(warn(2)).toEqual([]);
   },
 );

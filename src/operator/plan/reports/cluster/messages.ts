@@ -53,7 +53,7 @@ export function describeHostedOutage(
   observed: Pick<Observed, 'deployment' | 'target' | 'capiCluster'>,
 ): string | undefined {
   if (!isHosted(observed) || getControlPlaneSize(observed) !== 1) return undefined;
-  return 'The control plane has 1 pod, so each policy change leaves the cluster without an API for about 75 seconds. Add a second pod to avoid this.';
+  return 'The control plane has 1 pod, so each policy change leaves the cluster without an API for over a minute. Add a second pod to avoid this.';
 }
 
 /** Explains which annotation is blocking a policy edit and how to unblock it. */

@@ -4,7 +4,7 @@ import { joinSentences } from '../../../../text/format.ts';
 import type { CapiCluster } from '../../objects/capi-cluster.ts';
 import { findControlPlaneKind } from '../../objects/control-plane-kinds.ts';
 import { INJECTION_SELECTOR } from '../../objects/injection-target.ts';
-import { INJECTION_TERMS } from '../../objects/target-terms.ts';
+import { INJECTION_REPAIR_GUIDE, INJECTION_TERMS } from '../../objects/target-terms.ts';
 import type { PlanSettings } from '../../types.ts';
 
 type Settings = Pick<PlanSettings, 'injection'>;
@@ -45,7 +45,7 @@ export function describeLostInjection(
     return `${subject} injection is turned off, so it receives no changes. Set the chart value injection.enabled again.`;
   if (cluster === undefined)
     return `${subject} the Cluster is missing. Restore it, or delete this ClusterDeployment.`;
-  return `${subject} its control plane is missing or has lost the label ${INJECTION_SELECTOR}. Follow "Repair a control plane" in "kubectl audit-policy docs injection".`;
+  return `${subject} its control plane is missing or has lost the label ${INJECTION_SELECTOR}. Follow ${INJECTION_REPAIR_GUIDE}.`;
 }
 
 /** Gives the label command, or the steps that must precede it. */

@@ -45,7 +45,7 @@ function toVerdict({ reason, message }: Agreement, isDesired: boolean): ReportVe
 }
 
 const KCM_PERMISSION_BUG =
-  'If this persists, KCM has no permission to delete ConfigMaps (1.11.0 to 1.11.4), and applies no further changes to this cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations".';
+  'If this persists, KCM has no permission to delete ConfigMaps (1.11.0 to 1.11.4), and applies no further changes to this cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs kcm".';
 
 function checkRemoval({ configMap, deployment, target }: Assessment): Agreement {
   const left: string[] = [];
