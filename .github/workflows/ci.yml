@@ -52,7 +52,7 @@ jobs:
       - if: matrix.stage == 'gitops'
         run: |
           npm ci --no-progress
-          npm run test:long -- --only gitops --no-skip
+          npx node test/long/gitops.ts --scenario gitops gitops-kcm
 
   macos:
     runs-on: macos-15

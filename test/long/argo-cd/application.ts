@@ -9,6 +9,8 @@ import { Repository } from '../gitops/git.ts';
 import { until } from '../gitops/management.ts';
 import { ARGO_API } from './programs.ts';
 
+const REFRESH = 'argocd.argoproj.io/refresh';
+
 /** An Application of examples/argo-cd, with a repository of its own. */
 export class Application {
   readonly repository: Repository;
@@ -40,7 +42,7 @@ export class Application {
     const commit = this.repository.commit();
     await until(async () => {
       if (dig(await this.#api.get(this.path), 'status', 'sync', 'revision') === commit) return;
-      const annotations = { 'argocd.argoproj.io/refresh': 'normal' };
+      const annotations = { [REFRESH]: 'normal' };
       const { status } = await this.#api.mergePatch(this.path, { metadata: { annotations } });
       assert.fail(`the commit is not fetched: ${JSON.stringify(status?.conditions)}`);
     });
@@ -78,6 +80,19 @@ export class Application {
       const result = ['phase', 'message'].map((key) => dig(status, 'operationState', key)).join(': ');
       assert.equal(operation, undefined, result);
       return result;
+    });
+  }
+
+  /** Sets the compare options, and lets Argo CD compare without its cache. Returns `Kind/name` of each object that is not Synced. */
+  async compare(options: string): Promise<string[]> {
+    const annotations = { 'argocd.argoproj.io/compare-options': options, [REFRESH]: 'hard' };
+    await this.#api.mergePatch(this.path, { metadata: { annotations } });
+    return await until(async () => {
+      const { metadata, status } = await this.#api.get(this.path);
+      assert.equal(metadata.annotations?.[REFRESH], undefined);
+      assert.notEqual(dig(status, 'sync', 'status'), 'Unknown', JSON.stringify(status?.conditions));
+      const resources = status?.resources as { kind: string; name: string; status?: string }[];
+      return resources.filter((each) => each.status !== 'Synced').map(({ kind, name }) => `${kind}/${name}`);
     });
   }
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { logPath } from '../../control-plane/daemon.ts';
+import type { ControlPlane } from '../../control-plane/start.ts';
 import { type Api, apiFromKubeconfig } from '../../support/api.ts';
 import { ChartNode } from '../../support/chart-node.ts';
 import { NAMESPACE, RELEASE } from '../../support/chart.ts';
@@ -10,13 +11,12 @@ import { installCrdFiles } from '../../support/install-crds.ts';
 import { buildQuickProgram } from '../../support/operator-process.ts';
 import { Reader } from '../../support/reader.ts';
 import { until } from '../gitops/management.ts';
-import { startProvider } from '../gitops/provider.ts';
 import { History, startAuditedControlPlane } from '../history.ts';
 import { fetchCrds } from '../kcm/management.ts';
 import { Application } from './application.ts';
 import { startArgo } from './programs.ts';
 
-/** A management cluster with Argo CD, helm-controller and simulated control planes. */
+/** A management cluster with Argo CD, helm-controller and control-plane providers. */
 export interface Management {
   readonly api: Api;
   readonly history: History;
@@ -27,13 +27,18 @@ export interface Management {
   readonly run: (command: string, code?: number) => Promise<string>;
 }
 
-export async function startManagement(dir: string, cleanup: AsyncDisposableStack): Promise<Management> {
+/** @param startProviders returns a function that stops the providers */
+export async function startManagement(
+  dir: string,
+  cleanup: AsyncDisposableStack,
+  startProviders: (api: Api, controlPlane: ControlPlane) => Promise<() => Promise<void>>,
+): Promise<Management> {
   const keep = <T extends { stop(): Promise<void> }>(program: T): T =>
     cleanup.adopt(program, () => program.stop());
   const controlPlane = keep(await startAuditedControlPlane({ dataDir: dir }));
   const api = cleanup.adopt(await apiFromKubeconfig(controlPlane.kubeconfig), (client) => client.close());
   await installCrdFiles(api, await fetchCrds());
-  cleanup.defer(await startProvider(api));
+  cleanup.defer(await startProviders(api, controlPlane));
   keep(await startHelmController(controlPlane));
   await startArgo(api, controlPlane, cleanup);
   const program = cleanup.adopt(buildQuickProgram(), (built) => built.remove());

@@ -19,8 +19,8 @@ import { saveLogs } from '../saved-logs.ts';
 
 const KUSTOMIZATIONS = '/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/flux-system/kustomizations';
 
-export const until = <T>(check: () => Promise<T>) =>
-  eventually(check, { timeoutMs: 150_000, intervalMs: 500 });
+export const until = <T>(check: () => Promise<T>, timeoutMs = 150_000) =>
+  eventually(check, { timeoutMs, intervalMs: 500 });
 
 export const findCondition = (object: unknown, type: string) =>
   asArray(dig(object, 'status', 'conditions') ?? [], 'conditions').find((each) => dig(each, 'type') === type);
@@ -181,7 +181,7 @@ export class Management {
  */
 export async function withManagement(
   startProviders: (api: Api, controlPlane: ControlPlane) => Promise<() => unknown>,
-  scenario: (management: Management) => Promise<void>,
+  scenario: (management: Management, controlPlane: ControlPlane) => Promise<void>,
 ): Promise<void> {
   const cleanups: (() => unknown)[] = [];
   const track = <T extends { stop(): unknown }>(resource: T): T => {
@@ -204,15 +204,14 @@ export async function withManagement(
     cleanups.push(await startFlux(controlPlane, api));
     track(new ChartNode(api, program, 1_000));
     const reader = track(await Reader.start(controlPlane.kubeconfig));
-    await scenario(new Management(api, new History(controlPlane.logs.audit), reader, gitDir, url)).catch(
-      async (error: unknown) => {
-        const { out } = await reader.run(
-          'kubectl get gitrepositories,helmcharts,kustomizations,helmreleases -A; kubectl audit-policy status -A',
-        );
-        console.log(out);
-        throw error;
-      },
-    );
+    const management = new Management(api, new History(controlPlane.logs.audit), reader, gitDir, url);
+    await scenario(management, controlPlane).catch(async (error: unknown) => {
+      const { out } = await reader.run(
+        'kubectl get gitrepositories,helmcharts,kustomizations,helmreleases -A; kubectl audit-policy status -A',
+      );
+      console.log(out);
+      throw error;
+    });
   } finally {
     for (const cleanup of cleanups.reverse()) await cleanup();
   }
