@@ -12,6 +12,8 @@ import {
 } from '../cluster-api/management-cluster.ts';
 import { isIsolated, rerunIsolated, findIsolationProblem } from '../cluster-api/network-namespace.ts';
 import { Fleet } from './cluster-api/fleet.ts';
+import { testInjectedMove, testInjectedRestore } from './cluster-api/injection/restore.ts';
+import { testInjection } from './cluster-api/injection/rollout.ts';
 import { testMigration } from './cluster-api/migrate/steps.ts';
 import { type Scenario, SCENARIOS } from './cluster-api/scenarios.ts';
 import { testFaultyClass } from './cluster-api/without-flux/faulty-class.ts';
@@ -77,6 +79,9 @@ const STANDALONE = {
   'faulty-class': testFaultyClass,
   move: testMove,
   migrate: testMigration,
+  injection: testInjection,
+  'injection-restore': testInjectedRestore,
+  'injection-move': testInjectedMove,
 };
 const names = [...SCENARIOS.map(({ name }) => name), ...Object.keys(STANDALONE)];
 const { scenario: chosen = names } = new Command('node test/long/cluster-api.ts')

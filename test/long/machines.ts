@@ -9,6 +9,7 @@ import type { Api } from '../support/api.ts';
 import { prepareFlux } from './gitops/flux.ts';
 import { type Management, withManagement } from './gitops/management.ts';
 import { followQuickStart } from './machines/cluster-class.ts';
+import { testInjectionWithoutAuditing, testInjectionWithOwnPolicy } from './machines/injection.ts';
 import { testLifecycle } from './machines/lifecycle.ts';
 import { createBridge } from './machines/network.ts';
 import { installProviderCrds } from './machines/provider.ts';
@@ -17,14 +18,21 @@ import { skipUnlessNodesCanRun } from './node/requirements.ts';
 import { runInWorkspace } from './node/workspace.ts';
 
 /**
- * Lets Flux and Cluster API replace real nodes: `node test/long/machines.ts [--scenario NAME]...`. The scenarios run side by side.
+ * Lets Flux and Cluster API replace real nodes: `node test/long/machines.ts [--scenario NAME]...`.
  * The exit status is 1 when a scenario fails, and 77 when this machine cannot run a node.
  */
 
-const SCENARIOS = [
-  { name: 'one-node', test: (site: Site) => testLifecycle(site, 1) },
-  { name: 'three-nodes', test: (site: Site) => testLifecycle(site, 3) },
-  { name: 'cluster-class', test: followQuickStart, namespace: 'default' },
+/** The scenarios of a batch run side by side. More nodes would overload two cores. */
+const BATCHES: { name: string; test: (site: Site) => Promise<void>; namespace?: string }[][] = [
+  [
+    { name: 'one-node', test: (site: Site) => testLifecycle(site, 1) },
+    { name: 'three-nodes', test: (site: Site) => testLifecycle(site, 3) },
+    { name: 'cluster-class', test: followQuickStart, namespace: 'default' },
+  ],
+  [
+    { name: 'injection', test: testInjectionWithOwnPolicy },
+    { name: 'default-log', test: testInjectionWithoutAuditing },
+  ],
 ];
 
 async function startProviders(api: Api, controlPlane: ControlPlane): Promise<() => unknown> {
@@ -38,11 +46,15 @@ async function startProviders(api: Api, controlPlane: ControlPlane): Promise<() 
 async function installOperator(management: Management): Promise<void> {
   management.repository.copyFromProject('examples/gitops');
   management.repository.edit('clusters/kustomization.yaml', '  - edge-1.yaml\n', '');
-  await management.bootstrap(['manager: {rollDeadline: 150s}', 'clusterClass: {enabled: true}']);
+  await management.bootstrap([
+    'manager: {rollDeadline: 150s}',
+    'clusterClass: {enabled: true}',
+    'injection: {enabled: true}',
+  ]);
   await management.push('audit-rollout');
 }
 
-const names = SCENARIOS.map(({ name }) => name);
+const names = BATCHES.flat().map(({ name }) => name);
 const { scenario: chosen = names } = new Command('node test/long/machines.ts')
   .addOption(new Option('--scenario <name...>', 'run only these scenarios').choices(names))
   .parse()
@@ -59,11 +71,15 @@ if (!isIsolated()) {
 await runInWorkspace((workspace) =>
   withManagement(startProviders, async (management) => {
     await installOperator(management);
-    const results = await Promise.all(
-      SCENARIOS.filter(({ name }) => chosen.includes(name)).map(({ name, namespace = name, test }) =>
-        new Site(management, workspace, namespace).runScenario(test),
-      ),
-    );
+    const results: boolean[] = [];
+    for (const batch of BATCHES) {
+      const running = batch
+        .filter(({ name }) => chosen.includes(name))
+        .map(({ name, namespace = name, test }) =>
+          new Site(management, workspace, namespace).runScenario(test),
+        );
+      results.push(...(await Promise.all(running)));
+    }
     assert.ok(results.every(Boolean), 'a scenario failed');
   }),
 );

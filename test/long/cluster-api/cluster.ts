@@ -36,7 +36,7 @@ export interface Machine {
 }
 
 const AUDIT_DIR = '/etc/kubernetes/audit/';
-const NODE_CONDITIONS = ['Available', 'MachinesReady', 'MachinesUpToDate'];
+export const NODE_CONDITIONS = ['Available', 'MachinesReady', 'MachinesUpToDate'];
 
 /** A cluster as its user manages it: a ClusterDeployment and a HelmRelease. */
 export class Cluster {
@@ -314,7 +314,7 @@ export function findCondition({ status }: KubeObject, type: string): unknown {
 }
 
 /** Checks that a condition is True for the current generation of its object. */
-function assertTrue(object: KubeObject, type: string): void {
+export function assertTrue(object: KubeObject, type: string): void {
   const { kind, metadata } = object;
   const condition = findCondition(object, type);
   const actual = [dig(condition, 'status'), dig(condition, 'observedGeneration')];

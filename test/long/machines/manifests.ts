@@ -76,6 +76,31 @@ export function buildQuickStart(version: string): string {
   );
 }
 
+/** Returns the manifests of edge-1 without a chart or class. */
+export function buildPlainCluster(version: string, apiServer?: object, files?: object[]): string {
+  const name = 'edge-1';
+  const clusterConfiguration = { ...kubeadmConfigSpec.clusterConfiguration, apiServer };
+  return formatDocuments(
+    buildObject('NodeCluster', name, {}),
+    buildObject('NodeMachineTemplate', name, { template: { spec: {} } }),
+    buildObject('KubeadmControlPlane', `${name}-control-plane`, {
+      version,
+      replicas: 1,
+      machineTemplate: { spec: { infrastructureRef: buildContractReference('NodeMachineTemplate', name) } },
+      kubeadmConfigSpec: { ...kubeadmConfigSpec, clusterConfiguration, files },
+    }),
+    buildObject('Cluster', name, {
+      infrastructureRef: buildContractReference('NodeCluster', name),
+      controlPlaneRef: buildContractReference('KubeadmControlPlane', `${name}-control-plane`),
+    }),
+  );
+}
+
+/** Returns a reference without a version, as Clusters and control planes have in v1beta2. */
+export function buildContractReference(kind: Kind, name: string): object {
+  return { apiGroup: buildReference(kind, name).apiVersion.split('/')[0], kind, name };
+}
+
 export function formatDocuments(...objects: object[]): string {
   return objects.map((object) => stringify(object, { aliasDuplicateObjects: false })).join('---\n');
 }
@@ -86,7 +111,7 @@ export function buildObject(kind: Kind, name: string, spec: object): object {
   return { apiVersion, kind, metadata: { name, annotations: { test: 'machines' } }, spec };
 }
 
-function buildDeployment(name: string, annotations = {}): object {
+export function buildDeployment(name: string, annotations = {}): object {
   // The example sets requirePolicy, and the last step removes the policy.
   const optedOut = { ...annotations, 'auditpolicy.dev/default': 'false' };
   return { ...deploymentManifest(name, {}, optedOut), spec: { auditPolicy: 'baseline' } };

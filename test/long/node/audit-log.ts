@@ -17,12 +17,16 @@ interface AuditEvent {
 }
 
 /** Waits for the last event of a request in the audit log of the node, prints it, and returns it. */
-export async function findEvent(node: Node, isMatch: (event: AuditEvent) => boolean): Promise<AuditEvent> {
+export async function findEvent(
+  node: Node,
+  isMatch: (event: AuditEvent) => boolean,
+  log = AUDIT_LOG,
+): Promise<AuditEvent> {
   const event = await until(async () => {
-    const lines = (await node.run(`cat ${AUDIT_LOG}`)).split('\n').slice(0, -1);
+    const lines = (await node.run(`cat ${log}`)).split('\n').slice(0, -1);
     const events = lines.map((line) => JSON.parse(line) as AuditEvent);
     const found = events.find((each) => each.stage === 'ResponseComplete' && isMatch(each));
-    assert.ok(found, `${AUDIT_LOG} has no matching event`);
+    assert.ok(found, `${log} has no matching event`);
     return found;
   });
   const { level, user, verb, requestURI, responseStatus } = event;

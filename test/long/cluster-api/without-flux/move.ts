@@ -13,6 +13,10 @@ import { addRule, waitForRollout } from './steps.ts';
 const PATCHES = / {2}patches:.*/s;
 const LIST_MACHINES = 'kubectl get machines -o name';
 
+/** The new side's infrastructure provider starts only after its objects have arrived. */
+export const DELETE_PROVIDER_WEBHOOKS =
+  'kubectl delete mutatingwebhookconfigurations,validatingwebhookconfigurations cluster-api-infrastructure';
+
 /** Starts a cluster with the patch of version 0.5.0, replaces that patch, and moves the cluster as the runbook says. */
 export async function testMove(source: Platform): Promise<void> {
   source.copyExample();
@@ -36,7 +40,15 @@ export async function testMove(source: Platform): Promise<void> {
   await withPlatform(
     `${source.controlPlane.dir}-new`,
     async (target) => {
-      await move(source, target);
+      target.copyExample();
+      await target.installOperator();
+      await moveClusters(source, target, '.', async () => {
+        for (const manager of Object.values(source.managers)) await manager.stop();
+        // The new provider starts with empty workload clusters, so the stand-in must upload kubeadm's configuration again.
+        target.kubeadm.nodes.clear();
+        await target.managers.infrastructure.start();
+        await until(() => assert.equal(target.kubeadm.nodes.size, 1));
+      });
       assert.equal(await target.run(LIST_MACHINES), machines);
       addRule(target, 'moved');
       await target.run('kubectl apply -f .');
@@ -60,7 +72,13 @@ async function repairTidiedExport(p: Platform): Promise<void> {
   await p.run('kubectl apply set-last-applied -f edge-1.yaml; kubectl apply -f edge-1.yaml');
 }
 
-async function move(source: Platform, target: Platform): Promise<void> {
+/** Runs the runbook's commands, and calls `switchProviders` after clusterctl. */
+export async function moveClusters(
+  source: Platform,
+  target: Platform,
+  manifests: string,
+  switchProviders: () => Promise<void>,
+): Promise<void> {
   // No garbage collector runs here to drop the references to Cluster API's deleted shim Secret, and clusterctl skips objects that have one.
   for (const kind of ['DevCluster', 'KubeadmControlPlane'] as const)
     for (const { metadata } of await source.api.list(resourcePath(kind, 'default'))) {
@@ -71,23 +89,15 @@ async function move(source: Platform, target: Platform): Promise<void> {
         metadata: { ownerReferences },
       });
     }
-  target.copyExample();
-  await target.installOperator();
-  await target.run(
-    'kubectl delete mutatingwebhookconfigurations,validatingwebhookconfigurations cluster-api-infrastructure',
-  );
+  await target.run(DELETE_PROVIDER_WEBHOOKS);
   const { clusterctl } = await ensureClusterApiTools();
-  const variables = `export PATH=${dirname(clusterctl)}:$PATH CLUSTERCTL_DISABLE_VERSIONCHECK=true NAMESPACE=default MANIFESTS=. NEW=${target.controlPlane.kubeconfig}`;
+  const variables = `export PATH=${dirname(clusterctl)}:$PATH CLUSTERCTL_DISABLE_VERSIONCHECK=true NAMESPACE=default MANIFESTS=${manifests} NEW=${target.controlPlane.kubeconfig}`;
   const [moveCommand = 'false', ...others] = readSectionCommands(
     'docs/runbooks/move-clusters.md',
     'Without Flux',
   );
   await source.show(`${variables}\n${moveCommand}`);
   assert.equal(await source.run('kubectl get clusters,machines -o name'), '');
-  for (const manager of Object.values(source.managers)) await manager.stop();
-  // The new provider starts with empty workload clusters, so the stand-in must upload kubeadm's configuration again.
-  target.kubeadm.nodes.clear();
-  await target.managers.infrastructure.start();
-  await until(() => assert.equal(target.kubeadm.nodes.size, 1));
+  await switchProviders();
   for (const command of others) await source.show(`${variables}\n${command}`);
 }

@@ -56,8 +56,8 @@ export class Platform {
     return out;
   }
 
-  async installOperator(): Promise<void> {
-    const values = 'clusterClass.enabled=true,crds.standaloneClusterDeployment=true,manager.rollDeadline=1m';
+  async installOperator(delivery = 'clusterClass.enabled=true'): Promise<void> {
+    const values = `${delivery},crds.standaloneClusterDeployment=true,manager.rollDeadline=1m`;
     assert.doesNotMatch(
       await this.run(
         `helm install ${RELEASE} ${CHART} -n ${NAMESPACE} --create-namespace --wait --set ${values}`,

@@ -11,7 +11,7 @@ import type { Platform } from './platform.ts';
 import { patchRke2Class } from './rke2.ts';
 
 const PLUGIN = 'kubectl audit-policy';
-const WATCH = `${PLUGIN} status --watch --timeout 10m`;
+export const WATCH = `${PLUGIN} status --watch --timeout 10m`;
 const LABELS = ', metadata: {labels: {team: a}}';
 const GUARD = /^ {2}annotations: .*required.*\n/m;
 
