@@ -59,7 +59,7 @@ export function loadConnection(source: KubeConfigSource): Connection {
   const { env, overrides, terminal } = source;
   const read = (): KubeConfig => {
     const restricted = restrictExecPlugins(load.read(), findKuberc(overrides?.kuberc, env));
-    if (terminal) attachTerminal(restricted, terminal);
+    if (terminal) attachTerminal(restricted, terminal, env);
     return restricted;
   };
   let fingerprint = load.fingerprint();

@@ -16,7 +16,11 @@ export const LOGIN_TIMEOUT_MS = 15 * 60_000;
  * so this replaces its private `execFn`.
  * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#input-and-output-formats
  */
-export function attachTerminal(config: KubeConfig, { isInteractive, print }: Terminal): void {
+export function attachTerminal(
+  config: KubeConfig,
+  { isInteractive, print }: Terminal,
+  ownEnv: NodeJS.ProcessEnv,
+): void {
   const exec = at(config.getCurrentUser(), 'exec');
   const interactive = isInteractive && at(exec, 'interactiveMode') !== 'Never';
   const { caData, server } = config.getCurrentCluster() ?? {};
@@ -28,7 +32,7 @@ export function attachTerminal(config: KubeConfig, { isInteractive, print }: Ter
     authenticator.execFn = (
       command: string,
       args: string[] | null | undefined,
-      { env = process.env }: SpawnOptions,
+      { env = ownEnv }: SpawnOptions,
     ) => {
       const child = spawn(command, args ?? [], {
         env: { ...env, KUBERNETES_EXEC_INFO: JSON.stringify(info) },

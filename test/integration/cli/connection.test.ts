@@ -82,14 +82,14 @@ afterAll(async () => {
 });
 
 describe.each(COMMANDS)('%s', (command) => {
-  const succeeds = async (line: string) =>
+  const expectSuccess = async (line: string) =>
     expect(await reader.run(line)).toEqual({ code: 0, out: expect.any(String) as unknown });
 
   test.each(Object.keys(PROXIES))('uses a proxy %s from HTTPS_PROXY or proxy-url', async (prefix) => {
     writeConfig({ server: HIDDEN });
-    await succeeds(`HTTPS_PROXY=${getUrl(prefix)} NO_PROXY=.api.invalid ${command}`);
+    await expectSuccess(`HTTPS_PROXY=${getUrl(prefix)} NO_PROXY=.api.invalid ${command}`);
     writeConfig({ server: HIDDEN, 'proxy-url': getUrl(prefix) });
-    await succeeds(`NO_PROXY='*' ${command}`);
+    await expectSuccess(`NO_PROXY='*' ${command}`);
   });
 
   // 0.0.0.0 also reaches this machine, but does not count as a loopback address.
@@ -100,7 +100,7 @@ describe.each(COMMANDS)('%s', (command) => {
   ])('for %s with NO_PROXY=%j, uses the proxy: %s', async (host, exceptions, isProxied) => {
     writeConfig({ server: server.replace('127.0.0.1', host) });
     tunnels = 0;
-    await succeeds(`https_proxy=${getUrl('socks5://')} NO_PROXY=${exceptions} ${command}`);
+    await expectSuccess(`https_proxy=${getUrl('socks5://')} NO_PROXY=${exceptions} ${command}`);
     expect(tunnels > 0).toBe(isProxied);
   });
 
@@ -113,7 +113,7 @@ describe.each(COMMANDS)('%s', (command) => {
     rmSync(`${folder.path}/info`, { force: true });
     writeLogin(`echo "$KUBERNETES_EXEC_INFO" > info
 for i in $(seq 600); do grep -q ABCD shown && echo '${JSON.stringify(credential)}' && exit; sleep 0.1; done; exit 1`);
-    await succeeds(`${command} 2> ${folder.path}/shown`);
+    await expectSuccess(`${command} 2> ${folder.path}/shown`);
     expect(JSON.parse(readFileSync(`${folder.path}/info`, 'utf8'))).toEqual({
       ...credential,
       status: undefined,
