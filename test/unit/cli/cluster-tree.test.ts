@@ -87,9 +87,11 @@ test('the cluster tree marks a rollout that has missed its deadline as failed', 
   expect(formatTree({ ...rolling, state: 'RollingOut', changes })).toMatch(/^✗ /);
 });
 
-test('the cluster tree ends at the HelmRelease if the HelmRelease does not exist', () => {
+test('the cluster tree ends at a missing target', () => {
   const tree = formatTree({ ...good, ok: false, consumed: null, configMap: null, helmRelease: null });
-  expect(tree).toContain('├─ ✗ ConfigMap c-audit-policy: none\n└─ ► HelmRelease c: does not exist\n');
+  expect(tree).toContain(
+    '├─ ✗ ConfigMap c-audit-policy: none\n└─ ► target: no HelmRelease, labelled Cluster or labelled control plane\n',
+  );
 });
 
 test('the cluster tree omits the Flux upgrade until the Helm values reference a policy', () => {

@@ -23,7 +23,7 @@ test.each<[string, Partial<ApiServer>, Verdict['result'], string]>([
     'enforced',
     '',
   ],
-  ['no policy', { auditPolicyFile: '' }, 'not enforced', '--audit-policy-file is not set. The chart'],
+  ['no policy', { auditPolicyFile: '' }, 'not enforced', '--audit-policy-file is not set. Run "status"'],
   [
     'no policy, before the first rollout has replaced it',
     { auditPolicyFile: '', startedMs: 999 },

@@ -131,7 +131,9 @@ describe('with enforcement', () => {
 
   test('a denial of many gaps is not cut in its annotation', () => {
     const rules = Array.from({ length: 300 }, (_, index) => dropFor(`user-${index}`));
-    expect(admit(first(...rules)).message).toMatch(/297 more rules\. .* --fail-on error,denial prints\.$/);
+    expect(admit(first(...rules)).message).toMatch(
+      /297 more rules, dropping access to secrets\. .* --fail-on error,denial prints\.$/,
+    );
   });
 
   test('a policy that is too large is admitted with a warning', () => {
