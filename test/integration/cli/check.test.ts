@@ -550,6 +550,10 @@ describe('the operator itself', () => {
 
   test('the check command reports whether the Lease is expired, released or held', async () => {
     await api.create(leases(NAMESPACE), lease(formatMicroTime(Date.now() - 3_600_000)));
+    // An operator without leader election does not renew an old Lease.
+    expect((await kubectl(['check'])).code).toBe(0);
+    const containers = [{ name: 'manager', image: 'example.org/operator:1', args: ['--leader-elect'] }];
+    await api.mergePatch(`${DEPLOYMENT}/${NAME}`, { spec: { template: { spec: { containers } } } });
     const stale = await kubectl(['check']);
     expect(stale.code).toBe(1);
     expect(

@@ -46,7 +46,9 @@ const NONE_FOR_BOB = '[{level: None, users: [bob]}, {level: Metadata}]';
 
 test('diff lists the rules that an edit changes and the clusters that are affected or at risk, and exits with code 1', async () => {
   const { code, out, err } = await diff(manifest('p', NONE_FOR_BOB), ['--all']);
-  expect({ code, err }).toEqual({ code: 1, err: '' });
+  expect(code).toBe(1);
+  // This server has no Deployment that would show the webhook's settings.
+  expect(err).toMatch(/^note: .* will deny this change if webhook.lint.enforce is on: rule 1 drops .*\n$/);
   const [text = '', table = '', , sum = ''] = out.split('\n\n');
   expect(text).toMatch(
     new RegExp(
@@ -265,6 +267,9 @@ describe('a policy that requires Kubernetes 1.36, when only the control plane re
     proxy.add({ match: { kind: 'kubeadmcontrolplanes' }, fault: { do: 'answer', status: 500 } });
     const found = await findCluster('diff -f -', manifest('versioned', NONE_FOR_BOB));
     expect(found).toMatchObject({ outlook: 'waits', willRoll: true, unread: ['controlPlane'] });
+    expect((await runOn(proxy.kubeconfig, ['check', '-n', s.namespace])).out).toContain(
+      'written by the operator',
+    );
   });
 });
 

@@ -82,15 +82,23 @@ describe('a new policy and changed references', () => {
   const files = [policyManifest('v2', NONE_FOR_BOB), reference('one', 'v2'), reference('three', 'v1')];
 
   test.each([
-    ['diff -f -', 'immediately, by KCM'],
-    ['adopt --check -f -', 'yes'],
-  ])('%s shows the rollout and the requests that would no longer be recorded', async (command, update) => {
-    const ended = await run(command, ...files);
-    expect(ended).toMatchObject({ code: 1, err: '' });
-    expect(listRollouts(ended).filter(([, rollout]) => rollout !== 'no')).toEqual([['one', update]]);
-    expect(ended.out).toContain(`spec.auditPolicy v1 → v2 in 1 cluster of ${clusters.namespace}: one\n`);
-    expect(ended.out).toMatch(/\n {2}lost +Metadata by rule 1 → None by rule 1 .*\n +user=bob /);
-  });
+    [
+      'diff -f -',
+      'immediately, by KCM',
+      /^note: .* will deny this change if webhook.lint.enforce is on: .*\n$/,
+    ],
+    ['adopt --check -f -', 'yes', /^$/],
+  ])(
+    '%s shows the rollout and the requests that would no longer be recorded',
+    async (command, update, note) => {
+      const ended = await run(command, ...files);
+      expect(ended.code).toBe(1);
+      expect(ended.err).toMatch(note);
+      expect(listRollouts(ended).filter(([, rollout]) => rollout !== 'no')).toEqual([['one', update]]);
+      expect(ended.out).toContain(`spec.auditPolicy v1 → v2 in 1 cluster of ${clusters.namespace}: one\n`);
+      expect(ended.out).toMatch(/\n {2}lost +Metadata by rule 1 → None by rule 1 .*\n +user=bob /);
+    },
+  );
 
   test('diff -o json lists the references and the clusters at risk', async () => {
     expect(parseOutput(await run('diff -f - -o json', ...files))).toMatchObject({

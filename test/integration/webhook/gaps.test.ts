@@ -137,9 +137,11 @@ test("diff -f predicts the webhook's answer, in the same words", async () => {
       /will deny this change: (.*?) (?:Policy undone .*)?1 policy: 1 rejected/.exec(
         out.replaceAll(/\s+/g, ' '),
       ) ?? [];
-    // The deployed revision is still rolling out, but a denied one must not.
+    // Only the accepted edit starts an update. The cluster already has the revision without attach.
     const [, revision] = /(?:→ .*|new) \(revision (\w+)/.exec(out) ?? [];
-    expect(out.includes(`(revision ${revision}) would restart`)).toBe(!isDenied && name === 'undone');
+    expect(out.includes(`(revision ${revision}) would restart`)).toBe(
+      !isDenied && Object.keys(annotations).length > 0,
+    );
     expect([answer !== '', predicted !== undefined]).toEqual([isDenied, isDenied]);
     expect(answer).toContain(predicted ?? '');
   }

@@ -9,7 +9,7 @@ import {
   type LabelledControlPlane,
 } from '../../../operator/plan/objects/injection-target.ts';
 
-/** The objects of Cluster API that several checks read, by key. A map is undefined if the user may not list its kind. */
+/** The objects of Cluster API that several checks read, by key. A map is undefined if its kind cannot be listed. */
 export interface ClusterApiObjects {
   clusters: ReadonlyMap<string, CapiCluster> | undefined;
   /** The control planes that have the injection label, or an injected policy. */
@@ -36,6 +36,8 @@ export async function readClusterApi(
     } catch (error) {
       if (isKubeError(error, 'NotFound')) return list(older, project, isMetadataOnly);
       if (isKubeError(error, 'Forbidden')) return undefined;
+      // The provider's conversion webhook may be down.
+      if (kind === KUBEADM_CONTROL_PLANES && isKubeError(error)) return undefined;
       throw error;
     }
   };

@@ -34,7 +34,11 @@ export async function checkInjection(
       : [
           controlPlanes
             ? info(CHECK, summary)
-            : reportSkipped(CHECK, 'injection', 'You may not list control planes'),
+            : reportSkipped(
+                CHECK,
+                'injection',
+                'You may not list control planes, or their provider does not answer',
+              ),
         ];
   if (isEnabled || injected.length > 0)
     findings.push(await checkAdmission(client, `${operatorName}-injection-v1`, injected));

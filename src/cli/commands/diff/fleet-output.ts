@@ -41,7 +41,9 @@ export function formatFleetDiff(diff: FleetDiff): string {
   return parts.join('\n');
 }
 
-function formatRejectedEdit({ compared }: PolicyEdit, why = ''): string {
+function formatRejectedEdit(edit: PolicyEdit, why = ''): string {
+  const { compared, state } = edit;
+  if (state === 'new') return formatPolicyEdit(edit) + formatLines([why]);
   const comparison = compared ? formatComparison(compared, { predictsRollout: false }) : '';
   return comparison + formatLines([why]);
 }

@@ -193,7 +193,7 @@ export function planRelease(observed: Observed): ReleaseStep {
   if (holdsInjectedPolicy(observed.configMap) && (!observed.target || observed.unread?.includes('cluster')))
     return {
       type: 'left',
-      why: 'its policy is injected, but its labelled control plane is missing, or you may not list control planes',
+      why: 'its policy is injected, but its labelled control plane is missing, or cannot be listed',
     };
   const cleared = withoutReference(observed);
   const { configMap, target } = cleared;
