@@ -91,7 +91,7 @@ test('the image runs as the user that these tests use', () => {
   expect(image?.instructions.find(({ name }) => name === 'USER')?.text).toBe(`${IMAGE_USER}:${IMAGE_USER}`);
 });
 
-test('the image contains only the program and its licenses, and prints the version', async () => {
+test('the image contains only the program, its licenses and its SBOM, and prints the version', async () => {
   const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
   const { ended, seen } = run('--version');
   expect(await ended).toBe(0);
@@ -100,6 +100,7 @@ test('the image contains only the program and its licenses, and prints the versi
     'LICENSE',
     'THIRD_PARTY_LICENSES.txt',
     'audit-policy-operator.mjs',
+    'sbom.spdx.json',
   ]);
 });
 
