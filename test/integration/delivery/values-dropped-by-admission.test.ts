@@ -1,4 +1,4 @@
-import { FIELD_MANAGER, LABEL_MANAGED_BY } from '../../../src/api/names.ts';
+import { ANNOTATION_WAS_HEALTHY, FIELD_MANAGER, LABEL_MANAGED_BY } from '../../../src/api/names.ts';
 import { deny, dropAuditValues } from '../../support/admission.ts';
 import { eventually } from '../../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../../support/fleet.ts';
@@ -18,6 +18,12 @@ test('the operator reports WriteRefused and stops retrying if an admission contr
   await s.fleet.createDeployment('dropped', { auditPolicy: 'metadata' });
   await s.waitFor('dropped', 'False', 'WriteRefused', 'changes or removes spec.values.audit.policyRef');
   await s.settledWrites();
+  // Flux has installed the cluster without a policy. The next attempt records, once, that it is no longer new.
+  await s.restartOperator();
+  await s.settledWrites();
+  expect(await s.api.get(configMaps(s.namespace, 'dropped-audit-policy'))).toMatchObject({
+    metadata: { annotations: { [ANNOTATION_WAS_HEALTHY]: 'true' } },
+  });
   await s.restartOperator();
   await s.settledWrites();
   // A new process has to rediscover this. It writes the values once, and the condition stays the same.
