@@ -145,7 +145,7 @@ export function withImpliedGroups(user: string, groups: readonly string[]): Requ
   return { user, groups: [...new Set([...groups, ...implied])] };
 }
 
-/** Reports whether a user name belongs to a program. In k3s, RKE2 and OpenShift, system:admin is a person. */
+/** Reports whether a user name belongs to a program. In k3s, RKE2 and OpenShift, system:admin is a human user. */
 export function isSystemAccount(user: string): boolean {
   return user.startsWith('system:') && user !== 'system:admin';
 }

@@ -4,7 +4,7 @@ import { describeRequest } from '../../../analysis/request-space/describe.ts';
 import { formatRule } from '../../../text/format.ts';
 import { findRuleLine, type CheckedPolicy } from '../../input/policies.ts';
 
-/** An id of `auditpolicy.dev/accepted-gaps`, as printed by `-o json`. It is no finding, so it never changes the exit code. */
+/** An id of `auditpolicy.dev/accepted-gaps`, as printed by `-o json`. It is not a finding, so it never changes the exit code. */
 export interface AcceptedGap {
   id: string;
   state: 'accepted' | 'unused' | 'undecided';

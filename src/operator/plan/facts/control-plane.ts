@@ -223,7 +223,7 @@ export function checkPolicyMounted(controlPlane: ControlPlaneState, hash: string
   if (object.policyFile === undefined)
     return found(`it has no audit-policy-file.${describeOverride(object)}`, unusedCause);
   const flag = `audit-policy-file is ${quoted(object.policyFile)}`;
-  if (!usesFileOf(controlPlane, hash))
+  if (!readsPolicyFile(controlPlane, hash))
     return found(
       `${flag}, which is not the file of hash ${hash}.${describeOverride(object)}`,
       `Another setting overrides the ${template}.`,
@@ -233,7 +233,7 @@ export function checkPolicyMounted(controlPlane: ControlPlaneState, hash: string
 }
 
 /** An owner's own file can have the same hash in its name, but injecting that policy still replaces the nodes. */
-export function usesFileOf({ isInjected, object }: ControlPlaneState, hash: string): boolean {
+export function readsPolicyFile({ isInjected, object }: ControlPlaneState, hash: string): boolean {
   const { policyFile = '' } = object ?? {};
   return policyFile.includes(hash) && (!isInjected || policyFile.startsWith(INJECTED_FOLDER));
 }

@@ -2,7 +2,7 @@ import { API_SERVER_DOWN_MS, SINGLE_NODE_DOWN_MS } from '../defaults.ts';
 import {
   checkPolicyMounted,
   reportsDefiniteOutage,
-  usesFileOf,
+  readsPolicyFile,
   type ControlPlaneState,
 } from '../facts/control-plane.ts';
 import type { ClusterFacts } from '../facts/facts.ts';
@@ -54,7 +54,7 @@ function deriveSpecSignal(
   // After a removal, the chart may fall back to its own default policy.
   const delivered = [facts.configMap?.sha256?.slice(0, 8), ...earlier.map((entry) => entry.hash)];
   const isReferenced = (candidateHash?: string) =>
-    candidateHash && candidateHash !== NO_POLICY && usesFileOf(facts.controlPlane, candidateHash);
+    candidateHash && candidateHash !== NO_POLICY && readsPolicyFile(facts.controlPlane, candidateHash);
   return delivered.some(isReferenced) ? 'other' : 'revision';
 }
 
