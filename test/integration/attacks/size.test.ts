@@ -1,15 +1,34 @@
+import { join } from 'node:path';
 import { MAX_STORED_BYTES } from '../../../src/policy/content.ts';
+import { MAX_VALUES } from '../../../src/policy/decode/value.ts';
+import { type ControlPlane, startControlPlane } from '../../control-plane/start.ts';
+import { apiFromKubeconfig } from '../../support/api.ts';
 import { REQUEST_RULES } from '../../support/fleet.ts';
+import { installCrds } from '../../support/install-crds.ts';
+import { installAdmissionPolicy, installRbac, writeOperatorKubeconfig } from '../../support/install-rbac.ts';
 import { auditPolicies, configMaps, controllerRevisions } from '../../support/kinds.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { buildRulesWithJsonSize, buildRulesWithSize } from '../../support/sized-policy.ts';
 
 /** Policies that fit in a ClusterAuditPolicy, but barely or not at all in a ConfigMap. */
+let controlPlane: ControlPlane;
 let s: Scenario;
+
+// Each of these writes keeps an API server busy for seconds. On the shared server, they can time out, and delay other files.
 beforeAll(async () => {
-  s = await Scenario.start('attacks-size');
+  controlPlane = await startControlPlane();
+  const api = await apiFromKubeconfig(controlPlane.kubeconfig);
+  await installCrds(api);
+  await installRbac(api);
+  await installAdmissionPolicy(api);
+  const kubeconfig = await writeOperatorKubeconfig(api, join(controlPlane.dir, 'operator'));
+  s = await Scenario.start('attacks-size', { kubeconfig }, api);
 });
-afterAll(() => s.stop());
+
+afterAll(async () => {
+  await s.stop();
+  await controlPlane.stop();
+});
 
 const MIB = 1024 * 1024;
 const path = (cluster: string) => configMaps(s.namespace, `${cluster}-audit-policy`);
@@ -60,14 +79,17 @@ test.each([
   },
 );
 
-test('an edit with too many fields is rejected, and the deployed policy is kept', async () => {
-  await s.fleet.createPolicy('absurd', REQUEST_RULES);
-  await s.deliver('absurd', 'absurd');
-  for (const rules of [20_001, 40_000]) {
-    await s.fleet.editPolicy('absurd', Array(rules).fill({ level: 'None' }));
-    await s.waitFor('absurd', 'False', 'PolicyRefused', 'more than 20000 fields and list entries');
-  }
-  expect((await s.configMap('absurd'))?.data?.policy).toContain('level: Request\n');
+test.each([
+  ['rules', Array(MAX_VALUES / 2).fill({ level: 'None' })],
+  ['users', [{ level: 'None', users: Array(2 * MAX_VALUES).fill('a') }]],
+])('an edit with too many %s is rejected, and the deployed policy is kept', async (name, rules) => {
+  await s.fleet.createPolicy(name, REQUEST_RULES);
+  await s.deliver(name, name);
+  // A concurrent status write would make the API server repeat the edit.
+  await s.settledWrites();
+  await s.fleet.editPolicy(name, rules);
+  await s.waitFor(name, 'False', 'PolicyRefused', 'more than 20000 fields and list entries');
+  expect((await s.configMap(name))?.data?.policy).toContain('level: Request\n');
 });
 
 test('an edit that exceeds the size limit leaves the last valid policy deployed', async () => {
