@@ -233,6 +233,14 @@ test('without the admission policies, check fails and the lost files are reporte
   await s.waitFor('staging', 'True', 'Succeeded');
 });
 
+test('the commands that remove injection delete nothing while a policy is injected', async () => {
+  const pasted = ['set +e', ...readSectionCommands(GUIDE, 'Remove injection')].join('\n');
+  const { code, out } = await reader.run(pasted);
+  expect(out).toContain('denied request');
+  expect(out).not.toContain(' deleted');
+  expect(code).toBe(1);
+});
+
 test('clearing and release take the policies back, and then nothing is left', async () => {
   const finishAll = (...names: string[]) => names.map((name) => finishWhen(name, false));
   await Promise.all([reader.follow(GUIDE, 'Take the policy back'), ...finishAll('edge-1')]);

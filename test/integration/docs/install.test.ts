@@ -124,7 +124,7 @@ test('check warns until the last step, which denies the removal of a reference',
 test('upgrading and uninstalling keep the policies and do not restart any control plane', async () => {
   const before = await readGeneration();
   await reader.follow('docs/upgrade.md');
-  const [uninstall = '', deleteNamespace = '', release = '', clean = '', ...more] = readSectionCommands(
+  const [uninstall = '', deleteNamespace = '', release = '', ...more] = readSectionCommands(
     PAGE,
     'Uninstall',
   );
@@ -135,10 +135,9 @@ test('upgrading and uninstalling keep the policies and do not restart any contro
   expect(await api.find(configMaps('fleet', 'edge-1-audit-policy'))).toBeDefined();
   expect(await api.find(auditPolicies('fleet', 'baseline'))).toBeDefined();
 
-  expect((await reader.run(release)).out).toContain('1 cluster released, 0 not');
+  expect((await reader.run(release)).out).toMatch(/1 cluster released, 0 not.*controllerrevision.* deleted/s);
   expect(await readHash()).toBeUndefined();
   expect(await api.find(configMaps('fleet', 'edge-1-audit-policy'))).toBeUndefined();
-  expect((await reader.run(clean)).out).toContain('deleted');
 });
 
 test('installing and uninstalling with kustomize keeps the policies', async () => {
