@@ -17,6 +17,7 @@ import { policySchemas } from './generate/policy-schemas.ts';
 import { renderPresetsPage } from './generate/presets.ts';
 import { renderLintCorpusPage } from './generate/lint-counts.ts';
 import { renderLintRulesPage } from './generate/lint-rules.ts';
+import { renderRecordsPage } from './generate/records.ts';
 import { renderReportsPage } from './generate/reports.ts';
 
 /**
@@ -33,13 +34,14 @@ const GENERATORS: Readonly<Record<string, () => string>> = {
   'docs/reference/detections.md': renderDetectionsPage,
   'docs/reference/errors.md': renderErrorsPage,
   'docs/reference/events.md': renderEventsPage,
-  'docs/reference/gates.md': renderGatesPage,
   'docs/reference/lint-rules.md': renderLintRulesPage,
   'docs/reference/presets.md': renderPresetsPage,
   'docs/reference/metrics.md': renderMetricsPage,
   'docs/reference/reports.md': renderReportsPage,
   ...examplePolicies,
   ...policySchemas,
+  'src/operator/plan/gates.md': renderGatesPage,
+  'src/operator/plan/records.md': renderRecordsPage,
   'test/corpus/lint/README.md': renderLintCorpusPage,
 };
 

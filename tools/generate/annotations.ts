@@ -1,41 +1,22 @@
 import {
   ANNOTATION_ACCEPTED_GAPS,
   ANNOTATION_APPROVED,
-  ANNOTATION_CANARY,
   ANNOTATION_CAPI_PAUSED,
-  ANNOTATION_HELM_RELEASE,
-  ANNOTATION_CHANGES,
   ANNOTATION_CHANGE_NOW,
-  ANNOTATION_CLASS_ERROR,
   ANNOTATION_CONTENT,
   ANNOTATION_DEFAULT,
-  ANNOTATION_DEPLOYMENT_UID,
   ANNOTATION_ETCD_MEMBER_REMOVED,
-  ANNOTATION_FAILURE,
-  ANNOTATION_HALTED_AT,
+  ANNOTATION_HELM_RELEASE,
   ANNOTATION_INJECTED,
   ANNOTATION_KUBERNETES_VERSION,
-  ANNOTATION_LAST_ROLLOUT,
-  ANNOTATION_OUTAGE,
   ANNOTATION_PAUSED,
   ANNOTATION_POLICY,
-  ANNOTATION_PRE_UPDATE,
   ANNOTATION_PROPAGATION,
-  ANNOTATION_REFUSED_BY,
-  ANNOTATION_RELEASE,
-  ANNOTATION_RELEASED_AT,
   ANNOTATION_REQUEST,
   ANNOTATION_REQUESTED_AT,
   ANNOTATION_REQUIRED,
   ANNOTATION_REVERTED,
-  ANNOTATION_SEEN,
-  ANNOTATION_SHA256,
   ANNOTATION_SOAK,
-  ANNOTATION_SOAKED,
-  ANNOTATION_TRIAL,
-  ANNOTATION_VERIFIED,
-  ANNOTATION_VERIFIED_HELM_RELEASE,
-  ANNOTATION_WAS_HEALTHY,
   ANNOTATION_WAVE,
   ANNOTATION_WINDOW,
   FIELD_MANAGER,
@@ -52,7 +33,7 @@ import {
 } from '../../src/api/names.ts';
 import { code, page, table } from './markdown.ts';
 
-type Row = readonly [name: string, on: string, value: string, meaning: string];
+export type Row = readonly [name: string, on: string, value: string, meaning: string];
 
 const BOTH = 'ClusterDeployment, ClusterAuditPolicy';
 
@@ -178,118 +159,13 @@ const BY_THE_OPERATOR: readonly Row[] = [
     LABEL_HASH,
     'ControllerRevision',
     '8 hex digits',
-    'The hash of the kept policy, as in the HelmRelease values.',
-  ],
-  [ANNOTATION_SHA256, 'ConfigMap', '64 hex digits', 'The sha256 of the policy that was last delivered.'],
-  [ANNOTATION_POLICY, 'ConfigMap', 'a name', 'The ClusterAuditPolicy that the revision came from.'],
-  [ANNOTATION_DEPLOYMENT_UID, 'ConfigMap', 'a uid', 'The ClusterDeployment that the ConfigMap belongs to.'],
-  [
-    ANNOTATION_RELEASED_AT,
-    'ConfigMap',
-    'RFC 3339',
-    'The time when the HelmRelease values stopped naming the ConfigMap. It is deleted after `--configmap-retention`.',
+    'The hash of the stored revision, as in the HelmRelease values. Find a revision with `kubectl get controllerrevisions -l auditpolicy.dev/hash=da099788`.',
   ],
   [
     ANNOTATION_REVERTED,
     'ConfigMap',
     '`<uid>/<count>`',
     'How often another writer has replaced the reference in the values of this HelmRelease. The operator restores it twice. Remove the annotation to let it try again.',
-  ],
-  [
-    ANNOTATION_CLASS_ERROR,
-    'ConfigMap',
-    '`<hash> <class> <version> <error>`',
-    'The revision that the ClusterClass could not apply.',
-  ],
-  [
-    ANNOTATION_REFUSED_BY,
-    'ConfigMap',
-    '`<chart>@<version>`',
-    'The chart whose values schema rejects the reference.',
-  ],
-  [
-    ANNOTATION_PRE_UPDATE,
-    'ConfigMap',
-    '`<uid>/<generation>`',
-    'The HelmRelease before its values were written for this revision ([ADR 5](../adr/0005-two-rewrites.md)).',
-  ],
-  [
-    ANNOTATION_WAS_HEALTHY,
-    'ConfigMap',
-    '`true`, `false`, `new`',
-    'Whether the cluster was healthy before its last change; `new`: not installed yet. It is also `false` after a write that only restored the running revision.',
-  ],
-  [
-    ANNOTATION_LAST_ROLLOUT,
-    'ConfigMap',
-    '`<hash>/<RFC 3339>`',
-    'The revision that all control-plane nodes run, and since when. It is kept for a rollback of the operator.',
-  ],
-  [
-    ANNOTATION_CHANGES,
-    'ConfigMap, ClusterAuditReport',
-    '`<hash>/<state>/<RFC 3339>`…',
-    'The last 20 changes of the cluster, the newest first, and since when each has its state ([ADR 7](../adr/0007-bounded-change.md)).',
-  ],
-  [
-    ANNOTATION_SEEN,
-    'ConfigMap, ClusterAuditReport',
-    '`readable` or `unlogged`',
-    '`readable`: the operator has read a control plane whose provider confirms no update. `unlogged`: the cluster has not had an audit log yet, so a missing log is no loss, and edits continue.',
-  ],
-  [
-    ANNOTATION_OUTAGE,
-    'ClusterAuditReport',
-    '`true`',
-    'The cluster is updated, but Cluster API reports that its API server is down.',
-  ],
-  [
-    ANNOTATION_SOAKED,
-    'ConfigMap',
-    'hashes, separated by spaces',
-    'The earlier revisions that completed their soak time on this cluster.',
-  ],
-  [
-    ANNOTATION_VERIFIED,
-    'ConfigMap',
-    'a hash, or `none`',
-    'The revision that the provider has confirmed on all control-plane nodes.',
-  ],
-  [
-    ANNOTATION_VERIFIED_HELM_RELEASE,
-    'ClusterAuditReport',
-    '`<uid>/<generation>`',
-    'The last HelmRelease for which all control-plane nodes are known to run the revision. If the operator misses a generation, it checks the nodes again.',
-  ],
-  [
-    ANNOTATION_RELEASE,
-    'ConfigMap',
-    '`<generation>/<version>/<digest>`',
-    "The generation of the HelmRelease and Flux's release before the values were written. The version includes an upgrade that was still running. A later release with this digest is a rollback. The suffix `/failing` means that the HelmRelease was already failing. For a rollout of an older operator, it has only the generation.",
-  ],
-  [
-    ANNOTATION_CANARY,
-    'ControllerRevision',
-    '`<namespace>/<name>/<uid>/<kind>`',
-    'The cluster that gets this revision first, with the uid of its HelmRelease and the kind of its control plane. It is removed when that cluster has finished.',
-  ],
-  [
-    ANNOTATION_TRIAL,
-    'ControllerRevision',
-    '`<wave>/<waves>/<kinds>`',
-    'The first wave of this namespace that waits for the revision, and the waves and control-plane kinds whose tests have [not passed yet](rollout-rules.md#abandoned-tests). Commas separate the entries.',
-  ],
-  [
-    ANNOTATION_FAILURE,
-    'ControllerRevision',
-    'JSON',
-    'The cluster that this revision broke first, with its error. No other cluster gets it ([ADR 7](../adr/0007-bounded-change.md)). Other namespaces get a copy without name and error.',
-  ],
-  [
-    ANNOTATION_HALTED_AT,
-    'ControllerRevision',
-    'RFC 3339',
-    'When the halt began. Without `auditpolicy.dev/broke`: halts up to this time have ended, in all namespaces.',
   ],
 ];
 
@@ -351,13 +227,13 @@ export function renderAnnotationsPage(): string {
     '`check` and `status` look at the objects that you may list. They also warn about a delay that KCM ignores because the cluster has not [opted in](kcm.md#opt-in). `status --watch` warns once, when it starts.',
     '## Written by the operator',
     renderRows(BY_THE_OPERATOR),
-    'The second copy of a deployed policy: `kubectl get controllerrevisions -l auditpolicy.dev/hash=da099788`.',
+    'Other `auditpolicy.dev` annotations on ConfigMaps, ControllerRevisions and reports are [the records of rollouts](../../src/operator/plan/records.md). Edit them only when `status` tells you to.',
     '## Read by the operator',
     renderRows(BY_OTHERS),
   );
 }
 
-function renderRows(rows: readonly Row[]): string {
+export function renderRows(rows: readonly Row[]): string {
   return table(
     ['Name', 'On', 'Value', 'Meaning'],
     rows.map(([name, on, value, meaning]) => [code(name), on, value, meaning]),

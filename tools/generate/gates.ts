@@ -21,7 +21,8 @@ const EXEMPTION_TEXTS: Record<keyof typeof EXEMPTIONS, string> = {
   removalFromManaged: 'It removes the policy from a managed control plane',
   unaudited: 'It is promoted, and the cluster is new or about to lose its policy',
   notInstalled: 'The cluster is not installed yet',
-  missedPolicy: 'The cluster is [new or rebuilt](rollout-rules.md#maintenance-windows), and has no policy',
+  missedPolicy:
+    'The cluster is [new or rebuilt](../../../docs/reference/rollout-rules.md#maintenance-windows), and has no policy',
   missedPromoted: 'The same, and the revision is promoted',
   missedImmediate: 'A new or rebuilt cluster has no policy yet, and the propagation is `Immediate`',
   broken: 'An earlier revision broke the cluster',
@@ -55,7 +56,7 @@ function formatWaits(waits: readonly Wait[]): string {
   return [...new Set(names)].join(', ');
 }
 
-/** Generates docs/reference/gates.md. */
+/** Generates src/operator/plan/gates.md. */
 export function renderGatesPage(): string {
   const rows = Object.entries(EXEMPTIONS).map(([name, { obeys }]) => {
     const [kept, skipped] = [true, false].map((isObeyed) =>
@@ -67,7 +68,7 @@ export function renderGatesPage(): string {
   return page(
     'Gates',
     'src/operator/plan/order/exemptions.ts',
-    'This page is for contributors, and lists every wait under its name in the source. To find out why a cluster waits, use [Troubleshooting](../runbooks/troubleshooting.md). A change is a first policy, an edit, another reference or a removal. Restoring the revision that the control plane is configured with is not a change, and never waits.',
+    'This page lists every wait under its name in the source. To find out why a cluster waits, use [Troubleshooting](../../../docs/runbooks/troubleshooting.md). A change is a first policy, an edit, another reference or a removal. Restoring the revision that the control plane is configured with is not a change, and never waits.',
     '## What makes a change wait',
     'If several waits apply, the condition reports the first in this table. While a window is closed, it reports a later row that needs a user instead, so that the user can act before the window opens. Consent is requested only inside the window.',
     table(
@@ -88,6 +89,6 @@ export function renderGatesPage(): string {
       Object.entries(GROUPS).map(([name, waits]) => [name, waits.map(code).join(', ')]),
     ),
     table(['Change', 'Skips'], rows),
-    'This table covers the waits from `etcdJoin` on. For a hold, a pause and a suspension, see [forced changes](rollout-rules.md#forced-changes).',
+    'This table covers the waits from `etcdJoin` on. For a hold, a pause and a suspension, see [forced changes](../../../docs/reference/rollout-rules.md#forced-changes).',
   );
 }

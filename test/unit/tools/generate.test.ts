@@ -1,6 +1,7 @@
 import * as names from '../../../src/api/names.ts';
 import { runProgram } from '../../../src/cli/program.ts';
 import { renderAnnotationsPage } from '../../../tools/generate/annotations.ts';
+import { renderRecordsPage } from '../../../tools/generate/records.ts';
 import { renderCliPage } from '../../../tools/generate/cli.ts';
 import { renderConditionsPage } from '../../../tools/generate/conditions.ts';
 import { table } from '../../../tools/generate/markdown.ts';
@@ -69,8 +70,8 @@ test('cell text is escaped so that it cannot break a Markdown table', () => {
   expect(table(['a'], [['x | y\nz']])).toBe('| a |\n| --- |\n| x \\| y z |');
 });
 
-test('the labels and annotations page lists exactly the names that the program uses', () => {
-  const page = renderAnnotationsPage();
+test('the pages of annotations and records list exactly the names that the program uses', () => {
+  const page = renderAnnotationsPage() + renderRecordsPage();
   const known = Object.entries(names)
     .filter(([key]) => /^(LABEL|ANNOTATION)_/.test(key))
     .map(([, value]) => String(value));
