@@ -84,8 +84,8 @@ jobs:
         run: |
           docker build --tag audit-policy-operator:ci .
           docker run --rm --read-only --network none --cap-drop ALL --security-opt no-new-privileges audit-policy-operator:ci --version
-      - name: Try it on kind, by the commands of docs/install.md
-        run: tools/run-guide.sh docs/install.md 'Try it on kind'
+      - name: Try it on kind, by the commands of CONTRIBUTING.md
+        run: tools/run-guide.sh CONTRIBUTING.md 'Try it on kind'
 
   # Publishes the page that checks a policy in the browser. tools/release/README.md lists the repository setting that this needs.
   page:

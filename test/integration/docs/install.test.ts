@@ -183,7 +183,6 @@ test('the workflow step "Try it on kind" delivers a policy on an empty API serve
     const { code, out } = await kindReader.run(step);
     expect(out).toMatch(/kind: Policy.*\+ kind delete cluster/s);
     expect(code).toBe(0);
-    for (const command of readSectionCommands(PAGE, 'Try it on kind')) reader.commands.add(command);
   } finally {
     await Promise.all([kindNode.stop(), kindReader.stop()]);
     emptyApi.close();

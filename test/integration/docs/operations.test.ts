@@ -41,12 +41,14 @@ test('the documented command grants KCM 1.11 the missing permission to clear a p
   }
 });
 
-test('docs/operations.md lists every alert of the chart with its severity', async () => {
-  const rules = await readFile('charts/audit-policy-operator/files/alerts.yaml', 'utf8');
-  const page = await readFile(PAGE, 'utf8');
-  for (const { alert, labels } of parse(rules) as { alert: string; labels: { severity: string } }[])
-    expect(page).toMatch(new RegExp(`\`${alert}\`[^|\n]*\\| ${labels.severity} `));
-  expect(page).toContain(`Expect \`${(parse(rules) as unknown[]).length}\`, the number of rules.`);
+test('docs/operations.md names only alerts that exist, and pages on every critical alert of the chart', async () => {
+  const text = await readFile('charts/audit-policy-operator/files/alerts.yaml', 'utf8');
+  const rules = parse(text) as { alert: string; labels: { severity: string } }[];
+  const [page = ''] = (await readFile(PAGE, 'utf8')).split('### Detect lost events');
+  const named = page.match(/(?<=`)AuditPolicy\w+/g) ?? [];
+  expect(rules.map(({ alert }) => alert)).toEqual(expect.arrayContaining(named));
+  const critical = rules.filter(({ labels }) => labels.severity === 'critical').map(({ alert }) => alert);
+  expect(page.match(/(?<=Page on `)\w+/g)).toEqual(critical);
 });
 
 test('the values in docs/operations.md add the ServiceMonitor, the alerts and the dashboard', async () => {

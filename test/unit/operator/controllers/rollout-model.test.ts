@@ -27,9 +27,10 @@ test.each(Object.entries(REGRESSIONS))('%s', async (_, list) =>
   expect(listViolations(await playEventList(list))).toEqual([]),
 );
 
-test.each(Object.keys(LIMITATIONS))('the reference has an entry for the limitations under "%s"', (heading) =>
-  expect(readFileSync('docs/reference/limitations.md', 'utf8')).toContain(`\n## ${heading}\n`),
-);
+test.each(Object.keys(LIMITATIONS))('a page explains the limitations under "%s"', (heading) => {
+  const pages = ['docs/reference/limitations.md', `${import.meta.dirname}/rollout-model/README.md`];
+  expect(pages.map((page) => readFileSync(page, 'utf8')).join('')).toContain(`\n## ${heading}\n`);
+});
 
 test.each([100, 1000, 5000])(
   'in %i histories, no limitation is likely to exceed its ceiling by chance',

@@ -1,5 +1,5 @@
 /**
- * The known limitations, under their headings in docs/reference/limitations.md. Intended behaviour is not listed here, because each
+ * The known limitations, under their headings in docs/reference/limitations.md or README.md. Intended behaviour is not listed here, because each
  * invariant states its own scope. Each number is a ceiling, in histories per thousand, so that a fault cannot hide behind a limitation.
  */
 export const LIMITATIONS = {
