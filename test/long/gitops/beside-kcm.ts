@@ -113,7 +113,9 @@ async function revertBadEdit(m: Management): Promise<void> {
 async function acceptAndRevertGap(m: Management): Promise<void> {
   const { api, repository } = m;
   editPolicy(m, 'gap', 'None');
-  const acceptance = extractAcceptance(await m.pushDenied('fleet', /rule 1 drops kubectl exec/));
+  const acceptance = extractAcceptance(
+    await m.pushDenied('fleet', /rule 1 drops access to secrets, .*kubectl exec/),
+  );
   repository.git('tag', 'denied');
   repository.edit(POLICY_FILE, 'metadata:\n', `$&  annotations: {${acceptance}}\n`);
   await m.push();

@@ -184,7 +184,9 @@ async function forceAndAcceptGap(m: Management): Promise<void> {
   const [before] = await m.readHashes();
   repository.git('tag', 'without-gap');
   repository.edit(POLICY_FILE, HEALTH_PATHS, '');
-  const acceptance = extractAcceptance(await m.pushDenied('audit-policies', /rule \d+ drops kubectl exec/));
+  const acceptance = extractAcceptance(
+    await m.pushDenied('audit-policies', /rule \d+ drops access to secrets, kubectl exec/),
+  );
   repository.edit(POLICY_FILE, 'metadata:\n', `$&  annotations: {${acceptance}}\n`);
   const accepted = await m.push();
   await waitUntilRunning(m, 4);

@@ -9,7 +9,7 @@ import { ALL, annotate, expectUnchanged, type World } from './world.ts';
 
 /** The steps with a gap. KCM distributes the policy `shared`. The policy `own` has the same rules, and never has the annotation. */
 
-const DENIAL = /denied the request: rule 1 drops kubectl exec/;
+const DENIAL = /denied the request: rule 1 drops access to secrets, .*kubectl exec/;
 
 export async function acceptGap(w: World): Promise<void> {
   const denial = await applyGap(w, SYSTEM, 'shared').catch(String);
