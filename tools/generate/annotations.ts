@@ -209,8 +209,8 @@ const BY_OTHERS: readonly Row[] = [
     'a name',
     'Links the Cluster to a HelmRelease until Flux has labelled it.',
   ],
-  [LABEL_FLUX_NAME, 'Cluster API Cluster', 'a name', 'The ClusterDeployment that the Cluster belongs to.'],
-  [LABEL_FLUX_NAMESPACE, 'Cluster API Cluster', 'a namespace', 'The namespace of that ClusterDeployment.'],
+  [LABEL_FLUX_NAME, 'Cluster API Cluster', 'a name', 'The HelmRelease that has installed the Cluster.'],
+  [LABEL_FLUX_NAMESPACE, 'Cluster API Cluster', 'a namespace', 'The namespace of that HelmRelease.'],
 ];
 
 /** Generates docs/reference/annotations.md. */
