@@ -236,7 +236,7 @@ test('without the admission policies, check fails and the lost files are reporte
 test('the commands that remove injection delete nothing while a policy is injected', async () => {
   const pasted = ['set +e', ...readSectionCommands(GUIDE, 'Remove injection')].join('\n');
   const { code, out } = await reader.run(pasted);
-  expect(out).toContain('denied request');
+  expect(out).toMatch(/Still injected: .*staging-cp/s);
   expect(out).not.toContain(' deleted');
   expect(code).toBe(1);
 });
