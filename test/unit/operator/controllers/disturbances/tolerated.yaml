@@ -33,10 +33,10 @@ a later wave goes first, because the failed writes of an earlier wave are retrie
     - good-before / remediation
   writes fail for hours (all):
     - good-before bad-before / flux-kubeadm flux-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 remediation mixed
-    - good-written / flux-k0s kcm-kubeadm kcm-k0s class-single mixed
-    - good-booting / flux-single flux-hosted class-single mixed
-    - good-replacing / flux-single kcm-k0s class-single mixed
-    - good-promoted / kcm-k0s
+    - good-written / flux-kubeadm flux-rke2 kcm-kubeadm kcm-rke2 class-single mixed
+    - good-booting / flux-single flux-k0s flux-hosted kcm-kubeadm kcm-rke2 class-single mixed
+    - good-replacing / flux-single flux-k0s kcm-kubeadm kcm-rke2 kcm-k0s class-single mixed
+    - good-promoted / flux-k0s kcm-k0s
 a second healthy cluster breaks:
   a rebuild from Git (canary):
     - bad-written bad-booting bad-broken / kcm-kubeadm kcm-single kcm-rke2 kcm-k0s kcm-hosted mixed
