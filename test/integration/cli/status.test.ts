@@ -8,7 +8,7 @@ import { sharedKubeconfig } from '../../support/api.ts';
 import { parseOutput, parseTable, runOn } from '../../support/cli.ts';
 import { eventually } from '../../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../../support/fleet.ts';
-import { clusterDeployments } from '../../support/kinds.ts';
+import { clusterDeployments, coreEvents } from '../../support/kinds.ts';
 import { createNamespace, createServiceAccount, createKubeconfig } from '../../support/namespace.ts';
 import { hold, waitForRecord } from '../../support/rollout-steps.ts';
 import { Scenario } from '../../support/scenario.ts';
@@ -130,6 +130,16 @@ test('status for the whole fleet shows the rollout progress and every cluster, a
   for (const text of [...ofBroken, ...clusters.map(({ message }) => message)])
     expect(out.replaceAll(/\s+/g, ' ').split(text)).toHaveLength(2);
   expect(out.split('\n').filter((line) => line.length > 100)).toEqual([]);
+});
+
+test('every Event about the failure agrees with status that the broken cluster gets the fix first', async () => {
+  const messages = await eventually(async () => {
+    const events = await s.api.list(coreEvents(s.namespace), { fieldSelector: 'involvedObject.name=edge-3' });
+    const found = events.map(({ message }) => String(message)).filter((text) => text.includes('has failed'));
+    expect(found).not.toEqual([]);
+    return found;
+  });
+  for (const message of messages) expect(message).toContain('This cluster gets the fix first.');
 });
 
 test.each([

@@ -36,6 +36,13 @@ export function planHaltWrites(cluster: Assessment): Action[] {
   return [own, shared].filter((action) => action !== undefined);
 }
 
+/** Reports whether this plan halts a revision because of this cluster. `fleet` shows that halt only in a later reconcile. */
+export function startsHalt(cluster: Assessment): boolean {
+  return planHaltWrites(cluster).some(
+    (action) => action.type === 'RecordHalt' && action.halt !== undefined && isBrokenBy(cluster, action.halt),
+  );
+}
+
 function planOwnHaltWrite(
   cluster: Assessment,
   record: RolloutRecord,

@@ -5,6 +5,7 @@ import { isFinished, isInProgress, NO_POLICY } from '../../objects/changes.ts';
 import { getReferenceField } from '../../objects/cluster-deployment.ts';
 import { isSuspect } from '../../order/summary.ts';
 import type { Assessment } from '../../progress/assess.ts';
+import { startsHalt } from '../../writes/halt-and-canary.ts';
 
 /** This module advises how to get away from a bad revision. With KCM's CRD, policies are immutable and cannot simply be edited. */
 
@@ -37,7 +38,9 @@ export function suggestWayBack(cluster: Assessment): string {
 /** Among the clusters that a revision has broken, only the one that its halt names is sure to go first. */
 function describeFixOrder(cluster: Assessment, fix = 'the fix'): string {
   const recorded = cluster.fleet?.recorded;
-  const isFirst = recorded?.halt ? isBrokenBy(cluster, recorded.halt) : isSuspect(recorded);
+  const isFirst = recorded?.halt
+    ? isBrokenBy(cluster, recorded.halt)
+    : isSuspect(recorded) || startsHalt(cluster);
   return isFirst ? `This cluster gets ${fix} first.` : 'Another cluster may have to test a fix first.';
 }
 

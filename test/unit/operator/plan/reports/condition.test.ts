@@ -15,6 +15,7 @@ import {
   KUBEADM,
   NEW,
   OLD,
+  PROMOTED,
   RKE2,
   atRest,
   broken,
@@ -305,4 +306,17 @@ test('only the cluster that a halt names is promised the fix', () => {
     planMessage(cluster(broken(), { ...pastDeadline, fleet: fleet({ recorded: haltedBy(key) }) }));
   expect(describeHaltedBy('ns/c')).toContain(FIRST);
   expect(describeHaltedBy('ns/a')).toMatch(/policy\. Another cluster may have to test a fix first\.$/);
+});
+
+test.each([
+  ['is promised the fix in the same plan that starts the halt', 'true', true],
+  ['is not promised the fix if it was already unhealthy, and so starts no halt', 'false', false],
+])('a cluster that fails after the canary has passed %s', (_, well, isHalting) => {
+  const given = cluster(broken(), {
+    ...pastDeadline,
+    annotations: { well },
+    fleet: fleet({ desired: PROMOTED, recorded: PROMOTED }),
+  });
+  expect(buildPlan(given).actions.some(({ type }) => type === 'RecordHalt')).toBe(isHalting);
+  expect(planMessage(given)).toContain(isHalting ? FIRST : 'Another cluster may have to test a fix first.');
 });
