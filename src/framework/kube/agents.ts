@@ -7,6 +7,7 @@ import { SocksProxyAgent } from 'socks-proxy-agent';
 
 import { type Connection, type Credentials, isSameTls } from './connection.ts';
 import { KubeError } from './errors.ts';
+import { allowEarlyHandshake } from './tunnel.ts';
 import type { Clock } from '../runtime/clock.ts';
 
 /** The HTTP agents and authentication headers for one API server. */
@@ -121,8 +122,10 @@ export class AgentCache {
 function createAgent(isHttps: boolean, proxy: string | undefined, options: AgentOptions): HttpAgent {
   if (proxy === undefined) return new (isHttps ? HttpsAgent : HttpAgent)(options);
   // kubectl lets a SOCKS proxy resolve the name, which the library does only for socks5h.
-  if (proxy.startsWith('socks')) return new SocksProxyAgent(proxy.replace('socks5:', 'socks5h:'), options);
-  return new (isHttps ? HttpsProxyAgent : HttpProxyAgent)({ ...options, proxy });
+  const agent = proxy.startsWith('socks')
+    ? new SocksProxyAgent(proxy.replace('socks5:', 'socks5h:'), options)
+    : new (isHttps ? HttpsProxyAgent : HttpProxyAgent)({ ...options, proxy });
+  return allowEarlyHandshake(agent);
 }
 
 /** Closes idle connections immediately, and busy connections once they become idle. */

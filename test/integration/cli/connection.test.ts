@@ -71,6 +71,12 @@ function writeLogin(script: string): void {
   writeConfig({ server }, { exec: { apiVersion: 'client.authentication.k8s.io/v1beta1', command } });
 }
 
+async function expectSuccess(line: string): Promise<string> {
+  const { code, out } = await reader.run(line);
+  expect(`exit code ${code}: ${out}`).toMatch(/^exit code 0:/);
+  return out;
+}
+
 beforeAll(async () => {
   reader = await Reader.start(writeConfig({ server }));
   for (const proxy of Object.values(PROXIES)) await once(proxy.listen(0, '127.0.0.1'), 'listening');
@@ -82,9 +88,6 @@ afterAll(async () => {
 });
 
 describe.each(COMMANDS)('%s', (command) => {
-  const expectSuccess = async (line: string) =>
-    expect(await reader.run(line)).toEqual({ code: 0, out: expect.any(String) as unknown });
-
   test.each(Object.keys(PROXIES))('uses a proxy %s from HTTPS_PROXY or proxy-url', async (prefix) => {
     writeConfig({ server: HIDDEN });
     await expectSuccess(`HTTPS_PROXY=${getUrl(prefix)} NO_PROXY=.api.invalid ${command}`);
@@ -120,6 +123,23 @@ for i in $(seq 600); do grep -q ABCD shown && echo '${JSON.stringify(credential)
       spec: { interactive: false },
     });
   });
+});
+
+test.each(Object.keys(PROXIES))('the plugin uses a proxy %s on a busy machine', async (prefix) => {
+  // The process stalls after it starts each handshake, so the server answers before the request gets the socket.
+  const stall = folder.write(
+    'stall.cjs',
+    `const tls = require('node:tls');
+const { connect } = tls;
+tls.connect = (...args) => {
+  const socket = connect(...args);
+  console.error('stalled');
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+  return socket;
+};`,
+  );
+  writeConfig({ server: HIDDEN, 'proxy-url': getUrl(prefix) });
+  expect(await expectSuccess(`NODE_OPTIONS='--require "${stall}"' ${COMMANDS[1]}`)).toContain('stalled');
 });
 
 test('the plugin asks only once if the login fails', async () => {
