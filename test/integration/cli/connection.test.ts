@@ -95,6 +95,19 @@ describe.each(COMMANDS)('%s', (command) => {
     await expectSuccess(`NO_PROXY='*' ${command}`);
   });
 
+  test.each(Object.keys(PROXIES))(
+    'checks the IP address in the certificate behind a proxy %s',
+    async (prefix) => {
+      const cluster = { 'proxy-url': getUrl(prefix), 'tls-server-name': undefined };
+      writeConfig({ ...cluster, server });
+      await expectSuccess(command);
+      writeConfig({ ...cluster, server: server.replace('127.0.0.1', '127.0.0.2') });
+      const { code, out } = await reader.run(command);
+      expect(out).toMatch(/certificate.*127\.0\.0\.2/);
+      expect(code).not.toBe(0);
+    },
+  );
+
   // 0.0.0.0 also reaches this machine, but does not count as a loopback address.
   test.each([
     ['127.0.0.1', '', false],
