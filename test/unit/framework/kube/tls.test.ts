@@ -1,8 +1,10 @@
-import { Agent } from 'node:https';
+import { once } from 'node:events';
+import { Agent, get as httpsGet } from 'node:https';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 
 import { exchange } from '../../../../src/framework/kube/exchange.ts';
 import { HttpTransport } from '../../../../src/framework/kube/http-transport.ts';
+import { allowEarlyHandshake } from '../../../../src/framework/kube/tunnel.ts';
 import { type Authority, createAuthority } from '../../../support/certificates.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { sendJson, startServer, type TestServer } from '../../../support/http-server.ts';
@@ -131,6 +133,24 @@ describe('TLS', () => {
     };
     clock.skewMs += 11_000;
     await expect(transport.request(get)).resolves.toMatchObject({ status: 200 });
+  });
+
+  test('an agent that allows an early handshake still discards a stray response', async () => {
+    const agent = allowEarlyHandshake(new Agent({ ca: first.ca, keepAlive: true }));
+    cleanups.push(() => agent.destroy());
+    const getStatus = () =>
+      new Promise((resolve, reject) => {
+        httpsGet(server.url, { agent }, (response) => resolve(response.resume().statusCode)).on(
+          'error',
+          reject,
+        );
+      });
+    await Promise.all([getStatus(), once(agent, 'free')]);
+    server.received[0]!.socket.write('HTTP/1.1 418 Stray\r\ncontent-length: 0\r\n\r\n');
+    // Block the event loop, so that the response arrives but stays unread.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+    expect(await getStatus()).toBe(200);
+    expect(server.connections).toBe(2);
   });
 
   test('the connect timeout fires if the server never starts the TLS handshake', async () => {
