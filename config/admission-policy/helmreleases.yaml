@@ -9,7 +9,7 @@ spec:
   matchConstraints:
     resourceRules:
       - apiGroups: [helm.toolkit.fluxcd.io]
-        apiVersions: [v2]
+        apiVersions: ['*']
         resources: [helmreleases]
         operations: [CREATE, UPDATE, DELETE]
   matchConditions:

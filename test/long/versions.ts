@@ -12,16 +12,19 @@ const VERSIONS = RELEASES.filter((release) => !release.startsWith(USUAL_MINOR));
 const TESTS = ['delivery/delivery', 'rollouts/edit-during-rollout', 'delivery/repair'].map(
   (name) => `test/integration/${name}.test.ts`,
 );
+/** Injection needs Kubernetes 1.36. If a newer version injected other bytes, upgrading to it would restart every injected cluster. */
+const INJECTION_TEST = 'test/integration/charts/injection.test.ts';
 
 async function run(version: string): Promise<boolean> {
   const controlPlane = await startControlPlane({ version });
   try {
     console.log(`-- kube-apiserver ${controlPlane.version}`);
     const jest = ['--experimental-vm-modules', '--no-warnings', 'node_modules/jest/bin/jest.js'];
-    const env = { AUDIT_POLICY_TEST_KUBECONFIG: controlPlane.kubeconfig };
+    const env = { AUDIT_POLICY_TEST_KUBECONFIG: controlPlane.kubeconfig, AUDIT_POLICY_TEST_VERSION: version };
+    const tests = Number(version.split('.')[1]) >= 36 ? [...TESTS, INJECTION_TEST] : TESTS;
     return (
       (await runNode(
-        [...jest, '--selectProjects', 'integration', '--ci', '--runTestsByPath', ...TESTS],
+        [...jest, '--selectProjects', 'integration', '--ci', '--runTestsByPath', ...tests],
         env,
       )) === 0
     );

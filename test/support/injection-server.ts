@@ -5,7 +5,7 @@ import { startControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig } from './api.ts';
 import { NAMESPACE, RELEASE } from './chart.ts';
 import { eventually } from './eventually.ts';
-import { createHelmRelease } from './helm-release.ts';
+import { createHelmRelease, type HelmRelease } from './helm-release.ts';
 import { installCrdFiles } from './install-crds.ts';
 import { createToken } from './namespace.ts';
 
@@ -37,13 +37,15 @@ export function buildControlPlane(name: string, kubeadmConfigSpec?: object, meta
 }
 
 /** Starts an API server with the CRDs of Cluster API and Flux, and installs the chart with injection. No controller runs. */
-export async function startInjectionServer() {
-  const server = await startControlPlane();
+export async function startInjectionServer(values: Parameters<HelmRelease['install']>[0] = INJECTION_VALUES) {
+  // The long test `versions` sets this variable.
+  const version = process.env.AUDIT_POLICY_TEST_VERSION;
+  const server = await startControlPlane(version ? { version } : {});
   const admin = await apiFromKubeconfig(server.kubeconfig);
   for (const lock of ['crds.lock', 'crds-control-planes.lock'])
     await installCrdFiles(admin, await fetchUpstreamCrds(join(REPO_ROOT, 'test', lock)));
   const release = createHelmRelease(server.kubeconfig);
-  await release.install(INJECTION_VALUES);
+  await release.install(values);
   const operator = admin.as(await createToken(admin, NAMESPACE, RELEASE));
   await admin.create(
     kubeadmControlPlanes('default'),

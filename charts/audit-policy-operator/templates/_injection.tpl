@@ -16,17 +16,20 @@ metadata:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
 {{- end }}
 
-{{- /* watchNamespaces is ignored, because a control plane must keep its files when the operator stops watching it. */}}
+{{- /*
+Selects control planes, and takes the API version. The API server converts a request of any other version, even for an unlabelled control
+plane, and answers a failed conversion with Invalid. Only a policy that ignores its failures may therefore name a version.
+watchNamespaces is ignored, because a control plane must keep its files when the operator stops watching it.
+*/}}
 {{- define "audit-policy-operator.injection.match" -}}
 matchConstraints:
-  # The API server converts a request of any other version to v1beta2.
   matchPolicy: Equivalent
   # Argo CD would stay out of sync without these defaults.
   namespaceSelector: {}
   objectSelector: {}
   resourceRules:
     - apiGroups: [controlplane.cluster.x-k8s.io]
-      apiVersions: [v1beta2]
+      apiVersions: [{{ squote . }}]
       resources: [kubeadmcontrolplanes]
       operations: [CREATE, UPDATE]
       scope: '*'

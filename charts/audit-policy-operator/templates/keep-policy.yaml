@@ -10,7 +10,7 @@ manifest drops the field keeps the current one. watchNamespaces is ignored, beca
 
 {{- define "audit-policy-operator.keepPolicyRules" -}}
 - apiGroups: [k0rdent.mirantis.com]
-  apiVersions: [v1beta1]
+  apiVersions: ['*']
   resources: [clusterdeployments]
   operations: [CREATE, UPDATE]
   scope: '*'

@@ -229,3 +229,18 @@ test('without the mutation, only a write that would drop our files is forbidden'
   const scaled = await owner.mergePatch(path('injected'), { spec: { replicas: 5 } });
   expect(asArray(dig(scaled, 'spec', 'kubeadmConfigSpec', 'files'), 'files')).toHaveLength(3);
 });
+
+test('without the mutation, a write that keeps the policy but disconnects its patch is forbidden', async () => {
+  const patch = setConfig({ joinConfiguration: { patches: { directory: '/etc/patches' } } });
+  await expect(owner.mergePatch(path('injected'), patch)).rejects.toMatchObject(FORBIDDEN);
+});
+
+test('without the mutation, a control plane that is being deleted can lose its files and its finalizer', async () => {
+  await owner.mergePatch(path('injected'), { metadata: { finalizers: ['example.com/cleanup'] } });
+  await owner.delete(path('injected'));
+  await owner.mergePatch(path('injected'), {
+    metadata: { finalizers: null },
+    ...setConfig({ files: [OWN_FILE] }),
+  });
+  expect(await owner.find(path('injected'))).toBeUndefined();
+});

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { resourcePath } from '../../cluster-api/kinds.ts';
 import { type Manifest, RELEASE } from '../../support/chart.ts';
 import { eventually } from '../../support/eventually.ts';
 import { asRecord, dig } from '../../support/json.ts';
@@ -34,7 +35,7 @@ export async function testReplaceAfterClearing(tenant: Tenant): Promise<void> {
 
 /** `kubectl apply --force` deletes an object whose patch is denied as Invalid or as a Conflict. */
 export async function testForcedApply(tenant: Tenant): Promise<void> {
-  const { api } = tenant.management;
+  const { api, operatorApi } = tenant.management;
   const unchanged = buildManifests(tenant, 'files');
   await tenant.run('kubectl', ['apply'], unchanged);
 
@@ -54,6 +55,14 @@ export async function testForcedApply(tenant: Tenant): Promise<void> {
   await assertDeniedAndKept("the manifest has another cluster's annotation", annotated);
 
   await tenant.inject(POLICY);
+  const path = resourcePath('KubeadmControlPlane', tenant.namespace, 'v1beta1').replace(
+    '/v1beta2/',
+    '/v1beta1/',
+  );
+  await assert.rejects(operatorApi.mergePatch(path, { spec: { replicas: 5 } }), {
+    status: 403,
+    message: /only through v1beta2/,
+  });
   const files = Array.from({ length: 199 }, (_, index) => ({ path: `/etc/file-${index}`, content: 'text' }));
   await assertDeniedAndKept(
     'the injected files would exceed the limit of 200',

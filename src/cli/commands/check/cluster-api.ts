@@ -14,6 +14,8 @@ export interface ClusterApiObjects {
   clusters: ReadonlyMap<string, CapiCluster> | undefined;
   /** The control planes that have the injection label, or an injected policy. */
   controlPlanes: ReadonlyMap<string, LabelledControlPlane> | undefined;
+  /** False if the API server does not have the version that injection uses. Control planes may still exist in another version. */
+  areControlPlanesServed: boolean;
 }
 
 /** @param namespaces an empty list means all namespaces */
@@ -22,6 +24,7 @@ export async function readClusterApi(
   namespaces: readonly string[],
 ): Promise<ClusterApiObjects> {
   const scopes = namespaces.length === 0 ? [undefined] : namespaces;
+  const unserved = new Set<Resource>();
   const list = async <T extends { key: string }>(
     [kind, ...older]: readonly Resource[],
     project: (raw: unknown) => T | undefined,
@@ -34,7 +37,10 @@ export async function readClusterApi(
       );
       return new Map(lists.flat().flatMap((item) => (item ? [[item.key, item]] : [])));
     } catch (error) {
-      if (isKubeError(error, 'NotFound')) return list(older, project, isMetadataOnly);
+      if (isKubeError(error, 'NotFound')) {
+        unserved.add(kind);
+        return list(older, project, isMetadataOnly);
+      }
       if (isKubeError(error, 'Forbidden')) return undefined;
       // The provider's conversion webhook may be down.
       if (kind === KUBEADM_CONTROL_PLANES && isKubeError(error)) return undefined;
@@ -44,6 +50,7 @@ export async function readClusterApi(
   return {
     clusters: await list(CAPI_CLUSTER_VERSIONS, readCapiCluster),
     controlPlanes: await list([KUBEADM_CONTROL_PLANES], readIfInjected, true),
+    areControlPlanesServed: !unserved.has(KUBEADM_CONTROL_PLANES),
   };
 }
 

@@ -17,32 +17,41 @@ export async function checkInjection(
   client: KubeClient,
   operatorName: string,
   isEnabled: boolean | undefined,
-  { controlPlanes }: ClusterApiObjects,
+  capi: ClusterApiObjects,
 ): Promise<Finding[]> {
-  const labelled = [...(controlPlanes?.values() ?? [])];
+  const labelled = [...(capi.controlPlanes?.values() ?? [])];
   if (!isEnabled && labelled.length === 0) return [];
   const injected = labelled.filter(({ hash }) => hash).map(({ key }) => key);
-  const summary = `injection: ${count(labelled.length, 'labelled control plane')}, ${injected.length} with a policy`;
-  const findings =
-    isEnabled === false
-      ? [
-          warn(
-            CHECK,
-            `${summary}, but the operator does not watch them. Set the chart value injection.enabled, which needs Kubernetes 1.36`,
-          ),
-        ]
-      : [
-          controlPlanes
-            ? info(CHECK, summary)
-            : reportSkipped(
-                CHECK,
-                'injection',
-                'You may not list control planes, or their provider does not answer',
-              ),
-        ];
+  const findings = [countControlPlanes(capi, injected.length, isEnabled)];
   if (isEnabled || injected.length > 0)
     findings.push(await checkAdmission(client, `${operatorName}-injection-v1`, injected));
   return findings;
+}
+
+/** Reports a count only after a successful list, because the guide lets users remove injection at "0 with a policy". */
+function countControlPlanes(
+  { areControlPlanesServed, controlPlanes }: ClusterApiObjects,
+  injected: number,
+  isEnabled: boolean | undefined,
+): Finding {
+  if (controlPlanes === undefined)
+    return reportSkipped(
+      CHECK,
+      'injection',
+      'You may not list control planes, or their provider does not answer',
+    );
+  if (!areControlPlanesServed)
+    return warn(
+      CHECK,
+      'injection: the API server does not serve KubeadmControlPlane v1beta2, so it is unknown which control planes have a policy. Keep the admission policies, and install a Cluster API that serves this version, or upgrade the operator',
+    );
+  const summary = `injection: ${count(controlPlanes.size, 'labelled control plane')}, ${injected} with a policy`;
+  return isEnabled === false
+    ? warn(
+        CHECK,
+        `${summary}, but the operator does not watch them. Set the chart value injection.enabled, which needs Kubernetes 1.36`,
+      )
+    : info(CHECK, summary);
 }
 
 async function checkAdmission(
