@@ -3,8 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { resourcePath } from '../../cluster-api/kinds.ts';
 import { FATAL } from '../../cluster-api/kubeadm.ts';
 import { deploymentManifest, policyDependency } from '../../support/fleet.ts';
+import { dig } from '../../support/json.ts';
+import { buildContractReference } from '../machines/manifests.ts';
 import { backdateCluster } from './backdate.ts';
-import { Cluster } from './cluster.ts';
+import { Cluster, findCondition } from './cluster.ts';
 import { type Fleet, POLICY } from './fleet.ts';
 import { QUIET_MS, until } from './until.ts';
 
@@ -81,6 +83,32 @@ export async function testGoodAdoption(fleet: Fleet, commits: Commits): Promise<
   await production.annotate('auditpolicy.dev/window', null);
   await production.waitUntilRunning(revision);
   await fleet.waitForSuccess();
+}
+
+/** A Cluster that exists before its HelmRelease and its control plane is new, although Cluster API reports that it is unavailable. */
+export async function testClusterFirst(fleet: Fleet): Promise<void> {
+  const name = 'early';
+  const revision = await fleet.writePolicy('good');
+  await fleet.apply('DevCluster', name, { backend: { inMemory: {} } });
+  await fleet.apply('Cluster', name, {
+    controlPlaneRef: buildContractReference('KubeadmControlPlane', name),
+    infrastructureRef: buildContractReference('DevCluster', name),
+  });
+  await until(async () => {
+    const object = await fleet.api.get(resourcePath('Cluster', fleet.namespace, name));
+    assert.deepEqual(
+      ['ControlPlaneInitialized', 'ControlPlaneAvailable'].map((type) =>
+        dig(findCondition(object, type), 'reason'),
+      ),
+      ['InternalError', 'ObjectDoesNotExist'],
+    );
+  });
+  const cluster = await Cluster.install(fleet, name, {
+    hasPolicy: true,
+    release: { dependsOn: [policyDependency(name)] },
+  });
+  await cluster.waitUntilRunning(revision);
+  assert.equal(fleet.kubeadm.nodes.size, 1);
 }
 
 async function startOldCluster(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FATAL } from '../../cluster-api/kubeadm.ts';
-import { testBadAdoption, testGoodAdoption } from './adoption.ts';
+import { testBadAdoption, testClusterFirst, testGoodAdoption } from './adoption.ts';
 import { testAuditingOff } from './auditing-off.ts';
 import { Cluster } from './cluster.ts';
 import { applyClass } from './cluster-class.ts';
@@ -76,6 +76,11 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'auditing-off',
     what: 'a control plane that stops auditing is reported and can be repaired, with a HelmRelease and with the annotation',
     run: testAuditingOff,
+  },
+  {
+    name: 'cluster-first',
+    what: 'a new cluster whose Cluster exists before its HelmRelease starts with its policy',
+    run: testClusterFirst,
   },
   ...(['one commit', 'two commits'] as const).flatMap((commits, index): Scenario[] => [
     {

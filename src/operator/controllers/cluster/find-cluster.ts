@@ -12,7 +12,7 @@ export function findCapiCluster(cache: ClusterStore, key: string): CapiCluster |
 
 /** Finds the running Cluster that a HelmRelease is about to take over. See plan/facts/takeover.ts. */
 function findUnlabelledCluster(
-  { clusters, helmReleases }: ClusterStore,
+  { clusters, deployments, helmReleases, targets }: ClusterStore,
   key: string,
 ): CapiCluster | undefined {
   const release = helmReleases.get(key);
@@ -25,7 +25,9 @@ function findUnlabelledCluster(
   const named = candidates.find((cluster) => isNamedAfter(cluster, release));
   // Any other match is a guess. A successful release would have labelled that Cluster, and so ends the guess.
   if (named !== undefined || release.flux.deployed) return named;
-  return candidates.find((cluster) => cluster.key === key || helmReleases.get(cluster.key) === undefined);
+  const isServed = (other: CapiCluster) =>
+    helmReleases.get(other.key) ?? (deployments.get(other.key) && targets.get(other.key));
+  return candidates.find((cluster) => cluster.key === key || !isServed(cluster));
 }
 
 /** Returns the key of every ClusterDeployment for which `findCapiCluster` could return one of these Clusters. */

@@ -6,14 +6,18 @@ import {
 import { readCapiCluster } from '../../../../src/operator/plan/objects/capi-cluster.ts';
 import { readClusterDeployment } from '../../../../src/operator/plan/objects/cluster-deployment.ts';
 import { readHelmRelease } from '../../../../src/operator/plan/objects/helm-release.ts';
+import { readLabelledControlPlane } from '../../../../src/operator/plan/objects/injection-target.ts';
 
 const named = (name: string, rest = {}) => ({
   metadata: { namespace: 'ns', name, resourceVersion: '1', ...rest },
 });
-const initialized = (status: string, reason: string) => ({
+const initialized = (status: string, reason: string, ...others: object[]) => ({
   ...named('prod'),
-  status: { conditions: [{ type: 'ControlPlaneInitialized', status, reason }] },
+  status: { conditions: [{ type: 'ControlPlaneInitialized', status, reason }, ...others] },
 });
+/** As Cluster API 1.14.2 reports it. The scenario `cluster-first` of the long test `cluster-api` checks that. */
+const NO_CONTROL_PLANE = { type: 'ControlPlaneAvailable', status: 'False', reason: 'ObjectDoesNotExist' };
+const EMPTY = initialized('Unknown', 'InternalError', NO_CONTROL_PLANE);
 const INSTALLED = { status: { history: [{ status: 'deployed' }] } };
 const OTHER_RELEASE = { labels: { 'helm.toolkit.fluxcd.io/name': 'other' } };
 
@@ -29,6 +33,12 @@ function buildStore(cluster: object, release: object): ClusterStore {
 test.each([
   ['has its name', initialized('True', 'Initialized'), {}],
   ['has no status, as after a move', named('prod'), {}],
+  [
+    'was restored before its control plane',
+    { ...EMPTY, ...named('prod', { labels: { 'velero.io/restore-name': 'r' } }) },
+    {},
+  ],
+  ['has lost its control-plane object', initialized('True', 'Initialized', NO_CONTROL_PLANE), {}],
   ['is not part of the installed chart', named('prod'), INSTALLED],
   ['has a suffix', named('prod-k8s-1'), {}],
   [
@@ -49,7 +59,7 @@ test.each([
 
 test.each([
   ['is not initialized', initialized('False', 'NotInitialized'), {}],
-  ['has no control plane yet', initialized('Unknown', 'ObjectDoesNotExist'), {}],
+  ['has no control plane yet', EMPTY, {}],
   ['merely starts with the same letters', named('prod2'), {}],
   ['is in another namespace', named('prod', { namespace: 'other' }), {}],
   ['has a suffix, and was not labelled by the install', named('prod-k8s'), INSTALLED],
@@ -63,3 +73,18 @@ test.each([
 ])('HelmRelease "prod" ignores a Cluster that %s', (_, cluster, release) =>
   expect(findCapiCluster(buildStore(cluster, release), 'ns/prod')).toBeUndefined(),
 );
+
+test('an injected cluster neither waits for its topology nor counts for its ClusterClass', () => {
+  const spec = {
+    topology: { classRef: { name: 'vendor' } },
+    controlPlaneRef: { kind: 'KubeadmControlPlane', name: 'cp' },
+  };
+  const cache = buildStore({ ...named('prod'), spec }, {});
+  const read = () => {
+    const { classKey, isTopologyPending, name } = findCapiCluster(cache, 'ns/prod') ?? {};
+    return [name, classKey, isTopologyPending];
+  };
+  expect(read()).toEqual(['prod', 'ns/vendor', true]);
+  cache.labelledControlPlanes.upsert(readLabelledControlPlane(named('cp')));
+  expect(read()).toEqual(['prod', undefined, undefined]);
+});
