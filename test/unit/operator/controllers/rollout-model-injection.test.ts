@@ -110,3 +110,36 @@ describe.each(['vendor HelmRelease', 'unrelated HelmRelease'] as const)(
       }));
   },
 );
+
+test('an injected "prod-eu" does not block a new "prod" with a HelmRelease', () =>
+  Scenario.play({ 'prod-eu': { traits: ALONE } }, async (s) => {
+    s.model.create('prod', { ...DEFAULT_TRAITS, hasDependency: true }, SETTINGS, 'ns');
+    await s.pass(1);
+    expect(s.written('prod')).toBe('A');
+  }));
+
+describe.each([
+  ['a HelmRelease', {}],
+  ['a ClusterClass', { hasClass: true }],
+])('after %s has proven the revision', (_, traits) => {
+  const names = ['a', 'b', 'c'];
+  const listInjected = (s: Scenario) => names.filter((name) => s.written(name) === 'A');
+  const adoptAll = (s: Scenario) =>
+    names.map((name) => s.model.add(name, { ...DEFAULT_TRAITS, ...ALONE }, SETTINGS));
+
+  test('one injected cluster goes first', () =>
+    Scenario.play({ staging: { traits, wave: -1 } }, async (s) => {
+      adoptAll(s);
+      await s.passUntil(() => listInjected(s).length > 1);
+      expect(names.filter((name) => s.hasArrived(name))).toHaveLength(1);
+      await s.passUntil(() => names.every((name) => s.hasArrived(name)));
+    }));
+
+  test('the others call for a user if that cluster gets no host', () =>
+    Scenario.play({ staging: { traits, wave: -1 } }, async (s) => {
+      for (const cluster of adoptAll(s)) cluster.noQuotaUntil = s.model.now + 100;
+      await s.pass(90);
+      expect([listInjected(s).length, s.model.clustersAwaitingCanary]).toEqual([1, 2]);
+      await s.passUntil(() => names.every((name) => s.hasArrived(name)));
+    }));
+});
