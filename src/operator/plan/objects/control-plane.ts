@@ -2,8 +2,14 @@ import { at, getShortString, getList, getNumber, getString } from '../../../api/
 import { cutString } from '../../../text/escape.ts';
 import { hasPauseAnnotation } from './capi-cluster.ts';
 import { findControlPlaneKind } from './control-plane-kinds.ts';
-import { findFlag, hasAuditBackend, LOG_FLAG, POLICY_FLAG } from './api-server/config.ts';
-import { KUBEADM_FLAGS } from './api-server/kubeadm.ts';
+import {
+  findFlag,
+  hasAuditBackend,
+  LOG_FLAG,
+  POLICY_FLAG,
+  type InjectionProblem,
+} from './api-server/config.ts';
+import { INJECTED_FOLDER, KUBEADM_FLAGS } from './api-server/kubeadm.ts';
 import type { PolicyFile } from './api-server/policy-file.ts';
 import { hasInjectionLabel } from './injection-target.ts';
 import { readSpecWriteMs } from './managed-fields.ts';
@@ -18,6 +24,7 @@ export interface ControlPlane extends PolicyFile {
   hasBackend: boolean;
   /** Names the patch, drop-in or field that changes the audit flags of `extraArgs`. */
   overriddenBy?: string;
+  injectionProblem?: InjectionProblem;
   /** Where kubeadm's list of `{name, value}` has the policy flag and the log flag, or -1, in this generation of the object. */
   flagPositions?: { policy: number; log: number; length: number; generation: number };
   /** When the spec was last written, except by a write that only removed fields. */
@@ -59,14 +66,16 @@ export function readControlPlane(raw: unknown): ControlPlane {
 function readAuditSettings(raw: unknown): ControlPlane {
   const layout = findControlPlaneKind(getString(raw, 'kind') ?? '')?.audit;
   if (layout === undefined) return { hasPolicyFile: false, hasBackend: false };
-  const { args, findFile, overriddenBy } = layout.readApiServer(at(raw, 'spec'));
+  const { args, findFile, injectionProblem, overriddenBy } = layout.readApiServer(at(raw, 'spec'));
   const policyFile = findFlag(args, POLICY_FLAG);
   const file = policyFile === undefined ? undefined : findFile(policyFile);
+  const isLogLost = injectionProblem === 'unmountedLog' && policyFile?.startsWith(INJECTED_FOLDER);
   return {
     ...(policyFile !== undefined && { policyFile: cutString(policyFile, 512) }),
     hasPolicyFile: file !== undefined,
     ...file,
-    hasBackend: hasAuditBackend(args),
+    hasBackend: hasAuditBackend(args) && !isLogLost,
+    ...(injectionProblem && { injectionProblem }),
     ...(overriddenBy && { overriddenBy }),
   };
 }

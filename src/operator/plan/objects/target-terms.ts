@@ -97,7 +97,8 @@ export const INJECTION_TERMS: TargetTerms = {
   input: 'control plane',
   template: 'injected patch',
   unusedCause: 'The admission policies for injection may be missing. Run "kubectl audit-policy check".',
-  logAdvice: 'Correct or remove audit-log-path in the source of the control plane.',
+  logAdvice:
+    'In the source of the control plane, point audit-log-path into a mounted folder, or remove that flag.',
   revertAdvice: `If the source of the control plane changed, revert that change. If the injected files are missing, follow ${INJECTION_REPAIR_GUIDE}.`,
   guide: 'See "kubectl audit-policy docs injection".',
   chartValue: 'injection.enabled',

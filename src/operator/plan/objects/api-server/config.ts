@@ -12,7 +12,11 @@ export interface ApiServerConfig {
   findFile: (path: string) => PolicyFile | undefined;
   /** Names the setting that changes the audit flags of `extraArgs`, if there is one. */
   overriddenBy?: string | undefined;
+  injectionProblem?: InjectionProblem | undefined;
 }
+
+/** Why a policy that is injected into a KubeadmControlPlane would produce no audit log on its nodes. */
+export type InjectionProblem = 'bottlerocket' | 'inPlace' | 'unmountedLog';
 
 export const POLICY_FLAG = 'audit-policy-file';
 export const LOG_FLAG = 'audit-log-path';
@@ -50,4 +54,12 @@ export function hasAuditBackend(args: readonly string[]): boolean {
 
 export function keepsEvents(logPath: string): boolean {
   return logPath !== '' && !['/dev/null', '/dev/zero'].includes(posix.normalize(logPath));
+}
+
+/** Returns the path of the log if a regular file is the only place to which the events go. */
+export function findOnlyLogFile(args: readonly string[]): string | undefined {
+  const flag = findFlag(args, LOG_FLAG) ?? '';
+  if (flag === '' || flag === '-' || findFlag(args, WEBHOOK_FLAG)) return undefined;
+  const path = posix.join('/', flag);
+  return /^\/(?:dev|proc)\//.test(path) ? undefined : path;
 }

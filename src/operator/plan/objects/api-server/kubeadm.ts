@@ -1,6 +1,12 @@
 import { posix } from 'node:path';
-import { at, getList, getString } from '../../../../api/json.ts';
-import { hasSameAuditFlags, toArgs, type ApiServerConfig } from './config.ts';
+import { at, getList, getString, isObject } from '../../../../api/json.ts';
+import {
+  findOnlyLogFile,
+  hasSameAuditFlags,
+  toArgs,
+  type ApiServerConfig,
+  type InjectionProblem,
+} from './config.ts';
 import { findInnermostMount, joinMounts, type Mount } from './mounts.ts';
 import { findInlineFile, readConfigFiles } from './policy-file.ts';
 
@@ -29,7 +35,8 @@ export function readKubeadmApiServer(spec: unknown): ApiServerConfig {
     volumes: [],
   };
   let overriddenBy: string | undefined;
-  for (const { documents, path } of readConfigFiles(files, directory, /^kube-apiserver.*\.(?:json|yaml)$/)) {
+  const patches = readConfigFiles(files, directory, /^kube-apiserver.*\.(?:json|yaml)$/);
+  for (const { documents, path } of patches) {
     const patched = documents.reduce(applyPatch, pod);
     if (!hasSameAuditFlags(listArgs(pod), listArgs(patched)) && !path.endsWith(INJECTED_PATCH))
       overriddenBy = path;
@@ -39,9 +46,16 @@ export function readKubeadmApiServer(spec: unknown): ApiServerConfig {
     ...joinMounts(pod.volumeMounts, pod.volumes),
     ...listMounts(at(config, 'clusterConfiguration')),
   ];
+  const log = findOnlyLogFile(listArgs(pod));
+  const isLogUnmounted =
+    log !== undefined &&
+    !findInnermostMount(mounts, log) &&
+    !hasExternalPatches(config, directory) &&
+    !patches.some(({ documents }) => mayHideMount(documents));
   return {
     args: listArgs(pod),
     overriddenBy,
+    injectionProblem: findNodeProblem(spec) ?? (isLogUnmounted ? 'unmountedLog' : undefined),
     findFile(path) {
       const { relative = '', volume } = findInnermostMount(mounts, path) ?? {};
       const hostPath = getString(volume, 'hostPath', 'path');
@@ -50,13 +64,40 @@ export function readKubeadmApiServer(spec: unknown): ApiServerConfig {
   };
 }
 
+/** Detects nodes that do not get `files` as written. Both values exist only in EKS Anywhere's fork of Cluster API. */
+function findNodeProblem(spec: unknown): InjectionProblem | undefined {
+  if (at(spec, 'kubeadmConfigSpec', 'format') === 'bottlerocket') return 'bottlerocket';
+  return at(spec, 'rollout', 'strategy', 'type') === 'InPlace' ? 'inPlace' : undefined;
+}
+
+/** Reports whether the owner has a patch folder that `files` does not fill. Its patches then come from the image or a command. */
+function hasExternalPatches(config: unknown, directory: string): boolean {
+  if (directory === '' || directory === getCertificatesDir(at(config, 'clusterConfiguration'))) return false;
+  const paths = getList(config, 'files').map((file) => getString(file, 'path') ?? '');
+  return !paths.some((path) => path.startsWith(posix.join(directory, '/')) && !path.endsWith(INJECTED_PATCH));
+}
+
+/** Reports whether a patch may add a mount that `applyPatch` misses. A patch from a Secret has no documents. */
+function mayHideMount(documents: readonly unknown[]): boolean {
+  return (
+    documents.length === 0 ||
+    documents
+      .flat()
+      .some((each) => !isObject(each) || /\/volumeMounts\/\d/.test(getString(each, 'path') ?? ''))
+  );
+}
+
+function getCertificatesDir(cluster: unknown): string {
+  return getString(cluster, 'certificatesDir') ?? '/etc/kubernetes/pki';
+}
+
 function listArgs({ args, command }: PodLists): string[] {
   return toArgs([...command, ...args]);
 }
 
 /** https://github.com/kubernetes/kubernetes/blob/v1.36.3/cmd/kubeadm/app/phases/controlplane/volumes.go#L44 */
 function listMounts(cluster: unknown): Mount[] {
-  const builtIn = [getString(cluster, 'certificatesDir') ?? '/etc/kubernetes/pki', '/etc/ssl/certs'];
+  const builtIn = [getCertificatesDir(cluster), '/etc/ssl/certs'];
   return [
     ...getList(cluster, 'apiServer', 'extraVolumes'),
     ...builtIn.map((path) => ({ hostPath: path, mountPath: path })),
