@@ -4,11 +4,13 @@ import { CONFIG_MAPS, CONTROLLER_REVISIONS } from '../../api/kinds.ts';
 import { MINIMUM_CONFIG_MAP } from '../../api/names.ts';
 import type { KubeClient } from '../../framework/kube/client.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
+import type { ClusterDeployment } from '../../operator/plan/objects/cluster-deployment.ts';
 import { admitByGaps } from '../../operator/webhook/gaps.ts';
 import { explainKnownRevision } from '../../operator/webhook/known-revisions.ts';
 import { compareWithMinimums, readMinimums, type Minimums } from '../../operator/webhook/minimum.ts';
 import { findPredecessor } from '../../operator/webhook/predecessor.ts';
 import type { OperatorDeployment } from './operator-deployment.ts';
+import { findServingOperator } from './operator-settings.ts';
 import type { DesiredPolicy } from './overlay.ts';
 import { readFleet, type Fleet } from './read-fleet.ts';
 
@@ -18,7 +20,7 @@ export interface Denial {
   doubt?: string;
 }
 
-/** Predicts the webhook's answer with the webhook's own functions. A dry run would need the permission to write policies. */
+/** Predicts the result of admission, with the webhook's own functions. A dry run would need the permission to write policies. */
 export class AdmissionForecast {
   readonly #fleet: Fleet;
   readonly #operators: readonly OperatorDeployment[];
@@ -29,6 +31,22 @@ export class AdmissionForecast {
     this.#fleet = fleet;
     this.#operators = operators;
     if (fleet.namespace === undefined) this.#wholeFleet = fleet;
+  }
+
+  /** Fills in the chart's `defaultPolicy`. A default that the same files create does not count, because it may arrive too late. */
+  fillInDefault(deployment: ClusterDeployment): ClusterDeployment {
+    const { deployments, policies } = this.#fleet.cache;
+    const { auditPolicy, deleting, isOptedOut, key, namespace } = deployment;
+    const name = findServingOperator(this.#operators, namespace)?.settings.defaultPolicy;
+    if (name === undefined || auditPolicy !== undefined || isOptedOut || deleting) return deployment;
+    const before = deployments.get(key);
+    // A cluster that leaves the annotation auditpolicy.dev/policy can keep its field, which overlay.ts predicts.
+    const isMatched =
+      before === undefined ||
+      (before.auditPolicy !== undefined && before.assignment?.otherManagers.length !== 0);
+    return isMatched && policies.get(`${namespace}/${name}`)
+      ? { ...deployment, auditPolicy: name }
+      : deployment;
   }
 
   async findDenial(desired: DesiredPolicy): Promise<Denial | undefined> {

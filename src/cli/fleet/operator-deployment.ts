@@ -55,6 +55,7 @@ function readPlanSettings(container: unknown): Partial<PlanSettings> {
     maxConcurrentChanges: /^\d+$/.test(limit) ? Number(limit) : undefined,
     canary: read('canary') === '' ? undefined : isEnabled(container, 'canary'),
     injection: isEnabled(container, 'injection'),
+    defaultPolicy: read('default-policy') || undefined,
     rolloutScope: (['fleet', 'namespace'] as const).find((scope) => scope === read('rollout-scope')),
     singleControlPlane: (['consent', 'warn'] as const).find((rule) => rule === read('single-control-plane')),
   });

@@ -26,6 +26,11 @@ export function formatFleetDiff(diff: FleetDiff): string {
       (needsWrite(cluster) && diff.reconfigured?.has(`${cluster.namespace}/${cluster.name}`) === true) ||
       (needsWrite(cluster) && !same.has(`${cluster.namespace}/${cluster.policy ?? ''}`)),
   );
+  const kept = new Set(
+    clusters.flatMap(({ name, namespace, reason }) =>
+      reason === 'PolicyRequired' ? `${namespace}/${name}` : [],
+    ),
+  );
   const parts = [
     ...policies
       .filter(({ state }) => state !== 'same')
@@ -34,7 +39,7 @@ export function formatFleetDiff(diff: FleetDiff): string {
           ? formatRejectedEdit(edit, rejected.get(edit.desired.key))
           : formatPolicyEdit(edit),
       ),
-    ...references.map(formatReferenceChange),
+    ...references.map((change) => formatReferenceChange(change, kept)),
     ...formatOrder(shown, new Set(clusters.map(({ namespace }) => namespace)).size > 1, diff.settings),
     formatLines(summarizeFleetDiff(diff)),
   ];

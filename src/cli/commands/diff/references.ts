@@ -66,12 +66,15 @@ export function formatNames(names: readonly string[]): string {
   return names.slice(0, MAX_NAMES).join(', ') + (names.length > MAX_NAMES ? ' …' : '');
 }
 
-export function formatReferenceChange(change: ReferenceChange): string {
+/** @param kept the keys of the clusters that keep their policy without a reference */
+export function formatReferenceChange(change: ReferenceChange, kept?: ReadonlySet<string>): string {
   const { namespace, clusters, field, from, to, compared, after, requests } = change;
   const lines = [
     `${field} ${from?.name ?? '(none)'} → ${to?.name ?? '(none)'} in ${count(clusters.length, 'cluster')} of ${namespace}: ${formatNames(clusters)}`,
     ...[from, to].flatMap(explainSkippedDiff),
-    ...(to === undefined ? ['no request is recorded any more'] : []),
+    ...(to === undefined && !clusters.every((name) => kept?.has(`${namespace}/${name}`))
+      ? ['no request is recorded any more']
+      : []),
     ...(compared === undefined && after ? formatNewPolicy(after, requests) : []),
   ];
   const comparison = compared ? formatComparison(compared, { predictsRollout: false }) : '';

@@ -8,7 +8,7 @@ import type { Assessment } from '../progress/assess.ts';
 import { changesValues, type Action, type Decision, type Obstacle } from '../types.ts';
 import { isWait, WAITS } from '../waits.ts';
 import { findObstacle, type DeliverableCluster } from './checks.ts';
-import { NO_POLICY_STEP, planClear } from './clear.ts';
+import { hasMissedDefault, NO_POLICY_STEP, planClear } from './clear.ts';
 import { planDelivery } from './deliver.ts';
 import { planClassError } from './faulty-class.ts';
 import { planHaltWrites, releaseCanary } from './halt-and-canary.ts';
@@ -40,6 +40,7 @@ function chooseStep(cluster: Assessment): Decision {
   if (hasTargetConflict(cluster)) return stop('TargetConflict', dryRun ? [] : repairInPlace(cluster).actions);
   const revert = planClassError(cluster) ?? planRevert(cluster);
   if (revert !== undefined) return revert;
+  if (hasMissedDefault(cluster)) return keepDeployed(cluster, { cause: 'PolicyRequired' });
   if (auditPolicy === undefined) return planClear(cluster);
   if (dryRun) return stop('DryRun');
   if (!isObjectName(auditPolicy) || configMapName(name).length > MAX_NAME_LENGTH)

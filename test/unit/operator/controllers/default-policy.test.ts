@@ -1,0 +1,54 @@
+import { createRandom } from '../../../support/random.ts';
+import { Alerts } from './rollout-model/alerts.ts';
+import { DEFAULT_TRAITS, type Traits } from './rollout-model/cluster.ts';
+import { mergePatch } from './rollout-model/memory-api.ts';
+import { RolloutModel } from './rollout-model/model.ts';
+import { printStatus } from './rollout-model/status.ts';
+
+const DEPLOYMENT = '/apis/k0rdent.mirantis.com/v1beta1/namespaces/ns/clusterdeployments/a';
+
+// A move keeps the ConfigMap, and a rebuild from Git does not. Without the ConfigMap, only `dependsOn` keeps Flux from removing a policy.
+test.each<[string, 'move' | 'git', Partial<Traits>]>([
+  ['injection', 'move', { injection: 'no HelmRelease' }],
+  ['injection', 'git', { injection: 'no HelmRelease' }],
+  ['a ClusterClass', 'move', { hasClass: true }],
+  ['a ClusterClass', 'git', { hasClass: true }],
+  ['a HelmRelease that waits', 'move', { hasDependency: true }],
+  ['a HelmRelease that waits', 'git', { hasDependency: true }],
+  ['a HelmRelease', 'move', {}],
+])(
+  'with %s, a ClusterDeployment from %s that has missed the default keeps its nodes, and is reported',
+  async (_, from, traits) => {
+    const model = new RolloutModel(createRandom(1), { defaultPolicy: 'p' });
+    const alerts = new Alerts(model);
+    const pass = async (minutes: number) => {
+      for (const end = model.now + minutes; model.now < end; alerts.evaluate()) await model.pass();
+    };
+    model.edit('p', {});
+    const cluster = model.add(
+      'a',
+      { ...DEFAULT_TRAITS, ...traits },
+      { policy: 'p', wave: 0, isPaused: false, changeNow: '' },
+    );
+    model.start();
+    await pass(30);
+    const { nodes } = cluster.plane;
+
+    await model.kill();
+    model.restore('ns', from);
+    model.api.put(DEPLOYMENT, mergePatch(model.api.objects.get(DEPLOYMENT), { spec: { auditPolicy: null } }));
+    model.start();
+    await model.clock.advance(1000);
+    await pass(90);
+    expect([model.condition(cluster).reason, alerts.evaluate()]).toEqual([
+      'PolicyRequired',
+      ['AuditPolicyNotDelivered'],
+    ]);
+    expect(await printStatus(model)).toMatch(/Needs you.*kubectl patch clusterdeployment/s);
+
+    model.editDeployment('a', {});
+    await pass(10);
+    expect([model.condition(cluster).reason, cluster.plane.nodes]).toEqual(['Succeeded', nodes]);
+    await model.kill();
+  },
+);
