@@ -1,121 +1,60 @@
 // Follows docs/injection.md with the real chart, operator and plugin. The steps build on each other, and Cluster API is simulated.
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { RELEASE } from '../../support/chart.ts';
-import { parseOutput, runOn } from '../../support/cli.ts';
+import { parseOutput } from '../../support/cli.ts';
 import { eventually } from '../../support/eventually.ts';
 import { deploymentManifest, policyManifest, REQUEST_RULES } from '../../support/fleet.ts';
 import {
   buildControlPlane,
-  INJECTED,
   INJECTION_LABELS,
   INJECTION_VALUES,
-  kubeadmControlPlanes,
   startInjectionServer,
   type InjectionServer,
 } from '../../support/injection-server.ts';
-import { writeOperatorKubeconfig } from '../../support/install-rbac.ts';
 import { dig } from '../../support/json.ts';
-import { capiClusters, namespaces } from '../../support/kinds.ts';
+import { buildCluster, INJECTION_SETTINGS, KubeadmFleet, OWN_CONFIG } from '../../support/kubeadm-fleet.ts';
 import { runPrintedCommand } from '../../support/printed-command.ts';
-import { createRunningPlane } from '../../support/provider/model.ts';
-import { publish } from '../../support/provider/publish.ts';
 import { Reader, readSectionCommands } from '../../support/reader.ts';
-import { Scenario } from '../../support/scenario.ts';
+import type { Scenario } from '../../support/scenario.ts';
 import { createTenantApi } from '../../support/tenant.ts';
-import { run as runOffline, TestFolder } from '../../unit/cli/run.ts';
+import { run as runOffline } from '../../unit/cli/run.ts';
 
 const GUIDE = 'docs/injection.md';
-const KIND = 'KubeadmControlPlane';
-const OWN = { files: [{ path: '/etc/motd', content: 'hello' }] };
-const SETTINGS = { injection: true, pollIntervalMs: 300 };
 const TENANT = ['--as', 'system:serviceaccount:fleet:tenant'];
 
 let server: InjectionServer;
 let s: Scenario;
 let reader: Reader;
-const folder = new TestFolder();
-const path = (cluster: string) => kubeadmControlPlanes('fleet', `${cluster}-cp`);
-const run = (...args: string[]) => runOn(server.server.kubeconfig, [...args, '-n', 'fleet']);
-const readInjected = async (cluster: string) =>
-  (await s.api.get(path(cluster))).metadata.annotations?.[INJECTED];
-const writeObjects = (...objects: object[]) =>
-  folder.write('objects.yaml', objects.map((each) => JSON.stringify(each)).join('\n---\n'));
-
-function buildCluster(name: string, release?: string) {
-  const labels = release && { 'helm.toolkit.fluxcd.io/name': release };
-  const controlPlaneRef = { apiGroup: 'controlplane.cluster.x-k8s.io', kind: KIND, name: `${name}-cp` };
-  return {
-    apiVersion: 'cluster.x-k8s.io/v1beta2',
-    kind: 'Cluster',
-    metadata: { name, labels },
-    spec: { controlPlaneRef },
-  };
-}
-
-function applyAsOwner(name: string) {
-  const manifest = buildControlPlane(`${name}-cp`, OWN, {
-    labels: { 'cluster.x-k8s.io/cluster-name': name },
-  });
-  return s.api.apply(path(name), manifest, { fieldManager: 'owner' });
-}
-
-async function createCluster(name: string, release?: string): Promise<void> {
-  if (release) await s.fleet.createRelease(release);
-  await s.api.create(capiClusters('fleet'), buildCluster(name, release));
-  await applyAsOwner(name);
-  await finishUpdate(name, true);
-}
-
-/** Reports that all nodes have the current spec. */
-async function finishUpdate(name: string, isNew = false): Promise<void> {
-  const find = async (path: string) => ({ path, object: await s.api.get(path) });
-  const [cluster, controlPlane] = [await find(capiClusters('fleet', name)), await find(path(name))];
-  const plane = createRunningPlane(
-    name,
-    KIND,
-    controlPlane.object.spec!,
-    controlPlane.object.metadata.generation,
-  );
-  await publish({ api: s.api, namespace: 'fleet', cluster, controlPlane }, plane, isNew ? undefined : plane);
-}
-
-async function finishWhen(name: string, hasPolicy: boolean): Promise<void> {
-  await eventually(async () => expect((await readInjected(name)) !== undefined).toBe(hasPolicy));
-  await finishUpdate(name);
-}
+let fleet: KubeadmFleet;
 
 beforeAll(async () => {
   server = await startInjectionServer();
-  await server.admin.create(namespaces(), { metadata: { name: 'fleet' } });
-  const kubeconfig = await writeOperatorKubeconfig(server.admin, join(server.server.dir, 'operator'));
-  s = Scenario.adopt(server.admin, 'fleet', { kubeconfig, settings: SETTINGS });
-  s.resumeFlux();
+  fleet = await KubeadmFleet.start(server, 'fleet');
+  s = fleet.scenario;
   (await createTenantApi(s.api, 'fleet')).close();
   const [deployments = ''] = /^# deployments.yaml\n[^`]*/m.exec(readFileSync(GUIDE, 'utf8')) ?? [];
   reader = await Reader.start(server.server.kubeconfig, {
-    'deployments.yaml': folder.write('deployments.yaml', deployments),
+    'deployments.yaml': fleet.folder.write('deployments.yaml', deployments),
   });
-  await createCluster('staging', 'staging');
-  await createCluster('edge-1', 'vendor');
+  await fleet.createCluster('staging', 'staging');
+  await fleet.createCluster('edge-1', 'vendor');
 });
 afterAll(async () => {
   await reader.stop();
-  await s.stop();
+  await fleet.stop();
   await server.stop();
-  folder.remove();
 });
 
 test('the commands that read files know the label', async () => {
-  const labelled = buildControlPlane('edge-1-cp', OWN, { labels: INJECTION_LABELS });
-  const file = writeObjects(
+  const labelled = buildControlPlane('edge-1-cp', OWN_CONFIG, { labels: INJECTION_LABELS });
+  const file = fleet.writeObjects(
     labelled,
     buildCluster('edge-1'),
     policyManifest('p', REQUEST_RULES),
     deploymentManifest('edge-1', { auditPolicy: 'p' }),
   );
   for (const command of [['diff'], ['adopt', '--check']])
-    expect(parseOutput(await run(...command, '-f', file, '-o', 'json')).summary).toMatchObject({
+    expect(parseOutput(await fleet.run(...command, '-f', file, '-o', 'json')).summary).toMatchObject({
       willRoll: 1,
     });
   expect((await runOffline(['render', file])).out).toMatch(
@@ -123,18 +62,21 @@ test('the commands that read files know the label', async () => {
   );
   expect((await runOffline(['validate', file])).code).toBe(0);
 
-  const misplaced = writeObjects({ ...buildCluster('a'), metadata: { name: 'a', labels: INJECTION_LABELS } });
+  const misplaced = fleet.writeObjects({
+    ...buildCluster('a'),
+    metadata: { name: 'a', labels: INJECTION_LABELS },
+  });
   const { err, out } = await runOffline(['validate', misplaced]);
   expect(out + err).toMatch(/Move\sit\sto\sthe\sKubeadmControlPlane/);
 });
 
 test('the label changes no spec, and status then lists each cluster once', async () => {
   await reader.follow(GUIDE, '2. Label the control planes');
-  expect((await s.api.get(path('staging'))).metadata).toMatchObject({
+  expect((await s.api.get(fleet.path('staging'))).metadata).toMatchObject({
     generation: 1,
     labels: INJECTION_LABELS,
   });
-  expect(parseOutput(await run('status', '-o', 'json')).clusters).toMatchObject(
+  expect(parseOutput(await fleet.run('status', '-o', 'json')).clusters).toMatchObject(
     ['edge-1', 'staging'].map((name) => ({ name, state: 'NoClusterDeployment' })),
   );
 });
@@ -149,14 +91,14 @@ test('the canary goes first, and no HelmRelease changes', async () => {
   await reader.run(apply);
   await s.waitFor('staging', 'Unknown', 'RollingOut');
   await s.waitFor('edge-1', 'False', 'ChangeQueued');
-  expect(await readInjected('edge-1')).toBeUndefined();
-  expect(parseOutput(await run('status', '-o', 'json', ...TENANT)).clusters).toMatchObject([
+  expect(await fleet.readInjected('edge-1')).toBeUndefined();
+  expect(parseOutput(await fleet.run('status', '-o', 'json', ...TENANT)).clusters).toMatchObject([
     { ok: false },
     { state: 'RollingOut' },
   ]);
 
   const watching = reader.run(watch);
-  for (const name of ['staging', 'edge-1']) await finishWhen(name, true);
+  for (const name of ['staging', 'edge-1']) await fleet.finishWhen(name, true);
   expect(await watching).toMatchObject({ code: 0 });
   await s.waitFor('edge-1', 'True', 'Succeeded');
   for (const name of ['staging', 'vendor']) expect(await s.hash(name)).toBeUndefined();
@@ -166,70 +108,77 @@ test.each([
   ['an administrator', []],
   ['a tenant who cannot read Cluster API', TENANT],
 ])('%s gets no advice for another path', async (_, user) => {
-  const status = await run('status', 'staging', ...user);
+  const status = await fleet.run('status', 'staging', ...user);
   expect(status.code).toBe(0);
-  const diff = await run('diff', '-f', writeObjects(policyManifest('baseline', REQUEST_RULES)), ...user);
+  const diff = await fleet.run(
+    'diff',
+    '-f',
+    fleet.writeObjects(policyManifest('baseline', REQUEST_RULES)),
+    ...user,
+  );
   expect(diff.out).toContain('edge-1');
   expect(status.out + diff.out).not.toMatch(/HelmRelease|Flux|topology|ClusterClass/);
-  expect((await run('check', ...user)).out).not.toMatch(/dependsOn|has no target/);
+  expect((await fleet.run('check', ...user)).out).not.toMatch(/dependsOn|has no target/);
 });
 
 test('with injection turned off, the HelmRelease of a labelled control plane gets no policy', async () => {
-  await s.restartOperator({ settings: { ...SETTINGS, injection: false } });
+  await s.restartOperator({ settings: { ...INJECTION_SETTINGS, injection: false } });
   await s.waitFor('staging', 'False', 'HelmReleaseNotFound', 'injection.enabled');
-  await createCluster('early', 'early');
-  await s.api.mergePatch(path('early'), { metadata: { labels: INJECTION_LABELS } });
+  await fleet.createCluster('early', 'early');
+  await s.api.mergePatch(fleet.path('early'), { metadata: { labels: INJECTION_LABELS } });
   await s.fleet.createDeployment('early', { auditPolicy: 'baseline' });
   await s.waitFor('early', 'False', 'TargetConflict', 'injection.enabled');
   for (const name of ['staging', 'early']) expect(await s.hash(name)).toBeUndefined();
 
   await s.restartOperator();
   await s.waitFor('staging', 'True', 'Succeeded');
-  await finishWhen('early', true);
-  expect((await s.api.get(path('staging'))).metadata.generation).toBe(2);
+  await fleet.finishWhen('early', true);
+  expect((await s.api.get(fleet.path('staging'))).metadata.generation).toBe(2);
 });
 
 test('the printed label command serves a cluster without a target', async () => {
-  await createCluster('plain');
+  await fleet.createCluster('plain');
   await s.fleet.createDeployment('plain', { auditPolicy: 'baseline' });
   await s.waitFor('plain', 'False', 'HelmReleaseNotFound', 'kubectl label');
-  await runPrintedCommand((await run('status', 'plain')).out, 'label', server.server.kubeconfig);
-  await finishWhen('plain', true);
+  await runPrintedCommand((await fleet.run('status', 'plain')).out, 'label', server.server.kubeconfig);
+  await fleet.finishWhen('plain', true);
   await s.waitFor('plain', 'True', 'Succeeded');
 });
 
 test('after a late label, the advice of TargetConflict leads to injection', async () => {
-  await createCluster('late', 'late');
+  await fleet.createCluster('late', 'late');
   await s.fleet.createDeployment('late', { auditPolicy: 'baseline' });
   await s.waitFor('late', 'False', 'NotConsumed');
-  await s.api.mergePatch(path('late'), { metadata: { labels: INJECTION_LABELS } });
+  await s.api.mergePatch(fleet.path('late'), { metadata: { labels: INJECTION_LABELS } });
   await s.waitFor('late', 'False', 'TargetConflict', 'clear spec.auditPolicy');
   await s.fleet.setReference('late', null);
   await eventually(async () => expect(await s.hash('late')).toBeUndefined());
   await s.fleet.setReference('late', 'baseline');
-  await finishWhen('late', true);
+  await fleet.finishWhen('late', true);
   await s.waitFor('late', 'True', 'Succeeded');
 });
 
 test('without the admission policies, check fails and the lost files are reported, until the repair', async () => {
-  const { spec } = await s.api.get(path('staging'));
+  const { spec } = await s.api.get(fleet.path('staging'));
   for (const type of ['mutating', 'validating'])
     await s.api.delete(
       `/apis/admissionregistration.k8s.io/v1/${type}admissionpolicybindings/${RELEASE}-injection-v1`,
     );
-  expect(parseOutput(await run('check', '-o', 'json')).findings).toContainEqual(
+  expect(parseOutput(await fleet.run('check', '-o', 'json')).findings).toContainEqual(
     expect.objectContaining({ check: 'injection', status: 'failed' }),
   );
   await eventually(async () =>
-    expect(dig(await applyAsOwner('staging'), 'spec', 'kubeadmConfigSpec', 'files')).toEqual(OWN.files),
+    expect(dig(await fleet.applyAsOwner('staging'), 'spec', 'kubeadmConfigSpec', 'files')).toEqual(
+      OWN_CONFIG.files,
+    ),
   );
   await s.waitFor('staging', 'False', 'NotConsumed', 'Repair a control plane');
 
   await server.release.upgrade(INJECTION_VALUES);
   await server.waitForPolicies();
   await reader.follow(GUIDE, 'Repair a control plane');
-  expect((await s.api.get(path('staging'))).spec).toEqual(spec);
-  await finishUpdate('staging');
+  expect((await s.api.get(fleet.path('staging'))).spec).toEqual(spec);
+  await fleet.finishUpdate('staging');
   await s.waitFor('staging', 'True', 'Succeeded');
 });
 
@@ -242,19 +191,19 @@ test('the commands that remove injection delete nothing while a policy is inject
 });
 
 test('clearing and release take the policies back, and then nothing is left', async () => {
-  const finishAll = (...names: string[]) => names.map((name) => finishWhen(name, false));
+  const finishAll = (...names: string[]) => names.map((name) => fleet.finishWhen(name, false));
   await Promise.all([reader.follow(GUIDE, 'Take the policy back'), ...finishAll('edge-1')]);
   await s.operator.stop();
   await server.release.uninstall();
   const [released] = await Promise.all([
-    run('release', '--all', '--yes'),
+    fleet.run('release', '--all', '--yes'),
     ...finishAll('staging', 'early', 'plain', 'late'),
   ]);
   expect(released).toMatchObject({
     code: 0,
     out: expect.stringContaining('its own audit policy') as unknown,
   });
-  expect((await run('check')).out).toContain('0 with a policy');
+  expect((await fleet.run('check')).out).toContain('0 with a policy');
 
   await reader.follow(GUIDE, 'Remove injection');
   const { out } = await reader.run(
