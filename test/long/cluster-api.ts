@@ -11,9 +11,11 @@ import {
   startManagementCluster,
 } from '../cluster-api/management-cluster.ts';
 import { isIsolated, rerunIsolated, findIsolationProblem } from '../cluster-api/network-namespace.ts';
+import { ensureReleasedBundles } from '../fixtures/released/programs.ts';
 import { Fleet } from './cluster-api/fleet.ts';
 import { testInjectedMove, testInjectedRestore } from './cluster-api/injection/restore.ts';
 import { testInjection } from './cluster-api/injection/rollout.ts';
+import { testInjectedUpgrade } from './cluster-api/injection/upgrade.ts';
 import { testMigration } from './cluster-api/migrate/steps.ts';
 import { type Scenario, SCENARIOS } from './cluster-api/scenarios.ts';
 import { testFaultyClass } from './cluster-api/without-flux/faulty-class.ts';
@@ -82,6 +84,7 @@ const STANDALONE = {
   injection: testInjection,
   'injection-restore': testInjectedRestore,
   'injection-move': testInjectedMove,
+  'injection-upgrade': testInjectedUpgrade,
 };
 const names = [...SCENARIOS.map(({ name }) => name), ...Object.keys(STANDALONE)];
 const { scenario: chosen = names } = new Command('node test/long/cluster-api.ts')
@@ -100,6 +103,7 @@ if (!isIsolated()) {
   await ensureBundle();
   await prepareManagementCluster();
   await ensureClusterApiTools();
+  await ensureReleasedBundles(console.error);
   rerunIsolated();
 }
 

@@ -9,7 +9,11 @@ import type { Api } from '../support/api.ts';
 import { prepareFlux } from './gitops/flux.ts';
 import { type Management, withManagement } from './gitops/management.ts';
 import { followQuickStart } from './machines/cluster-class.ts';
-import { testInjectionWithoutAuditing, testInjectionWithOwnPolicy } from './machines/injection.ts';
+import {
+  testInjectionAtCreation,
+  testInjectionWithoutAuditing,
+  testInjectionWithOwnPolicy,
+} from './machines/injection.ts';
 import { testLifecycle } from './machines/lifecycle.ts';
 import { createBridge } from './machines/network.ts';
 import { installProviderCrds } from './machines/provider.ts';
@@ -32,6 +36,7 @@ const BATCHES: { name: string; test: (site: Site) => Promise<void>; namespace?: 
   [
     { name: 'injection', test: testInjectionWithOwnPolicy },
     { name: 'default-log', test: testInjectionWithoutAuditing },
+    { name: 'injected-init', test: testInjectionAtCreation },
   ],
 ];
 

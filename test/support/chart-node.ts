@@ -21,7 +21,7 @@ const JOB = `/apis/batch/v1/namespaces/${NAMESPACE}/jobs/${RELEASE}-check`;
 const REPLICA_SETS = `/apis/apps/v1/namespaces/${NAMESPACE}/replicasets`;
 
 interface Manager {
-  /** The program's arguments and environment variables. A difference means an upgrade. */
+  /** The program's version, arguments and environment variables. A difference means an upgrade. */
   readonly settings: string;
   readonly process: Program;
   readonly webhookPort: number;
@@ -32,6 +32,8 @@ interface Manager {
  * so that `helm install --wait` finishes as it would in a real cluster. One process represents all replicas.
  */
 export class ChartNode {
+  /** The programs of earlier releases, by image tag. Any other image runs the current program. */
+  readonly releases = new Map<string, BuiltProgram>();
   readonly #api: Api;
   readonly #program: BuiltProgram;
   readonly #stop = new AbortController();
@@ -109,7 +111,7 @@ export class ChartNode {
     const { server, ca } = this.#api;
     const KUBECONFIG = await writeKubeconfig(join(this.#program.home, account), { server, ca, token });
     // No volume is mounted.
-    return new Program(this.#program, args, {
+    return new Program(this.releases.get(getImageTag(workload)) ?? this.#program, args, {
       KUBECONFIG,
       ...readEnv(workload),
       AUDIT_POLICY_WEBHOOK_MINIMUM_DIR: '',
@@ -205,7 +207,11 @@ export class ChartNode {
 }
 
 function formatSettings(workload: KubeObject): string {
-  return JSON.stringify([getContainerArgs(workload), readEnv(workload)]);
+  return JSON.stringify([getImageTag(workload), getContainerArgs(workload), readEnv(workload)]);
+}
+
+function getImageTag(workload: KubeObject): string {
+  return String(dig(workload, 'spec', 'template', 'spec', 'containers', 0, 'image')).replace(/.*:/, '');
 }
 
 function getContainerArgs(workload: KubeObject): string[] {

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { dig } from '../../support/json.ts';
+import { findOnly, parseManifests } from '../../support/chart.ts';
+import { INJECTION_LABELS } from '../../support/injection-server.ts';
+import { asRecord, dig } from '../../support/json.ts';
 import { QUIET_MS } from '../cluster-api/until.ts';
 import { findEvent } from '../node/audit-log.ts';
 import type { Node } from '../node/node.ts';
@@ -76,6 +78,34 @@ export async function testInjectionWithoutAuditing(site: Site): Promise<void> {
   assert.deepEqual(await readAuditFlags(site), []);
 }
 
+/** The first node of a new cluster runs `kubeadm init` with the policy, and is never replaced. */
+export async function testInjectionAtCreation(site: Site): Promise<void> {
+  site.record('1. create a labelled cluster together with its policy');
+  await site.run(`kubectl create namespace ${site.namespace}`);
+  await applyPolicy(site);
+  const objects = parseManifests(buildPlainCluster(site.workspace.kubernetesVersion));
+  asRecord(findOnly(objects, 'KubeadmControlPlane').metadata, 'metadata').labels = INJECTION_LABELS;
+  writeFileSync(join(site.dir, 'cluster.yaml'), formatDocuments(...objects));
+  // A cloud takes a while to create a network and a load balancer, whereas this provider would race with the operator.
+  writeFileSync(
+    join(site.dir, 'first.yaml'),
+    formatDocuments(...objects.filter(({ kind }) => kind !== 'NodeCluster')),
+  );
+  await site.run(`kubectl apply -n fleet -f first.yaml
+    kubectl wait ${CONTROL_PLANE} --for=jsonpath={.spec.kubeadmConfigSpec.files[0].path} --timeout=2m
+    kubectl apply -n fleet -f cluster.yaml`);
+
+  const policyFlag = await waitForInjection(site, 1);
+  assert.ok((await readAuditFlags(site)).includes(policyFlag));
+  // Only `kubeadm init` creates this binding.
+  await findEvent(
+    getNode(site),
+    ({ objectRef, verb }) => verb === 'create' && objectRef?.name === 'kubeadm:cluster-admins',
+    DEFAULT_LOG,
+  );
+  await site.verify();
+}
+
 async function createCluster(site: Site, apiServer?: object, files?: object[]): Promise<void> {
   site.record('1. create a cluster from plain manifests');
   writeFileSync(
@@ -99,17 +129,25 @@ async function labelControlPlane(site: Site): Promise<void> {
 /** Returns the flag that the new node must have. */
 async function injectPolicy(site: Site): Promise<string> {
   site.record('3. reference a policy');
+  await applyPolicy(site);
+  return waitForInjection(site, 2);
+}
+
+async function applyPolicy(site: Site): Promise<void> {
   const preset = await site.run('kubectl audit-policy generate baseline --name baseline');
   // Equal revisions share a canary across namespaces, so each scenario needs its own rules.
   const policy = preset.replace('    rules:\n', `$&      - {level: Metadata, users: [${site.namespace}]}\n`);
   writeFileSync(join(site.dir, 'audit.yaml'), `${policy}---\n${formatDocuments(buildDeployment('edge-1'))}`);
   await site.run('kubectl apply -n fleet -f audit.yaml');
+}
+
+async function waitForInjection(site: Site, bootCount: number): Promise<string> {
   await until(
     async () => assert.equal(dig(await site.readCondition(), 'reason'), 'Succeeded'),
     MAX_ROLLOUT_SECONDS,
   );
   const hash = await site.waitForPolicy('Succeeded');
-  await assertSettled(site, 2);
+  await assertSettled(site, bootCount);
   return `--audit-policy-file=/etc/kubernetes/audit-policy-operator/policy-${hash}.yaml`;
 }
 

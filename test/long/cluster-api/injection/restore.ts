@@ -2,24 +2,26 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { resourcePath } from '../../../cluster-api/kinds.ts';
 import type { KubeObject } from '../../../support/api.ts';
+import { deploymentManifest } from '../../../support/fleet.ts';
 import { dig } from '../../../support/json.ts';
+import { runPrintedCommand } from '../../../support/printed-command.ts';
 import { readSectionCommands } from '../../../support/reader.ts';
 import { toRestored } from '../../../support/velero.ts';
+import { formatDocuments } from '../../machines/manifests.ts';
+import { POLICY } from '../fleet.ts';
 import { QUIET_MS, until } from '../until.ts';
 import { DELETE_PROVIDER_WEBHOOKS, moveClusters } from '../without-flux/move.ts';
 import { type Platform, withPlatform } from '../without-flux/platform.ts';
-import { waitForRollout, WATCH } from '../without-flux/steps.ts';
+import { waitForCondition, waitForRollout, WATCH } from '../without-flux/steps.ts';
 import {
   assertOwnersChangeNothing,
   CLUSTERS,
-  createClusters,
   INJECTION,
-  LABEL_COMMAND,
   listMachineNames,
   readConfigs,
   waitForControlPlanes,
 } from './owners.ts';
-import { applyPolicy } from './rollout.ts';
+import { startInjectedFleet } from './rollout.ts';
 
 const RUNBOOK = 'docs/runbooks/backup-restore.md';
 
@@ -40,20 +42,34 @@ export function testInjectedRestore(source: Platform): Promise<void> {
 
 export function testInjectedMove(source: Platform): Promise<void> {
   return testTransfer(source, async (from, to) => {
-    await to.installOperator(INJECTION);
-    await moveClusters(from, to, 'audit.yaml', () => switchProviders(from, to));
+    await to.installOperator(`${INJECTION},defaultPolicy=${POLICY}`);
+    const deployments = CLUSTERS.map((name) => ({ ...deploymentManifest(name, {}), spec: {} }));
+    from.files.write('deployments.yaml', formatDocuments(...deployments));
+    await moveClusters(from, to, ['policy.yaml', 'deployments.yaml'], async () => {
+      await switchProviders(from, to);
+      await applyInWrongOrder(from, to);
+    });
   });
+}
+
+/** The ClusterDeployments miss the default. `status` must fail, and its commands must repair them. */
+async function applyInWrongOrder({ files }: Platform, target: Platform): Promise<void> {
+  await target.show(`kubectl apply -f ${files.dir}/deployments.yaml -f ${files.dir}/policy.yaml`);
+  for (const name of CLUSTERS) await waitForCondition(target, name, 'PolicyRequired');
+  await sleep(QUIET_MS);
+  await target.show('kubectl audit-policy status', 1);
+  for (const name of CLUSTERS)
+    await runPrintedCommand(
+      await target.run(`kubectl audit-policy status ${name}`, 1),
+      'patch',
+      target.controlPlane.kubeconfig,
+    );
 }
 
 /** Takes three injected clusters to another management cluster. No Machine may be replaced. */
 async function testTransfer(source: Platform, transfer: Transfer): Promise<void> {
-  await Promise.all([source.installOperator(INJECTION), createClusters(source, 1)]);
-  await source.run(LABEL_COMMAND);
-  await applyPolicy(source, [{ level: 'Metadata' }]);
-  const hash = await waitForRollout(source);
-  await waitForControlPlanes(source);
+  const hash = await startInjectedFleet(source);
   const [machines, configs] = [await listMachineNames(source), await readConfigs(source)];
-  for (const config of configs) assert.ok(JSON.stringify(config).includes(`policy-${hash}.yaml`));
 
   // The in-memory provider has fixed ports, so only one can run.
   await withPlatform(

@@ -44,8 +44,21 @@ export async function applyPolicy(p: Platform, rules: unknown[]): Promise<void> 
     ...deploymentManifest(name, {}, name === CANARY ? { 'auditpolicy.dev/wave': '-1' } : {}),
     spec: { auditPolicy: POLICY },
   }));
-  p.files.write('audit.yaml', formatDocuments(policyManifest(POLICY, rules), ...deployments));
-  await p.run('kubectl apply -f audit.yaml');
+  p.files.write('policy.yaml', formatDocuments(policyManifest(POLICY, rules)));
+  p.files.write('deployments.yaml', formatDocuments(...deployments));
+  await p.run('kubectl apply -f policy.yaml -f deployments.yaml');
+}
+
+/** Creates three clusters with one node each, injects a policy, and returns its hash. */
+export async function startInjectedFleet(p: Platform, chart?: string): Promise<string> {
+  await Promise.all([p.installOperator(INJECTION, chart), createClusters(p, 1)]);
+  await p.run(LABEL_COMMAND);
+  await applyPolicy(p, [{ level: 'Metadata' }]);
+  const hash = await waitForRollout(p);
+  await waitForControlPlanes(p);
+  for (const config of await readConfigs(p))
+    assert.ok(JSON.stringify(config).includes(`policy-${hash}.yaml`));
+  return hash;
 }
 
 async function labelControlPlanes(p: Platform): Promise<void> {

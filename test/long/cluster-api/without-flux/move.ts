@@ -42,7 +42,7 @@ export async function testMove(source: Platform): Promise<void> {
     async (target) => {
       target.copyExample();
       await target.installOperator();
-      await moveClusters(source, target, '.', async () => {
+      await moveClusters(source, target, ['policy.yaml', '.'], async () => {
         for (const manager of Object.values(source.managers)) await manager.stop();
         // The new provider starts with empty workload clusters, so the stand-in must upload kubeadm's configuration again.
         target.kubeadm.nodes.clear();
@@ -76,7 +76,7 @@ async function repairTidiedExport(p: Platform): Promise<void> {
 export async function moveClusters(
   source: Platform,
   target: Platform,
-  manifests: string,
+  [policies, manifests]: [string, string],
   switchProviders: () => Promise<void>,
 ): Promise<void> {
   // No garbage collector runs here to drop the references to Cluster API's deleted shim Secret, and clusterctl skips objects that have one.
@@ -91,7 +91,7 @@ export async function moveClusters(
     }
   await target.run(DELETE_PROVIDER_WEBHOOKS);
   const { clusterctl } = await ensureClusterApiTools();
-  const variables = `export PATH=${dirname(clusterctl)}:$PATH CLUSTERCTL_DISABLE_VERSIONCHECK=true NAMESPACE=default MANIFESTS=${manifests} NEW=${target.controlPlane.kubeconfig}`;
+  const variables = `export PATH=${dirname(clusterctl)}:$PATH CLUSTERCTL_DISABLE_VERSIONCHECK=true NAMESPACE=default POLICIES=${policies} MANIFESTS=${manifests} NEW=${target.controlPlane.kubeconfig}`;
   const [moveCommand = 'false', ...others] = readSectionCommands(
     'docs/runbooks/move-clusters.md',
     'Without Flux',

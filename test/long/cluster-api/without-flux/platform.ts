@@ -56,11 +56,11 @@ export class Platform {
     return out;
   }
 
-  async installOperator(delivery = 'clusterClass.enabled=true'): Promise<void> {
+  async installOperator(delivery = 'clusterClass.enabled=true', chart = CHART): Promise<void> {
     const values = `${delivery},crds.standaloneClusterDeployment=true,manager.rollDeadline=1m`;
     assert.doesNotMatch(
       await this.run(
-        `helm install ${RELEASE} ${CHART} -n ${NAMESPACE} --create-namespace --wait --set ${values}`,
+        `helm install ${RELEASE} ${chart} -n ${NAMESPACE} --create-namespace --wait --set ${values}`,
       ),
       /not checked/,
     );
