@@ -35,15 +35,12 @@ export interface CreateOptions extends CallOptions {
   readonly serverDryRun?: boolean | undefined;
 }
 
-export interface ApplyOptions extends CallOptions {
+export interface ApplyOptions extends PatchOptions {
   /** Takes ownership of fields from other field managers instead of failing with a Conflict. */
   readonly force?: boolean | undefined;
-  readonly subresource?: string | undefined;
-  /** Runs the request through validation and admission without persisting the object. */
-  readonly serverDryRun?: boolean | undefined;
 }
 
-export interface PatchOptions extends CallOptions {
+export interface PatchOptions extends CreateOptions {
   readonly subresource?: string | undefined;
 }
 
@@ -152,7 +149,6 @@ export class KubeClient {
   ): Promise<WriteResult> {
     return this.#patch('apply', 'application/apply-patch+yaml', resource, name, body, options, {
       force: options.force === true ? true : undefined,
-      dryRun: options.serverDryRun === true ? 'All' : undefined,
     });
   }
 
@@ -208,7 +204,11 @@ export class KubeClient {
     return this.#write(
       { verb, resource, name, subresource: options.subresource, body },
       { method: 'PATCH', path, contentType, body, ...pickCallOptions(options) },
-      { fieldManager: this.fieldManager, ...query },
+      {
+        fieldManager: this.fieldManager,
+        dryRun: options.serverDryRun === true ? 'All' : undefined,
+        ...query,
+      },
     );
   }
 

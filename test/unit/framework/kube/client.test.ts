@@ -219,3 +219,12 @@ describe('listWatcher', () => {
     await expect(watch([line], false).done).rejects.toMatchObject(expected);
   });
 });
+
+test.each(['create', 'apply', 'mergePatch', 'jsonPatch'] as const)(
+  '%s sends a server-side dry run, which is not a write',
+  async (verb) => {
+    const { client, transport, writes } = setup();
+    await client[verb](widgets, name, [], { serverDryRun: true });
+    expect([transport.requests[0]?.query?.dryRun, writes]).toEqual(['All', []]);
+  },
+);

@@ -90,7 +90,12 @@ export class MemoryApi implements Transport {
     }
     if (this.isWriteFailing(path))
       throw new KubeError({ code: 'ServerError', message: 'failed calling webhook' });
-    if (query?.dryRun !== undefined && found !== undefined) return respond(this.#apply(path, found, body));
+    if (query?.dryRun !== undefined && found !== undefined)
+      return respond(
+        contentType === 'application/apply-patch+yaml'
+          ? this.#apply(path, found, body)
+          : this.admit(path, mergePatch(found, body)),
+      );
     this.writesLeft -= 1;
     this.writes.push({ path: full, body });
     if (method === 'POST') {
