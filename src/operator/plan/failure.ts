@@ -32,6 +32,7 @@ export function planFailure(cluster: Assessment, failure: WriteFailure): Plan {
     actions: failure.target === 'values' ? repairInPlace(cluster).actions : [],
     condition,
     events: planEventOnChange(cluster, condition, 'AuditPolicyConfigMapError'),
+    waits: ['rejected'],
     requeueAfterMs: REJECTED_RETRY_MS,
   };
 }

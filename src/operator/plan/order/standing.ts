@@ -3,6 +3,7 @@ import { checkPolicyMounted } from '../facts/control-plane.ts';
 import { appliesPolicyRef, getDesiredHash } from '../facts/deployed-state.ts';
 import type { ClusterFacts } from '../facts/facts.ts';
 import type { RolloutRecord } from '../facts/record.ts';
+import { getPropagation } from '../objects/audit-policy.ts';
 import { isFinished } from '../objects/changes.ts';
 import { deriveSignals } from '../progress/signals.ts';
 
@@ -126,6 +127,12 @@ function mayBeResuming(facts: ClusterFacts, record: RolloutRecord): boolean {
 /** Reports whether the latest rollout replaced one that was still in progress. */
 export function hasSuperseded(record: RolloutRecord | undefined): boolean {
   return record?.earlier[0]?.phase === 'rolling';
+}
+
+export function isHeldBack({ deployment, policy }: ClusterFacts): boolean {
+  if (deployment.paused) return true;
+  if (policy === undefined) return false;
+  return policy.paused || getPropagation(policy) === 'Hold' || policy.copiedFrom?.isUnreadable === true;
 }
 
 export function isWritable({ deployment, policy }: ClusterFacts): boolean {

@@ -22,16 +22,15 @@ export interface Tests {
 }
 
 export function summarizeTests(hash: string, summary: RevisionSummary, fleet: FleetIndex): Tests {
-  const { canaries, listTestWaves, provenKinds } = summary;
+  const { canaries, halt, listTestWaves, provenKinds } = summary;
+  const broken = halt && fleet.getMember(`${halt.namespace}/${halt.cluster}`);
   const active = canaries
     .flatMap(({ key }) => fleet.getMember(key) ?? [])
     .filter(({ phase, recorded, test }) => recorded === hash && (test !== undefined || phase !== 'ended'));
   return {
     waves: listTestWaves('running', 'inconclusive', 'withdrawn'),
     kinds: active.map(({ kind }) => kind).filter(Boolean),
-    isLeftToHalt:
-      summary.halt !== undefined &&
-      fleet.getMember(`${summary.halt.namespace}/${summary.halt.cluster}`) === undefined,
+    isLeftToHalt: halt !== undefined && (broken === undefined || broken.hasNoTarget === true),
     passedWave: Math.max(...listTestWaves('passed')),
     passedKinds: [...provenKinds].filter((kind) => getStateByKind(summary, kind).isPromoted),
   };

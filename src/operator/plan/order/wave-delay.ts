@@ -65,6 +65,13 @@ export function advanceDeadlines(
   deadlineMs: number,
 ): LastPlan {
   const decisive = findDecisiveDelay(waits);
+  // Only the next write shows whether a rejection has ended. Otherwise two rejected clusters would restart each other's deadline forever.
+  if (
+    last?.waits.includes('rejected') &&
+    last.desired === desired &&
+    (isQueued(decisive) || decisive === 'window')
+  )
+    return { ...last, waits: ['rejected', ...waits] };
   const deadlines: Partial<Record<Wait, number>> = {};
   for (const wait of decisive === 'update' || isQueued(decisive) ? [] : waits) {
     const { delay } = WAITS[wait];

@@ -4,6 +4,7 @@ import { checkPolicyMounted } from '../facts/control-plane.ts';
 import { canDeliver } from '../facts/deployed-state.ts';
 import { NO_POLICY } from '../objects/changes.ts';
 import type { DeliveryTarget } from '../objects/target.ts';
+import { isHeldBack } from '../order/standing.ts';
 import type { Assessment } from '../progress/assess.ts';
 import { changesValues, type Action, type Decision, type Obstacle } from '../types.ts';
 import { isWait, WAITS } from '../waits.ts';
@@ -19,7 +20,7 @@ import { planRevert } from './revert.ts';
 /** Decides what to write for a cluster: the records of its progress, and then the next step towards its policy. */
 export function decide(cluster: Assessment): Decision {
   if (cluster.isObserver || cluster.deployment.deleting) return { step: 'none', actions: [] };
-  const decision = chooseStep(cluster);
+  const decision = withDefaultWait(cluster, chooseStep(cluster));
   const { actions, requeueAfterMs = Infinity } = decision;
   const records = [
     ...planHaltWrites(cluster),
@@ -29,6 +30,14 @@ export function decide(cluster: Assessment): Decision {
   // There is no need to poll after updating the Helm values, because the HelmRelease watch triggers the next reconcile.
   const pollMs = actions.some(changesValues) ? Infinity : cluster.rollout.requeueAfterMs;
   return { ...decision, actions: [...records, ...actions], requeueAfterMs: Math.min(requeueAfterMs, pollMs) };
+}
+
+/** Makes every obstacle delay later waves until the roll deadline, unless it names its own waits. A dry run or a hold delays nobody. */
+export function withDefaultWait(cluster: Assessment, decision: Decision): Decision {
+  const isBlocked = decision.step === 'stop' || decision.step === 'kcmConflict';
+  return isBlocked && !cluster.deployment.dryRun && !isHeldBack(cluster)
+    ? { waits: ['blocked'], ...decision }
+    : decision;
 }
 
 /** The first matching case wins, and the policy is delivered if no case matches. */

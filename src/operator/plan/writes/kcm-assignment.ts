@@ -1,6 +1,6 @@
 import type { Assessment } from '../progress/assess.ts';
 import { changesValues, type Action, type Decision } from '../types.ts';
-import { decide } from './decide.ts';
+import { decide, withDefaultWait } from './decide.ts';
 import { planAdoption } from './kcm-adoption.ts';
 
 /** Decides for a cluster that rolls out through KCM (ADR 17). Only bookkeeping is added here. `decide` starts every update. */
@@ -13,7 +13,7 @@ export function decideThroughKcm(cluster: Assessment): Decision {
   if (adoption || deployment.paused || policy?.paused) return adoption ?? plan;
   const { name, otherManagers = [] } = deployment.assignment ?? {};
   if (name !== deployment.auditPolicy && otherManagers.length > 0 && !cluster.target?.kcm?.assigned)
-    return { step: 'kcmConflict', actions: [] };
+    return withDefaultWait(cluster, { step: 'kcmConflict', actions: [] });
   const isRename = policy !== undefined && !plan.actions.some(changesValues) && isOnlyNameOutdated(cluster);
   const rename: Action[] = isRename ? [{ type: 'AssignPolicy', name: policy.name }] : [];
   return { ...plan, actions: [...plan.actions, ...rename] };

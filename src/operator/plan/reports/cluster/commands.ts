@@ -8,7 +8,11 @@ export function formatChangeNowCommand(deployment: ObjectMeta, hash: string): st
   return formatAnnotateCommand(deployment, ANNOTATION_CHANGE_NOW, hash);
 }
 
-export function formatAnnotateCommand({ name, namespace }: ObjectMeta, key: string, value: string): string {
+export function formatAnnotateCommand(
+  { name, namespace }: Pick<ObjectMeta, 'name' | 'namespace'>,
+  key: string,
+  value: string,
+): string {
   return `"kubectl annotate --overwrite clusterdeployment -n ${namespace} ${name} ${key}=${value} ${FLUX_SAFE_FLAG}"`;
 }
 
