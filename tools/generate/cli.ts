@@ -37,7 +37,7 @@ const OBJECTS: Readonly<Record<string, string>> = {
   'diff OLD NEW':
     '{sameness: same|spelling|different, before: {title, file, hash, sha256, fingerprint, rules}, after, policy: [{field, removed, added}], rules: [{kind, before: {rule, line, text}, after, moved, fields}], requests: [{kind, before: {rule, line, level, stages, omitManagedFields}, after, witness: {text, request}}], undecided: [{before, after}]}',
   'diff -f':
-    '{different, policies: [{namespace, name, state: same|spelling|different|new|unreadable, isRejected, hash, diff, leaks, reason}], references: [{as of adopt}], clusters: [{as of adopt, nodes, isRisky, isUnsupported, isFleetHidden, schedule: {wave, soakSeconds, window: {isOpen, until}, needsConsent, isHalted, isRetry, awaitsTest}}], assumesDefaults, summary: {willRoll, atRisk}}',
+    '{different, policies: [{namespace, name, state: same|spelling|different|new|unreadable, isRejected, hash, diff, leaks, reason}], references: [{as of adopt}], clusters: [{as of adopt, nodes, isRisky, isUnsupported, isFleetHidden, schedule: {wave, soakSeconds, window: {isOpen, until}, needsConsent, isHalted, isRetry, awaitsTest}}], warnings, assumesDefaults, summary: {willRoll, atRisk}}',
 };
 
 /** Cluster states that are not condition reasons. */

@@ -1,10 +1,10 @@
 import { RevisionIndex } from '../../operator/controllers/cluster/revision-index.ts';
 import { getDesiredHash } from '../../operator/plan/facts/deployed-state.ts';
-import { readRolloutRecord } from '../../operator/plan/facts/record.ts';
+import { getValuesHash, readRolloutRecord } from '../../operator/plan/facts/record.ts';
 import { isFinished } from '../../operator/plan/objects/changes.ts';
 import { clusterIsBroken } from '../../operator/plan/order/broken.ts';
 import { toFleetMember } from '../../operator/plan/order/member.ts';
-import { getStateByKind } from '../../operator/plan/order/summary.ts';
+import { getRevisionState } from '../../operator/plan/order/first-wave.ts';
 import { findFleetWait, isTestedElsewhere, usesCanary } from '../../operator/plan/order/turn.ts';
 import { advanceDeadlines } from '../../operator/plan/order/wave-delay.ts';
 import { assessCluster } from '../../operator/plan/progress/assess.ts';
@@ -23,15 +23,24 @@ export interface ClusterInFleet extends ObservedCluster {
   isFleetHidden?: boolean;
 }
 
+export interface FleetForecast {
+  clusters: ClusterInFleet[];
+  /** Every cluster that the user may read, and the entry that it has after its first reconcile. */
+  all: Observed[];
+  index: RevisionIndex;
+}
+
 /** Observes clusters together with the state of the rest of the fleet, which is derived as a new leader would derive it. */
 export async function observeInFleet(
   fleet: Fleet,
   keys: readonly string[],
   settings: PlanSettings,
-): Promise<ClusterInFleet[]> {
+): Promise<FleetForecast> {
   const clusters = await fleet.observe(keys);
   const needsOthers =
-    fleet.namespace !== undefined && settings.rolloutScope === 'fleet' && clusters.some(isUnsettled);
+    fleet.namespace !== undefined &&
+    settings.rolloutScope === 'fleet' &&
+    clusters.some((each) => isUnsettled(each) || getDesiredHash(each) !== getValuesHash(each));
   const whole = needsOthers
     ? await readFleet(fleet.session, { namespace: undefined, isPartial: true })
     : fleet;
@@ -50,10 +59,14 @@ export async function observeInFleet(
   });
   for (const [key, observed] of all) index.set(key, toFleetMember(observed));
   for (const [key, observed] of all) index.set(key, planMember(withFleet(observed), settings));
-  return clusters.map((observed) => ({
-    ...withFleet(observed),
-    ...(isPartial && isUnsettled(observed) && { isFleetHidden: true }),
-  }));
+  return {
+    all: [...all.values()],
+    index,
+    clusters: clusters.map((observed) => ({
+      ...withFleet(observed),
+      ...(isPartial && isUnsettled(observed) && { isFleetHidden: true }),
+    })),
+  };
 }
 
 /** Only the forecast of such a cluster depends on the results of other clusters. */
@@ -76,8 +89,12 @@ function planMember(observed: Observed, settings: PlanSettings) {
   const { rollDeadlineMs } = settings;
   const plan = advanceDeadlines(undefined, desired, waits, observed.now + rollDeadlineMs);
   const member = toFleetMember(observed, plan, { rollDeadlineMs });
-  const isStarting = desired !== undefined && actions.some(changesValues) && clusterIsBroken(cluster);
-  return member && isStarting ? { ...member, starting: desired } : member;
+  if (member === undefined || desired === undefined || !actions.some(changesValues)) return member;
+  return {
+    ...member,
+    claim: member.claim && ('active' as const),
+    ...(clusterIsBroken(cluster) && { starting: desired }),
+  };
 }
 
 function summarizeFleet(
@@ -94,7 +111,7 @@ function summarizeFleet(
     // A revision that arrived without a canary in this namespace has normally passed its canary in another.
     const isPromoted =
       isPartial && hash === recorded && usesCanary(settings) && summary.canaries.length === 0;
-    return { ...getStateByKind(summary, member?.kind), ...(isPromoted && { isPromoted }) };
+    return { ...getRevisionState(member, summary, settings), ...(isPromoted && { isPromoted }) };
   };
   return {
     // The limit on concurrent updates only delays a cluster's turn.

@@ -10,11 +10,8 @@ import { warn, type Finding } from './finding.ts';
 
 const NO_OBJECT =
   'No HelmRelease or Cluster has this name. If the cluster exists, give the ClusterDeployment the name of its HelmRelease, or of its Cluster if you use a delivery label.';
-const FIRST_WAVE =
-  'It is in the first wave, but later waves do not wait for it, so production can get a policy first.';
 
 export interface TargetInputs extends ClusterApiObjects {
-  deployments: readonly ClusterDeployment[];
   releases: ReadonlyMap<string, DeliveryTarget>;
   /** Whether the operator has injection turned on, if that is known. */
   injection: boolean | undefined;
@@ -28,11 +25,7 @@ export function checkTargets(unserved: readonly ClusterDeployment[], fleet: Targ
   return unserved.flatMap((deployment) => {
     const problem = findProblem(deployment, fleet);
     if (problem === undefined) return [];
-    const order = isInFirstWave(deployment, fleet.deployments) ? FIRST_WAVE : undefined;
-    return warn(
-      'target',
-      joinSentences(`ClusterDeployment ${deployment.key} has no target.`, order, problem),
-    );
+    return warn('target', joinSentences(`ClusterDeployment ${deployment.key} has no target.`, problem));
   });
 }
 
@@ -50,10 +43,4 @@ function findProblem(
   const cluster = fleet.clusters?.get(key);
   if (cluster === undefined) return NO_OBJECT;
   return cluster.target ? undefined : describeMissingTarget(cluster, fleet);
-}
-
-/** Policies with other names can have the same rules, so any later wave counts, but only an earlier wave of the same policy. */
-function isInFirstWave({ auditPolicy, wave }: ClusterDeployment, all: readonly ClusterDeployment[]): boolean {
-  const hasEarlier = all.some((other) => other.wave < wave && other.auditPolicy === auditPolicy);
-  return !hasEarlier && all.some((other) => other.wave > wave);
 }

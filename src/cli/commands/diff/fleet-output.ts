@@ -13,6 +13,7 @@ import {
 import { formatOrder } from './order.ts';
 import { formatNames, formatReferenceChange, referenceToJson } from './references.ts';
 import { countLabels, formatCounts } from '../../output/counts.ts';
+import { formatParagraphs } from '../../output/paragraphs.ts';
 import { isDifferent, listMovedClusters, type FleetDiff, type PolicyEdit } from './fleet.ts';
 
 export function formatFleetDiff(diff: FleetDiff): string {
@@ -32,6 +33,7 @@ export function formatFleetDiff(diff: FleetDiff): string {
     ),
   );
   const parts = [
+    ...(diff.warnings ?? []).map((warning) => formatParagraphs('Warning: ', [warning])),
     ...policies
       .filter(({ state }) => state !== 'same')
       .map((edit) =>
@@ -131,6 +133,7 @@ export function fleetDiffToJson(diff: FleetDiff): object {
     }),
     references: references.map(referenceToJson),
     clusters,
+    warnings: diff.warnings ?? [],
     assumesDefaults: [...(diff.settings?.values() ?? [])].some(({ isAssumed }) => isAssumed),
     summary: {
       willRoll: rolling.length,

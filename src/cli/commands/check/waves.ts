@@ -1,0 +1,51 @@
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
+import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
+import type { PlanSettings } from '../../../operator/plan/types.ts';
+import { listStoredPolicies } from '../../fleet/stored-policies.ts';
+import { WAIT_ADVICE, warnAboutMissingPolicies } from '../../fleet/wave-warnings.ts';
+import { warn, type Finding } from './finding.ts';
+
+/**
+ * Warns if a later wave could be the first to try an edit.
+ * @param deployments the clusters whose rollouts the operator orders
+ * @param settings empty if the operator's Deployment was not found
+ */
+export async function checkWaves(
+  client: KubeClient,
+  namespaces: readonly string[],
+  deployments: readonly ClusterDeployment[],
+  { rolloutScope = DEFAULT_SETTINGS.rolloutScope, waitForFirstWave }: Partial<PlanSettings> = {},
+): Promise<Finding[]> {
+  const referencing = deployments.filter(({ auditPolicy }) => auditPolicy !== undefined);
+  if (!hasSeveralWaves(referencing)) return [];
+  const hashes = await readHashes(client, namespaces);
+  const getKey = ({ auditPolicy = '', namespace }: ClusterDeployment) => `${namespace}/${auditPolicy}`;
+  const missing = referencing.filter((each) => hashes?.has(getKey(each)) === false);
+  // Policies with identical rules share their waves, whatever their names.
+  const rollouts = Map.groupBy(referencing, (each) =>
+    [rolloutScope === 'fleet' ? '' : each.namespace, hashes?.get(getKey(each)) ?? each.auditPolicy].join(),
+  );
+  const warnings = warnAboutMissingPolicies(missing, referencing, { rolloutScope });
+  if (waitForFirstWave === false && [...rollouts.values()].some(hasSeveralWaves))
+    warnings.push(
+      `a policy has several waves, and while its first wave is blocked, a later wave can get an untested edit. To prevent that, ${WAIT_ADVICE}`,
+    );
+  return warnings.map((warning) => warn('waves', warning));
+}
+
+function hasSeveralWaves(deployments: readonly ClusterDeployment[]): boolean {
+  return new Set(deployments.map(({ wave }) => wave)).size > 1;
+}
+
+/** Returns the revision of each policy by key, or undefined if the policies cannot be listed. The check for gaps reports that error. */
+async function readHashes(client: KubeClient, namespaces: readonly string[]) {
+  try {
+    const policies = await listStoredPolicies(client, namespaces, { kcmNamespace: '', kcmPresent: false });
+    return new Map(policies.map(({ content, key }) => [key, content.accepted?.hash]));
+  } catch (error) {
+    if (!isKubeError(error)) throw error;
+    return undefined;
+  }
+}

@@ -1,0 +1,37 @@
+import { getReferenceField, type ClusterDeployment } from '../../operator/plan/objects/cluster-deployment.ts';
+import type { PlanSettings } from '../../operator/plan/types.ts';
+import { listNames } from './names.ts';
+
+export const WAIT_ADVICE = 'set the chart value manager.waitForFirstWave=true';
+
+type Scope = Pick<PlanSettings, 'rolloutScope'>;
+
+export function sharesRollouts(a: ClusterDeployment, b: ClusterDeployment, { rolloutScope }: Scope): boolean {
+  return rolloutScope === 'fleet' || a.namespace === b.namespace;
+}
+
+/**
+ * Warns about clusters that no later wave waits for, because nothing shows which revision they should get.
+ * @param missing the ClusterDeployments whose policy does not exist
+ */
+export function warnAboutMissingPolicies(
+  missing: readonly ClusterDeployment[],
+  others: readonly ClusterDeployment[],
+  settings: Scope,
+): string[] {
+  const skipped = missing.filter(
+    (each) =>
+      !each.deleting &&
+      !each.dryRun &&
+      !each.paused &&
+      others.some((other) => other.wave > each.wave && sharesRollouts(each, other, settings)),
+  );
+  const groups = Map.groupBy(
+    skipped,
+    (each) =>
+      `ClusterAuditPolicy "${each.auditPolicy ?? ''}" is missing in namespace "${each.namespace}". Create it there, or correct ${getReferenceField(each)}.`,
+  );
+  return [...groups].map(
+    ([problem, group]) => `Later waves do not wait for ${listNames(group, true)}, because ${problem}`,
+  );
+}
