@@ -51,11 +51,7 @@ async function startProviders(api: Api, controlPlane: ControlPlane): Promise<() 
 async function installOperator(management: Management): Promise<void> {
   management.repository.copyFromProject('examples/gitops');
   management.repository.edit('clusters/kustomization.yaml', '  - edge-1.yaml\n', '');
-  await management.bootstrap([
-    'manager: {rollDeadline: 150s}',
-    'clusterClass: {enabled: true}',
-    'injection: {enabled: true}',
-  ]);
+  await management.bootstrap(['clusterClass: {enabled: true}', 'injection: {enabled: true}'], '150s');
   await management.push('audit-rollout');
 }
 

@@ -43,7 +43,7 @@ async function install(m: Management): Promise<void> {
   await installOperator(m, {
     crds: { standaloneClusterDeployment: true },
     requirePolicy: true,
-    manager: { rollDeadline: '20s' },
+    manager: { rollDeadline: '20s', waitForFirstWave: true },
   });
   await m.run('kubectl patch configmap -n argocd argocd-cm --patch-file examples/argo-cd/argocd-cm.yaml');
   repository.copyFromProject('examples/argo-cd/fleet/policy.yaml', POLICY_FILE);

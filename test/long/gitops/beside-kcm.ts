@@ -56,7 +56,7 @@ async function install(m: Management): Promise<void> {
   repository.edit('flux/sync.yaml', '# dependsOn', 'dependsOn');
   for (const name of ['edge-1', 'edge-2']) moveToField(m, name);
   await m.run('kubectl create namespace fleet');
-  await m.bootstrap(['manager: {rollDeadline: 30s}', 'kcmRollouts: {enabled: true}']);
+  await m.bootstrap(['kcmRollouts: {enabled: true}']);
   await m.apply({
     apiVersion: 'source.toolkit.fluxcd.io/v1',
     kind: 'HelmChart',

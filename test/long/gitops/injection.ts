@@ -19,7 +19,7 @@ export async function runInjection(m: Management, { dir }: ControlPlane): Promis
 
   console.log('create the clusters');
   writeRepository(m);
-  await m.bootstrap(['injection: {enabled: true}']);
+  await m.bootstrap(['injection: {enabled: true}'], '30m');
   await m.push('audit-rollout');
   const admissionUids = await readAdmissionUids(api);
   await clusters.waitForBoots('first none');

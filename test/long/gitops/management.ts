@@ -45,7 +45,7 @@ export class Management {
   }
 
   /** Fills in the marked lines of the copied examples, shortens their intervals, and does what `flux bootstrap --path=flux` does. */
-  async bootstrap(operatorValues = ['manager: {rollDeadline: 30s}']): Promise<void> {
+  async bootstrap(operatorValues: string[] = [], rollDeadline = '30s'): Promise<void> {
     const { repository } = this;
     const commit = this.project.commit();
     for (const file of globSync('**/*.yaml', { cwd: repository.dir })) {
@@ -57,6 +57,7 @@ export class Management {
         .replaceAll('timeout: 5m', 'timeout: 30s');
       repository.write(file, text);
     }
+    repository.edit('operator/operator.yaml', 'manager: {', `$&rollDeadline: ${rollDeadline}, `);
     for (const line of operatorValues)
       repository.edit('operator/operator.yaml', '  values:\n', `$&    ${line}\n`);
     repository.commit();

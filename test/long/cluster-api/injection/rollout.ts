@@ -50,8 +50,12 @@ export async function applyPolicy(p: Platform, rules: unknown[]): Promise<void> 
 }
 
 /** Creates three clusters with one node each, injects a policy, and returns its hash. */
-export async function startInjectedFleet(p: Platform, chart?: string): Promise<string> {
-  await Promise.all([p.installOperator(INJECTION, chart), createClusters(p, 1)]);
+export async function startInjectedFleet(
+  p: Platform,
+  values = `${INJECTION},manager.waitForFirstWave=true`,
+  chart?: string,
+): Promise<string> {
+  await Promise.all([p.installOperator(values, chart), createClusters(p, 1)]);
   await p.run(LABEL_COMMAND);
   await applyPolicy(p, [{ level: 'Metadata' }]);
   const hash = await waitForRollout(p);

@@ -7,7 +7,13 @@ import { readSectionCommands } from '../../../support/reader.ts';
 import { QUIET_MS } from '../until.ts';
 import type { Platform } from '../without-flux/platform.ts';
 import { WATCH } from '../without-flux/steps.ts';
-import { assertOwnersChangeNothing, listMachineNames, readConfigs, waitForControlPlanes } from './owners.ts';
+import {
+  assertOwnersChangeNothing,
+  INJECTION,
+  listMachineNames,
+  readConfigs,
+  waitForControlPlanes,
+} from './owners.ts';
 import { startInjectedFleet } from './rollout.ts';
 
 /** The last release's chart and operator inject a policy. Neither the upgrade nor any owner's next write may replace a Machine. */
@@ -19,7 +25,7 @@ export async function testInjectedUpgrade(p: Platform): Promise<void> {
     cleanup.adopt(unpackReleasedProgram(version), (program) => program.remove()),
   );
   await p.run(`git -C ${REPO_ROOT} archive --prefix=released/ ${readTrees()[version] ?? ''} charts | tar -x`);
-  await startInjectedFleet(p, './released/charts/audit-policy-operator');
+  await startInjectedFleet(p, INJECTION, './released/charts/audit-policy-operator');
   const readState = async () => [await listMachineNames(p), await readConfigs(p)];
   const [before, released] = [await readState(), p.node.operator];
 

@@ -31,7 +31,8 @@ beforeEach(() => {
   cache = new ClusterStore();
   cache.policies.upsert(POLICY);
   slots = createLimiter();
-  for (const name of ['a', 'b', 'c', 'd', 'e']) deployment(name);
+  // The clusters that a test leaves without a HelmRelease must not be in an earlier wave.
+  for (const name of ['a', 'b', 'c', 'd', 'e']) deployment(name, ['a', 'c'].includes(name) ? '0' : '9');
 });
 
 function createLimiter(settings: Partial<PlanSettings> = {}): RolloutLimiter {

@@ -13,7 +13,7 @@ export interface Case {
 const TARGETS = { flux: { hasDependency: true }, kcm: { hasKcm: true }, class: { hasClass: true } };
 const ADOPTED = { ...TARGETS.flux, adoption: 'one commit' } as const;
 
-function buildFleet(canary: Partial<Traits>, staging = canary, production = canary): Fleet {
+function buildFleet(canary: Fleet[string], staging = canary, production = canary): Fleet {
   return { canary, staging, production: { ...production, wave: 1, namespace: 'b' } };
 }
 
@@ -25,6 +25,10 @@ function buildFleets(target: keyof typeof TARGETS, ...kinds: Kind[]): Record<str
       buildFleet({ ...TARGETS[target], kind, minutes: kind === 'single' ? 6 : 2 }),
     ]),
   );
+}
+
+function buildLoneFleet(traits: Partial<Traits>): Fleet {
+  return buildFleet({ ...traits, wave: -1 }, traits, traits);
 }
 
 export const FLEETS: Record<string, Fleet> = {
@@ -42,6 +46,11 @@ export const FLEETS: Record<string, Fleet> = {
     { injection: 'no HelmRelease', labelMinutes: 2 },
     { injection: 'unrelated HelmRelease' },
   ),
+  // These fleets have `waitForFirstWave`. In the last three, the canary is alone in the first wave.
+  'waiting-class': buildFleet({ ...TARGETS.class, minutes: 2 }),
+  'waiting-flux': buildLoneFleet({ ...TARGETS.flux, minutes: 2 }),
+  'waiting-kcm': buildLoneFleet({ ...TARGETS.kcm, minutes: 2 }),
+  'waiting-injected': buildLoneFleet({ injection: 'no HelmRelease' }),
 };
 
 export const EDIT_MINUTE = 8;

@@ -30,7 +30,10 @@ export async function playCase(
 ): Promise<string[]> {
   const { addedClusters = [], badEditAfterMinutes = Infinity, badFixes } = disturbance;
   const added = Object.fromEntries(addedClusters.map((name) => [name, FLEETS[fleet]!.production!]));
-  const play = new Simulation({ fleet: { ...FLEETS[fleet], ...added }, minutes: 0 }, observers);
+  const play = new Simulation(
+    { fleet: { ...FLEETS[fleet], ...added }, minutes: 0, waitForFirstWave: fleet.startsWith('waiting-') },
+    observers,
+  );
   const { invariants, model } = play;
   const startsAt = MOMENTS[moment]!;
   const endsAt = Math.max(EDIT_MINUTE, startsAt + (disturbance.minutes ?? 0));

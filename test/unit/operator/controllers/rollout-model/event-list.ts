@@ -7,7 +7,7 @@ import { ETCD_EVENTS } from './etcd-events.ts';
 import { EVENTS } from './events.ts';
 import { EVERYDAY_EVENTS } from './everyday.ts';
 import { REACTION_EVENTS } from './reactions.ts';
-import { Simulation, type Fleet, type Observers } from './simulation.ts';
+import { Simulation, type Observers, type Setup } from './simulation.ts';
 import { WAVE_EVENTS } from './wave-events.ts';
 import { WINDOW_EVENTS } from './windows.ts';
 
@@ -24,18 +24,16 @@ export const ALL_EVENTS = {
 };
 
 /** A history that does not depend on the random generator. `choices` are the results of the event's calls to `upTo` and `pick`. */
-export interface EventList {
-  fleet: Fleet;
+export interface EventList extends Setup {
   events: [minute: number, event: string, cluster: string, ...choices: number[]][];
-  minutes: number;
 }
 
 /** Returns the violations and limitations that occur in a history. */
 export async function playEventList(
-  { events, fleet, minutes }: EventList,
+  { events, ...setup }: EventList,
   observers: Observers = {},
 ): Promise<string[]> {
-  const play = new Simulation({ fleet, minutes }, observers);
+  const play = new Simulation(setup, observers);
   try {
     await play.start();
     for (const [minute, name, clusterName, ...choices] of events) {
@@ -46,7 +44,7 @@ export async function playEventList(
       play.draw = (count) => (choices.shift() ?? 0) % count;
       play.trigger(name, event, cluster);
     }
-    await play.advanceTo(minutes);
+    await play.advanceTo(setup.minutes);
     await endHistory(play);
   } finally {
     await play.model.kill();

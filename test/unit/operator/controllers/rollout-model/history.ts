@@ -15,12 +15,17 @@ import { DAY, WINDOW_EVENTS } from './windows.ts';
 
 /** The million seeds from this one have injected clusters. */
 export const FIRST_INJECTION_SEED = 1_000_000;
+/** The million seeds from this one turn on `waitForFirstWave`. Some of them have injected or adopted clusters too. */
+export const FIRST_WAITING_SEED = 2_000_000;
 
 /** The seed decides which subjects a history has. */
 function chooseSubjects(signedSeed: number) {
   const seed = Math.abs(signedSeed);
-  const hasInjection = Math.floor(signedSeed / FIRST_INJECTION_SEED) === 1;
+  const million = signedSeed - (signedSeed % 1_000_000);
+  const waitForFirstWave = million === FIRST_WAITING_SEED;
+  const hasInjection = million === FIRST_INJECTION_SEED || (waitForFirstWave && seed % 31 < 8);
   return {
+    waitForFirstWave,
     /** Most clusters are injected. */
     hasInjection,
     /** Most clusters with a HelmRelease or injection start without a policy, and are adopted. */
@@ -131,6 +136,7 @@ export async function playHistory(
     fleet: generateFleet(dice, subjects),
     events: [],
     minutes: subjects.hasCalendar ? FOUR_WEEKS : 46 + upTo(120),
+    ...(subjects.waitForFirstWave && { waitForFirstWave: true }),
   };
   const play = new Simulation(list, observers);
   const { model } = play;

@@ -14,6 +14,12 @@ export type Fleet = Record<
   Partial<Traits> & { namespace?: string; policy?: PolicyName; wave?: number; window?: string }
 >;
 
+export interface Setup {
+  fleet: Fleet;
+  minutes: number;
+  waitForFirstWave?: boolean;
+}
+
 export interface Observers {
   /** Receives one line for each event, and for each new message of the operator. */
   trace?: ((line: string) => void) | undefined;
@@ -39,12 +45,14 @@ export class Simulation implements History {
   readonly #observers: Observers;
   readonly #lastLines = new Map<string, string>();
 
-  constructor({ fleet, minutes }: { fleet: Fleet; minutes: number }, observers: Observers) {
+  constructor({ fleet, minutes, waitForFirstWave = false }: Setup, observers: Observers) {
     const namespaces = new Set(Object.values(fleet).map(({ namespace = 'a' }) => namespace));
     this.#fleet = fleet;
     this.quietHours = minutes > DAY ? new QuietHours(this) : undefined;
     this.#observers = observers;
-    this.model = new RolloutModel(createRandom(1), { maxConcurrentChanges: LIMIT }, [...namespaces]);
+    this.model = new RolloutModel(createRandom(1), { maxConcurrentChanges: LIMIT, waitForFirstWave }, [
+      ...namespaces,
+    ]);
     this.model.hasKcm = Object.values(fleet).some(({ hasKcm }) => hasKcm);
     this.invariants = new Invariants(this.model, (line) => this.log(line));
   }
