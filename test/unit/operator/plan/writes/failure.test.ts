@@ -44,6 +44,7 @@ describe('a rejected write', () => {
     ({ condition, ...plan }, message) => {
       expect(condition).toMatchObject({ type: 'ClusterAuditPolicyReady', status: 'False', message });
       expect(plan).toEqual({
+        waits: ['rejected'],
         actions: [],
         events: [{ reason: 'AuditPolicyConfigMapError', message }],
         requeueAfterMs: REJECTED_RETRY_MS,
