@@ -30,10 +30,12 @@ export class FirstWaveInvariant {
   onValuesChange(cluster: SimulatedCluster, before: string, isOrdinary: boolean): void {
     const model = this.#model;
     const { isInstalled, name, origin, values: hash } = cluster;
+    // An installation that has never finished counts as broken, and gets its fix without waiting.
+    const isFix = this.#createdWith.get(cluster) === before && model.record(cluster, 1).state === 'stuck';
     if (!isInstalled) this.#createdWith.set(cluster, hash);
     else this.#createdWith.delete(cluster);
     const isFirstPolicyOfNewCluster = before === NONE && origin !== 'old';
-    if (!model.settings.waitForFirstWave || !isOrdinary || isFirstPolicyOfNewCluster) return;
+    if (!model.settings.waitForFirstWave || !isOrdinary || isFix || isFirstPolicyOfNewCluster) return;
     const canTest = (other: SimulatedCluster) => this.#createdWith.get(other) !== hash;
     // Where the nodes are hidden, Flux's result is the whole test.
     const hasPassed = (other: SimulatedCluster) =>
