@@ -73,6 +73,8 @@ test('with the value, diff says first that production would be blocked', async (
 test('production waits until a user runs the printed pause command', async () => {
   await server.admin.mergePatch(auditPolicies('fleet', 'p'), EDIT);
   await fleet.scenario.waitFor('prod', 'False', 'ChangeQueued', 'first wave can take it');
-  await runPrintedCommand((await fleet.run('status')).out, 'paused=true', server.server.kubeconfig);
+  const { out } = await fleet.run('status');
+  expect(out).toMatch(/staging \(HelmReleaseNotFound\).*paused=true.*change-now/s);
+  await runPrintedCommand(out, 'paused=true', server.server.kubeconfig);
   await fleet.scenario.waitFor('prod', 'Unknown', 'RollingOut');
 });
