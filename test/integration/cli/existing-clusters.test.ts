@@ -127,14 +127,12 @@ test('check also warns beside a HelmRelease that installs into another namespace
   expect(await findWarning('remote')).toMatch(/targetNamespace.*plain policy/);
 });
 
-test('before any policy is referenced, check says that a misnamed cluster is in the first wave', async () => {
+test('before any policy is referenced, check warns about a misnamed cluster', async () => {
   await s.api.create(
     clusterDeployments(s.namespace),
     deploymentManifest('staging', {}, { 'auditpolicy.dev/wave': '-1' }),
   );
-  await s.fleet.createDeployment('production');
-  expect(await findWarning('staging')).toContain('first wave');
-  expect(await findWarning('production')).not.toContain('first wave');
+  expect(await findWarning('staging')).toContain('No HelmRelease or Cluster has this name');
   await s.fleet.createRelease('staging');
   expect(await findWarning('staging')).toBeUndefined();
 });
