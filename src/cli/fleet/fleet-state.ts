@@ -30,17 +30,23 @@ export interface FleetForecast {
   index: RevisionIndex;
 }
 
-/** Observes clusters together with the state of the rest of the fleet, which is derived as a new leader would derive it. */
+/**
+ * Observes clusters together with the state of the rest of the fleet, which is derived as a new leader would derive it.
+ * @param hasOneOperator true if all namespaces are known to share their waves
+ */
 export async function observeInFleet(
   fleet: Fleet,
   keys: readonly string[],
   settings: PlanSettings,
+  hasOneOperator = false,
 ): Promise<FleetForecast> {
   const clusters = await fleet.observe(keys);
   const needsOthers =
     fleet.namespace !== undefined &&
     settings.rolloutScope === 'fleet' &&
-    clusters.some((each) => isUnsettled(each) || getDesiredHash(each) !== getValuesHash(each));
+    clusters.some(
+      (each) => isUnsettled(each) || (hasOneOperator && getDesiredHash(each) !== getValuesHash(each)),
+    );
   const whole = needsOthers
     ? await readFleet(fleet.session, { namespace: undefined, isPartial: true })
     : fleet;
