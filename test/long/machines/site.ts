@@ -59,7 +59,7 @@ export class Site<M extends Access = Management> {
   }
 
   record(text: string): void {
-    const prefix = `${(performance.now() / 1000).toFixed(0).padStart(4)} s  ${this.namespace.padEnd(13)}`;
+    const prefix = `${(performance.now() / 1000).toFixed(0).padStart(4)} s  ${this.namespace.padEnd(15)}`;
     console.log(text.trimEnd().replaceAll(/^/gm, prefix));
   }
 
