@@ -31,8 +31,7 @@ beforeEach(() => {
   cache = new ClusterStore();
   cache.policies.upsert(POLICY);
   slots = createLimiter();
-  // The clusters that a test leaves without a HelmRelease must not be in an earlier wave.
-  for (const name of ['a', 'b', 'c', 'd', 'e']) deployment(name, ['a', 'c'].includes(name) ? '0' : '9');
+  for (const name of ['a', 'b', 'c', 'd', 'e']) deployment(name);
 });
 
 function createLimiter(settings: Partial<PlanSettings> = {}): RolloutLimiter {
@@ -303,92 +302,99 @@ test('if the outcome of a write is unknown, the cluster keeps its rollout slot u
   expect(countOthersChanging('ns/b')).toBe(0);
 });
 
-test('a cluster that moves to a later wave no longer blocks the next wave', () => {
-  release('a', 'rolling');
-  deployment('a', '0');
-  release('c', 'settled');
-  deployment('c', '1');
-  slots.finishReconcile('ns/c', ['wave']);
-  expect(woken).toEqual([]);
-  deployment('a', '2');
-  expect(woken).toEqual(['ns/c']);
-});
+describe('two waves', () => {
+  // Even a ClusterDeployment without a HelmRelease delays later waves.
+  beforeEach(() => {
+    for (const name of ['b', 'd', 'e']) cache.deployments.remove(`ns/${name}`);
+  });
 
-test('if a halt written by version 0.1.0 names two clusters, it is attributed to the first one', () => {
-  const { sha256 = '' } = POLICY.content.accepted ?? {};
-  const annotations = { 'auditpolicy.dev/broke': JSON.stringify({ a: 'late', b: 'late' }) };
-  cache.revisions.upsert(
-    readStoredRevision({ metadata: { ...meta(`audit-policy-${sha256}`), annotations } }),
-  );
-  expect(fleet('ns/c').desired?.halt).toEqual({ namespace: 'ns', cluster: 'a', error: 'late' });
-});
+  test('a cluster that moves to a later wave no longer blocks the next wave', () => {
+    release('a', 'rolling');
+    deployment('a', '0');
+    release('c', 'settled');
+    deployment('c', '1');
+    slots.finishReconcile('ns/c', ['wave']);
+    expect(woken).toEqual([]);
+    deployment('a', '2');
+    expect(woken).toEqual(['ns/c']);
+  });
 
-test('a cluster whose reconcile has failed still blocks the next wave', () => {
-  for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
-    release(name, 'settled');
-    deployment(name, wave);
-  }
-  cache.policies.upsert(
-    readClusterAuditPolicy({ metadata: meta('p'), spec: { policy: { rules: [{ level: 'Request' }] } } }),
-  );
-  expect(waitsForWave('ns/c')).toBe(true);
-  slots.finishReconcile('ns/a', undefined);
-  expect(waitsForWave('ns/c')).toBe(true);
-  reconcileWithoutWrites('ns/a');
-  expect(waitsForWave('ns/c')).toBe(false);
-});
-
-test.each([
-  ['until it is restored', 'da099788', true],
-  ['unless no stored revision is left', '61d03756', false],
-])('a cluster whose ConfigMap is missing blocks the next wave, %s', (_, hash, isBehind) => {
-  for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
-    release(name, 'settled', {}, hash);
-    deployment(name, wave);
-  }
-  cache.clusters.upsert(
-    readCapiCluster({
-      metadata: { ...meta('a'), labels: { 'helm.toolkit.fluxcd.io/name': 'a' } },
-      spec: { controlPlaneRef: { kind: 'K0sControlPlane', name: 'a' } },
-    }),
-  );
-  cache.configMaps.remove('ns/a-audit-policy');
-  reconcileWithoutWrites('ns/a');
-  expect(waitsForWave('ns/c')).toBe(isBehind);
-});
-
-test('an edit made while an earlier wave is being reconciled still waits for that wave', () => {
-  for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
-    release(name, 'settled');
-    deployment(name, wave);
-  }
-  fleet('ns/a');
-  cache.policies.upsert(
-    readClusterAuditPolicy({ metadata: meta('p'), spec: { policy: { rules: [{ level: 'Request' }] } } }),
-  );
-  slots.finishReconcile('ns/a', []);
-  expect(waitsForWave('ns/c')).toBe(true);
-});
-
-test('an edit that is taken off hold still waits for the earlier waves', () => {
-  const edit = (annotations: Record<string, string>) => {
-    const metadata = { ...meta('p'), uid: 'p', annotations };
-    cache.policies.upsert(
-      readClusterAuditPolicy({ metadata, spec: { policy: { rules: [{ level: 'Request' }] } } }),
+  test('if a halt written by version 0.1.0 names two clusters, it is attributed to the first one', () => {
+    const { sha256 = '' } = POLICY.content.accepted ?? {};
+    const annotations = { 'auditpolicy.dev/broke': JSON.stringify({ a: 'late', b: 'late' }) };
+    cache.revisions.upsert(
+      readStoredRevision({ metadata: { ...meta(`audit-policy-${sha256}`), annotations } }),
     );
-  };
-  edit({ 'auditpolicy.dev/propagation': 'Hold' });
-  for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
-    deployment(name, wave);
-    release(name, 'settled');
-    reconcileWithoutWrites(`ns/${name}`, 'hold');
-  }
-  // A cluster with a changed reference does not wait for clusters whose change is on hold.
-  expect(waitsForWave('ns/c')).toBe(false);
-  edit({});
-  expect(waitsForWave('ns/c')).toBe(true);
-  reconcileWithoutWrites('ns/a');
-  expect(waitsForWave('ns/c')).toBe(false);
+    expect(fleet('ns/c').desired?.halt).toEqual({ namespace: 'ns', cluster: 'a', error: 'late' });
+  });
+
+  test('a cluster whose reconcile has failed still blocks the next wave', () => {
+    for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
+      release(name, 'settled');
+      deployment(name, wave);
+    }
+    cache.policies.upsert(
+      readClusterAuditPolicy({ metadata: meta('p'), spec: { policy: { rules: [{ level: 'Request' }] } } }),
+    );
+    expect(waitsForWave('ns/c')).toBe(true);
+    slots.finishReconcile('ns/a', undefined);
+    expect(waitsForWave('ns/c')).toBe(true);
+    reconcileWithoutWrites('ns/a');
+    expect(waitsForWave('ns/c')).toBe(false);
+  });
+
+  test.each([
+    ['until it is restored', 'da099788', true],
+    ['unless no stored revision is left', '61d03756', false],
+  ])('a cluster whose ConfigMap is missing blocks the next wave, %s', (_, hash, isBehind) => {
+    for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
+      release(name, 'settled', {}, hash);
+      deployment(name, wave);
+    }
+    cache.clusters.upsert(
+      readCapiCluster({
+        metadata: { ...meta('a'), labels: { 'helm.toolkit.fluxcd.io/name': 'a' } },
+        spec: { controlPlaneRef: { kind: 'K0sControlPlane', name: 'a' } },
+      }),
+    );
+    cache.configMaps.remove('ns/a-audit-policy');
+    reconcileWithoutWrites('ns/a');
+    expect(waitsForWave('ns/c')).toBe(isBehind);
+  });
+
+  test('an edit made while an earlier wave is being reconciled still waits for that wave', () => {
+    for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
+      release(name, 'settled');
+      deployment(name, wave);
+    }
+    fleet('ns/a');
+    cache.policies.upsert(
+      readClusterAuditPolicy({ metadata: meta('p'), spec: { policy: { rules: [{ level: 'Request' }] } } }),
+    );
+    slots.finishReconcile('ns/a', []);
+    expect(waitsForWave('ns/c')).toBe(true);
+  });
+
+  test('an edit that is taken off hold still waits for the earlier waves', () => {
+    const edit = (annotations: Record<string, string>) => {
+      const metadata = { ...meta('p'), uid: 'p', annotations };
+      cache.policies.upsert(
+        readClusterAuditPolicy({ metadata, spec: { policy: { rules: [{ level: 'Request' }] } } }),
+      );
+    };
+    edit({ 'auditpolicy.dev/propagation': 'Hold' });
+    for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
+      deployment(name, wave);
+      release(name, 'settled');
+      reconcileWithoutWrites(`ns/${name}`, 'hold');
+    }
+    // A cluster with a changed reference does not wait for clusters whose change is on hold.
+    expect(waitsForWave('ns/c')).toBe(false);
+    edit({});
+    expect(waitsForWave('ns/c')).toBe(true);
+    reconcileWithoutWrites('ns/a');
+    expect(waitsForWave('ns/c')).toBe(false);
+  });
 });
 
 describe.each([
