@@ -1,3 +1,4 @@
+import { benchAdmission } from './admission.ts';
 import { measureEdit } from './edit/run.ts';
 import { benchMinimum } from './minimum.ts';
 import { buildOperator } from './operator.ts';
@@ -14,7 +15,7 @@ import { reportMemory } from './simulate/memory.ts';
 import { benchSimulate, formatSimulateResults } from './simulate/run.ts';
 
 /** Runs `npm run bench`. See README.md beside this file. */
-const { bench, only, json, sizes } = parseOptions(process.argv.slice(2));
+const { bench, only, json, sizes, targets } = parseOptions(process.argv.slice(2));
 const file = json === undefined ? undefined : new SeriesFile(json);
 const stop = new AbortController();
 const isOver = (): boolean => stop.signal.aborted;
@@ -36,6 +37,7 @@ if (only === 'search') {
   for (const line of benchSearch()) process.stdout.write(line);
 }
 if (only === 'minimum') process.stdout.write(await benchMinimum());
+if (only === 'admission') process.stdout.write(await benchAdmission());
 if (only === 'start') {
   await buildOperator();
   const progress = createProgress(process.stderr);
@@ -53,7 +55,7 @@ for (const clusters of sizes) {
       process.stdout.write(formatReport(result));
       await file?.put(result);
     }
-    for (const target of only === 'delivery' ? [] : (['HelmRelease', 'ClusterClass'] as const)) {
+    for (const target of only === 'delivery' ? [] : targets) {
       const result = await runBench(
         (run) => measureEdit(run, target),
         options,

@@ -26,6 +26,8 @@ export async function buildOperator(): Promise<void> {
 export interface Launch {
   nodeFlags: readonly string[];
   managerFlags?: readonly string[];
+  /** Defaults to the administrator's kubeconfig. */
+  kubeconfig?: string;
   env?: NodeJS.ProcessEnv;
 }
 
@@ -37,12 +39,12 @@ const NAME = 'audit-policy-operator';
 export async function startOperator(
   controlPlane: ControlPlane,
   namespace: string,
-  { nodeFlags, managerFlags = [], env }: Launch,
+  { nodeFlags, managerFlags = [], kubeconfig = controlPlane.kubeconfig, env }: Launch,
 ): Promise<Operator> {
   const program = join(REPO_ROOT, 'bin', 'audit-policy-operator.mjs');
   const flags = [
     '--kubeconfig',
-    controlPlane.kubeconfig,
+    kubeconfig,
     '--watch-namespace',
     namespace,
     '--log-level',

@@ -3,11 +3,15 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 /** Parts that are measured for each fleet size: the first delivery, and the rollout of one edit. */
 const FLEET_PARTS = ['delivery', 'edit'] as const;
 /**
- * Parts that can be measured on their own. Besides the fleet parts, these are startup time, reading audit logs, and the webhook with a
- * minimum.
+ * Parts that can be measured on their own. Besides the fleet parts, these are startup time, reading audit logs, the webhook with a
+ * minimum, and injection's admission policies.
  */
-const ONLY_PARTS = [...FLEET_PARTS, 'start', 'simulate', 'search', 'minimum'] as const;
+const ONLY_PARTS = [...FLEET_PARTS, 'start', 'simulate', 'search', 'minimum', 'admission'] as const;
 export type OnlyPart = (typeof ONLY_PARTS)[number];
+
+/** The delivery paths on which an edit is measured. */
+const TARGETS = ['HelmRelease', 'ClusterClass', 'injection'] as const;
+export type Target = (typeof TARGETS)[number];
 
 export interface BenchOptions {
   /** Number of ClusterDeployments in each of the three fleets. */
@@ -31,6 +35,7 @@ export interface CommandOptions {
   bench: Omit<BenchOptions, 'clusters'>;
   /** Fleet sizes, in the order in which they are run. */
   sizes: readonly number[];
+  targets: readonly Target[];
   /** The only part to measure. */
   only?: OnlyPart;
   /** JSON file for all results. */
@@ -39,6 +44,7 @@ export interface CommandOptions {
 
 interface Flags extends BenchOptions {
   series?: number[];
+  path?: Target;
   json?: string;
   only?: OnlyPart;
 }
@@ -65,15 +71,17 @@ export function parseOptions(args: readonly string[]): CommandOptions {
     )
     .option('--start-runs <count>', 'how often each command is started', count(1), 50)
     .addOption(new Option('--only <part>', 'measure one part, and nothing else').choices(ONLY_PARTS))
+    .addOption(new Option('--path <path>', 'measure the edit on one delivery path').choices(TARGETS))
     .option('--cpu-prof <dir>', 'leave a CPU profile of the operator there (it costs some speed)')
     .addHelpText('after', '\nExample:\n  $ npm run bench -- --series 10,100,1000 --json bench.json')
     .parse(args, { from: 'user' });
-  const { clusters, json, series, only, ...bench } = command.opts<Flags>();
+  const { clusters, json, series, only, path, ...bench } = command.opts<Flags>();
   const hasFleet = only === undefined || FLEET_PARTS.some((part) => part === only);
   if (!hasFleet && json !== undefined)
     command.error(`error: --only ${only} has no fleet size, so its result is only printed. Remove --json`);
   return {
     bench,
+    targets: path === undefined ? TARGETS : [path],
     sizes: hasFleet ? (series ?? [clusters]) : [],
     ...(only === undefined ? {} : { only }),
     ...(json === undefined ? {} : { json }),

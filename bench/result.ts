@@ -1,9 +1,8 @@
-import type { Target } from './edit/provider.ts';
 import type { RequestCount } from './measure/api-metrics.ts';
 import type { CpuUse } from './measure/meter.ts';
 import type { Memory } from './measure/usage.ts';
 import type { SeedSizes } from './fleet/seed.ts';
-import type { BenchOptions } from './options.ts';
+import type { BenchOptions, Target } from './options.ts';
 import type { StartTimes } from './phases/start.ts';
 
 /** The first delivery of policies to a whole fleet. Times are in seconds. */

@@ -1,4 +1,4 @@
-import { ANNOTATION_CONTENT } from '../../src/api/names.ts';
+import { ANNOTATION_CONTENT, ANNOTATION_INJECTED } from '../../src/api/names.ts';
 import type { Api, KubeObject } from '../../test/support/api.ts';
 import { computeNextStatus, type Outcome } from '../../test/support/flux-status.ts';
 import { dig } from '../../test/support/json.ts';
@@ -12,7 +12,7 @@ import type { Provider } from './provider.ts';
 import type { RolloutTrace } from './rollout-trace.ts';
 
 /**
- * Simulates helm-controller or the topology controller for each new policy of a cluster, without delay. The tests' stand-ins list all
+ * Simulates Flux and Cluster API for each new policy of a cluster, without delay. The tests' stand-ins list all
  * objects on every poll, which is too slow for a large fleet.
  */
 export async function startControllers(
@@ -27,16 +27,19 @@ export async function startControllers(
   const workers = Array.from({ length: IN_FLIGHT }, () => Promise.resolve());
   const watch = await watchCollection(connection, targets, ({ object }) => {
     const target = asObject(object);
-    const { annotations, generation = 0, name } = target.metadata;
+    const { annotations, name } = target.metadata;
     const hash = dig(target, 'spec', 'values', 'audit', 'policyRef', 'hash');
     const found = rollouts.find(
-      ({ policy }) => policy.hash === hash || policy.yaml === annotations?.[ANNOTATION_CONTENT],
+      ({ policy }) =>
+        policy.hash === hash ||
+        policy.yaml === annotations?.[ANNOTATION_CONTENT] ||
+        annotations?.[ANNOTATION_INJECTED]?.startsWith(policy.hash),
     );
     if (found === undefined || applied.get(name) === found.policy) return;
     const { policy, trace } = found;
     applied.set(name, policy);
     trace.start(name);
-    const rollOut = () => provider.rollOut(name, policy, generation, () => trace.finish(name));
+    const rollOut = () => provider.rollOut(target, policy, () => trace.finish(name));
     workers.push(
       workers
         .shift()!

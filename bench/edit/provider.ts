@@ -19,10 +19,14 @@ import {
 } from '../../test/support/provider/objects.ts';
 import { buildSpec } from '../../test/support/provider/specs.ts';
 import type { BenchPolicy } from '../fleet/policies.ts';
+import type { Target } from '../options.ts';
 
 /** The control planes behind each target. k0s needs the most reads, and has no ClusterClass patch. */
-const KINDS = { HelmRelease: 'K0sControlPlane', ClusterClass: 'KubeadmControlPlane' } as const;
-export type Target = keyof typeof KINDS;
+const KINDS = {
+  HelmRelease: 'K0sControlPlane',
+  ClusterClass: 'KubeadmControlPlane',
+  injection: 'KubeadmControlPlane',
+} as const satisfies Record<Target, string>;
 
 const toGroup = (kind: string) => `${kind.endsWith('ControlPlane') ? 'controlplane.' : ''}cluster.x-k8s.io`;
 const toType = (kind: string) => ({ apiVersion: `${toGroup(kind)}/v1beta2`, kind });
@@ -71,8 +75,9 @@ export class Provider {
     return `/apis/${toGroup(kind)}/v1beta2/namespaces/${this.#namespace}/${kind.toLowerCase()}s${name && `/${name}`}`;
   }
 
-  /** A Cluster with a class exists before its first policy. A chart creates its Cluster later. */
+  /** A chart creates its Cluster after the first policy. On the other paths, the Cluster comes first. */
   async createCluster(name: string): Promise<void> {
+    if (this.#target === 'injection') return this.#createLabelledControlPlane(name);
     const hasClass = this.#target === 'ClusterClass';
     const labels = hasClass ? { [LABEL_DELIVERY]: 'annotation' } : { [LABEL_FLUX_NAME]: name };
     const topology = { classRef: { name: 'standard' }, version: 'v1.35.0', controlPlane: { replicas: 3 } };
@@ -80,37 +85,60 @@ export class Provider {
     await this.#api.create(this.path('Cluster'), { ...toType('Cluster'), metadata: { name, labels }, spec });
   }
 
+  async #createLabelledControlPlane(name: string): Promise<void> {
+    const [api, kind] = [this.#api, KINDS.injection];
+    const metadata = { name, labels: { [LABEL_DELIVERY]: 'injection' } };
+    await api.create(this.path(kind), {
+      ...toType(kind),
+      metadata,
+      spec: buildSpec(kind, name, 3, undefined),
+    });
+    await api.create(this.path('Cluster'), {
+      ...toType('Cluster'),
+      metadata: { name },
+      spec: { controlPlaneRef: { kind, name } },
+    });
+    await api.patchStatus(this.path('Cluster', name), {
+      conditions: [{ type: 'ControlPlaneInitialized', status: 'False', reason: 'NotInitialized' }],
+    });
+  }
+
   /**
    * Creates a control plane with this policy, or replaces its nodes one at a time.
-   * @param generation the generation of the target
+   * @param target the object to which the operator has written the policy
    * @param onReplaced is called before anyone can see that the last node is replaced
    */
-  async rollOut(
-    name: string,
-    policy: BenchPolicy,
-    generation: number,
-    onReplaced: () => void,
-  ): Promise<void> {
-    const [api, kind] = [this.#api, KINDS[this.#target]];
-    const spec = buildInlineSpec(kind, name, policy);
+  async rollOut(target: KubeObject, policy: BenchPolicy, onReplaced: () => void): Promise<void> {
+    const [{ name }, kind] = [target.metadata, KINDS[this.#target]];
+    // Admission has already changed the spec of an injected control plane.
+    const injected = this.#target === 'injection' ? target : undefined;
+    const spec = injected?.spec ?? buildInlineSpec(kind, name, policy);
     let before = this.#planes.get(name);
-    const steps = before ? stepUntilStable(withSpec(before, spec)) : [createRunningPlane(name, kind, spec)];
+    const steps = before
+      ? stepUntilStable(withSpec(before, spec))
+      : [createRunningPlane(name, kind, spec, injected?.metadata.generation)];
     this.#planes.set(name, steps.at(-1)!);
-    if (before) await api.mergePatch(this.path(kind, name), { spec });
-    else {
-      await api.create(this.path(kind), { ...toType(kind), metadata: { name }, spec });
-      if (this.#target === 'HelmRelease') await this.createCluster(name);
-      else
-        generation =
-          (await api.mergePatch(this.path('Cluster', name), { spec: { controlPlaneRef: { kind, name } } }))
-            .metadata.generation ?? 0;
-    }
+    const { generation = 0 } = (injected ?? (await this.#writeSpec(target, spec, !before))).metadata;
     for (const plane of steps) {
       if (plane.nodes.every(({ revision }) => revision.hash === policy.hash)) onReplaced();
       await this.#publishMachines(before, plane);
       await this.#publishStatus(before, plane, generation);
       before = plane;
     }
+  }
+
+  /** Does the work of Helm or of the topology controller, and returns the target's latest version. */
+  async #writeSpec(target: KubeObject, spec: object, isNew: boolean): Promise<KubeObject> {
+    const [api, { name }, kind] = [this.#api, target.metadata, KINDS[this.#target]];
+    if (!isNew) {
+      await api.mergePatch(this.path(kind, name), { spec });
+      return target;
+    }
+    await api.create(this.path(kind), { ...toType(kind), metadata: { name }, spec });
+    if (this.#target === 'ClusterClass')
+      return api.mergePatch(this.path('Cluster', name), { spec: { controlPlaneRef: { kind, name } } });
+    await this.createCluster(name);
+    return target;
   }
 
   async #publishMachines(before: Plane | undefined, plane: Plane): Promise<void> {

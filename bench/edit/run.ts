@@ -5,24 +5,21 @@ import { type Fleet, planFleet } from '../fleet/fleet.ts';
 import { buildBenchPolicies, type BenchPolicy } from '../fleet/policies.ts';
 import { seedFleet } from '../fleet/seed.ts';
 import { verifyFleet } from '../fleet/verify.ts';
-import type { RequestCount } from '../measure/api-metrics.ts';
+import { isWrite, type RequestCount } from '../measure/api-metrics.ts';
 import { waitForPolicyCounts } from '../measure/counted.ts';
 import { openWindow, waitForQuietMachine } from '../measure/meter.ts';
-import {
-  assertIdle,
-  filterOperatorRequests,
-  filterOperatorWrites,
-  waitForLastWrite,
-} from '../measure/quiet.ts';
+import { assertIdle, filterOperatorRequests, waitForLastWrite } from '../measure/quiet.ts';
 import { readCpuSeconds, readMemory } from '../measure/usage.ts';
 import type { Watch } from '../measure/watch.ts';
 import { buildOperator, type Launch, type Operator, startOperator } from '../operator.ts';
+import type { Target } from '../options.ts';
 import type { Bench } from '../phases/context.ts';
 import type { EditResult, Phase } from '../result.ts';
 import { describeMachine } from '../run.ts';
 import { startControllers } from './controllers.ts';
+import { installInjection, isInjectionWrite } from './injection.ts';
 import { HEAP_FLAGS } from './limits.ts';
-import { Provider, installProviderCrds, type Target } from './provider.ts';
+import { Provider, installProviderCrds } from './provider.ts';
 import { RolloutTrace } from './rollout-trace.ts';
 
 const NAMESPACE = 'edited';
@@ -44,9 +41,11 @@ export async function measureEdit(bench: Bench, target: Target): Promise<EditRes
   const rollout = new RolloutTrace(fleet.clusters, limit);
   const provider = new Provider(api, NAMESPACE, target);
   const hasReleases = target === 'HelmRelease';
+  const isInjected = target === 'injection';
 
   await buildOperator();
   await installProviderCrds(api, target);
+  const kubeconfig = isInjected ? await installInjection(bench) : controlPlane.kubeconfig;
   let seeded = 0;
   // New clusters get their first policy without a rollout, which shortens the preparation.
   await seedFleet(
@@ -58,14 +57,19 @@ export async function measureEdit(bench: Bench, target: Target): Promise<EditRes
   );
   const controllers = await startControllers(
     bench,
-    hasReleases ? helmReleases(NAMESPACE) : provider.path('Cluster'),
+    hasReleases ? helmReleases(NAMESPACE) : provider.path(isInjected ? 'KubeadmControlPlane' : 'Cluster'),
     provider,
     [
       { policy: original, trace: delivery },
       { policy: edited, trace: rollout },
     ],
   );
-  const start = () => startOperator(controlPlane, NAMESPACE, buildLaunchOptions(bench, target));
+  const start = () =>
+    startOperator(controlPlane, NAMESPACE, {
+      ...buildLaunchOptions(bench, target),
+      kubeconfig,
+      managerFlags: isInjected ? ['--injection'] : [],
+    });
   let operator = await start();
   const toggleProfiler = () => options.cpuProf !== undefined && process.kill(operator.pid, 'SIGUSR2');
   const measure = async (work: () => Promise<void>): Promise<Phase> => {
@@ -73,10 +77,14 @@ export async function measureEdit(bench: Bench, target: Target): Promise<EditRes
     const [{ pid }, cpuBefore] = [operator, await readCpuSeconds(operator.pid)];
     await work();
     const cpu = await window.cpu({ pid: operator.pid });
+    const [seconds, requests] = [window.seconds(), await window.requests()];
     return {
-      seconds: window.seconds(),
+      seconds,
       cpu: { ...cpu, client: cpu.client - (operator.pid === pid ? cpuBefore : 0) },
-      requests: filterOperatorRequests(await window.requests()).filter((each) => !isSentByBench(each)),
+      requests: [
+        ...filterOperatorRequests(requests).filter((each) => !isSentByBench(each)),
+        ...(isInjected ? requests.filter(isInjectionWrite) : []),
+      ],
       memory: await readMemory(operator.pid),
     };
   };
@@ -98,7 +106,7 @@ export async function measureEdit(bench: Bench, target: Target): Promise<EditRes
     toggleProfiler();
     progress.step('watching the idle operator');
     const idle = await measure(() => sleep(options.quietSeconds * 1000, undefined, { signal }));
-    assertIdle(filterOperatorWrites(idle.requests));
+    assertIdle(idle.requests.filter(isWrite));
     const logLines = (await operator.log()).split('\n').length - 1;
     progress.step('restarting the operator');
     const restart = await measure(async () => {
