@@ -25,7 +25,9 @@ function buildSeries(instance: string, getRates: (step: number) => Rates | 'stal
       const values = steps.map((rates) =>
         typeof rates === 'string' ? rates : key in rates ? (sum = (sum ?? 0) + rates[key]!) : (sum ?? '_'),
       );
-      const metric = /^[A-Z]/.test(key) ? `level_total{level="${key}",` : `${key}_total{`;
+      const metric = /^[A-Z]/.test(key)
+        ? `level_total{level="${key}",`
+        : `${key}_total{${key === 'error' ? 'plugin="log",' : ''}`;
       return {
         series: `apiserver_audit_${metric}${cluster && `cluster="${cluster}",`}instance="${instance}"}`,
         values: values.join(' '),
@@ -40,6 +42,9 @@ const replaceNode = (after: Rates, before = BASELINE) => [
   ...buildSeries('new', (step) => (step >= CHANGE ? after : '_')),
 ];
 const loseOneAt = (when: number) => (step: number) => ({ ...BASELINE, ...(step === when && { error: 1 }) });
+/** An API server that Prometheus first scrapes at the step `first`. */
+const scrapeFrom = (first: number, instance: string, getRates: (step: number) => Rates) =>
+  buildSeries(instance, (step) => (step < first ? '_' : getRates(step)));
 
 test.each<[string, string[], object[]]>([
   ['a full disk', ['AuditEventsLost'], changeTo({ ...BASELINE, error: 116 })],
@@ -50,6 +55,31 @@ test.each<[string, string[], object[]]>([
     buildSeries('a', (step) => loseOneAt(step < CHANGE ? 20 : CHANGE)(step)),
   ],
   ['a new node that loses events', ['AuditEventsLost'], replaceNode({ ...BASELINE, error: 121 })],
+  [
+    'a new node that loses one event before its first scrape',
+    ['AuditEventsLost'],
+    [
+      ...buildSeries('old', (step) => (step < CHANGE ? BASELINE : '_')),
+      ...scrapeFrom(CHANGE, 'new', loseOneAt(CHANGE)),
+    ],
+  ],
+  [
+    'a full disk, without history',
+    ['AuditEventsLost'],
+    scrapeFrom(CHANGE, 'a', () => ({ ...BASELINE, error: 116 })),
+  ],
+  ['a loss just after the first scrape', ['AuditEventsLost'], scrapeFrom(CHANGE, 'a', loseOneAt(CHANGE + 1))],
+  ['an old loss, without history', [], scrapeFrom(CHANGE, 'a', loseOneAt(CHANGE))],
+  [
+    'an old loss, without history, on the API server that is scraped last',
+    [],
+    [...scrapeFrom(CHANGE - 1, 'first', () => BASELINE), ...scrapeFrom(CHANGE, 'last', loseOneAt(CHANGE))],
+  ],
+  [
+    'an old loss, after an hour without scrapes',
+    [],
+    buildSeries('a', (step) => (step >= CHANGE && step < CHANGE + 32 ? '_' : loseOneAt(20)(step))),
+  ],
   ['a flood of events', ['AuditPolicyRecordsMore'], replaceNode({ event: 602, RequestResponse: 301 })],
   [
     'a flood of bodies',
