@@ -9,21 +9,24 @@ const PAGE = readFileSync('docs/tuning.md', 'utf8');
 const folder = new TestFolder();
 afterAll(() => folder.remove());
 
-test("every platform in the guide's table has a tested log format", () => {
+test("every platform in the shipping guide's table has a tested log format", () => {
   const shapes: Record<string, string> = {
     'k0smotron, in the management cluster': 'k0s: kubectl logs of a hosted control plane',
     'k0s, on the node': 'k0s: journalctl -u k0scontroller',
     'RKE2 and kubeadm, standard output': 'kubectl logs',
     'RKE2, a file': 'the file of --audit-log-path',
+    'kubeadm, injection': 'the file of --audit-log-path',
     'kubeadm, a file': 'the file of --audit-log-path',
     'OpenShift, for each master node': 'the file of --audit-log-path',
     Talos: 'the file of --audit-log-path',
+    'EKS Anywhere': 'the file of --audit-log-path',
     EKS: 'EKS: aws logs tail',
     AKS: 'AKS: Log Analytics, az monitor log-analytics query',
     VictoriaLogs: 'VictoriaLogs: the line in "_msg", and copies of its fields',
     Loki: 'Loki: logcli --output=jsonl',
   };
-  const platforms = [...PAGE.matchAll(/^\| (.+?) +\| `.* > \w+\.log` +\|$/gm)].map(([, name]) => name);
+  const guide = readFileSync('docs/shipping.md', 'utf8');
+  const platforms = [...guide.matchAll(/^\| (.+?) +\| `.* > \w+\.log` +\|$/gm)].map(([, name]) => name);
   expect(platforms).toEqual(Object.keys(shapes));
   // log-shapes.test.ts reads these files.
   expect(SHAPES.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.values(shapes)));
