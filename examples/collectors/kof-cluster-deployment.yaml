@@ -1,5 +1,5 @@
-# A patch for a ClusterDeployment whose logs kof collects. The last list replaces that of kof, so compare it with the
-# values.yaml of your version of the chart kof-collectors.
+# A patch for a ClusterDeployment whose logs kof collects. Both lists replace those of kof, so compare them with the
+# values.yaml of your version of the chart kof-collectors. Untested with a running kof.
 spec:
   config:
     clusterAnnotations:
@@ -9,7 +9,14 @@ spec:
             daemon:
               config:
                 receivers:
-                  filelog/k8s_audit: { max_log_size: 128MiB } # By default, the Collector splits events above 1 MiB.
+                  filelog/k8s_audit:
+                    include:
+                      - /var/log/kubernetes/*.log # kof's default
+                      - /var/log/kubernetes/audit/*.log
+                      # The log of an injected policy. kof's preset hostMetrics mounts the node's root folder at /hostfs.
+                      - /hostfs/var/log/audit-policy-operator/*.log
+                    start_at: beginning # A new node logs before its collector starts.
+                    max_log_size: 128MiB # By default, the Collector splits events above 1 MiB.
                 processors: {} # Put the two of the filter here.
                 service:
                   pipelines:

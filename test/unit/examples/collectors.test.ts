@@ -72,7 +72,7 @@ test('the kof example reads lines of up to 128 MiB', () => {
     'config',
     'receivers',
   );
-  expect(receivers).toEqual({ 'filelog/k8s_audit': { max_log_size: '128MiB' } });
+  expect(receivers).toMatchObject({ 'filelog/k8s_audit': { max_log_size: '128MiB' } });
 });
 
 test('Fluent Bit skips overlong lines, and looks for new files every 5 seconds', () => {
