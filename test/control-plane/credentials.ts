@@ -29,7 +29,11 @@ export interface TokenUser {
  *
  * The keys are ECDSA. With the RSA key that kube-apiserver would generate, TLS handshakes take an eighth of its CPU time in the tests.
  */
-export async function writeCredentials(dir: string, users: readonly TokenUser[] = []): Promise<Credentials> {
+export async function writeCredentials(
+  dir: string,
+  users: readonly TokenUser[] = [],
+  authority = createAuthority('control-plane-ca'),
+): Promise<Credentials> {
   const tokenFile = join(dir, 'tokens.csv');
   const serviceAccountKeyFile = join(dir, 'service-account.key');
   const certDir = join(dir, 'certs');
@@ -45,7 +49,6 @@ export async function writeCredentials(dir: string, users: readonly TokenUser[] 
     privateKeyEncoding: { type: 'sec1', format: 'pem' },
   });
   await writeFile(serviceAccountKeyFile, privateKey, { mode: 0o600 });
-  const authority = createAuthority('control-plane-ca');
   const { cert, key } = authority.issue('kube-apiserver', ['localhost', '127.0.0.1']);
   await mkdir(certDir, { recursive: true });
   await writeFile(caFile, cert + authority.ca);

@@ -2,6 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import type { Authority } from '../support/certificates.ts';
 import { type BuildOptions, ensureBinaries, readVersion } from './build.ts';
 import { type Credentials, renderKubeconfig, type TokenUser, writeCredentials } from './credentials.ts';
 import { type Daemon, logPath, startDaemon, startWatchdog } from './daemon.ts';
@@ -19,6 +20,8 @@ export interface ControlPlaneOptions extends BuildOptions, ApiserverOptions {
   dataDir?: string;
   /** Additional users. They have no permissions until RBAC grants some. */
   users?: readonly TokenUser[];
+  /** Signs the serving certificate. Its `ca` must include the root. By default, a new root. */
+  authority?: Authority;
 }
 
 export interface ControlPlane {
@@ -76,7 +79,7 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
     stopWatchdog(watchdog);
   };
   try {
-    const credentials = await writeCredentials(dir, options.users);
+    const credentials = await writeCredentials(dir, options.users, options.authority);
     const store = await Etcd.start(binaries.etcd, dir);
     etcd = store;
     let apiserverOptions: ApiserverOptions = options;

@@ -13,10 +13,15 @@ export interface Authority {
   readonly ca: string;
   /** Issues a certificate for a server at `hosts` (DNS names and IPv4 addresses), or for a client if there are no hosts. */
   issue(commonName: string, hosts?: readonly string[]): Issued;
+  /** Creates a certificate authority whose certificate this authority signs. */
+  createIntermediate(commonName: string): Authority;
 }
 
 /** Creates a certificate authority that is valid from a day ago, for a year. */
-export function createAuthority(commonName: string): Authority {
+export function createAuthority(
+  commonName: string,
+  parent?: Pick<CertificateFacts, 'issuer' | 'signer'>,
+): Authority {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const ca = createCertificate({
     subject: commonName,
@@ -25,9 +30,11 @@ export function createAuthority(commonName: string): Authority {
     signer: privateKey,
     hosts: [],
     isCa: true,
+    ...parent,
   });
   return {
     ca,
+    createIntermediate: (name) => createAuthority(name, { issuer: commonName, signer: privateKey }),
     issue(subject, hosts = []) {
       const own = generateKeyPairSync('ec', { namedCurve: 'P-256' });
       return {

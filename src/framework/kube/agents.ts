@@ -1,12 +1,12 @@
 import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent, type AgentOptions } from 'node:https';
-import { createSecureContext } from 'node:tls';
 
 import { HttpProxyAgent, HttpsProxyAgent } from 'hpagent';
 import { SocksProxyAgent } from 'socks-proxy-agent';
 
 import { type Connection, type Credentials, isSameTls } from './connection.ts';
 import { KubeError } from './errors.ts';
+import { createTlsContext } from './trust.ts';
 import { allowEarlyHandshake } from './tunnel.ts';
 import type { Clock } from '../runtime/clock.ts';
 
@@ -110,7 +110,7 @@ export class AgentCache {
     const isHttps = this.#connection.server.protocol === 'https:';
     const { ca, cert, key, ...checks } = tls;
     // Share one TLS context. Otherwise the agent would build a context per connection, and compare the PEM data on every request.
-    const secure = isHttps ? { ...checks, secureContext: createSecureContext({ ca, cert, key }) } : {};
+    const secure = isHttps ? { ...checks, secureContext: createTlsContext({ ca, cert, key }) } : {};
     return {
       headers,
       requests: createAgent(isHttps, proxyUrl, { ...secure, ...poolOptions }),

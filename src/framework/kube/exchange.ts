@@ -178,9 +178,11 @@ function connectionError(
   hasResponse: boolean,
 ): KubeError {
   const code = 'code' in error ? error.code : undefined;
+  // Node.js recommends a flag that has no effect, because trust.ts selects the CAs.
+  const problem = error.message.replace(/;[^;]*--use-system-ca.*/, '');
   const broken = new KubeError({
     code: 'Network',
-    message: `API server ${server.host}: ${hasResponse ? 'connection lost' : 'not reachable'} (${error.message})`,
+    message: `API server ${server.host}: ${hasResponse ? 'connection lost' : 'not reachable'} (${problem})`,
     cause: error,
   });
   const isReset = code === 'ECONNRESET' || code === 'EPIPE';
