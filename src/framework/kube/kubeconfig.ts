@@ -1,17 +1,17 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
-import { delimiter, dirname, join, resolve } from 'node:path';
+import { basename, delimiter, dirname, join, resolve } from 'node:path';
 
 // Import the module directly, because the package index would load all generated API models.
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
-import type { Cluster } from '@kubernetes/client-node/dist/config_types.js';
+import type { Cluster, User } from '@kubernetes/client-node/dist/config_types.js';
 import { parse } from 'yaml';
 
-import { at, getList, getString } from '../../api/json.ts';
+import { at, getList, getString, isObject } from '../../api/json.ts';
 import type { Connection, Credentials, TlsSettings } from './connection.ts';
 import { findKuberc, readCredentialPolicy } from './kuberc.ts';
-import { attachTerminal, LOGIN_TIMEOUT_MS, type Terminal } from './login.ts';
+import { attachTerminal, LOGIN_TIMEOUT_MS, NO_TERMINAL, type Terminal } from './login.ts';
 import { findProxy } from './proxy.ts';
 
 /** Thrown when a kubeconfig cannot be used. The message includes the file name and can be shown to users. */
@@ -42,16 +42,18 @@ export interface KubeConfigSource {
   /** The environment from which KUBECONFIG, KUBERC, KUBERNETES_SERVICE_HOST and HOME are read. */
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly overrides?: ConfigOverrides;
-  /** Set for a user's command, which shows login prompts and obeys HTTPS_PROXY. The operator does neither. */
+  /** Set for a user's command, which shows login prompts, obeys HTTPS_PROXY and prefers `~/.kube/config` in a Pod. Unset for the operator. */
   readonly terminal?: Terminal | undefined;
 }
 
 const IN_POD = 'the ServiceAccount of this Pod';
 const SERVICE_ACCOUNT_TOKEN_FILE = '/var/run/secrets/kubernetes.io/serviceaccount/token';
+const EXEC_EXTENSION = 'client.authentication.k8s.io/exec';
 
 /**
- * Loads the connection from the first available source: the given file, KUBECONFIG, the Pod's ServiceAccount (unless the server is
- * overridden), or `~/.kube/config`. Changes to the files are picked up the next time credentials are loaded.
+ * Loads the connection from the first available source: the given file, KUBECONFIG, `~/.kube/config`, or the Pod's ServiceAccount (unless
+ * the server is overridden). That is kubectl's order. The operator tries its ServiceAccount before `~/.kube/config`, as controller-runtime
+ * does. Changes to the files are picked up the next time credentials are loaded.
  * @throws KubeConfigError if there is no kubeconfig, or if it is inconsistent
  */
 export function loadConnection(source: KubeConfigSource): Connection {
@@ -59,7 +61,7 @@ export function loadConnection(source: KubeConfigSource): Connection {
   const { env, overrides, terminal } = source;
   const read = (): KubeConfig => {
     const restricted = restrictExecPlugins(load.read(), findKuberc(overrides?.kuberc, env));
-    if (terminal) attachTerminal(restricted, terminal, env);
+    attachTerminal(restricted, terminal ?? NO_TERMINAL, env);
     return restricted;
   };
   let fingerprint = load.fingerprint();
@@ -93,17 +95,18 @@ interface Loader {
 }
 
 function selectLoader(source: KubeConfigSource): Loader {
-  const { path, env, overrides: { server } = {} } = source;
+  const { path, env, terminal, overrides: { server } = {} } = source;
   if (path !== undefined) return fileLoader([path], source);
   const files = (env.KUBECONFIG ?? '').split(delimiter).filter((file) => file !== '');
   if (files.length > 0) return fileLoader(files, source);
   const isPod = env.KUBERNETES_SERVICE_HOST !== undefined && existsSync(SERVICE_ACCOUNT_TOKEN_FILE);
+  const home = env.HOME === undefined ? undefined : join(env.HOME, '.kube', 'config');
+  const hasHome = home !== undefined && existsSync(home);
   // The ServiceAccount token must not be sent to a different server.
-  if (isPod && server === undefined) {
+  if (isPod && server === undefined && !(terminal && hasHome && isClusterSelected(home, source))) {
     return configLoader(IN_POD, source, (config) => config.loadFromCluster());
   }
-  const home = env.HOME === undefined ? undefined : join(env.HOME, '.kube', 'config');
-  if (home !== undefined && existsSync(home)) return fileLoader([home], source);
+  if (hasHome) return fileLoader([home], source);
   if (server !== undefined) {
     return configLoader('--server', source, (config) =>
       config.loadFromClusterAndUser({ name: 'server', server, skipTLSVerify: false }, { name: 'user' }),
@@ -112,6 +115,17 @@ function selectLoader(source: KubeConfigSource): Loader {
   throw new KubeConfigError(
     'kubeconfig: not found. Set --kubeconfig or KUBECONFIG, or run in a cluster with a ServiceAccount token',
   );
+}
+
+/**
+ * Reports whether a flag or the file's current context asks for a cluster. Otherwise, kubectl uses the Pod's ServiceAccount.
+ * https://github.com/kubernetes/client-go/blob/v0.36.3/tools/clientcmd/merged_client_builder.go#L96
+ */
+function isClusterSelected(file: string, { context, overrides }: KubeConfigSource): boolean {
+  if (context || overrides?.cluster) return true;
+  const config = readFile(file);
+  const current = config.getCurrentContext();
+  return Boolean(current) && config.getContextObject(current)?.cluster !== '';
 }
 
 function configLoader(
@@ -166,8 +180,13 @@ function hasContent(file: string): boolean {
 function readFile(file: string): KubeConfig {
   try {
     const config = new KubeConfig();
-    config.loadFromFile(file);
-    return withTokenFiles(config, readFileSync(file, 'utf8'), dirname(file));
+    const text = readFileSync(file, 'utf8');
+    if (text.replaceAll(/#.*/g, '').trim() === '') return config;
+    config.loadFromFile(file, { onInvalidEntry: 'filter' });
+    const raw: unknown = parse(text);
+    if (!isObject(raw)) throw new Error('not a kubeconfig');
+    completeEntries(config, raw, dirname(file));
+    return config;
   } catch (error) {
     throw new KubeConfigError(`kubeconfig ${file}: cannot be read (${readErrorMessage(error)})`);
   }
@@ -182,28 +201,41 @@ function readErrorMessage(error: unknown): string {
 }
 
 /**
- * client-node ignores `tokenFile` in a kubeconfig, so convert it to the auth provider that client-node uses in Pods.
- * https://github.com/kubernetes-client/javascript/blob/072811b3615b6d97a56448c89f6674574cebd0bb/src/config_types.ts#L167
+ * Adds the parts of a kubeconfig that kubectl reads and client-node drops.
+ * https://github.com/kubernetes-client/javascript/blob/072811b3615b6d97a56448c89f6674574cebd0bb/src/config_types.ts
  */
-function withTokenFiles(config: KubeConfig, text: string, dir: string): KubeConfig {
-  const tokenFiles = new Map<unknown, string>();
-  for (const entry of getList(parse(text), 'users')) {
-    const tokenFile = getString(entry, 'user', 'tokenFile');
-    if (tokenFile !== undefined) tokenFiles.set(at(entry, 'name'), resolve(dir, tokenFile));
-  }
-  if (tokenFiles.size === 0) return config;
-  const patched = new KubeConfig();
-  patched.loadFromOptions({
-    clusters: config.getClusters(),
-    contexts: config.getContexts(),
-    currentContext: config.getCurrentContext(),
-    users: config.getUsers().map((user) => {
-      const tokenFile = tokenFiles.get(user.name);
-      if (tokenFile === undefined || user.token) return user;
-      return { ...user, authProvider: { name: 'tokenFile', config: { tokenFile } } };
+function completeEntries(config: KubeConfig, raw: unknown, dir: string): void {
+  const listNames = (list: string) => getList(raw, list).flatMap((entry) => getString(entry, 'name') ?? []);
+  config.users = config.users.map((user) => completeUser(user, findEntry(raw, 'user', user.name), dir));
+  config.clusters = config.clusters.map((cluster) => ({
+    ...cluster,
+    execConfig: findEntry(findEntry(raw, 'cluster', cluster.name), 'extension', EXEC_EXTENSION),
+  }));
+  // An incomplete entry is an error only when it is selected, and it still hides entries with its name in later files.
+  for (const name of listNames('clusters'))
+    if (!config.getCluster(name)) config.clusters.push({ name, server: '', skipTLSVerify: false });
+  for (const name of listNames('contexts'))
+    if (!config.getContextObject(name)) config.contexts.push({ name, cluster: '', user: '' });
+}
+
+/** Resolves a plugin's path from the kubeconfig's folder, and converts `tokenFile` to the auth provider that client-node uses in Pods. */
+function completeUser(user: User, raw: unknown, dir: string): User {
+  const command = getString(user, 'exec', 'command') ?? '';
+  const tokenFile = user.token ? undefined : getString(raw, 'tokenFile');
+  return {
+    ...user,
+    ...(command !== basename(command) && {
+      exec: { ...(user.exec as object), command: resolve(dir, command) },
     }),
-  });
-  return patched;
+    ...(tokenFile !== undefined && {
+      authProvider: { name: 'tokenFile', config: { tokenFile: resolve(dir, tokenFile) } },
+    }),
+  };
+}
+
+function findEntry(parent: unknown, kind: string, name: string): unknown {
+  const entry = getList(parent, `${kind}s`).find((candidate) => at(candidate, 'name') === name);
+  return at(entry, kind);
 }
 
 function uniqueByName<T extends { readonly name: string }>(all: readonly T[]): T[] {
@@ -224,6 +256,8 @@ function selectContext(config: KubeConfig, source: KubeConfigSource, description
       `${description}: context "${name}" does not exist. Available contexts: ${known.join(', ') || 'none'}`,
     );
   }
+  if (found.cluster === '')
+    throw new KubeConfigError(`${description}: context "${name}" has no cluster. Select another context`);
   const context = {
     ...found,
     cluster: overrides.cluster ?? found.cluster,
@@ -235,6 +269,8 @@ function selectContext(config: KubeConfig, source: KubeConfigSource, description
       `${description}: cluster "${context.cluster}" of context "${name}" does not exist`,
     );
   }
+  if (known.server === '')
+    throw new KubeConfigError(`${description}: cluster "${known.name}" of context "${name}" has no server`);
   const hasUser = Boolean(context.user);
   const user = hasUser
     ? config.getUsers().find((candidate) => candidate.name === context.user)

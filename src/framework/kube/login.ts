@@ -10,6 +10,11 @@ export interface Terminal {
 
 /** Device codes usually expire after this time. */
 export const LOGIN_TIMEOUT_MS = 15 * 60_000;
+/** How long to read a plugin's remaining messages after the plugin has exited. */
+const STDERR_GRACE_MS = 200;
+
+/** For the operator, whose logins have no user. */
+export const NO_TERMINAL: Terminal = { isInteractive: false, print: () => undefined };
 
 /**
  * Runs a credential plugin as kubectl does, so that it can show a device code or ask for a password. client-node has no option for that,
@@ -25,7 +30,9 @@ export function attachTerminal(
   const interactive = isInteractive && at(exec, 'interactiveMode') !== 'Never';
   const { caData, server } = config.getCurrentCluster() ?? {};
   const cluster =
-    at(exec, 'provideClusterInfo') === true ? { server, 'certificate-authority-data': caData } : undefined;
+    at(exec, 'provideClusterInfo') === true
+      ? { server, 'certificate-authority-data': caData, config: at(config.getCurrentCluster(), 'execConfig') }
+      : undefined;
   const info = { apiVersion: at(exec, 'apiVersion'), kind: 'ExecCredential', spec: { interactive, cluster } };
   const { authenticators } = config as unknown as { authenticators: { execFn?: unknown }[] };
   for (const authenticator of authenticators.filter((each) => 'execFn' in each))
@@ -39,6 +46,8 @@ export function attachTerminal(
         stdio: [interactive ? 'inherit' : 'ignore', 'pipe', 'pipe'],
       });
       child.stderr.setEncoding('utf8').on('data', print);
+      // client-node waits until all pipes close, but a browser that the plugin has started keeps standard error open.
+      child.once('exit', () => setTimeout(() => child.stderr.destroy(), STDERR_GRACE_MS).unref());
       return child;
     };
 }

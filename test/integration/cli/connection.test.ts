@@ -26,8 +26,8 @@ function openTunnel(client: Duplex, greeting: string | Buffer): void {
 }
 
 const PROXIES: Record<string, Server> = {
-  'http://a:b@': createHttpServer().on('connect', ({ headers }, client) =>
-    headers['proxy-authorization'] === `Basic ${btoa('a:b')}`
+  'http://a%40b:p%3Aq@': createHttpServer().on('connect', ({ headers }, client) =>
+    headers['proxy-authorization'] === `Basic ${btoa('a@b:p:q')}`
       ? openTunnel(client, 'HTTP/1.1 200 OK\r\n\r\n')
       : client.destroy(),
   ),
@@ -107,6 +107,16 @@ describe.each(COMMANDS)('%s', (command) => {
       expect(code).not.toBe(0);
     },
   );
+
+  test('uses a proxy whose URL has no scheme', async () => {
+    writeConfig({ server: HIDDEN });
+    await expectSuccess(`HTTPS_PROXY=${getUrl('http://a%40b:p%3Aq@').replace('http://', '')} ${command}`);
+  });
+
+  test('reaches an IPv6 address through a SOCKS proxy', async () => {
+    writeConfig({ server: server.replace('127.0.0.1', '[::1]'), 'proxy-url': getUrl('socks5://') });
+    await expectSuccess(command);
+  });
 
   // 0.0.0.0 also reaches this machine, but does not count as a loopback address.
   test.each([

@@ -109,6 +109,23 @@ describe('loadConnection', () => {
     expect(tokens).toEqual(['Bearer token-1', 'Bearer token-1', 'Bearer token-2', 'Bearer token-2']);
   });
 
+  test("passes the cluster's exec extension to the operator's exec plugin", async () => {
+    const script = `console.log(JSON.stringify({ status: JSON.parse(process.env.KUBERNETES_EXEC_INFO).spec.cluster.config }))`;
+    const exec = { command: process.execPath, args: ['-e', script], provideClusterInfo: true };
+    const extensions = [{ name: 'client.authentication.k8s.io/exec', extension: { token: 'shoot' } }];
+    const path = await file('config', kubeconfig({ cluster: { extensions }, user: { exec } }));
+    const { headers } = await loadConnection({ path, env: {} }).credentials(false);
+    expect(headers).toEqual({ authorization: 'Bearer shoot' });
+  });
+
+  test.each([
+    ['context "one" has no cluster', { contexts: [{ name: 'one', context: { namespace: 'fleet' } }] }],
+    ['cluster "c-one" of context "one" has no server', { clusters: [{ name: 'c-one', cluster: {} }] }],
+  ])('reports that %s, even if a later file has a complete entry', async (message, first) => {
+    const files = [await file('first', stringify(first)), await file('second', kubeconfig({}))];
+    expect(() => loadConnection({ env: { KUBECONFIG: files.join(delimiter) } })).toThrow(message);
+  });
+
   test('picks up changes to the CA file and to the token in the kubeconfig', async () => {
     const ca = await file('ca.crt', 'old CA');
     const path = await file(
