@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
@@ -60,10 +61,8 @@ export async function startInjectionServer(values: Parameters<HelmRelease['insta
   /** The API server loads each admission policy a moment after its creation. */
   const waitForPolicies = () =>
     eventually(async () => {
-      await expect(probe({ a: 'b' })).rejects.toThrow('may change only');
-      await expect(probe({ [INJECTED]: '00000000 AA==' }, admin)).rejects.toThrow(
-        'Only audit-policy-operator',
-      );
+      await assert.rejects(probe({ a: 'b' }), /may change only/);
+      await assert.rejects(probe({ [INJECTED]: '00000000 AA==' }, admin), /Only audit-policy-operator/);
       await probe({ [INJECTED]: '00000000 AA==' });
     });
   await waitForPolicies();
