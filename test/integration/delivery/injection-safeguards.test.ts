@@ -112,6 +112,18 @@ describe.each([
   });
 });
 
+test("a new status of the control plane causes no reconcile, but the owner's new spec does", async () => {
+  await fleet.createLabelled('a');
+  await s.fleet.createDeployment('a', { auditPolicy: 'missing' });
+  await s.waitFor('a', 'False', 'PolicyNotFound');
+  const countReconciles = () => s.settledWrites(() => s.operator.outcomes.length);
+  const before = await countReconciles();
+  for (const readyReplicas of [1, 2, 3]) await s.api.patchStatus(fleet.path('a'), { readyReplicas });
+  expect(await countReconciles()).toBe(before);
+  await s.api.mergePatch(fleet.path('a'), { spec: { replicas: 5 } });
+  await eventually(() => expect(s.operator.outcomes.length).toBeGreaterThan(before));
+});
+
 test('mounting the log folder lets the policy in', async () => {
   await fleet.createLabelled('a', UNMOUNTED_LOG);
   await s.fleet.createDeployment('a', REFERENCE);
