@@ -1,6 +1,9 @@
 import { Option, type Command } from 'commander';
 import { configMapName, FIELD_MANAGER, K0RDENT_API_VERSION } from '../../api/names.ts';
 import { isTransient } from '../../api/reasons.ts';
+import { ClusterStore } from '../../operator/controllers/cluster-store.ts';
+import { findCapiCluster } from '../../operator/controllers/cluster/find-cluster.ts';
+import { findTargetProblem } from '../../operator/controllers/cluster/find-target.ts';
 import { planCluster } from '../../operator/plan/cluster.ts';
 import { chooseOwner, getAcceptedPolicy } from '../../operator/plan/facts/deployed-state.ts';
 import { describeQuorumRisk } from '../../operator/plan/facts/etcd.ts';
@@ -13,7 +16,6 @@ import {
 } from '../../operator/plan/writes/manifests.ts';
 import type { ClusterDeployment } from '../../operator/plan/objects/cluster-deployment.ts';
 import { readHelmRelease } from '../../operator/plan/objects/helm-release.ts';
-import { toInjectionTarget } from '../../operator/plan/objects/injection-target.ts';
 import type { DeliveryTarget } from '../../operator/plan/objects/target.ts';
 import { DEFAULT_SETTINGS } from '../../operator/plan/defaults.ts';
 import type { Observed, Plan } from '../../operator/plan/types.ts';
@@ -99,9 +101,10 @@ export function addRender(program: Command, io: Io, finish: Finish): void {
       }
       if (manifests.deployments.size === 0)
         throw new UsageError(`${paths.join(', ')}: no ClusterDeployment found.`);
+      const cache = cacheTargets(manifests);
       const clusters = [...manifests.deployments.values()]
         .sort((a, b) => (a.key < b.key ? -1 : 1))
-        .map((deployment) => renderCluster(deployment, manifests, options.assumeKubernetesVersion));
+        .map((deployment) => renderCluster(deployment, manifests, cache, options.assumeKubernetesVersion));
       await write(clusters, options.output, io);
       report(clusters, io);
       finish(clusters.some(({ isInvalid }) => isInvalid) ? EXIT.problems : EXIT.ok);
@@ -173,30 +176,42 @@ export interface RenderedCluster {
   cause?: { policy: SourcedPolicy; problems: readonly Problem[] };
 }
 
+function cacheTargets({ clusters, deployments, helmReleases, injected }: Manifests): ClusterStore {
+  const cache = new ClusterStore();
+  for (const deployment of deployments.values()) cache.deployments.set(deployment);
+  for (const release of helmReleases.values()) cache.helmReleases.set(release);
+  for (const cluster of clusters.values()) cache.clusters.set(cluster);
+  for (const { cluster, controlPlane } of injected) {
+    cache.clusters.set({ ...cluster, ...clusters.get(cluster.key) });
+    cache.labelledControlPlanes.set(controlPlane);
+  }
+  return cache;
+}
+
 /** Computes the plan for one cluster from the input files, assuming that its HelmRelease exists. */
 function renderCluster(
   deployment: ClusterDeployment,
   manifests: Manifests,
+  cache: ClusterStore,
   assumedVersion: KubernetesVersion,
 ): RenderedCluster {
   const { key, namespace, auditPolicy } = deployment;
   const policy =
     auditPolicy === undefined ? undefined : manifests.policies.get(`${namespace}/${auditPolicy}`);
-  const release = manifests.helmReleases.get(key);
-  const cluster = manifests.clusters.get(key);
-  const controlPlane = manifests.controlPlanes.get(key);
-  const labelled = controlPlane
-    ? toInjectionTarget(controlPlane, { ...deployment, nodes: {} })
-    : cluster?.target;
+  const [found, capiCluster] = [cache.targets.get(key), findCapiCluster(cache, key)];
+  const targetProblem = found && findTargetProblem(cache, key, capiCluster);
   // A file does not show whether a Cluster is ready for a change, so plan as for a new one.
-  const target = withAssumedOwner(deployment, labelled ? { ...labelled, installed: false } : release);
+  const target = withAssumedOwner(
+    deployment,
+    found?.terms.kind === 'Cluster' ? { ...found, installed: false } : found,
+  );
   const observed: Observed = {
     now: 0,
     kcmPresent: false,
     deployment,
     ...(policy === undefined ? {} : { policy }),
     target,
-    ...(cluster?.target && release && { targetProblem: 'both' }),
+    ...(targetProblem && { capiCluster, targetProblem }),
     storedRevisions: [],
   };
   const plan = planCluster(observed, { ...DEFAULT_SETTINGS, assumedVersion, rollDeadlineMs: 0 });
@@ -213,7 +228,9 @@ function renderCluster(
     );
   return {
     deployment,
-    documents: isDelivered(reason) ? buildDocuments({ ...observed, capiCluster: cluster }, target) : [],
+    documents: isDelivered(reason)
+      ? buildDocuments({ ...observed, capiCluster: manifests.clusters.get(key) }, target)
+      : [],
     notes: [
       ...describeCondition(plan),
       ...describeRemoval(plan, target),

@@ -13,12 +13,11 @@ export function addNewTargets(fleet: Fleet, manifests: Manifests, io: Pick<Io, '
   return [...addLabels(fleet, manifests), ...addReleases(fleet, manifests, io)];
 }
 
-function addLabels(
-  { areControlPlanesHidden, cache, session }: Fleet,
-  { controlPlanes }: Manifests,
-): string[] {
+function addLabels({ areControlPlanesHidden, cache, session }: Fleet, { injected }: Manifests): string[] {
   if (areControlPlanesHidden) return [];
-  const added = [...controlPlanes.values()].filter(({ key }) => !cache.labelledControlPlanes.get(key));
+  const added = injected
+    .map(({ controlPlane }) => controlPlane)
+    .filter(({ key }) => !cache.labelledControlPlanes.get(key));
   for (const controlPlane of added)
     cache.labelledControlPlanes.upsert({ ...controlPlane, labelledMs: session.clock.now() });
   return added.flatMap((controlPlane) => cache.listClustersOf(controlPlane)).map(({ key }) => key);

@@ -1,31 +1,41 @@
 import { at, getString } from '../../api/json.ts';
 import { KUBEADM_CONTROL_PLANES } from '../../api/kinds.ts';
+import { readCapiCluster, type CapiCluster } from '../../operator/plan/objects/capi-cluster.ts';
 import {
   hasInjectionLabel,
   readLabelledControlPlane,
   type LabelledControlPlane,
 } from '../../operator/plan/objects/injection-target.ts';
 
+export interface InjectedCluster {
+  cluster: CapiCluster;
+  controlPlane: LabelledControlPlane;
+}
+
 /**
- * Finds the control planes that are labelled for injection, by the key of their Cluster. A control plane whose Cluster is not among the
- * objects is assumed to have the name of that Cluster.
+ * Finds the control planes that are labelled for injection, and their Clusters. If no object references a control plane, its Cluster is
+ * assumed to have the same name.
  */
-export function findLabelledControlPlanes(
+export function findInjectedClusters(
   objects: readonly unknown[],
   defaultNamespace: string,
-): Map<string, LabelledControlPlane> {
+): InjectedCluster[] {
+  const { kind } = KUBEADM_CONTROL_PLANES;
   const getNamespace = (raw: unknown) => getString(raw, 'metadata', 'namespace') ?? defaultNamespace;
-  const labelled = objects.filter(
-    (raw) => at(raw, 'kind') === KUBEADM_CONTROL_PLANES.kind && hasInjectionLabel(raw),
-  );
-  return new Map(
-    labelled.map((raw) => {
-      const [name = '', namespace] = [getString(raw, 'metadata', 'name'), getNamespace(raw)];
-      const cluster = objects.find(
-        (each) => at(each, 'spec', 'controlPlaneRef', 'name') === name && getNamespace(each) === namespace,
-      );
-      const key = `${namespace}/${getString(cluster, 'metadata', 'name') ?? name}`;
-      return [key, readLabelledControlPlane({ metadata: { name, namespace } })];
-    }),
-  );
+  const labelled = objects.filter((raw) => at(raw, 'kind') === kind && hasInjectionLabel(raw));
+  return labelled.map((raw) => {
+    const [name = '', namespace] = [getString(raw, 'metadata', 'name'), getNamespace(raw)];
+    const owner = objects.find(
+      (each) => at(each, 'spec', 'controlPlaneRef', 'name') === name && getNamespace(each) === namespace,
+    );
+    const metadata = {
+      name: getString(owner, 'metadata', 'name') ?? name,
+      namespace,
+      labels: at(owner, 'metadata', 'labels'),
+    };
+    return {
+      cluster: readCapiCluster({ metadata, spec: { controlPlaneRef: { kind, name } } }),
+      controlPlane: readLabelledControlPlane({ metadata: { name, namespace } }),
+    };
+  });
 }

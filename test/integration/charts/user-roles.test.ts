@@ -186,7 +186,7 @@ describe('without KCM', () => {
     // No operator has delivered the policy, which is exit code 1. A missing permission is exit code 2.
     expect({ code, out }).toEqual({
       code: 1,
-      out: expect.stringMatching(/^mine .* Waiting for its HelmRelease$/m) as unknown,
+      out: expect.stringMatching(/^mine .* Waiting for its cluster$/m) as unknown,
     });
     await expectForbidden(user.patchStatus(path, { conditions: [] }));
     await user.delete(path);

@@ -75,7 +75,7 @@ spec: {auditPolicy: p}
 `;
     const { code, out } = await kubectl(['adopt', '--check', '-n', 'default', '-f', '-'], { stdin });
     expect(code).toBe(0);
-    expect(out).toContain('HelmRelease "c": not found');
+    expect(out).toContain('ClusterDeployment "c": no cluster has this name');
     expect(out).toContain('1 cluster: 1 waits; no update');
   });
 

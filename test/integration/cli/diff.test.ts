@@ -63,7 +63,7 @@ test('diff lists the rules that an edit changes and the clusters that are affect
     ['single', HASH, 'in its turn', '1'],
     ['suspended', HASH, 'waits for its suspended HelmRelease', '2'],
     ['three', HASH, 'in its turn', '3'],
-    ['waiting', '-', 'waits for its HelmRelease', '-'],
+    ['waiting', '-', 'waits for its cluster', '-'],
   ]);
   expect(sum.replaceAll('\n  ', ' ')).toBe(
     `1 policy: 1 different
@@ -159,7 +159,7 @@ test('diff reports that updates wait when an annotation puts the edit on hold', 
     ['single', 'waits for the hold to end'],
     ['suspended', 'waits for its suspended HelmRelease'],
     ['three', 'waits for the hold to end'],
-    ['waiting', 'waits for its HelmRelease'],
+    ['waiting', 'waits for its cluster'],
   ]);
 });
 

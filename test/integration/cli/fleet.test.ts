@@ -224,7 +224,7 @@ describe('status', () => {
     expect(parseTable(others)).toMatchObject([
       { CLUSTER: 'in-place', RUNNING: `${HASH}(unconfirmed)`, STATUS: '✔ Done' },
       { CLUSTER: 'paused', STATUS: '✔ Done' },
-      { CLUSTER: 'waiting', RUNNING: '-', STATUS: '○ Waiting for its HelmRelease' },
+      { CLUSTER: 'waiting', RUNNING: '-', STATUS: '○ Waiting for its cluster' },
     ]);
     expect(out).toContain('No policy. 1 cluster without a reference.');
     expect(out).toContain('\n\nTotal:   2 of 5 clusters done, 1 needs you, 1 waiting, 1 without a policy.\n');

@@ -145,12 +145,12 @@ test('the printed label command serves a cluster without a target', async () => 
   await s.waitFor('plain', 'True', 'Succeeded');
 });
 
-test('after a late label, the advice of TargetConflict leads to injection', async () => {
+test('after a late label, clearing the reference and setting it again leads to injection', async () => {
   await fleet.createCluster('late', 'late');
   await s.fleet.createDeployment('late', { auditPolicy: 'baseline' });
   await s.waitFor('late', 'False', 'NotConsumed');
   await s.api.mergePatch(fleet.path('late'), { metadata: { labels: INJECTION_LABELS } });
-  await s.waitFor('late', 'False', 'TargetConflict', 'clear spec.auditPolicy');
+  await s.waitFor('late', 'False', 'TargetConflict', 'already have a policy');
   await s.fleet.setReference('late', null);
   await eventually(async () => expect(await s.hash('late')).toBeUndefined());
   await s.fleet.setReference('late', 'baseline');

@@ -270,3 +270,36 @@ test('the rendered YAML escapes control characters in a policy', async () => {
     data: { policy: expect.stringMatching(/- ["']?(\u202e|\\u202e)x/) as unknown },
   });
 });
+
+describe('with a labelled control plane, render chooses the target as the operator does', () => {
+  const REFERENCED = '{values: {audit: {policyRef: {name: c-audit-policy, key: policy, hash: abcdef01}}}}';
+  const build = (name: string, labels: string) => `kind: KubeadmControlPlane
+metadata: {name: cp, namespace: fleet, labels: {auditpolicy.dev/delivery: injection}}
+---
+apiVersion: cluster.x-k8s.io/v1beta2
+kind: Cluster
+metadata: {name: ${name}, namespace: fleet, labels: {${labels}}}
+spec: {controlPlaneRef: {kind: KubeadmControlPlane, name: cp}, topology: {classRef: {name: standard}}}
+`;
+  const render = (...texts: string[]) =>
+    run(['render', '-'], { stdin: [policy('p'), cluster('c', '{auditPolicy: p}'), ...texts].join('---\n') });
+
+  test('a HelmRelease without a policy is left alone', async () => {
+    expect(parseDocuments((await render(build('c', ''), release('c'))).out)).toMatchObject([
+      { kind: 'ConfigMap' },
+      { kind: 'KubeadmControlPlane' },
+    ]);
+  });
+
+  test.each([
+    ['its Cluster has the label', [build('c', 'auditpolicy.dev/delivery: annotation')]],
+    ['the values of HelmRelease "c" already have a policy', [build('c', ''), release('c', REFERENCED)]],
+    ['its Cluster is "c-k8s"', [build('c-k8s', 'helm.toolkit.fluxcd.io/name: c'), release('c')]],
+  ])('it reports a conflict if %s', async (cause, texts) => {
+    expect(await render(...texts)).toEqual({
+      code: 1,
+      out: '',
+      err: expect.stringMatching(`TargetConflict: KubeadmControlPlane "cp".* but ${cause}`) as unknown,
+    });
+  });
+});

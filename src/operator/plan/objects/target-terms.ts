@@ -29,8 +29,8 @@ export interface TargetTerms {
   /** How to undo a change at the source of a control plane that has lost its policy. */
   revertAdvice: string;
   guide: string;
-  /** The chart value that lets the operator write the target. */
-  chartValue?: string;
+  /** What to do if the operator's role does not let it write the target. */
+  permissionAdvice?: string;
   pendingReason: Reason;
   deletingReason: Extract<Reason, `${string}Deleting`>;
 }
@@ -82,7 +82,7 @@ export const CLUSTER_TERMS: TargetTerms = {
   revertAdvice:
     'Revert the edit of its ClusterClass or the move to another class, or generate the audit patch again with "kubectl audit-policy class-patch".',
   guide: 'See "kubectl audit-policy docs cluster-class".',
-  chartValue: 'clusterClass.enabled',
+  permissionAdvice: 'The operator needs the chart value clusterClass.enabled.',
   pendingReason: 'TopologyPending',
   deletingReason: 'ClusterDeleting',
 };
@@ -101,7 +101,7 @@ export const INJECTION_TERMS: TargetTerms = {
     'In the source of the control plane, point audit-log-path into a mounted folder, or remove that flag.',
   revertAdvice: `If the source of the control plane changed, revert that change. If the injected files are missing, follow ${INJECTION_REPAIR_GUIDE}.`,
   guide: 'See "kubectl audit-policy docs injection".',
-  chartValue: 'injection.enabled',
+  permissionAdvice: "Add that permission to the operator's role.",
 };
 
 /** A cluster without a target is waiting for a HelmRelease, which is the default. */

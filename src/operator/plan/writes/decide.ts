@@ -68,10 +68,13 @@ function chooseStep(cluster: Assessment): Decision {
 }
 
 /** Clearing the policy is how a cluster leaves another target for injection, so the control plane's label does not stop that. */
-function hasTargetConflict({ controlPlane, deployment, target, targetProblem }: Assessment): boolean {
-  if (targetProblem === 'both') return true;
+export function hasTargetConflict({ controlPlane, deployment, target, targetProblem }: Assessment): boolean {
+  if (targetProblem?.rival) return true;
   const usesOtherTarget = target !== undefined && !target.injection && deployment.auditPolicy !== undefined;
-  return usesOtherTarget && controlPlane.object?.hasInjectionLabel === true;
+  // Labels are cached only for kubeadm, and only while injection is on.
+  return (
+    usesOtherTarget && (targetProblem?.hasUnusedLabel ?? controlPlane.object?.hasInjectionLabel) === true
+  );
 }
 
 function stop(cause: Obstacle['cause'], actions: readonly Action[] = []): Decision {

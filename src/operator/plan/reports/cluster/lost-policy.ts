@@ -6,6 +6,7 @@ import { hasOpenGap, isFinished, NO_POLICY, wasLostAfterRollout } from '../../ob
 import type { Assessment } from '../../progress/assess.ts';
 import { readsRecentRevision } from '../../progress/loss.ts';
 import type { Description, Finding } from './messages.ts';
+import { isKubeadm, suggestInjection } from './missing-target.ts';
 import { describeMissingBackend, suggestRepair, suggestUnpause } from './repair-advice.ts';
 import { describeReadError } from './unreadable.ts';
 
@@ -98,10 +99,20 @@ export function describeNotConsumed(cluster: Assessment): string {
     return `${controlPlane.label}: it still references the old policy file. Check the cluster ${cluster.terms.template}.`;
   const mount = checkPolicyMounted(controlPlane, hash);
   if (typeof mount !== 'object') return 'The control plane does not read the policy.';
-  if (mount.finding === undefined || !wasLostAfterRollout(rollout.changes)) return mount.missing;
+  if (mount.finding === undefined) return mount.missing;
+  if (!wasLostAfterRollout(rollout.changes)) return joinSentences(mount.missing, offerInjection(cluster));
   return joinSentences(
     mount.finding,
     `The control plane was changed after its update to ${hash}.`,
     suggestRepair(cluster),
   );
+}
+
+/** A chart that ignores the policy can be meant for injection. Its control plane loses a label from kubectl when the release is recreated. */
+function offerInjection({ capiCluster, settings, target }: Assessment): string | undefined {
+  if (!settings.injection || target?.terms.kind !== 'HelmRelease' || target.flux.managedByKcm)
+    return undefined;
+  return capiCluster && isKubeadm(capiCluster)
+    ? `Or use injection. ${suggestInjection(capiCluster, settings)}`
+    : undefined;
 }

@@ -4,7 +4,7 @@ import { joinSentences } from '../../../../text/format.ts';
 import type { CapiCluster } from '../../objects/capi-cluster.ts';
 import { findControlPlaneKind } from '../../objects/control-plane-kinds.ts';
 import { INJECTION_SELECTOR } from '../../objects/injection-target.ts';
-import { INJECTION_REPAIR_GUIDE, INJECTION_TERMS } from '../../objects/target-terms.ts';
+import { CLUSTER_TERMS, INJECTION_REPAIR_GUIDE, INJECTION_TERMS } from '../../objects/target-terms.ts';
 import type { PlanSettings } from '../../types.ts';
 
 type Settings = Pick<PlanSettings, 'injection'>;
@@ -14,24 +14,20 @@ export const PLAIN_POLICY =
 
 /** Explains why the ClusterDeployment with this Cluster's name cannot deliver to it, and gives the one step that helps. */
 export function describeMissingTarget(cluster: CapiCluster, settings: Settings): string {
-  const { appliedBy, deploymentKey, key, name, namespace, remoteRelease } = cluster;
+  const { deploymentKey, key, name, namespace } = cluster;
   const subject = `Cluster "${name}": no policy can be delivered.`;
   if (deploymentKey === key)
     return `${subject} Flux has applied it from HelmRelease "${name}", which is missing. Create that HelmRelease again, from Git or a backup.`;
   const release = deploymentKey.slice(namespace.length + 1);
-  if (cluster.controlPlane?.kind === KUBEADM_CONTROL_PLANES.kind)
-    return joinSentences(
-      subject,
-      suggestInjection(cluster, settings),
-      release
-        ? `If its chart uses audit.policyRef, rename this ClusterDeployment to "${release}" instead.`
-        : undefined,
-    );
-  if (release)
-    return `${subject} Flux applies it from HelmRelease "${release}", so rename this ClusterDeployment to "${release}". Do not rename the HelmRelease, because Flux would delete the cluster.`;
-  if (remoteRelease !== undefined)
-    return `${subject} Flux applies it from HelmRelease ${remoteRelease}, and spec.targetNamespace is not supported. Do not move the HelmRelease, because Flux would delete the cluster. ${PLAIN_POLICY}`;
-  return `${subject} It is applied by ${appliedBy ?? 'an unknown tool'}, without a HelmRelease. ${suggestTarget(cluster)}`;
+  if (release === '')
+    return `${subject} ${describeUnsupportedCluster(cluster) ?? suggestPath(cluster, settings)}`;
+  if (isKubeadm(cluster) && settings.injection !== false)
+    return `${subject} ${suggestInjection(cluster, settings)} If its chart uses audit.policyRef, rename this ClusterDeployment to "${release}" instead.`;
+  return `${subject} Flux applies it from HelmRelease "${release}", so rename this ClusterDeployment to "${release}". Do not rename the HelmRelease, because Flux would delete the cluster.`;
+}
+
+export function isKubeadm({ controlPlane }: CapiCluster): boolean {
+  return controlPlane?.kind === KUBEADM_CONTROL_PLANES.kind;
 }
 
 /** Explains why a cluster whose policy was injected no longer has a target. */
@@ -49,35 +45,58 @@ export function describeLostInjection(
 }
 
 /** Gives the label command, or the steps that must precede it. */
-function suggestInjection(
-  { apiVersion, appliedBy = '', controlPlane, namespace }: CapiCluster,
-  { injection }: Settings,
-): string {
+export function suggestInjection(cluster: CapiCluster, { injection }: Settings): string {
+  const { apiVersion, appliedBy = '', controlPlane } = cluster;
   const { guide } = INJECTION_TERMS;
   if (apiVersion.endsWith('/v1beta1'))
     return `Injection needs Cluster API 1.11 or newer. Upgrade it, or choose another path. ${guide}`;
   if (injection === false)
     return `Set the chart value injection.enabled, which needs Kubernetes 1.36, and then label its control plane. ${guide}`;
   const name = controlPlane && isObjectName(controlPlane.name) ? controlPlane.name : 'NAME';
-  const flag = appliedBy.startsWith('Flux') ? ` ${FLUX_SAFE_FLAG}` : '';
   return joinSentences(
-    injection ? undefined : 'The operator needs the chart value injection.enabled.',
+    `Its control plane is missing the label ${INJECTION_SELECTOR}.`,
     appliedBy.startsWith('Argo CD') ? `First turn on ServerSideDiff for ${appliedBy}.` : undefined,
-    `To inject the policy, which replaces the control-plane nodes, run "kubectl label kubeadmcontrolplane -n ${namespace} ${name} ${INJECTION_SELECTOR}${flag}".`,
+    `To inject the policy, which replaces the control-plane nodes, run ${formatLabelCommand('kubeadmcontrolplane', { ...cluster, name }, 'injection')}.`,
     guide,
   );
 }
 
-function suggestTarget({ classKey, controlPlane }: CapiCluster): string {
-  const { kind } = controlPlane ?? {};
-  if (kind !== undefined) {
-    const { audit, runs } = findControlPlaneKind(kind) ?? {};
-    if (runs === 'managed') return `A ${kind} takes no policy. Enable its provider's audit log instead.`;
-    if (audit === undefined) return `The operator cannot read a ${kind}. ${PLAIN_POLICY}`;
-    if (classKey && kind !== 'RKE2ControlPlane')
-      return `A ClusterClass with a ${kind} is not supported. ${PLAIN_POLICY}`;
-  }
+function formatLabelCommand(
+  resource: string,
+  { appliedBy, name, namespace }: CapiCluster,
+  value: string,
+): string {
+  const flag = appliedBy?.startsWith('Flux') ? ` ${FLUX_SAFE_FLAG}` : '';
+  return `"kubectl label ${resource} -n ${namespace} ${name} ${LABEL_DELIVERY}=${value} --overwrite${flag}"`;
+}
+
+/** Says how to put a supported Cluster that has no HelmRelease in its namespace on a delivery path. */
+export function suggestPath(cluster: CapiCluster, settings: Settings): string {
+  const { appliedBy = 'an unknown tool', classKey } = cluster;
+  const label = `run ${formatLabelCommand('clusters.cluster.x-k8s.io', cluster, 'annotation')}. ${CLUSTER_TERMS.guide}`;
+  if (isKubeadm(cluster) && (!classKey || settings.injection !== false))
+    return joinSentences(
+      suggestInjection(cluster, settings),
+      classKey && `If its ClusterClass has the audit patch, instead ${label}`,
+    );
   return classKey
-    ? `Patch its ClusterClass, and then add the label ${LABEL_DELIVERY}=annotation: see "kubectl audit-policy docs cluster-class".`
-    : 'To add a HelmRelease without deleting the cluster, follow "kubectl audit-policy docs adoption".';
+    ? `It is missing the label ${LABEL_DELIVERY}=annotation. Once its ClusterClass has the audit patch, ${label}`
+    : `It is applied by ${appliedBy}, without a HelmRelease. To add a HelmRelease without deleting the cluster, follow "kubectl audit-policy docs adoption".`;
+}
+
+/** Says why no delivery path can serve a Cluster that has no HelmRelease in its namespace, or returns undefined. */
+export function describeUnsupportedCluster(cluster: CapiCluster): string | undefined {
+  const { appliedBy = 'an unknown tool', classKey, controlPlane, remoteRelease } = cluster;
+  if (isKubeadm(cluster)) return undefined;
+  if (remoteRelease !== undefined)
+    return `Flux applies it from HelmRelease ${remoteRelease}, and spec.targetNamespace is not supported. Do not move the HelmRelease, because Flux would delete the cluster. ${PLAIN_POLICY}`;
+  if (controlPlane === undefined) return undefined;
+  const { kind } = controlPlane;
+  const { audit, runs } = findControlPlaneKind(kind) ?? {};
+  if (runs === 'managed') return `A ${kind} takes no policy. Enable its provider's audit log instead.`;
+  if (audit === undefined)
+    return `It is applied by ${appliedBy}, and the operator cannot read a ${kind}. ${PLAIN_POLICY}`;
+  return classKey && kind !== 'RKE2ControlPlane'
+    ? `A ClusterClass with a ${kind} is not supported. ${PLAIN_POLICY}`
+    : undefined;
 }
