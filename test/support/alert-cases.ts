@@ -19,6 +19,7 @@ export interface AlertCase {
 }
 
 export const clusters = (state: string): string => `audit_policy_clusters{state="${state}"}`;
+const unenrolled = (state: string): string => `audit_policy_unenrolled_clusters{state="${state}"}`;
 const watchAge = (kind: string): string => `audit_policy_watch_age_seconds{kind="${kind}"}`;
 
 const REQUIRED_KINDS = [kinds.CLUSTER_DEPLOYMENTS, kinds.CLUSTER_AUDIT_POLICIES, kinds.HELM_RELEASES].map(
@@ -351,6 +352,21 @@ export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCa
         series: { [RECORDS_NOTHING]: '1x5 stale' },
         minutes: 20,
         silentFrom: 7,
+      },
+    ],
+  },
+  AuditPolicyClusterNotEnrolled: {
+    fires: [{ when: 'a Cluster is overdue', series: { [unenrolled('overdue')]: '1x10' }, minutes: 6 }],
+    isSilent: [
+      {
+        when: 'there is always some new Cluster',
+        series: { [unenrolled('new')]: '1x180', [unenrolled('overdue')]: '0x180' },
+        minutes: 180,
+      },
+      {
+        when: 'a ClusterDeployment is recreated',
+        series: { [unenrolled('overdue')]: '1x3 0x20' },
+        minutes: 20,
       },
     ],
   },

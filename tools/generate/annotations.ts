@@ -106,9 +106,9 @@ const FOR_USERS: readonly Row[] = [
   ],
   [
     ANNOTATION_DEFAULT,
-    'ClusterDeployment',
+    'ClusterDeployment, Cluster',
     '`"false"`',
-    'Opts out of the chart values `defaultPolicy` and `requirePolicy`, so the cluster may have no policy. Set it before you clear `spec.auditPolicy`, or in the same edit.',
+    'Opts out of the chart values `defaultPolicy` and `requirePolicy`, so the cluster may have no policy. Set it before you clear `spec.auditPolicy`, or in the same edit. On a Cluster, it only silences the warning and the alert about a missing ClusterDeployment.',
   ],
   [
     ANNOTATION_REQUESTED_AT,

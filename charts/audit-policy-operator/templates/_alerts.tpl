@@ -6,5 +6,10 @@
 {{- $maxWait := printf "> %v * 86400" (.Values.metrics.prometheusRule.maxWaitDays | default 15) }}
 {{- /* An AlertmanagerConfig receives only the alerts of its own namespace, and the expressions drop that label. */}}
 {{- $labels := printf "\n  labels:\n    namespace: %q" .Release.Namespace }}
-{{- .Files.Get "files/alerts.yaml" | replace "{SELECTOR" $selector | replace `kind="helmreleases"` $targets | replace "> 15 * 86400" $maxWait | replace "\n  labels:" $labels }}
+{{- $rules := .Files.Get "files/alerts.yaml" }}
+{{- /* Without these values, a fleet may enrol only some of its clusters on purpose. */}}
+{{- if not (or .Values.requirePolicy .Values.defaultPolicy) }}
+{{- $rules = regexReplaceAll "- alert: AuditPolicyClusterNotEnrolled.*\n(  .*\n)+" $rules "" }}
+{{- end }}
+{{- $rules | replace "{SELECTOR" $selector | replace `kind="helmreleases"` $targets | replace "> 15 * 86400" $maxWait | replace "\n  labels:" $labels }}
 {{- end }}

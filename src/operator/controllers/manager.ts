@@ -18,6 +18,7 @@ import { createContradictionLister } from './contradictions.ts';
 import { ControllerSet, type ControllerSettings } from './controller-set.ts';
 import { watchControlPlanes } from './control-plane-watches.ts';
 import { Reflectors } from './reflectors.ts';
+import { countUnenrolled, listUnenrolled } from './unenrolled.ts';
 
 export interface ManagerOptions extends ControllerSettings {
   client: KubeClient;
@@ -82,6 +83,11 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
     watchAges: () => reflectors.watchAges(),
     unreadableNamespaces: () => reflectors.unreadableNamespaces(),
     clusters: () => countByState(observeAll()),
+    unenrolledClusters: () =>
+      countUnenrolled(
+        listUnenrolled(cache).filter(({ cluster }) => isCacheReady(cluster.namespace)),
+        clock.now(),
+      ),
     problems: () => {
       const clusters = observeAll();
       return [...listProblems(clusters, clock.now()), ...listContradictions(clusters)];

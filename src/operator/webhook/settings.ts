@@ -109,6 +109,7 @@ export function isUserKey(key: string): key is Key {
 export function listKinds({ key, value }: Pick<Setting, 'key' | 'value'>): string[] {
   if (!isUserKey(key)) return [];
   if (key === names.LABEL_DELIVERY && value === 'injection') return ['KubeadmControlPlane'];
+  if (key === names.ANNOTATION_DEFAULT) return ['ClusterDeployment', 'Cluster'];
   const { kind } = SETTINGS[key];
   return kind ? [kind] : ['ClusterDeployment', 'ClusterAuditPolicy'];
 }

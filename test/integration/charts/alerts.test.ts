@@ -41,14 +41,19 @@ const NAMING_LABELS = [
 let folder: string;
 let rules: Rule[];
 
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'audit-policy-alerts-'));
+async function renderGroups(more: Record<string, string | boolean>): Promise<unknown[]> {
   const values = {
     'metrics.prometheusRule.enabled': true,
     'metrics.prometheusRule.renderMode': 'alwaysRender',
+    ...more,
   };
   const rendered = findOnly(await renderChart(set(values)), 'PrometheusRule');
-  const groups = asArray(dig(rendered, 'spec', 'groups'), 'groups');
+  return asArray(dig(rendered, 'spec', 'groups'), 'groups');
+}
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'audit-policy-alerts-'));
+  const groups = await renderGroups({ requirePolicy: true });
   rules = groups.flatMap((group) => asArray(dig(group, 'rules'), 'rules') as Rule[]);
   await writeFile(join(folder, 'rules.json'), JSON.stringify({ groups }));
 });
@@ -105,6 +110,13 @@ test('every alert has one test case that triggers it and one that falls just sho
     .filter(([, { fires, isSilent }]) => fires.length > 0 && isSilent.length > 0)
     .map(([alert]) => alert);
   expect(rules.map(({ alert }) => alert).sort()).toEqual(tested.sort());
+});
+
+test.each([
+  [{ defaultPolicy: 'baseline' }, undefined],
+  [{}, 'AuditPolicyClusterNotEnrolled'],
+])('with the values %j, the chart leaves out the alert %s', async (values, omitted) => {
+  expect(dig(await renderGroups(values), 0, 'rules')).toEqual(rules.filter(({ alert }) => alert !== omitted));
 });
 
 test('alert annotations use only labels that the alert has', () => {

@@ -42,6 +42,7 @@ async function scrape(clusters: number, reason = 'Succeeded'): Promise<string[]>
     ),
   );
   metrics.setSources({
+    unenrolledClusters: () => ({ new: 1, overdue: 2 }),
     queueDepths: () => ({ clusters: clusters, policies: 0 }),
     unreadableNamespaces: () => [],
     watchAges: () => new Map([['configmaps', 1500]]),
