@@ -13,7 +13,7 @@ import {
 } from './injection-server.ts';
 import { writeOperatorKubeconfig } from './install-rbac.ts';
 import { capiClusters, namespaces } from './kinds.ts';
-import { createRunningPlane } from './provider/model.ts';
+import { createRunningPlane, stepUntilStable, withSpec } from './provider/model.ts';
 import { publish } from './provider/publish.ts';
 import { Scenario } from './scenario.ts';
 
@@ -104,12 +104,29 @@ export class KubeadmFleet {
 
   /** Reports that all nodes have the current spec. */
   async finishUpdate(name: string, isNew = false): Promise<void> {
+    const { objects, plane } = await this.#read(name);
+    await publish(objects, plane, isNew ? undefined : plane);
+  }
+
+  /** Waits for a first policy, and reports that its first node does not start. */
+  async breakUpdate(name: string): Promise<void> {
+    await eventually(async () => expect(await this.readInjected(name)).toBeDefined());
+    const { objects, plane } = await this.#read(name);
+    const before = createRunningPlane(name, KIND, { replicas: plane.replicas });
+    const updated = withSpec(before, plane.desired.spec, plane.desired.generation);
+    await publish(objects, stepUntilStable(updated, (hash) => hash !== undefined).at(-1)!, before);
+  }
+
+  /** Returns a cluster's objects, and a healthy control plane that has their spec. */
+  async #read(name: string) {
     const { api, namespace } = this.scenario;
     const find = async (path: string) => ({ path, object: await api.get(path) });
     const [cluster, controlPlane] = [await find(capiClusters(namespace, name)), await find(this.path(name))];
     const { metadata, spec = {} } = controlPlane.object;
-    const plane = createRunningPlane(name, KIND, spec, metadata.generation);
-    await publish({ api, namespace, cluster, controlPlane }, plane, isNew ? undefined : plane);
+    return {
+      objects: { api, namespace, cluster, controlPlane },
+      plane: createRunningPlane(name, KIND, spec, metadata.generation),
+    };
   }
 
   async finishWhen(name: string, hasPolicy: boolean): Promise<void> {

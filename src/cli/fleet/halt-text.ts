@@ -4,7 +4,7 @@ import { HIDDEN_CLUSTER } from '../../operator/plan/objects/revision.ts';
 import { formatTime } from '../../text/format.ts';
 import type { Paragraph } from '../output/paragraphs.ts';
 import type { HaltState } from './halt-state.ts';
-import { listNames, MAX_NAMES, qualifyName } from './names.ts';
+import { listNames, qualifyName } from './names.ts';
 import type { Layout } from './notes.ts';
 import type { ClusterState } from './state/cluster-state.ts';
 
@@ -32,23 +32,6 @@ export function describeProtected(waiting: readonly ClusterState[], { isAcrossNa
   if (!hash) return '';
   const revision = other ? 'their revisions' : `revision ${hash}`;
   return `${listNames(kept, isAcrossNamespaces)} ${kept.length === 1 ? 'keeps' : 'keep'} ${revision}.`;
-}
-
-/**
- * Says how to leave a halted revision. The steps that protect etcd come before the revert that they guard.
- * @param halts the halts of that revision. The list is empty if the user cannot read them.
- */
-export function suggestRevert(halts: readonly HaltState[], { size }: Layout): Paragraph[] {
-  const commands = [...new Set(halts.flatMap(({ revertCommands }) => revertCommands))];
-  const shown = size === 'all' ? commands : commands.slice(0, MAX_NAMES);
-  return [
-    ...halts.flatMap(({ etcdStep }) => etcdStep ?? []),
-    commands.length === 0
-      ? 'Revert the edit, or reference a working policy.'
-      : 'Revert the edit in Git. If the policy is not in Git, run:',
-    ...shown.map((command) => ({ command })),
-    shown.length < commands.length ? `-o wide shows the commands for all ${commands.length} policies.` : '',
-  ];
 }
 
 export function suggestHaltEnd(

@@ -318,7 +318,8 @@ Why:     The revision broke cluster "edge-3" (its API server has not answered si
          2026-01-01 00:00 UTC).
          edge-3 (RolloutFailed): …
          single: no policy is deployed, so auditing may be off.
-Next:    Revert the edit in Git. If the policy is not in Git, run:
+Next:    Save the broken node's logs first, because a revert can delete it.
+         Revert the edit in Git. If the policy is not in Git, run:
            kubectl audit-policy undo -n fleet baseline --to da099788
          If the policy is not the cause, repair the broken cluster. The rollout then continues.
 Details: waiting (HelmReleaseNotFound): …
@@ -330,7 +331,7 @@ Wave 0: 1 of 6 done, 1 needs you, 1 in progress, 3 waiting
   edge-3   da099788→61d03756  now  ✗ Needs you: update failed
   deaf     unknown            now  ○ Waiting for the halt to end
   single   -                  -    ○ Waiting for the halt to end
-  waiting  -                  -    ○ Waiting for its HelmRelease
+  waiting  -                  -    ○ Waiting for its cluster
 Wave 1: 0 of 2 done, 2 waiting
   edge-4   da099788           now  ○ Waiting for the halt to end
   edge-5   da099788           now  ○ Waiting for the halt to end

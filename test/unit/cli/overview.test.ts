@@ -238,7 +238,8 @@ Status:  ✗ Halted since 2026-11-01 12:00 UTC. 0 of 2 clusters done, 1 needs yo
          a keeps revision 00000000.
 Why:     The revision broke cluster "b" (it is down).
          b (RolloutFailed): Error of b.
-Next:    Keep Machine "m".
+Next:    Save the broken node's logs first, because a revert can delete it.
+         Keep Machine "m".
          Revert the edit in Git. If the policy is not in Git, run:
            kubectl audit-policy undo -n fleet p --to 00000000
          If the policy is not the cause, repair the broken cluster. The rollout then continues.`));

@@ -26,7 +26,7 @@ export interface RolloutEntry {
 /** The placeholder hash for a rollout that removes the policy. */
 export const NO_POLICY = 'none';
 
-const MAX_ENTRIES = 20;
+export const MAX_ENTRIES = 20;
 const ENTRY_PATTERN = /^([0-9a-f]{8}|none)\/(\w+)\/(\S{20,24})$/;
 
 /**

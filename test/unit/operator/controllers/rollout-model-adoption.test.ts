@@ -88,7 +88,7 @@ test('status prints the deletion of the Machine that a first policy broke, also 
     s.edit('B', 'breaks all');
     const cluster = adopt(s, 'edge', { waits: true });
     await s.passUntil(() => s.model.isHalted(s.hash('B')));
-    expect(await printStatus(s.model)).toContain('kubectl audit-policy docs adoption');
+    expect(await printStatus(s.model)).toContain('kubectl patch clusterdeployment -n ns edge');
     s.model.editDeployment('edge', { policy: undefined });
     await s.model.clock.advance(1000);
     // Like the field that our kubeadm chart leaves behind, this keeps the old Machines outdated.

@@ -31,7 +31,7 @@ export function suggestWayBack(cluster: Assessment): string {
     describeFixOrder(cluster, 'that change'),
     'Removing the annotation keeps this policy.',
     warnAboutEtcd(cluster),
-    `To go back to no policy, remove the annotation, in Git if it is set there, and then run "kubectl patch clusterdeployment -n ${deployment.namespace} ${deployment.name} --type=merge -p 'spec: {auditPolicy: null}'".`,
+    `To go back to no policy, save the broken node's logs, remove the annotation, in Git if it is set there, and then run "kubectl patch clusterdeployment -n ${deployment.namespace} ${deployment.name} --type=merge -p 'spec: {auditPolicy: null}'".`,
   );
 }
 

@@ -1,0 +1,89 @@
+import { ANNOTATION_DEFAULT } from '../../api/names.ts';
+import { isFinished, MAX_ENTRIES, NO_POLICY } from '../../operator/plan/objects/changes.ts';
+import type { Paragraph } from '../output/paragraphs.ts';
+import type { HaltState } from './halt-state.ts';
+import { listNames, MAX_NAMES } from './names.ts';
+import type { Layout } from './notes.ts';
+import { getStateTerms, type ClusterState } from './state/cluster-state.ts';
+
+export const SAVE_LOGS = "Save the broken node's logs first, because a revert can delete it.";
+
+/** Without the opt-out, `requirePolicy` would deny the patch, and `defaultPolicy` would undo it. */
+const CLEAR = JSON.stringify({
+  metadata: { annotations: { [ANNOTATION_DEFAULT]: 'false' } },
+  spec: { auditPolicy: null },
+});
+
+/**
+ * Says how to leave a halted revision. The steps that protect etcd come before the revert that they guard.
+ * @param halts the halts of that revision. The list is empty if the user cannot read them.
+ * @param unaudited the halted clusters that have no policy yet
+ */
+export function suggestWayBack(
+  halts: readonly HaltState[],
+  failed: readonly ClusterState[],
+  unaudited: readonly ClusterState[],
+  layout: Layout,
+): Paragraph[] {
+  const commands = [...new Set(halts.flatMap(({ revertCommands }) => revertCommands))];
+  const isFirst = commands.length === 0 && failed.length > 0 && failed.every(hasFirstPolicy);
+  return [
+    ...halts.flatMap(({ etcdStep }) => etcdStep ?? []),
+    ...(isFirst ? suggestTakingBack(failed, unaudited, layout) : suggestRevert(commands, layout)),
+  ];
+}
+
+/** Reports whether a cluster has never run a policy, or not since its last removal. */
+function hasFirstPolicy({ changes }: ClusterState): boolean {
+  const last = changes.find(({ state }) => isFinished(state));
+  return last === undefined ? changes.length > 0 && changes.length < MAX_ENTRIES : last.hash === NO_POLICY;
+}
+
+function suggestRevert(commands: readonly string[], layout: Layout): Paragraph[] {
+  if (commands.length === 0) return ['Revert the edit, or reference a working policy.'];
+  return [
+    'Revert the edit in Git. If the policy is not in Git, run:',
+    ...listCommands(commands, 'policies', layout),
+  ];
+}
+
+function suggestTakingBack(
+  failed: readonly ClusterState[],
+  unaudited: readonly ClusterState[],
+  layout: Layout,
+): Paragraph[] {
+  const names = listNames(failed, layout.isAcrossNamespaces);
+  const subject = `This is the first policy of ${names}.`;
+  // Beside KCM, the cluster's own message has the command.
+  if (failed.some(({ mode }) => mode !== 'writer'))
+    return [
+      `${subject} Reference a working policy, or go back to no policy as described above. With requirePolicy or defaultPolicy, that needs the annotation ${ANNOTATION_DEFAULT}=false.`,
+    ];
+  const waiting = unaudited.filter(({ mode }) => mode === 'writer');
+  const paths = new Set([...failed, ...waiting].filter(({ injection }) => !injection).map(getStateTerms));
+  const clear = (clusters: readonly ClusterState[]) =>
+    listCommands(
+      clusters.map(
+        ({ name, namespace }) =>
+          `kubectl patch clusterdeployment -n ${namespace} ${name} --type=merge -p '${CLEAR}'`,
+      ),
+      'clusters',
+      layout,
+    );
+  return [
+    `${subject} Correct the policy, or take it back as follows. Keep the ClusterDeployments, because deleting them leaves the bad policy in place.`,
+    ...[...paths].map(({ kind, requirement }) => `If their ${kind}s have the ${requirement}, remove it.`),
+    `Opt out and clear spec.auditPolicy${waiting.length > 0 ? ', on the waiting clusters first' : ''}. If the field is not in Git, run:`,
+    ...clear(waiting),
+    ...clear(failed),
+    'Then run "status" again, which says if you must delete the broken node.',
+  ];
+}
+
+function listCommands(commands: readonly string[], noun: string, { size }: Layout): Paragraph[] {
+  const shown = size === 'all' ? commands : commands.slice(0, MAX_NAMES);
+  return [
+    ...shown.map((command) => ({ command })),
+    shown.length < commands.length ? `-o wide shows the commands for all ${commands.length} ${noun}.` : '',
+  ];
+}
