@@ -54,7 +54,7 @@ const STATES: Readonly<Record<string, string>> = {
   Deleting: 'The ClusterDeployment is being deleted.',
   Impossible: 'KCM is older than 1.10 and drops the reference.',
   NoClusterDeployment:
-    'The cluster has a HelmRelease or a delivery label, but nothing can reference a policy.',
+    'The Cluster has no ClusterDeployment, so nothing can reference a policy. The message has the steps that enrol it.',
 };
 
 const COMMANDS = await loadCommands();

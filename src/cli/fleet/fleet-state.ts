@@ -17,6 +17,7 @@ import {
 import { decide } from '../../operator/plan/writes/decide.ts';
 import { readFleet, type Fleet, type ObservedCluster } from './read-fleet.ts';
 import { withHalts } from './state/halts.ts';
+import { findRejectedWrite } from './state/reported-condition.ts';
 
 export interface ClusterInFleet extends ObservedCluster {
   /** True if the cluster's turn can depend on namespaces that the user may not read. */
@@ -53,7 +54,7 @@ export async function observeInFleet(
   const isPartial = needsOthers && whole.unreadable.length > fleet.unreadable.length;
   const visible = isPartial ? fleet : whole;
   const all = new Map(
-    [...observeCached(visible), ...observeCached(fleet), ...clusters].map((each) => [
+    [...visible.observeAllCached(), ...fleet.observeAllCached(), ...clusters].map((each) => [
       each.deployment.key,
       each,
     ]),
@@ -83,14 +84,12 @@ function isUnsettled(observed: Observed): boolean {
   return !isFinished(record.phase) || (desired?.halt ?? recorded?.halt) !== undefined;
 }
 
-function observeCached(fleet: Fleet): Observed[] {
-  return fleet.cache.deployments.keys().flatMap((key) => fleet.observeCache(key) ?? []);
-}
-
 /** Returns a cluster's entry after its first reconcile. A broken cluster that starts its update takes the test of the revision. */
 function planMember(observed: Observed, settings: PlanSettings) {
   const cluster = assessCluster(observed, settings);
-  const { actions, waits = [] } = decide(cluster);
+  const { actions, waits = [] } = findRejectedWrite(observed)
+    ? { actions: [], waits: ['rejected' as const] }
+    : decide(cluster);
   const desired = getDesiredHash(observed);
   const { rollDeadlineMs } = settings;
   const plan = advanceDeadlines(undefined, desired, waits, observed.now + rollDeadlineMs);

@@ -14,6 +14,7 @@ import type { OptionalInput, Plan, PlanSettings } from '../../operator/plan/type
 import type { ClusterInFleet } from './fleet-state.ts';
 import type { ObservedCluster } from './read-fleet.ts';
 import { assumeTurn, forecastSchedule, type Schedule } from './schedule.ts';
+import { findRejectedWrite } from './state/reported-condition.ts';
 
 /** The predicted effect of the current or proposed policies on one cluster, as printed by `-o json`. */
 export interface ClusterImpact {
@@ -97,6 +98,14 @@ function forecastEffect(
     cluster.target?.injection && cluster.settings.injection === false ? INJECTION_IS_OFF : inactivity;
   if (willRoll && idle !== undefined)
     return { outlook: 'impossible', willRoll: false, reason: null, message: idle };
+  const rejected = outlook === 'rolls' && findRejectedWrite(cluster);
+  if (rejected)
+    return {
+      outlook: 'waits',
+      willRoll,
+      reason: rejected.reason,
+      message: joinSentences(rejected.message, warning),
+    };
   const description = message ?? DEFAULT_MESSAGES[outlook] ?? `Would ${describeActions(plan.actions)}.`;
   // The message for a suspended HelmRelease already includes the warning.
   const needsWarning = warning !== undefined && reason !== 'HelmReleaseSuspended';

@@ -30,7 +30,6 @@ const SHARED_CAUSE_STATES: ReadonlySet<string> = new Set([
     'PolicyRefused',
   ] satisfies (Reason | ReportReason)[]),
   'Cleared',
-  'NoClusterDeployment',
   'Pending',
 ]);
 

@@ -1,12 +1,16 @@
 import { CLUSTER_DEPLOYMENTS, type Resource } from '../../api/kinds.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
 import { listAll } from '../../framework/kube/list-all.ts';
-import { buildOrphanState, evaluateClusterState, type ClusterState } from './state/cluster-state.ts';
+import { buildUnenrolledState, evaluateClusterState, type ClusterState } from './state/cluster-state.ts';
 import { describeExternalHalt } from './state/halts.ts';
 import { joinSentences } from '../../text/format.ts';
 import { readObjectMeta } from '../../operator/plan/objects/object-meta.ts';
 import type { PlanSettings } from '../../operator/plan/types.ts';
+import { listUnenrolled } from '../../operator/controllers/unenrolled.ts';
+import { describeUnenrolled } from './enrolment.ts';
 import type { NamespacedName } from './follow.ts';
+import type { OperatorDeployment } from './operator-deployment.ts';
+import { findServingOperator } from './operator-settings.ts';
 import { listSelectedKeys, type Fleet } from './read-fleet.ts';
 import type { Session } from './session.ts';
 
@@ -49,21 +53,29 @@ function withWrittenConfigMap({ cache }: Fleet, state: ClusterState): ClusterSta
     : state;
 }
 
-/** Returns the selected targets that have a Cluster API Cluster but no ClusterDeployment. */
-export function selectOrphans({ cache }: Fleet, selection: Selection): ClusterState[] {
+/**
+ * Returns the selected Clusters that have no ClusterDeployment. A Cluster that needs none is listed only if it has a target, because
+ * `--require-policy` fails for that Cluster.
+ * @param readOperators is called only if there is such a Cluster
+ */
+export async function selectUnenrolled(
+  { cache }: Fleet,
+  selection: Selection,
+  readOperators: () => Promise<OperatorDeployment[]>,
+): Promise<ClusterState[]> {
   // A label selector only applies to ClusterDeployments.
   if (selection.selector !== undefined) return [];
-  // The HelmRelease of an injected cluster can have another name, and needs no ClusterDeployment.
-  const hasCluster = (key: string) =>
-    cache.clusters.byIndex('deployment', key).some((cluster) => !cache.targets.get(cluster.key)?.injection);
-  return cache.targets
-    .list()
+  const selected = listUnenrolled(cache)
     .filter(
-      ({ injection, key }) => (injection ?? hasCluster(key)) && cache.deployments.get(key) === undefined,
+      ({ cluster, isExempt, target }) =>
+        (target ?? !isExempt) && isSelected(selection, undefined)(target ?? cluster),
     )
-    .filter(isSelected(selection, undefined))
-    .sort(compareByKey)
-    .map(buildOrphanState);
+    .sort((a, b) => compareByKey(a.target ?? a.cluster, b.target ?? b.cluster));
+  const operators = selected.length > 0 ? await readOperators() : [];
+  return selected.map((each) => {
+    const { settings = {} } = findServingOperator(operators, each.cluster.namespace) ?? {};
+    return buildUnenrolledState(each, describeUnenrolled(each, cache, settings));
+  });
 }
 
 export function isSelected({ names }: Selection, keys: ReadonlySet<string> | undefined) {

@@ -132,7 +132,7 @@ test('before any policy is referenced, check warns about a misnamed cluster', as
     clusterDeployments(s.namespace),
     deploymentManifest('staging', {}, { 'auditpolicy.dev/wave': '-1' }),
   );
-  expect(await findWarning('staging')).toContain('No HelmRelease or Cluster has this name');
+  expect(await findWarning('staging')).toContain('no cluster has this name');
   await s.fleet.createRelease('staging');
   expect(await findWarning('staging')).toBeUndefined();
 });

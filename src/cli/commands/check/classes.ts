@@ -3,8 +3,8 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { describeExtension, describePermanentField, findPatchProblem } from '../../cluster-class/check.ts';
 import { fetchClusterClass } from '../../cluster-class/read.ts';
+import type { Fleet } from '../../fleet/read-fleet.ts';
 import { UsageError } from '../../io.ts';
-import type { ClusterApiObjects } from './cluster-api.ts';
 import { failed, info, ok, reportSkipped, warn, type Finding } from './finding.ts';
 import { checkAccess, type Account } from './permissions.ts';
 
@@ -18,14 +18,16 @@ export async function checkClasses(
   client: KubeClient,
   namespaces: readonly string[],
   account: Account | undefined,
-  { clusters }: ClusterApiObjects,
+  fleets: readonly Fleet[],
 ): Promise<Finding[]> {
   const scopes = namespaces.length === 0 ? [{}] : namespaces.map((namespace) => ({ namespace }));
   const attributes = { group: CAPI_GROUP, resource: 'clusters', verb: 'patch', ...scopes[0] };
   const isEnabled = await checkAccess(client, attributes, account).catch(ignoreForbidden);
-  if (clusters === undefined)
+  if (fleets.some(({ areClustersHidden }) => areClustersHidden))
     return isEnabled ? [reportSkipped(CHECK, 'ClusterClasses', 'You may not list Clusters')] : [];
-  const keys = [...clusters.values()].flatMap(({ classKey, target }) => (target && classKey) ?? []);
+  const keys = fleets
+    .flatMap(({ cache }) => cache.clusters.list())
+    .flatMap(({ classKey, target }) => (target && classKey) ?? []);
   const classes = [...new Set(keys)].sort();
   const findings = await Promise.all(classes.map((key) => checkClass(client, key)));
   if (isEnabled && findings.length === 0)

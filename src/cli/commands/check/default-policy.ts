@@ -5,7 +5,7 @@ import { isKubeError } from '../../../framework/kube/errors.ts';
 import { count } from '../../../text/format.ts';
 import { forEachLimit } from '../../fleet/read-fleet.ts';
 import { info, ok, reportSkipped, warn, type Finding } from './finding.ts';
-import type { ClustersByMode } from './operator.ts';
+import type { ClustersByMode } from './clusters.ts';
 
 const CHECK = 'default-policy';
 const MAX_PARALLEL_READS = 10;

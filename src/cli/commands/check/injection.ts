@@ -1,8 +1,13 @@
 import * as kinds from '../../../api/kinds.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
+import { listAll } from '../../../framework/kube/list-all.ts';
+import {
+  hasInjectionLabel,
+  readLabelledControlPlane,
+  type LabelledControlPlane,
+} from '../../../operator/plan/objects/injection-target.ts';
 import { count, formatList } from '../../../text/format.ts';
-import type { ClusterApiObjects } from './cluster-api.ts';
 import { failed, info, ok, reportSkipped, warn, type Finding } from './finding.ts';
 
 const CHECK = 'injection';
@@ -17,35 +22,59 @@ export async function checkInjection(
   client: KubeClient,
   operatorName: string,
   isEnabled: boolean | undefined,
-  capi: ClusterApiObjects,
+  scopes: readonly (string | undefined)[],
 ): Promise<Finding[]> {
-  const labelled = [...(capi.controlPlanes?.values() ?? [])];
+  const controlPlanes = await listControlPlanes(client, scopes);
+  const labelled = typeof controlPlanes === 'string' ? [] : controlPlanes;
   if (!isEnabled && labelled.length === 0) return [];
   const injected = labelled.filter(({ hash }) => hash).map(({ key }) => key);
-  const findings = [countControlPlanes(capi, injected.length, isEnabled)];
+  const findings = [countControlPlanes(controlPlanes, injected.length, isEnabled)];
   if (isEnabled || injected.length > 0)
     findings.push(await checkAdmission(client, `${operatorName}-injection-v1`, injected));
   return findings;
 }
 
+/** With `notServed`, control planes may still exist in another API version. */
+type ControlPlanes = LabelledControlPlane[] | 'notServed' | 'unreadable';
+
+/** Lists the control planes that have the label, or have lost it and still have an injected policy. */
+async function listControlPlanes(
+  client: KubeClient,
+  scopes: readonly (string | undefined)[],
+): Promise<ControlPlanes> {
+  const read = (raw: unknown) => {
+    const controlPlane = readLabelledControlPlane(raw);
+    return hasInjectionLabel(raw) || controlPlane.hash ? [controlPlane] : [];
+  };
+  try {
+    const lists = scopes.map((namespace) =>
+      listAll(client, kinds.KUBEADM_CONTROL_PLANES, { namespace, isMetadataOnly: true }, read),
+    );
+    return (await Promise.all(lists)).flat(2);
+  } catch (error) {
+    if (!isKubeError(error)) throw error;
+    return error.code === 'NotFound' ? 'notServed' : 'unreadable';
+  }
+}
+
 /** Reports a count only after a successful list, because the guide lets users remove injection at "0 with a policy". */
 function countControlPlanes(
-  { areControlPlanesServed, controlPlanes }: ClusterApiObjects,
+  controlPlanes: ControlPlanes,
   injected: number,
   isEnabled: boolean | undefined,
 ): Finding {
-  if (controlPlanes === undefined)
+  if (controlPlanes === 'unreadable')
     return reportSkipped(
       CHECK,
       'injection',
       'You may not list control planes, or their provider does not answer',
     );
-  if (!areControlPlanesServed)
+  if (controlPlanes === 'notServed')
     return warn(
       CHECK,
       'injection: the API server does not serve KubeadmControlPlane v1beta2, so it is unknown which control planes have a policy. Keep the admission policies, and install a Cluster API that serves this version, or upgrade the operator',
     );
-  const summary = `injection: ${count(controlPlanes.size, 'labelled control plane')}, ${injected} with a policy`;
+  const summary = `injection: ${count(controlPlanes.length, 'labelled control plane')}, ${injected} with a policy`;
   return isEnabled === false
     ? warn(
         CHECK,

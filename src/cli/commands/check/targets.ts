@@ -1,46 +1,62 @@
-import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
+import type { Reason } from '../../../api/reasons.ts';
 import type { DeliveryTarget } from '../../../operator/plan/objects/target.ts';
-import {
-  describeMissingTarget,
-  PLAIN_POLICY,
-} from '../../../operator/plan/reports/cluster/missing-target.ts';
-import { joinSentences } from '../../../text/format.ts';
-import { usesInjection, type ClusterApiObjects } from './cluster-api.ts';
+import type { Assessment } from '../../../operator/plan/progress/assess.ts';
+import { isKubeadm, PLAIN_POLICY } from '../../../operator/plan/reports/cluster/missing-target.ts';
+import { PROBLEMS } from '../../../operator/plan/reports/cluster/problems.ts';
+import { hasTargetConflict } from '../../../operator/plan/writes/decide.ts';
+import type { Fleet } from '../../fleet/read-fleet.ts';
+import { findOwnProblem } from '../../fleet/state/reported-condition.ts';
 import { warn, type Finding } from './finding.ts';
 
-const NO_OBJECT =
-  'No HelmRelease or Cluster has this name. If the cluster exists, give the ClusterDeployment the name of its HelmRelease, or of its Cluster if you use a delivery label.';
+/** The problems of a target that only a write, or a read of the control plane, can reveal. */
+const REPORTED_REASONS: ReadonlySet<string> = new Set<Reason>([
+  'Forbidden',
+  'NotConsumed',
+  'TargetConflict',
+  'WriteRefused',
+]);
 
-export interface TargetInputs extends ClusterApiObjects {
-  releases: ReadonlyMap<string, DeliveryTarget>;
-  /** Whether the operator has injection turned on, if that is known. */
-  injection: boolean | undefined;
+/** Warns if a ClusterDeployment has no usable target, even before it references a policy. */
+export function checkTarget(cluster: Assessment, fleet: Fleet): Finding | undefined {
+  const {
+    deployment: { condition, key },
+    target,
+  } = cluster;
+  const report = (problem: string) => warn('target', `ClusterDeployment ${key} has no target. ${problem}`);
+  if (target?.flux.remoteTarget)
+    return report(
+      `Its HelmRelease installs into ${target.flux.remoteTarget}, which is not supported. ${PLAIN_POLICY}`,
+    );
+  if (target) return undefined;
+  if (!mayHaveHiddenLabel(cluster, fleet)) return report(PROBLEMS.HelmReleaseNotFound(cluster));
+  return condition?.reason === 'HelmReleaseNotFound' ? report(condition.message) : undefined;
 }
 
-/**
- * Returns a warning for each cluster that cannot receive a policy.
- * @param unserved the ClusterDeployments without a usable HelmRelease, which may still have a labelled Cluster
- */
-export function checkTargets(unserved: readonly ClusterDeployment[], fleet: TargetInputs): Finding[] {
-  return unserved.flatMap((deployment) => {
-    const problem = findProblem(deployment, fleet);
-    if (problem === undefined) return [];
-    return warn('target', joinSentences(`ClusterDeployment ${deployment.key} has no target.`, problem));
-  });
+/** Warns if a cluster has two targets, or if the operator reports that its target does not take the policy. */
+export function checkDelivery(cluster: Assessment): Finding | undefined {
+  const { message = '', reason = '' } = hasTargetConflict(cluster)
+    ? { message: PROBLEMS.TargetConflict(cluster), reason: 'TargetConflict' }
+    : (findOwnProblem(cluster) ?? {});
+  return REPORTED_REASONS.has(reason) && !cluster.controlPlane.isManaged
+    ? warn(
+        'target',
+        `ClusterDeployment ${cluster.deployment.key} does not get its policy (${reason}). ${message}`,
+      )
+    : undefined;
 }
 
-function findProblem(
-  { condition, deleting, dryRun, key }: ClusterDeployment,
-  fleet: TargetInputs,
-): string | undefined {
-  const [release, isInjected] = [fleet.releases.get(key), usesInjection(fleet, key)];
-  if (deleting || dryRun || isInjected) return undefined;
-  if (release?.flux.remoteTarget)
-    return `Its HelmRelease installs into ${release.flux.remoteTarget}, which is not supported. ${PLAIN_POLICY}`;
-  // A user who may not list Clusters or control planes still gets the operator's answer.
-  if (isInjected === undefined)
-    return condition?.reason === 'HelmReleaseNotFound' ? condition.message : undefined;
-  const cluster = fleet.clusters?.get(key);
-  if (cluster === undefined) return NO_OBJECT;
-  return cluster.target ? undefined : describeMissingTarget(cluster, fleet);
+/** Returns the HelmRelease whose values are known to get the policy. The dependsOn entry would block any other HelmRelease forever. */
+export function findFluxTarget(cluster: Assessment, fleet: Fleet): DeliveryTarget | undefined {
+  const { deployment, settings, target } = cluster;
+  if (!deployment.auditPolicy || target?.terms.kind !== 'HelmRelease') return undefined;
+  const mayBeInjected =
+    !target.policyRef && settings.injection !== false && mayHaveHiddenLabel(cluster, fleet);
+  return mayBeInjected ? undefined : target;
+}
+
+function mayHaveHiddenLabel({ deployment }: Assessment, fleet: Fleet): boolean {
+  const cluster = fleet.cache.clusters.get(deployment.key);
+  return (
+    fleet.areClustersHidden || (fleet.areControlPlanesHidden && cluster !== undefined && isKubeadm(cluster))
+  );
 }

@@ -23,6 +23,9 @@ export function formatFleetDiff(diff: FleetDiff): string {
   const shown = clusters.filter(
     (cluster) =>
       cluster.willRoll ||
+      // The files are not in effect on a blocked cluster, even if they are unchanged.
+      cluster.outlook === 'refused' ||
+      cluster.reason === 'HelmReleaseNotFound' ||
       moved.has(`${cluster.namespace}/${cluster.name}`) ||
       (needsWrite(cluster) && diff.reconfigured?.has(`${cluster.namespace}/${cluster.name}`) === true) ||
       (needsWrite(cluster) && !same.has(`${cluster.namespace}/${cluster.policy ?? ''}`)),

@@ -1,8 +1,9 @@
 import { readMinimumFile } from '../../../analysis/minimum/config-map.ts';
 import { findIneffectiveRequirements } from '../../../analysis/minimum/ineffective.ts';
 import type { Minimum } from '../../../analysis/minimum/minimum.ts';
-import { CAPI_CLUSTER_VERSIONS, CONFIG_MAPS } from '../../../api/kinds.ts';
+import { CONFIG_MAPS } from '../../../api/kinds.ts';
 import { MINIMUM_CONFIG_MAP } from '../../../api/names.ts';
+import { listUnenrolled } from '../../../operator/controllers/unenrolled.ts';
 import { formatBareProblem } from '../../../policy/problem.ts';
 import { summarize } from '../../../text/format.ts';
 import { evaluateRequirements, summarizeCompliance } from '../../fleet/compliance.ts';
@@ -59,7 +60,7 @@ export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<M
       server: fleet.session.address,
       source: path === '-' ? 'standard input' : source,
       selection,
-      canListClusters: !fleet.unreadable.includes(CAPI_CLUSTER_VERSIONS[0].plural),
+      canListClusters: !fleet.areClustersHidden,
       program: `audit-policy-operator ${VERSION}`,
     };
     const clusters = running.map(({ revisions, ...cluster }) => ({
@@ -108,16 +109,15 @@ async function fetchMinimums({ client }: Session, namespace: string): Promise<Mi
   return minimums;
 }
 
-/** Returns the Cluster API Clusters that have no ClusterDeployment, and any requested clusters that were not found. */
+/** Returns the Cluster API Clusters that have neither a ClusterDeployment nor a target, and any requested clusters that were not found. */
 function listUnmanaged(
   { cache }: Fleet,
   states: readonly ClusterState[],
   { namespace = '*', selector, names }: Selection,
 ): RunningCluster[] {
-  const keys = new Set(states.map((state) => `${state.namespace}/${state.name}`));
   const isUnfiltered = selector === undefined && names.length === 0;
   const others = isUnfiltered
-    ? cache.clusters.list().filter(({ key, deploymentKey }) => !keys.has(key) && !keys.has(deploymentKey))
+    ? listUnenrolled(cache).flatMap(({ cluster, target }) => (target ? [] : cluster))
     : [];
   return [
     ...others.map((one) => ({

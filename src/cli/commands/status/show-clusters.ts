@@ -1,5 +1,5 @@
 import { CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
-import type { ClusterState } from '../../fleet/state/cluster-state.ts';
+import { affectsResult, type ClusterState } from '../../fleet/state/cluster-state.ts';
 import { listHalts, type HaltState } from '../../fleet/halt-state.ts';
 import type { Layout } from '../../fleet/notes.ts';
 import {
@@ -49,7 +49,7 @@ export async function showClusters(
       await isOperatorDown();
       if (timeout === undefined) return false;
       const halted = detector.observe(all, await readHalts(all), clock.monotonic());
-      if (halted) failure = `revision ${halted} broke a cluster. Revert the edit, or repair the cluster.`;
+      if (halted) failure = `revision ${halted} broke a cluster. Run "status" for the way back.`;
       return halted !== undefined || isComplete(names, all);
     },
     onTimeout: () => {
@@ -98,7 +98,8 @@ export async function showClusters(
   return { items: last, failure };
 }
 
-export function isComplete(names: readonly string[], items: readonly ClusterState[]): boolean {
+export function isComplete(names: readonly string[], all: readonly ClusterState[]): boolean {
+  const items = all.filter(affectsResult);
   return items.length > 0 && listMissingNames(names, items).length === 0 && items.every(({ ok }) => ok);
 }
 

@@ -1,16 +1,12 @@
-import {
-  CAPI_CLUSTER_VERSIONS,
-  CLUSTER_AUDIT_POLICIES,
-  CLUSTER_DEPLOYMENTS,
-  MANAGEMENTS,
-} from '../../../api/kinds.ts';
+import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS, MANAGEMENTS } from '../../../api/kinds.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { PlanSettings } from '../../../operator/plan/types.ts';
 import type { ClusterState } from '../../fleet/state/cluster-state.ts';
 import { CONFUSABLE_KINDS } from '../../../operator/webhook/settings.ts';
+import { findReadableOperators } from '../../fleet/operator.ts';
 import { CLUSTERS_HINT, isServed, readFleet, requireKind, type Fleet } from '../../fleet/read-fleet.ts';
 import { createReportSource } from '../../fleet/report-source.ts';
-import { selectClusters, selectOrphans, type Selection } from '../../fleet/selection.ts';
+import { selectClusters, selectUnenrolled, type Selection } from '../../fleet/selection.ts';
 import type { Session } from '../../fleet/session.ts';
 import { listSettingOwners } from '../../fleet/setting-warnings.ts';
 import { createFleetSource, type ItemSource } from '../../fleet/show.ts';
@@ -26,7 +22,7 @@ const REPORTS_ONLY_NOTE =
 export interface SourceOptions {
   selection: Selection;
   settings: PlanSettings;
-  /** Whether to include HelmReleases that have no ClusterDeployment. */
+  /** Whether to include Clusters that have no ClusterDeployment. */
   hasStrays: boolean;
   /** A transformation applied to each cluster state after it is read. */
   adjust: (state: ClusterState) => ClusterState;
@@ -56,11 +52,13 @@ export async function openFleet(
       ...(await listSettingOwners(session.client, fleet.cache.kcmNamespace, [[CLUSTER_AUDIT_POLICIES]])),
     );
   requireKind(fleet, CLUSTER_DEPLOYMENTS, CLUSTERS_HINT);
-  if (fleet.unreadable.includes(CAPI_CLUSTER_VERSIONS[0].plural)) io.err(MISSING_CLUSTERS_NOTE);
+  if (fleet.areClustersHidden) io.err(MISSING_CLUSTERS_NOTE);
+  let operators: ReturnType<typeof findReadableOperators> | undefined;
+  const readOperators = () => (operators ??= findReadableOperators(session));
   const read = async () =>
     [
       ...(await selectClusters(fleet, selection, settings)),
-      ...(hasStrays ? selectOrphans(fleet, selection) : []),
+      ...(hasStrays ? await selectUnenrolled(fleet, selection, readOperators) : []),
     ].map(adjust);
   return { ...createFleetSource(fleet, read), fleet, owners };
 }

@@ -4,7 +4,7 @@ import { DEFAULT_KCM_NAMESPACE } from '../../../api/names.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
 import { readClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
 import { formatGapWarnings } from '../../fleet/gap-warnings.ts';
-import type { ClusterState } from '../../fleet/state/cluster-state.ts';
+import { affectsResult, type ClusterState } from '../../fleet/state/cluster-state.ts';
 import { createOperatorNamespaceOption } from '../../fleet/operator.ts';
 import { formatTotal, MAX_LISTED_CLUSTERS } from '../../fleet/overview.ts';
 import type { Fleet } from '../../fleet/read-fleet.ts';
@@ -55,7 +55,8 @@ For the fields of -o json and -o yaml, run "${name} docs cli".
 Exit code: 0 every cluster has the policy that it references, 1 a policy is not
 in place, an API server is down, a removal has not finished, a name was not
 found, or there are no clusters, 2 usage error, or the management cluster cannot
-be read.
+be read. A Cluster that has no ClusterDeployment, HelmRelease or delivery label
+is listed, but the exit code and --watch treat it as if it did not exist.
 --watch --timeout exits with 1 as soon as a revision that it waits for halts. If
 the revision is already halted, a revert has about a minute to arrive.
 --minimum checks the policy that each cluster is running, or both policies
@@ -105,9 +106,12 @@ async function runStatus(names: readonly string[], options: StatusOptions, io: I
     const sourceOptions: SourceOptions = {
       selection,
       settings: buildForecastSettings(options),
-      // `-o name` prints ClusterDeployment names, so leave out HelmReleases that have no ClusterDeployment.
+      // `-o name` prints ClusterDeployment names, so leave out Clusters that have no ClusterDeployment.
       hasStrays: options.output !== 'name',
-      adjust: (state) => (options.requirePolicy && state.policy === null ? { ...state, ok: false } : state),
+      adjust: (state) =>
+        options.requirePolicy && state.policy === null && affectsResult(state)
+          ? { ...state, ok: false }
+          : state,
     };
     const reportMissing = async (items: readonly ClusterState[], fleet?: Fleet): Promise<void> => {
       const where = namespace === undefined ? 'any namespace' : `namespace "${namespace}"`;
@@ -119,12 +123,14 @@ async function runStatus(names: readonly string[], options: StatusOptions, io: I
           );
       }
       if (items.length === 0 && names.length === 0) io.err(`no cluster in ${where}\n`);
-      io.err(await suggestOtherNamespaces(session, CLUSTER_DEPLOYMENTS, selection, items));
+      io.err(
+        await suggestOtherNamespaces(session, CLUSTER_DEPLOYMENTS, selection, items.filter(affectsResult)),
+      );
     };
     if (showMinimum) {
       const { fleet, read } = await openFleet(session, sourceOptions, io);
       const items = await read();
-      const passes = await showMinimum(fleet, items, selection);
+      const passes = await showMinimum(fleet, items.filter(affectsResult), selection);
       await reportMissing(items, fleet);
       io.err(await formatGapWarnings(session.client, items, namespace, fleet.cache));
       return passes;

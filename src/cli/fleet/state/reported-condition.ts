@@ -38,7 +38,13 @@ const CONTROL_PLANE_REASONS: ReadonlySet<string> = new Set([
   'ControlPlaneUnreadable',
 ]);
 
-function findOwnProblem({ deployment: { condition, generation } }: Observed): Condition | undefined {
+/** Returns the operator's report of a write that the API server has rejected, which no forecast can foresee. */
+export function findRejectedWrite(observed: Observed): Condition | undefined {
+  const condition = findOwnProblem(observed);
+  return condition?.reason === 'Forbidden' || condition?.reason === 'WriteRefused' ? condition : undefined;
+}
+
+export function findOwnProblem({ deployment: { condition, generation } }: Observed): Condition | undefined {
   return condition?.observedGeneration === generation && condition.status !== 'True' ? condition : undefined;
 }
 

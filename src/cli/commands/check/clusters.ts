@@ -1,0 +1,85 @@
+import { CLUSTER_DEPLOYMENTS, HELM_RELEASES } from '../../../api/kinds.ts';
+import { listUnenrolled } from '../../../operator/controllers/unenrolled.ts';
+import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
+import type { DeliveryTarget } from '../../../operator/plan/objects/target.ts';
+import { assessCluster } from '../../../operator/plan/progress/assess.ts';
+import { describeKcmConflict } from '../../../operator/plan/reports/cluster/problems.ts';
+import type { PlanSettings } from '../../../operator/plan/types.ts';
+import { count } from '../../../text/format.ts';
+import { describeUnenrolled } from '../../fleet/enrolment.ts';
+import { recommendDependency, warnAboutDependencies } from '../../fleet/flux-dependency.ts';
+import type { Fleet } from '../../fleet/read-fleet.ts';
+import { determineMode, type Mode } from '../../fleet/state/cluster-state.ts';
+import type { CrdChecks } from './definitions.ts';
+import { failed, info, reportSkipped, warn, type Finding } from './finding.ts';
+import { checkDelivery, checkTarget, findFluxTarget } from './targets.ts';
+
+/** Cluster keys (`namespace/name`), grouped by mode. */
+export type ClustersByMode = Record<Mode, string[]>;
+
+/** Reports whether the operator or KCM manages each cluster's policy, and warns about clusters that get no policy. */
+export function checkClusters(
+  fleets: readonly Fleet[],
+  { hasDeployments, hasReadyExpr, isReferencePruned }: CrdChecks,
+  settings: PlanSettings,
+  acceptsOldKcm: boolean,
+): { findings: Finding[]; modes: ClustersByMode; deployments?: ClusterDeployment[] } {
+  const modes: ClustersByMode = { writer: [], observer: [], kcm: [], impossible: [] };
+  if (!hasDeployments)
+    return { findings: [info('modes', 'clusters: none, because the CRD is not installed')], modes };
+  const hidden = [CLUSTER_DEPLOYMENTS, HELM_RELEASES].find(({ plural }) =>
+    fleets.some(({ unreadable }) => unreadable.includes(plural)),
+  );
+  if (hidden)
+    return {
+      findings: [reportSkipped('modes', 'clusters', `You cannot list ${hidden.plural}`, 'matters')],
+      modes,
+    };
+  const missing: Finding[] = [];
+  const blocked: Finding[] = [];
+  const written: DeliveryTarget[] = [];
+  for (const fleet of fleets)
+    for (const observed of fleet.observeAllCached()) {
+      const mode = determineMode(observed, isReferencePruned);
+      modes[mode].push(observed.deployment.key);
+      const conflict = mode === 'kcm' && describeKcmConflict(observed.deployment);
+      if (conflict) blocked.push(warn('field-conflict', conflict));
+      if (mode !== 'writer' || observed.deployment.deleting || observed.deployment.dryRun) continue;
+      const cluster = assessCluster(observed, settings);
+      const [noTarget, obstacle] = [checkTarget(cluster, fleet), checkDelivery(cluster)];
+      const release = findFluxTarget(cluster, fleet);
+      if (noTarget) missing.push(noTarget);
+      else if (obstacle) blocked.push(obstacle);
+      else if (release) written.push(release);
+    }
+  const deployments = fleets.flatMap(({ cache }) => cache.deployments.list());
+  const releases = fleets.flatMap(({ cache }) => cache.helmReleases.list());
+  const findings = [
+    evaluateModes(deployments.length, missing.length, modes, acceptsOldKcm),
+    ...missing,
+    ...blocked,
+    ...fleets.flatMap((fleet) => checkEnrolment(fleet, settings)),
+    ...[...warnAboutDependencies(releases), ...recommendDependency(written, hasReadyExpr)].map((warning) =>
+      warn('flux-dependency', warning),
+    ),
+  ];
+  return { findings, modes, deployments };
+}
+
+function checkEnrolment({ cache }: Fleet, settings: PlanSettings): Finding[] {
+  return listUnenrolled(cache)
+    .filter(({ isExempt }) => !isExempt)
+    .map((each) => warn('enrolment', describeUnenrolled(each, cache, settings)));
+}
+
+function evaluateModes(
+  total: number,
+  withoutTarget: number,
+  { writer, observer, kcm, impossible }: ClustersByMode,
+  acceptsOldKcm: boolean,
+): Finding {
+  const throughKcm = kcm.length > 0 ? `${kcm.length} rolled out through KCM, ` : '';
+  const missing = withoutTarget > 0 ? `${withoutTarget} without a target, ` : '';
+  const message = `${count(total, 'cluster')}: ${writer.length - withoutTarget} written by the operator, ${observer.length} by KCM, ${throughKcm}${missing}${impossible.length} cannot reference a policy`;
+  return impossible.length > 0 && !acceptsOldKcm ? failed('modes', message) : info('modes', message);
+}
