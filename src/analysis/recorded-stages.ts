@@ -42,6 +42,11 @@ export function listRecordedStages({ level, omitStages }: Decision, kind: Reques
   return STAGES.filter((stage) => !omitStages.includes(stage) && hasStage(kind, stage));
 }
 
+/** Whether a request leaves no event, unless the API server panics. */
+export function hasNoEvent(decision: Decision, kind: RequestKind): boolean {
+  return listRecordedStages(decision, kind).every((stage) => stage === 'Panic');
+}
+
 function hasStage(kind: RequestKind, stage: string): boolean {
   if (kind === 'unauthenticated') return stage === STAGE_WITHOUT_USER;
   return kind === 'long' || stage !== 'ResponseStarted';

@@ -1,4 +1,3 @@
-import { evaluate } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { AUTHENTICATED } from '../request-space/accounts.ts';
 import { PolicyPair } from '../request-space/pair.ts';
@@ -31,8 +30,8 @@ export function findNewlyDropped(before: AuditPolicy, after: AuditPolicy): strin
     );
     return lost === undefined ? [] : [lost[0]];
   });
-  const lostUnauthenticated = UNAUTHENTICATED_REQUESTS.filter(({ request }) =>
-    isLoss(evaluate(before, request).rule, evaluate(after, request).rule),
+  const lostUnauthenticated = UNAUTHENTICATED_REQUESTS.filter(({ pattern }) =>
+    pair.find({ any: [pattern] }, (a, b) => isLoss(a, b) && !after.rules?.[b]?.resources?.length),
   );
   return [...lostForUsers, ...lostUnauthenticated.map(({ name }) => name)];
 }

@@ -1,4 +1,5 @@
 import { formatAcceptance } from '../../analysis/lint/enforcement/acceptance.ts';
+import { formatAcceptedRules } from '../../analysis/lint/enforcement/describe.ts';
 import type { Gap } from '../../analysis/lint/enforcement/search.ts';
 import { judgePolicy, type PolicyChange } from '../../analysis/lint/enforcement/verdict.ts';
 import type { Profile } from '../../analysis/lint/rule.ts';
@@ -28,7 +29,7 @@ export function admitByGaps(
 }
 
 function offerAcceptance(message: string, gaps: readonly Gap[]): string {
-  const whole = `${message} If this is deliberate, set this annotation in the policy's manifest: ${formatAcceptance(gaps)}`;
+  const whole = `${message} If this is deliberate, set this annotation in the policy's manifest${formatAcceptedRules(gaps)}: ${formatAcceptance(gaps)}`;
   return whole.length <= MAX_DENIAL_LENGTH
     ? whole
     : `${message} If this is deliberate, set the annotation ${ANNOTATION_ACCEPTED_GAPS} that ${LINT_COMMAND} prints.`;

@@ -26,6 +26,7 @@ test('lint prints the annotation of the webhook, and a comment changes nothing',
   const { code, err } = await predict(manifest(`${LEAK} # lint-ignore: AP021 on purpose`));
   expect(code).toBe(1);
   expect(err).toContain('denied: rule 1 (line 9) writes the content of secrets to the log');
+  expect(err).toContain('to accept rule 1: ');
   expect(readOffer(err)).toBe(readOffer(admit({ rules: [parse(LEAK), { level: 'Metadata' }] }).message));
 });
 

@@ -1,12 +1,15 @@
 import { capitalize, count, formatList, formatRule } from '../../../text/format.ts';
 import { isLongRunning } from '../../recorded-stages.ts';
 import { describeRequest } from '../../request-space/describe.ts';
-import { UNAUTHENTICATED_REQUESTS } from '../unauthenticated.ts';
+import { analyzePolicy } from '../decisions.ts';
+import { adviseOnUnauthenticated, UNAUTHENTICATED_REQUESTS } from '../unauthenticated.ts';
 import type { Gap } from './search.ts';
 
 export type RuleFormatter = (rule: number) => string;
 
 const MAX_EXPLAINED_RULES = 3;
+/** Advice that reaches this limit is still right, but may have a needless step. */
+const ADVICE_BOUNDS = { maxTotal: 300_000 };
 
 /** Says what a gap does, such as `rule 2 drops kubectl exec`. */
 export function describeGap({ kind, names, rule }: Gap, formatName: RuleFormatter = formatRule): string {
@@ -34,6 +37,9 @@ export function explainGaps(gaps: readonly Gap[], formatName: RuleFormatter = fo
   return [
     ...explained.map((gap) => `${describeWithExample(gap, formatName)}. ${suggestFix(gap, formatName)}.`),
     ...(others.length > 0 ? [`${summarizeOthers(others)}.`] : []),
+    ...(gaps.some((gap) => dropsAuthenticated(gap) && !gap.missingVerbs)
+      ? ['for rules to paste, run "kubectl audit-policy docs gaps".']
+      : []),
   ]
     .map((sentence, index) => (index === 0 ? sentence : capitalize(sentence)))
     .join(' ');
@@ -48,26 +54,48 @@ export function summarizeOthers(gaps: readonly Gap[]): string {
   return `there are gaps in ${count(gaps.length, 'more rule')}, ${losses.join(', and ')}`;
 }
 
+/** Ends the offer of an annotation, as in ` to accept rules 1 and 4`. An offer also has the ids of gaps that the denial does not explain. */
+export function formatAcceptedRules(gaps: readonly Gap[]): string {
+  if (gaps[0]?.kind === 'nothing') return '';
+  const rules = [...new Set(gaps.map(({ rule }) => rule))].sort((a, b) => a - b);
+  const numbers = rules.flatMap((rule) => (rule < 0 ? [] : String(rule + 1)));
+  const parts = [
+    ...(numbers.length > 0 ? [`${numbers.length > 1 ? 'rules' : 'rule'} ${formatNames(numbers)}`] : []),
+    ...(rules.includes(-1) ? ['the loss of unmatched requests'] : []),
+  ];
+  return ` to accept ${parts.join(', and ')}`;
+}
+
 function formatNames(names: readonly string[]): string {
   return formatList([...new Set(names)], 'and', Infinity);
 }
 
-function suggestFix(
-  { kind, level, missingVerbs, names, request, rule }: Gap,
-  formatName: RuleFormatter,
-): string {
+function dropsAuthenticated({ level, names }: Gap): boolean {
+  return (
+    level === 'None' && names.some((lost) => !UNAUTHENTICATED_REQUESTS.some(({ name }) => name === lost))
+  );
+}
+
+function suggestFix(gap: Gap, formatName: RuleFormatter): string {
+  const { kind, level, rule, unauthenticated } = gap;
   if (kind === 'credentials') return 'Record them at level Metadata in an earlier rule';
   if (level !== 'None') return 'Omit no stage other than RequestReceived';
+  if (kind === 'nothing')
+    return rule < 0
+      ? 'End the policy with a rule at level Metadata'
+      : `Give ${formatName(rule)} the level Metadata`;
+  if (unauthenticated === undefined) return adviseOnAuthenticated(gap, formatName);
+  const context = { ...analyzePolicy(unauthenticated.policy, ADVICE_BOUNDS), formatRule: formatName };
+  const advice = adviseOnUnauthenticated(context, rule, unauthenticated.request);
+  return dropsAuthenticated(gap)
+    ? `${adviseOnAuthenticated(gap, formatName)}. For requests without a login, ${advice}`
+    : capitalize(advice);
+}
+
+function adviseOnAuthenticated({ missingVerbs, request, rule }: Gap, formatName: RuleFormatter): string {
   if (missingVerbs)
     return `Add ${formatNames(missingVerbs.verbs)} to the verbs of ${formatName(missingVerbs.rule)}`;
-  // Failed logins have no user, so only a rule for everything can record them.
-  const needsFinalRule =
-    kind === 'nothing' || UNAUTHENTICATED_REQUESTS.some(({ name }) => names.includes(name));
-  if (rule < 0 && needsFinalRule) return 'End the policy with a rule at level Metadata';
-  if (rule < 0)
-    return `Add a rule that records these requests${isLongRunning(request) && request.subresource ? ', with both get and create' : ''}`;
-  if (kind === 'nothing') return `Give ${formatName(rule)} the level Metadata`;
-  return request.user === null
-    ? 'Add userGroups: [system:authenticated] to that rule, and end the policy with a rule at level Metadata'
+  return rule < 0
+    ? `Add a rule that records these requests${isLongRunning(request) && request.subresource ? ', with both get and create' : ''}`
     : 'Narrow that rule, or record these requests in an earlier rule';
 }

@@ -1,6 +1,7 @@
 import { compileRule, type RequestAttributes } from '../../../policy/evaluate.ts';
-import { joinResource } from '../../../policy/kubernetes-api.ts';
+import { joinResource, READS } from '../../../policy/kubernetes-api.ts';
 import type { PolicyRule } from '../../../policy/types.ts';
+import { recordsBodies } from '../sensitive.ts';
 import type { Operation } from './operations.ts';
 
 /** A rule that lists the resources of a gap, but not these verbs. */
@@ -9,8 +10,10 @@ export interface MissingVerbs {
   verbs: string[];
 }
 
+const CREDENTIALS = ['secrets', 'serviceaccounts/token'];
+
 /**
- * Finds an earlier rule that would record all examples of a gap if it had more verbs.
+ * Finds an earlier rule that would close a gap if it had more verbs, without recording credentials or the reads of other resources.
  * @param dropping the rule that drops the examples, or -1
  */
 export function findMissingVerbs(
@@ -19,17 +22,24 @@ export function findMissingVerbs(
   examples: readonly RequestAttributes[],
   dropped: readonly Operation[],
 ): MissingVerbs | undefined {
-  const rule = (dropping < 0 ? rules : rules.slice(0, dropping)).findIndex(
-    (each) =>
-      each.level !== 'None' &&
-      each.verbs?.length &&
-      each.resources?.length &&
-      examples.every(compileRule({ ...each, verbs: [] })),
-  );
-  if (rule < 0) return undefined;
-  const resources = examples.map(joinResource);
-  const verbs = dropped.flatMap(({ request }) =>
-    resources.includes(joinResource(request)) ? request.verb : [],
-  );
-  return { rule, verbs: [...new Set(verbs)].filter((verb) => !rules[rule]?.verbs?.includes(verb)) };
+  if (dropped.length === 0) return undefined;
+  const requests = dropped.map(({ request }) => request);
+  const lost = requests.map(joinResource);
+  for (const [rule, each] of (dropping < 0 ? rules : rules.slice(0, dropping)).entries()) {
+    const { level, resources = [], verbs: listed = [] } = each;
+    if (level === 'None' || listed.length === 0 || resources.length === 0) continue;
+    if (
+      !examples.every(compileRule({ ...each, verbs: [] })) ||
+      !requests.every(compileRule({ level, resources }))
+    )
+      continue;
+    const verbs = [...new Set(requests.map(({ verb }) => verb))].filter((verb) => !listed.includes(verb));
+    const hasOthers = resources.some(
+      ({ resources: names }) => !names?.length || names.some((name) => !lost.includes(name)),
+    );
+    const isFlood = hasOthers && verbs.some((verb) => READS.includes(verb));
+    const isLeak = recordsBodies(level) && lost.some((name) => CREDENTIALS.includes(name));
+    if (!isFlood && !isLeak) return { rule, verbs };
+  }
+  return undefined;
 }

@@ -4,7 +4,7 @@ import { levelRank } from '../../../policy/types.ts';
 import { type RelevantRequests, SECURITY_RELEVANT } from '../security-relevant.ts';
 import { type CredentialKind, matchExposed } from '../sensitive.ts';
 import { FAILED_LOGIN, UNAUTHENTICATED_REQUESTS } from '../unauthenticated.ts';
-import { getRequestKind, isLongRunning, listRecordedStages } from '../../recorded-stages.ts';
+import { getRequestKind, hasNoEvent, isLongRunning } from '../../recorded-stages.ts';
 import { UNNAMED_USER } from '../../request-space/accounts.ts';
 import type { RequestPattern } from '../../request-space/request-condition.ts';
 
@@ -33,15 +33,16 @@ export function listRelevantOperations(): Operation[] {
         expandPattern(pattern).map((operation) => ({ ...operation, name, relevance })),
       ),
     ),
-    ...UNAUTHENTICATED_REQUESTS.map((each) => ({
-      ...each,
-      key: each.request.user ?? '',
+    // Released ids include these two examples. `UnauthenticatedSearch` finds all other requests without a login.
+    ...UNAUTHENTICATED_REQUESTS.map(({ name, request }) => ({
+      name,
+      request,
+      key: request.user ?? '',
       isExact: true as const,
     })),
   ].map((operation) => ({
     ...operation,
-    isHarmedBy: (decision) =>
-      listRecordedStages(decision, getRequestKind(operation.request)).every((stage) => stage === 'Panic'),
+    isHarmedBy: (decision) => hasNoEvent(decision, getRequestKind(operation.request)),
   }));
 }
 

@@ -7,6 +7,7 @@ import { type GapKind, type Profile, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
 import { listProtectedKinds } from '../rules/ap021-credentials.ts';
 import { findStreamOmission } from '../rules/ap025-half-of-exec.ts';
 import { listIrrelevantAccounts, matchesOnlyReads } from '../security-relevant.ts';
+import { UNAUTHENTICATED_REQUESTS, type UnauthenticatedRequests } from '../unauthenticated.ts';
 import { AUTHENTICATED, isSystemAccount, makeExampleUser } from '../../request-space/accounts.ts';
 import type { RequestPattern } from '../../request-space/request-condition.ts';
 import { type Answer, findFirst, Solver, type WorkLimits } from '../../request-space/solver.ts';
@@ -15,6 +16,7 @@ import { type Branch, type Branches, compileBranches, mayOverlap } from './branc
 import { EXAMPLE_REQUEST, recordsNothing } from './contradiction.ts';
 import { findMissingVerbs, type MissingVerbs } from './missing-verbs.ts';
 import { listExposingOperations, listRelevantOperations, type Operation } from './operations.ts';
+import { UnauthenticatedSearch } from './unauthenticated-search.ts';
 
 /** The harm that one rule does, with one affected request. */
 export interface Gap extends Witness {
@@ -25,6 +27,8 @@ export interface Gap extends Witness {
   /** The classes of requests, or the kind of credential. */
   names: readonly string[];
   missingVerbs?: MissingVerbs | undefined;
+  /** A lost request without a login. The advice for it depends on the policy's other rules. */
+  unauthenticated?: { request: RequestAttributes; policy: AuditPolicy } | undefined;
 }
 
 export interface GapOptions {
@@ -66,11 +70,9 @@ export function findGaps(policy: AuditPolicy, options: GapOptions = {}): GapResu
     return search.find('credentials', prefix, listExposingOperations(kind));
   });
   const isAllowList = !WHOLE_CLUSTER_PROFILES.some((profile) => profiles.includes(profile));
-  const losses = search.find(
-    'dropped',
-    'drops',
-    isAllowList ? listMissedStreams(policy) : listRelevantOperations(),
-  );
+  const losses = isAllowList
+    ? search.find('dropped', 'drops', listMissedStreams(policy))
+    : search.find('dropped', 'drops', listRelevantOperations(), UNAUTHENTICATED_REQUESTS);
   return { gaps: [...leaks, ...losses], isUndecided: search.isUndecided };
 }
 
@@ -96,6 +98,8 @@ interface Suspect {
 
 class GapSearch {
   isUndecided = false;
+  readonly #policy: AuditPolicy;
+  readonly #before: AuditPolicy | undefined;
   readonly #rules: readonly PolicyRule[];
   readonly #isStandard: boolean;
   readonly #solver: Solver;
@@ -103,6 +107,8 @@ class GapSearch {
   readonly #selectPrevious: ((operation: Operation) => Branches) | undefined;
 
   constructor(policy: AuditPolicy, { before, bounds = {}, profiles = [] }: GapOptions) {
+    this.#policy = policy;
+    this.#before = before;
     this.#rules = policy.rules ?? [];
     this.#isStandard = profiles.includes('cis') || profiles.includes('pci');
     this.#solver = new Solver(bounds);
@@ -110,7 +116,12 @@ class GapSearch {
     this.#selectPrevious = before && compileBranches(before);
   }
 
-  find(kind: GapKind, prefix: string, operations: readonly Operation[]): Gap[] {
+  find(
+    kind: GapKind,
+    prefix: string,
+    operations: readonly Operation[],
+    classes: readonly UnauthenticatedRequests[] = [],
+  ): Gap[] {
     const suspects = operations.flatMap((operation) => {
       // No gap is reported after this point, so no id is computed from only some operations.
       if (this.#solver.isExhausted) return [];
@@ -121,32 +132,81 @@ class GapSearch {
       return harmful.map((branch) => ({ operation, branch, branches, previous }));
     });
     this.isUndecided ||= this.#solver.isExhausted;
-    return [...Map.groupBy(suspects, ({ branch }) => branch.rule)].flatMap(([rule, ofRule]) => {
-      const examples = this.#findExamples(ofRule);
+    if (this.#solver.isExhausted) return [];
+    const searches = classes.map(
+      (each) => new UnauthenticatedSearch(each, this.#solver, this.#policy, this.#before),
+    );
+    const byRule = Map.groupBy(suspects, ({ branch }) => branch.rule);
+    const rules = new Set([
+      ...byRule.keys(),
+      ...searches.flatMap(({ losingRules }) => [...losingRules.keys()]),
+    ]);
+    // The operations come first for all rules, so that the wider search cannot use up their work limit.
+    const found = [...rules].map((rule) => {
+      const ofRule = byRule.get(rule) ?? [];
+      return { rule, ofRule, known: this.#findExamples(ofRule) };
+    });
+    return found.flatMap(({ rule, ofRule, known }) => {
+      const examples = new Map([
+        ...known,
+        ...searches.flatMap((search) => this.#findUnauthenticated(search, rule, ofRule, known)),
+      ]);
       const [request] = examples.values();
       if (request === undefined) return [];
       const harmed = ofRule.map(
         ({ operation, branch, branches }) => `${operation.key} ${branches.digest(branch)}`,
       );
-      const id = `${prefix}-${sha256Hex(harmed.sort().join()).slice(0, ID_DIGITS)}`;
+      if (known.size === 0 && !this.#isIdentifiedByOperations(rule, ofRule))
+        harmed.push(...searches.flatMap((search) => search.listKeys(rule)));
+      if (known.size === 0 && this.#solver.isExhausted) {
+        // The id may be incomplete.
+        this.isUndecided = true;
+        return [];
+      }
+      const dropped = ofRule
+        .map(({ operation }) => operation)
+        .filter(({ name, relevance }) => relevance && known.has(name));
+      const [unauthenticated] = classes.flatMap(({ name }) => examples.get(name) ?? []);
       return {
         kind,
-        id,
+        id: `${prefix}-${sha256Hex(harmed.sort().join()).slice(0, ID_DIGITS)}`,
         names: [...examples.keys()],
         rule,
         level: this.#rules[rule]?.level ?? 'None',
         request,
-        missingVerbs:
-          kind === 'dropped'
-            ? findMissingVerbs(
-                this.#rules,
-                rule,
-                [...examples.values()],
-                ofRule.map(({ operation }) => operation),
-              )
-            : undefined,
+        missingVerbs: findMissingVerbs(
+          this.#rules,
+          rule,
+          [...new Set(dropped.flatMap(({ name }) => known.get(name) ?? []))],
+          dropped,
+        ),
+        unauthenticated: unauthenticated && { request: unauthenticated, policy: this.#policy },
       };
     });
+  }
+
+  /** Whether a rule's id digests only its operations. If they alone show a gap, users of 0.10.0 and earlier have stored that id. */
+  #isIdentifiedByOperations(rule: number, suspects: readonly Suspect[]): boolean {
+    return (
+      Boolean(this.#rules[rule]?.resources?.length) ||
+      this.#findExamples(suspects.map((suspect) => ({ ...suspect, previous: undefined }))).size > 0
+    );
+  }
+
+  /** Finds an example that is not `known` yet. As in AP050, a rule that lists resources counts only for its operations, and only once. */
+  #findUnauthenticated(
+    search: UnauthenticatedSearch,
+    rule: number,
+    suspects: readonly Suspect[],
+    known: ReadonlyMap<string, RequestAttributes>,
+  ): [name: string, example: RequestAttributes][] {
+    const { name, pattern } = search.requests;
+    if (known.has(name) || !search.losingRules.has(rule)) return [];
+    const answer = this.#rules[rule]?.resources?.length
+      ? findFirst(known.size > 0 ? [] : suspects, (suspect) => this.#findRequest(suspect, true, pattern))
+      : search.find(rule);
+    this.isUndecided ||= answer === 'undecided';
+    return typeof answer === 'object' ? [[name, answer]] : [];
   }
 
   /** Finds one harmed request for each name. Operations with the same branches have the same answer, so only one is searched. */
@@ -164,7 +224,11 @@ class GapSearch {
     return examples;
   }
 
-  #findRequest({ operation, branch, branches, previous }: Suspect, isShown: boolean): Answer {
+  #findRequest(
+    { operation, branch, branches, previous }: Suspect,
+    isShown: boolean,
+    unauthenticated?: RequestPattern,
+  ): Answer {
     const solver = this.#solver;
     if (solver.isExhausted) return 'undecided';
     const rule = this.#rules[branch.rule] ?? { level: 'None' };
@@ -181,7 +245,7 @@ class GapSearch {
     // A rule that lists resources drops unauthenticated requests only for those resources.
     if (operation.isExact) return origins.length > 0 && !rule.resources?.length ? request : undefined;
     const target: RequestPattern = {
-      userGroups: [AUTHENTICATED],
+      ...(unauthenticated ?? { userGroups: [AUTHENTICATED] }),
       verbs: [request.verb],
       resources: [{ group: request.apiGroup, resources: [joinResource(request)] }],
     };
@@ -197,7 +261,7 @@ class GapSearch {
         compile([target, branch.pattern, ...(origin ? [origin.pattern] : [])]),
         compile([
           ...earlier.filter((other) => mayOverlap(other, branch)).map(({ pattern }) => pattern),
-          ...listExcused(rule, operation, this.#isStandard),
+          ...(unauthenticated ? [] : listExcused(rule, operation, this.#isStandard)),
         ]),
       );
     });

@@ -1,4 +1,5 @@
 import { formatAcceptance } from '../../../analysis/lint/enforcement/acceptance.ts';
+import { formatAcceptedRules } from '../../../analysis/lint/enforcement/describe.ts';
 import type { Gap } from '../../../analysis/lint/enforcement/search.ts';
 import { judgePolicy, type Verdict } from '../../../analysis/lint/enforcement/verdict.ts';
 import { findRule } from '../../../analysis/lint/registry.ts';
@@ -54,7 +55,7 @@ function offerAcceptance({ name }: CheckedPolicy, gaps: readonly Gap[] | undefin
   if (gaps === undefined) return '';
   const advice =
     name === undefined
-      ? 'This is a plain policy, which no webhook sees and which takes no annotation, so check only the folders of your ClusterAuditPolicies. If you convert it and the gap is deliberate, set'
+      ? 'This is a plain policy, which no webhook sees and which takes no annotation, so check only the folders of your ClusterAuditPolicies. If you convert it and the gap is deliberate, set this annotation'
       : 'If this is deliberate, set this annotation on the ClusterAuditPolicy';
-  return ` ${advice}: ${formatAcceptance(gaps)}`;
+  return ` ${advice}${formatAcceptedRules(gaps)}: ${formatAcceptance(gaps)}`;
 }

@@ -162,6 +162,17 @@ describe('what a denial says', () => {
     expect(message).not.toContain('more');
   });
 
+  test('the offer numbers every rule that it accepts, also those that are only counted or already accepted', () => {
+    const rules = ['a', 'b', 'c', 'd', 'e'].map((user) => drop('secrets', { users: [user] }));
+    const accepted = readOffer(admit(first(rules[0]!)).message);
+    expect(admit(first(drop('events'), ...rules), { accepted }).message).toContain(
+      'to accept rules 2, 3, 4, 5 and 6: ',
+    );
+    expect(admit(only(rules[0]!, record('pods'))).message).toContain(
+      'to accept rule 1, and the loss of unmatched requests: ',
+    );
+  });
+
   test('the rules that are only counted still have their losses named', () => {
     const rules = ['pods/exec', 'pods/attach', 'pods/portforward', 'nodes/proxy'].map((name) => drop(name));
     expect(admit(first(...rules)).message).toContain('1 more rule, dropping requests through the API proxy');
