@@ -8,6 +8,7 @@ import { readMinimumFile } from '../analysis/minimum/config-map.ts';
 import type { Minimum } from '../analysis/minimum/minimum.ts';
 import { describeWitness } from '../analysis/request-space/describe.ts';
 import type { PolicyContent } from '../policy/content.ts';
+import { describeExcessSize } from '../policy/delivery-limits.ts';
 import { trimReportedField, formatErrors } from '../policy/problem.ts';
 import { html, type Html } from '../logs/report/html.ts';
 import { count, formatList } from '../text/format.ts';
@@ -83,13 +84,15 @@ export function renderLintResult(
     const { length } = visible.filter((finding) => finding.severity === severity);
     return length === 0 ? [] : [count(length, SEVERITY_LABELS[severity])];
   });
-  return {
-    findings: (visible.length === 0
+  const size = describeExcessSize(content.accepted?.yaml);
+  const list =
+    visible.length === 0
       ? html`<p>kube-apiserver accepts this policy, and lint found no problems.</p>`
       : html`<ul class="findings">
           ${notes.map((note, index) => renderFinding(note, visible[index]))}
-        </ul>`
-    ).toString(),
+        </ul>`;
+  return {
+    findings: html`${list}${size !== undefined && html`<p class="note">${asSentence(size)}</p>`}`.toString(),
     hasFixes: visible.some(({ fix }) => fix !== undefined && !fix.isOptional),
     count: found.length === 0 ? 'No findings' : formatList(found),
     notes,

@@ -6,6 +6,7 @@ import { buildLintWarnings } from '../../analysis/lint/warnings.ts';
 import { readClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
 import { summarize } from '../../text/format.ts';
 import { type AcceptedPolicy, getUpstreamError, type PolicyContent } from '../../policy/content.ts';
+import { describeExcessSize } from '../../policy/delivery-limits.ts';
 import { type Problem, formatProblemLine } from '../../policy/problem.ts';
 import { admitByGaps } from './gaps.ts';
 import type { RequestedRevision } from './known-revisions.ts';
@@ -26,6 +27,8 @@ export interface PolicyInput {
   hasKcmSchema?: boolean;
   /** Omit to disable linting. */
   lint?: AdmissionLint | undefined;
+  /** Whether to warn about a policy that is too large for injection or a ClusterClass. */
+  hasSizeLimit?: boolean | undefined;
   predecessor?: Predecessor | undefined;
 }
 
@@ -61,8 +64,10 @@ export function admitPolicy(request: AdmissionRequest, facts: PolicyInput): Poli
     facts.lint?.enforce === true ? facts.lint.profiles : undefined,
   );
   const pruned = facts.hasKcmSchema === true ? warnAboutDroppedFields(accepted) : [];
+  const size = facts.hasSizeLimit === true ? describeExcessSize(accepted.yaml) : undefined;
   const { warnings } = allow([
     ...verdict.warnings,
+    ...(size === undefined ? [] : [`policy: ${size}.`]),
     ...warnAboutProblems(problems),
     ...warnAboutRuleCount(accepted),
     ...pruned,

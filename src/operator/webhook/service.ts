@@ -21,6 +21,8 @@ export interface WebhookOptions {
   rolloutScope?: PlanSettings['rolloutScope'] | undefined;
   /** Omit to disable linting. */
   lint?: AdmissionLint | undefined;
+  /** Whether to warn about a policy that is too large for injection or a ClusterClass. */
+  hasSizeLimit?: boolean | undefined;
   /** The directory in which the ConfigMap of minimum audit requirements is mounted. */
   minimumDir?: string | undefined;
   /** The watched namespaces. Defaults to all. In other namespaces, policies are validated but references are not checked. */
@@ -54,6 +56,7 @@ export function createWebhookService(options: WebhookOptions): ServiceFactory {
         validator,
         assumedVersion,
         lint,
+        hasSizeLimit: options.hasSizeLimit,
         minimums,
         isSynced,
         rolloutScope,

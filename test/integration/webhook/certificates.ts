@@ -301,6 +301,20 @@ export function describeCertificates(getStage: () => WebhookStage): void {
       expect(await manager.stop()).toEqual({ code: 0, signal: null });
     });
 
+    test.each([
+      ['--injection', true],
+      ['--webhook-size-warning', true],
+      ['--injection=false', false],
+    ])('with %s, a policy of more than 7,680 bytes gets a warning: %s', async (flag, hasWarning) => {
+      manager = run(flag, '--webhook-lint=false');
+      await waitForWebhook();
+      const { status, headers } = await stage.api.raw('POST', auditPolicies('default'), {
+        body: policyManifest('large', [{ level: 'Metadata', users: ['x'.repeat(7_680)] }]),
+        query: { dryRun: 'All' },
+      });
+      expect([status, /7,\d+ bytes.*7,680/.test(headers.warning ?? '')]).toEqual([201, hasWarning]);
+    });
+
     test('in a dry run, the operator serves the webhook but does not write the Secret or a caBundle', async () => {
       manager = run('--dry-run');
       await eventually(async () => expect(await fetchServedCertificate()).toContain('BEGIN CERTIFICATE'));

@@ -4,6 +4,7 @@ import { recordEverythingElse } from '../../../analysis/presets/parts.ts';
 import type { CommentedRule } from '../../../analysis/presets/preset.ts';
 import { readPolicySpec } from '../../../policy/content.ts';
 import { POLICY_API_VERSION, POLICY_KIND } from '../../../policy/decode/policy.ts';
+import { describeExcessSize } from '../../../policy/delivery-limits.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import type { AuditPolicy } from '../../../policy/types.ts';
 import { suggestNoisePolicy, type Simulator } from '../../../logs/simulate/suggest/against-log.ts';
@@ -28,6 +29,7 @@ import {
   listRetainedActivities,
   type ReducedPolicy,
   type VerifiedSuggestion,
+  withSuggestions,
 } from '../../../logs/simulate/suggest/suggestions.ts';
 import { formatList, formatRule, formatShare } from '../../../text/format.ts';
 import { toCommentedYaml, withExplicitCoreGroup } from '../../output/policy-yaml.ts';
@@ -60,7 +62,14 @@ export function formatSuggestedPolicy(
     kind: POLICY_KIND,
     ...withExplicitCoreGroup(found.policy),
   };
-  return toCommentedYaml(policy, ['rules'], { heading, comments }) + retained;
+  return (
+    toCommentedYaml(policy, ['rules'], { heading, comments }) + retained + formatSizeWarning(found.policy)
+  );
+}
+
+function formatSizeWarning(policy: AuditPolicy): string {
+  const size = describeExcessSize(readPolicySpec({ policy }).accepted?.yaml);
+  return size === undefined ? '' : `\n# Warning: as suggested, ${size.replace(', but ', ',\n# but ')}.\n`;
 }
 
 /** Suppresses the lint finding about routine traffic. The policy deliberately records such traffic if it was rare in this log. */
@@ -88,8 +97,12 @@ export function formatSuggestedRules(
   const { once, result, rules: tried } = found;
   const advice = once ? formatOmitStagesAdvice(current, once, once.saves) : '';
   const names = createActivityLabels(log);
-  const retained = formatRetainedNoise(result, tried, names, given);
-  if (tried.length === 0) return `${advice}# No ${once ? 'other ' : ''}suggestion: ${NO_NOISE}.\n${retained}`;
+  const suggested = withSuggestions(
+    once?.policy ?? current.accepted.policy,
+    tried.map(({ suggestion }) => suggestion),
+  );
+  const footer = formatRetainedNoise(result, tried, names, given) + formatSizeWarning(suggested);
+  if (tried.length === 0) return `${advice}# No ${once ? 'other ' : ''}suggestion: ${NO_NOISE}.\n${footer}`;
   const comments = annotateRules(tried, given, names);
   const all = formatTotalSaving(tried, given);
   // List the insertions from the bottom of the file to the top, so that the line numbers stay valid as the user pastes each one.
@@ -101,11 +114,7 @@ export function formatSuggestedRules(
     .map(([place, some], index, parts) => {
       const [before, heading] = index === 0 ? [advice + order, `\n${all}`] : ['', ''];
       const rules = formatRulesToPaste(heading, some, current, place);
-      return indentToMatchRules(
-        before + rules + (index === parts.length - 1 ? retained : ''),
-        current,
-        place,
-      );
+      return indentToMatchRules(before + rules + (index === parts.length - 1 ? footer : ''), current, place);
     })
     .join('\n');
 }

@@ -8,6 +8,7 @@ import {
   POLICY_KEY,
   configMapName,
 } from '../../../api/names.ts';
+import { MAX_KUBEADM_POLICY_BYTES, MAX_RKE2_POLICY_BYTES } from '../../../policy/delivery-limits.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
 import { quoteCondition } from './condition-text.ts';
 import { readMetadataWriteMs } from './managed-fields.ts';
@@ -20,11 +21,6 @@ export const GUARD_ERROR = 'waiting for the audit policy';
 
 /** The path of the request marker in `spec.topology`. */
 export const MARKER_PATH = ['controlPlane', 'metadata', 'annotations', ANNOTATION_REQUEST];
-
-/** A file in a KubeadmControlPlane has at most 10,240 characters, and the patch encodes the policy in base64. */
-export const MAX_KUBEADM_POLICY_BYTES = 7_680;
-/** RKE2 has no limit of its own, but all annotations of a Cluster must fit into 256 KiB. */
-const MAX_RKE2_POLICY_BYTES = 131_072;
 
 /**
  * `clusterctl move` replaces all annotations with this one, and then deletes the Cluster.

@@ -1,7 +1,8 @@
 import { getString } from '../../../api/json.ts';
 import { ANNOTATION_INJECTED, LABEL_DELIVERY } from '../../../api/names.ts';
 import type { CapiCluster } from './capi-cluster.ts';
-import { buildReservedRef, hashContent, MAX_KUBEADM_POLICY_BYTES, WITHOUT_FLUX } from './cluster-target.ts';
+import { MAX_KUBEADM_POLICY_BYTES } from '../../../policy/delivery-limits.ts';
+import { buildReservedRef, hashContent, WITHOUT_FLUX } from './cluster-target.ts';
 import { readMetadataWriteMs } from './managed-fields.ts';
 import { getLabel, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 import { INJECTION_TERMS } from './target-terms.ts';
