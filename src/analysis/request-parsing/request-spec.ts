@@ -10,7 +10,7 @@ import {
 import { NO_USER, UNNAMED_USER, withImpliedGroups, type RequestUser } from '../request-space/accounts.ts';
 import { RESOURCE_VERBS } from '../../policy/kubernetes-api.ts';
 import { findResource } from '../../policy/resource-name.ts';
-import { inferSubresource, inferVerbs } from '../../policy/suggest-verbs.ts';
+import { inferSubresource, inferVerbs, listSubresources } from '../../policy/suggest-verbs.ts';
 import { formatList } from '../../text/format.ts';
 
 /** A request as the user describes it in flags or in a test file. */
@@ -134,8 +134,14 @@ function fromResource(spec: RequestSpec): DescribedTarget {
 /** Explains why an invalid verb such as `GET` or `exec` does not match any rule. */
 function noteInvalidVerb(verb: string, resource: string): string[] {
   if (RESOURCE_VERBS.includes(verb)) return [];
-  const subresource = inferSubresource(verb);
-  const intended = inferVerbs(verb, { level: 'None', resources: [{ resources: [subresource ?? resource] }] });
+  const own = listSubresources(verb, { level: 'None', resources: [{ resources: [resource] }] }).find(
+    (each) => each.resource === resource,
+  );
+  const subresource = inferSubresource(verb) ?? (own && `${resource}/${own.subresource}`);
+  const intended = inferVerbs(verb, {
+    level: 'None',
+    resources: [{ group: '*', resources: [subresource ?? '*'] }],
+  });
   const verbs = formatList(intended.length > 0 ? intended : RESOURCE_VERBS, 'or');
   return [
     `no request for a resource has the verb "${verb}". Write ${verbs}${subresource === undefined ? '' : `, and the resource ${subresource}`}`,
