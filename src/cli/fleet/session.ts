@@ -47,7 +47,10 @@ export function addConnectionOptions(command: Command): Command {
         ? [`${heading} --kubeconfig, --context and more (see "docs cli").`, '']
         : plain.formatItemList(heading, items, helper),
   });
-  return addKubeconfigOptions(command.optionsGroup(CONNECTION_HEADING))
+  return addKubeconfigOptions(
+    command.optionsGroup(CONNECTION_HEADING),
+    '~/.kube/config, then the Pod’s ServiceAccount',
+  )
     .option('--cluster <name>', 'use this cluster of the kubeconfig')
     .option('--user <name>', 'use this user of the kubeconfig')
     .option('-s, --server <url>', 'use the API server at this address')

@@ -26,12 +26,13 @@ export interface KubeconfigOptions {
   context?: string;
 }
 
-export function addKubeconfigOptions(command: Command): Command {
+/** @param fallbacks what follows KUBECONFIG. The default is the operator's order. */
+export function addKubeconfigOptions(
+  command: Command,
+  fallbacks = 'the Pod’s ServiceAccount, then ~/.kube/config',
+): Command {
   return command
-    .option(
-      '--kubeconfig <file>',
-      'use this kubeconfig (default: KUBECONFIG, then the Pod’s ServiceAccount, then ~/.kube/config)',
-    )
+    .option('--kubeconfig <file>', `use this kubeconfig (default: KUBECONFIG, then ${fallbacks})`)
     .option('--context <name>', 'use this context of the kubeconfig (default: the current context)');
 }
 
