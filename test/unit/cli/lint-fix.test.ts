@@ -127,7 +127,7 @@ test.each([
   [
     'a verb stands for only some updates',
     `- level: None\n  verbs: [approve]\n${REST}`,
-    'a separate rule with verbs: [update] that names the resources',
+    'a separate rule with verbs: [update] and resources: [{group: certificates.k8s.io, resources: [certificatesigningrequests/approval]}]',
   ],
 ])('--fix skips a fix that would drop security-relevant events when %s', async (_, rules, hint) => {
   const text = `${HEAD}omitStages: [RequestReceived]\nrules:\n${rules}`;
