@@ -1,7 +1,7 @@
 import { formatGapIds, selectUnaccepted } from '../../analysis/lint/enforcement/acceptance.ts';
 import { findContradiction } from '../../analysis/lint/enforcement/contradiction.ts';
-import { explainGaps } from '../../analysis/lint/enforcement/describe.ts';
-import { findGaps } from '../../analysis/lint/enforcement/search.ts';
+import { explainGaps, formatAcceptedRules } from '../../analysis/lint/enforcement/describe.ts';
+import { findGaps, type Gap } from '../../analysis/lint/enforcement/search.ts';
 import { ANNOTATION_ACCEPTED_GAPS } from '../../api/names.ts';
 import type { KubeClient } from '../../framework/kube/client.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
@@ -71,14 +71,14 @@ function analyzeContent(policy: AuditPolicy): (stored: StoredPolicy) => string[]
   return ({ acceptedGaps, source }) => {
     const open = selectUnaccepted(gaps, acceptedGaps).filter(({ kind }) => kind !== 'dropped');
     if (open.length === 0) return isUndecided ? [UNDECIDED] : [];
-    return [`${explainGaps(open)} ${explainAcceptance(formatGapIds(open), source)}`];
+    return [`${explainGaps(open)} ${explainAcceptance(open, source)}`];
   };
 }
 
-function explainAcceptance(ids: string, source: StoredPolicy['source']): string {
+function explainAcceptance(gaps: readonly Gap[], source: StoredPolicy['source']): string {
   if (source?.state === 'forbidden')
     return `The source ${source.key} may accept this, but you have no permission to read it. Ask an administrator`;
   if (source?.state === 'missing')
     return `Only the source ${source.key} can accept this, and it does not exist`;
-  return `If this is deliberate, add "${ids}" to the annotation ${ANNOTATION_ACCEPTED_GAPS}${source ? ` of the source ${source.key}` : ''}`;
+  return `If this is deliberate, add "${formatGapIds(gaps)}" to the annotation ${ANNOTATION_ACCEPTED_GAPS}${source ? ` of the source ${source.key}` : ''}${formatAcceptedRules(gaps)}`;
 }
