@@ -6,9 +6,10 @@ import type { ManifestName } from '../../src/cli/output/policy-manifest.ts';
 
 const PRESET = 'baseline';
 
-/** The policies of `examples/hosts` and `examples/gitops`, by their path in the repository. */
+/** The examples' copies of the preset, by their path in the repository. */
 export const examplePolicies: Readonly<Record<string, () => string>> = {
   'examples/gitops/policies/baseline.yaml': () => renderExamplePolicy({ name: PRESET, namespace: 'fleet' }),
+  'examples/injection/policy.yaml': () => renderExamplePolicy({ name: PRESET, namespace: 'fleet' }),
   'examples/hosts/k0s/policy-1.yaml': () => renderExamplePolicy(undefined, dropK0sLeaseRenewals()),
   'examples/hosts/k3s/policy-1.yaml': () => renderExamplePolicy(),
   'examples/hosts/kubeadm/policy-1.yaml': () => renderExamplePolicy(),

@@ -1,4 +1,5 @@
-// Follows docs/injection.md with the real chart, operator and plugin. The steps build on each other, and Cluster API is simulated.
+// Follows the quick start and the guide for injection, with the real chart, operator and plugin. The steps build on each other, and Cluster API is simulated.
+// The long test `machines` runs the quick start's last step, which needs a kubelet.
 import { readFileSync } from 'node:fs';
 import { RELEASE } from '../../support/chart.ts';
 import { parseOutput } from '../../support/cli.ts';
@@ -16,10 +17,12 @@ import { buildCluster, INJECTION_SETTINGS, KubeadmFleet, OWN_CONFIG } from '../.
 import { runPrintedCommand } from '../../support/printed-command.ts';
 import { Reader, readSectionCommands } from '../../support/reader.ts';
 import type { Scenario } from '../../support/scenario.ts';
+import { readShownCommands, toOutputPattern } from '../../support/shown-commands.ts';
 import { createTenantApi } from '../../support/tenant.ts';
 import { run as runOffline } from '../../unit/cli/run.ts';
 
 const GUIDE = 'docs/injection.md';
+const QUICK_START = 'docs/quick-start/injection.md';
 const TENANT = ['--as', 'system:serviceaccount:fleet:tenant'];
 
 let server: InjectionServer;
@@ -27,14 +30,25 @@ let s: Scenario;
 let reader: Reader;
 let fleet: KubeadmFleet;
 
+/** Runs the quick start's command that contains `part`, and compares its output with the page. */
+async function paste(part: string, code = 0): Promise<void> {
+  const { command, output } = readShownCommands(QUICK_START).find((each) => each.command.includes(part))!;
+  expect(await reader.run(command)).toEqual({
+    code,
+    out: expect.stringMatching(toOutputPattern(output)) as unknown,
+  });
+}
+
 beforeAll(async () => {
   server = await startInjectionServer();
   fleet = await KubeadmFleet.start(server, 'fleet');
   s = fleet.scenario;
   (await createTenantApi(s.api, 'fleet')).close();
-  const [deployments = ''] = /^# deployments.yaml\n[^`]*/m.exec(readFileSync(GUIDE, 'utf8')) ?? [];
+  const [deployments = ''] = /^# deployments.yaml\n[^`]*/m.exec(readFileSync(QUICK_START, 'utf8')) ?? [];
   reader = await Reader.start(server.server.kubeconfig, {
     'deployments.yaml': fleet.folder.write('deployments.yaml', deployments),
+    'policy.yaml': fleet.folder.write('policy.yaml', ''),
+    'staging-before.yaml': fleet.folder.write('before.yaml', ''),
   });
   await fleet.createCluster('staging', 'staging');
   await fleet.createCluster('edge-1', 'vendor');
@@ -71,7 +85,7 @@ test('the commands that read files know the label', async () => {
 });
 
 test('the label changes no spec, and status then lists each cluster once', async () => {
-  await reader.follow(GUIDE, '2. Label the control planes');
+  await paste('kubectl label');
   expect((await s.api.get(fleet.path('staging'))).metadata).toMatchObject({
     generation: 1,
     labels: INJECTION_LABELS,
@@ -82,13 +96,9 @@ test('the label changes no spec, and status then lists each cluster once', async
 });
 
 test('the canary goes first, and no HelmRelease changes', async () => {
-  await reader.follow(GUIDE, '3. Create the policy');
-  const [diff = '', apply = '', watch = ''] = readSectionCommands(GUIDE, '4. Create the ClusterDeployments');
-  expect(await reader.run(diff)).toMatchObject({
-    code: 1,
-    out: expect.stringMatching(/staging.*edge-1/s) as unknown,
-  });
-  await reader.run(apply);
+  await paste('generate');
+  await paste('diff', 1);
+  await paste('kubectl apply');
   await s.waitFor('staging', 'Unknown', 'RollingOut');
   await s.waitFor('edge-1', 'False', 'ChangeQueued');
   expect(await fleet.readInjected('edge-1')).toBeUndefined();
@@ -97,11 +107,23 @@ test('the canary goes first, and no HelmRelease changes', async () => {
     { state: 'RollingOut' },
   ]);
 
-  const watching = reader.run(watch);
+  const watching = paste('--watch');
   for (const name of ['staging', 'edge-1']) await fleet.finishWhen(name, true);
-  expect(await watching).toMatchObject({ code: 0 });
+  await watching;
   await s.waitFor('edge-1', 'True', 'Succeeded');
   for (const name of ['staging', 'vendor']) expect(await s.hash(name)).toBeUndefined();
+});
+
+test("the example folder has the quick start's objects", async () => {
+  const { code, out } = await reader.run('kubectl apply -k examples/injection');
+  expect([code, out.match(/ unchanged$/gm)?.length]).toEqual([0, 3]);
+});
+
+test("the guide converts a control plane's policy", async () => {
+  await reader.follow(GUIDE, 'Clusters that already audit');
+  expect((await reader.run('kubectl audit-policy diff -f policy.yaml')).out).toContain(
+    '1 policy: 1 unchanged',
+  );
 });
 
 test.each([

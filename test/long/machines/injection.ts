@@ -5,6 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { findOnly, parseManifests } from '../../support/chart.ts';
 import { INJECTION_LABELS } from '../../support/injection-server.ts';
 import { asRecord, dig } from '../../support/json.ts';
+import { readSectionCommands } from '../../support/reader.ts';
+import { readShownOutput, toOutputPattern } from '../../support/shown-commands.ts';
 import { QUIET_MS } from '../cluster-api/until.ts';
 import { findEvent } from '../node/audit-log.ts';
 import type { Node } from '../node/node.ts';
@@ -14,6 +16,7 @@ import { buildDeployment, buildPlainCluster, formatDocuments } from './manifests
 import { MAX_ROLLOUT_SECONDS, type Site } from './site.ts';
 
 const CONTROL_PLANE = 'kubeadmcontrolplane/edge-1-control-plane -n fleet';
+const QUICK_START = 'docs/quick-start/injection.md';
 const DEFAULT_LOG = '/var/log/audit-policy-operator/audit.log';
 const OWN_LOG = '/var/log/apiserver/audit.log';
 const OWN_POLICY_PATH = '/etc/kubernetes/own-policy.yaml';
@@ -73,6 +76,7 @@ export async function testInjectionWithoutAuditing(site: Site): Promise<void> {
   ]);
   assert.equal(await isConfigMapRecorded(site, DEFAULT_LOG, 'injected'), true);
   await site.verify();
+  await finishQuickStart(site);
 
   await clearPolicy(site);
   assert.deepEqual(await readAuditFlags(site), []);
@@ -104,6 +108,14 @@ export async function testInjectionAtCreation(site: Site): Promise<void> {
     DEFAULT_LOG,
   );
   await site.verify();
+}
+
+/** Pastes the last step of the quick start. Its `staging` is this site's only cluster. */
+async function finishQuickStart(site: Site): Promise<void> {
+  const commands = readSectionCommands(QUICK_START, '4. Find your request');
+  const [verify = '', ...search] = commands.map((command) => command.replaceAll('staging', 'edge-1'));
+  assert.match(await site.run(verify), toOutputPattern(readShownOutput(QUICK_START, commands[0] ?? '')));
+  await site.expectRequest(search);
 }
 
 async function createCluster(site: Site, apiServer?: object, files?: object[]): Promise<void> {

@@ -120,8 +120,13 @@ export class Site<M extends Access = Management> {
   }
 
   /** Follows the last section of a quick start, which also writes audit.log. */
-  async findRequest(page: string): Promise<void> {
-    const output = await this.run(readSectionCommands(page, 'Find your request').join('\n'));
+  findRequest(page: string): Promise<void> {
+    return this.expectRequest(readSectionCommands(page, 'Find your request'));
+  }
+
+  /** Runs commands that create a Secret, and print its event. */
+  async expectRequest(commands: readonly string[]): Promise<void> {
+    const output = await this.run(commands.join('\n'));
     const event = /^.* 201 +create +secrets default\/audit-test-\d+$/m.exec(output);
     assert.ok(event, output);
     this.record(`  ${event[0]}`);

@@ -19,6 +19,7 @@ describe('the examples', () => {
       'argo-cd/fleet/policy.yaml',
       'gitops/policies/baseline.yaml',
       'gitops-kcm/fleet/policy.yaml',
+      'injection/policy.yaml',
       'many-namespaces/base/policy.yaml',
       'hosts/*/policy-*.yaml',
     ],
