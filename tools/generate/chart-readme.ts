@@ -44,7 +44,7 @@ export function renderChartReadme(): string {
   return page(
     'Helm chart audit-policy-operator',
     "the comments of this chart's values.yaml",
-    '[Install](../../docs/install.md) has the steps, from the image to the first policy. `kubectl audit-policy docs install` prints it. Give the operator a namespace of its own, because its webhook checks no policies there.',
+    '[Install](../../docs/install.md) has the steps. `kubectl audit-policy docs install` prints it. Give the operator a namespace of its own, because its webhook checks no policies there.',
     KCM_COMES_LATER,
     '## Values',
     'A value that is misspelt, or of the wrong type, fails the installation. The message names it.',

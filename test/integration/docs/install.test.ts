@@ -7,11 +7,12 @@ import { type ControlPlane, startControlPlane } from '../../control-plane/start.
 import { type Api, apiFromKubeconfig } from '../../support/api.ts';
 import { NAMESPACE, RELEASE } from '../../support/chart.ts';
 import { ChartNode } from '../../support/chart-node.ts';
+import { installControlPlaneCrds } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { deploymentManifest, METADATA_RULES, policyManifest, releaseManifest } from '../../support/fleet.ts';
 import { createFluxStandIn, type RunningStandIn } from '../../support/flux-stand-in.ts';
 import { createHelmRelease } from '../../support/helm-release.ts';
-import { installCrdFiles } from '../../support/install-crds.ts';
+import { installCrdFiles, installCrds } from '../../support/install-crds.ts';
 import { dig } from '../../support/json.ts';
 import {
   auditPolicies,
@@ -25,10 +26,12 @@ import {
 import { type BuiltProgram, buildProgram } from '../../support/operator-process.ts';
 import { readDocuments } from '../../support/read-documents.ts';
 import { readSectionCommands, Reader } from '../../support/reader.ts';
+import { readShellBlock } from '../../support/shown-commands.ts';
 
 /** Follows the installation guide as a reader would, on one management cluster with Flux and without KCM. */
 
 const PAGE = 'docs/install.md';
+const FLUX = 2;
 const CLUSTER = ['fleet', 'edge-1'] as const;
 
 let controlPlane: ControlPlane;
@@ -66,9 +69,65 @@ const readHash = async (): Promise<unknown> =>
 const readGeneration = async (): Promise<unknown> =>
   (await api.get(helmReleases(...CLUSTER))).metadata.generation;
 
+/** Runs the section's commands, but only the installation with this index. Returns the output of `check`. */
+async function install(index: number, user = reader): Promise<string> {
+  const [build = '', ...installations] = readSectionCommands(PAGE, 'Install the operator');
+  const check = installations.pop() ?? '';
+  for (const command of [build, installations[index] ?? 'false']) {
+    expect(await user.run(command)).toMatchObject({ code: 0 });
+    reader.commands.add(command);
+  }
+  return eventually(async () => {
+    const { out } = await user.run(check);
+    expect(out).toContain('No check has failed.');
+    return out;
+  });
+}
+
+/** Gives `work` a management cluster of its own, with a simulated kubelet. */
+async function withEmptyServer(work: (user: Reader, admin: Api) => Promise<void>): Promise<void> {
+  const empty = await startControlPlane();
+  const admin = await apiFromKubeconfig(empty.kubeconfig);
+  const [kubelet, user] = [new ChartNode(admin, program), await Reader.start(empty.kubeconfig)];
+  try {
+    await work(user, admin);
+  } finally {
+    await Promise.all([kubelet.stop(), user.stop()]);
+    admin.close();
+    await empty.stop();
+  }
+}
+
+async function installClusterApi(admin: Api): Promise<void> {
+  await installCrdFiles(admin, (await fetchUpstreamCrds()).slice(1));
+  await installControlPlaneCrds(admin);
+}
+
+test('the command for injection works without Flux', () =>
+  withEmptyServer(async (user, admin) => {
+    await installClusterApi(admin);
+    expect(await install(0, user)).toContain('injection: its admission policies are installed');
+  }));
+
+test('the command for a ClusterClass works without Flux, and adding injection keeps the other values', () =>
+  withEmptyServer(async (user, admin) => {
+    await installClusterApi(admin);
+    await install(1, user);
+    expect(await user.run(readShellBlock(PAGE, 'Install the operator'))).toMatchObject({ code: 0 });
+    expect((await user.run('kubectl audit-policy check')).out).toMatch(
+      /ClusterClasses: .*injection: .*registry\.example\.com/s,
+    );
+  }));
+
+test("the command for k0rdent works beside KCM's CRDs", () =>
+  withEmptyServer(async (user, admin) => {
+    await installCrds(admin, 'kcm');
+    expect(await install(3, user)).toContain('KCM');
+  }));
+
 test('the documented commands install the operator', async () => {
   await reader.follow(PAGE, 'The kubectl plugin');
-  expect(await reader.follow(PAGE, 'Install the operator')).toContain('No check has failed.');
+  expect(await install(FLUX)).toContain('No check has failed.');
 });
 
 test('adopting existing policies does not change anything until the ConfigMap is handed over', async () => {
@@ -100,7 +159,11 @@ test('adopting existing policies does not change anything until the ConfigMap is
 });
 
 test('the documented commands deliver a first policy', async () => {
-  expect(await reader.follow(PAGE, 'Your first policy')).toMatch(/^edge-1 .* ✔ Done$/m);
+  const script = readShellBlock('docs/quick-start/cluster-api.md', 'Serve a running cluster');
+  expect(await reader.run(`cd ~; ${script}`)).toEqual({
+    code: 0,
+    out: expect.stringMatching(/edge-1 .* ✔ Done$/m) as unknown,
+  });
   expect(await readHash()).not.toBe('da099788');
 });
 
@@ -115,7 +178,7 @@ test('the documented installation denies the first policy without one of its lin
 test('check warns until the last step, which denies the removal of a reference', async () => {
   const check = async () => (await reader.run('kubectl audit-policy check')).out;
   expect(await check()).toContain('requirePolicy=true');
-  await reader.follow(PAGE, 'Require a policy');
+  await reader.follow(PAGE, 'After the first policy');
   expect(await check()).toContain('requirePolicy: on');
   const clear = `kubectl patch clusterdeployment -n fleet edge-1 --dry-run=server --type merge -p 'spec: {auditPolicy: null}'`;
   await eventually(async () => expect((await reader.run(clear)).out).toContain('needs an audit policy'));
@@ -147,7 +210,7 @@ test('installing and uninstalling with kustomize keeps the policies', async () =
 });
 
 test('if KCM is installed later, it takes over the CRDs, operator upgrades leave them alone, and policies stay editable', async () => {
-  await reader.follow(PAGE, 'Install the operator');
+  await install(FLUX);
   const spec = { auditPolicy: 'p' };
   await api.create(clusterDeployments('fleet'), { ...deploymentManifest('forgotten'), spec });
   await reader.follow('charts/audit-policy-operator/README.md', 'If KCM comes later');
@@ -176,18 +239,11 @@ test('if KCM is installed later, it takes over the CRDs, operator upgrades leave
 test('the workflow step "Try it on kind" delivers a policy on an empty API server', async () => {
   const [step = 'false'] =
     /tools\/run-guide\.sh .*/.exec(readFileSync('.github/workflows/ci.yml', 'utf8')) ?? [];
-  const empty = await startControlPlane();
-  const emptyApi = await apiFromKubeconfig(empty.kubeconfig);
-  const [kindNode, kindReader] = [new ChartNode(emptyApi, program), await Reader.start(empty.kubeconfig)];
-  try {
+  await withEmptyServer(async (kindReader) => {
     const { code, out } = await kindReader.run(step);
     expect(out).toMatch(/kind: Policy.*\+ kind delete cluster/s);
     expect(code).toBe(0);
-  } finally {
-    await Promise.all([kindNode.stop(), kindReader.stop()]);
-    emptyApi.close();
-    await empty.stop();
-  }
+  });
 });
 
 test('every command in docs/install.md is run by these tests', () => {
