@@ -68,10 +68,10 @@ export async function startChartBench(kubeconfig: string): Promise<ChartBench> {
   };
 }
 
-/** Returns the example for the value `audit` from docs/control-planes.md. */
+/** Returns the example for the value `audit` from docs/reference/cluster-charts.md. */
 export function readDocumentedSettings(): { webhook: { secretName: string; secretKey: string } } {
-  const page = readFileSync(join(REPO_ROOT, 'docs/control-planes.md'), 'utf8');
+  const page = readFileSync(join(REPO_ROOT, 'docs/reference/cluster-charts.md'), 'utf8');
   const [, example] = /```yaml\naudit:\n(.*?)```/s.exec(page) ?? [];
-  if (example === undefined) throw new Error('docs/control-planes.md has no example for audit');
+  if (example === undefined) throw new Error('docs/reference/cluster-charts.md has no example for audit');
   return parse(example) as ReturnType<typeof readDocumentedSettings>;
 }

@@ -16,7 +16,7 @@ let bench: ChartBench;
 
 beforeAll(async () => {
   bench = await startChartBench(sharedKubeconfig());
-  const page = readFileSync('docs/control-planes.md', 'utf8');
+  const page = readFileSync('docs/reference/cluster-charts.md', 'utf8');
   const [, template = ''] = /```yaml\n(apiVersion: controlplane.*?)```/s.exec(page) ?? [];
   cpSync(`${OURS}/templates/_audit.tpl`, `${chart}/templates/_audit.tpl`);
   writeFileSync(`${chart}/templates/control-plane.yaml`, template);
@@ -36,7 +36,7 @@ async function applyControlPlane(folder: string, values: object): Promise<unknow
   return dig(objects[0], 'spec', 'kubeadmConfigSpec');
 }
 
-test('the template in docs/control-planes.md adds nothing without a policy', async () => {
+test('the template in docs/reference/cluster-charts.md adds nothing without a policy', async () => {
   expect(await applyControlPlane(chart, {})).toEqual({ clusterConfiguration: { apiServer: API_SERVER } });
 });
 

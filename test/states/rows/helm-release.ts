@@ -282,7 +282,7 @@ export const helmReleaseRows = defineRows({ group }, [
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
     condition: { status: 'False', reason: 'ValuesRefused' },
     message:
-      'Chart "strict@1.0.0": its values schema rejects audit.policyRef, so every upgrade of this cluster would fail. It says: at \'/audit\': additional properties \'policyRef\' not allowed. Allow the key in values.schema.json of the chart: see "kubectl audit-policy docs control-planes".',
+      'Chart "strict@1.0.0": its values schema rejects audit.policyRef, so every upgrade of this cluster would fail. It says: at \'/audit\': additional properties \'policyRef\' not allowed. Allow the key in values.schema.json of the chart: see "kubectl audit-policy docs cluster-charts".',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'at the roll deadline',
     deployed: 'nothing',

@@ -16,7 +16,7 @@ export type ControlPlaneKind =
   | 'OtherControlPlane';
 
 /**
- * Returns the parts of a spec that a chart creates from `audit.policyRef` (docs/control-planes.md). Without a hash,
+ * Returns the parts of a spec that a chart creates from `audit.policyRef` (docs/reference/cluster-charts.md). Without a hash,
  * there are none.
  */
 export function buildAuditSpec(
