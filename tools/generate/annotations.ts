@@ -84,7 +84,7 @@ const FOR_USERS: readonly Row[] = [
     ANNOTATION_ETCD_MEMBER_REMOVED,
     'ClusterDeployment',
     'the name of a Machine',
-    'Confirms that you have [removed the etcd member](../rollouts.md#remove-the-etcd-member-of-a-broken-node) of this Machine, so that a revert can reach a control plane with one node, or an RKE2 control plane of any size.',
+    'Confirms that you have [removed the etcd member](../runbooks/recovery.md#remove-the-etcd-member-of-a-broken-node) of this Machine, so that a revert can reach a control plane with one node, or an RKE2 control plane of any size.',
   ],
   [
     ANNOTATION_SOAK,

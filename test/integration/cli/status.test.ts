@@ -168,9 +168,10 @@ test.each([
   expect(withoutAges(stripVTControlCharacters(out))).toBe(withoutAges((await status()).out));
 });
 
-test('docs/rollouts.md shows the beginning of the status output', () => {
+test('docs/runbooks/recovery.md shows the beginning of the status output', () => {
   const shown =
-    readShownCommands('docs/rollouts.md').find(({ output }) => output.includes('Halted'))?.output ?? '';
+    readShownCommands('docs/runbooks/recovery.md').find(({ output }) => output.includes('Halted'))?.output ??
+    '';
   expect(shown).toContain('\nWave 0: ');
   expect(WHOLE).toMatch(toOutputPattern(withoutAges(shown)));
 });

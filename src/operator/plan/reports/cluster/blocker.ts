@@ -205,7 +205,7 @@ function podHealsItself({ controlPlane, elapsed, settings }: Assessment): boolea
 }
 
 export const REMOVE_ETCD_MEMBER =
-  'First remove its etcd member, or etcd can lose its quorum: follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs rollouts".';
+  'First remove its etcd member, or etcd can lose its quorum: follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs runbooks/recovery".';
 
 /**
  * A node joins etcd before its API server starts. If its Machine never gets a Node, providers delete the Machine but leave the etcd member

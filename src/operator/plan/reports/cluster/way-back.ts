@@ -85,5 +85,5 @@ function suggestReference({ assignable = [], deployment }: Assessment, hash: str
 /** The etcd guard cannot delay a change that a user makes in `spec.auditPolicy`. */
 function warnAboutEtcd({ controlPlane: { isHosted, size = 1 } }: Assessment): string | undefined {
   if (isHosted || size !== 1) return undefined;
-  return 'Before you go back, follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs rollouts", or etcd can lose its quorum.';
+  return 'Before you go back, follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs runbooks/recovery", or etcd can lose its quorum.';
 }

@@ -53,7 +53,7 @@ export function followAdvice(model: RolloutModel, cluster: SimulatedCluster): vo
     !cluster.isBrokenBy(model.getFault(plane.target.hash ?? '')) &&
     (!cluster.isObservable || deadNode.revision.hash === plane.target.hash || isOnlyNode)
   ) {
-    // docs/rollouts.md puts this step before the deletion.
+    // docs/runbooks/recovery.md puts this step before the deletion.
     cluster.removeEtcdMember(deadNode.name);
     cluster.deleteNode(deadNode.name);
   }

@@ -216,7 +216,7 @@ describe('the advice for a Machine that has not started', () => {
     'the message suggests removing the etcd member first for a %s with %i replicas',
     (kind, replicas) =>
       expect(planAdvice(kind, replicas)).toContain(
-        'waiting for it. First remove its etcd member, or etcd can lose its quorum: follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs rollouts". ' +
+        'waiting for it. First remove its etcd member, or etcd can lose its quorum: follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs runbooks/recovery". ' +
           `Then delete it with "kubectl delete machine -n ns c-m${replicas}".`,
       ),
   );
