@@ -102,7 +102,7 @@ const FOR_USERS: readonly Row[] = [
     ANNOTATION_KUBERNETES_VERSION,
     'ClusterDeployment',
     '`v1.34`',
-    'The oldest kube-apiserver version that may read the policy. Set it before an upgrade of the cluster, and remove it afterwards. If `status.k8sVersion` is lower, that counts.',
+    'The oldest kube-apiserver version that may read the policy. Set it only while the cluster is being upgraded. A lower `status.k8sVersion` takes precedence.',
   ],
   [
     ANNOTATION_DEFAULT,
@@ -120,7 +120,7 @@ const FOR_USERS: readonly Row[] = [
     LABEL_DELIVERY,
     'KubeadmControlPlane, Cluster API Cluster',
     '`injection`, `annotation`',
-    'A label. With `injection` on a control plane, the policy is [injected](../injection.md), which the operator records in an annotation of the same name on the ConfigMap. With `annotation` on a Cluster, it is delivered [through the ClusterClass](../cluster-class.md).',
+    'A label that selects the delivery path: [`injection`](../injection.md) on a control plane, or [`annotation`](../cluster-class.md) on a Cluster. The operator copies `injection` into an annotation of the ConfigMap.',
   ],
   [
     ANNOTATION_REQUIRED,
@@ -222,7 +222,7 @@ export function renderAnnotationsPage(): string {
     '## Annotations for you',
     renderRows(FOR_USERS),
     '## Settings that have no effect',
-    'A setting works only on the kind in the table above. For example, a window on a policy delays no cluster. The admission webhook, `check` and `status` warn about a setting on the wrong kind, an annotation that is written as a label, a misspelled key and an invalid value. `validate` fails for them.',
+    'A setting works only on the kind in the table above. For example, a window on a policy delays no cluster. The admission webhook, `check` and `status` warn about a setting on the wrong kind, an annotation that is written as a label, a misspelled key and an invalid value. `validate` fails for them, and is the only one that checks control planes.',
     "Kustomize's `commonAnnotations` puts a setting on every object, which is harmless. So if a misplaced setting is also where it works, `validate` only warns, and `check` and `status` say nothing. For a window on a policy, that means that all of its clusters have a window, and at least one has the same window. Pass the policies and the clusters to `validate` together, so that it sees both. Only [built output](../policies.md#kustomize-overlays) shows which objects `commonAnnotations` or a JSON patch file reaches.",
     '`check` and `status` look at the objects that you may list. They also warn about a delay that KCM ignores because the cluster has not [opted in](kcm.md#opt-in). `status --watch` warns once, when it starts.',
     '## Written by the operator',
