@@ -1,17 +1,28 @@
 import { KUBEADM_CONTROL_PLANES } from '../../../api/kinds.ts';
 import { configMapName } from '../../../api/names.ts';
 import type { CapiCluster } from '../../plan/objects/capi-cluster.ts';
-import { holdsInjectedPolicy } from '../../plan/objects/config-map.ts';
-import { toInjectionTarget } from '../../plan/objects/injection-target.ts';
+import { holdsInjectedPolicy, type PolicyConfigMap } from '../../plan/objects/config-map.ts';
+import { toInjectionTarget, type LabelledControlPlane } from '../../plan/objects/injection-target.ts';
 import type { DeliveryTarget } from '../../plan/objects/target.ts';
 import type { TargetProblem } from '../../plan/types.ts';
-import type { ClusterStore } from '../cluster-store.ts';
+
+type Lookup<T> = Pick<ReadonlyMap<string, T>, 'get'>;
+
+/** The parts of `ClusterStore` on which a target depends. */
+interface TargetCache {
+  clusters: Lookup<CapiCluster>;
+  configMaps: Lookup<PolicyConfigMap>;
+  helmReleases: Lookup<DeliveryTarget>;
+  labelledControlPlanes: Lookup<LabelledControlPlane>;
+  targets: Lookup<DeliveryTarget>;
+  kcmPresent: boolean;
+}
 
 /**
  * Decides which target the ClusterDeployment with this key has, for the operator and for every command. If two targets conflict, the
  * planner writes to neither, and the choice only decides whose revision it reports.
  */
-export function findTarget(cache: ClusterStore, key: string): DeliveryTarget | undefined {
+export function findTarget(cache: TargetCache, key: string): DeliveryTarget | undefined {
   const release = cache.helmReleases.get(key);
   if (release?.flux.managedByKcm) return release;
   const cluster = cache.clusters.get(key);
@@ -25,7 +36,7 @@ export function findTarget(cache: ClusterStore, key: string): DeliveryTarget | u
 }
 
 function findInjectionTarget(
-  cache: ClusterStore,
+  cache: TargetCache,
   cluster: CapiCluster | undefined,
 ): DeliveryTarget | undefined {
   if (cluster?.controlPlane?.kind !== KUBEADM_CONTROL_PLANES.kind) return undefined;
@@ -35,7 +46,7 @@ function findInjectionTarget(
 
 /** Finds what competes with the chosen target, or the Cluster that should have a target. */
 export function findTargetProblem(
-  cache: ClusterStore,
+  cache: TargetCache,
   key: string,
   cluster: CapiCluster | undefined,
 ): TargetProblem | undefined {
