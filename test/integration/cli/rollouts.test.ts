@@ -288,7 +288,7 @@ test('status fits a halted fleet of three clusters in 20 lines, with its cause a
     return status.out;
   });
   expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(20);
-  expect(out).toMatch(/^Policy: .*\nStatus: +✗ Halted [^]*\nWhy: [^]*\nNext: +Revert the edit/);
+  expect(out).toMatch(/^Policy: .*\nStatus: +✗ Halted [^]*\nWhy: [^]*\nNext: +Save .*\n +Revert the edit/);
   expect(out).not.toContain('change-now');
   await runPrintedCommand(out, 'kubectl');
   await eventually(async () => expect(await canary.hash()).toBe(good));

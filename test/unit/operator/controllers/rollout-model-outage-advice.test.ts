@@ -52,7 +52,9 @@ describe.each([
     }));
 
   test('status does not take one unreachable cluster for an outage', () =>
-    playOutage(['c3'], 0, async (s) => expect(await printStatus(s.model)).toMatch(/^Next: +Revert/m)));
+    playOutage(['c3'], 0, async (s) =>
+      expect(await printStatus(s.model)).toMatch(/^Next: +Save .*\n +Revert/m),
+    ));
 
   test.each([
     ['is deleted', (s: Scenario, each: string) => s.model.remove(s.cluster(each))],
