@@ -4,11 +4,15 @@ import { tmpdir } from 'node:os';
 import { parse } from 'yaml';
 import { renderCollectorConfig } from '../../src/logs/collectors/collector-text.ts';
 import { buildOtel } from '../collectors/ask.ts';
+import { readExample, readKofReceiver, renderInjectedLogPath } from '../collectors/examples.ts';
 import { EVERY_CONDITION } from '../collectors/policy.ts';
+import { assertShipsLogs, type Configure, configureOtel } from '../collectors/shipping.ts';
+import { dig } from '../support/json.ts';
+import { AUDIT_LOG } from './node/audit-log.ts';
 
 /**
  * Has a real OpenTelemetry Collector validate the examples together with a filter: `node test/long/collector-examples.ts`. The test
- * collector has no AWS or Azure receivers, so `file_log` stands in for them.
+ * collector has no AWS or Azure receivers, so `file_log` stands in for them. Then the file receivers must ship both log folders.
  */
 interface Configuration {
   extensions: { file_storage: { directory: string } };
@@ -33,3 +37,21 @@ for (const path of globSync('examples/collectors/otel-*.yaml').sort()) {
   console.log(`${path}: ${status === 0 ? 'valid' : 'INVALID'}${isReplaced ? ', without its receiver' : ''}`);
   if (status !== 0) process.exitCode = 1;
 }
+
+const injectedLog = await renderInjectedLogPath();
+
+async function checkShipping(
+  name: string,
+  configure: Configure,
+  logs = [injectedLog, AUDIT_LOG],
+): Promise<void> {
+  await assertShipsLogs(program, configure, logs);
+  await assertShipsLogs(program, configure, logs.toReversed());
+  console.log(`${name}: ships ${logs.join(' and ')}`);
+}
+
+for (const [name, ...keys] of [['otel-file'], ['otel-daemonset-values', 'alternateConfig']] as const) {
+  const configure = configureOtel((root) => dig(readExample(name, root), ...keys, 'receivers', 'file_log'));
+  await checkShipping(name, configure);
+}
+await checkShipping("kof's receiver", configureOtel(readKofReceiver), [`/hostfs${injectedLog}`, AUDIT_LOG]);
