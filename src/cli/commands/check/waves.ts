@@ -1,9 +1,8 @@
-import type { KubeClient } from '../../../framework/kube/client.ts';
-import { isKubeError } from '../../../framework/kube/errors.ts';
+import { CLUSTER_AUDIT_POLICIES } from '../../../api/kinds.ts';
 import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
 import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
 import type { PlanSettings } from '../../../operator/plan/types.ts';
-import { listStoredPolicies } from '../../fleet/stored-policies.ts';
+import type { Fleet } from '../../fleet/read-fleet.ts';
 import { WAIT_ADVICE, warnAboutMissingPolicies } from '../../fleet/wave-warnings.ts';
 import { warn, type Finding } from './finding.ts';
 
@@ -12,20 +11,21 @@ import { warn, type Finding } from './finding.ts';
  * @param deployments the clusters whose rollouts the operator orders
  * @param settings empty if the operator's Deployment was not found
  */
-export async function checkWaves(
-  client: KubeClient,
-  namespaces: readonly string[],
+export function checkWaves(
+  fleets: readonly Fleet[],
   deployments: readonly ClusterDeployment[],
   { rolloutScope = DEFAULT_SETTINGS.rolloutScope, waitForFirstWave }: Partial<PlanSettings> = {},
-): Promise<Finding[]> {
+): Finding[] {
   const referencing = deployments.filter(({ auditPolicy }) => auditPolicy !== undefined);
   if (!hasSeveralWaves(referencing)) return [];
-  const hashes = await readHashes(client, namespaces);
+  const isHidden = fleets.some(({ unreadable }) => unreadable.includes(CLUSTER_AUDIT_POLICIES.plural));
+  const policies = fleets.flatMap(({ cache }) => cache.policies.list());
+  const hashes = new Map(policies.map(({ content, key }) => [key, content.accepted?.hash]));
   const getKey = ({ auditPolicy = '', namespace }: ClusterDeployment) => `${namespace}/${auditPolicy}`;
-  const missing = referencing.filter((each) => hashes?.has(getKey(each)) === false);
+  const missing = referencing.filter((each) => !isHidden && !hashes.has(getKey(each)));
   // Policies with identical rules share their waves, whatever their names.
   const rollouts = Map.groupBy(referencing, (each) =>
-    [rolloutScope === 'fleet' ? '' : each.namespace, hashes?.get(getKey(each)) ?? each.auditPolicy].join(),
+    [rolloutScope === 'fleet' ? '' : each.namespace, hashes.get(getKey(each)) ?? each.auditPolicy].join(),
   );
   const warnings = warnAboutMissingPolicies(missing, referencing, { rolloutScope });
   if (waitForFirstWave === false && [...rollouts.values()].some(hasSeveralWaves))
@@ -37,15 +37,4 @@ export async function checkWaves(
 
 function hasSeveralWaves(deployments: readonly ClusterDeployment[]): boolean {
   return new Set(deployments.map(({ wave }) => wave)).size > 1;
-}
-
-/** Returns the revision of each policy by key, or undefined if the policies cannot be listed. The check for gaps reports that error. */
-async function readHashes(client: KubeClient, namespaces: readonly string[]) {
-  try {
-    const policies = await listStoredPolicies(client, namespaces, { kcmNamespace: '', kcmPresent: false });
-    return new Map(policies.map(({ content, key }) => [key, content.accepted?.hash]));
-  } catch (error) {
-    if (!isKubeError(error)) throw error;
-    return undefined;
-  }
 }
