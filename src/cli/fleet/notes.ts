@@ -34,6 +34,8 @@ const SHARED_CAUSE_STATES: ReadonlySet<string> = new Set([
 ]);
 
 const MAX_NOTES_PER_STATE = { folded: 1, listed: 10, all: Infinity } as const;
+/** The steps are long, and must not push a rollout off the screen. */
+const MAX_ENROLMENT_NOTES = { ...MAX_NOTES_PER_STATE, listed: 2 };
 
 /** Returns one message for each cause, with failures first. Each message starts with its clusters and their reason. */
 export function listNotes(
@@ -43,9 +45,12 @@ export function listNotes(
   const sorted = clusters
     .filter(({ message }) => message !== '')
     .toSorted((a, b) => Number(b.state === FAILED_STATE) - Number(a.state === FAILED_STATE));
-  const shown = [...Map.groupBy(sorted, ({ state }) => state).values()]
-    .flatMap((inState) =>
-      [...Map.groupBy(inState, identifyCause).values()].slice(0, MAX_NOTES_PER_STATE[size]),
+  const shown = [...Map.groupBy(sorted, ({ state }) => state)]
+    .flatMap(([state, inState]) =>
+      [...Map.groupBy(inState, identifyCause).values()].slice(
+        0,
+        (state === 'NoClusterDeployment' ? MAX_ENROLMENT_NOTES : MAX_NOTES_PER_STATE)[size],
+      ),
     )
     .slice(0, size === 'folded' ? MAX_NAMES : undefined);
   const notes = shown.flatMap((group) => quoteFirstMessage(group, isAcrossNamespaces));

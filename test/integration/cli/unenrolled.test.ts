@@ -84,6 +84,18 @@ test('a namespace that has only a forgotten Cluster is no success', async () => 
   });
 });
 
+test('a fleet that has enrolled nothing gets the steps for a few Clusters, and for all with -o wide', async () => {
+  for (const name of 'abcdefgh') await s.api.create(capiClusters(s.namespace), buildCluster(name));
+  const countSteps = async (...args: string[]) =>
+    (await fleet.run(...args)).out.split('kubectl label').length - 1;
+  expect([
+    await countSteps('status'),
+    await countSteps('check'),
+    await countSteps('status', '-o', 'wide'),
+  ]).toEqual([2, 3, 8]);
+  expect((await fleet.run('check')).out).toContain('5 more Clusters without a ClusterDeployment');
+});
+
 test('a managed, a deleted and an opted-out Cluster are left out', async () => {
   const path = (name?: string) => capiClusters(s.namespace, name);
   for (const name of ['deleted', 'eks', 'opted-out']) await s.api.create(path(), buildCluster(name));

@@ -5,9 +5,10 @@ import type { DeliveryTarget } from '../../../operator/plan/objects/target.ts';
 import { assessCluster } from '../../../operator/plan/progress/assess.ts';
 import { describeKcmConflict } from '../../../operator/plan/reports/cluster/problems.ts';
 import type { PlanSettings } from '../../../operator/plan/types.ts';
-import { count } from '../../../text/format.ts';
+import { count, formatList } from '../../../text/format.ts';
 import { describeUnenrolled } from '../../fleet/enrolment.ts';
 import { recommendDependency, warnAboutDependencies } from '../../fleet/flux-dependency.ts';
+import { MAX_NAMES } from '../../fleet/names.ts';
 import type { Fleet } from '../../fleet/read-fleet.ts';
 import { determineMode, type Mode } from '../../fleet/state/cluster-state.ts';
 import type { CrdChecks } from './definitions.ts';
@@ -58,7 +59,7 @@ export function checkClusters(
     evaluateModes(deployments.length, missing.length, modes, acceptsOldKcm),
     ...missing,
     ...blocked,
-    ...fleets.flatMap((fleet) => checkEnrolment(fleet, settings)),
+    ...checkEnrolment(fleets, settings),
     ...[...warnAboutDependencies(releases), ...recommendDependency(written, hasReadyExpr)].map((warning) =>
       warn('flux-dependency', warning),
     ),
@@ -66,10 +67,18 @@ export function checkClusters(
   return { findings, modes, deployments };
 }
 
-function checkEnrolment({ cache }: Fleet, settings: PlanSettings): Finding[] {
-  return listUnenrolled(cache)
-    .filter(({ isExempt }) => !isExempt)
-    .map((each) => warn('enrolment', describeUnenrolled(each, cache, settings)));
+/** Gives the steps for only a few Clusters, because a new installation has enrolled none. */
+function checkEnrolment(fleets: readonly Fleet[], settings: PlanSettings): Finding[] {
+  const found = fleets.flatMap(({ cache }) =>
+    listUnenrolled(cache).flatMap((each) => (each.isExempt ? [] : { ...each, cache })),
+  );
+  const warnings = found.slice(0, MAX_NAMES).map((each) => describeUnenrolled(each, each.cache, settings));
+  const others = found.slice(MAX_NAMES).map(({ cluster }) => cluster.key);
+  if (others.length > 0)
+    warnings.push(
+      `${count(others.length, 'more Cluster')} without a ClusterDeployment: ${formatList(others)}. For the steps, run "kubectl audit-policy status -A -o wide"`,
+    );
+  return warnings.map((warning) => warn('enrolment', warning));
 }
 
 function evaluateModes(
