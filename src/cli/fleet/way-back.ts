@@ -53,7 +53,7 @@ function suggestTakingBack(
   layout: Layout,
 ): Paragraph[] {
   const names = listNames(failed, layout.isAcrossNamespaces);
-  const subject = `This is the first policy of ${names}.`;
+  const subject = `No earlier policy is recorded for ${names}.`;
   // Beside KCM, the cluster's own message has the command.
   if (failed.some(({ mode }) => mode !== 'writer'))
     return [

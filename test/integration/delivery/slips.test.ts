@@ -105,7 +105,7 @@ const useListedName = (from: string): Step => ({
 });
 const LABEL_CONTROL_PLANE = {
   reason: 'HelmReleaseNotFound',
-  cause: `control plane is missing the label ${LABEL}=injection`,
+  cause: `control plane needs the label ${LABEL}=injection`,
   follow: run('label kubeadmcontrolplane'),
 };
 const LEAVE_CLASS = {

@@ -54,7 +54,7 @@ export function suggestInjection(cluster: CapiCluster, { injection }: Settings):
     return `Set the chart value injection.enabled, which needs Kubernetes 1.36, and then label its control plane. ${guide}`;
   const name = controlPlane && isObjectName(controlPlane.name) ? controlPlane.name : 'NAME';
   return joinSentences(
-    `Its control plane is missing the label ${INJECTION_SELECTOR}.`,
+    `Its control plane needs the label ${INJECTION_SELECTOR}.`,
     appliedBy.startsWith('Argo CD') ? `First turn on ServerSideDiff for ${appliedBy}.` : undefined,
     `To inject the policy, which replaces the control-plane nodes, run ${formatLabelCommand('kubeadmcontrolplane', { ...cluster, name }, 'injection')}.`,
     guide,
