@@ -11,6 +11,8 @@ import {
   roleBindings,
 } from '../../support/kinds.ts';
 import { createNamespace, createServiceAccount, createToken } from '../../support/namespace.ts';
+import { runPrintedCommand } from '../../support/printed-command.ts';
+import { readShellBlock } from '../../support/shown-commands.ts';
 import { run } from '../../unit/cli/run.ts';
 
 /** Tests the roles that ship for users, with one ServiceAccount for each role. */
@@ -200,4 +202,21 @@ describe('without KCM', () => {
     await expectForbidden(user.create(clusterDeployments(namespace), deploymentManifest('other')));
     await expectForbidden(user.delete(path));
   });
+});
+
+test("the guide's Role lets a team edit only its own policy", async () => {
+  const command = readShellBlock('docs/operations.md', 'Permissions').replace('fleet', namespace);
+  await runPrintedCommand(` ${command}`, 'create role');
+  await api.create(auditPolicies(namespace), policyManifest('shop', [{ level: 'Metadata' }]));
+  await api.create(roleBindings(namespace), {
+    metadata: { name: 'shop' },
+    roleRef: { apiGroup: RBAC, kind: 'Role', name: 'edit-shop-policy' },
+    subjects: [{ kind: 'ServiceAccount', name: 'viewer', namespace }],
+  });
+  const edit = (name: string) =>
+    as('viewer').mergePatch(auditPolicies(namespace, name), {
+      spec: { policy: { rules: [{ level: 'Request' }] } },
+    });
+  await eventually(() => edit('shop'));
+  await expect(edit('p')).rejects.toThrow('forbidden');
 });
