@@ -1,7 +1,7 @@
 // Gives the same kubeconfig to the real kubectl and to the bundled plugin, and checks what a server receives from each.
 import { chmodSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TLSSocket } from 'node:tls';
+import { TLSSocket } from 'node:tls';
 import { createAuthority, type Issued } from '../../support/certificates.ts';
 import { eventually } from '../../support/eventually.ts';
 import { sendStatus, startServer } from '../../support/http-server.ts';
@@ -38,7 +38,9 @@ const ID_TOKEN = ['{}', '{"exp":4000000000}', 'x']
 const logins = new Set<string>();
 const server = await startServer(
   ({ headers, socket, url }, response) => {
-    const name = headers.authorization ?? (socket as TLSSocket).getPeerX509Certificate()?.subject;
+    const name =
+      headers.authorization ??
+      (socket instanceof TLSSocket ? socket.getPeerX509Certificate()?.subject : undefined);
     logins.add(`${name}${url.replace(/\/(?:api|version).*/, '')}`);
     sendStatus(response, 404, 'NotFound', { connection: 'close' });
   },

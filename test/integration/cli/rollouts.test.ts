@@ -8,7 +8,13 @@ import { eventually } from '../../support/eventually.ts';
 import { fleet, type Fleet } from '../../support/fleet.ts';
 import { createFluxStandIn } from '../../support/flux-stand-in.ts';
 import { dig } from '../../support/json.ts';
-import { clusterDeployments, configMaps, controllerRevisions, helmReleases } from '../../support/kinds.ts';
+import {
+  capiClusters,
+  clusterDeployments,
+  configMaps,
+  controllerRevisions,
+  helmReleases,
+} from '../../support/kinds.ts';
 import { createNamespace } from '../../support/namespace.ts';
 import { runPrintedCommand } from '../../support/printed-command.ts';
 import { startOperator, type RunningOperator } from '../../support/operator.ts';
@@ -169,6 +175,7 @@ describe('a halted rollout that is not blocking any cluster', () => {
   async function remove({ name, namespace }: Cluster): Promise<void> {
     await api.delete(clusterDeployments(namespace, name));
     await api.delete(helmReleases(namespace, name));
+    await api.delete(capiClusters(namespace, name));
   }
 
   /** Runs the command in the output of `status` with the real kubectl. */

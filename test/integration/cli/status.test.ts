@@ -127,8 +127,10 @@ test('status for the whole fleet shows the rollout progress and every cluster, a
     'Revert ',
     'gets the fix first',
   ];
+  // A command loses its quotes, and gets a line of its own.
+  const toWords = (text: string) => text.replaceAll(/[\s".:]+/g, ' ');
   for (const text of [...ofBroken, ...clusters.map(({ message }) => message)])
-    expect(out.replaceAll(/\s+/g, ' ').split(text)).toHaveLength(2);
+    expect(toWords(out).split(toWords(text))).toHaveLength(2);
   expect(out.split('\n').filter((line) => line.length > 100)).toEqual([]);
 });
 

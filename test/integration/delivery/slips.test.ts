@@ -67,8 +67,12 @@ const deploy = (name: string) =>
     deploymentManifest(name, REFERENCE),
     { fieldManager: 'user' },
   );
-const readContent = async () =>
-  (await server.admin.get(clusterPath())).metadata.annotations?.['auditpolicy.dev/content'];
+
+async function expectContent(): Promise<void> {
+  expect(
+    (await server.admin.get(clusterPath())).metadata.annotations?.['auditpolicy.dev/content'],
+  ).toBeDefined();
+}
 
 async function createWithClass(): Promise<void> {
   await fleet.createCluster('a');
@@ -255,7 +259,7 @@ const SLIPS: Record<string, Slip> = {
       await createWithClass();
       await label(clusterPath(), 'annotation');
       await deploy('a');
-      await eventually(async () => expect(await readContent()).toBeDefined());
+      await eventually(expectContent);
       await label(fleet.path('a'), 'injection');
     },
     steps: [LEAVE_CLASS],
