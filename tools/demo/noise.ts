@@ -30,7 +30,7 @@ export async function findNoise(terminal: Terminal, signal: AbortSignal): Promis
   const policy = await run(GENERATE);
   await writeFile(join(REPO_ROOT, POLICY), policy);
   const command = `simulate --suggest -f ${POLICY} ${LOG}`;
-  terminal.command(`kubectl audit-policy ${command} | grep save | head -4`);
+  terminal.command(`kubectl audit-policy ${command} | grep save | head -3`);
   const [rules] = await Promise.all([
     run(command),
     run(`simulate -f ${POLICY} ${LOG} --report ${REPORT}`),
@@ -40,7 +40,7 @@ export async function findNoise(terminal: Terminal, signal: AbortSignal): Promis
     rules
       .split('\n')
       .filter((line) => line.includes('save'))
-      .slice(0, 4),
+      .slice(0, 3),
   );
   // The suggested rules belong before the last rule, which matches every request.
   const lastRule = policy.lastIndexOf('      - level:');
@@ -50,10 +50,9 @@ export async function findNoise(terminal: Terminal, signal: AbortSignal): Promis
     `The full output has rules to paste. With them, the policy still passes lint: ${TUNED_POLICY}`,
     rules.includes('- level: None'),
   );
-  await terminal.paragraph('Open these files in a browser:');
   for (const [what, file] of [
-    ['A report on this policy and log:', REPORT],
-    ['A page that checks your own policy or log:', PAGE],
+    ['Open a report on this log:', REPORT],
+    ['Open a page that checks your own files:', PAGE],
   ] as const) {
     const path = join(REPO_ROOT, file);
     terminal.claim(`${what} ${pathToFileURL(path).href}`, existsSync(path));
