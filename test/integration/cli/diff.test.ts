@@ -76,7 +76,9 @@ clusters that could lose etcd's quorum (one node, or an even number): 2: ${s.nam
 test('diff reports that an unchanged policy will not cause a rollout, and exits with code 0', async () => {
   expect(await diffInNamespace(manifest('p', '[{level: Metadata}]'))).toEqual({
     code: 0,
-    out: '1 policy: 1 unchanged\n4 clusters: 0 would be updated\n',
+    out: expect.stringMatching(
+      /^Policy p .* would restart 0 control planes:\n.*\nNot updated: 1 cluster\n +waiting [^]*\n1 policy: 1 unchanged\n4 clusters: 0 would be updated\n$/,
+    ) as unknown,
     err: '',
   });
 });

@@ -128,7 +128,8 @@ export const rejectedWriteRows = defineRows({ group, stage }, [
       'status',
     ],
     condition: { status: 'False', reason: 'WriteRefused' },
-    message: 'HelmRelease "change-freeze": the write was rejected. …change freeze',
+    message:
+      'HelmRelease "change-freeze": the write was rejected. …change freeze. Let that admission rule allow …',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'after 5m',
   },
