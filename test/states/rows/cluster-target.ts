@@ -87,7 +87,7 @@ export const clusterTargetRows = defineRows({ group: 'The target is a Cluster' }
     act: reference,
     condition: { status: 'False', reason: 'HelmReleaseNotFound' },
     message:
-      'Cluster "unlabelled": no policy can be delivered. … Patch its ClusterClass, and then add the label auditpolicy.dev/delivery=annotation: see "kubectl audit-policy docs cluster-class".',
+      'Cluster "unlabelled": no policy can be delivered. It is missing the label auditpolicy.dev/delivery=annotation. Once its ClusterClass has the audit patch, run "kubectl label clusters.cluster.x-k8s.io -n <namespace> unlabelled auditpolicy.dev/delivery=annotation --overwrite". See "kubectl audit-policy docs cluster-class".',
   },
   {
     id: 'too-large-for-class',
